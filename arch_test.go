@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -153,4 +154,39 @@ func denied(pkg, dep string, deny []string) bool {
 		}
 	}
 	return false
+}
+
+// The contents of the repository root. These lists may shrink but must not grow.
+const (
+	rootFolders = `
+		account agent atomicfile backup calendar client cluster cmd config controller demo diag diary docs
+		drill groups health httpapi intake integration internal jobs manager memlimit monitor packaging
+		probes quiet raftfsm replay repository rulesoff store triggers version yamljson`
+	rootGoFiles = `
+		account.go agent.go arch_test.go calendar.go calendar_test.go controller.go doc.go errors.go
+		event.go group.go groupcheck.go groupcheck_test.go groupstate.go groupstate_test.go job.go
+		job_test.go jobcheck.go jobgraph.go jobsession.go jobtext.go json_test.go member.go replay.go
+		repository.go run.go run_test.go settings.go status.go switch.go switch_test.go trap.go trigger.go
+		whatif.go`
+)
+
+func TestRootDoesNotGrow(t *testing.T) {
+	entries, err := os.ReadDir(".")
+	if err != nil {
+		t.Fatal(err)
+	}
+	gitignore, err := os.ReadFile(".gitignore")
+	if err != nil {
+		t.Fatal(err)
+	}
+	listed := func(list, name string) bool { return slices.Contains(strings.Fields(list), name) }
+	for _, e := range entries {
+		switch name := e.Name(); {
+		case strings.HasPrefix(name, "."), listed(string(gitignore), "/"+name+"/"): // tool state and build output
+		case e.IsDir() && !listed(rootFolders, name):
+			t.Errorf("new top-level folder %s: move it under internal/ or the package that owns it", name)
+		case strings.HasSuffix(name, ".go") && !listed(rootGoFiles, name):
+			t.Errorf("new root Go file %s: move the code under internal/ or into the existing file on its subject", name)
+		}
+	}
 }
