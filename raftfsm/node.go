@@ -74,6 +74,9 @@ type Node struct {
 	voter     *thirdvote.Voter // nil for the manager kind
 	peers     map[futago.MemberID]*peer
 
+	founded bool                       // this replica created the cluster, which has no older members to wait for
+	off     struct{ VersionGate bool } // see package rulesoff
+
 	compactMu sync.Mutex // guards compactor and the order of local batches
 	compactor *forward.Compactor
 	pacer     pacer
@@ -110,7 +113,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		contacts: newContacts(node.Member), touching: make(chan struct{}, 1),
 		closed: make(chan struct{}), failure: make(chan error, 1),
 	}
-	if err := rulesoff.Apply(&n.contacts.off, "Proof", n.log); err != nil {
+	if err := errors.Join(rulesoff.Apply(&n.contacts.off, "Proof", n.log), rulesoff.Apply(&n.off, "Version", n.log)); err != nil {
 		return nil, err
 	}
 	n.fsm = &fsm{n: n, piece: piece{size: applyBytes / 8, least: 16 << 10, most: applyBytes, aim: applyTime}}
@@ -191,6 +194,7 @@ func (n *Node) start(ctx context.Context, node cluster.Node) (err error) {
 	}
 	n.observeLeader(run)
 	n.tasks.Go(func() { n.leadership(run) })
+	n.tasks.Go(func() { n.followVersions(run) })
 	n.tasks.Go(func() { n.compactLog(run) })
 	n.tasks.Go(func() { n.report(n.serveTraps(run)) })
 	n.tasks.Go(func() { n.report(n.serveRPC(run)) })
@@ -207,6 +211,7 @@ func (n *Node) bootstrap(node cluster.Node, conf *raft.Config, trans raft.Transp
 	if err != nil || has {
 		return err
 	}
+	n.founded = true
 	return raft.BootstrapCluster(conf, n.logs, n.logs, n.snapshots, trans, voters())
 }
 

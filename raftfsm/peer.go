@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -40,6 +41,8 @@ type Hello struct {
 	LogBytes   int64           `json:"log_bytes"`
 	Now        time.Time       `json:"now"`
 	Local      json.RawMessage `json:"local,omitempty"`
+	// Supports is the highest cluster version that its replica can apply; 0 means 1.
+	Supports uint32 `json:"supports,omitempty"`
 }
 
 // Hello describes this member. ask is an index whose hash is wanted, 0 for none.
@@ -49,6 +52,7 @@ func (n *Node) Hello(ask uint64) Hello {
 		Member: n.member, Directory: n.cfg.Dir.Node().Directory, Role: role(n.raft.State()), Acting: n.acting.Load(),
 		Term: n.raft.CurrentTerm(), LastLog: n.raft.LastIndex(), Commit: n.raft.CommitIndex(),
 		Applied: a.Index, Hash: hex.EncodeToString(a.Hash[:]), LogBytes: n.LogBytes(), Now: n.cfg.Now(), Fit: n.fit(),
+		Supports: clusterversion.Supported,
 	}
 	h.Leader, _ = n.Leader()
 	if h.Acting {

@@ -35,8 +35,16 @@ const retryPause = 10 * time.Millisecond
 // entry carries an id.
 //
 // Errors: CodeUnavailable when the entry is certainly not in the log,
-// CodeUnknown when it may be, and whatever the state machine refused with.
+// CodeUnknown when it may be, CodeIncompatible when a member must be upgraded
+// first, and whatever the state machine refused with.
 func (n *Node) Propose(ctx context.Context, p command.Proposal) (machine.Result, error) {
+	if err := n.admit(ctx, p); err != nil {
+		return machine.Result{}, err
+	}
+	return n.propose(ctx, p)
+}
+
+func (n *Node) propose(ctx context.Context, p command.Proposal) (machine.Result, error) {
 	data, err := command.Encode(p)
 	if err != nil {
 		return machine.Result{}, err
@@ -210,6 +218,10 @@ func (p *peer) propose(ctx context.Context, data []byte) (machine.Result, error)
 	var resp proposeResponse
 	if err := p.call(ctx, http.MethodPost, proposePath, data, &resp); err != nil {
 		return machine.Result{}, err
+	}
+	if futago.CodeOf(resp.Error.Err()) == futago.CodeIncompatible {
+		return machine.Result{}, futago.Errorf(futago.CodeIncompatible, "the leader, manager %s, is too old for this change; nothing was changed", p.member).
+			WithAction("upgrade manager %s, then repeat the change", p.member)
 	}
 	return resp.Result, resp.Error.Err()
 }

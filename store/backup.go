@@ -154,8 +154,8 @@ func (s *Store) verifyCopy(ctx context.Context, path string, want [32]byte) (a A
 	switch have, err := pragmaInt(ctx, c, "user_version"); {
 	case err != nil:
 		return a, err
-	case have > SchemaVersion:
-		return a, newerSchema(ctx, c, have, SchemaVersion)
+	case have > newestFormat:
+		return a, newerSchema(ctx, c, have, newestFormat)
 	}
 	switch id, err := getMeta(ctx, c, "cluster_id"); {
 	case err != nil:

@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -296,6 +297,11 @@ func (s *Store) State(ctx context.Context, name string) (value []byte, err error
 
 // PutState stores the state of a part of the state machine in its own encoding.
 func (tx *Tx) PutState(name string, value []byte) error {
+	if name == clusterversion.StateName {
+		if err := tx.raiseFormat(value); err != nil {
+			return err
+		}
+	}
 	if len(value) == 0 {
 		_, err := tx.c.Exec("DELETE FROM state WHERE name = ?", name)
 		return err

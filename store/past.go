@@ -44,8 +44,8 @@ func OpenPast(ctx context.Context, path string) (_ *Past, err error) {
 	switch have, err := pragmaInt(ctx, p.c, "user_version"); {
 	case err != nil:
 		return nil, err
-	case have > SchemaVersion:
-		return nil, newerSchema(ctx, p.c, have, SchemaVersion)
+	case have > newestFormat:
+		return nil, newerSchema(ctx, p.c, have, newestFormat)
 	}
 	if p.ClusterID, err = getMeta(ctx, p.c, "cluster_id"); err != nil {
 		return nil, err

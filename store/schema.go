@@ -36,8 +36,8 @@ func migrate(ctx context.Context, c *litedb.Conn, version int, product string) e
 		return futago.Errorf(futago.CodeInvalid, "%s is the database of another program", c.Path()).
 			WithAction("point the data directory at an empty directory or at one that Futago made")
 	}
-	if have > version {
-		return newerSchema(ctx, c, have, version)
+	if have > newestFormat {
+		return newerSchema(ctx, c, have, newestFormat)
 	}
 	for v := have + 1; v <= version; v++ {
 		sql, err := migrationFiles.ReadFile(path.Join("migrations", fmt.Sprintf("%04d.sql", v)))

@@ -124,7 +124,7 @@ func formOf(t Type) (form, bool) {
 	case TypeDeleteAgent:
 		return form{"DeleteAgent", 1, "0.1.0", func() Proposal { return new(DeleteAgent) }}, true
 	default:
-		return form{}, false
+		return internalForm(t)
 	}
 }
 

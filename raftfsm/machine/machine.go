@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/dedup"
@@ -74,6 +75,7 @@ type Machine struct {
 	// What follows belongs to Apply and Restore. It mirrors the store and is
 	// loaded anew after a transaction that failed.
 	loaded   bool
+	version  clusterversion.Version // apply rules branch on this
 	applied  store.Applied
 	judge    *dedup.Judge
 	rules    ruleCache
@@ -94,6 +96,8 @@ type Machine struct {
 	agenda     agenda
 	triggers   atomic.Uint64
 	groups     groupsMark
+
+	committedVersion atomic.Uint32
 
 	mu    sync.Mutex // guards everything below, which is of the last commit
 	ring  ring
@@ -135,6 +139,9 @@ func Open(ctx context.Context, st *store.Store, o Options) (*Machine, error) {
 func (m *Machine) load(ctx context.Context) error {
 	var err error
 	if m.applied, err = m.store.Applied(ctx); err != nil {
+		return err
+	}
+	if err := m.loadVersion(ctx); err != nil {
 		return err
 	}
 	settings, err := m.store.Settings(ctx)
@@ -228,6 +235,7 @@ func (m *Machine) Restore(ctx context.Context, path string, sum [32]byte) error 
 // the entries in it. Without entries, it is the state of another history.
 func (m *Machine) publish(entries []indexHash) {
 	m.settings.Store(m.rules.settings)
+	m.committedVersion.Store(m.version)
 	m.repository.Store(m.head)
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )
@@ -63,6 +64,8 @@ func (t *transaction) proposal(e *Entry, p command.Proposal) (Result, error) {
 // perform carries a proposal out, or refuses it and changes nothing.
 func (t *transaction) perform(e *Entry, p command.Proposal, res *Result) (refused *futago.Error, err error) {
 	switch p := p.(type) {
+	case *command.Of[entry.RaiseVersion]:
+		return nil, t.raiseVersion(p.Payload.To)
 	case *command.PutIntakeSettings:
 		return t.putSettings(p)
 	case *command.PutUser:

@@ -1,0 +1,44 @@
+// Package clusterversion numbers the sets of log entries and apply rules.
+//
+// Every member must apply the log identically. A cluster therefore stays at its
+// version until all members support a higher one and a log entry raises it.
+package clusterversion
+
+import (
+	"fmt"
+	"strconv"
+)
+
+// Version is a cluster version.
+type Version = uint32
+
+const (
+	// V1 is the first release, which neither reports nor stores a version.
+	V1 Version = 1
+	// V2 covers everything added since the first release.
+	V2 Version = 2
+	// Supported is the highest version that this build can apply.
+	Supported = V2
+)
+
+// StateName is the database's state row that holds the version.
+const StateName = "cluster version"
+
+// Encode returns the stored form of v.
+func Encode(v Version) []byte { return strconv.AppendUint(nil, uint64(v), 10) }
+
+// Decode is the inverse of [Encode]. No data means [V1].
+func Decode(b []byte) (Version, error) {
+	if len(b) == 0 {
+		return V1, nil
+	}
+	v, err := strconv.ParseUint(string(b), 10, 32)
+	if err != nil {
+		return 0, fmt.Errorf("cluster version: %w", err)
+	}
+	return Version(v), nil
+}
+
+// Release completes the sentence "install Futago ... or newer", which older
+// builds print when they find an entry or a database of version v.
+func Release(v Version) string { return fmt.Sprintf("with cluster version %d", v) }

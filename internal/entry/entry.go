@@ -1,0 +1,30 @@
+// Package entry declares the payloads of log entries added after the first release.
+//
+// A payload P is proposed as a command.Of[P]. To add one, give it a number
+// here, a case in raftfsm/command/of.go and a case in the state machine.
+package entry
+
+import "github.com/futago/futago/internal/clusterversion"
+
+// Entry type numbers continue those of package command. Append only.
+const (
+	TypeRaiseVersion = 39
+)
+
+// Payload is the content of an entry. Its methods have value receivers.
+type Payload interface {
+	clusterversion.Gated
+	// Type returns the entry type number.
+	Type() uint8
+}
+
+// RaiseVersion raises the cluster version. It never lowers it.
+type RaiseVersion struct {
+	To clusterversion.Version `json:"to"`
+}
+
+// Type implements [Payload].
+func (RaiseVersion) Type() uint8 { return TypeRaiseVersion }
+
+// MinVersion implements [Payload].
+func (RaiseVersion) MinVersion() clusterversion.Version { return clusterversion.V2 }

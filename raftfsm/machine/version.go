@@ -1,0 +1,32 @@
+package machine
+
+import (
+	"context"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
+)
+
+// ClusterVersion returns the cluster version as of the last commit.
+func (m *Machine) ClusterVersion() uint32 { return m.committedVersion.Load() }
+
+func (m *Machine) loadVersion(ctx context.Context) error {
+	b, err := m.store.State(ctx, clusterversion.StateName)
+	if err == nil {
+		m.version, err = clusterversion.Decode(b)
+	}
+	return err
+}
+
+// raiseVersion stops this member if it does not know the rules of version to.
+func (t *transaction) raiseVersion(to clusterversion.Version) error {
+	if to > clusterversion.Supported {
+		return futago.Errorf(futago.CodeIncompatible, "the cluster is at version %d, and this build supports up to %d", to, clusterversion.Supported).
+			WithAction("install Futago %s or newer on this member and restart it", clusterversion.Release(to))
+	}
+	if to <= t.m.version {
+		return nil
+	}
+	t.m.version = to
+	return t.tx.PutState(clusterversion.StateName, clusterversion.Encode(to))
+}

@@ -1,0 +1,91 @@
+package raftfsm
+
+import (
+	"context"
+	"crypto/rand"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// versionInterval is how often a leader checks whether it can raise the cluster
+// version, and how long a member has to answer.
+const versionInterval = time.Second
+
+// admit refuses a proposal that some member could not apply.
+func (n *Node) admit(ctx context.Context, p command.Proposal) error {
+	have := n.machine.ClusterVersion()
+	if have == clusterversion.Supported || clusterversion.Needed(p) <= have {
+		return nil
+	}
+	return n.raiseVersion(ctx)
+}
+
+// followVersions raises the cluster version once this member leads and all
+// members have been upgraded.
+func (n *Node) followVersions(ctx context.Context) {
+	for n.machine.ClusterVersion() < clusterversion.Supported {
+		turn := n.turns.next()
+		if n.acting.Load() {
+			attempt, cancel := context.WithTimeout(ctx, 3*versionInterval)
+			if err := n.raiseVersion(attempt); err != nil {
+				n.log.Debug("cluster version not raised", "err", err)
+			}
+			cancel()
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-turn:
+		case <-time.After(versionInterval):
+		}
+	}
+}
+
+// raiseVersion brings the cluster to this build's version, or names the member
+// that prevents it.
+func (n *Node) raiseVersion(ctx context.Context) error {
+	if !n.founded && !n.off.VersionGate {
+		for _, id := range slices.Sorted(maps.Keys(n.cfg.Dir.Node().Members)) {
+			if err := n.checkUpgraded(ctx, id); err != nil {
+				return err
+			}
+		}
+	}
+	p := &command.Of[entry.RaiseVersion]{
+		Meta:    command.Meta{At: n.cfg.Now().UTC(), By: string(n.member)},
+		Payload: entry.RaiseVersion{To: clusterversion.Supported},
+	}
+	_, _ = rand.Read(p.ID[:]) // never fails
+	if _, err := n.propose(ctx, p); err != nil {
+		return err
+	}
+	n.log.Info("cluster version raised", "version", clusterversion.Supported)
+	return nil
+}
+
+// checkUpgraded requires a running replica, so that a member which fails to
+// start after its upgrade can still be rolled back.
+func (n *Node) checkUpgraded(ctx context.Context, id futago.MemberID) error {
+	if id == n.member {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, versionInterval)
+	defer cancel()
+	const needs = "this change needs cluster version %d, and manager %s "
+	switch h, err := n.Ask(ctx, id, 0); {
+	case err != nil || h.Hash == "":
+		return futago.Errorf(futago.CodeIncompatible, needs+"is not running or not reachable", clusterversion.Supported, id).
+			WithAction("upgrade manager %s and start it, then repeat the change", id)
+	case h.Supports < clusterversion.Supported:
+		return futago.Errorf(futago.CodeIncompatible, needs+"supports only version %d", clusterversion.Supported, id, max(h.Supports, clusterversion.V1)).
+			WithAction("upgrade manager %s, then repeat the change", id)
+	default:
+		return nil
+	}
+}
