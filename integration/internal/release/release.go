@@ -1,0 +1,71 @@
+// Package release builds released versions of Futago from git history, for
+// compatibility tests.
+package release
+
+import (
+	"bytes"
+	"errors"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+)
+
+// First is the commit of the first release: cluster version 1.
+const First = "5137cdf"
+
+// Root returns the root of the working tree.
+func Root(tb testing.TB) string {
+	tb.Helper()
+	return run(tb, ".", "git", "rev-parse", "--show-toplevel")
+}
+
+// Source returns a directory with the source of [First]; do not modify it.
+// The path is stable between runs, so that Go's build cache applies.
+func Source(tb testing.TB) string {
+	tb.Helper()
+	cache, err := os.UserCacheDir()
+	must(tb, err)
+	dir := filepath.Join(cache, "futago-"+First)
+	if _, err := os.Stat(dir); err == nil {
+		return dir
+	}
+	must(tb, os.MkdirAll(cache, 0o700))
+	tmp, err := os.MkdirTemp(cache, "futago-unpack-") //nolint:usetesting // renamed within this file system
+	must(tb, err)
+	defer func() { must(tb, os.RemoveAll(tmp)) }()
+	archive := filepath.Join(tb.TempDir(), "source.tar")
+	run(tb, Root(tb), "git", "archive", "--output", archive, First)
+	run(tb, tmp, "tar", "xf", archive)
+	if err := os.Rename(tmp, dir); !errors.Is(err, fs.ErrExist) { // another test may have won
+		must(tb, err)
+	}
+	return dir
+}
+
+// Build compiles cmd/name in a source directory and returns the binary's path.
+func Build(tb testing.TB, source, name, tags string) string {
+	tb.Helper()
+	bin := filepath.Join(tb.TempDir(), name)
+	run(tb, source, "go", "build", "-buildvcs=false", "-pgo=off", "-tags="+tags, "-o", bin, "./cmd/"+name)
+	return bin
+}
+
+func run(tb testing.TB, dir, name string, args ...string) string {
+	tb.Helper()
+	cmd := exec.CommandContext(tb.Context(), name, args...)
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		tb.Fatalf("%v: %v\n%s", cmd, err, out)
+	}
+	return string(bytes.TrimSpace(out))
+}
+
+func must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
+	}
+}
