@@ -80,6 +80,7 @@ func TestRegister_FullShare(t *testing.T) {
 	})
 	s := serve(t, samba.Options{Files: files})
 	r, old := created(t, s, "reg")
+	r.tasks.Wait() // the background cleanup would free a block after the share is filled
 	filler := filepath.Join(files, "filler")
 	if err := os.WriteFile(filler, make([]byte, 1<<20), 0o600); err == nil {
 		t.Fatal("it holds everything")
