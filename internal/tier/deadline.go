@@ -1,0 +1,48 @@
+package tier
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+)
+
+// Latef is Errorf for a correct result that took too long.
+//
+// On the runner's first attempt it only logs a marker. The test's own status
+// therefore shows whether anything else failed, earlier, later or in a cleanup.
+func Latef(tb testing.TB, format string, args ...any) {
+	tb.Helper()
+	tb.Log(DeadlineMarker, fmt.Sprintf(format, args...))
+	if !willRerun() {
+		tb.Fail()
+	}
+}
+
+// Missedf is Fatalf for a wait that timed out. Do not use it where the timeout
+// could mean lost data or a wrong explanation.
+func Missedf(tb testing.TB, format string, args ...any) {
+	tb.Helper()
+	Latef(tb, format, args...)
+	tb.SkipNow() // a failed test stays failed
+}
+
+var errViolation = errors.New("invariant violated")
+
+// Violation marks the error of a polled condition as one that [Expired] must not
+// attribute to a slow machine. It returns nil for nil.
+func Violation(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%w: %w", errViolation, err)
+}
+
+// Expired ends a test whose polling timed out with the error last. That is a missed
+// deadline unless last wraps a [Violation].
+func Expired(tb testing.TB, what string, last error) {
+	tb.Helper()
+	if errors.Is(last, errViolation) {
+		tb.Fatalf("%s: %v", what, last)
+	}
+	Missedf(tb, "%s: %v", what, last)
+}
