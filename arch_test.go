@@ -48,6 +48,7 @@ var rules = []struct {
 	{module + "/probes/...", []string{module}, "a probe knows nobody but the domain's words"},
 	{module + "/monitor/...", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", module + "/store", module + "/manager", module + "/controller"}, "a monitor runs a thousand times on a host"},
 	{module + "/calendar", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", "net/http", module + "/store"}, "a calendar is pure"},
+	{module + "/manager/internal/...", []string{module + "/httpapi"}, "background tasks do not depend on the REST API"},
 	{module + "/manager/forecast", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", "net/http", module + "/store"}, "a forecast is pure"},
 	{module + "/manager/agents", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", module + "/store", module + "/httpapi"}, "nothing of the agents' presence is kept"},
 	{module + "/manager/files", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", "net/http", module + "/store", module + "/cluster"}, "it keeps files, and knows nobody"},

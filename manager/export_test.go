@@ -3,13 +3,12 @@ package manager
 import (
 	"context"
 	"errors"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/manager/agents"
+	"github.com/futago/futago/manager/internal/triggerrunner"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -35,7 +34,7 @@ func (m *Manager) TidyTransfers(ctx context.Context, before time.Time) error {
 	if err != nil {
 		return err
 	}
-	return m.transfers.tidy(ctx, ses, before)
+	return m.transfers.Prune(ctx, ses.replica, before)
 }
 
 // Propose brings an entry into the log, past the checks of the API.
@@ -65,17 +64,14 @@ func (m *Manager) InterruptTriggers(ctx context.Context) (armed []string, nodes 
 	if err != nil {
 		return nil, 0, err
 	}
-	s := &starter{m: m}
+	s := triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)
 	ses.facilities.mu.Lock()
 	ses.facilities.index = nil
 	short, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
 	defer cancel()
 	context.AfterFunc(short, ses.facilities.mu.Unlock)
-	if err := s.load(short, ses); err == nil {
+	if _, _, err := s.Load(short, ses.replica); err == nil {
 		return nil, 0, errors.New("it was not interrupted")
 	}
-	if err := s.load(ctx, ses); err != nil {
-		return nil, 0, err
-	}
-	return slices.Sorted(maps.Keys(s.armed)), len(*s.watches.Load()), nil
+	return s.Load(ctx, ses.replica)
 }

@@ -6,37 +6,17 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
-	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/groups/report"
+	"github.com/futago/futago/manager/internal/coordinator"
 )
 
-// groupReports is what the leader has heard of the hosts that run failover groups.
-type groupReports struct {
-	// Hosts that were heard since this leader leads.
-	Hosts []heardHost `json:"hosts,omitempty"`
-	// On has each group once for each of these hosts that knows of it.
-	On []futago.GroupOnHostStatus `json:"on,omitempty"`
-	// Problems say, by the names of groups, why one does not run though it is wanted, or what
-	// else is wrong.
-	Problems map[string]string `json:"problems,omitempty"`
-	// Fates are those of the groups on a host, should that be lost.
-	Fates map[futago.MemberID][]futago.GroupFate `json:"fates,omitempty"`
-	Error *link.Error                            `json:"error,omitempty"`
-}
-
-// heardHost is when a host reported last.
-type heardHost struct {
-	Host    futago.MemberID `json:"host"`
-	HeardAt time.Time       `json:"heard_at"`
-}
-
-// groupReports returns that, from the other manager if it leads.
-func (m *Manager) groupReports(ctx context.Context) (g groupReports, err error) {
-	if d := m.groupDesk.Load(); d != nil {
-		return d.heard(), nil
+// groupReports returns the coordinator's status, from the other manager if it leads.
+func (m *Manager) groupReports(ctx context.Context) (g coordinator.Status, err error) {
+	if d := m.groupCoordinator(); d != nil {
+		return d.Status(), nil
 	}
 	ses, err := m.session()
 	if err != nil {
@@ -60,9 +40,9 @@ func (m *Manager) groupReports(ctx context.Context) (g groupReports, err error) 
 }
 
 func (m *Manager) answerGroupReports(w http.ResponseWriter, _ *http.Request) {
-	var g groupReports
-	if d := m.groupDesk.Load(); d != nil {
-		g = d.heard()
+	var g coordinator.Status
+	if d := m.groupCoordinator(); d != nil {
+		g = d.Status()
 	} else {
 		g.Error = link.ErrorOf(m.notLeading())
 	}
@@ -99,7 +79,7 @@ func (m *Manager) hearGroupHost(w http.ResponseWriter, r *http.Request) (o futag
 	if said.Host != id || id.Peer() == "" {
 		return o, futago.Errorf(futago.CodeInvalid, "member %q reports groups of host %q", id, said.Host)
 	}
-	d := m.groupDesk.Load()
+	d := m.groupCoordinator()
 	ses, err := m.session()
 	if err != nil {
 		return o, err
@@ -107,5 +87,5 @@ func (m *Manager) hearGroupHost(w http.ResponseWriter, r *http.Request) (o futag
 	if d == nil {
 		return o, m.notLeading()
 	}
-	return d.report(r.Context(), ses, said)
+	return d.Report(r.Context(), ses.replica, said)
 }

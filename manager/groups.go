@@ -46,29 +46,13 @@ func (s service) definedGroups(ctx context.Context) (list []futago.GroupStatus, 
 		if i := slices.IndexFunc(states, func(x futago.GroupState) bool { return x.Group == g.Name }); i >= 0 {
 			st.State = states[i]
 		}
-		heard.fill(&st)
+		heard.Fill(&st)
 		if unheard != nil {
 			st.Problem = "what its hosts say is not known: " + unheard.Error()
 		}
 		list = append(list, st)
 	}
 	return list, nil
-}
-
-// fill adds what is known of a group on its hosts. One that was heard and says nothing of the
-// group has nothing of it.
-func (r *groupReports) fill(st *futago.GroupStatus) {
-	st.Problem = r.Problems[st.Name]
-	for _, h := range r.Hosts {
-		on := futago.GroupOnHostStatus{Host: h.Host, HeardAt: h.HeardAt, GroupOnHost: futago.GroupOnHost{Group: st.Name, Phase: futago.GroupStopped}}
-		i := slices.IndexFunc(r.On, func(o futago.GroupOnHostStatus) bool { return o.Host == h.Host && o.Group == st.Name })
-		if i >= 0 {
-			on = r.On[i]
-		}
-		if i >= 0 || slices.Contains(st.HostList(), h.Host) {
-			st.On = append(st.On, on)
-		}
-	}
 }
 
 func (s service) Group(ctx context.Context, name string) (g futago.Group, err error) {

@@ -2,9 +2,7 @@ package manager
 
 import (
 	"context"
-	"encoding/base32"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -218,31 +216,11 @@ func (s service) StartSession(ctx context.Context, a httpapi.Actor, start futago
 	if err != nil {
 		return "", err
 	}
-	js, err := s.m.prepare(ctx, ses, a.Proposal, start, futago.JobTrigger{Kind: "manual", By: a.Name})
+	js, err := s.m.jobScheduler().Prepare(ctx, ses.replica, a.Proposal, start, futago.JobTrigger{Kind: "manual", By: a.Name})
 	if err != nil {
 		return "", err
 	}
 	return js.ID, s.propose(ctx, &command.StartSession{Session: js}, a)
-}
-
-// prepare makes a session of a unit as it is now. Its id is made of the proposal's, so
-// that a repeated request is for the same session.
-func (m *Manager) prepare(ctx context.Context, ses *session, id command.ID, start futago.JobStart, why futago.JobTrigger) (s futago.JobSession, err error) {
-	u, err := ses.store.JobUnit(ctx, start.Unit)
-	if err != nil {
-		return s, err
-	}
-	calendars, err := ses.store.Calendars(ctx)
-	if err != nil {
-		return s, err
-	}
-	given, err := m.sealGiven(&u, start.Variables)
-	if err != nil {
-		return s, err
-	}
-	return jobs.Prepare(futago.JobSession{
-		ID: strings.ToLower(base32.StdEncoding.EncodeToString(id[:5])), Unit: u, Job: start.Job, Trigger: why, Given: given, StartedAt: m.now(),
-	}, calendars)
 }
 
 func (s service) OperateSession(ctx context.Context, a httpapi.Actor, op futago.JobOperation) error {

@@ -24,6 +24,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/diary"
 	"github.com/futago/futago/manager/agents"
+	"github.com/futago/futago/manager/internal/transfer"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/version"
 )
@@ -60,16 +61,14 @@ type Manager struct {
 
 	editing       chan struct{} // held by whoever changes the repository
 	registrations registrations
-	conductor     conductor
-	starter       atomic.Pointer[starter]   // nil while this manager does not lead
-	groupDesk     atomic.Pointer[groupDesk] // nil while this manager does not lead
+	leadership    atomic.Pointer[leadership] // nil while this manager does not lead
 
 	agentCA *cluster.AgentCA
 	agents  *agents.List
 	off     switches
 	room    func(agents int) // see Options
 
-	transfers *transfers // nil on the third vote
+	transfers *transfer.Store // nil on the third vote
 
 	api   *apiServer   // nil on the third vote
 	diary *diary.Diary // nil when none can be kept
@@ -110,7 +109,6 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 		cfg: o.Config, log: o.Logger, now: o.Now, registry: o.Registry, startedAt: o.Now(),
 		state: stateStarting, closing: make(chan struct{}), editing: make(chan struct{}, 1),
 	}
-	m.conductor.m = m
 	if m.room = o.Agents; m.room == nil {
 		m.room = func(int) {}
 	}
@@ -195,7 +193,6 @@ func (m *Manager) Run(ctx context.Context) error {
 	inner.Go(func() { m.reports.run(membership) })
 	inner.Go(func() { m.followMembers(membership) })
 	inner.Go(func() { m.heedMaintenance(membership) })
-	inner.Go(func() { m.tidyRuns(membership) })
 	untied := make(chan error, 1)
 	inner.Go(func() { untied <- m.tether.run(membership) })
 
@@ -211,7 +208,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	if m.api != nil {
 		inner.Go(func() { m.agents.Run(membership) })
 		inner.Go(func() { m.tellAgents(membership) })
-		inner.Go(func() { m.tendTransfers(membership) })
+		inner.Go(func() { m.transfers.Run(membership) })
 		g.Go(func() error { return m.api.run(ctx) })
 	}
 	err := g.Wait()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/runs"
 	"github.com/futago/futago/repository"
@@ -202,7 +203,7 @@ func (m *Manager) tellAgents(ctx context.Context) {
 		if ses, err := m.session(); err == nil {
 			m.tellOf(ctx, ses)
 		} else {
-			sleep(ctx, conductSoon)
+			sleep(ctx, task.MinWait)
 		}
 	}
 }

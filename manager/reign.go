@@ -178,8 +178,7 @@ func (m *Manager) given() *gift {
 // acts records that this manager leads now, and why.
 func (m *Manager) acts(r raftfsm.Reign) {
 	m.tether.now()
-	m.conductor.begin(r)
-	m.agents.Begin()
+	m.establishLeadership(r)
 	m.tasks.Go(func() {
 		detect, elect, barrier := r.Phases()
 		s := futago.Switch{
@@ -276,8 +275,7 @@ func (m *Manager) askGiven(id futago.MemberID) *gift {
 // lost notes why this manager leads no more, unless it has given the lead away.
 func (m *Manager) lost(l raftfsm.Loss) {
 	m.tether.now()
-	m.conductor.end()
-	m.agents.End()
+	m.revokeLeadership()
 	m.reigns.mu.Lock()
 	defer m.reigns.mu.Unlock()
 	if g := m.reigns.gave; g == nil || g.Term != l.Term {

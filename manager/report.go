@@ -2,11 +2,11 @@ package manager
 
 import (
 	"context"
-	"crypto/rand"
 	"sync/atomic"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -55,10 +55,7 @@ func (r *reporter) add(at time.Time, p command.Proposal) {
 	}
 }
 
-func newProposalID() (id command.ID) {
-	_, _ = rand.Read(id[:])
-	return id
-}
+func newProposalID() command.ID { return task.NewID() }
 
 // run proposes the reports in order until ctx ends. The id makes repetition
 // harmless, so each is tried until its outcome is known.

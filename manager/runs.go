@@ -93,7 +93,7 @@ func (m *Manager) tidyRuns(ctx context.Context) {
 	for sleep(ctx, pause); ctx.Err() == nil; sleep(ctx, pause) {
 		pause = tidyInterval
 		switch more, err := m.tidySome(ctx); {
-		case err != nil:
+		case err != nil && ctx.Err() == nil:
 			m.log.Warn("runs are not tidied", "err", err)
 		case more:
 			pause = tidyPause
@@ -110,14 +110,14 @@ func (m *Manager) tidySome(ctx context.Context) (due bool, err error) {
 	before := now.Add(-m.cfg.Runs.Keep.D())
 	runs, err := s.store.RunsDue(ctx, now, before)
 	if err == nil && runs {
-		err = m.conductor.propose(ctx, s, newProposalID(), &command.TidyRuns{Before: before, Limit: tidyLimit})
+		err = m.taskEnv().Propose(ctx, s.replica, newProposalID(), &command.TidyRuns{Before: before, Limit: tidyLimit})
 	}
 	if err != nil {
 		return false, err
 	}
 	sessions, err := s.store.SessionsDue(ctx, before)
 	if err == nil && sessions {
-		err = m.conductor.propose(ctx, s, newProposalID(), &command.TidySessions{Before: before, Limit: tidySessions})
+		err = m.taskEnv().Propose(ctx, s.replica, newProposalID(), &command.TidySessions{Before: before, Limit: tidySessions})
 	}
 	return runs || sessions, err
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/machine"
 	"github.com/futago/futago/raftfsm/thirdvote"
@@ -32,6 +33,7 @@ type session struct {
 	release func() error  // the register's connection
 	over    chan struct{} // closed when the manager has let go of the session
 
+	replica    *task.Replica // what background tasks see of it
 	facilities facilities
 }
 
@@ -70,6 +72,7 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 		s.release, cfg.Vote = reg.Close, vote
 	}
 	s.raft, err = raftfsm.Open(ctx, cfg)
+	s.replica = &task.Replica{Store: s.store, Machine: s.machine, Raft: s.raft, Closed: s.over, Repository: s.repository}
 	return s, err
 }
 
@@ -207,12 +210,7 @@ func (m *Manager) absent(ctx context.Context, wait func(context.Context)) {
 	wg.Wait()
 }
 
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-}
+func sleep(ctx context.Context, d time.Duration) { task.Sleep(ctx, d) }
 
 // runSession returns why the session ended; nil only when ctx did.
 func (m *Manager) runSession(ctx context.Context) error {

@@ -30,9 +30,9 @@ func (m *Manager) localStatus() local {
 	if m.transfers != nil {
 		l.Transfers = m.transfers.Status()
 	}
-	if t := m.starter.Load(); t != nil {
+	if t := m.triggerRunner(); t != nil {
 		// They are in the history: there is no limit, and none is dropped.
-		l.Queues = append(l.Queues, futago.QueueStatus{Name: "events for triggers", Depth: t.behind.Load()})
+		l.Queues = append(l.Queues, futago.QueueStatus{Name: "events for triggers", Depth: t.Backlog()})
 	}
 	if reason != nil {
 		l.Detail = reason.Error()

@@ -1,0 +1,221 @@
+// Package coordinator runs on the leader. It answers reports from the hosts of failover
+// groups and proposes the groups' state transitions. The rules are in package groups.
+package coordinator
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/groups"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// Options configure a [Coordinator].
+type Options struct {
+	// Term is the leadership term, and TermEnded is closed when it ends.
+	Term      raftfsm.Reign
+	TermEnded <-chan struct{}
+	// Lease is how long orders entitle a host to run its groups.
+	Lease time.Duration
+	// PollTimeout limits how long a report waits for new orders.
+	PollTimeout time.Duration
+	// Paths returns the state of the network paths to the other controller.
+	Paths func() []futago.PathStatus
+	// NotLeader returns the error for a report that outlasts the term.
+	NotLeader func() error
+}
+
+// Coordinator serves one leadership term, so no in-memory state carries over to the next.
+type Coordinator struct {
+	env      task.Env
+	opts     Options
+	reported chan struct{} // signals a new report
+	loaded   chan struct{} // closed once world holds the committed state
+
+	mu      sync.Mutex // guards the fields below
+	world   groups.World
+	changed chan struct{} // closed and replaced when world is reloaded
+}
+
+// New creates a coordinator.
+func New(env task.Env, o Options) *Coordinator {
+	return &Coordinator{
+		env: env, opts: o, reported: make(chan struct{}, 1), loaded: make(chan struct{}), changed: make(chan struct{}),
+		world: groups.World{Leader: env.Member, Elected: o.Term.Elected, Lease: o.Lease},
+	}
+}
+
+// Run proposes state transitions until ctx is done.
+func (c *Coordinator) Run(ctx context.Context) { c.env.Loop(ctx, "group coordinator", c.follow) }
+
+// follow plans after each change, report and deadline.
+func (c *Coordinator) follow(ctx context.Context, replica *task.Replica) error {
+	for {
+		changed := replica.Machine.GroupsChanged() // before reading, so that no change is missed
+		if err := c.load(ctx, replica); err != nil {
+			return err
+		}
+		now := time.Now()
+		reachable := c.reachableHosts(now)
+		c.mu.Lock()
+		c.world.Answers = reachable
+		steps, next := groups.Plan(&c.world, now)
+		c.mu.Unlock()
+		if len(steps) > 0 {
+			if err := c.commit(ctx, replica, steps); err != nil {
+				return err
+			}
+			continue
+		}
+		wait := time.NewTimer(task.MaxWait)
+		if !next.IsZero() {
+			wait.Reset(min(max(next.Sub(now), 0), task.MaxWait))
+		}
+		select {
+		case <-changed:
+		case <-c.reported:
+		case <-wait.C:
+		case <-replica.Closed:
+			return nil
+		case <-ctx.Done():
+			return nil
+		}
+		wait.Stop()
+	}
+}
+
+// reachableHosts returns which hosts the controllers can reach. It returns nil unless a host
+// is about to be reported as silent.
+func (c *Coordinator) reachableHosts(now time.Time) map[futago.MemberID]bool {
+	c.mu.Lock()
+	misses := c.world.Misses(now)
+	c.mu.Unlock()
+	if !misses {
+		return nil
+	}
+	own := c.env.Member
+	all := map[futago.MemberID]bool{own: true}
+	if paths := c.opts.Paths(); len(paths) > 0 {
+		all[own.Peer()] = slices.ContainsFunc(paths, func(p futago.PathStatus) bool { return p.Up })
+	}
+	return all
+}
+
+// load reads the committed groups and their states.
+func (c *Coordinator) load(ctx context.Context, replica *task.Replica) error {
+	list, err := replica.Store.Groups(ctx)
+	if err != nil {
+		return err
+	}
+	states, err := replica.Store.GroupStates(ctx)
+	if err != nil {
+		return err
+	}
+	hosts, err := replica.Store.GroupHosts(ctx)
+	if err != nil {
+		return err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.world.Groups, c.world.States, c.world.Hosts = list, states, hosts
+	close(c.changed)
+	c.changed = make(chan struct{})
+	select {
+	case <-c.loaded:
+	default:
+		close(c.loaded)
+	}
+	return nil
+}
+
+// commit proposes transitions in order and stops at the first conflict. It retries one whose
+// outcome is unknown, because the next may depend on it.
+func (c *Coordinator) commit(ctx context.Context, replica *task.Replica, steps []groups.Step) error {
+	for _, s := range steps {
+		var p command.Proposal
+		if s.Group != nil {
+			p = &command.StepGroup{State: *s.Group, Term: c.opts.Term.Term, Reports: s.Reports}
+		} else {
+			p = &command.StepGroupHost{State: *s.Host, Term: c.opts.Term.Term, Reports: s.Reports}
+		}
+		id := task.NewID()
+		for {
+			err := c.env.Propose(ctx, replica, id, p)
+			switch code := futago.CodeOf(err); {
+			case err == nil:
+			case ctx.Err() != nil:
+				return nil //nolint:nilerr // the next leader continues
+			case code == futago.CodeConflict, code == futago.CodeNotFound:
+				c.env.Log.Info("group state transition was superseded", "err", err)
+				return nil
+			case code == futago.CodeUnknown, code == futago.CodeUnavailable:
+				continue
+			default:
+				return err
+			}
+			break
+		}
+	}
+	return nil
+}
+
+// Report records a host's report and returns its orders. It is a long poll: it returns
+// immediately only if the host's orders are out of date.
+func (c *Coordinator) Report(ctx context.Context, replica *task.Replica, r futago.GroupReport) (o futago.GroupOrders, err error) {
+	at := time.Now()
+	select {
+	case <-c.loaded:
+	case <-ctx.Done():
+		return o, ctx.Err()
+	case <-c.opts.TermEnded:
+		return o, c.opts.NotLeader()
+	}
+	c.mu.Lock()
+	c.world.Hear(r, at)
+	c.mu.Unlock()
+	select {
+	case c.reported <- struct{}{}:
+	default: // a wake-up is already pending
+	}
+	c.awaitOrders(ctx, r)
+	// Verify leadership after the wait: another manager may have been elected during it.
+	if err := replica.Raft.VerifyRead(ctx); err != nil {
+		return o, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	select {
+	case <-c.opts.TermEnded:
+		return o, c.opts.NotLeader()
+	default:
+		return c.world.Orders(r.Host), nil
+	}
+}
+
+// awaitOrders waits until the host has new orders or the poll times out.
+func (c *Coordinator) awaitOrders(ctx context.Context, r futago.GroupReport) {
+	timeout := time.NewTimer(c.opts.PollTimeout)
+	defer timeout.Stop()
+	for {
+		c.mu.Lock()
+		changed, other := c.changed, c.world.Orders(r.Host).Revision != r.Seen
+		c.mu.Unlock()
+		if other {
+			return
+		}
+		select {
+		case <-changed:
+		case <-timeout.C:
+			return
+		case <-ctx.Done():
+			return
+		case <-c.opts.TermEnded:
+			return
+		}
+	}
+}

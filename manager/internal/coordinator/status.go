@@ -1,0 +1,65 @@
+package coordinator
+
+import (
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/groups"
+)
+
+// Status is the leader's view of the group hosts. The standby fetches it as JSON.
+type Status struct {
+	// Hosts have reported during this leadership term.
+	Hosts []HostContact `json:"hosts,omitempty"`
+	// On has one element per group and host that reported it.
+	On []futago.GroupOnHostStatus `json:"on,omitempty"`
+	// Problems explains, by group name, why a group is not running or is unhealthy.
+	Problems map[string]string `json:"problems,omitempty"`
+	// Fates predicts what happens to each host's groups if the host fails.
+	Fates map[futago.MemberID][]futago.GroupFate `json:"fates,omitempty"`
+	Error *link.Error                            `json:"error,omitempty"`
+}
+
+// HostContact is the time of a host's last report.
+type HostContact struct {
+	Host    futago.MemberID `json:"host"`
+	HeardAt time.Time       `json:"heard_at"`
+}
+
+// Status returns the hosts' latest reports and each group's problems.
+func (c *Coordinator) Status() (g Status) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	g.Fates = map[futago.MemberID][]futago.GroupFate{}
+	for _, h := range []futago.MemberID{futago.MemberA, futago.MemberB} {
+		g.Fates[h] = groups.IfLost(&c.world, h, time.Now())
+		last := c.world.Heard(h)
+		if last.At.IsZero() {
+			continue
+		}
+		g.Hosts = append(g.Hosts, HostContact{h, last.At.UTC()})
+		for _, on := range last.Groups {
+			g.On = append(g.On, futago.GroupOnHostStatus{Host: h, HeardAt: last.At.UTC(), GroupOnHost: on})
+		}
+	}
+	g.Problems = groups.Problems(&c.world, time.Now())
+	return g
+}
+
+// Fill adds a group's state on each host to st. A group that is missing from a host's report
+// is stopped on that host.
+func (s *Status) Fill(st *futago.GroupStatus) {
+	st.Problem = s.Problems[st.Name]
+	for _, h := range s.Hosts {
+		on := futago.GroupOnHostStatus{Host: h.Host, HeardAt: h.HeardAt, GroupOnHost: futago.GroupOnHost{Group: st.Name, Phase: futago.GroupStopped}}
+		i := slices.IndexFunc(s.On, func(o futago.GroupOnHostStatus) bool { return o.Host == h.Host && o.Group == st.Name })
+		if i >= 0 {
+			on = s.On[i]
+		}
+		if i >= 0 || slices.Contains(st.HostList(), h.Host) {
+			st.On = append(st.On, on)
+		}
+	}
+}

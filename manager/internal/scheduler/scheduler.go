@@ -1,0 +1,128 @@
+// Package scheduler advances job sessions when their deadlines pass, and starts the
+// sessions that jobs request. The rules are in package jobs.
+package scheduler
+
+import (
+	"context"
+	"encoding/base32"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// SealFunc returns the given variables of a unit with their secrets encrypted.
+type SealFunc func(u *futago.JobUnit, given map[string]string) (map[string]string, error)
+
+// Scheduler keeps no state of its own. If two managers briefly run one each, the second
+// one's proposals have no effect.
+type Scheduler struct {
+	env  task.Env
+	seal SealFunc
+}
+
+// New creates a scheduler.
+func New(env task.Env, seal SealFunc) *Scheduler { return &Scheduler{env: env, seal: seal} }
+
+// Run schedules jobs until ctx is done. Only the leader calls it.
+func (s *Scheduler) Run(ctx context.Context) { s.env.Loop(ctx, "job scheduler", s.schedule) }
+
+// schedule handles what is due, then waits for the next deadline or change.
+func (s *Scheduler) schedule(ctx context.Context, replica *task.Replica) error {
+	agenda, changed := replica.Machine.Agenda()
+	err := s.advance(ctx, replica)
+	for _, o := range agenda.Starts { // a failed start blocks neither other starts nor deadlines
+		err = errors.Join(err, s.start(ctx, replica, o), s.advance(ctx, replica))
+	}
+	if err != nil {
+		return err
+	}
+	wait := task.MaxWait
+	if !agenda.Next.IsZero() {
+		wait = min(wait, agenda.Next.Sub(s.env.Now()))
+	}
+	select {
+	case <-time.After(max(wait, task.MinWait)):
+	case <-changed:
+	case <-ctx.Done():
+	}
+	return nil
+}
+
+// advance proposes the current time if a deadline has passed.
+func (s *Scheduler) advance(ctx context.Context, replica *task.Replica) error {
+	agenda, _ := replica.Machine.Agenda()
+	if agenda.Next.IsZero() || s.env.Now().Before(agenda.Next) {
+		return nil
+	}
+	return s.env.Propose(ctx, replica, task.NewID(), &command.AdvanceJobs{})
+}
+
+// start starts a session that a job requested. An invalid request fails that job.
+func (s *Scheduler) start(ctx context.Context, replica *task.Replica, o jobs.Order) error {
+	id := task.NewID()
+	due, err := checkNesting(ctx, replica, o)
+	var js futago.JobSession
+	if err == nil {
+		js, err = s.Prepare(ctx, replica, id, *o.Start, futago.JobTrigger{Kind: "job", Run: o.Name, Due: due})
+	}
+	if err == nil {
+		err = s.env.Propose(ctx, replica, id, &command.StartSession{Session: js})
+	}
+	switch futago.CodeOf(err) {
+	case futago.CodeInvalid, futago.CodeNotFound:
+		return s.env.Propose(ctx, replica, task.NewID(), &command.EndRun{Result: futago.RunResult{Run: o.Name, End: futago.RunNotStarted, Detail: err.Error()}})
+	default: // success, or a retryable error
+		return err
+	}
+}
+
+// checkNesting rejects a session that is its own ancestor or is nested too deeply. It returns
+// the time at which the parent session was due.
+func checkNesting(ctx context.Context, replica *task.Replica, o jobs.Order) (due time.Time, err error) {
+	run := o.Name
+	for depth := range futago.MaxJobDepth {
+		id, _, _ := strings.Cut(run, "~")
+		parent, err := replica.Store.Session(ctx, id)
+		if futago.CodeOf(err) == futago.CodeNotFound {
+			return due, nil // the parent was pruned before part of this session was rerun
+		}
+		if err != nil {
+			return due, err
+		}
+		if depth == 0 {
+			due = parent.Start.Due()
+		}
+		if parent.Start.Unit.ID == o.Start.Unit && parent.Start.Job == o.Start.Job {
+			return due, futago.Errorf(futago.CodeInvalid, "session %s would start itself again", id).WithAction("take the start out of unit %s, or of one that it starts", o.Start.Unit)
+		}
+		if run = parent.Start.Trigger.Run; run == "" {
+			return due, nil
+		}
+	}
+	return due, futago.Errorf(futago.CodeInvalid, "%d sessions have started each other", futago.MaxJobDepth).WithAction("have one unit start the others")
+}
+
+// Prepare builds a session from the unit's current definition, on any manager. The session ID
+// derives from the proposal ID, so a repeated request names the same session.
+func (s *Scheduler) Prepare(ctx context.Context, replica *task.Replica, id command.ID, start futago.JobStart, trigger futago.JobTrigger) (none futago.JobSession, err error) {
+	u, err := replica.Store.JobUnit(ctx, start.Unit)
+	if err != nil {
+		return none, err
+	}
+	calendars, err := replica.Store.Calendars(ctx)
+	if err != nil {
+		return none, err
+	}
+	given, err := s.seal(&u, start.Variables)
+	if err != nil {
+		return none, err
+	}
+	return jobs.Prepare(futago.JobSession{
+		ID: strings.ToLower(base32.StdEncoding.EncodeToString(id[:5])), Unit: u, Job: start.Job, Trigger: trigger, Given: given, StartedAt: s.env.Now(),
+	}, calendars)
+}

@@ -1,0 +1,88 @@
+// Package task is what a manager's background tasks share: access to the current
+// replica, proposals in the manager's own name, and a retry loop.
+package task
+
+import (
+	"context"
+	"crypto/rand"
+	"log/slog"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/raftfsm"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/raftfsm/machine"
+	"github.com/futago/futago/repository"
+	"github.com/futago/futago/store"
+)
+
+const (
+	// MinWait is the polling interval while a new leader's replica is still opening.
+	MinWait = 5 * time.Millisecond
+	// MaxWait limits a wait for a wall-clock time, because the clock may be changed.
+	MaxWait = 10 * time.Second
+
+	retryDelay = time.Second
+)
+
+// Replica is a manager's database and Raft node, from one start of Raft until it stops.
+// The pointer identifies the replica: a restart creates a new one.
+type Replica struct {
+	Store   *store.Store
+	Machine *machine.Machine
+	Raft    *raftfsm.Node
+	// Closed is closed when the manager stops using the replica.
+	Closed <-chan struct{}
+	// Repository returns the nodes and scopes as of the last commit.
+	Repository func(context.Context) (*repository.Index, error)
+}
+
+// Env is a task's view of the manager that runs it.
+type Env struct {
+	Member         futago.MemberID
+	Log            *slog.Logger
+	Now            func() time.Time
+	ProposeTimeout time.Duration
+	// Replica returns the current replica, or the reason why there is none.
+	Replica func() (*Replica, error)
+}
+
+// Propose commits p in this manager's name. Repeating an ID has no further effect.
+func (e Env) Propose(ctx context.Context, r *Replica, id command.ID, p command.Proposal) error {
+	h := p.Header()
+	h.ID, h.At, h.By = id, e.Now().UTC(), string(e.Member)
+	ctx, cancel := context.WithTimeout(ctx, e.ProposeTimeout)
+	defer cancel()
+	_, err := r.Raft.Propose(ctx, p)
+	return err
+}
+
+// Loop calls work with the current replica repeatedly, until ctx is done. An error is
+// logged and delays the next call. Otherwise work itself must block while it is idle.
+func (e Env) Loop(ctx context.Context, name string, work func(context.Context, *Replica) error) {
+	for ctx.Err() == nil {
+		r, err := e.Replica()
+		if err != nil {
+			Sleep(ctx, MinWait)
+			continue
+		}
+		if err := work(ctx, r); err != nil && ctx.Err() == nil {
+			e.Log.Warn("task failed, retrying", "task", name, "err", err)
+			Sleep(ctx, retryDelay)
+		}
+	}
+}
+
+// NewID returns a random proposal ID.
+func NewID() (id command.ID) {
+	_, _ = rand.Read(id[:]) // never fails
+	return id
+}
+
+// Sleep waits for d or until ctx is done.
+func Sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}

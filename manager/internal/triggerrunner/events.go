@@ -1,0 +1,130 @@
+package triggerrunner
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/store"
+	"github.com/futago/futago/triggers"
+)
+
+const (
+	eventPage          = 1000        // events per scan
+	checkpointInterval = time.Minute // limits how much a new leader rescans
+)
+
+// Backlog returns the number of events not scanned yet.
+func (r *Runner) Backlog() uint64 { return r.backlog.Load() }
+
+// matched is an event that matches a trigger.
+type matched struct {
+	*activeTrigger
+	id     uint64
+	at     time.Time
+	values map[string]string
+}
+
+// scanEvents handles one page of new events and reports whether more remain.
+func (r *Runner) scanEvents(ctx context.Context) (more bool, err error) {
+	newest := r.replica.Machine.Applied().NextEvent - 1
+	var listening []*activeTrigger
+	for _, a := range r.active {
+		if a.Event != nil {
+			listening = append(listening, a)
+		}
+	}
+	if len(listening) == 0 || r.scanned >= newest {
+		r.scanned = newest
+		r.backlog.Store(0)
+		return false, r.checkpoint(ctx, listening)
+	}
+	slices.SortFunc(listening, func(a, b *activeTrigger) int { return cmp.Compare(a.Name, b.Name) })
+	last, found, err := r.match(ctx, listening)
+	if err != nil {
+		return false, err
+	}
+	suppressed := map[*activeTrigger]bool{} // counted in one log entry per trigger
+	for _, f := range found {
+		now, err := r.now(ctx, f.activeTrigger)
+		if err != nil {
+			return false, err
+		}
+		step := f.OnEvent(f.state, f.id, f.at, f.values, now)
+		if suppressed[f.activeTrigger] = step.Start == nil && len(step.Reports) == 0; suppressed[f.activeTrigger] {
+			f.state = step.State
+			continue
+		}
+		if err := r.commit(ctx, f.activeTrigger, step, nil); err != nil {
+			return false, err
+		}
+		f.next = f.Next(f.state)
+	}
+	for _, a := range listening {
+		if suppressed[a] {
+			if err := r.commit(ctx, a, triggers.Step{State: a.state}, nil); err != nil {
+				return false, err
+			}
+		}
+	}
+	r.scanned = max(last, r.scanned)
+	r.backlog.Store(newest - min(r.scanned, newest))
+	return r.scanned < newest && last > 0, r.checkpoint(ctx, listening)
+}
+
+// match reads one page of events and returns its last ID and the matches.
+func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last uint64, found []matched, err error) {
+	x, err := r.replica.Repository(ctx)
+	if err != nil {
+		return 0, nil, err
+	}
+	err = r.replica.Store.Traps(ctx, r.scanned+1, eventPage, func(row *store.EventRow, t *futago.Trap) error {
+		last = row.ID
+		if row.Reason == futago.ReasonReplayed {
+			return nil // replayed events are history
+		}
+		for _, a := range listening {
+			if row.ID <= a.state.Event || a.origins != nil && !a.origins.Has(t.Origin()) {
+				continue
+			}
+			at := time.Unix(0, row.At)
+			if values := a.Match(row.ID, at, t); values != nil {
+				if nodes := x.Trap(t); len(nodes) > 0 {
+					values["node"] = string(nodes[0])
+				}
+				found = append(found, matched{a, row.ID, at, values})
+			}
+		}
+		return nil
+	})
+	return last, found, err
+}
+
+// checkpoint periodically commits the scan position.
+func (r *Runner) checkpoint(ctx context.Context, listening []*activeTrigger) error {
+	now := time.Now()
+	if now.Sub(r.checkpointed) < checkpointInterval {
+		return nil
+	}
+	steps := map[string]uint64{}
+	for _, a := range listening {
+		if a.state.Event < r.scanned {
+			steps[a.Name] = a.state.Step
+		}
+	}
+	if len(steps) == 0 {
+		return nil
+	}
+	if err := r.env.Propose(ctx, r.replica, task.NewID(), &command.PassEvents{Event: r.scanned, Steps: steps}); err != nil {
+		return err
+	}
+	r.checkpointed = now
+	for _, a := range listening {
+		a.state.Event = max(a.state.Event, r.scanned)
+	}
+	return nil
+}

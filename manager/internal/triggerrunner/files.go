@@ -1,0 +1,104 @@
+package triggerrunner
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/manager/agents"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/repository"
+)
+
+// FileFound handles a file that an agent reported. The agent retries on CodeUnavailable.
+func (r *Runner) FileFound(ctx context.Context, f futago.FileFound) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.replica == nil {
+		return agents.ErrNotLeading // triggers are not loaded yet
+	}
+	if err := r.load(ctx, r.replica); err != nil {
+		return err
+	}
+	// The agent is authorised for its node, but the trigger may not cover that node.
+	if !slices.ContainsFunc((*r.watches.Load())[f.Facility], func(w futago.FileWatch) bool { return w.Trigger == f.Trigger }) {
+		return futago.Errorf(futago.CodeNotFound, "no trigger %q looks for files on node %s", f.Trigger, f.Facility)
+	}
+	a := r.active[f.Trigger]
+	handled, err := r.replica.Store.FileMark(ctx, f.Trigger, f.Journal)
+	if err != nil || handled >= f.Number {
+		return err
+	}
+	now, err := r.now(ctx, a)
+	if err != nil {
+		return err
+	}
+	step, err := a.OnFile(a.state, f.Age.D(), a.FileValues(&f), now)
+	if err != nil {
+		return err
+	}
+	err = r.commit(ctx, a, step, &command.FileMark{Journal: f.Journal, Number: f.Number})
+	r.invalidateOn(err)
+	if futago.CodeOf(err) == futago.CodeConflict {
+		err = futago.Errorf(futago.CodeUnavailable, "the trigger was changed meanwhile").WithAction("repeat this").Wrap(err)
+	}
+	a.next = a.Next(a.state)
+	return err
+}
+
+// watches is an immutable snapshot of the file watches by node.
+type watches map[futago.FacilityID][]futago.FileWatch
+
+// updateWatches recomputes the file watches and notifies the affected agents.
+func (r *Runner) updateWatches(x *repository.Index) {
+	all := watches{}
+	for _, name := range slices.Sorted(maps.Keys(r.active)) {
+		if f := r.active[name].File; f != nil {
+			for _, node := range x.Nodes(f.On) {
+				all[node] = append(all[node], futago.FileWatch{
+					Trigger: name, Facility: node, Path: f.Path, Changed: f.Changed, Settled: cmp.Or(f.Settled, futago.DefaultFileSettled),
+				})
+			}
+		}
+	}
+	var before watches
+	if old := r.watches.Swap(&all); old != nil {
+		before = *old
+	}
+	var changed []futago.FacilityID
+	for node := range all {
+		if !slices.Equal(all[node], before[node]) {
+			changed = append(changed, node)
+		}
+	}
+	for node := range before {
+		if all[node] == nil {
+			changed = append(changed, node)
+		}
+	}
+	if len(changed) > 0 { // an empty list would notify every agent
+		r.notify(changed...)
+	}
+}
+
+// Watches returns the file watches for nodes. It reports false until the triggers are loaded.
+func (r *Runner) Watches(nodes []futago.FacilityID) (w futago.WatchOrder, known bool) {
+	all := r.watches.Load()
+	if all == nil {
+		return w, false
+	}
+	for _, n := range nodes {
+		w.Watches = append(w.Watches, (*all)[n]...)
+	}
+	if len(w.Watches) > 0 {
+		b, _ := json.Marshal(w.Watches) // cannot fail for these types
+		sum := sha256.Sum256(b)
+		w.Revision = hex.EncodeToString(sum[:8])
+	}
+	return w, true
+}

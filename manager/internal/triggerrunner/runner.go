@@ -1,0 +1,266 @@
+// Package triggerrunner starts job sessions from schedules, events and files, on the
+// leader. The rules are in package triggers.
+package triggerrunner
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/manager/internal/scheduler"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/store"
+	"github.com/futago/futago/triggers"
+)
+
+// Runner evaluates triggers for one leadership term. The state machine rejects a transition
+// if another leader committed one first. After any error the runner reloads the committed
+// state, so it retries everything that was not handled.
+type Runner struct {
+	env       task.Env
+	scheduler *scheduler.Scheduler
+	notify    func(...futago.FacilityID)
+
+	mu           sync.Mutex // guards the fields below; held throughout a state transition
+	replica      *task.Replica
+	loaded       revision
+	active       map[string]*activeTrigger
+	scanned      uint64 // ID of the last event scanned
+	checkpointed time.Time
+
+	watches atomic.Pointer[watches] // nil until the triggers are loaded
+	backlog atomic.Uint64
+}
+
+// revision changes whenever the triggers must be reloaded.
+type revision struct {
+	replica  *task.Replica
+	triggers uint64
+	nodes    *store.RepositoryHead
+}
+
+// activeTrigger is a trigger that is enabled and valid.
+type activeTrigger struct {
+	*triggers.Trigger
+	state   futago.TriggerState // committed, or ahead in ways that need no log entry
+	next    time.Time           // of the next evaluation; zero for never
+	origins *futago.Origins
+}
+
+// New creates a runner. It calls notify with the nodes whose file watches have changed.
+func New(env task.Env, jobs *scheduler.Scheduler, notify func(...futago.FacilityID)) *Runner {
+	return &Runner{env: env, scheduler: jobs, notify: notify}
+}
+
+// Run evaluates triggers until ctx is done.
+func (r *Runner) Run(ctx context.Context) { r.env.Loop(ctx, "trigger runner", r.follow) }
+
+// follow evaluates the triggers after each commit and whenever one is due.
+func (r *Runner) follow(ctx context.Context, replica *task.Replica) error {
+	sub := replica.Machine.Subscribe(1) // one pending notification is enough
+	defer sub.Close()
+	for {
+		next, err := r.evaluate(ctx, replica)
+		if err != nil {
+			return err
+		}
+		wait := time.NewTimer(task.MaxWait)
+		if !next.IsZero() {
+			wait.Reset(min(next.Sub(r.env.Now()), task.MaxWait))
+		}
+		select {
+		case <-sub.C:
+		case <-wait.C:
+		case <-replica.Closed:
+			return nil
+		case <-ctx.Done():
+			return nil
+		}
+		wait.Stop()
+	}
+}
+
+// evaluate handles what is due and returns when to evaluate again; zero for never.
+func (r *Runner) evaluate(ctx context.Context, replica *task.Replica) (next time.Time, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	defer func() { r.invalidateOn(err) }()
+	if err := r.load(ctx, replica); err != nil {
+		return next, err
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.active)) {
+		a := r.active[name]
+		if err := r.fireDue(ctx, a); err != nil {
+			return next, err
+		}
+		if !a.next.IsZero() && (next.IsZero() || a.next.Before(next)) {
+			next = a.next
+		}
+	}
+	more, err := r.scanEvents(ctx)
+	if more {
+		next = r.env.Now()
+	}
+	return next, err
+}
+
+// invalidateOn forces a reload after an error, because the failed transition or a competing
+// one may have been committed. The caller holds mu.
+func (r *Runner) invalidateOn(err error) {
+	if err != nil {
+		r.loaded, r.active = revision{}, nil
+	}
+}
+
+// Load reads the triggers without firing any. It returns the names of the active ones
+// and the number of nodes with file watches.
+func (r *Runner) Load(ctx context.Context, replica *task.Replica) (active []string, nodes int, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if err := r.load(ctx, replica); err != nil {
+		return nil, 0, err
+	}
+	return slices.Sorted(maps.Keys(r.active)), len(*r.watches.Load()), nil
+}
+
+// load reads the triggers if they have changed or were invalidated. The caller holds mu.
+func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
+	current := revision{replica, replica.Machine.Triggers(), replica.Machine.Repository()} // before reading, so that no change is missed
+	if r.loaded == current {
+		return nil
+	}
+	nodes, err := replica.Repository(ctx)
+	if err != nil {
+		return err
+	}
+	list, err := replica.Store.Triggers(ctx)
+	if err != nil {
+		return err
+	}
+	states, err := replica.Store.TriggerStates(ctx)
+	if err != nil {
+		return err
+	}
+	calendars, err := replica.Store.Calendars(ctx)
+	if err != nil {
+		return err
+	}
+	ready, err := calendar.Compile(calendars)
+	if err != nil {
+		return err
+	}
+	before := r.active
+	if r.replica != replica {
+		before, r.scanned = nil, replica.Machine.Applied().NextEvent-1
+	}
+	all := map[string]*activeTrigger{}
+	for _, t := range list {
+		i := slices.IndexFunc(states, func(x futago.TriggerState) bool { return x.Trigger == t.Name })
+		if t.Disabled || i < 0 {
+			continue
+		}
+		a := &activeTrigger{state: states[i]}
+		if a.Trigger, err = triggers.New(t, ready); err == nil && t.Event != nil && t.Event.From != nil {
+			a.origins, err = nodes.Origins(t.Event.From...)
+		}
+		if err != nil { // also reported by futago triggers
+			r.env.Log.Error("skipping invalid trigger", "trigger", t.Name, "err", err)
+			continue
+		}
+		r.resume(a, before[t.Name])
+		all[t.Name] = a
+	}
+	r.replica, r.loaded, r.active = replica, current, all
+	r.updateWatches(nodes)
+	return nil
+}
+
+// resume carries uncommitted progress across a reload, so that a period in which nothing was
+// due is not evaluated again under changed calendars.
+func (r *Runner) resume(a, before *activeTrigger) {
+	now := r.clock()
+	if before != nil && before.state.Step == a.state.Step {
+		if a.state = before.state; a.Schedule != nil && now.Before(before.next) && now.After(a.state.Seen) {
+			a.state.Seen = now
+		}
+	} else if a.Event != nil {
+		r.scanned = min(r.scanned, a.state.Event)
+	}
+	a.next = a.Next(a.state)
+}
+
+// clock returns wall-clock time without a monotonic reading, so clock changes are visible.
+func (r *Runner) clock() time.Time { return r.env.Now().UTC().Round(0) }
+
+// fireDue starts the sessions that a schedule has due and reports skipped starts.
+func (r *Runner) fireDue(ctx context.Context, a *activeTrigger) error {
+	for {
+		now, err := r.now(ctx, a)
+		setBack := a.Schedule != nil && now.Before(a.state.Seen)
+		if err != nil || !setBack && (a.next.IsZero() || now.Before(a.next)) {
+			return err
+		}
+		step := triggers.Step{State: a.state}
+		if a.Schedule != nil {
+			step = a.Due(a.state, now)
+		}
+		if !step.Worth() {
+			step = a.Tell(step.State, now)
+		}
+		if step.Worth() {
+			err = r.commit(ctx, a, step, nil)
+		} else {
+			a.state = step.State
+		}
+		if a.next = a.Next(a.state); err != nil || !step.Worth() {
+			return err
+		}
+	}
+}
+
+// now returns the time and, if the trigger forbids overlap, whether its last session is open.
+func (r *Runner) now(ctx context.Context, a *activeTrigger) (now triggers.Now, err error) {
+	now.Time = r.clock()
+	if a.Alone && a.state.Session != "" {
+		now.Running, err = r.replica.Store.SessionOpen(ctx, a.state.Session)
+	}
+	return now, err
+}
+
+// commit proposes a state transition and the session it starts. The caller holds mu.
+func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Step, file *command.FileMark) error {
+	id := task.NewID()
+	e := &command.StepTrigger{State: step.State, File: file, Reports: step.Reports}
+	e.State.Step = a.state.Step + 1
+	fail := func(err error) {
+		e.Session, e.State.Session, e.State.Problem = nil, a.state.Session, err.Error()
+		e.Reports = append(e.Reports, "trigger "+a.Name+" could not start a session: "+err.Error())
+	}
+	if step.Start != nil {
+		js, err := r.scheduler.Prepare(ctx, r.replica, id, futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(step.Start)},
+			futago.JobTrigger{Kind: a.Kind(), By: a.Name, Values: step.Start, Due: step.Due})
+		switch futago.CodeOf(err) {
+		case "":
+			e.Session, e.State.Session, e.State.Problem = &js, js.ID, ""
+		case futago.CodeInvalid, futago.CodeNotFound:
+			fail(err)
+		default: // database error
+			return err
+		}
+	}
+	err := r.env.Propose(ctx, r.replica, id, e)
+	if futago.CodeOf(err) == futago.CodeInvalid && e.Session != nil { // the session exceeds a limit
+		fail(err)
+		err = r.env.Propose(ctx, r.replica, task.NewID(), e)
+	}
+	if err == nil {
+		a.state = e.State
+	}
+	return err
+}

@@ -1,0 +1,102 @@
+package manager
+
+import (
+	"context"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/manager/internal/coordinator"
+	"github.com/futago/futago/manager/internal/scheduler"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/manager/internal/triggerrunner"
+	"github.com/futago/futago/raftfsm"
+)
+
+// leaderTask is work that only the leader does.
+type leaderTask struct {
+	// run is called in its own goroutine, once per leadership term, and returns when its
+	// context is done. It may briefly overlap with the previous term's call, and may start
+	// before the replica is available: see [task.Env.Loop].
+	run func(context.Context)
+	// onThirdMember also runs the task on a third member, which has no API and leads
+	// only until it can transfer leadership.
+	onThirdMember bool
+}
+
+// leaderTasks lists every leader task. To add one, add a line.
+func (m *Manager) leaderTasks(l *leadership) []leaderTask {
+	return []leaderTask{
+		{run: m.jobScheduler().Run, onThirdMember: true},
+		{run: l.triggers.Run, onThirdMember: true},
+		{run: l.groups.Run},
+		{run: m.tidyRuns, onThirdMember: true},
+	}
+}
+
+// leadership is one leadership term. A task needs a field here only if requests call it.
+type leadership struct {
+	cancel   context.CancelFunc
+	triggers *triggerrunner.Runner
+	groups   *coordinator.Coordinator // nil on a third member
+}
+
+// establishLeadership starts the leader tasks. Raft calls it and revokeLeadership
+// alternately from one goroutine, so neither may block.
+func (m *Manager) establishLeadership(term raftfsm.Reign) {
+	ctx, cancel := context.WithCancel(context.Background())
+	l := &leadership{cancel: cancel, triggers: triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)}
+	third := m.node.Member == futago.MemberW
+	if !third {
+		timers := m.cfg.Timing.Timers()
+		l.groups = coordinator.New(m.taskEnv(), coordinator.Options{
+			Term: term, TermEnded: ctx.Done(), Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading,
+			Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths },
+		})
+	}
+	m.leadership.Store(l)
+	for _, t := range m.leaderTasks(l) {
+		if !third || t.onThirdMember {
+			m.tasks.Go(func() { t.run(ctx) })
+		}
+	}
+	m.agents.Begin()
+}
+
+// revokeLeadership cancels the leader tasks. [Manager.Close] waits for them.
+func (m *Manager) revokeLeadership() {
+	if l := m.leadership.Swap(nil); l != nil {
+		l.cancel()
+	}
+	m.agents.End()
+}
+
+// taskEnv returns what background tasks need from this manager.
+func (m *Manager) taskEnv() task.Env {
+	return task.Env{
+		Member: m.node.Member, Log: m.log, Now: m.now, ProposeTimeout: proposeTimeout,
+		Replica: func() (*task.Replica, error) {
+			s, err := m.session()
+			if err != nil {
+				return nil, err
+			}
+			return s.replica, nil
+		},
+	}
+}
+
+func (m *Manager) jobScheduler() *scheduler.Scheduler { return scheduler.New(m.taskEnv(), m.sealGiven) }
+
+// triggerRunner returns nil unless this manager is the leader.
+func (m *Manager) triggerRunner() *triggerrunner.Runner {
+	if l := m.leadership.Load(); l != nil {
+		return l.triggers
+	}
+	return nil
+}
+
+// groupCoordinator returns nil unless this manager is the leader.
+func (m *Manager) groupCoordinator() *coordinator.Coordinator {
+	if l := m.leadership.Load(); l != nil {
+		return l.groups
+	}
+	return nil
+}
