@@ -72,6 +72,10 @@ linters:
       # in a transaction has that of the transaction.
       - path: (_test\.go$|^integration/)
         linters: [contextcheck]
+# Report everything: integration/lint.sh filters by file afterwards.
+issues:
+  max-issues-per-linter: 0
+  max-same-issues: 0
 formatters:
   enable: [gofumpt, goimports]
   settings:

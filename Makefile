@@ -11,7 +11,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 export DESTDIR PREFIX
 LDFLAGS := -s -w -X github.com/futago/futago/version.Build=$(VERSION)
 
-.PHONY: help build agent install uninstall image image-test demo lab test check fmt vet lint arch race short bench bench-agents bench-failover bench-groups bench-probes profile deps fuzz clean main-test jobs-test
+.PHONY: help build agent install uninstall image image-test demo lab test test-lab compat check fmt vet lint arch race short bench bench-agents bench-failover bench-groups bench-probes profile deps fuzz clean main-test jobs-test
 
 help: ## what there is to make
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
@@ -55,11 +55,17 @@ lab: build ## a cluster of three virtual machines, with Vagrant
 	vagrant up
 	packaging/lab.sh
 
-deps: ## the Debian packages that the tests use
+deps: ## the Debian packages that the lab tier uses
 	@integration/deps.sh
 
-test: deps build ## everything that proves this tree, bounded for CI
-	integration/test.sh
+test: ## the quick tier, which needs only Go and no root: PKGS="./manager ./store"
+	integration/test.sh quick $(PKGS)
+
+test-lab: deps build ## all other tests, as root: namespaces, real servers, virtual machines, model checks
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago integration/test.sh lab $(PKGS)
+
+compat: ## compare the Go API, REST API and command line with the first release
+	integration/compat.sh
 
 check: fmt vet lint race ## format, vet, lint, race tests with the architecture test
 
@@ -69,8 +75,8 @@ fmt: $(LINT)
 vet:
 	$(GO) vet ./...
 
-lint: $(LINT) ## golangci-lint with the rules of this house
-	$(LINT) run ./...
+lint: $(LINT) ## go build, go vet and golangci-lint on files added since the first release
+	integration/lint.sh $(LINT) $(PKGS)
 
 $(LINT):
 	GOBIN=$(CURDIR)/$(BIN) CGO_ENABLED=0 $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINT_VERSION)
@@ -78,7 +84,7 @@ $(LINT):
 race: deps ## the tests under the race detector, with the product's own processes: PKGS="./manager ./store"
 	integration/race.sh $(PKGS)
 
-short: ## the quick tests only
+short: ## the quick tier without its clusters
 	$(GO) test -short ./...
 
 main-test: build ## traps under faults: SEEDS=n FIRST=seed SECONDS=s JOBS=n

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -68,7 +69,7 @@ func TestSender_LeaderSilent(t *testing.T) {
 					t.Error("a batch that nobody answered is recorded")
 				}
 			case <-time.After(30 * time.Second):
-				t.Fatal("still waiting for the old leader")
+				tier.Missedf(t, "still waiting for the old leader")
 			}
 		})
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/health"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/probes/disk"
 	"github.com/futago/futago/probes/icmp"
 	"github.com/futago/futago/probes/link"
@@ -75,7 +76,7 @@ func TestChecker_RealHost(t *testing.T) {
 		case s := <-changes:
 			return s
 		case <-time.After(30 * time.Second):
-			t.Fatalf("nothing changes: %+v", h.Statuses())
+			tier.Missedf(t, "nothing changes: %+v", h.Statuses())
 			return futago.CheckStatus{}
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/net/websocket"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 // browser is a real one, steered over its debugging protocol.
@@ -30,6 +31,7 @@ type browser struct {
 // newBrowser starts a headless Chromium, or skips the test where there is none.
 func newBrowser(t *testing.T) *browser {
 	t.Helper()
+	tier.Lab(t)
 	path, err := exec.LookPath("chromium")
 	if err != nil {
 		t.Skip("no chromium here")

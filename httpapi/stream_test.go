@@ -23,6 +23,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/account"
+	"github.com/futago/futago/internal/tier"
 )
 
 const streamURL = "/api/v1/events/stream"
@@ -241,7 +242,7 @@ func waitFor(t *testing.T, what string, ok func() bool) {
 	deadline := time.Now().Add(10 * time.Second)
 	for !ok() {
 		if time.Now().After(deadline) {
-			t.Fatalf("no %s within ten seconds", what)
+			tier.Missedf(t, "no %s within ten seconds", what)
 		}
 		time.Sleep(5 * time.Millisecond)
 	}
@@ -315,7 +316,7 @@ func wantEnd(t *testing.T, done <-chan struct{}) {
 	select {
 	case <-done:
 	case <-time.After(time.Minute):
-		t.Fatal("the stream goes on")
+		tier.Missedf(t, "the stream goes on")
 	}
 }
 

@@ -91,7 +91,7 @@ func TestAgents_Outage(t *testing.T) {
 // reported waits for an event of the cluster itself with a text.
 func (f *fleet) reported(text string) {
 	f.t.Helper()
-	f.Await(30*time.Second, "an event: "+text, func() error {
+	f.require(30*time.Second, "an event: "+text, func() error {
 		for e, err := range f.Events(f.leads()) {
 			if err != nil {
 				return err

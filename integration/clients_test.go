@@ -24,6 +24,7 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/realclient"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/tier"
 )
 
 // The programs that send traps in real life, to both managers.
@@ -108,6 +109,7 @@ func (s *site) both(text string, kind futago.Kind, tr futago.Transport) futago.E
 }
 
 func TestClients_EachToBothManagers(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := clientSite(t)
 	name, err := os.Hostname()
@@ -195,6 +197,7 @@ func checkSNMP(t *testing.T, client string, x futago.Trap, from, text string) {
 
 // One rsyslogd that forwards all to both managers, as it is set up in real life.
 func TestClients_RsyslogForwardsToBoth(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	i := slices.IndexFunc(realclient.All(), func(c realclient.Client) bool { return c.Name == "rsyslog-udp" })
 	if err := realclient.All()[i].Installed(); err != nil {
@@ -223,6 +226,7 @@ func TestClients_RsyslogForwardsToBoth(t *testing.T) {
 // What a forwarder with a queue has while a manager is dead comes when it is
 // back, and pairs with what the other one has recorded.
 func TestClients_RsyslogCatchesUp(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	i := slices.IndexFunc(realclient.All(), func(c realclient.Client) bool { return c.Name == "rsyslog-tcp" })
 	if err := realclient.All()[i].Installed(); err != nil {
@@ -268,6 +272,7 @@ func encoded(t *testing.T, e encoding.Encoding, text string) string {
 }
 
 func TestClients_Japanese(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := clientSite(t)
 	names := map[string]bool{"logger-udp-3164": true, "logger-tcp-octets": true, "snmptrap-v2c": true}
@@ -372,6 +377,7 @@ func (s *site) curls(want int, host, body string, args ...string) (c curled) {
 }
 
 func TestClients_CustomTrapAnswers(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	if _, err := os.Stat("/usr/bin/curl"); err != nil {
 		t.Skip(err)

@@ -6,7 +6,7 @@
 set -euo pipefail
 declare -A need=(
 	[ip]=iproute2 [nft]=nftables [snmptrap]=snmp [snmptrapd]=snmptrapd [rsyslogd]=rsyslog [logger]=bsdutils [curl]=curl
-	[mkfs.ext4]=e2fsprogs [smbd]=samba [qemu-system-x86_64]=qemu-system-x86
+	[mkfs.ext4]=e2fsprogs [mkfs.btrfs]=btrfs-progs [smbd]=samba [qemu-system-x86_64]=qemu-system-x86
 	[chromium]=chromium [keepalived]=keepalived [systemd-analyze]=systemd [systemd-nspawn]=systemd-container
 	[ssh]=openssh-client
 	[rpcbind]=rpcbind [ganesha.nfsd]=nfs-ganesha [shellcheck]=shellcheck [monit]=monit

@@ -153,7 +153,7 @@ func (f *fleet) session(id string) (s futago.SessionDetail) {
 // ended waits until a session has ended.
 func (f *fleet) ended(id string, limit time.Duration) (s futago.SessionDetail) {
 	f.t.Helper()
-	f.Await(limit, "the end of session "+id, func() error {
+	f.require(limit, "the end of session "+id, func() error {
 		if s = f.session(id); s.Whole.State != futago.JobEnded {
 			return fmt.Errorf("it waits for %+v", waits(s.Whole))
 		}

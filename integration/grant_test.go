@@ -29,7 +29,7 @@ func TestControl_MissingGrantRule_IsSeen(t *testing.T) {
 				f.Enrol(h, func(c *config.Agent) { c.Facilities, c.Hold = []futago.FacilityID{"X"}, futago.Duration(time.Second) }, "X")
 				f.start(h)
 			}
-			f.Await(time.Minute, "a word on the two agents", func() error {
+			f.require(time.Minute, "a word on the two agents", func() error {
 				for h, other := range map[string]string{"e1": "e2", "e2": "e1"} {
 					if a := f.agents()[h]; !strings.Contains(a.Problem, "agent "+other+" serves X, too") {
 						return fmt.Errorf("%s serves %v: %q", h, a.Serves, a.Problem)

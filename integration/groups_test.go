@@ -21,6 +21,7 @@ import (
 	"github.com/futago/futago/integration/nfs"
 	"github.com/futago/futago/integration/samba"
 	"github.com/futago/futago/integration/sampler"
+	"github.com/futago/futago/internal/tier"
 )
 
 var (
@@ -169,6 +170,7 @@ func TestGroupsUnderFaults(t *testing.T) {
 // newSamba has a client use a share in a group.
 func newSamba(t *testing.T) *service {
 	t.Helper()
+	tier.Lab(t)
 	if err := samba.Missing(); err != nil {
 		t.Skip(err)
 	}
@@ -188,6 +190,7 @@ func newSamba(t *testing.T) *service {
 // newNFS has a client use an exported directory in a group.
 func newNFS(t *testing.T, prepare ...func(*service)) *service {
 	t.Helper()
+	tier.Lab(t)
 	if err := nfs.Missing(); err != nil {
 		t.Skip(err)
 	}
@@ -203,6 +206,7 @@ func newNFS(t *testing.T, prepare ...func(*service)) *service {
 // should be, and mends everything. It returns the longest time without service.
 func (s *service) suffer(f serviceFault) time.Duration {
 	s.t.Helper()
+	defer s.auditIfLate()
 	host := s.runs(s.leads(), "", time.Minute)
 	s.serves(time.Now(), 10*time.Second)
 	notices := func() {}
@@ -227,7 +231,7 @@ func (s *service) suffer(f serviceFault) time.Duration {
 	} else {
 		asked = s.leads()
 	}
-	s.Await(20*time.Second, f.name+": people are told "+f.cause, func() error {
+	s.require(20*time.Second, f.name+": people are told "+f.cause, func() error {
 		why, err := s.why(asked)
 		why = slices.DeleteFunc(why, func(line string) bool { return slices.Contains(before, line) })
 		if f.cause == "" || slices.ContainsFunc(why, regexp.MustCompile(f.cause).MatchString) {
@@ -242,7 +246,7 @@ func (s *service) suffer(f serviceFault) time.Duration {
 	out := to.Sub(from).Round(time.Millisecond)
 	s.t.Logf("%s on %s: no service for %s", f.name, host, out)
 	if out > f.within {
-		s.t.Errorf("%s: no service for %s, and it should be %s at most", f.name, out, f.within)
+		tier.Latef(s.t, "%s: no service for %s, and it should be %s at most", f.name, out, f.within)
 	}
 	s.must(undo())
 	s.AwaitFull(time.Minute)

@@ -91,7 +91,7 @@ func TestIsolation_CutBetweenManagers(t *testing.T) {
 	}
 	s.must(s.Lab.Heal("a", "b"))
 	kept, lost := "", ""
-	s.Await(20*time.Second, "one of them stops", func() error {
+	s.require(20*time.Second, "one of them stops", func() error {
 		for _, h := range []string{"a", "b"} {
 			st, err := s.Status(h)
 			if err != nil {

@@ -25,7 +25,7 @@ type sum struct{ Count, Copies, A, B uint64 }
 // expected, in this order.
 func (s *site) sums(text string, want ...sum) {
 	s.t.Helper()
-	s.Await(15*time.Second, fmt.Sprintf("the events of %q", text), func() error {
+	s.require(15*time.Second, fmt.Sprintf("the events of %q", text), func() error {
 		for _, host := range []string{"a", "b"} {
 			found, err := s.with(host, text)
 			if err != nil {

@@ -71,7 +71,7 @@ func TestOperator_RecordDamaged(t *testing.T) {
 	b[len(b)/2] ^= 1
 	s.must(os.WriteFile(s.record(), b, 0o600))
 	s.start("w")
-	s.Await(15*time.Second, "the witness names the file", func() error { // when it is asked for the record
+	s.require(15*time.Second, "the witness names the file", func() error { // when it is asked for the record
 		if log := s.Process("w").Log(); !strings.Contains(log, s.record()) {
 			return errors.New(log)
 		}
@@ -159,7 +159,7 @@ func TestOperator_OnlyHolderGone(t *testing.T) {
 	s.stop(other)
 	t.Log(s.run(other, "seize", "--yes", "--dir", s.Path(other)))
 	s.start(other)
-	s.Await(20*time.Second, other+" reads", func() error {
+	s.require(20*time.Second, other+" reads", func() error {
 		got, err := s.strong(other)
 		if err == nil && got != value {
 			t.Fatalf("reads %s, written was %s", got, value)

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/tier"
 )
 
 // phases are those of a job's life. Each has its own host, where it is reached, and held by
@@ -204,7 +205,7 @@ func TestJobs_EachPhase(t *testing.T) {
 // well, another one is started again. It returns how often that was.
 func (f *fleet) settle(session string) (asked int) {
 	f.t.Helper()
-	f.Await(time.Minute, "the end of session "+session, func() error {
+	f.require(time.Minute, "the end of session "+session, func() error {
 		s := f.session(session)
 		if s.Whole.State == futago.JobEnded {
 			return nil
@@ -244,7 +245,7 @@ func (f *fleet) await(there func() bool) {
 	f.t.Helper()
 	for deadline := time.Now().Add(30 * time.Second); !there(); time.Sleep(200 * time.Microsecond) {
 		if time.Now().After(deadline) {
-			f.t.Fatal("the moment does not come")
+			tier.Missedf(f.t, "the moment does not come")
 		}
 	}
 }

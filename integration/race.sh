@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests under the race detector: of the packages that are named, or of all. A race that any process
-# reports is a failure, also when the test in which it showed has passed. So is a test that fails
-# twice, the second time alone.
+# reports is a failure, also when the test in which it showed has passed. Only a test that
+# missed a deadline is rerun.
 #
 # The tests of the whole, which are run for all packages or for ./integration, have the product's own
 # processes built with the detector. Those run that together use each part of the product. Left out are
@@ -28,18 +28,20 @@ for p in "${packages[@]}"; do
 	case $p in */integration) own=("$p") ;; *) tests+=("$p") ;; esac
 done
 CGO_ENABLED=0 go build -o "$work/" ./integration/cmd/testreport || exit 1
+export FUTAGO_TEST_RERUN=yes
 [ ${#tests[@]} -eq 0 ] || run -p 2 -parallel 2 -skip "$machines" "${tests[@]}" >"$work/first"
 if [ ${#own[@]} -gt 0 ]; then
 	go build -race "${plain[@]}" -o "$work/" ./cmd/futago ./cmd/futago-agent || exit 1
 	export FUTAGO_BIN=$work/futago FUTAGO_AGENT_BIN=$work/futago-agent
 	run -parallel 2 -run "$whole" "${own[@]}" -seeds 1 >>"$work/first"
 fi
+unset FUTAGO_TEST_RERUN
 while read -r package pattern && [ $SECONDS -lt "$limit" ]; do
-	[ "$package $pattern" != "${own[0]-} ." ] || pattern=$whole
 	run -count=1 -skip "$machines" -run "$pattern" "$package" >>"$work/again"
 done < <("$work/testreport" -again "$work/first")
 reports=("$work/first")
 [ ! -s "$work/again" ] || reports+=("$work/again")
+cat "${reports[@]}" | "$work/testreport" -follow
 "$work/testreport" "${reports[@]}"
 code=$?
 cat "$work"/race.* 2>/dev/null

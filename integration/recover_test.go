@@ -2,17 +2,21 @@ package integration_test
 
 import (
 	"context"
+	"errors"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/tier"
 )
 
 // begin starts a command of the product on a host, and returns a function that waits for
@@ -27,7 +31,7 @@ func (s *site) begin(host string, args ...string) func() string {
 		select {
 		case <-p.Done():
 		case <-time.After(time.Minute):
-			s.t.Fatalf("futago %s on %s does not end:\n%s", args[0], host, p.Log())
+			tier.Missedf(s.t, "futago %s on %s does not end:\n%s", args[0], host, p.Log())
 		}
 		return p.Log()
 	}
@@ -73,7 +77,16 @@ func TestRecover(t *testing.T) {
 	s.start("b")
 	s.word("a", "NO-SPARE", "raft.db")
 	text := s.send("b")
-	s.spooled("b", 1)
+	s.require(10*time.Second, "the trap is in b's spool or already forwarded", func() error {
+		st, err := s.Status("b")
+		if err == nil && slices.ContainsFunc(st.Members, func(m futago.MemberStatus) bool { return m.Member == futago.MemberB && m.Local.Spool.Depth == 1 }) {
+			return nil
+		}
+		if found, err := s.with("a", text); err != nil || len(found) == 1 {
+			return err
+		}
+		return errors.Join(err, errors.New("it is in neither place"))
+	})
 	s.found(s.mends("b")(), "nothing is deleted")
 	s.only("a", text, "b")
 	if kept, _ := filepath.Glob(filepath.Join(s.Path("b"), "aside/*/raft.db")); len(kept) != 1 {

@@ -36,7 +36,7 @@ func TestOperator_TwoHistories(t *testing.T) {
 	s.start(lost)
 	s.Ready(lost)
 	unrecorded := s.send(lost)
-	s.Await(10*time.Second, "the trap in the spool of "+lost, func() error {
+	s.require(10*time.Second, "the trap in the spool of "+lost, func() error {
 		l, err := s.local(lost)
 		if err == nil && l.Spool.Appended != 1 {
 			err = fmt.Errorf("%+v", l.Spool)

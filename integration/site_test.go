@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/tier"
 )
 
 // site is a cluster with an operator and a device: what the tests of single
@@ -61,6 +62,13 @@ func newSite(t *testing.T, o rig.Options) *site {
 	return s
 }
 
+// require is [rig.Rig.Await] for data and explanations: a timeout is a violated
+// invariant, so the test is not rerun.
+func (s *site) require(limit time.Duration, what string, f func() error) {
+	s.t.Helper()
+	s.Await(limit, what, func() error { return tier.Violation(f()) })
+}
+
 // leads waits until the managers asked agree on a leader and names it.
 func (s *site) leads(ask ...string) (leader string) {
 	s.t.Helper()
@@ -74,7 +82,10 @@ func (s *site) leads(ask ...string) (leader string) {
 			if err != nil {
 				return err
 			}
-			if st.Leader == "" || leader != "" && string(st.Leader) != leader {
+			if st.Leader != "" && leader != "" && string(st.Leader) != leader {
+				return tier.Violation(fmt.Errorf("%s names leader %q, another member %q", h, st.Leader, leader))
+			}
+			if st.Leader == "" {
 				return fmt.Errorf("%s names leader %q: %s", h, st.Leader, strings.Join(st.Findings, "; "))
 			}
 			leader = string(st.Leader)
@@ -130,12 +141,15 @@ func (s *site) word(host string, want futago.Redundancy, findings ...string) {
 			return err
 		}
 		all := strings.Join(st.Findings, "; ")
+		if st.Redundancy != want && (st.Redundancy == futago.RedundancyFull || st.Equality.State == "different") {
+			return tier.Violation(fmt.Errorf("it says %s: %s", st.Redundancy, all))
+		}
 		if st.Redundancy != want {
 			return fmt.Errorf("it says %s: %s", st.Redundancy, all)
 		}
 		for _, f := range findings {
 			if !strings.Contains(all, f) {
-				return fmt.Errorf("no finding has %q: %s", f, all)
+				return tier.Violation(fmt.Errorf("no finding has %q: %s", f, all))
 			}
 		}
 		return nil
@@ -186,7 +200,7 @@ func (s *site) with(host, text string) (found []futago.Event, err error) {
 // each of the managers named and by no other, and returns the event.
 func (s *site) only(host, text string, receivers ...string) (e futago.Event) {
 	s.t.Helper()
-	s.Await(20*time.Second, fmt.Sprintf("%q once on %s, received by %v", text, host, receivers), func() error {
+	s.require(20*time.Second, fmt.Sprintf("%q once on %s, received by %v", text, host, receivers), func() error {
 		found, err := s.with(host, text)
 		if err != nil {
 			return err
@@ -211,7 +225,7 @@ func (s *site) only(host, text string, receivers ...string) (e futago.Event) {
 // spooled waits until a manager keeps so many traps that are not recorded.
 func (s *site) spooled(host string, want uint64) {
 	s.t.Helper()
-	s.Await(10*time.Second, fmt.Sprintf("%d traps in the spool of %s", want, host), func() error {
+	s.require(10*time.Second, fmt.Sprintf("%d traps in the spool of %s", want, host), func() error {
 		st, err := s.Status(host)
 		if err != nil {
 			return err
@@ -323,7 +337,7 @@ func (s *site) oneGoesOn(limit time.Duration) (on, off, value string) {
 		}
 	}
 	if n < enough {
-		s.t.Fatalf("neither side goes on: %d writes in %s, the last at %q", n, limit, on)
+		tier.Missedf(s.t, "neither side goes on: %d writes in %s, the last at %q", n, limit, on)
 	}
 	return on, off, value
 }
@@ -345,6 +359,9 @@ func (s *site) start(hosts ...string) {
 
 func (s *site) must(err error) {
 	s.t.Helper()
+	if errors.Is(err, context.DeadlineExceeded) {
+		tier.Expired(s.t, "request", err)
+	}
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -10,9 +10,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/realclient"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestClients_SNMPLevels(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	i := slices.IndexFunc(realclient.All(), func(c realclient.Client) bool { return c.Tool == "snmptrap" })
 	if err := realclient.All()[i].Installed(); err != nil {
@@ -96,6 +98,7 @@ func (s *site) plainUsers(users ...realclient.User) {
 // An inform is answered after its event is committed and not before; repeated
 // meanwhile, it is one event.
 func TestClients_InformWaitsForTheCommit(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	i := slices.IndexFunc(realclient.All(), func(c realclient.Client) bool { return c.Tool == "snmpinform" })
 	if err := realclient.All()[i].Installed(); err != nil {
@@ -134,7 +137,7 @@ func TestClients_InformWaitsForTheCommit(t *testing.T) {
 		case err := <-answered:
 			s.must(err)
 		case <-time.After(20 * time.Second):
-			t.Fatal("no answer after the link was healed")
+			tier.Missedf(t, "no answer after the link was healed")
 		}
 	}
 	for _, version := range versions {

@@ -1,34 +1,75 @@
 #!/usr/bin/env bash
-# All tests, once. Closes with one line that counts them. A skip is shown with
-# its reason; on CI, or as root, a skip for want of a tool or a privilege that
-# this machine has is a failure.
-#
-# Many tests run whole clusters whose time-outs are a fifth of a second, and a machine
-# that others use as well upsets one now and then. So what fails runs once more, alone.
-# What passes then is named as unsteady, with what it said: a fault all the same, of
-# the test or of the product, but not of the change under test.
+# Runs one tier of tests: test.sh quick|lab [PACKAGE...]. Without arguments, both.
+# The quick tier starts every test, and lab tests skip with a marker. The lab tier
+# runs exactly those. Only missed deadlines are rerun. See docs/testing.md.
 set -uo pipefail
-cd "$(dirname "$0")/.."
-out=$(mktemp) again=$(mktemp)
-trap 'rm -f "$out" "$again"' EXIT
-export FUTAGO_BIN=$PWD/bin/futago
-# Seconds for all tests: what hangs is ended, and named, before CI ends this script.
-limit=2400
-left() { echo $((SECONDS < limit - 60 ? limit - SECONDS : 60))s; }
-# Those that use the whole machine run alone, the others two at a time. The longest of these
-# come first, so that none is left over at the end.
-alone='/(integration|integration/failover|packaging)$'
-long='./raftfsm/thirdvote/model ./manager ./cmd/futago ./groups/template ./raftfsm/thirdvote ./httpapi'
-go test -p 2 -timeout 15m -json $long $(go list ./... | grep -Ev "$alone") >"$out"
-# One cluster alone mostly waits for time-outs; three at a time keep two slow cores busy.
-go test -p 1 -parallel 3 -timeout "$(left)" -json $(go list ./... | grep -E "$alone") >>"$out"
-report=$(mktemp -d)/testreport
-go build -o "$report" ./integration/cmd/testreport || exit 1
-while read -r package pattern && [ $SECONDS -lt $limit ]; do
-	go test -p 1 -count=1 -timeout "$(left)" -json -run "$pattern" "$package" >>"$again" </dev/null
-done < <("$report" -again "$out")
-if [ -s "$again" ]; then
-	"$report" "$out" "$again"
+cd "$(dirname "$0")/.." || exit
+case ${1-} in
+quick) limit=${TEST_LIMIT:-1200} ;;
+lab) limit=${TEST_LIMIT:-2400} ;;
+'') integration/test.sh quick && exec integration/test.sh lab || exit ;;
+*) echo "usage: $0 quick|lab [PACKAGE...]" >&2 && exit 2 ;;
+esac
+tier=$1
+shift
+logs=build/test/$tier quick=build/test/quick report=build/test/testreport
+export PATH=$PATH:/usr/sbin:/sbin
+# Slow packages start first, so that none runs alone at the end.
+[ $# -gt 0 ] || set -- ./manager ./raftfsm/thirdvote/model ./cmd/futago ./groups/template ./groups/host ./raftfsm/thirdvote ./httpapi ./...
+# These use the whole machine, so the lab tier runs them one at a time.
+alone='^[^ ]*/(integration|integration/failover|integration/upgrade|packaging) '
+
+# run LOG ARG... runs go test. A hung test times out, and is named, before CI stops this script.
+run() {
+	local log=$logs/$1.json
+	shift
+	go test -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
+		tee -a "$log" | "$report" -follow || touch "$logs/failed"
+}
+
+run_lab() {
+	local package pattern
+	while read -r package pattern; do
+		[ "$(jobs -rp | wc -l)" -lt 2 ] || wait -n
+		run "part-${package//\//-}" -run "$pattern" "$package" &
+	done < <(grep -Ev "$alone" "$logs/plan")
+	wait
+	# One cluster mostly waits for timeouts; three keep two cores busy.
+	while read -r package pattern; do
+		run part-alone -parallel 3 -run "$pattern" "$package"
+	done < <(grep -E "$alone" "$logs/plan")
+	cat "$logs"/part-*.json >"$logs/tests.json" && rm "$logs"/part-*.json
+}
+
+sources=$({
+	echo "$@"
+	find . -path ./build -prune -o -type f \( -name '*.go' -o -name '*.txtar' \) -print0 | sort -z | xargs -0 sha256sum
+} | sha256sum)
+rm -rf "$logs" && mkdir -p "$logs" && touch "$logs/rerun.json" || exit
+go build -o "$report" ./integration/cmd/testreport || exit
+export FUTAGO_TEST_TIER=$tier FUTAGO_RIG_LOGS=${FUTAGO_RIG_LOGS:-$PWD/$logs}
+checks=()
+if [ "$tier" = quick ]; then
+	FUTAGO_TEST_RERUN=yes run tests -p 2 "$@"
 else
-	"$report" "$out"
+	if [ "$(cat $quick/sources 2>/dev/null)" != "$sources" ]; then
+		echo "running the quick tier first, to find the lab tests"
+		integration/test.sh quick "$@" || touch "$logs/failed"
+		SECONDS=0
+	fi
+	cat $quick/tests.json $quick/rerun.json >"$logs/quick.json" && "$report" -lab "$logs/quick.json" >"$logs/plan" || exit
+	if ! [ -s "$logs/plan" ]; then
+		echo "these packages have no lab tests"
+		exec test ! -e "$logs/failed"
+	fi
+	checks=(-quick "$logs/quick.json")
+	FUTAGO_TEST_RERUN=yes run_lab
 fi
+while read -r package pattern && [ $SECONDS -lt "$limit" ]; do
+	FUTAGO_TEST_RERUN='' run rerun -run "$pattern" "$package"
+done < <("$report" -again "$logs/tests.json")
+echo
+"$report" "${checks[@]}" "$logs/tests.json" "$logs/rerun.json" || touch "$logs/failed"
+echo "$tier tier: $SECONDS s, logs in $logs"
+# A failed run may have stopped before it reached every lab test.
+[ ! -e "$logs/failed" ] && echo "$sources" >"$logs/sources"

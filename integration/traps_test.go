@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/tier"
 )
 
 var (
@@ -155,7 +156,7 @@ func (x *trial) run(length time.Duration, harm func(ctx context.Context)) {
 	var sendErr error
 	wg.Go(func() { sendErr = x.g.Run(x.t.Context()) })
 	x.h.start(ctx, &wg)
-	harm(ctx)
+	tier.Strict(x.t, func() { harm(ctx) }) // a rerun would discard this history unaudited
 	wg.Wait()
 	if sendErr != nil {
 		x.t.Fatal(sendErr)

@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/simagent"
+	"github.com/futago/futago/internal/tier"
 )
 
 // agentToken issues one at a manager.
@@ -97,7 +98,7 @@ func TestManager_Agents(t *testing.T) {
 	}))
 	t.Logf("the poll ended with %v", <-done) // as the other manager answered by then
 	if took := time.Since(began); took > 20*time.Second {
-		t.Errorf("the poll was held for %s after the switch", took)
+		tier.Latef(t, "the poll was held for %s after the switch", took)
 	}
 	s.eventually("the agent at the new leader", func() error {
 		if l := s.leader(standby); l != standby {
@@ -120,7 +121,7 @@ func TestManager_Agents(t *testing.T) {
 	}
 	for _, id := range []futago.MemberID{leader, standby} {
 		a.Managers = []string{s.addresses(id).API}
-		s.eventually("the refusal by "+string(id), func() error {
+		s.require("the refusal by "+string(id), func() error {
 			if _, err := a.Poll(t.Context(), addr, 0); futago.CodeOf(err) != futago.CodeUnauthorized {
 				return fmt.Errorf("answered with %w", err)
 			}

@@ -162,7 +162,7 @@ func TestManager_Restore(t *testing.T) {
 	s.send("afterwards", futago.MemberA, futago.MemberB)
 	e := s.recorded(futago.MemberB, "afterwards")
 	if len(e.Receipts) != 2 {
-		s.eventually("both receipts", func() error {
+		s.require("both receipts", func() error {
 			if e = s.recorded(futago.MemberB, "afterwards"); len(e.Receipts) != 2 {
 				return fmt.Errorf("receipts %+v", e.Receipts)
 			}
@@ -193,7 +193,7 @@ func TestRestore_Refuses(t *testing.T) {
 	s := newSite(t, cluster.ThirdVoteRegister)
 	s.start(futago.MemberA)
 	s.leader(futago.MemberA)
-	s.eventually("an event", func() error { return s.custom(futago.MemberA, "x") })
+	s.require("an event", func() error { return s.custom(futago.MemberA, "x") })
 	other := newSite(t, cluster.ThirdVoteRegister)
 	file, bare := s.backup(futago.MemberA, passphrase), s.backup(futago.MemberA, "")
 	for name, c := range map[string]struct {

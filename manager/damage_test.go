@@ -172,7 +172,7 @@ func TestManager_DamagedEvent(t *testing.T) {
 	s.mustStop(futago.MemberB)
 	scar(t, filepath.Join(s.dir(futago.MemberB), "state.db"), mark)
 	s.start(futago.MemberB)
-	s.eventually("b reads its history again", func() error {
+	s.require("b reads its history again", func() error {
 		return s.client(futago.MemberB, func(c *client.Client) error {
 			var got futago.Event
 			err := c.Get(t.Context(), client.EventsPath+"/"+strconv.FormatUint(e.ID, 10), nil, &got)

@@ -115,7 +115,7 @@ func TestFollowRun_OverASwitch(t *testing.T) {
 		t.Helper()
 		for id, h := range readers {
 			from := h.length.Load()
-			s.eventually(fmt.Sprintf("output %s at manager %s", what, id), func() error {
+			s.require(fmt.Sprintf("output %s at manager %s", what, id), func() error {
 				if h.length.Load() > from {
 					return nil
 				}

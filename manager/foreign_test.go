@@ -24,7 +24,7 @@ func TestManager_AnotherCluster(t *testing.T) {
 	s.awaitWord(futago.MemberB, futago.RedundancyNoSpare, "manager a does not answer", "is not of this cluster")
 	for name, log := range map[string]*logBuffer{"b": s.running[futago.MemberB].log, "the other cluster's a": r.log} {
 		want := map[bool]string{true: "is not of this cluster", false: "member link refused"}[name == "b"]
-		s.eventually(name+" writes it down", func() error {
+		s.require(name+" writes it down", func() error {
 			if !strings.Contains(log.String(), want) {
 				return fmt.Errorf("no %q in the log", want)
 			}

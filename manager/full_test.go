@@ -21,11 +21,13 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/tier"
 )
 
 // smallDisk puts a member's data directory on a file system of its own.
 func (s *site) smallDisk(id futago.MemberID, megabytes int) {
 	s.t.Helper()
+	tier.Lab(s.t)
 	s.must(os.MkdirAll(s.dir(id), 0o700))
 	err := unix.Mount("tmpfs", s.dir(id), "tmpfs", 0, fmt.Sprintf("size=%dm,mode=0700", megabytes))
 	if errors.Is(err, unix.EPERM) {
@@ -117,7 +119,7 @@ func TestManager_DiskNearlyFull(t *testing.T) {
 	s.recorded(futago.MemberA, "kept in the spool")
 	s.recorded(futago.MemberB, "k=meanwhile")
 	// The stop itself is in the history of both.
-	s.eventually("the report of the stop", func() error {
+	s.require("the report of the stop", func() error {
 		return s.client(futago.MemberA, func(c *client.Client) error {
 			p, err := c.Events(t.Context(), futago.EventQuery{Kinds: []futago.Kind{futago.KindInternal}})
 			for _, e := range p.Events {
@@ -195,7 +197,7 @@ func TestManager_DiskFull(t *testing.T) {
 	acknowledged["after"] = true
 	t.Logf("%d traps were acknowledged", len(acknowledged))
 	for _, id := range []futago.MemberID{futago.MemberA, futago.MemberB} {
-		s.eventually(fmt.Sprintf("everything acknowledged is on %s", id), func() error { return s.holdsAll(id, acknowledged) })
+		s.require(fmt.Sprintf("everything acknowledged is on %s", id), func() error { return s.holdsAll(id, acknowledged) })
 	}
 }
 

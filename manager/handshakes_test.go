@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/futago/futago/internal/tier"
 )
 
 // TestHandshakes: clients that say nothing, little or nonsense keep nobody from a turn.
@@ -57,7 +59,7 @@ func TestHandshakes(t *testing.T) {
 	clients.Wait()
 	for end := time.Now().Add(10 * time.Second); len(h.turns) > 0; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("%d turns are taken still", len(h.turns))
+			tier.Missedf(t, "%d turns are taken still", len(h.turns))
 		}
 	}
 }

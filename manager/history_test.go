@@ -22,7 +22,7 @@ func TestManager_Switches(t *testing.T) {
 	want := futago.Switch{Term: 9000, From: "a", To: "b", At: at, Cause: futago.CauseDied, Elect: futago.Duration(90 * time.Millisecond)}
 	recorded := func(id futago.MemberID, want futago.Switch) {
 		t.Helper()
-		s.eventually("the switch is recorded", func() error {
+		s.require("the switch is recorded", func() error {
 			return s.client(id, func(c *client.Client) error {
 				list, err := c.Switches(t.Context(), 0, 1)
 				if d := cmp.Diff([]futago.Switch{want}, list); err == nil && d != "" {
@@ -48,7 +48,7 @@ func TestManager_Switches(t *testing.T) {
 		}
 		return nil
 	}))
-	s.eventually("the forecast is made of what was measured", func() error {
+	s.require("the forecast is made of what was measured", func() error {
 		return s.client(standby, func(c *client.Client) error {
 			f, err := c.WhatIf(t.Context())
 			o, ok := f.Outcome(futago.Fault{Part: futago.PartProcess, Member: standby.Peer()})

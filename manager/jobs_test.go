@@ -128,7 +128,7 @@ func TestSessions_OverASwitch(t *testing.T) {
 		t.Errorf("ran %v", ran)
 	}
 	var p futago.SessionPage
-	s.eventually("the standby knows the end", func() error {
+	s.require("the standby knows the end", func() error {
 		return s.client(leader.Peer(), func(c *client.Client) (err error) {
 			if p, err = c.Sessions(ctx, futago.SessionQuery{}); err == nil && (len(p.Sessions) != 2 || p.Sessions[1].Whole.State != futago.JobEnded) {
 				err = fmt.Errorf("%+v", p)

@@ -59,7 +59,7 @@ func TestManager_NewerEntry(t *testing.T) {
 	}
 	s.awaitWord(futago.MemberA, futago.RedundancyStoppedSafe, "install Futago 9.9.0")
 	s.send("after", futago.MemberA)
-	s.eventually("the trap is in a's spool", func() error {
+	s.require("the trap is in a's spool", func() error {
 		if ms, err := s.self(futago.MemberA); err != nil || ms.Local.Spool.Depth == 0 {
 			return errNotYet
 		}

@@ -51,7 +51,7 @@ func TestManager_Repository(t *testing.T) {
 	s.must(s.putNode(futago.MemberB, futago.Node{ID: "sender", Platform: futago.PlatformLinux, HostNames: []string{"host"}}))
 	s.must(s.put(futago.MemberB, "/api/v1/scopes/S", futago.Scope{ID: "S", Nodes: []futago.FacilityID{"sender", "n1"}}))
 	for _, id := range []futago.MemberID{futago.MemberA, futago.MemberB} {
-		s.eventually(fmt.Sprintf("manager %s knows the nodes and what is from them", id), func() error {
+		s.require(fmt.Sprintf("manager %s knows the nodes and what is from them", id), func() error {
 			return s.client(id, func(c *client.Client) error {
 				var nodes []httpapi.NodeView
 				if err := c.Get(t.Context(), "/api/v1/nodes", nil, &nodes); err != nil || len(nodes) != 2*each+1 {

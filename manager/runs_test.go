@@ -226,7 +226,7 @@ func TestRuns_OverASwitch(t *testing.T) {
 
 	s.must(s.client(leader, func(c *client.Client) error { return c.Do(ctx, http.MethodPost, "/api/v1/switch", newKey(), nil, nil) }))
 	leader = leader.Peer()
-	s.eventually("the other manager leads and knows the rest", func() error {
+	s.require("the other manager leads and knows the rest", func() error {
 		list, err := s.orders(leader).Topics(ctx, []futago.FacilityID{"web1", "web2"})
 		if err == nil && (len(list) != 1 || list[0].Run.Run != batch+":web2") {
 			err = fmt.Errorf("topics %+v", list)

@@ -27,6 +27,7 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/controller"
 	"github.com/futago/futago/integration/room"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/httpregister"
@@ -151,6 +152,9 @@ func (s *site) pair() {
 
 func (s *site) must(err error) {
 	s.t.Helper()
+	if errors.Is(err, context.DeadlineExceeded) {
+		tier.Expired(s.t, "request", err)
+	}
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -240,7 +244,7 @@ func (s *site) stop(id futago.MemberID) (*running, error) {
 		}
 		return r, err
 	case <-time.After(30 * time.Second):
-		s.t.Fatalf("manager %s does not end\n%s", id, r.log)
+		tier.Missedf(s.t, "manager %s does not end\n%s", id, r.log)
 		return r, nil
 	}
 }
@@ -298,10 +302,17 @@ func (s *site) eventually(what string, f func() error) {
 			return
 		}
 		if time.Now().After(deadline) {
-			s.t.Fatalf("%s: %v", what, err)
+			tier.Expired(s.t, what, err)
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
+}
+
+// require is eventually for data and explanations: a timeout is a violated
+// invariant, so the test is not rerun.
+func (s *site) require(what string, f func() error) {
+	s.t.Helper()
+	s.eventually(what, func() error { return tier.Violation(f()) })
 }
 
 // awaitWord waits until a manager reports the redundancy word, and a finding
@@ -313,12 +324,15 @@ func (s *site) awaitWord(id futago.MemberID, want futago.Redundancy, findings ..
 			return err
 		}
 		all := strings.Join(st.Findings, "\n")
+		if st.Redundancy != want && (st.Redundancy == futago.RedundancyFull || st.Equality.State == "different") {
+			return tier.Violation(fmt.Errorf("it is %s: %s", st.Redundancy, all))
+		}
 		if st.Redundancy != want {
 			return fmt.Errorf("it is %s: %s", st.Redundancy, all)
 		}
 		for _, f := range findings {
 			if !strings.Contains(all, f) {
-				return fmt.Errorf("no %q in the findings: %s", f, all)
+				return tier.Violation(fmt.Errorf("no %q in the findings: %s", f, all))
 			}
 		}
 		return nil
@@ -340,7 +354,7 @@ func (s *site) self(id futago.MemberID) (ms futago.MemberStatus, err error) {
 // stopped waits until a member says in its status why it takes no part.
 func (s *site) stopped(id futago.MemberID, code futago.Code, words ...string) {
 	s.t.Helper()
-	s.eventually(fmt.Sprintf("%s stops with %s", id, code), func() error {
+	s.require(fmt.Sprintf("%s stops with %s", id, code), func() error {
 		ms, err := s.self(id)
 		if err != nil {
 			return err
@@ -373,7 +387,7 @@ func (s *site) send(text string, to ...futago.MemberID) {
 // recorded waits until a manager's history has text once.
 func (s *site) recorded(id futago.MemberID, text string) (e futago.Event) {
 	s.t.Helper()
-	s.eventually(fmt.Sprintf("%q is recorded on %s", text, id), func() error {
+	s.require(fmt.Sprintf("%q is recorded on %s", text, id), func() error {
 		return s.client(id, func(c *client.Client) error {
 			p, err := c.Events(s.t.Context(), futago.EventQuery{Limit: 1000})
 			if err != nil {

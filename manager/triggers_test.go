@@ -108,7 +108,7 @@ limit: {sessions: 1000, within: 1h}
 			events = append(events, number(i))
 		}
 		leader = s.leader(leader)
-		s.eventually("all that was due has started", func() error {
+		s.require("all that was due has started", func() error {
 			list, err := s.startedBy(leader, "minute", "due")
 			for i, due := range list {
 				if want := first.Add(time.Duration(i) * time.Minute).UTC().Format(time.RFC3339); due != want {
@@ -162,7 +162,7 @@ func TestTriggers_Misfire(t *testing.T) {
 	s.must(s.putNode(a, futago.Node{ID: "h", Platform: futago.PlatformLinux}))
 	s.must(s.putNode(a, futago.Node{ID: "db2", Platform: futago.PlatformLinux}))
 	s.must(s.arm(a, "{name: where, start: {unit: u, variables: {WHAT: x}}, file: {on: h, path: '/in/*'}}"))
-	s.eventually("an agent cannot start what another node's files start", func() error {
+	s.require("an agent cannot start what another node's files start", func() error {
 		err := s.orders(a).FileFound(t.Context(), futago.Agent{}, futago.FileFound{Trigger: "where", Facility: "db2", Journal: "j", Number: 1, Path: "/in/x"})
 		if err == nil {
 			t.Fatal("a file was taken of a node that the trigger is not for")
@@ -186,7 +186,7 @@ func TestTriggers_Misfire(t *testing.T) {
 	s.mustStop(a)
 	ahead.Add(int64(time.Hour))
 	s.start(a)
-	s.eventually("one session, and a report", func() error {
+	s.require("one session, and a report", func() error {
 		list, err := s.startedBy(a, "often", "time")
 		if len(list) != 1 {
 			return fmt.Errorf("started for %s, %w", list, err)

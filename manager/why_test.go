@@ -41,7 +41,7 @@ func (s *site) newest(id futago.MemberID) (w futago.Switch) {
 // leadsFor waits until a manager tells of a later switch to itself with that cause.
 func (s *site) leadsFor(id futago.MemberID, after uint64, want futago.Switch) {
 	s.t.Helper()
-	s.eventually("the cause of its lead", func() error {
+	s.require("the cause of its lead", func() error {
 		return s.client(id, func(c *client.Client) error {
 			list, err := c.Switches(s.t.Context(), 0, 1)
 			if err != nil {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/tier"
 )
 
 // session is what an operator does on a host that is witness and manager, after
@@ -102,6 +103,7 @@ type container struct {
 // newContainer has files by their path, and starts units with the system.
 func newContainer(t *testing.T, files map[string]string, units ...string) *container {
 	t.Helper()
+	tier.Lab(t)
 	nspawn, err := exec.LookPath("systemd-nspawn")
 	if err != nil {
 		t.Skipf("%v; integration/deps.sh installs it", err)

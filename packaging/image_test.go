@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/tier"
 )
 
 // becomesManager is what an operator does in the first machine, after docs/image.md. The witness is
@@ -35,6 +36,7 @@ systemctl enable --now futago
 // TestImage builds the disk image and starts it as an operator does who gives a password on its
 // console. It becomes a manager, and is one after a new start. make image-test runs it.
 func TestImage(t *testing.T) {
+	tier.Lab(t)
 	if os.Getenv("FUTAGO_TEST_IMAGE") == "" {
 		t.Skip("FUTAGO_TEST_IMAGE is not set: an image takes minutes to build, and a machine without KVM as long to start from it")
 	}

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/futago/futago/internal/tier"
 )
 
 // tree lists what is below a directory: modes and contents by path.
@@ -102,6 +104,7 @@ func TestInstall(t *testing.T) {
 
 // systemd knows every line of the units, and the users that they name are made.
 func TestUnits(t *testing.T) {
+	tier.Lab(t)
 	analyze, err := exec.LookPath("systemd-analyze")
 	if err != nil {
 		t.Skipf("%v; integration/deps.sh installs it", err)

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 )
 
 // vagrant stands for the program of that name: HOST is a container in place of a virtual machine, where
@@ -74,7 +75,7 @@ func await(ctx context.Context, t *testing.T, what string, f func() bool) {
 	t.Helper()
 	for end := time.Now().Add(time.Minute); !f(); time.Sleep(50 * time.Millisecond) {
 		if ctx.Err() != nil || time.Now().After(end) {
-			t.Fatalf("not yet: %s", what)
+			tier.Missedf(t, "not yet: %s", what)
 		}
 	}
 }

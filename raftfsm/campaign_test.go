@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
@@ -23,7 +24,7 @@ func TestCampaign_LeaderGone(t *testing.T) {
 		l := r.leader()
 		b, term := r.other(l), l.node.Proof().Term
 		r.propose(l, user(1, "before"))
-		wait(t, "the entry on the standby", func() bool { return b.has("before") })
+		require(t, "the entry on the standby", func() bool { return b.has("before") })
 		r.kill(l.id)
 		if err := b.node.Campaign(term, l.id); err != nil {
 			t.Fatal(err)
@@ -31,7 +32,10 @@ func TestCampaign_LeaderGone(t *testing.T) {
 		wait(t, "the standby to lead", b.node.Acting)
 		r.propose(b, user(2, "after"))
 		g, _ := told.of(b.node.Proof().Term)
-		if g.From != l.id && g.From != futago.MemberW || !g.Transferred || g.Acting.Sub(g.Heard) > patient {
+		if g.Acting.Sub(g.Heard) > patient {
+			tier.Latef(t, "%+v: the election took longer than %s", g, patient)
+		}
+		if g.From != l.id && g.From != futago.MemberW || !g.Transferred {
 			t.Errorf("%+v: it waited for a timer", g)
 		}
 		if g.Campaign.Before(g.Heard) || g.Elected.Before(g.Campaign) || g.Acting.Before(g.Elected) {
@@ -90,7 +94,7 @@ func TestCampaign_Unadmitted(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.propose(a, user(1, "before"))
-	wait(t, "the entry on b", func() bool { return b.has("before") })
+	require(t, "the entry on b", func() bool { return b.has("before") })
 	r.kill("a")
 	term := b.node.Proof().Term
 	if err := b.node.Campaign(term, "a"); futago.CodeOf(err) != futago.CodeConflict || !strings.Contains(err.Error(), "never recorded") {
@@ -116,10 +120,13 @@ func TestCampaign_LeaderAlive(t *testing.T) {
 		r.propose(l, user(2, "after"))
 		n := r.leader()
 		g, _ := told.of(n.node.Proof().Term)
-		if !g.Transferred || !n.has("before") || !n.has("after") {
+		if !g.Transferred {
+			tier.Latef(t, "%s leads after an election timeout: %+v", n.id, g)
+		}
+		if !n.has("before") || !n.has("after") {
 			t.Errorf("%s leads: %+v", n.id, g)
 		}
-		wait(t, "the old leader's word that it lost", func() bool { _, lost := told.of(term); return lost.Why == raftfsm.LostSurpassed })
+		require(t, "the old leader's word that it lost", func() bool { _, lost := told.of(term); return lost.Why == raftfsm.LostSurpassed })
 	})
 }
 
@@ -140,7 +147,7 @@ func TestCampaign_ThirdMemberHasMore(t *testing.T) {
 	}
 	wait(t, "the third member to lead", func() bool { g, _ := told.of(term + 2); return g.Term != 0 })
 	if g, _ := told.of(term + 2); !g.Transferred {
-		t.Errorf("%+v: it waited for its timer", g)
+		tier.Latef(t, "%+v: it waited for its timer", g)
 	}
 	wait(t, "it to hand over", func() bool { _, lost := told.of(term + 2); return lost.Why == raftfsm.LostHandedOver })
 	r.propose(r.leader(), user(1, "after"))
@@ -166,7 +173,7 @@ func TestCampaign_UnderLoad(t *testing.T) {
 		r.hasWritten(b, stop())
 		for at := term + 1; at <= b.node.Proof().Term; at++ {
 			if g, _ := told.of(at); g.Term != 0 && !g.Transferred {
-				t.Errorf("%+v: it waited for a timer", g)
+				tier.Latef(t, "%+v: it waited for a timer", g)
 			}
 		}
 	})

@@ -38,5 +38,5 @@ func TestCatchUp(t *testing.T) {
 		})
 	}
 	b := r.start(futago.MemberB)
-	wait(t, "equal state", func() bool { return a.mach.Applied() == b.mach.Applied() })
+	require(t, "equal state", func() bool { return a.mach.Applied() == b.mach.Applied() })
 }

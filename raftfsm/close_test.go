@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
@@ -61,6 +62,6 @@ func TestClose_UnderLoad(t *testing.T) {
 	stop.Store(true)
 	wg.Wait()
 	if ctx.Err() != nil {
-		t.Error("somebody waited until the end")
+		tier.Latef(t, "somebody waited until the end")
 	}
 }

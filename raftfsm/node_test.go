@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
@@ -202,10 +203,16 @@ func wait(t testing.TB, what string, ok func() bool) {
 	deadline := time.Now().Add(30 * time.Second)
 	for !ok() {
 		if time.Now().After(deadline) {
-			t.Fatalf("no %s in time", what)
+			tier.Missedf(t, "no %s in time", what)
 		}
 		time.Sleep(5 * time.Millisecond)
 	}
+}
+
+// require is wait for an invariant: the test is not rerun after a timeout.
+func require(t testing.TB, what string, ok func() bool) {
+	t.Helper()
+	tier.Strict(t, func() { t.Helper(); wait(t, what, ok) })
 }
 
 type testWriter struct {
@@ -245,7 +252,7 @@ func TestNode_Register(t *testing.T) {
 	r.propose(a, user(1, "alone")) // one manager works by itself
 	b := r.start(futago.MemberB)
 	r.propose(b, user(2, "forwarded")) // b is the standby, and new
-	wait(t, "both entries on b", func() bool { return b.has("alone") && b.has("forwarded") })
+	require(t, "both entries on b", func() bool { return b.has("alone") && b.has("forwarded") })
 	wait(t, "readmission", func() bool { s, _ := r.leader().node.VoteStatus(); return s.Record.Holders == register.Both })
 
 	t.Run("a repeated proposal has no effect", func(t *testing.T) {
@@ -260,7 +267,7 @@ func TestNode_Register(t *testing.T) {
 		l := r.leader()
 		r.propose(l, user(3, "after"))
 		other := r.start(l.id.Peer())
-		wait(t, "the returned one to catch up", func() bool { return other.has("after") })
+		require(t, "the returned one to catch up", func() bool { return other.has("after") })
 		wait(t, "readmission", func() bool { s, _ := r.leader().node.VoteStatus(); return s.Record.Holders == register.Both })
 	})
 	t.Run("planned switch", func(t *testing.T) {
@@ -319,7 +326,7 @@ func TestNode_Manager(t *testing.T) {
 	}
 	r.start(futago.MemberB)
 	r.propose(r.members[futago.MemberB], user(2, "all"))
-	wait(t, "all entries on all", func() bool {
+	require(t, "all entries on all", func() bool {
 		for _, m := range r.members {
 			if !m.has("all") {
 				return false
@@ -346,9 +353,9 @@ func TestNode_Install(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := r.start(futago.MemberB)
-	wait(t, "the database on b", func() bool { return b.has("aa") && b.has("xb") })
+	require(t, "the database on b", func() bool { return b.has("aa") && b.has("xb") })
 	r.propose(b, user(200, "after"))
-	wait(t, "what came after", func() bool { return b.has("after") })
+	require(t, "what came after", func() bool { return b.has("after") })
 	r.sameDatabases()
 	r.stop(futago.MemberB)
 	b = r.start(futago.MemberB)

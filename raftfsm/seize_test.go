@@ -41,7 +41,7 @@ func pair(t *testing.T) *rig {
 // nothing that both had is lost.
 func TestSeize_RecordLost(t *testing.T) {
 	r := pair(t)
-	wait(t, "the entry on both", func() bool { return r.members["a"].has("before") && r.members["b"].has("before") })
+	require(t, "the entry on both", func() bool { return r.members["a"].has("before") && r.members["b"].has("before") })
 	r.stopBoth()
 	r.stopped(futago.MemberB, func(d *cluster.Dir) {
 		_, err := raftfsm.Seize(t.Context(), d, r.reg.Client())
@@ -65,7 +65,7 @@ func TestSeize_RecordLost(t *testing.T) {
 	r.propose(b, user(2, "alone"))
 	a := r.start(futago.MemberA)
 	wait(t, "both hold", func() bool { return r.reg.Current().Holders == register.Both })
-	if wait(t, "all on a", func() bool { return a.has("before") && a.has("alone") }); !b.has("before") {
+	if require(t, "all on a", func() bool { return a.has("before") && a.has("alone") }); !b.has("before") {
 		t.Error("b has lost an entry")
 	}
 	r.sameDatabases()
@@ -84,7 +84,7 @@ func TestSeize_OtherHistory_Stops(t *testing.T) {
 	r := pair(t)
 	l := r.leader()
 	other := l.id.Peer()
-	wait(t, "the entry on both", func() bool { return r.members["a"].has("before") && r.members["b"].has("before") })
+	require(t, "the entry on both", func() bool { return r.members["a"].has("before") && r.members["b"].has("before") })
 	r.stop(other)
 	l = r.leader()
 	r.propose(l, user(2, "alone"))

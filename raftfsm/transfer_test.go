@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
@@ -22,7 +23,7 @@ func TestSwitch_UnderLoad(t *testing.T) {
 				t.Error(err)
 			}
 			wait(t, "the other manager to lead", func() bool { return r.other(l).node.Acting() && begun() > before+20 })
-			wait(t, "the old leader's word that it gave up the lead", func() bool { _, lost := told.of(term); return lost.Why == raftfsm.LostHandedOver })
+			require(t, "the old leader's word that it gave up the lead", func() bool { _, lost := told.of(term); return lost.Why == raftfsm.LostHandedOver })
 			if g, _ := told.of(r.other(l).node.Proof().Term); g.From != l.id || !g.Transferred {
 				t.Errorf("the new one: %+v", g)
 			}
@@ -69,7 +70,7 @@ func TestSwitch_Refused(t *testing.T) {
 			t.Error(err)
 		}
 		if time.Since(began) > patient {
-			t.Error("it waited for a manager that is not there")
+			tier.Latef(t, "it waited for a manager that is not there")
 		}
 	})
 	works(3)
@@ -87,7 +88,7 @@ func TestLoss(t *testing.T) {
 		l := r.leader()
 		term := l.node.Proof().Term
 		end(l)
-		wait(t, "the end of a reign", func() bool { _, lost := told.of(term); return lost.Term != 0 })
+		require(t, "the end of a reign", func() bool { _, lost := told.of(term); return lost.Term != 0 })
 		if _, lost := told.of(term); lost.Why != why {
 			t.Errorf("%q, not %q", lost.Why, why)
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 // digestOf returns how far the log is applied and the digest of all content.
@@ -195,7 +196,7 @@ func TestStore_RestoreWaitsForReaders(t *testing.T) {
 			break
 		}
 		if time.Now().After(deadline) {
-			t.Fatal("new readers are still let in")
+			tier.Missedf(t, "new readers are still let in")
 		}
 	}
 	select {

@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -229,6 +230,7 @@ func readEverything(t *testing.T, path string, want [32]byte) error {
 }
 
 func TestStore_FullDisk(t *testing.T) {
+	tier.Lab(t)
 	dir := t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=6m"); err != nil {
 		t.Skipf("a small file system cannot be mounted: %v", err)

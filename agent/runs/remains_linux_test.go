@@ -8,10 +8,12 @@ import (
 	"testing"
 
 	"github.com/futago/futago/agent/journal"
+	"github.com/futago/futago/internal/tier"
 )
 
 // What cannot be removed keeps no agent from its work.
 func TestNew_Remains(t *testing.T) {
+	tier.Lab(t)
 	dir := t.TempDir()
 	j, err := journal.Open(dir)
 	if err != nil {

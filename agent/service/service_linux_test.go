@@ -6,9 +6,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestUnit(t *testing.T) {
+	tier.Lab(t)
 	text := Unit(Options{Program: "/bin/true", Config: `/a b/50%/"x".toml`})
 	if !strings.Contains(text, `ExecStart="/bin/true" agent run --config "/a b/50%%/\"x\".toml"`+"\n") {
 		t.Errorf("%s", text)

@@ -12,11 +12,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/futago/futago/agent/watch"
+	"github.com/futago/futago/internal/tier"
 )
 
 // TestTracker_Unmounted: a share that was unmounted comes back with its files, and these are not new. A link stands for the
 // place where it is mounted.
 func TestTracker_Unmounted(t *testing.T) {
+	tier.Lab(t)
 	below, err := os.MkdirTemp("/dev/shm", "futago") //nolint:usetesting // it must be on another file system
 	if err != nil {
 		t.Skip("there is no other file system: ", err)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/watch"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -112,7 +113,7 @@ func TestWatches(t *testing.T) {
 				return
 			}
 		}
-		t.Fatal("nothing is known of files")
+		tier.Missedf(t, "nothing is known of files")
 	}
 	f.write("a-old", "")
 	w, end := begin()
@@ -142,7 +143,7 @@ func TestWatches(t *testing.T) {
 		if list, _ := filepath.Glob(filepath.Join(data, "files", "*.json")); len(list) == 0 {
 			break
 		} else if time.Now().After(deadline) {
-			t.Fatalf("%q stay", list)
+			tier.Missedf(t, "%q stay", list)
 		}
 	}
 	f.write("a4", "")

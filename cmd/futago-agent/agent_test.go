@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 func alive(pid string) bool {
@@ -151,7 +152,7 @@ func TestFollow(t *testing.T) {
 		}
 		return out, last
 	}
-	s.await("the first line", func() bool { out, _ := text("stdout"); return out == "e\n" })
+	s.require("the first line", func() bool { out, _ := text("stdout"); return out == "e\n" })
 	if err := os.WriteFile(h.count()+".go", nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -253,6 +254,7 @@ func TestOlderAgent(t *testing.T) {
 
 // A disk without room refuses runs with a clear word, and the end of one that runs is told.
 func TestDiskFull(t *testing.T) {
+	tier.Lab(t)
 	s := newSite(t)
 	h := newHost(t, s, "")
 	if err := syscall.Mount("tmpfs", h.dir+"/runs", "tmpfs", 0, "size=256k,mode=711"); err != nil {
@@ -419,7 +421,7 @@ func TestAwake(t *testing.T) {
 	s.order(futago.RunOrder{Run: "r", Command: "true"})
 	for end := time.Now().Add(patience); !strings.Contains(h.futago("agent", "status", "--config", h.config), "[N]"); time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatal("the agent has no status")
+			tier.Missedf(t, "the agent has no status")
 		}
 	}
 	if out := h.futago("agent", "check", "--config", h.config); !strings.Contains(out, "ok      awake: the agent polls") {

@@ -25,6 +25,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/tier"
 )
 
 // site is a cluster whose managers speak the agents' protocol and keep runs as the log
@@ -343,15 +344,21 @@ func (s *site) await(what string, f func() bool) {
 	defer s.mu.Unlock()
 	for end := time.Now().Add(patience); !f(); s.news.Wait() {
 		if time.Now().After(end) {
-			s.t.Fatalf("not in time: %s", what)
+			tier.Missedf(s.t, "not in time: %s", what)
 		}
 	}
+}
+
+// require is await for an invariant: the test is not rerun after a timeout.
+func (s *site) require(what string, f func() bool) {
+	s.t.Helper()
+	tier.Strict(s.t, func() { s.t.Helper(); s.await(what, f) })
 }
 
 // result waits for the end of a run. It came once, or always the same.
 func (s *site) result(run string) futago.RunResult {
 	s.t.Helper()
-	s.await("the result of "+run, func() bool { return len(s.runs[run].results) > 0 })
+	s.require("the result of "+run, func() bool { return len(s.runs[run].results) > 0 })
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x := s.runs[run]

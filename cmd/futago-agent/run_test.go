@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 const counted = `echo "$FUTAGO_RUN" >> "$COUNT"; `
@@ -83,6 +84,7 @@ func small(t *testing.T, who, status, field string) {
 
 // As another user, a command has that user's rights, and so has its output file.
 func TestRun_User(t *testing.T) {
+	tier.Lab(t)
 	if os.Geteuid() != 0 {
 		t.Skip("only root can run commands as others")
 	}
@@ -153,7 +155,7 @@ func TestRun_AgentKilled(t *testing.T) {
 			select {
 			case <-crash:
 			case <-time.After(patience):
-				t.Fatal("the agent does not come")
+				tier.Missedf(t, "the agent does not come")
 			}
 			time.Sleep(test.after)
 			h.kill()

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 // do has the agent do a task.
@@ -136,6 +137,7 @@ func TestTask_Killed(t *testing.T) {
 // Files reach another directory over managers that lose every second answer, with the
 // owner that the job names, and with no more than his rights.
 func TestTask_Transfer(t *testing.T) {
+	tier.Lab(t)
 	if os.Geteuid() != 0 {
 		t.Skip("only root can write files for others")
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestMain(m *testing.M) {
@@ -36,6 +37,10 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata",
 		Setup: func(e *testscript.Env) error {
+			e.Values[testKey{}] = e.T()
+			if _, err := os.Stat(filepath.Join(e.WorkDir, "lab-tier")); err == nil {
+				tier.Lab(e.T().(testing.TB))
+			}
 			var r [2]byte
 			_, _ = rand.Read(r[:])
 			for i, name := range []string{"A", "B", "W", "X"} {
@@ -98,6 +103,9 @@ https = ""
 	return nil
 }
 
+// testKey finds the test of a script among its values.
+type testKey struct{}
+
 // patience bounds the waits of a script.
 const patience = 40 * time.Second
 
@@ -150,10 +158,18 @@ func cmdCalm(ts *testscript.TestScript, _ bool, args []string) {
 // cmdUntil repeats a futago command until its output matches: until REGEXP ARG….
 func cmdUntil(ts *testscript.TestScript, _ bool, args []string) {
 	re := regexp.MustCompile(args[0])
-	wait(ts, func() (string, bool) {
-		out, _ := execute(ts, args[1:]...)
-		return out, re.MatchString(out)
-	})
+	poll := func() {
+		wait(ts, func() (string, bool) {
+			out, _ := execute(ts, args[1:]...)
+			return out, re.MatchString(out)
+		})
+	}
+	switch args[1] {
+	case "init", "status", "witness", "maintenance", "agents", "sambamon", "seize":
+		poll()
+	default: // the output is data or an explanation
+		tier.Strict(ts.Value(testKey{}).(testing.TB), poll)
+	}
 }
 
 // cmdAwait waits for a file: await PATTERN.
@@ -164,6 +180,7 @@ func cmdAwait(ts *testscript.TestScript, _ bool, args []string) {
 	})
 }
 
+// wait polls f. A timeout is a missed deadline, unless the databases have diverged.
 func wait(ts *testscript.TestScript, f func() (string, bool)) {
 	for deadline := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
 		out, ok := f()
@@ -171,7 +188,10 @@ func wait(ts *testscript.TestScript, f func() (string, bool)) {
 			return
 		}
 		if time.Now().After(deadline) {
-			ts.Fatalf("not in time; the last output is:\n%s", out)
+			if strings.Contains(out, "differ") {
+				ts.Fatalf("the last output is:\n%s", out)
+			}
+			tier.Missedf(ts.Value(testKey{}).(testing.TB), "not in time; the last output is:\n%s", out)
 		}
 	}
 }

@@ -124,7 +124,7 @@ func TestHolderGone(t *testing.T) {
 			}
 			seen.mu.Unlock()
 			for _, f := range floating {
-				until(t, "the address vanishes", func() bool { return !s.has("a", f.Addr()) })
+				require(t, "the address vanishes", func() bool { return !s.has("a", f.Addr()) })
 			}
 			if name == "frozen" {
 				if err := p.Thaw(); err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestTake_ClientFollows(t *testing.T) {
@@ -320,7 +321,7 @@ func TestChanged_Expired(t *testing.T) {
 	}})
 	a.mustTake(t, lease)
 	for _, p := range floating {
-		until(t, "the address vanishes", func() bool { return !s.has("a", p.Addr()) })
+		require(t, "the address vanishes", func() bool { return !s.has("a", p.Addr()) })
 	}
 	until(t, "Check finds it", func() bool { return a.Check() != nil })
 	wantError(t, a.Check(), futago.CodeUnavailable, "has expired")
@@ -353,7 +354,7 @@ func TestChanged_Claim(t *testing.T) {
 					t.Errorf("status %+v", st)
 				}
 			case <-time.After(30 * time.Second):
-				t.Fatal("never told")
+				tier.Missedf(t, "never told")
 			}
 			wantError(t, a.Check(), futago.CodeConflict, s.mac("b"))
 			s.unconfigure("b", p)
@@ -411,9 +412,9 @@ func TestBeat_AfterDeadline(t *testing.T) {
 	select {
 	case <-heard:
 	case <-time.After(30 * time.Second):
-		t.Fatal("nothing is announced")
+		tier.Missedf(t, "nothing is announced")
 	}
-	until(t, "the time is over", func() bool { return !a.gate.answers() })
+	require(t, "the time is over", func() bool { return !a.gate.answers() })
 	time.Sleep(slack)
 	for len(heard) > 0 {
 		<-heard

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 )
 
 // lease is how long a test's holder has the right to the addresses at a time.
@@ -318,10 +319,16 @@ func until(t testing.TB, what string, ok func() bool) {
 	deadline := time.Now().Add(30 * time.Second)
 	for !ok() {
 		if time.Now().After(deadline) {
-			t.Fatalf("never: %s", what)
+			tier.Missedf(t, "never: %s", what)
 		}
 		time.Sleep(2 * time.Millisecond)
 	}
+}
+
+// require is until for an invariant: the test is not rerun after a timeout.
+func require(t testing.TB, what string, ok func() bool) {
+	t.Helper()
+	tier.Strict(t, func() { t.Helper(); until(t, what, ok) })
 }
 
 // wantErrors checks that err is of the code and says all parts.

@@ -11,6 +11,8 @@ import (
 
 	"go.uber.org/goleak"
 	"golang.org/x/sys/unix"
+
+	"github.com/futago/futago/internal/tier"
 )
 
 // hogVar makes this binary a process that takes memory until it is killed.
@@ -49,7 +51,7 @@ func receive(t *testing.T, events <-chan Event, want func(Event) bool) Event {
 				return e
 			}
 		case <-timeout:
-			t.Fatal("the event never comes")
+			tier.Missedf(t, "the event never comes")
 		}
 	}
 }
@@ -57,6 +59,7 @@ func receive(t *testing.T, events <-chan Event, want func(Event) bool) Event {
 // The real log tells of a process that the kernel has killed, and of none that a
 // program only writes about.
 func TestFollow(t *testing.T) {
+	tier.Lab(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	f, err := open()
@@ -105,6 +108,7 @@ func TestFollow(t *testing.T) {
 
 func memoryGroup(t *testing.T) string {
 	t.Helper()
+	tier.Lab(t)
 	root, limit := "/sys/fs/cgroup/memory", "memory.limit_in_bytes"
 	if _, err := os.Stat(root); err != nil {
 		root, limit = "/sys/fs/cgroup", "memory.max"

@@ -12,11 +12,13 @@ import (
 
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 )
 
 // A process that waits for a disk cannot be ended, but it is harmless once it was
 // killed. That is known whoever killed it.
 func TestGone_HangingDisk(t *testing.T) {
+	tier.Lab(t)
 	l := lab.New(t, lab.Config{Hosts: []string{"a"}})
 	d, err := l.Host("a").FaultyDisk()
 	if errors.Is(err, lab.ErrUnsupported) {

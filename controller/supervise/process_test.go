@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/tier"
 )
 
 // log is the output of a process.
@@ -42,7 +43,7 @@ func until(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); !ok(); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("never: %s", what)
+			tier.Missedf(t, "never: %s", what)
 		}
 	}
 }
@@ -52,7 +53,7 @@ func wait(t *testing.T, what string, c <-chan struct{}) {
 	select {
 	case <-c:
 	case <-time.After(time.Minute):
-		t.Fatalf("never: %s", what)
+		tier.Missedf(t, "never: %s", what)
 	}
 }
 

@@ -18,12 +18,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/tier"
 )
 
 const ordinary = "nobody" // every Linux has this user
 
 func needRoot(t *testing.T) {
 	t.Helper()
+	tier.Lab(t)
 	if os.Geteuid() != 0 || os.Getenv("FUTAGO_LAB_USERNS") != "" {
 		t.Skip("only root can start a process as another user")
 	}
@@ -112,6 +114,7 @@ func line(t *testing.T, out *bufio.Reader, word string) string {
 // grantedCopy returns a copy of this binary whose file gives the right to bind low ports.
 func grantedCopy(t *testing.T) string {
 	t.Helper()
+	tier.Lab(t)
 	dir := t.TempDir()
 	if err := os.Chmod(filepath.Dir(dir), 0o755); err != nil { // for the ordinary user
 		t.Fatal(err)
@@ -206,6 +209,7 @@ func TestStart_CannotKill(t *testing.T) {
 // memoryGroup makes a control group with little memory.
 func memoryGroup(t *testing.T) string {
 	t.Helper()
+	tier.Lab(t)
 	root, limit := "/sys/fs/cgroup/memory", "memory.limit_in_bytes"
 	if _, err := os.Stat(root); err != nil {
 		root, limit = "/sys/fs/cgroup", "memory.max"
@@ -253,6 +257,7 @@ func TestExit_OutOfMemory(t *testing.T) {
 // unified returns a new control group (version 2).
 func unified(t *testing.T) string {
 	t.Helper()
+	tier.Lab(t)
 	i := slices.IndexFunc([]string{"/sys/fs/cgroup/unified", "/sys/fs/cgroup"}, func(dir string) bool {
 		_, err := os.Stat(dir + "/cgroup.controllers")
 		return err == nil
@@ -313,6 +318,7 @@ func TestCgroup(t *testing.T) {
 }
 
 func TestDelegatedCgroup(t *testing.T) {
+	tier.Lab(t)
 	dir := unified(t)
 	ask := func() string {
 		d, err := os.Open(dir)

@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/controller/address"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestMain(m *testing.M) { lab.Main(m, goleak.Find) }
@@ -241,7 +242,7 @@ func areReset(clients []*client) {
 	for _, c := range clients {
 		c.t.Helper()
 		if !c.isReset(time.Until(deadline)) {
-			c.t.Errorf("the client of %s hears nothing", c.RemoteAddr())
+			tier.Latef(c.t, "the client of %s hears nothing", c.RemoteAddr())
 		}
 	}
 }
@@ -250,7 +251,7 @@ func await(t testing.TB, what string, ok func() bool) {
 	t.Helper()
 	for deadline := time.Now().Add(30 * time.Second); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("never: %s", what)
+			tier.Missedf(t, "never: %s", what)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 )
 
 // waiting makes for each address a client that has never asked anything, and one whose
@@ -95,7 +96,7 @@ func TestTickler_RequestInTheGap_IsRepeated(t *testing.T) {
 			s.b.lose()
 		}
 		if !quick {
-			t.Errorf("no client of %s connected within %s", a, second)
+			tier.Latef(t, "no client of %s connected within %s", a, second)
 		}
 	}
 }
@@ -186,7 +187,7 @@ func TestTickler_LostPacket_ClientsHearTheNext(t *testing.T) {
 		}
 		s.b.lose()
 	}
-	t.Error("the clients hear nothing")
+	tier.Latef(t, "the clients hear nothing")
 }
 
 // What the other host says may be old, wrong or meant badly.

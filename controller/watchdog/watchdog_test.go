@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -24,6 +25,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 const deviceVar = "FUTAGO_TEST_WATCHDOG"
 
 func TestDevice(t *testing.T) {
+	tier.Lab(t)
 	path := os.Getenv(deviceVar)
 	if path == "" {
 		t.Skipf("%s names no watchdog for this test", deviceVar)

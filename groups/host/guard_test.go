@@ -56,7 +56,7 @@ func TestHost_FullDisk(t *testing.T) {
 	if err := cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	s.until("the guard stops it", func() bool { return s.pid("web") == 0 })
+	s.require("the guard stops it", func() bool { return s.pid("web") == 0 })
 	s.until("the guard has gone", func() bool { return !locked(s.path("run"), guardName) })
 	if s.fenced() != "" {
 		t.Errorf("the host was reset: %s", s.fenced())
@@ -103,7 +103,7 @@ func TestGuard_Journal(t *testing.T) {
 	if err := os.WriteFile(s.path("run/"+groupsName), []byte("damaged"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.until("the host is reset", func() bool { return s.fenced() != "" })
+	s.require("the host is reset", func() bool { return s.fenced() != "" })
 	if err := syscall.Kill(s.pid("web"), syscall.SIGKILL); err != nil {
 		t.Error(err)
 	}
@@ -147,7 +147,7 @@ func TestHost_Slept(t *testing.T) {
 	s.phase("files", 1, futago.GroupRunning)
 	s.silence()
 	asleep.Store(int64(s.lease + time.Second))
-	s.until("it is stopped", func() bool { return s.pid("web") == 0 && h.idle() })
+	s.require("it is stopped", func() bool { return s.pid("web") == 0 && h.idle() })
 }
 
 // A service that is stopped while it waits for the guard has not failed.

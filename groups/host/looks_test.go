@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/watch"
+	"github.com/futago/futago/internal/tier"
 )
 
 // scenes are monitors that find what the test says.
@@ -170,6 +171,6 @@ func TestHost_DeletedGroup(t *testing.T) {
 	select {
 	case <-c.last.over:
 	case <-time.After(10 * time.Second):
-		t.Error("they look on")
+		tier.Latef(t, "they look on")
 	}
 }

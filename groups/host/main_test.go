@@ -22,6 +22,7 @@ import (
 	"github.com/futago/futago/controller/notify"
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/tier"
 )
 
 // roleVar makes the test binary the process that runs the groups of a directory, or its
@@ -296,9 +297,15 @@ func (s *site) until(what string, ok func() bool) {
 	pause, patience := times()
 	for end := time.Now().Add(patience); !ok(); time.Sleep(pause) {
 		if time.Now().After(end) {
-			s.t.Fatalf("never: %s", what)
+			tier.Missedf(s.t, "never: %s", what)
 		}
 	}
+}
+
+// require is until for an invariant: the test is not rerun after a timeout.
+func (s *site) require(what string, ok func() bool) {
+	s.t.Helper()
+	tier.Strict(s.t, func() { s.t.Helper(); s.until(what, ok) })
 }
 
 // path is a file of the test.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 // session is what happens to the service on a host with systemd. What it prints is checked.
@@ -59,6 +60,7 @@ systemctl stop futago-groups
 // it. A unit that is enabled is left alone, and one that does not stop is killed. The service's
 // unit is the one that is installed, but for its program.
 func TestServe_Systemd(t *testing.T) {
+	tier.Lab(t)
 	nspawn, err := exec.LookPath("systemd-nspawn")
 	if err != nil || os.Geteuid() != 0 {
 		t.Skip("only root may start containers, with systemd-nspawn; integration/deps.sh installs it")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/tier"
 )
 
 // At the end of the tenure a group is stopped in order, then by force, and at last the host
@@ -55,7 +56,7 @@ func TestHost_Silence(t *testing.T) {
 	s.phase("files", 1, futago.GroupRunning)
 	began := time.Now()
 	s.silence()
-	s.until("it is stopped", func() bool { return slices.Contains(s.log(), "-disk") })
+	s.require("it is stopped", func() bool { return slices.Contains(s.log(), "-disk") })
 	if d := time.Since(began); d < s.lease/4 || s.pid("web") != 0 {
 		t.Errorf("it stopped after %s, and its process is %d", d, s.pid("web"))
 	}
@@ -75,7 +76,7 @@ func TestHost_SilenceForces(t *testing.T) {
 	s.orders(run(1, files(5*time.Second, r)))
 	s.phase("files", 1, futago.GroupRunning)
 	s.silence()
-	s.until("it is killed", func() bool { return s.pid("web") == 0 })
+	s.require("it is killed", func() bool { return s.pid("web") == 0 })
 	time.Sleep(100 * time.Millisecond) // a reset would be too early by now
 	if s.fenced() != "" {
 		t.Errorf("the host was reset: %s", s.fenced())
@@ -107,6 +108,7 @@ func (s *site) hinder() {
 
 func needRoot(t *testing.T) {
 	t.Helper()
+	tier.Lab(t)
 	if os.Geteuid() != 0 {
 		t.Skip("only root may mount")
 	}
@@ -122,7 +124,7 @@ func TestHost_Fence(t *testing.T) {
 	s.phase("files", 1, futago.GroupRunning)
 	s.hinder()
 	s.silence()
-	s.until("the host is reset", func() bool { return s.fenced() != "" })
+	s.require("the host is reset", func() bool { return s.fenced() != "" })
 	if h.mu.Lock(); h.now() > h.tenure.Until().After(3*time.Second) {
 		t.Error("that is too late")
 	}
@@ -146,7 +148,7 @@ func TestHost_FenceOrdered(t *testing.T) {
 	s.phase("files", 1, futago.GroupRunning)
 	s.hinder()
 	s.orders()
-	s.until("the host is reset", func() bool { return s.fenced() != "" })
+	s.require("the host is reset", func() bool { return s.fenced() != "" })
 	if on := s.on("files"); on.Phase != futago.GroupStopping || !strings.Contains(on.Problem, "unmounted") {
 		t.Errorf("it is %+v", on)
 	}
@@ -209,7 +211,7 @@ func TestGuard(t *testing.T) {
 			if err := cmd.Process.Signal(signal); err != nil {
 				t.Fatal(err)
 			}
-			s.until("the groups are stopped", func() bool { return s.pid("web") == 0 && slices.Contains(s.log(), "-disk") })
+			s.require("the groups are stopped", func() bool { return s.pid("web") == 0 && slices.Contains(s.log(), "-disk") })
 			s.until("the guard has gone", func() bool { return !locked(s.path("run"), guardName) })
 			if s.fenced() != "" {
 				t.Errorf("the host was reset: %s", s.fenced())

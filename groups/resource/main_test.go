@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestMain(m *testing.M) { lab.Main(m, goleak.Find) }
@@ -44,6 +45,7 @@ func open(t *testing.T, def futago.GroupResource, change func(*Env)) Resource {
 // cgroups makes a place for control groups, as systemd does for a service.
 func cgroups(t *testing.T) string {
 	t.Helper()
+	tier.Lab(t)
 	for _, root := range []string{"/sys/fs/cgroup/unified", "/sys/fs/cgroup"} {
 		if _, err := os.Stat(root + "/cgroup.controllers"); err != nil {
 			continue
@@ -90,7 +92,7 @@ func until(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(30 * time.Second); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("never: %s", what)
+			tier.Missedf(t, "never: %s", what)
 		}
 	}
 }

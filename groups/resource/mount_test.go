@@ -14,11 +14,13 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 // disk is a block device with a file system of its own.
 func disk(t *testing.T) string {
 	t.Helper()
+	tier.Lab(t)
 	if os.Geteuid() != 0 {
 		t.Skip("only root may mount")
 	}
@@ -182,6 +184,7 @@ func TestMount_Errors(t *testing.T) {
 // A btrfs has a number of its own in the list of mounts, and the definition may use another name
 // of the disk than the kernel does.
 func TestMount_Btrfs(t *testing.T) {
+	tier.Lab(t)
 	if os.Geteuid() != 0 {
 		t.Skip("only root may mount")
 	}
@@ -219,6 +222,7 @@ func TestMount_Password(t *testing.T) {
 // A file system whose server hangs is let go of by force, though a process waits for it in the
 // kernel.
 func TestMount_ServerHangs(t *testing.T) {
+	tier.Lab(t)
 	if os.Geteuid() != 0 {
 		t.Skip("only root may mount")
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/groups/template"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestMain(m *testing.M) {
@@ -32,6 +33,7 @@ const nfsPackages = "../../build/nfs"
 // A client of the kernel's NFS server goes on writing to its locked file when the group
 // moves, and the lock is still its own.
 func TestNFS_Moves(t *testing.T) {
+	tier.Lab(t)
 	if !vm.Inside() {
 		if _, err := os.Stat(nfsPackages); err != nil {
 			t.Skipf("%v; integration/deps.sh unpacks it", err)

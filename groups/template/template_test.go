@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/template"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -69,6 +70,7 @@ func TestWrite_Refuses(t *testing.T) {
 
 // The scripts are right for every shell that Debian may have as /bin/sh.
 func TestScripts(t *testing.T) {
+	tier.Lab(t)
 	shellcheck, err := exec.LookPath("shellcheck")
 	if err != nil {
 		t.Skipf("%v; integration/deps.sh installs it", err)

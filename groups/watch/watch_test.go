@@ -22,6 +22,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/watch"
 	"github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -74,7 +75,7 @@ func (r *rig) next(name string, state futago.CheckState, says ...string) {
 			r.Log(s.Detail)
 		}
 	case <-time.After(patience):
-		r.Fatalf("nothing changes: %+v", r.Statuses())
+		tier.Missedf(r, "nothing changes: %+v", r.Statuses())
 	}
 }
 
@@ -169,6 +170,7 @@ func TestProcess_PIDFile(t *testing.T) {
 
 // A monitor by name fails when the last one has ended, and hears of a new one at once.
 func TestProcess_Name(t *testing.T) {
+	tier.Lab(t)
 	sleep, err := os.ReadFile("/bin/sleep")
 	if err != nil {
 		t.Fatal(err)
@@ -214,6 +216,7 @@ func TestRetries(t *testing.T) {
 }
 
 func TestCommand(t *testing.T) {
+	tier.Lab(t)
 	left := filepath.Join(t.TempDir(), "left")
 	for _, tc := range []struct {
 		line, user string
@@ -302,6 +305,7 @@ func TestServices(t *testing.T) {
 }
 
 func TestSamba(t *testing.T) {
+	tier.Lab(t)
 	if err := samba.Missing(); err != nil {
 		t.Skip(err)
 	}
@@ -345,6 +349,7 @@ func TestSamba(t *testing.T) {
 
 // An interface that loses its carrier is heard of at once, in namespaces of its own.
 func TestInterface(t *testing.T) {
+	tier.Lab(t)
 	const inside = "FUTAGO_TEST_NAMESPACE"
 	if os.Getenv(inside) == "" {
 		self, err := os.Executable()
@@ -387,7 +392,7 @@ func TestInterface(t *testing.T) {
 				t.Errorf("%+v", s)
 			}
 		case <-time.After(patience):
-			t.Fatal("nobody hears of it")
+			tier.Missedf(t, "nobody hears of it")
 		}
 	}
 }

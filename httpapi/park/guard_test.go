@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/httpapi/park"
+	"github.com/futago/futago/internal/tier"
 )
 
 // hall is a server whose requests wait until they are told to be answered.
@@ -169,7 +170,7 @@ func TestWatch_Haste(t *testing.T) {
 	select {
 	case <-(<-h.held).left:
 	case <-time.After(20 * time.Second):
-		t.Error("somebody waits for it still")
+		tier.Latef(t, "somebody waits for it still")
 	}
 }
 

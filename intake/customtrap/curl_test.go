@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 func discard() *slog.Logger { return slog.New(slog.DiscardHandler) }
@@ -54,6 +55,7 @@ func run(t *testing.T, spool *memSpool, cfg *tls.Config) string {
 // curl runs curl and returns what it wrote.
 func curl(t *testing.T, args ...string) string {
 	t.Helper()
+	tier.Lab(t)
 	path, err := exec.LookPath("curl")
 	if err != nil {
 		t.Skip("curl is not installed")

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/spool"
 	"github.com/futago/futago/intake/udp"
+	"github.com/futago/futago/internal/tier"
 )
 
 var (
@@ -183,6 +184,7 @@ func (r *rig) decode(rec futago.Received) (futago.Trap, futago.Key) {
 // netsnmp runs one of net-snmp's programs and returns its output.
 func netsnmp(t *testing.T, program string, args ...string) (string, error) {
 	t.Helper()
+	tier.Lab(t)
 	path, err := exec.LookPath(program)
 	if err != nil {
 		t.Skipf("%s is not installed (package snmp)", program)

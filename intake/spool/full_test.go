@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 // tally collects reports.
@@ -117,6 +118,7 @@ func appendUint(b []byte, n uint64) []byte {
 // tmpfs mounts a file system of a given size.
 func tmpfs(t *testing.T, size string) string {
 	t.Helper()
+	tier.Lab(t)
 	dir := t.TempDir()
 	if err := syscall.Mount("futago-test", dir, "tmpfs", 0, "size="+size); err != nil {
 		t.Skipf("no small file system can be mounted: %v", err)

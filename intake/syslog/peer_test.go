@@ -14,11 +14,13 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 // program returns the path of a real sender, or skips.
 func program(t *testing.T, name, pkg string) string {
 	t.Helper()
+	tier.Lab(t)
 	path, err := exec.LookPath(name)
 	if err != nil {
 		t.Skipf("%s is not installed (package %s)", name, pkg)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/sampler"
+	"github.com/futago/futago/internal/tier"
 )
 
 // keepalivedKilled is the end of all its processes by kill -9. Debian's unit
@@ -34,6 +35,7 @@ const respondPort = 7799
 
 func newKeepalived(t *testing.T, advert time.Duration) *keepalived {
 	t.Helper()
+	tier.Lab(t)
 	if _, err := exec.LookPath("keepalived"); err != nil {
 		t.Skipf("%v; integration/deps.sh installs it", err)
 	}
@@ -129,7 +131,7 @@ func (k *keepalived) heal(t *testing.T) {
 	s := k.neighbours(t)
 	for deadline := time.Now().Add(time.Minute); !alone(s.Report()); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("keepalived does not settle: %s\n%s\n%s", s.Report(), k.procs["a"].Log(), k.procs["b"].Log())
+			tier.Missedf(t, "keepalived does not settle: %s\n%s\n%s", s.Report(), k.procs["a"].Log(), k.procs["b"].Log())
 		}
 	}
 	_, err := s.Stop()
@@ -171,7 +173,7 @@ func (k *keepalived) begin(t *testing.T) watch {
 			return w
 		}
 		if time.Now().After(deadline) {
-			t.Fatal("no answer from the address")
+			tier.Missedf(t, "no answer from the address")
 		}
 	}
 }

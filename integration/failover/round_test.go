@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago/integration/report"
 	"github.com/futago/futago/integration/sampler"
+	"github.com/futago/futago/internal/tier"
 )
 
 // subject is a pair of hosts that back each other up.
@@ -95,7 +96,7 @@ func run(t *testing.T, s subject, f fault) (r round) {
 			break
 		}
 		if time.Since(r.At) > time.Minute {
-			t.Errorf("%s of %s: nobody served for a minute", f.name, r.Host)
+			tier.Latef(t, "%s of %s: nobody served for a minute", f.name, r.Host)
 			break
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 )
 
 // traces lists what is left on the machine of labs in this scratch directory.
@@ -62,6 +63,7 @@ func populate(l *lab.Lab) (pids []int, err error) {
 }
 
 func TestCloseLeavesNothing(t *testing.T) {
+	tier.Lab(t)
 	for name, fab := range map[string]lab.Fabric{"bridge": lab.Bridge, "switch": lab.Switch} {
 		t.Run(name, func(t *testing.T) {
 			if err := lab.Supported(); err != nil {
@@ -94,6 +96,7 @@ func TestCloseLeavesNothing(t *testing.T) {
 // What a killed test leaves behind goes with the next sweep; its direct
 // children go at once.
 func TestKilledRunIsSwept(t *testing.T) {
+	tier.Lab(t)
 	if err := lab.Supported(); err != nil {
 		t.Skip(err)
 	}

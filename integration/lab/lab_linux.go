@@ -15,6 +15,8 @@ import (
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+
+	"github.com/futago/futago/internal/tier"
 )
 
 // Fabric is what carries the frames between the hosts.
@@ -69,6 +71,7 @@ var ErrUnsupported = errors.New("not supported")
 // the test where labs cannot be built, and says why.
 func New(t testing.TB, cfg Config) *Lab {
 	t.Helper()
+	tier.Lab(t)
 	if err := Supported(); err != nil {
 		t.Skipf("no lab on this machine: %v", err)
 	}

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestMain(m *testing.M) { lab.Main(m, goleak.Find) }
@@ -32,7 +33,7 @@ func until(t *testing.T, what string, cond func() bool) {
 	deadline := time.Now().Add(10 * time.Second)
 	for !cond() {
 		if time.Now().After(deadline) {
-			t.Fatalf("not within ten seconds: %s", what)
+			tier.Missedf(t, "not within ten seconds: %s", what)
 		}
 		time.Sleep(time.Millisecond)
 	}
@@ -99,7 +100,7 @@ func reaches(t *testing.T, boxes map[string]*inbox, l *lab.Lab, from, to string)
 				return seen
 			}
 		case <-deadline:
-			t.Fatal("the marker did not arrive")
+			tier.Missedf(t, "the marker did not arrive")
 		}
 	}
 }
@@ -271,7 +272,7 @@ func TestLinkStatistics(t *testing.T) {
 				}
 				got = append(got, m)
 			case <-time.After(10 * time.Second):
-				t.Fatalf("no end after %d datagrams", len(got))
+				tier.Missedf(t, "no end after %d datagrams", len(got))
 			}
 		}
 	}

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/futago/futago/internal/tier"
 )
 
 // inUserNS tells the second run of a test binary that it is one.
@@ -38,7 +40,7 @@ func Main[O any](m *testing.M, checks ...func(...O) error) {
 		}
 		os.Exit(0)
 	}
-	if os.Geteuid() != 0 && os.Getenv(inUserNS) == "" {
+	if os.Geteuid() != 0 && os.Getenv(inUserNS) == "" && !tier.Quick() {
 		if code, ok := again(); ok {
 			os.Exit(code)
 		}

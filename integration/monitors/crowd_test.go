@@ -22,6 +22,7 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/nfs"
 	"github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/tier"
 )
 
 var (
@@ -150,6 +151,7 @@ func processorTime() time.Duration {
 
 // TestCrowd is a host with real services and many monitors.
 func TestCrowd(t *testing.T) {
+	tier.Lab(t)
 	for _, missing := range []error{samba.Missing(), nfs.Missing()} {
 		if missing != nil {
 			t.Skip(missing)

@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/watch"
 	"github.com/futago/futago/integration/report"
+	"github.com/futago/futago/internal/tier"
 )
 
 // latency is how soon the ends of processes were heard of.
@@ -30,6 +31,7 @@ type latency struct {
 
 // TestEnd kills processes that Futago and monit watch by the same pid files.
 func TestEnd(t *testing.T) {
+	tier.Lab(t)
 	if _, err := exec.LookPath("monit"); err != nil {
 		t.Skipf("%v: run integration/deps.sh", err)
 	}
@@ -130,7 +132,7 @@ func startMonit(t *testing.T, dir string) (told func(i int) time.Time) {
 			}
 		}
 		log, _ := os.ReadFile(filepath.Join(dir, "monit.log"))
-		t.Fatalf("monit does not write %s:\n%s", path, log)
+		tier.Missedf(t, "monit does not write %s:\n%s", path, log)
 		return ""
 	}
 	read(filepath.Join(dir, "monit.state"))

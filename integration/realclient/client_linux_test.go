@@ -30,6 +30,7 @@ import (
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/realclient"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestMain(m *testing.M) { lab.Main(m, goleak.Find) }
@@ -171,6 +172,7 @@ func frames(c net.Conn, got chan<- []byte) {
 
 // Every client delivers, and what it sends is decoded to what was meant.
 func TestClients(t *testing.T) {
+	tier.Lab(t)
 	l := lab.New(t, lab.Config{Hosts: []string{"a", "d1"}})
 	r, got := receiver(t, l)
 	snmp := snmptrap.New(snmptrap.Options{})
@@ -220,6 +222,7 @@ func TestClients(t *testing.T) {
 
 // What goes to nobody is an error where the client can know.
 func TestClientsNoticeAbsence(t *testing.T) {
+	tier.Lab(t)
 	l := lab.New(t, lab.Config{Hosts: []string{"a", "d1"}})
 	r := realclient.Receiver{SyslogTCP: l.Host("a").AddrPort(514), CustomURL: "http://" + l.Host("a").AddrPort(8082).String()}
 	for _, c := range realclient.All() {
@@ -268,6 +271,7 @@ func TestRsyslogForwardsToBoth(t *testing.T) {
 
 // An inform of version 3 needs a receiver with an engine: net-snmp's own.
 func TestInformV3(t *testing.T) {
+	tier.Lab(t)
 	l := lab.New(t, lab.Config{Hosts: []string{"a", "d1"}})
 	h := l.Host("a")
 	conf := filepath.Join(l.Dir(), "snmptrapd.conf")

@@ -29,6 +29,7 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/room"
 	"github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/manager"
 )
 
@@ -94,6 +95,7 @@ func Settings(rules map[futago.Kind]futago.DedupRule) futago.IntakeSettings {
 // a test process. FUTAGO_BIN names a ready one for the set without tags.
 func Binary(tb testing.TB, tags ...string) string {
 	tb.Helper()
+	tier.Lab(tb)
 	if bin := os.Getenv("FUTAGO_BIN"); bin != "" && tags == nil {
 		return bin
 	}
@@ -102,6 +104,7 @@ func Binary(tb testing.TB, tags ...string) string {
 
 func built(tb testing.TB, program, tags string) string {
 	tb.Helper()
+	tier.Lab(tb)
 	v, _ := builds.LoadOrStore(program+" "+tags, sync.OnceValues(func() (string, error) { return build(program, tags) }))
 	bin, err := v.(func() (string, error))()
 	if err != nil {
@@ -134,7 +137,7 @@ func New(tb testing.TB, o Options) *Rig {
 	}
 	r := &Rig{TB: tb, Lab: lab.New(tb, o.Lab), o: o, procs: map[string]*lab.Process{}, agents: map[string]bool{}, dirs: map[string]string{}}
 	tb.Cleanup(func() {
-		if tb.Failed() {
+		if tb.Failed() || tb.Skipped() { // a missed deadline skips the first attempt
 			r.dump()
 		}
 	})
@@ -378,7 +381,7 @@ func (r *Rig) Ready(host string) {
 func (r *Rig) AwaitFull(limit time.Duration) {
 	r.TB.Helper()
 	if err := r.Healed(limit); err != nil {
-		r.TB.Fatal(err)
+		tier.Expired(r.TB, "full redundancy", err)
 	}
 }
 
@@ -401,6 +404,9 @@ func (r *Rig) full() error {
 		s, err := r.Status(h)
 		if err != nil {
 			return err
+		}
+		if s.Equality.State == "different" {
+			return tier.Violation(fmt.Errorf("%s says %s, databases different at %d: %s", h, s.Redundancy, s.Equality.Index, strings.Join(s.Findings, "; ")))
 		}
 		if s.Redundancy != futago.RedundancyFull || s.Equality.State != "equal" {
 			return fmt.Errorf("%s says %s, databases %s at %d: %s", h, s.Redundancy, s.Equality.State, s.Equality.Index, strings.Join(s.Findings, "; "))
@@ -472,7 +478,7 @@ func (r *Rig) Await(limit time.Duration, what string, f func() error) {
 			return
 		}
 	}
-	r.TB.Fatalf("%s, not in %s: %v", what, limit, err)
+	tier.Expired(r.TB, fmt.Sprintf("%s, not in %s", what, limit), err)
 }
 
 // dump shows the ends of the logs of a failed test, and keeps them whole where

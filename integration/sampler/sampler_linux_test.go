@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/sampler"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestMain(m *testing.M) { lab.Main(m, goleak.Find) }
@@ -34,7 +35,7 @@ func until(t *testing.T, what string, cond func() bool) {
 	t.Helper()
 	for deadline := time.Now().Add(10 * time.Second); !cond(); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("not within ten seconds: %s", what)
+			tier.Missedf(t, "not within ten seconds: %s", what)
 		}
 	}
 }

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/futago/futago/internal/tier"
 )
 
 // KernelDir is where integration/deps.sh unpacks Debian's kernel, in the module's directory.
@@ -50,6 +52,7 @@ const resetting = "sysrq: Resetting"
 // emulator or the kernel is missing.
 func Run(t *testing.T, o Options) {
 	t.Helper()
+	tier.Lab(t)
 	qemu, err := exec.LookPath("qemu-system-x86_64")
 	if err != nil {
 		t.Skipf("%v; integration/deps.sh installs it", err)

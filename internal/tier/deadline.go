@@ -26,6 +26,19 @@ func Missedf(tb testing.TB, format string, args ...any) {
 	tb.SkipNow() // a failed test stays failed
 }
 
+// Strict calls a waiting helper and makes its timeout a failure that is not rerun.
+func Strict(tb testing.TB, wait func()) {
+	tb.Helper()
+	returned := false
+	defer func() {
+		if !returned {
+			tb.Fail()
+		}
+	}()
+	wait()
+	returned = true
+}
+
 var errViolation = errors.New("invariant violated")
 
 // Violation marks the error of a polled condition as one that [Expired] must not

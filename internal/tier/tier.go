@@ -19,7 +19,7 @@ const (
 // needs root, namespaces, a third-party server, a virtual machine or a long time.
 func Lab(tb testing.TB) {
 	tb.Helper()
-	if Quick() {
+	if Quick() || testing.Short() {
 		tb.Skip(LabMarker)
 	}
 }

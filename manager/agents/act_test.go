@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestAct(t *testing.T) {
@@ -117,7 +118,7 @@ func TestNews_Datagram(t *testing.T) {
 	w.nodes[0].Addresses[0], w.nodes[0].Addresses[1] = w.nodes[0].Addresses[1], w.nodes[0].Addresses[0]
 	l.News("A")
 	if got(10*time.Second) == 0 {
-		t.Error("no datagram has come for an agent that does not know the leader")
+		tier.Latef(t, "no datagram has come for an agent that does not know the leader")
 	}
 	h.from = at.Addr()
 	h.must()
@@ -125,7 +126,7 @@ func TestNews_Datagram(t *testing.T) {
 		l.News("A")
 	}
 	if got(10*time.Second) == 0 {
-		t.Error("no datagram has come")
+		tier.Latef(t, "no datagram has come")
 	}
 	if got(50*time.Millisecond) != 0 {
 		t.Error("a burst made several datagrams")
@@ -133,7 +134,7 @@ func TestNews_Datagram(t *testing.T) {
 	h.must() // it has fetched what there was: the next order needs a datagram of its own
 	l.News("A")
 	if got(10*time.Second) == 0 {
-		t.Error("no datagram has come after a poll")
+		tier.Latef(t, "no datagram has come after a poll")
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/nfs"
 	"github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/monitor/fileserver"
 	"github.com/futago/futago/probes/probetest"
 )
@@ -73,6 +74,7 @@ func impostor(t *testing.T, h *lab.Host, serve func(net.Conn)) string {
 }
 
 func TestSambamon_Faults(t *testing.T) {
+	tier.Lab(t)
 	if err := samba.Missing(); err != nil {
 		t.Skip(err)
 	}
@@ -149,6 +151,7 @@ func TestSambamon_Faults(t *testing.T) {
 const more = "[more]\npath = /tmp\n"
 
 func TestNfsmon_Faults(t *testing.T) {
+	tier.Lab(t)
 	if err := nfs.Missing(); err != nil {
 		t.Skip(err)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/probes/disk"
 	"github.com/futago/futago/probes/probetest"
 )
@@ -130,7 +131,7 @@ func eventually(t *testing.T, p *disk.Probe) {
 			return
 		}
 		if time.Now().After(deadline) {
-			t.Fatal("the disk answers, and the probe does not see it:", err)
+			tier.Missedf(t, "the disk answers, and the probe does not see it:", err)
 		}
 	}
 }
@@ -211,7 +212,7 @@ func TestLook_DiskThatForgets(t *testing.T) {
 			break
 		}
 		if time.Now().After(deadline) {
-			t.Fatal("nothing was written")
+			tier.Missedf(t, "nothing was written")
 		}
 	}
 	f, err := os.OpenFile(file, os.O_WRONLY, 0)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/probes/link"
 	"github.com/futago/futago/probes/probetest"
 )
@@ -114,7 +115,7 @@ func TestWatch(t *testing.T) {
 			select {
 			case err = <-results:
 			case <-deadline:
-				t.Fatalf("after %q: no word of %q", step.do, step.says)
+				tier.Missedf(t, "after %q: no word of %q", step.do, step.says)
 			}
 			if err == nil && step.says == "" || err != nil && step.says != "" && strings.Contains(err.Error(), step.says) {
 				break

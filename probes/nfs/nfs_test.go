@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
 	server "github.com/futago/futago/integration/nfs"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/probes/nfs"
 	"github.com/futago/futago/probes/probetest"
 )
@@ -39,6 +40,7 @@ type rig struct {
 // serve runs an NFS server with its port mapper for one test.
 func serve(t testing.TB) *rig {
 	t.Helper()
+	tier.Lab(t)
 	if err := server.Missing(); err != nil {
 		t.Skip(err)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	server "github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/probes/probetest"
 	"github.com/futago/futago/probes/samba"
 )
@@ -30,6 +31,7 @@ const (
 // serve runs a Samba server for one test, with more lines of configuration.
 func serve(t testing.TB, lines string) (*server.Server, samba.Probe) {
 	t.Helper()
+	tier.Lab(t)
 	if err := server.Missing(); err != nil {
 		t.Skip(err)
 	}
@@ -80,7 +82,7 @@ func until(t testing.TB, p samba.Probe) error {
 			return err
 		}
 	}
-	t.Fatal("the change does not show")
+	tier.Missedf(t, "the change does not show")
 	return nil
 }
 

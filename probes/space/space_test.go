@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/probes/probetest"
 	"github.com/futago/futago/probes/space"
 )
@@ -95,6 +96,7 @@ func TestLook_RemountedReadOnly(t *testing.T) {
 // TestLook_Ext4AfterAnError damages a real ext4, which then refuses writes
 // without calling itself read-only.
 func TestLook_Ext4AfterAnError(t *testing.T) {
+	tier.Lab(t)
 	control, err := os.OpenFile("/dev/loop-control", os.O_RDWR, 0)
 	if err != nil {
 		t.Skip("needs the right to use loop devices:", err)

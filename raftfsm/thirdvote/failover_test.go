@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
@@ -82,9 +83,15 @@ func TestCluster_FollowerDies_IdleLeaderKeepsBoth(t *testing.T) {
 	c := start(t)
 	c.write()
 	c.settled()
-	c.leader().peer().crash()
+	l := c.leader()
+	term := l.raft.CurrentTerm()
+	l.peer().crash()
 	c.never("became the only holder with nothing to do", 5*heartbeat, func() bool {
-		return c.reg.Current().Holders != register.Both
+		alone := c.reg.Current().Holders != register.Both
+		if alone && l.raft.CurrentTerm() != term {
+			tier.Missedf(t, "the leader's lease timed out, and its new term had an entry to commit")
+		}
+		return alone
 	})
 	c.write()
 }

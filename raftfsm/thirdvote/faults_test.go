@@ -50,7 +50,7 @@ func TestCluster_RegisterAway_BothServe_OneStops(t *testing.T) {
 	l := c.leader()
 	term := l.raft.CurrentTerm()
 	c.reg.SetDown(true)
-	c.wait("the loss is said", func() bool { return l.saw(EventRegisterLost) > 0 })
+	c.require("the loss is said", func() bool { return l.saw(EventRegisterLost) > 0 })
 	for range 10 {
 		c.write()
 	}

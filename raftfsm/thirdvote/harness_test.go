@@ -20,6 +20,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
@@ -325,7 +326,13 @@ func (c *cluster) wait(what string, cond func() bool) {
 			c.t.Logf("%s: %v, %v, %+v", id, n.raft, n.raft.Stats(), n.voter.Status())
 		}
 	}
-	c.t.Fatalf("%s: not within %v; register: %v", what, patience, c.reg.Current())
+	tier.Missedf(c.t, "%s: not within %v; register: %v", what, patience, c.reg.Current())
+}
+
+// require is wait for an invariant: the test is not rerun after a timeout.
+func (c *cluster) require(what string, cond func() bool) {
+	c.t.Helper()
+	tier.Strict(c.t, func() { c.t.Helper(); c.wait(what, cond) })
 }
 
 // settled waits until both managers run, hold and have applied the same.

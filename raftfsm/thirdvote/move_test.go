@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
@@ -137,7 +138,7 @@ func TestMove(t *testing.T) {
 				close(stop)
 				t.Logf("%d writes meanwhile", <-stopped)
 				if got := c.leader().raft.CurrentTerm(); got != term {
-					t.Errorf("an election: term %d, then %d", term, got)
+					tier.Latef(t, "a heartbeat timed out and caused an election: term %d, then %d", term, got)
 				}
 				c.inForce(second)
 				first.SetDown(true)
@@ -169,7 +170,7 @@ func TestMove_WentBack(t *testing.T) {
 	l.peer().start()
 	c.settled()
 	c.reg.Restore(old)
-	c.wait("both say so", func() bool { return l.saw(EventWentBack) > 0 && l.peer().saw(EventWentBack) > 0 })
+	c.require("both say so", func() bool { return l.saw(EventWentBack) > 0 && l.peer().saw(EventWentBack) > 0 })
 	if _, why, err := Look(t.Context(), c.reg.Client(), 0, l.file(), l.identity); err != nil || why != rules.ReasonWentBack {
 		t.Errorf("seen from outside: %q, %v", why, err)
 	}

@@ -33,7 +33,7 @@ func TestRecover_RegisterLost_SeizeAndForget(t *testing.T) {
 		b.start()
 		c.wait("the managers serve each other", func() bool { return c.leader() != nil && c.leader().write("x", patience) })
 		if older {
-			c.wait("both say so", func() bool { return a.saw(EventWentBack) > 0 && b.saw(EventWentBack) > 0 })
+			c.require("both say so", func() bool { return a.saw(EventWentBack) > 0 && b.saw(EventWentBack) > 0 })
 		}
 		c.leader().peer().crash()
 		l := c.leader()

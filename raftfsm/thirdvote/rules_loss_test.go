@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
@@ -31,7 +32,7 @@ func bothWays(t *testing.T, on futago.MemberID, base, removed rules.Switches, ba
 			}
 			t.Logf("the schedule was upset: %s", off)
 		}
-		t.Errorf("the schedule was upset %d times", tries)
+		tier.Latef(t, "the schedule was upset %d times", tries)
 	})
 	t.Run("removed", func(t *testing.T) {
 		for range tries {
@@ -207,14 +208,14 @@ func TestRule_R2_BoundToTheTerm(t *testing.T) {
 			c.upset("e1")
 		}
 		c.link.set(linkState{noGreets: true})
-		c.wait("b has e1", func() bool { return b.fsm.has("e1") })
+		c.require("b has e1", func() bool { return b.fsm.has("e1") })
 		c.transfer(b)
 		c.link.set(linkState{cut: true, noGreets: true})
 		if !b.write("x", patience) || !c.reg.Current().Holders.Only("b") {
 			c.upset("x: %v", c.reg.Current())
 		}
 		c.link.set(linkState{noGreets: true})
-		c.wait("a has x", func() bool { return a.fsm.has("x") })
+		c.require("a has x", func() bool { return a.fsm.has("x") })
 		c.transfer(a)
 		c.link.set(linkState{cut: true, noGreets: true})
 		acked := a.write("e2", 10*heartbeat)

@@ -189,7 +189,7 @@ func TestVoter_Greet_TellsTheVersion(t *testing.T) {
 	l := c.leader()
 	o := l.peer()
 	o.client.SetDown(true)
-	c.wait("the marks are equal", func() bool { return o.voter.mark() == l.voter.mark() })
+	c.require("the marks are equal", func() bool { return o.voter.mark() == l.voter.mark() })
 	m := rules.Mark{Version: 1000, Nonce: register.NewNonce()}
 	if _, err := o.voter.Greet(c.t.Context(), Greeting{From: l.id, Mark: m}); err != nil {
 		t.Fatal(err)

@@ -15,6 +15,8 @@ import (
 
 	"go.uber.org/goleak"
 	"golang.org/x/sys/unix"
+
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -24,6 +26,7 @@ const patience = 30 * time.Second
 
 func use(t *testing.T, h *Host) {
 	t.Helper()
+	tier.Lab(t)
 	release, err := h.Use()
 	t.Cleanup(func() {
 		release()
@@ -56,7 +59,7 @@ func wait(t *testing.T, c <-chan struct{}, what string) {
 	select {
 	case <-c:
 	case <-time.After(patience):
-		t.Fatalf("nobody hears that %s", what)
+		tier.Missedf(t, "nobody hears that %s", what)
 	}
 }
 
@@ -204,6 +207,7 @@ func TestAwait(t *testing.T) {
 
 // When there are more events than the kernel keeps, those who wait for a program look.
 func TestAwait_TooManyEvents(t *testing.T) {
+	tier.Lab(t)
 	f, err := connect(1)
 	if err != nil {
 		t.Skip(err)
@@ -224,6 +228,7 @@ const namespaceVar = "FUTAGO_TEST_NAMESPACE"
 
 // A number that has come again is another process.
 func TestFollow_NumberComesAgain(t *testing.T) {
+	tier.Lab(t)
 	if os.Getenv(namespaceVar) == "" {
 		self, err := os.Executable()
 		if err != nil {

@@ -1,22 +1,31 @@
-// Command testreport reads the output of go test -json, prints failures with
-// their output and every skip with its reason, and closes with a count. It
-// fails when a test was skipped that this machine could have run.
+// Command testreport reads logs of go test -json for integration/test.sh.
 //
-// With a second file, of the failed tests alone, it names those that passed there
-// as unsteady. With -again it prints what has to be run for that.
+// Given a log, and optionally the log of its reruns, it lists failures, reruns and
+// skips, and closes with a count. It also fails when a test was skipped that this
+// machine could have run.
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"os"
 )
 
+type options struct {
+	follow, again, lab bool
+	quick              string
+}
+
 func main() {
-	again := flag.Bool("again", false, "print a line for each package with failures: its path, and the tests to run once more")
+	var o options
+	flag.BoolVar(&o.follow, "follow", false, "print failures and package times from standard input as they arrive")
+	flag.BoolVar(&o.again, "again", false, "print the package and pattern of each test to rerun")
+	flag.BoolVar(&o.lab, "lab", false, "print the packages and patterns of the tests left to the lab tier")
+	flag.StringVar(&o.quick, "quick", "", "require a result for every test that this `log` left to the lab tier")
 	flag.Parse()
-	code, err := run(*again, flag.Args(), os.Stdout)
+	code, err := run(o, flag.Args(), os.Stdout)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
@@ -24,29 +33,46 @@ func main() {
 	os.Exit(code)
 }
 
-func run(again bool, files []string, out io.Writer) (int, error) {
-	var runs []*results
-	for _, path := range files {
-		f, err := os.Open(path)
-		if err != nil {
-			return 1, err
-		}
-		r, err := read(f, out)
-		if err := f.Close(); err != nil {
-			return 1, err
-		}
-		if err != nil {
-			return 1, err
-		}
-		runs = append(runs, r)
+func run(o options, files []string, out io.Writer) (int, error) {
+	if o.follow {
+		_, err := read(os.Stdin, out)
+		return 0, err
+	}
+	if len(files) == 0 || len(files) > 2 {
+		return 1, errors.New("usage: testreport [flags] LOG [RERUN-LOG]")
+	}
+	var rerunLog string
+	if len(files) == 2 {
+		rerunLog = files[1]
+	}
+	r, err := load(files[0])
+	rerun, rerunErr := load(rerunLog)
+	quick, quickErr := load(o.quick)
+	if err := errors.Join(err, rerunErr, quickErr); err != nil {
+		return 1, err
 	}
 	switch {
-	case len(runs) == 0 || len(runs) > 2:
-		return 1, fmt.Errorf("usage: testreport [-again] FILE [FILE of the second run]")
-	case again:
-		return 0, runs[0].plan(out)
-	case len(runs) == 2:
-		runs[0].settle(runs[1], out)
+	case o.again:
+		r.planReruns(out)
+	case o.lab:
+		r.planLab(out)
+	default:
+		r.expect(quick.deferred, out)
+		r.settle(rerun, out)
+		return r.report(out), nil
 	}
-	return runs[0].report(out), nil
+	return 0, nil
+}
+
+// load reads a log. An empty path gives empty results.
+func load(path string) (*results, error) {
+	if path == "" {
+		return &results{}, nil
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return read(f, io.Discard)
 }

@@ -2,14 +2,16 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/futago/futago/internal/tier"
 )
 
 // event is one line of go test -json (see go doc test2json).
@@ -23,21 +25,19 @@ type name struct{ Package, Test string }
 
 func (n name) String() string { return strings.TrimSpace(n.Package + " " + n.Test) }
 
-// top is the name of the test that a subtest belongs to.
-func (n name) top() string {
-	t, _, _ := strings.Cut(n.Test, "/")
-	return t
-}
-
 // results are those of one run.
 type results struct {
 	output                  map[name]*strings.Builder
 	passed, failed, skipped []name
-	packages                []event // that passed
+	late                    []name  // missed a deadline, and failed in no other way
+	deferred                []name  // left to the lab tier
+	packages                []event // that finished
 }
 
+// read parses a log. It prints failures and package times to out as they arrive.
 func read(in io.Reader, out io.Writer) (*results, error) {
 	r := &results{output: map[name]*strings.Builder{}}
+	var running []name
 	sc := bufio.NewScanner(in)
 	sc.Buffer(nil, 16<<20)
 	for sc.Scan() {
@@ -48,6 +48,8 @@ func read(in io.Reader, out io.Writer) (*results, error) {
 		}
 		n := name{e.Package, e.Test}
 		switch e.Action {
+		case "start", "run":
+			running = append(running, n)
 		case "output":
 			if r.output[n] == nil {
 				r.output[n] = &strings.Builder{}
@@ -55,78 +57,43 @@ func read(in io.Reader, out io.Writer) (*results, error) {
 			r.output[n].WriteString(e.Output)
 		case "build-output":
 			fmt.Fprint(out, e.Output)
-		case "pass":
-			if e.Test == "" {
-				r.packages = append(r.packages, e)
-			} else {
-				r.passed = append(r.passed, n)
-			}
-		case "fail":
-			r.failed = append(r.failed, n)
-		case "skip":
-			if e.Test != "" {
-				r.skipped = append(r.skipped, n)
-			}
+		case "pass", "fail", "skip":
+			running = slices.DeleteFunc(running, func(o name) bool { return o == n })
+			r.finish(e, out)
 		}
+	}
+	for _, n := range running {
+		fmt.Fprintf(out, "FAIL  %s did not finish\n%s", n, r.text(n))
+		r.failed = append(r.failed, n)
 	}
 	return r, sc.Err()
 }
 
-// mostAgain is how many failed tests are run once more: with more, something is wrong
-// that no second look can mend.
-const mostAgain = 12
-
-// plan prints the package and a pattern for each failed test that is to run again: its failed subtests alone, if it has
-// any. All of a package are, where it ended early or failed after its tests.
-func (r *results) plan(out io.Writer) error {
-	var lines []string
-	for _, n := range r.failed {
-		if n.Test != "" {
-			continue
-		}
-		of := slices.DeleteFunc(slices.Clone(r.failed), func(f name) bool { return f.Package != n.Package || f.Test == "" })
-		if o := r.text(n); len(of) == 0 || strings.Contains(o, "panic: ") || strings.Contains(o, "unexpected goroutines") {
-			lines = append(lines, n.Package+" .\n")
-			continue
-		}
-		for _, f := range of {
-			if f.Test != f.top() {
-				continue
-			}
-			pattern := "^" + f.Test + "$"
-			var subs []string
-			for _, s := range of {
-				if sub, ok := strings.CutPrefix(s.Test, f.Test+"/"); ok && !strings.Contains(sub, "/") {
-					subs = append(subs, regexp.QuoteMeta(sub))
-				}
-			}
-			if len(subs) > 0 {
-				pattern += "/^(" + strings.Join(subs, "|") + ")$"
-			}
-			lines = append(lines, n.Package+" "+pattern+"\n")
-		}
+// finish records the result of a test or package.
+func (r *results) finish(e event, out io.Writer) {
+	n := name{e.Package, e.Test}
+	marked := func(marker string) bool { return r.output[n] != nil && strings.Contains(r.output[n].String(), marker) }
+	if e.Test == "" && e.Action != "skip" {
+		r.packages = append(r.packages, e)
 	}
-	if len(lines) > mostAgain {
-		return nil
-	}
-	_, err := io.WriteString(out, strings.Join(lines, ""))
-	return err
-}
-
-// settle takes failures back whose tests passed in a second run, and names them.
-func (r *results) settle(second *results, out io.Writer) {
-	r.failed = slices.DeleteFunc(r.failed, func(n name) bool {
-		steady := slices.Contains(second.failed, n) || !second.ran(n)
-		if !steady && n.Test != "" {
-			fmt.Fprintf(out, "\nUNSTEADY  %s failed once, and passed when it ran alone:\n%s", n, r.text(n))
-			r.passed = append(r.passed, n)
+	switch {
+	case e.Action == "fail":
+		r.failed = append(r.failed, n)
+		fmt.Fprintf(out, "FAIL  %s %.1fs\n%s", n, e.Elapsed, r.text(n))
+	case marked(tier.DeadlineMarker):
+		r.late = append(r.late, n)
+		fmt.Fprintf(out, "LATE  %s %.1fs\n%s", n, e.Elapsed, r.text(n))
+	case e.Test == "":
+		if e.Action == "pass" {
+			fmt.Fprintf(out, "ok    %s %.1fs\n", n, e.Elapsed)
 		}
-		return !steady
-	})
-}
-
-func (r *results) ran(n name) bool {
-	return slices.Contains(r.passed, n) || n.Test == "" && slices.ContainsFunc(r.packages, func(e event) bool { return e.Package == n.Package })
+	case e.Action == "pass":
+		r.passed = append(r.passed, n)
+	case marked(tier.LabMarker):
+		r.deferred = append(r.deferred, n)
+	default:
+		r.skipped = append(r.skipped, n)
+	}
 }
 
 // text is the end of what a test has printed.
@@ -142,12 +109,13 @@ func (r *results) text(n name) string {
 
 // report prints everything that is not as it should be, and returns the exit status.
 func (r *results) report(out io.Writer) int {
-	for _, p := range r.packages {
-		fmt.Fprintf(out, "ok    %s %.1fs\n", p.Package, p.Elapsed)
+	slices.SortFunc(r.packages, func(a, b event) int { return cmp.Compare(b.Elapsed, a.Elapsed) })
+	for _, p := range r.packages[:min(5, len(r.packages))] {
+		fmt.Fprintf(out, "slowest: %s %.1fs\n", p.Package, p.Elapsed)
 	}
 	failed := 0
 	for _, n := range r.failed {
-		fmt.Fprintf(out, "\nFAIL  %s\n%s", n, r.text(n))
+		fmt.Fprintf(out, "FAIL  %s\n", n)
 		if n.Test != "" {
 			failed++
 		}
@@ -162,8 +130,9 @@ func (r *results) report(out io.Writer) int {
 			could++
 		}
 	}
-	fmt.Fprintf(out, "\n%d passed, %d failed, %d skipped\n", len(r.passed), failed+could, len(r.skipped))
-	if len(r.failed) > 0 || could > 0 || len(r.passed) == 0 {
+	fmt.Fprintf(out, "\n%d passed, %d failed, %d skipped, %d late, %d left to make test-lab\n",
+		len(r.passed), failed+could, len(r.skipped), len(r.late), len(r.deferred))
+	if len(r.failed) > 0 || could > 0 || len(r.passed)+len(r.deferred)+len(r.skipped) == 0 {
 		return 1
 	}
 	return 0
@@ -181,6 +150,7 @@ var needs = []struct {
 	{"curl", inPath("curl")},
 	{"nft", inPath("nft")},
 	{"smbd", inPath("smbd")},
+	{"mkfs.btrfs", inPath("mkfs.btrfs")},
 	{"keepalived", inPath("keepalived")},
 }
 

@@ -1,61 +1,94 @@
 package main
 
 import (
-	"fmt"
+	"bytes"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
 
-func results1(t *testing.T, lines ...string) *results {
+// sample builds testdata/sample and returns a function that runs some of its tests.
+func sample(t *testing.T) func(pattern string, env ...string) *results {
 	t.Helper()
-	var text strings.Builder
-	for _, l := range lines {
-		f := strings.Fields(l + " ")
-		test := ""
-		if len(f) > 2 {
-			test = f[2]
+	bin := filepath.Join(t.TempDir(), "sample")
+	if out, err := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-c", "-o", bin, "./testdata/sample").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return func(pattern string, env ...string) *results {
+		cmd := exec.CommandContext(t.Context(), "go", "tool", "test2json", "-p", "p", bin, "-test.v=test2json", "-test.run", pattern)
+		cmd.Env = slices.Concat(os.Environ(), []string{"FUTAGO_TEST_TIER=", "FUTAGO_TEST_RERUN="}, env)
+		log, runErr := cmd.Output() // some samples fail
+		r, err := read(bytes.NewReader(log), io.Discard)
+		if err != nil || len(r.packages) != 1 {
+			t.Fatalf("%v, %v: %s", runErr, err, log)
 		}
-		fmt.Fprintf(&text, "{\"Action\":%q,\"Package\":%q,\"Test\":%q}\n", f[0], f[1], test)
+		return r
 	}
-	r, err := read(strings.NewReader(text.String()), &strings.Builder{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return r
 }
 
-func TestReport_SecondRun(t *testing.T) {
-	first := []string{"pass p A", "fail p B/x", "fail p B", "fail p C", "fail p", "pass q D", "pass q"}
-	var plan strings.Builder
-	if err := results1(t, first...).plan(&plan); err != nil || plan.String() != "p ^B$/^(x)$\np ^C$\n" {
-		t.Errorf("run again: %q, %v", plan.String(), err)
-	}
-	for name, test := range map[string]struct {
-		second []string
+// planned returns the pattern of a plan for package p.
+func planned(plan func(io.Writer)) string {
+	var out strings.Builder
+	plan(&out)
+	return strings.TrimSpace(strings.TrimPrefix(out.String(), "p "))
+}
+
+func TestReport_RerunsOnlyDeadlines(t *testing.T) {
+	goTest := sample(t)
+	for test, want := range map[string]struct {
+		rerun  bool
 		status int
-		closes string
 	}{
-		"all pass":      {[]string{"pass p B/x", "pass p B", "pass p C", "pass p"}, 0, "5 passed, 0 failed, 0 skipped\n"},
-		"one fails":     {[]string{"pass p B/x", "pass p B", "fail p C", "fail p"}, 1, "4 passed, 1 failed, 0 skipped\n"},
-		"one is absent": {[]string{"pass p B/x", "pass p B", "pass p"}, 1, "4 passed, 1 failed, 0 skipped\n"},
-		"none ran":      {nil, 1, "2 passed, 3 failed, 0 skipped\n"},
+		"TestLateOnce": {true, 0}, "TestLateAlways": {true, 1},
+		"TestFault": {false, 1}, "TestFaultThenLate": {false, 1}, "TestLateThenFault": {false, 1},
+		"TestViolation": {false, 1}, "TestStrict": {false, 1},
 	} {
-		r := results1(t, first...)
+		r, rerun := goTest(test+"$", "FUTAGO_TEST_RERUN=yes"), &results{}
+		pattern := planned(r.planReruns)
+		if pattern != "" {
+			rerun = goTest(pattern)
+		}
 		var out strings.Builder
-		r.settle(results1(t, test.second...), &out)
-		if got := r.report(&out); got != test.status || !strings.HasSuffix(out.String(), test.closes) {
-			t.Errorf("%s: status %d:\n%s", name, got, out.String())
+		r.settle(rerun, &out)
+		status := r.report(&out)
+		if (pattern != "") != want.rerun || status != want.status || strings.Contains(out.String(), "RERUN") != (status == 0) {
+			t.Errorf("%s: rerun %q, status %d:\n%s", test, pattern, status, &out)
 		}
 	}
 }
 
-func TestReport_TooManyFailures(t *testing.T) {
-	var lines []string
-	for i := range mostAgain + 1 {
-		lines = append(lines, fmt.Sprintf("fail p T%d", i))
+func TestReport_EachTestInOneTier(t *testing.T) {
+	goTest := sample(t)
+	quick := goTest("TestTiers", "FUTAGO_TEST_TIER=quick")
+	lab := goTest(planned(quick.planLab))
+	lab.expect(quick.deferred, io.Discard)
+	if len(quick.deferred) != 2 || lab.report(io.Discard) != 0 || slices.Contains(lab.passed, name{"p", "TestTiers/quick"}) {
+		t.Errorf("deferred %v; in the lab %v passed and %v failed", quick.deferred, lab.passed, lab.failed)
 	}
-	var plan strings.Builder
-	if err := results1(t, append(lines, "fail p")...).plan(&plan); err != nil || plan.String() != "" {
-		t.Errorf("run again: %q, %v", plan.String(), err)
+	partial := goTest("TestTiers_Lab")
+	if partial.expect(quick.deferred, io.Discard); partial.report(io.Discard) != 1 {
+		t.Error("a test that ran in neither tier is accepted")
+	}
+}
+
+func TestReport_TooManyLate(t *testing.T) {
+	r := &results{passed: []name{{"p", "A"}}, late: slices.Repeat([]name{{"p", "B"}}, maxReruns+1)}
+	if got := planned(r.planReruns); got != "" {
+		t.Errorf("rerun %q", got)
+	}
+	if r.settle(&results{}, io.Discard); r.report(io.Discard) != 1 {
+		t.Error("a late test passes without a rerun")
+	}
+}
+
+func TestReport_TruncatedLog(t *testing.T) {
+	r, err := read(strings.NewReader(`{"Action":"start","Package":"p"}
+{"Action":"pass","Package":"p","Test":"A"}`), io.Discard)
+	if err != nil || r.report(io.Discard) != 1 {
+		t.Errorf("an unfinished package is accepted: %v", err)
 	}
 }

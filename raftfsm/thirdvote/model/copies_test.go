@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 
@@ -22,8 +23,8 @@ func TestModel_Copies_Complete(t *testing.T) {
 		"one cut off, a disk lost": {Terms: 2, Log: 2, Messages: 0, Writes: 1, DiskLosses: 1, Copies: OneCutOff},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name != "disk lost" {
-				t.Skip("short")
+			if name != "disk lost" {
+				tier.Lab(t)
 			}
 			searched(t, &Model{Bounds: b})
 		})
@@ -48,6 +49,7 @@ var apart = Bounds{Terms: 2, Log: 2, Messages: 0, Writes: 1, Copies: CutApart}
 // Cut apart, both managers go on, and one of two histories is lost: the handbook says
 // so.
 func TestModel_Copies_CutApart_Splits(t *testing.T) {
+	tier.Lab(t)
 	r := (&Model{Bounds: apart}).mustSearch(t, Limits{States: 1_000_000})
 	if len(r.Trace) != 8 || !strings.Contains(r.Trace.String(), "cut apart") {
 		t.Errorf("%d steps:\n%s", len(r.Trace), r.Trace)
@@ -57,6 +59,7 @@ func TestModel_Copies_CutApart_Splits(t *testing.T) {
 // Whenever that happens the copies show it, and the managers neither exchange entries
 // nor go on together: one gives its history up.
 func TestModel_Copies_CutApart_Noticed(t *testing.T) {
+	tier.Lab(t)
 	for _, crashes := range []int{0, 1} {
 		if testing.Short() && crashes > 0 {
 			continue
@@ -80,6 +83,7 @@ func TestModel_Copies_CutApart_Noticed(t *testing.T) {
 }
 
 func TestModel_Copies_CutApart_Control(t *testing.T) {
+	tier.Lab(t)
 	for name, sw := range map[string]rules.Switches{
 		"one of two histories is lost without a word": {R10Merge: true},
 		"two histories are mixed":                     {R10Mixed: true},

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 
@@ -37,8 +38,8 @@ func TestModel_Rules_Complete(t *testing.T) {
 		"there and back":        {Terms: 2, Log: 2, Messages: 0, Writes: 2, Moves: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name != "more delay" {
-				t.Skip("short")
+			if name != "more delay" {
+				tier.Lab(t)
 			}
 			m := &Model{Bounds: b}
 			r := m.mustSearch(t, Limits{States: 4_000_000, Time: 5 * time.Minute})
@@ -58,9 +59,7 @@ func TestModel_Rules_Complete(t *testing.T) {
 // A register that was restored from a backup after both managers had seen the
 // newest version: refused, also with writes under way.
 func TestModel_Rules_RestoredAfterSeen(t *testing.T) {
-	if testing.Short() {
-		t.Skip("short")
-	}
+	tier.Lab(t)
 	m := &Model{Bounds: Bounds{Terms: 2, Log: 2, Messages: 0, Writes: 1, Restore: RestoreSeen}}
 	r := m.mustSearch(t, Limits{States: 400_000, Time: 5 * time.Minute})
 	if r.Violation != "" {
@@ -83,6 +82,7 @@ func TestModel_Restored_BeforeSeen_Loses(t *testing.T) {
 // Larger bounds, for a machine with time and 8 GB: FUTAGO_MODEL=large
 // go test -run Large -timeout 10h.
 func TestModel_Rules_Large(t *testing.T) {
+	tier.Lab(t)
 	if os.Getenv("FUTAGO_MODEL") != "large" {
 		t.Skip("FUTAGO_MODEL is not large")
 	}
@@ -160,8 +160,8 @@ func controls() []control {
 func TestModel_Control(t *testing.T) {
 	for _, c := range controls() {
 		t.Run(c.name, func(t *testing.T) {
-			if testing.Short() && c.steps > 9 {
-				t.Skip("short")
+			if c.steps > 9 {
+				tier.Lab(t)
 			}
 			m := &Model{Bounds: c.b, Switches: c.sw}
 			r := m.mustSearch(t, Limits{States: 4_000_000, Time: 5 * time.Minute})
@@ -175,9 +175,7 @@ func TestModel_Control(t *testing.T) {
 // In the bounds of the controls, and at least as deep, the whole rules lose
 // nothing.
 func TestModel_Control_WholeRules(t *testing.T) {
-	if testing.Short() {
-		t.Skip("short")
-	}
+	tier.Lab(t)
 	deepest := map[Bounds]int{}
 	for _, c := range controls() {
 		deepest[c.b] = max(deepest[c.b], c.steps)
@@ -206,9 +204,7 @@ func TestModel_Move_Forgotten_Loses(t *testing.T) {
 // the one asked before the barrier, and a candidate with another directory is
 // unadmitted as well.
 func TestModel_RedundantSwitches(t *testing.T) {
-	if testing.Short() {
-		t.Skip("short")
-	}
+	tier.Lab(t)
 	for name, sw := range map[string]rules.Switches{
 		"R3 no second identity": {R3NoSecondIdentity: true},
 		"R4 any identity":       {R4AnyIdentity: true},
@@ -223,6 +219,7 @@ func TestModel_RedundantSwitches(t *testing.T) {
 // Reductions must not hide anything: without them the same violations come in
 // the same number of steps.
 func TestModel_Reductions_HideNothing(t *testing.T) {
+	tier.Lab(t)
 	for _, c := range controls() {
 		if c.steps > 8 || testing.Short() && c.steps > 6 {
 			continue
@@ -243,6 +240,7 @@ func TestModel_Reductions_HideNothing(t *testing.T) {
 
 // A search that finds nothing must have been where things can go wrong.
 func TestModel_Reaches(t *testing.T) {
+	tier.Lab(t)
 	some := func(s *state, ok func(i int, n, peer *node) bool) bool {
 		return ok(0, &s.n[0], &s.n[1]) || ok(1, &s.n[1], &s.n[0])
 	}

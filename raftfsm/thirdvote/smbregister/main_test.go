@@ -10,6 +10,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
@@ -19,6 +20,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // serve runs a Samba server for one test.
 func serve(t testing.TB, o samba.Options) *samba.Server {
 	t.Helper()
+	tier.Lab(t)
 	if err := samba.Missing(); err != nil {
 		t.Skip(err)
 	}

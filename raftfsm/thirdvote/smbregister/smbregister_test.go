@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/samba"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
@@ -69,6 +70,7 @@ func TestRegister_WrongPassword_KnocksOnce(t *testing.T) {
 }
 
 func TestRegister_FullShare(t *testing.T) {
+	tier.Lab(t)
 	files := t.TempDir()
 	if err := unix.Mount("none", files, "tmpfs", 0, "size=256k"); err != nil {
 		t.Skip("no file system to fill: ", err)

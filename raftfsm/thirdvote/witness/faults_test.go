@@ -22,6 +22,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/tier"
 )
 
 // sick is a disk with faults to order.
@@ -196,6 +197,7 @@ func TestServer_Disk_HangsAtTheEnd(t *testing.T) {
 
 // A file system that is really full, where the test may mount one.
 func TestServer_Disk_ReallyFull(t *testing.T) {
+	tier.Lab(t)
 	dir := t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=64k"); err != nil {
 		t.Skip("no mount: ", err)

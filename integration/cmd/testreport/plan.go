@@ -1,0 +1,68 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// maxReruns is the most missed deadlines that a busy machine explains.
+const maxReruns = 12
+
+// pattern selects exactly this test with go test -run.
+func (n name) pattern() string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(n.Test), "/", "$/^") + "$"
+}
+
+// planReruns prints the package and pattern of each test that missed a deadline.
+// After any other failure it prints nothing, because the run has already failed.
+func (r *results) planReruns(out io.Writer) {
+	if len(r.failed) > 0 || len(r.late) > maxReruns {
+		return
+	}
+	for _, n := range r.late {
+		fmt.Fprintln(out, n.Package, n.pattern())
+	}
+}
+
+// planLab prints each package that has lab tests, with a pattern for all of them.
+func (r *results) planLab(out io.Writer) {
+	var packages []string // in the order of the log, which starts with the slow ones
+	patterns := map[string][]string{}
+	for _, n := range r.deferred {
+		if patterns[n.Package] == nil {
+			packages = append(packages, n.Package)
+		}
+		patterns[n.Package] = append(patterns[n.Package], n.pattern())
+	}
+	for _, p := range packages {
+		fmt.Fprintln(out, p, strings.Join(patterns[p], "|"))
+	}
+}
+
+// settle passes the late tests that passed their rerun, and fails the others.
+func (r *results) settle(rerun *results, out io.Writer) {
+	r.failed = append(r.failed, rerun.failed...)
+	for _, n := range r.late {
+		switch {
+		case slices.Contains(rerun.passed, n):
+			fmt.Fprintf(out, "RERUN %s missed a deadline, then passed alone\n", n)
+			r.passed = append(r.passed, n)
+		case !slices.Contains(r.failed, n):
+			r.failed = append(r.failed, n)
+		}
+	}
+}
+
+// expect fails each of the tests that has no result.
+func (r *results) expect(tests []name, out io.Writer) {
+	ran := slices.Concat(r.passed, r.failed, r.skipped, r.late)
+	for _, n := range tests {
+		if !slices.Contains(ran, n) {
+			fmt.Fprintf(out, "%s ran in neither tier\n", n)
+			r.failed = append(r.failed, n)
+		}
+	}
+}

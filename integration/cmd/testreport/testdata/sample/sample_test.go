@@ -1,0 +1,41 @@
+// Package sample has one test for each outcome that the runner distinguishes.
+package sample
+
+import (
+	"errors"
+	"os"
+	"testing"
+
+	"github.com/futago/futago/internal/tier"
+)
+
+func TestTiers(t *testing.T) {
+	t.Run("quick", func(*testing.T) {})
+	t.Run("lab (a|b)/c", func(t *testing.T) { tier.Lab(t) })
+}
+
+func TestTiers_Lab(t *testing.T) { tier.Lab(t) }
+
+func TestLateOnce(t *testing.T) {
+	if os.Getenv("FUTAGO_TEST_RERUN") != "" {
+		tier.Expired(t, "leader", errors.New("none"))
+	}
+}
+
+func TestLateAlways(t *testing.T) { tier.Latef(t, "slow") }
+
+func TestFault(t *testing.T) { t.Error("lost") }
+
+func TestFaultThenLate(t *testing.T) {
+	t.Error("lost")
+	tier.Missedf(t, "slow")
+}
+
+func TestLateThenFault(t *testing.T) {
+	t.Cleanup(func() { t.Error("lost") })
+	tier.Missedf(t, "slow")
+}
+
+func TestViolation(t *testing.T) { tier.Expired(t, "trap", tier.Violation(errors.New("doubled"))) }
+
+func TestStrict(t *testing.T) { tier.Strict(t, func() { tier.Missedf(t, "lost") }) }

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Checks the Go files added since the first release: lint.sh LINTER [PACKAGE...].
+# The tools analyse whole packages, so findings in older files are filtered out.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+release=5137cdf
+linter=$1
+shift
+work=build/lint
+mkdir -p $work
+git ls-tree -r --name-only $release | grep '\.go$' | sort >$work/old
+git ls-files --cached --others --exclude-standard '*.go' | sort | comm -23 - $work/old >$work/new
+if [ $# -eq 0 ]; then
+	mapfile -t packages < <(sed 's|^|./|; s|/[^/]*$||' $work/new | sort -u)
+	[ ${#packages[@]} -gt 0 ] || exit 0
+	set -- "${packages[@]}"
+fi
+
+# check COMMAND... fails unless the command succeeds or all its findings are in old files.
+check() {
+	"$@" >$work/output 2>&1 && return
+	[ $? -eq 1 ] || { cat $work/output && return 1; }
+	awk -F: '
+		NR == FNR { old[$0]; old["./" $0]; next }
+		/^(#|go: downloading|level=warning)/ { next }
+		$1 in old && !/\(typecheck\)$/ { ignored = 1; next }
+		{ print; failed = 1 }
+		END { exit failed || !ignored }' $work/old $work/output
+}
+
+go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "$@" | xargs -r go build -o /dev/null
+status=0
+check go vet "$@" || status=1
+check "$linter" run --show-stats=false --output.text.path=stdout --output.text.print-issued-lines=false --output.text.colors=false "$@" || status=1
+exit $status
