@@ -141,6 +141,7 @@ func TestGroupsUnderFaults(t *testing.T) {
 	for seed := *first; seed < *first+*groupSeeds; seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 			s := newSamba(t)
+			defer s.auditIfLate()
 			rng := rand.New(rand.NewPCG(uint64(seed), 7)) //nolint:gosec // so that it can be repeated
 			faults := slices.Concat(serverFaults("smbd", 445), hostFaults)
 			between := func(from, to time.Duration) { time.Sleep(from + time.Duration(rng.Int64N(int64(to-from)))) }
