@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/tier"
 )
 
 var jobSeeds = flag.Int("jobseeds", 1, "how many seeds of the nets of jobs")
@@ -55,7 +56,7 @@ func TestJobsUnderFaults(t *testing.T) {
 					f.over(ctx, id)
 				}
 			}()
-			n.run(ctx)
+			tier.Strict(t, func() { n.run(ctx) }) // a rerun would discard these runs unaudited
 			t.Logf("what was done:\n%s", n.story())
 			f.must(n.healed(time.Minute))
 			for _, id := range ids {
