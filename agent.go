@@ -40,6 +40,8 @@ type AgentPoll struct {
 	Addresses []netip.Addr `json:"addresses"`
 	// Facilities, when there are any, are what the agent serves, whatever its host is called.
 	Facilities []FacilityID `json:"facilities,omitempty"`
+	// Capabilities name the features that the agent supports. The first release reports none.
+	Capabilities []string `json:"capabilities,omitempty"`
 	// AwakePort is 0 when the agent listens for no datagrams.
 	AwakePort uint16 `json:"awake_port,omitempty"`
 	// Runs are those that the agent has in hand: running, or with a result under way.
@@ -256,6 +258,8 @@ type AgentStatus struct {
 	StartedAt time.Time    `json:"started_at,omitzero"`
 	// ClockOffset is its clock minus the manager's.
 	ClockOffset Duration `json:"clock_offset,omitempty"`
+	// Capabilities name the features that the agent supports.
+	Capabilities []string `json:"capabilities,omitempty"`
 	// Serves are the nodes that get their orders from it now.
 	Serves []FacilityID `json:"serves,omitempty"`
 	// Problem says why there are none, and what else is wrong.

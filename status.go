@@ -20,6 +20,8 @@ type ClusterStatus struct {
 	Members     []MemberStatus  `json:"members"`
 	ThirdVote   ThirdVoteStatus `json:"third_vote"`
 	Equality    Equality        `json:"equality"`
+	// ClusterVersion selects the log entries and apply rules in force; 0 when unknown.
+	ClusterVersion uint32 `json:"cluster_version,omitempty"`
 	// LastSwitch is how the newest leader came to lead; nil when none is recorded.
 	LastSwitch *Switch `json:"last_switch,omitempty"`
 	// Promise is what the timing profile promises; nil for timers set by hand.
@@ -80,6 +82,8 @@ type MemberStatus struct {
 type LocalStatus struct {
 	Version   string    `json:"version"`
 	StartedAt time.Time `json:"started_at,omitzero"`
+	// Supports is the highest cluster version that its build can apply.
+	Supports uint32 `json:"supports,omitempty"`
 	// State is "running", or why this member takes part no more for now
 	// ("storage-full", …); Detail is the sentence to it.
 	State         string `json:"state"`

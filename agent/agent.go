@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/agent/watch"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/capability"
 	"github.com/futago/futago/quiet"
 	"github.com/futago/futago/version"
 )
@@ -110,6 +111,7 @@ func introduce(c config.Agent, s *Status, h host) futago.AgentPoll {
 	return futago.AgentPoll{
 		Instance: s.Instance, StartedAt: s.StartedAt, Version: version.Number, Platform: futago.Platform(runtime.GOOS),
 		Now: time.Now().UTC(), HostNames: h.names, Addresses: h.addresses, Facilities: c.Facilities, Interval: c.Interval,
+		Capabilities: capability.Own(),
 	}
 }
 

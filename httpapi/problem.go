@@ -82,6 +82,7 @@ var statusOf = map[futago.Code]int{
 	futago.CodeInvalid:      http.StatusUnprocessableEntity,
 	futago.CodeNotFound:     http.StatusNotFound,
 	futago.CodeConflict:     http.StatusConflict,
+	futago.CodeIncompatible: http.StatusConflict,
 	futago.CodeUnauthorized: http.StatusUnauthorized,
 	futago.CodeForbidden:    http.StatusForbidden,
 	futago.CodeNotLeader:    http.StatusMisdirectedRequest,

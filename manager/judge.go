@@ -22,7 +22,7 @@ func judge(st *futago.ClusterStatus) {
 	j := &judgement{st: st}
 	differ := st.Equality.State == equalityDifferent
 	if differ {
-		j.find("the two databases differ at entry %d, which must not happen: take a copy of both data directories before anything else", st.Equality.Index)
+		j.find("the two databases differ at entry %d, which must not happen: take a copy of both data directories, then run futago recover on the standby", st.Equality.Index)
 	}
 	if st.Leader == "" {
 		j.find("manager %s knows no leader: nothing is written, unless manager %s leads (look there); traps are kept in the spools meanwhile", st.ReportedBy, st.ReportedBy.Peer())
@@ -32,6 +32,7 @@ func judge(st *futago.ClusterStatus) {
 	short := j.holders(managers)
 	j.hosts()
 	j.groups()
+	j.versions()
 	j.small()
 	switch {
 	case st.Leader == "":

@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 	"github.com/futago/futago/version"
 )
@@ -20,7 +21,7 @@ func (m *Manager) localStatus() local {
 	state, reason, s := m.state, m.reason, m.current
 	m.mu.Unlock()
 	l := local{Members: m.dir.Node().Members, Gave: m.given(), LocalStatus: futago.LocalStatus{
-		Version: version.String(), StartedAt: m.startedAt, State: state,
+		Version: version.String(), Supports: clusterversion.Supported, StartedAt: m.startedAt, State: state,
 		DatabaseBytes: m.databaseBytes(), Queues: []futago.QueueStatus{m.reports.status()},
 	}}
 	if m.diary != nil {
@@ -98,6 +99,7 @@ func (m *Manager) members(ctx context.Context) futago.ClusterStatus {
 		if list, err := s.store.Switches(ctx, 0, 1); err == nil && len(list) > 0 {
 			st.LastSwitch = &list[0]
 		}
+		st.ClusterVersion = s.machine.ClusterVersion()
 		compare(&st, s, answers)
 	}
 	return st
@@ -107,6 +109,7 @@ func (a *answer) fill(ms *futago.MemberStatus) {
 	ms.Reachable, ms.Role, ms.Term = true, a.Role, a.Term
 	ms.LastLog, ms.Commit, ms.Applied, ms.Hash = a.LastLog, a.Commit, a.Applied, a.Hash
 	ms.ClockOffset, ms.LogBytes, ms.Local = futago.Duration(a.offset.Round(100*time.Microsecond)), a.LogBytes, a.local.LocalStatus
+	ms.Local.Supports = max(ms.Local.Supports, clusterversion.V1)
 }
 
 // thirdVote describes the third vote as this member sees it, or as the leader

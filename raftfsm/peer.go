@@ -124,6 +124,7 @@ func (n *Node) serveRPC(ctx context.Context) error {
 	mux.HandleFunc("POST "+proposePath, func(w http.ResponseWriter, r *http.Request) {
 		writeJSON(w, n.serveProposal(w, r))
 	})
+	mux.HandleFunc("POST /peer/v1/reseed", n.serveReseed)
 	mux.HandleFunc("POST /peer/v1/greeting", n.greeted)
 	return n.link.ServeHTTP(ctx, mux)
 }

@@ -35,6 +35,7 @@ func showStatus(t *tabwriter.Writer, s futago.ClusterStatus) {
 		{"Address", floating(s)},
 		{"Promise", promise(s)},
 		{"Databases", databases(s.Equality)},
+		{"Version", clusterVersion(s)},
 		{"Third vote", thirdVote(s.ThirdVote)},
 		{"Groups", groupPlaces(s.Groups)},
 		{"Transfers", transfers(s)},
@@ -51,6 +52,13 @@ func showStatus(t *tabwriter.Writer, s futago.ClusterStatus) {
 	}
 	fmt.Fprintln(t)
 	showReceivers(t, s)
+}
+
+func clusterVersion(s futago.ClusterStatus) string {
+	if s.ClusterVersion == 0 {
+		return ""
+	}
+	return fmt.Sprintf("cluster version %d", s.ClusterVersion)
 }
 
 // transfers says what files jobs have under way, if there are any.

@@ -19,6 +19,8 @@ const (
 	maxRun       = 200  // see futago.RunOrder
 	maxPart      = 64 << 10
 	maxPath      = 32 << 10
+
+	maxCapabilities = 64
 )
 
 // Bounds and default of an agent's interval.
@@ -64,6 +66,10 @@ func checkPoll(p *futago.AgentPoll) error {
 	}
 	err := first(text("instance", p.Instance, maxText), text("version", p.Version, maxText), text("platform", string(p.Platform), maxText),
 		few("host_names", len(p.HostNames), maxHostNames), few("addresses", len(p.Addresses), maxAddresses), few("facilities", len(p.Facilities), maxNodes))
+	err = first(err, few("capabilities", len(p.Capabilities), maxCapabilities))
+	for _, n := range p.Capabilities {
+		err = first(err, text("capabilities", n, maxText))
+	}
 	for _, n := range p.HostNames {
 		err = first(err, text("host_names", n, maxText))
 	}

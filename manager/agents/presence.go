@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/capability"
 )
 
 const (
@@ -200,7 +201,7 @@ func (l *List) status(a futago.Agent) futago.AgentStatus {
 	p := &s.poll
 	st.Connected, st.Since, st.Address, st.ClockOffset = !s.missed, s.since.UTC(), s.from, futago.Duration(s.offset.Round(time.Millisecond))
 	st.HostNames, st.Addresses, st.Version, st.Platform, st.StartedAt = p.HostNames, p.Addresses, p.Version, p.Platform, p.StartedAt
-	st.Serves = s.serves
+	st.Serves, st.Capabilities = s.serves, capability.Of(p)
 	if s.missed {
 		st.Since, st.Problem = s.last.UTC(), "it comes no more"
 		if s.left != "" {

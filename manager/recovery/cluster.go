@@ -21,7 +21,7 @@ func (f *Facts) cluster() Plan {
 	case st.Redundancy == futago.RedundancyFull:
 		return Plan{Pattern: Healthy, Found: "Nothing is wrong: the redundancy is FULL."}
 	case st.Equality.State == "different":
-		return Plan{Pattern: Different, Found: sentence(st.Findings[0]), Person: "Stop neither host, and ask for help with both copies (futago diag)."}
+		return f.diverged()
 	case member(st, f.Member).Lag > forecast.InStep:
 		return f.behind()
 	case st.Leader == "":

@@ -117,7 +117,14 @@ func TestDiagnose(t *testing.T) {
 		}, Behind, nil, "Manager a was away"},
 		{"databases differ", func(f *Facts) {
 			f.Status.Redundancy, f.Status.Equality.State, f.Status.Findings = futago.RedundancyNoSpare, "different", []string{"the two databases differ"}
-		}, Different, nil, "Stop neither"},
+		}, Different, []Action{Rest, SetAside, Join, Resume}, "databases differ"},
+		{"databases differ, on the leader", func(f *Facts) {
+			f.Status.Redundancy, f.Status.Equality.State, f.Status.Leader = futago.RedundancyNoSpare, "different", futago.MemberB
+		}, Different, nil, "on the host of manager a"},
+		{"databases differ, without the third vote", func(f *Facts) {
+			voteless(f, VoteSilent)
+			f.Status.Equality.State = "different"
+		}, Different, nil, "needs a leader and the third vote"},
 		{"the other host", func(f *Facts) { otherGone(f); f.Vote.Holders = "a,b" }, Elsewhere, nil, "on the host of manager a"},
 		{"the only holder", func(f *Facts) { otherGone(f); f.Vote.Holders = "b" }, Alone, nil, "on this disk only"},
 		{"announced", func(f *Facts) { otherGone(f); f.Status.Maintenance = []futago.Maintenance{{Member: "a", By: "mai"}} }, Announced, nil, "by mai"},

@@ -153,6 +153,11 @@ func (m *mender) carryOut(ctx context.Context, p recovery.Plan, name string) err
 	if err := m.o.Confirm(p, name); err != nil {
 		return err
 	}
+	if p.Pattern == recovery.Different {
+		if err := m.reseed(ctx); err != nil {
+			return err
+		}
+	}
 	for _, s := range p.Steps {
 		m.o.Step(s)
 		err := m.do(ctx, s.Do)

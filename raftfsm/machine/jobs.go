@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/runs"
@@ -152,6 +153,9 @@ func (t *transaction) director(p command.Proposal, entry uint64) *director {
 func (d *director) start(s futago.JobSession) (out jobs.Effects, refused *futago.Error, err error) {
 	if _, used, err := d.t.tx.Session(s.ID); used || err != nil {
 		return out, futago.Errorf(futago.CodeConflict, "there was a session %q before", s.ID).WithAction("repeat it: it gets another id"), err
+	}
+	if v := d.t.m.version; v > clusterversion.V1 { // version 1 stores no such field
+		s.ClusterVersion = v
 	}
 	if out, refused = d.t.m.jobs.Start(d.now, s); refused == nil {
 		err = d.t.tx.InsertSession(d.pool.Entry, s)

@@ -1,0 +1,31 @@
+// Package capability names what an agent can do. Agents are upgraded
+// independently, so managers check capabilities instead of version numbers.
+package capability
+
+import (
+	"slices"
+
+	"github.com/futago/futago"
+)
+
+// Jobs covers everything in the first release: commands, tasks, transfers and file watches.
+const Jobs = "jobs"
+
+// Own returns the capabilities of this build's agent.
+func Own() []string { return []string{Jobs} }
+
+// Of returns the capabilities of a polling agent. The first release reports none.
+func Of(p *futago.AgentPoll) []string {
+	if len(p.Capabilities) == 0 {
+		return []string{Jobs}
+	}
+	return p.Capabilities
+}
+
+// Require returns an error that names the agent to upgrade if it lacks a capability.
+func Require(a futago.Agent, p *futago.AgentPoll, name string) error {
+	if slices.Contains(Of(p), name) {
+		return nil
+	}
+	return futago.Errorf(futago.CodeIncompatible, "agent %s does not support %s", a.Name, name).WithAction("upgrade that agent")
+}

@@ -1,0 +1,42 @@
+package raftfsm_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
+)
+
+func newerEntry() command.Proposal {
+	return &command.Of[entry.RaiseVersion]{Meta: user(9, "").Meta, Payload: entry.RaiseVersion{To: clusterversion.V1}}
+}
+
+func TestVersion_NewCluster(t *testing.T) {
+	r := newRig(t, registertest.New())
+	a := r.start(futago.MemberA)
+	r.propose(a, newerEntry())
+	if v := a.mach.ClusterVersion(); v != clusterversion.Supported {
+		t.Errorf("a new cluster is at version %d", v)
+	}
+}
+
+func TestVersion_WaitsForAllMembers(t *testing.T) {
+	r := newRig(t, nil)
+	r.start(futago.MemberA)
+	r.kill(futago.MemberA) // after a restart, the cluster no longer counts as new
+	a, b := r.start(futago.MemberA), r.start(futago.MemberB)
+	r.propose(a, user(1, "old entry type"))
+	for _, m := range []*member{a, b} {
+		_, err := m.node.Propose(t.Context(), newerEntry())
+		if futago.CodeOf(err) != futago.CodeIncompatible || !strings.Contains(err.Error(), "upgrade manager w") {
+			t.Errorf("through %s: %v", m.id, err)
+		}
+	}
+	w := r.start(futago.MemberW)
+	wait(t, "the raised version", func() bool { return w.mach.ClusterVersion() == clusterversion.Supported })
+	r.propose(b, newerEntry())
+}
