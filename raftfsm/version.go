@@ -51,7 +51,7 @@ func (n *Node) followVersions(ctx context.Context) {
 // that prevents it.
 func (n *Node) raiseVersion(ctx context.Context) error {
 	if !n.founded && !n.off.VersionGate {
-		for _, id := range slices.Sorted(maps.Keys(n.cfg.Dir.Node().Members)) {
+		for _, id := range n.replicas() {
 			if err := n.checkUpgraded(ctx, id); err != nil {
 				return err
 			}
@@ -67,6 +67,15 @@ func (n *Node) raiseVersion(ctx context.Context) error {
 	}
 	n.log.Info("cluster version raised", "version", clusterversion.Supported)
 	return nil
+}
+
+// replicas returns the members that may hold a database. With three managers,
+// one may have joined through another without this member knowing yet.
+func (n *Node) replicas() []futago.MemberID {
+	if n.voter == nil {
+		return []futago.MemberID{futago.MemberA, futago.MemberB, futago.MemberW}
+	}
+	return slices.Sorted(maps.Keys(n.cfg.Dir.Node().Members))
 }
 
 // checkUpgraded requires a running replica, so that a member which fails to

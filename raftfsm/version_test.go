@@ -6,13 +6,13 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/entry"
+	payload "github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
 
 func newerEntry() command.Proposal {
-	return &command.Of[entry.RaiseVersion]{Meta: user(9, "").Meta, Payload: entry.RaiseVersion{To: clusterversion.V1}}
+	return &command.Of[payload.RaiseVersion]{Meta: user(9, "").Meta, Payload: payload.RaiseVersion{To: clusterversion.V1}}
 }
 
 func TestVersion_NewCluster(t *testing.T) {

@@ -38,6 +38,12 @@ components:
           type:
             - array
             - "null"
+        capabilities:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         clock_offset:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
@@ -279,6 +285,10 @@ components:
           type: string
         cluster_name:
           type: string
+        cluster_version:
+          format: int32
+          minimum: 0
+          type: integer
         equality:
           $ref: "#/components/schemas/Equality"
         findings:
@@ -2058,6 +2068,10 @@ components:
           type: string
         state:
           type: string
+        supports:
+          format: int32
+          minimum: 0
+          type: integer
         transfers:
           $ref: "#/components/schemas/TransferStatus"
         version:
