@@ -267,6 +267,7 @@ func TestCommand(t *testing.T) {
 }
 
 func TestServices(t *testing.T) {
+	tier.Lab(t) // ICMP needs privileges
 	ln, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // closed below
 	if err != nil {
 		t.Fatal(err)
