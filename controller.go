@@ -40,6 +40,8 @@ type ProcessStatus struct {
 	LastExit string `json:"last_exit,omitempty"`
 	// LastCause is [CauseHung] when it was killed for that, else [CauseDied].
 	LastCause Cause `json:"last_cause,omitempty"`
+	// LastLedAt is the last heartbeat that an earlier process sent as leader.
+	LastLedAt time.Time `json:"last_led_at,omitzero"`
 }
 
 // CheckState is the result of a health check, after as many equal looks in a row

@@ -43,6 +43,7 @@ type child struct {
 	// writing and applying see one write, or one change, that does not end.
 	writing, applying *supervise.Watch
 	beaten            control.Instant // when the last pulse came in; 0 before the first
+	led               control.Instant // the last heartbeat as leader, kept across restarts
 	pulse             control.Pulse
 	killed            string // why the controller killed it
 	drill             string // who has ordered its end, to practise
@@ -90,6 +91,9 @@ func (m *child) beat(p control.Pulse) (first bool) {
 		m.applying.Alive(now)
 	}
 	m.pulse, m.beaten = p, now
+	if p.Acting {
+		m.led = now
+	}
 	return first
 }
 
@@ -161,6 +165,9 @@ func (m *child) ended(e supervise.Exit) ending {
 	m.conn, m.pulse = nil, control.Pulse{}
 	m.status.State, m.status.PID, m.status.LastExit, m.status.LastCause = futago.ProcessWaiting, 0, end.how, end.cause
 	m.status.Restarts++
+	if m.led != 0 {
+		m.status.LastLedAt = time.Now().Add(-control.Now().Sub(m.led)).UTC()
+	}
 	return end
 }
 

@@ -139,10 +139,13 @@ func TestWhy_LeadsAgainWithRoom(t *testing.T) {
 	s.mustStop(futago.MemberA)
 	s.awaitWord(futago.MemberB, futago.RedundancyNoSpare)
 	term := s.newest(futago.MemberB).Term
+	up := time.Now()
 	s.fill(futago.MemberB, 24<<20)
 	s.stopped(futago.MemberB, futago.CodeStorageFull, "min_free is 32")
+	down := time.Now()
 	s.free(futago.MemberB)
 	s.leadsFor(futago.MemberB, term, futago.Switch{From: futago.MemberB, Cause: futago.CauseStepped})
+	s.outageBegan(futago.MemberB, up, down)
 }
 
 // TestManager_DiskFull takes the last byte from under the leader, with no

@@ -201,7 +201,7 @@ func (m *Manager) acts(r raftfsm.Reign) {
 // of itself. Otherwise it reports false, and a cause that can be seen from here.
 func (m *Manager) knowsWhy(s *futago.Switch, r raftfsm.Reign) bool {
 	if r.From == "" {
-		m.startedAnew(s)
+		m.startedAnew(s, r)
 		return true
 	}
 	if r.From == m.node.Member { // lost, and won again
@@ -227,7 +227,7 @@ func (m *Manager) knowsWhy(s *futago.Switch, r raftfsm.Reign) bool {
 
 // startedAnew explains the lead of a member that has heard of no leader since its
 // session began: the cluster has started, or this member alone, while its host stood.
-func (m *Manager) startedAnew(s *futago.Switch) {
+func (m *Manager) startedAnew(s *futago.Switch, r raftfsm.Reign) {
 	s.Cause = futago.CauseStarted
 	ses, err := m.session()
 	if err != nil {
@@ -244,10 +244,15 @@ func (m *Manager) startedAnew(s *futago.Switch) {
 	if s.From != m.node.Member {
 		return
 	}
-	if g := m.given(); g != nil && g.Term == before[0].Term {
+	// The outage began before this replica existed, so r covers only the election.
+	if g := m.given(); g != nil && g.Term >= before[0].Term {
 		s.Cause, s.Detail = g.Cause, g.Detail // the same process, in a new session
+		s.Detect = futago.Duration(r.Campaign.Sub(g.begun))
 	} else if host.Process.Restarts > 0 {
 		s.Cause, s.Detail = host.Process.LastCause, host.Process.LastExit
+		if led := host.Process.LastLedAt; led.After(before[0].At) {
+			s.Detect = futago.Duration(max(0, r.Campaign.Sub(led)))
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package manager_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
@@ -16,13 +17,25 @@ func TestWhy_LeadsAfterItsStart(t *testing.T) {
 	l := s.leader(futago.MemberA)
 	s.mustStop(l.Peer())
 	s.awaitWord(l, futago.RedundancyNoSpare)
-	first := s.newest(l).Term
+	first := s.newest(l)
 	s.must(s.running[l].in.Load().Kill())
-	s.leadsFor(l, first, futago.Switch{From: l, Cause: futago.CauseDied})
+	s.leadsFor(l, first.Term, futago.Switch{From: l, Cause: futago.CauseDied})
+	self, err := s.self(l)
+	s.must(err)
+	s.outageBegan(l, first.At, self.Local.Host.Process.StartedAt)
 	again := s.newest(l).Term
 	s.mustStop(l)
 	s.start(l)
 	s.leadsFor(l, again, futago.Switch{Cause: futago.CauseStarted})
+}
+
+// outageBegan checks that the newest switch counts its outage from between two times.
+func (s *site) outageBegan(id futago.MemberID, earliest, latest time.Time) {
+	s.t.Helper()
+	w := s.newest(id)
+	if began := w.At.Add(-w.Writes().D()); began.Before(earliest) || began.After(latest) {
+		s.t.Errorf("%q counts from %s, want between %s and %s", w, began, earliest, latest)
+	}
 }
 
 // newest is the last switch that a manager tells of.
