@@ -2891,6 +2891,9 @@ components:
           type: string
         last_exit:
           type: string
+        last_led_at:
+          format: date-time
+          type: string
         pid:
           format: int64
           type: integer
