@@ -41,13 +41,19 @@ func (s *site) outageBegan(id futago.MemberID, earliest, latest time.Time) {
 // newest is the last switch that a manager tells of.
 func (s *site) newest(id futago.MemberID) (w futago.Switch) {
 	s.t.Helper()
-	s.must(s.client(id, func(c *client.Client) error {
-		list, err := c.Switches(s.t.Context(), 0, 1)
-		if err == nil {
+	s.require("a recorded switch", func() error { // the leader records it asynchronously
+		return s.client(id, func(c *client.Client) error {
+			list, err := c.Switches(s.t.Context(), 0, 1)
+			if err != nil {
+				return err
+			}
+			if len(list) == 0 {
+				return fmt.Errorf("manager %s has none", id)
+			}
 			w = list[0]
-		}
-		return err
-	}))
+			return nil
+		})
+	})
 	return w
 }
 
