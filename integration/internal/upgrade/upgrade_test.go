@@ -1,0 +1,170 @@
+package upgrade
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/integration/internal/release"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/store"
+)
+
+func binaries(t *testing.T, tags string) (old, current string) {
+	t.Helper()
+	return release.Build(t, release.Source(t), "futago", ""), release.Build(t, release.Root(t), "futago", tags)
+}
+
+func raised(st futago.ClusterStatus) bool { return st.ClusterVersion == clusterversion.Supported }
+
+func TestRollingUpgrade(t *testing.T) {
+	tier.Lab(t)
+	old, current := binaries(t, "")
+	s := newSite(t, old)
+	s.startAgent(old)
+	jobs := []string{"first", "second", "third", "fourth"}
+	stopTraps := s.sendTraps()
+	long := s.startNet(old, jobs...)
+	s.until("load-0", old, "events --limit 1000 --dir a")
+	backedUp := s.traps("a")
+	s.write("passphrase", "correct horse battery")
+	s.run(old, "backup old.tar.gz --dir a --passphrase-file passphrase")
+
+	t.Log("upgrade b and let it lead")
+	s.must(s.upgradeFirst(current))
+	s.finishJob("first", "second")
+	s.until("mixed versions: upgrade manager a", current, "status --dir b")
+	s.until("mixed", current, "run web1 --dir b -- echo mixed")
+
+	t.Log("roll b back")
+	s.restart("b", old)
+	s.must(s.healthy())
+	s.finishJob("second", "third")
+
+	t.Log("upgrade both managers; the agent and the witness stay old")
+	s.must(s.upgradeFirst(current))
+	s.restart("a", current)
+	s.await("a", raised)
+	s.finishJob("third", "fourth")
+	s.finishJob("fourth", "")
+	s.checkNet(long, jobs...)
+	later := s.startNet(current, "later")
+	s.finishJob("later", "")
+	s.checkNet(later, "later")
+	sent := stopTraps()
+	s.checkTraps("a", sent)
+	s.checkTraps("b", sent)
+	s.must(s.healthy())
+	t.Logf("%d traps", sent)
+
+	t.Log("the old binary is refused now, and does no damage")
+	s.restart("a", old)
+	s.wantFault(s.healthy(), "start Futago with cluster version")
+	s.restart("a", current)
+	s.must(s.healthy())
+
+	s.stop("agent")
+	s.stop("a")
+	s.stop("b")
+	s.checkSessionVersions(map[string]uint32{long: 0, later: clusterversion.Supported})
+
+	t.Log("restore the old backup")
+	s.run("mv", "a a.lost")
+	s.run(current, "restore old.tar.gz --yes --passphrase-file passphrase "+s.place("a"))
+	s.restart("a", current)
+	s.await("a", raised)
+	s.until("fourth", current, "session --dir a "+long)
+	restored := s.traps("a")
+	for mark := range backedUp {
+		if restored[mark] != 1 {
+			t.Errorf("the restored cluster counts %s %d times", mark, restored[mark])
+		}
+	}
+}
+
+// The first step of the upgrade must fail when the version gate is removed.
+func TestWithoutGate(t *testing.T) {
+	tier.Lab(t)
+	old, ungated := binaries(t, "unsaferules")
+	s := newSite(t, old)
+	s.env = []string{"FUTAGO_RULES_OFF=VersionGate"}
+	err := s.upgradeFirst(ungated)
+	s.await("b", raised)
+	s.eventually(func() error {
+		if err == nil {
+			err = s.healthy()
+			return errors.New("the old manager survives")
+		}
+		return nil
+	})
+	s.wantFault(err, "install Futago with cluster version")
+}
+
+// The leader is the one that deviates from the log, so that only a copy of its
+// database makes the two equal.
+func TestRecoverDiverged(t *testing.T) {
+	tier.Lab(t)
+	bin := release.Build(t, release.Root(t), "futago", "")
+	s := newSite(t, bin)
+	s.await("b", raised)
+	s.stop("b")
+	db := s.open("b")
+	applied, err := db.Applied(t.Context())
+	s.must(err)
+	applied.Hash[0]++
+	tx, err := db.Begin(t.Context())
+	s.must(err)
+	s.must(tx.PutUser(futago.User{Name: "only-on-b", Role: futago.RoleAdmin}))
+	s.must(tx.Commit(applied))
+	s.must(db.Close())
+	s.restart("b", bin)
+	s.wantFault(s.healthy(), "databases differ")
+	s.await("a", func(st futago.ClusterStatus) bool { return st.ThirdVote.Holders == "a,b" })
+	s.lead("b", bin)
+
+	s.run(bin, "recover --yes --config a.toml")
+	s.must(s.healthy())
+	s.until("only-on-b", bin, "user list --dir a")
+}
+
+// upgradeFirst upgrades b and makes it the leader of the old manager a.
+func (s *site) upgradeFirst(bin string) error {
+	s.t.Helper()
+	s.lead("a", bin)
+	s.restart("b", bin)
+	if err := s.healthy(); err != nil {
+		return err
+	}
+	s.lead("b", bin)
+	return s.healthy()
+}
+
+func (s *site) wantFault(err error, text string) {
+	s.t.Helper()
+	if !strings.Contains(fmt.Sprint(err), text) {
+		s.t.Fatalf("got %v, want a fault with %q", err, text)
+	}
+}
+
+func (s *site) open(m string) *store.Store {
+	db, err := store.Open(s.t.Context(), store.Options{Path: s.path(m + "/state.db")})
+	s.must(err)
+	return db
+}
+
+func (s *site) checkSessionVersions(want map[string]uint32) {
+	db := s.open("b")
+	defer func() { s.must(db.Close()) }()
+	tx, err := db.Begin(s.t.Context())
+	s.must(err)
+	defer tx.Rollback()
+	for id, version := range want {
+		got, found, err := tx.Session(id)
+		if !found || got.Start.ClusterVersion != version {
+			s.t.Errorf("session %s has version %d, want %d (found %t, %v)", id, got.Start.ClusterVersion, version, found, err)
+		}
+	}
+}
