@@ -103,6 +103,7 @@ func (a *API) operations(api huma.API) {
 	a.statusOperations(api)
 	a.eventOperations(api)
 	a.settingsOperations(api)
+	a.resourceOperations(api)
 	a.calendarOperations(api)
 	a.userOperations(api)
 	a.tokenOperations(api)

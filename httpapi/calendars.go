@@ -21,31 +21,12 @@ func (a *API) calendarOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "list-calendars", Path: calendarsPath, Tags: tags, Summary: "Calendars",
 		Description: "All calendars, each with whether it operates now and when that changes.",
-	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.CalendarState], error) {
+	}, futago.RoleViewer, func(ctx context.Context, in *pageInput) (*pageOutput[futago.CalendarState], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
 		list, err := a.o.Backend.Calendars(ctx)
-		if list == nil {
-			list = []futago.CalendarState{}
-		}
-		return &body[[]futago.CalendarState]{list}, err
-	})
-	type getInput struct {
-		Named
-		Consistent
-	}
-	get := huma.Operation{
-		OperationID: "get-calendar", Path: calendarsPath + "/{name}", Tags: tags, Summary: "A calendar",
-		Description: "As it was put.",
-	}
-	errorsOf(&get, http.StatusNotFound)
-	read(a, api, get, futago.RoleViewer, func(ctx context.Context, in *getInput) (*body[futago.Calendar], error) {
-		if err := a.verify(ctx, in.Consistent); err != nil {
-			return nil, err
-		}
-		c, err := a.o.Backend.Calendar(ctx, in.Name)
-		return &body[futago.Calendar]{c}, err
+		return pageOf(calendarsPath, in, list, func(c futago.CalendarState) (string, futago.CalendarState) { return c.Name, c }), err
 	})
 	type daysInput struct {
 		Named
@@ -67,25 +48,5 @@ func (a *API) calendarOperations(api huma.API) {
 		}
 		list, err := a.o.Backend.CalendarMonth(ctx, in.Name, first)
 		return &body[[]futago.CalendarDay]{list}, err
-	})
-	type putInput struct {
-		Named
-		Body futago.Calendar
-	}
-	change(a, api, huma.Operation{
-		OperationID: "put-calendar", Method: http.MethodPut, Path: calendarsPath + "/{name}", Tags: tags, Summary: "Make a calendar, or replace it",
-		Description: `Days are texts like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". ` +
-			"The calendars that it names must exist.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *putInput) (*body[futago.Calendar], error) {
-		if in.Body.Name != in.Name {
-			return nil, futago.Errorf(futago.CodeInvalid, "body.name: is %q, and the path says %q", in.Body.Name, in.Name).WithAction("send the same")
-		}
-		return &body[futago.Calendar]{in.Body}, a.o.Backend.PutCalendar(ctx, who, in.Body)
-	})
-	change(a, api, huma.Operation{
-		OperationID: "delete-calendar", Method: http.MethodDelete, Path: calendarsPath + "/{name}", Tags: tags, Summary: "Remove a calendar",
-		Description: "Not while something refers to it.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *Named) (*nothing, error) {
-		return nil, a.o.Backend.DeleteCalendar(ctx, who, in.Name)
 	})
 }

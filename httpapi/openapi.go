@@ -113,7 +113,8 @@ func humaConfig() huma.Config {
 		"session":  {Type: "apiKey", In: "cookie", Name: cookieName, Description: "Session of the console."},
 	}
 	cfg.Security = []map[string][]string{{"token": {}}, {"password": {}}, {"session": {}}}
-	reg := cfg.Components.Schemas
+	reg := huma.NewMapRegistry("#/components/schemas/", schemaName)
+	cfg.Components.Schemas = reg
 	for t, alias := range aliases {
 		reg.RegisterTypeAlias(t, alias)
 	}

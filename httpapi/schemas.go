@@ -6,6 +6,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 )
 
@@ -29,6 +30,8 @@ var aliases = map[reflect.Type]reflect.Type{
 
 	reflect.TypeFor[futago.Cause](): reflect.TypeFor[causeSchema](),
 	reflect.TypeFor[futago.Part]():  reflect.TypeFor[partSchema](),
+
+	reflect.TypeFor[resource.Secret](): reflect.TypeFor[secretSchema](),
 
 	reflect.TypeFor[futago.DrillKind](): reflect.TypeFor[drillSchema](),
 

@@ -2,12 +2,13 @@ package manager
 
 import (
 	"context"
-	"slices"
+	"encoding/json"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/resource"
 )
 
 func (s service) Calendars(ctx context.Context) (states []futago.CalendarState, err error) {
@@ -60,22 +61,14 @@ func (s service) CalendarMonth(ctx context.Context, name string, of futago.Date)
 }
 
 func (s service) PutCalendar(ctx context.Context, a httpapi.Actor, c futago.Calendar) error {
-	list, err := s.calendars(ctx)
-	if err != nil {
-		return err
+	doc, err := json.Marshal(c)
+	if err == nil {
+		_, err = s.ChangeObjects(ctx, a, kinds.Calendars, resource.Change{Set: []json.RawMessage{doc}})
 	}
-	others := slices.DeleteFunc(list, func(o futago.Calendar) bool { return o.Name == c.Name })
-	if _, err := calendar.Compile(append([]futago.Calendar{c}, others...)); err != nil {
-		return err
-	}
-	return s.propose(ctx, &command.PutCalendar{Calendar: c}, a)
+	return err
 }
 
 func (s service) DeleteCalendar(ctx context.Context, a httpapi.Actor, name string) error {
-	if unit, err := s.unitNaming(ctx, name, calendarOf); err != nil {
-		return err
-	} else if unit != "" {
-		return futago.Errorf(futago.CodeConflict, "jobs of unit %q go by calendar %q", unit, name).WithAction("change the unit first")
-	}
-	return s.propose(ctx, &command.DeleteCalendar{Name: name}, a)
+	_, err := s.ChangeObjects(ctx, a, kinds.Calendars, resource.Change{Remove: name})
+	return err
 }

@@ -69,8 +69,7 @@ func checkDerived(ctx context.Context, c *litedb.Conn) error {
 // Check is the function [Check] on this database.
 func (s *Store) Check(ctx context.Context) error { return Check(ctx, s.o.Path) }
 
-// Digest hashes all logical content (events, switches, settings, users, tokens, rules,
-// maintenance, replays, calendars, nodes, scopes, spool marks, runs, jobs and their sessions)
+// Digest hashes all replicated content, every table and document class,
 // at one moment, and says which. Two databases with the same Applied.Index have the same
 // digest, or they are not equal. It reads everything, verifying it on the way.
 func (s *Store) Digest(ctx context.Context) (a Applied, sum [32]byte, err error) {
@@ -86,60 +85,7 @@ func digest(ctx context.Context, c *litedb.Conn) (a Applied, sum [32]byte, err e
 		return a, sum, err
 	}
 	d := digester{h: sha256.New()}
-	d.section("events")
-	err = c.Query(ctx, func(r litedb.Row) error {
-		var e EventRow
-		if err := parseRow(c.Path(), r, &e); err != nil {
-			return err
-		}
-		d.event(&e)
-		return nil
-	}, "SELECT "+rowColumns+" FROM events ORDER BY id")
-	if err != nil {
-		return a, sum, err
-	}
-	docs := func(class, sql string, args ...any) error {
-		d.section(class)
-		return c.Query(ctx, func(r litedb.Row) error {
-			if _, err := parseDoc[any](c.Path(), class, r); err != nil {
-				return err
-			}
-			d.bytes([]byte(r.Text(0)))
-			d.bytes(r.Bytes(1))
-			return nil
-		}, sql, args...)
-	}
-	for _, class := range []string{
-		classSettings, classUser, classToken, classRule, classMaintenance, classReplay, classCalendar, classNode, classScope, classJobUnit, classJobQueue,
-	} {
-		if err := docs(class, "SELECT name, doc, sum FROM docs WHERE class = ? ORDER BY name", class); err != nil {
-			return a, sum, err
-		}
-	}
-	if err := docs(classSwitch, "SELECT "+switchColumns+" FROM switches ORDER BY term"); err != nil {
-		return a, sum, err
-	}
-	d.section("marks")
-	marks, err := listMarks(ctx, c)
-	if err != nil {
-		return a, sum, err
-	}
-	for i := range marks {
-		m := &marks[i]
-		d.bytes([]byte(m.Member))
-		d.bytes(m.Spool[:])
-		d.num(m.Seq, uint64(m.Watermark), uint64(m.current()))
-	}
-	if err := digestRuns(ctx, c, &d); err != nil {
-		return a, sum, err
-	}
-	if err := digestSessions(ctx, c, &d); err != nil {
-		return a, sum, err
-	}
-	if err := docs(classSessionJob, "SELECT "+jobColumns+" FROM session_jobs j ORDER BY j.session, j.job"); err != nil {
-		return a, sum, err
-	}
-	if err := docs(classSessionRun, runParts+"ORDER BY r.session, r.job, r.node"); err != nil {
+	if err := digestTables(ctx, c, &d); err != nil {
 		return a, sum, err
 	}
 	d.section("end")

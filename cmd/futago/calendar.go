@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
 	"os"
 	"slices"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/yamljson"
 )
 
 const calendarsPath = "/api/v1/calendars"
@@ -42,9 +40,10 @@ func (*calendarsCmd) Run(e *env) error {
 }
 
 type calendarCmd struct {
-	Show   calendarShowCmd   `cmd:"" default:"withargs" help:"Show a calendar as YAML, or the days of a month in it."`
-	Set    calendarSetCmd    `cmd:"" help:"Make or replace calendars by a YAML or JSON file."`
-	Remove calendarRemoveCmd `cmd:"" help:"Remove a calendar that nothing refers to."`
+	List   calendarsCmd                   `cmd:"" help:"List the calendars."`
+	Show   calendarShowCmd                `cmd:"" default:"withargs" help:"Show a calendar as YAML, or the days of a month in it."`
+	Set    kindSetCmd[futago.Calendar]    `cmd:"" help:"Make or replace calendars by a YAML or JSON file."`
+	Remove kindRemoveCmd[futago.Calendar] `cmd:"" help:"Remove a calendar that nothing refers to."`
 }
 
 type calendarShowCmd struct {
@@ -69,11 +68,7 @@ func (c *calendarShowCmd) Run(e *env) error {
 			return cl.Get(e.ctx, calendarPath(c.Name)+"/days", url.Values{"month": {c.Month}}, out)
 		}, showMonth)
 	}
-	return call(e, func(cl *client.Client, out *futago.Calendar) error {
-		return cl.Get(e.ctx, calendarPath(c.Name), nil, out)
-	}, func(t *tabwriter.Writer, shown futago.Calendar) {
-		_ = yamljson.Write(t, []futago.Calendar{shown}) // which reports its errors when it is flushed
-	})
+	return (&kindShowCmd[futago.Calendar]{c.Name}).Run(e)
 }
 
 // showMonth writes the weeks, and below them what there is to say of some days.
@@ -140,46 +135,6 @@ func ranges(days []int) string {
 	return strings.Join(out, ", ")
 }
 
-type calendarSetCmd struct {
-	File string `arg:"" help:"Calendars as futago calendar show prints them, with --- between. - is standard input."`
-}
-
-// Help shows an example.
-func (*calendarSetCmd) Help() string {
-	return examples(
-		"futago calendar set - <<end",
-		"name: office",
-		"time_zone: Asia/Tokyo",
-		"rules:",
-		"  - {days: business day, hours: 09:00-17:30}",
-		"end",
-	) + "\n\ndocs/calendars.md has all that can be said."
-}
-
-// Run puts one calendar after another.
-func (c *calendarSetCmd) Run(e *env) error {
-	file, err := readFile(c.File)
-	if err != nil {
-		return err
-	}
-	list, err := yamljson.Read[futago.Calendar](file)
-	if err != nil {
-		return fmt.Errorf("%s: %w", c.File, err)
-	}
-	if len(list) == 0 {
-		return futago.Errorf(futago.CodeInvalid, "there is no calendar in %s", c.File).WithAction("see futago calendar set --help")
-	}
-	for _, given := range list {
-		err := call(e, func(cl *client.Client, out *futago.Calendar) error {
-			return cl.Do(e.ctx, http.MethodPut, calendarPath(given.Name), newKey(), given, out)
-		}, func(t *tabwriter.Writer, _ futago.Calendar) { row(t, "Calendar "+given.Name+" set.") })
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // readFile reads a file, or standard input for "-".
 func readFile(name string) (b []byte, err error) {
 	if name == "-" {
@@ -191,15 +146,4 @@ func readFile(name string) (b []byte, err error) {
 		return nil, futago.Errorf(futago.CodeInvalid, "the file cannot be read").Wrap(err)
 	}
 	return b, nil
-}
-
-type calendarRemoveCmd struct {
-	Name string `arg:"" help:"Name of the calendar."`
-}
-
-// Run removes the calendar.
-func (c *calendarRemoveCmd) Run(e *env) error {
-	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodDelete, calendarPath(c.Name), newKey(), nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "Calendar "+c.Name+" removed.") })
 }

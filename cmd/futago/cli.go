@@ -74,7 +74,7 @@ type cli struct {
 	Switch   switchCmd   `cmd:"" help:"Hand leadership to the other manager."`
 
 	Calendars calendarsCmd `cmd:"" help:"List the calendars, and whether they operate now."`
-	Calendar  calendarCmd  `cmd:"" help:"Show and change calendars: business days, holidays, hours."`
+	Calendar  calendarCmd  `cmd:"" set:"kind=calendar" help:"Show and change calendars: business days, holidays, hours."`
 
 	Drill       drillCmd       `cmd:"" help:"Practise a failover on the running cluster, and measure it."`
 	Recover     recoverCmd     `cmd:"" help:"Mend this host, whatever is wrong with it."`

@@ -4,11 +4,15 @@
 // here, a case in raftfsm/command/of.go and a case in the state machine.
 package entry
 
-import "github.com/futago/futago/internal/clusterversion"
+import (
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/record"
+)
 
 // Entry type numbers continue those of package command. Append only.
 const (
 	TypeRaiseVersion = 39
+	TypeWriteRecords = 40
 )
 
 // Payload is the content of an entry. Its methods have value receivers.
@@ -28,3 +32,12 @@ func (RaiseVersion) Type() uint8 { return TypeRaiseVersion }
 
 // MinVersion implements [Payload].
 func (RaiseVersion) MinVersion() clusterversion.Version { return clusterversion.V2 }
+
+// WriteRecords writes a batch of documents.
+type WriteRecords record.Batch
+
+// Type implements [Payload].
+func (WriteRecords) Type() uint8 { return TypeWriteRecords }
+
+// MinVersion implements [Payload].
+func (WriteRecords) MinVersion() clusterversion.Version { return clusterversion.V2 }

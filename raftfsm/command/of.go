@@ -21,6 +21,8 @@ func internalForm(t Type) (form, bool) {
 	switch uint8(t) {
 	case entry.TypeRaiseVersion:
 		return formFor[entry.RaiseVersion](), true
+	case entry.TypeWriteRecords:
+		return formFor[entry.WriteRecords](), true
 	default:
 		return form{}, false
 	}

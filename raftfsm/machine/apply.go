@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )
@@ -189,6 +190,9 @@ func (t *transaction) known(e *Entry, c command.Entry) (Result, error) {
 			return Result{Index: e.Index, Code: futago.CodeUnknown, Message: "this was applied before"}, nil
 		}
 		res, _, err := t.stored(c.Header().ID)
+		if res.Index == 0 && c.EntryType() == entry.TypeWriteRecords { // refusals are not stored
+			res.Code, res.Message = futago.CodeUnknown, "this was applied before"
+		}
 		if res.Index == 0 {
 			res.Index = e.Index
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )
@@ -16,7 +17,9 @@ import (
 // starts and ends of runs, and with the time, it does. They come by hundreds a second:
 // nothing is kept for each.
 func selfEvident(p command.Proposal) bool {
-	switch p.(type) {
+	switch p := p.(type) {
+	case *command.Of[entry.WriteRecords]:
+		return p.Payload.Sequence != record.Configuration
 	case *command.StartRun, *command.EndRun, *command.AdvanceJobs, *command.PassEvents:
 		return true
 	default:
@@ -51,7 +54,8 @@ func (t *transaction) proposal(e *Entry, p command.Proposal) (Result, error) {
 	if res.Code == "" {
 		m.buf = appendBytes(m.buf, e.Data)
 	}
-	if evident {
+	// A refused batch is planned again under the same ID.
+	if evident || refused != nil && p.EntryType() == entry.TypeWriteRecords {
 		return res, nil
 	}
 	b, err := json.Marshal(res)
@@ -66,6 +70,8 @@ func (t *transaction) perform(e *Entry, p command.Proposal, res *Result) (refuse
 	switch p := p.(type) {
 	case *command.Of[entry.RaiseVersion]:
 		return nil, t.raiseVersion(p.Payload.To)
+	case *command.Of[entry.WriteRecords]:
+		return t.writeRecords(p.Header(), record.Batch(p.Payload))
 	case *command.PutIntakeSettings:
 		return t.putSettings(p)
 	case *command.PutUser:

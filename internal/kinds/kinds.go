@@ -1,0 +1,19 @@
+// Package kinds lists the declared kinds of configuration objects.
+package kinds
+
+import "github.com/futago/futago/internal/resource"
+
+// All is in dependency order: a kind follows those that it refers to.
+var All = []resource.Kind{
+	Calendars,
+}
+
+// Of returns the declaration of the kind whose objects are of type T.
+func Of[T any]() *resource.Declaration[T] {
+	for _, k := range All {
+		if d, ok := k.(*resource.Declaration[T]); ok {
+			return d
+		}
+	}
+	panic("the type is not in kinds.All")
+}

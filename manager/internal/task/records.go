@@ -1,0 +1,43 @@
+package task
+
+import (
+	"context"
+
+	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/store"
+)
+
+// Records reads the replica's documents.
+func (r *Replica) Records() record.Reader { return private.Of[record.Reader](r.Store) }
+
+// ConfigStamp identifies a state of the configuration. It is comparable.
+type ConfigStamp struct {
+	replica *Replica
+	objects uint64
+	nodes   *store.RepositoryHead
+}
+
+// ConfigStamp changes with every declared object, trigger, node and scope. It costs no
+// query. Take it before reading the configuration.
+func (r *Replica) ConfigStamp() ConfigStamp {
+	return ConfigStamp{r, r.Machine.Triggers(), r.Machine.Repository()}
+}
+
+// RecordLog reads the replica's documents and writes them in this manager's name.
+func (e Env) RecordLog(r *Replica) record.Log { return recordLog{r.Records(), e, r} }
+
+type recordLog struct {
+	record.Reader
+	env     Env
+	replica *Replica
+}
+
+func (l recordLog) Write(ctx context.Context, b record.Batch) error {
+	if err := b.Check(); err != nil {
+		return err
+	}
+	return l.env.Propose(ctx, l.replica, NewID(), &command.Of[entry.WriteRecords]{Payload: entry.WriteRecords(b)})
+}

@@ -1,0 +1,71 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/store/internal/litedb"
+)
+
+func init() {
+	private.Provide(func(s *Store) record.Reader { return recordReader{s} })
+	private.Provide(func(s *Store) record.Remembered { return s.remembered })
+	private.Provide(func(tx *Tx) record.Tx { return recordTx{tx.c} })
+}
+
+// recordReader reads documents of any class.
+type recordReader struct{ s *Store }
+
+func (r recordReader) Get(ctx context.Context, class, name string) (v json.RawMessage, err error) {
+	err = r.s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		v, _, err = getDoc[json.RawMessage](ctx, c, class, name)
+		return err
+	})
+	return v, err
+}
+
+func (r recordReader) Scan(ctx context.Context, class string, within record.Range) (list []record.Doc, err error) {
+	sql := "SELECT name, doc, sum FROM docs WHERE class = ? AND name > ? AND name < ? ORDER BY name"
+	if within.Descending {
+		sql += " DESC"
+	}
+	err = r.s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		return c.Query(ctx, func(row litedb.Row) error {
+			v, err := parseDoc[json.RawMessage](c.Path(), class, row)
+			list = append(list, record.Doc{Class: class, Name: row.Text(0), Value: v})
+			return err
+		}, sql+" LIMIT ?", class, within.After, cmp.Or(within.Before, "\xff"), cmp.Or(within.Limit, -1))
+	})
+	return list, err
+}
+
+func (s *Store) remembered(ctx context.Context, id [16]byte) (found bool, err error) {
+	var result struct {
+		Code futago.Code `json:"code"`
+	}
+	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		found, err = c.One(ctx, func(r litedb.Row) error { return json.Unmarshal(r.Bytes(0), &result) },
+			"SELECT result FROM proposals WHERE id = ?", id[:])
+		return err
+	})
+	return found && result.Code == "", err
+}
+
+type recordTx struct{ c *litedb.Conn }
+
+func (t recordTx) Get(class, name string) (json.RawMessage, error) {
+	v, _, err := getDoc[json.RawMessage](context.Background(), t.c, class, name)
+	return v, err
+}
+
+func (t recordTx) Write(d record.Doc) error {
+	if len(d.Value) == 0 {
+		_, err := deleteDoc(t.c, d.Class, d.Name)
+		return err
+	}
+	return putDoc(t.c, d.Class, d.Name, d.Value)
+}
