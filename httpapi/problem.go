@@ -13,6 +13,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource"
 )
 
 // Problem is an RFC 9457 problem document: what went wrong, as a code for
@@ -119,6 +120,9 @@ func (a *API) problem(ctx context.Context, err error) *Problem {
 		p.Title = http.StatusText(p.Status)
 		p.Detail, p.Action = "internal error", "see this manager's log"
 		return p
+	}
+	if errors.Is(err, resource.ErrPrecondition) {
+		p.Status = http.StatusPreconditionFailed
 	}
 	if b, ok := errors.AsType[*busyError](err); ok {
 		p.Status, p.wait = http.StatusTooManyRequests, b.wait

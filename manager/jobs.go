@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
@@ -118,6 +119,13 @@ func (s service) unitNaming(ctx context.Context, name string, field func(*futago
 }
 
 func (s service) DeleteJobUnit(ctx context.Context, a httpapi.Actor, id futago.JobID) error {
+	ses, err := s.m.session()
+	if err != nil {
+		return err
+	}
+	if err := s.m.catalog(ses).Unreferenced(ctx, resource.ClassJobUnit, string(id)); err != nil {
+		return err
+	}
 	return s.propose(ctx, &command.DeleteJobUnit{Unit: id}, a)
 }
 

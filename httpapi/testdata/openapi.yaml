@@ -3303,6 +3303,24 @@ components:
         - now
         - parts
       type: object
+    ResourceObject:
+      properties:
+        effect:
+          enum:
+            - added
+            - changed
+            - unchanged
+          type: string
+        name:
+          type: string
+        object: {}
+        revision:
+          type: string
+      required:
+        - name
+        - revision
+        - object
+      type: object
     ResourceOnHost:
       properties:
         name:
@@ -4879,6 +4897,24 @@ paths:
               - local
               - strong
             type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -4890,6 +4926,11 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -4906,10 +4947,9 @@ paths:
       tags:
         - settings
       x-futago-role: viewer
-  /api/v1/calendars/{name}:
-    delete:
-      description: Not while something refers to it. A standby refuses it (421). Needs the role operator.
-      operationId: delete-calendar
+    post:
+      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      operationId: set-calendars
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
           in: header
@@ -4918,17 +4958,34 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
-        - in: path
-          name: name
-          required: true
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
           schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
-            type: string
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/Calendar"
+              type:
+                - array
+                - "null"
+        required: true
       responses:
-        "204":
-          description: No Content
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -4951,12 +5008,76 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Remove a calendar
+      summary: Create or replace several calendars
+      tags:
+        - settings
+      x-futago-role: operator
+  /api/v1/calendars/{name}:
+    delete:
+      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      operationId: delete-calendar
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one calendar
       tags:
         - settings
       x-futago-role: operator
     get:
-      description: As it was put. Needs the role viewer.
+      description: As it was set, with secrets masked. Needs the role viewer.
       operationId: get-calendar
       parameters:
         - in: path
@@ -4985,6 +5106,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/Calendar"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -4999,12 +5125,12 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: A calendar
+      summary: Get one calendar
       tags:
         - settings
       x-futago-role: viewer
     put:
-      description: Days are texts like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". The calendars that it names must exist. A standby refuses it (421). Needs the role operator.
+      description: Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". The calendars that it names must exist. A standby refuses it (421). Needs the role operator.
       operationId: put-calendar
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -5022,6 +5148,25 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             patternDescription: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -5035,6 +5180,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/Calendar"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -5042,6 +5192,8 @@ paths:
         "404":
           $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -5057,7 +5209,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Make a calendar, or replace it
+      summary: Create or replace one calendar
       tags:
         - settings
       x-futago-role: operator
