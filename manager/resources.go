@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
@@ -73,10 +74,10 @@ func (s service) ChangeObjects(ctx context.Context, a httpapi.Actor, k resource.
 		if err != nil || c.DryRun {
 			return objects, err
 		}
-		if k == kinds.Calendars && ses.machine.ClusterVersion() < (entry.WriteRecords{}).MinVersion() {
+		if k == kinds.Calendars && private.Of[clusterversion.Version](ses.machine) < (entry.WriteRecords{}).MinVersion() {
 			return objects, s.writeCalendarsV1(ctx, a, b.Writes)
 		}
-		err = s.propose(ctx, &command.Of[entry.WriteRecords]{Payload: entry.WriteRecords(b)}, a)
+		err = s.propose(ctx, private.Of[command.Proposal](entry.WriteRecords(b)), a)
 		if futago.CodeOf(err) != futago.CodeConflict {
 			return objects, err
 		}

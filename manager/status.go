@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 	"github.com/futago/futago/version"
 )
@@ -99,7 +100,7 @@ func (m *Manager) members(ctx context.Context) futago.ClusterStatus {
 		if list, err := s.store.Switches(ctx, 0, 1); err == nil && len(list) > 0 {
 			st.LastSwitch = &list[0]
 		}
-		st.ClusterVersion = s.machine.ClusterVersion()
+		st.ClusterVersion = private.Of[clusterversion.Version](s.machine)
 		compare(&st, s, answers)
 	}
 	return st

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -19,7 +20,7 @@ const versionInterval = time.Second
 
 // admit refuses a proposal that some member could not apply.
 func (n *Node) admit(ctx context.Context, p command.Proposal) error {
-	have := n.machine.ClusterVersion()
+	have := private.Of[clusterversion.Version](n.machine)
 	if have == clusterversion.Supported || clusterversion.Needed(p) <= have {
 		return nil
 	}
@@ -29,7 +30,7 @@ func (n *Node) admit(ctx context.Context, p command.Proposal) error {
 // followVersions raises the cluster version once this member leads and all
 // members have been upgraded.
 func (n *Node) followVersions(ctx context.Context) {
-	for n.machine.ClusterVersion() < clusterversion.Supported {
+	for private.Of[clusterversion.Version](n.machine) < clusterversion.Supported {
 		turn := n.turns.next()
 		if n.acting.Load() {
 			attempt, cancel := context.WithTimeout(ctx, 3*versionInterval)
@@ -57,11 +58,9 @@ func (n *Node) raiseVersion(ctx context.Context) error {
 			}
 		}
 	}
-	p := &command.Of[entry.RaiseVersion]{
-		Meta:    command.Meta{At: n.cfg.Now().UTC(), By: string(n.member)},
-		Payload: entry.RaiseVersion{To: clusterversion.Supported},
-	}
-	_, _ = rand.Read(p.ID[:]) // never fails
+	p := private.Of[command.Proposal](entry.RaiseVersion{To: clusterversion.Supported})
+	*p.Header() = command.Meta{At: n.cfg.Now().UTC(), By: string(n.member)}
+	_, _ = rand.Read(p.Header().ID[:]) // never fails
 	if _, err := n.propose(ctx, p); err != nil {
 		return err
 	}

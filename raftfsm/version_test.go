@@ -7,19 +7,22 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
 	payload "github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
 
 func newerEntry() command.Proposal {
-	return &command.Of[payload.RaiseVersion]{Meta: user(9, "").Meta, Payload: payload.RaiseVersion{To: clusterversion.V1}}
+	p := private.Of[command.Proposal](payload.RaiseVersion{To: clusterversion.V1})
+	*p.Header() = user(9, "").Meta
+	return p
 }
 
 func TestVersion_NewCluster(t *testing.T) {
 	r := newRig(t, registertest.New())
 	a := r.start(futago.MemberA)
 	r.propose(a, newerEntry())
-	if v := a.mach.ClusterVersion(); v != clusterversion.Supported {
+	if v := private.Of[clusterversion.Version](a.mach); v != clusterversion.Supported {
 		t.Errorf("a new cluster is at version %d", v)
 	}
 }
@@ -37,6 +40,6 @@ func TestVersion_WaitsForAllMembers(t *testing.T) {
 		}
 	}
 	w := r.start(futago.MemberW)
-	wait(t, "the raised version", func() bool { return w.mach.ClusterVersion() == clusterversion.Supported })
+	wait(t, "the raised version", func() bool { return private.Of[clusterversion.Version](w.mach) == clusterversion.Supported })
 	r.propose(b, newerEntry())
 }

@@ -1,7 +1,7 @@
 // Package entry declares the payloads of log entries added after the first release.
 //
-// A payload P is proposed as a command.Of[P]. To add one, give it a number
-// here, a case in raftfsm/command/of.go and a case in the state machine.
+// private.Of[command.Proposal](payload) makes the entry. To add a payload, give it a number
+// here, a line in raftfsm/command/of.go and a case [Of] in the state machine.
 package entry
 
 import (
@@ -21,6 +21,9 @@ type Payload interface {
 	// Type returns the entry type number.
 	Type() uint8
 }
+
+// Of is an entry with a payload of type P.
+type Of[P Payload] interface{ Content() P }
 
 // RaiseVersion raises the cluster version. It never lowers it.
 type RaiseVersion struct {

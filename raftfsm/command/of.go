@@ -5,30 +5,36 @@ import (
 
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/private"
 )
 
-// Of is a JSON entry whose payload type is internal to Futago.
-type Of[P entry.Payload] struct {
+// of is a JSON entry whose payload type is internal to Futago.
+type of[P entry.Payload] struct {
 	Meta
 	Payload P `json:"payload"`
 }
 
 // EntryType implements [Entry].
-func (e *Of[P]) EntryType() Type { return Type(e.Payload.Type()) }
+func (e *of[P]) EntryType() Type { return Type(e.Payload.Type()) }
+
+// Content implements [entry.Of].
+func (e *of[P]) Content() P { return e.Payload }
+
+var internalForms = map[Type]form{}
+
+func init() {
+	declare[entry.RaiseVersion]()
+	declare[entry.WriteRecords]()
+}
+
+func declare[P entry.Payload]() {
+	var p P
+	internalForms[Type(p.Type())] = form{reflect.TypeFor[P]().Name(), 1, clusterversion.Release(p.MinVersion()), func() Proposal { return new(of[P]) }}
+	private.Provide(func(p P) Proposal { return &of[P]{Payload: p} })
+}
 
 // internalForm is formOf for the payloads of package entry.
 func internalForm(t Type) (form, bool) {
-	switch uint8(t) {
-	case entry.TypeRaiseVersion:
-		return formFor[entry.RaiseVersion](), true
-	case entry.TypeWriteRecords:
-		return formFor[entry.WriteRecords](), true
-	default:
-		return form{}, false
-	}
-}
-
-func formFor[P entry.Payload]() form {
-	var p P
-	return form{reflect.TypeFor[P]().Name(), 1, clusterversion.Release(p.MinVersion()), func() Proposal { return new(Of[P]) }}
+	f, ok := internalForms[t]
+	return f, ok
 }

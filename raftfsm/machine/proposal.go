@@ -18,8 +18,8 @@ import (
 // nothing is kept for each.
 func selfEvident(p command.Proposal) bool {
 	switch p := p.(type) {
-	case *command.Of[entry.WriteRecords]:
-		return p.Payload.Sequence != record.Configuration
+	case entry.Of[entry.WriteRecords]:
+		return p.Content().Sequence != record.Configuration
 	case *command.StartRun, *command.EndRun, *command.AdvanceJobs, *command.PassEvents:
 		return true
 	default:
@@ -67,11 +67,12 @@ func (t *transaction) proposal(e *Entry, p command.Proposal) (Result, error) {
 
 // perform carries a proposal out, or refuses it and changes nothing.
 func (t *transaction) perform(e *Entry, p command.Proposal, res *Result) (refused *futago.Error, err error) {
+	meta := p.Header()
 	switch p := p.(type) {
-	case *command.Of[entry.RaiseVersion]:
-		return nil, t.raiseVersion(p.Payload.To)
-	case *command.Of[entry.WriteRecords]:
-		return t.writeRecords(p.Header(), record.Batch(p.Payload))
+	case entry.Of[entry.RaiseVersion]:
+		return nil, t.raiseVersion(p.Content().To)
+	case entry.Of[entry.WriteRecords]:
+		return t.writeRecords(meta, record.Batch(p.Content()))
 	case *command.PutIntakeSettings:
 		return t.putSettings(p)
 	case *command.PutUser:

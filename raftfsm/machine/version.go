@@ -5,10 +5,12 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/private"
 )
 
-// ClusterVersion returns the cluster version as of the last commit.
-func (m *Machine) ClusterVersion() uint32 { return m.committedVersion.Load() }
+func init() {
+	private.Provide(func(m *Machine) clusterversion.Version { return m.committedVersion.Load() })
+}
 
 func (m *Machine) loadVersion(ctx context.Context) error {
 	b, err := m.store.State(ctx, clusterversion.StateName)

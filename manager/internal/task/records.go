@@ -39,5 +39,5 @@ func (l recordLog) Write(ctx context.Context, b record.Batch) error {
 	if err := b.Check(); err != nil {
 		return err
 	}
-	return l.env.Propose(ctx, l.replica, NewID(), &command.Of[entry.WriteRecords]{Payload: entry.WriteRecords(b)})
+	return l.env.Propose(ctx, l.replica, NewID(), private.Of[command.Proposal](entry.WriteRecords(b)))
 }
