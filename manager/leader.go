@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/coordinator"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
@@ -28,6 +29,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: m.jobScheduler().Run, onThirdMember: true},
 		{run: l.triggers.Run, onThirdMember: true},
 		{run: l.groups.Run},
+		{run: l.alerts.Run},
 		{run: m.tidyRuns, onThirdMember: true},
 	}
 }
@@ -35,6 +37,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 // leadership is one leadership term. A task needs a field here only if requests call it.
 type leadership struct {
 	cancel   context.CancelFunc
+	alerts   *alerting.Engine
 	triggers *triggerrunner.Runner
 	groups   *coordinator.Coordinator // nil on a third member
 }
@@ -44,6 +47,7 @@ type leadership struct {
 func (m *Manager) establishLeadership(term raftfsm.Reign) {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &leadership{cancel: cancel, triggers: triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)}
+	l.alerts = alerting.New(m.taskEnv(), m.courier())
 	third := m.node.Member == futago.MemberW
 	if !third {
 		timers := m.cfg.Timing.Timers()

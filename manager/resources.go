@@ -1,6 +1,7 @@
 package manager
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -106,4 +107,30 @@ func (s service) writeCalendarsV1(ctx context.Context, a httpapi.Actor, writes [
 		}
 	}
 	return nil
+}
+
+// writeRecords commits a client's batch, and fills it again if another came first.
+func (s service) writeRecords(ctx context.Context, a httpapi.Actor, sequence string, fill func(*record.Batch) error) error {
+	ses, err := s.m.session()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
+	defer cancel()
+	for {
+		b, err := record.Begin(ctx, ses.replica.Records(), sequence)
+		if err != nil {
+			return err
+		}
+		if err := cmp.Or(fill(&b), b.Check()); err != nil {
+			return err
+		}
+		err = s.propose(ctx, private.Of[command.Proposal](entry.WriteRecords(b)), a)
+		if futago.CodeOf(err) != futago.CodeConflict {
+			return err
+		}
+		if task.Sleep(ctx, task.MinWait); ctx.Err() != nil {
+			return err
+		}
+	}
 }

@@ -53,6 +53,8 @@ type cli struct {
 	Events eventsCmd `cmd:"" help:"List, search and follow events."`
 	Event  eventCmd  `cmd:"" help:"Show one event with its receipts."`
 
+	alertingCmds
+
 	Nodes      nodesCmd      `cmd:"" help:"List the nodes."`
 	Node       nodeCmd       `cmd:"" help:"Show, add, change or remove a node."`
 	Scopes     scopesCmd     `cmd:"" help:"List the scopes."`

@@ -121,6 +121,461 @@ components:
         - enrolled_by
         - expires_at
       type: object
+    AlertAck:
+      properties:
+        comment:
+          type: string
+        owner:
+          type: string
+        until:
+          format: date-time
+          type: string
+      required:
+        - owner
+      type: object
+    AlertAlert:
+      properties:
+        acknowledged:
+          $ref: "#/components/schemas/AlertAck"
+        blocked:
+          type: boolean
+        changed_at:
+          format: date-time
+          type: string
+        closed:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        count:
+          format: int64
+          minimum: 0
+          type: integer
+        event:
+          format: int64
+          minimum: 0
+          type: integer
+        expires_at:
+          format: date-time
+          type: string
+        flapping:
+          type: boolean
+        history:
+          items:
+            $ref: "#/components/schemas/AlertEntry"
+          type:
+            - array
+            - "null"
+        hold_until:
+          format: date-time
+          type: string
+        id:
+          format: int64
+          minimum: 0
+          type: integer
+        key:
+          type: string
+        message:
+          type: string
+        name:
+          type: string
+        no_data:
+          type: boolean
+        node:
+          type: string
+        notified:
+          items:
+            $ref: "#/components/schemas/AlertNotified"
+          type:
+            - array
+            - "null"
+        priority:
+          enum:
+            - critical
+            - warning
+            - unknown
+            - ok
+          type: string
+        problem:
+          $ref: "#/components/schemas/AlertProblem"
+        since:
+          format: date-time
+          type: string
+        source:
+          enum:
+            - monitor
+            - rule
+            - system
+          type: string
+        withheld:
+          type: string
+      required:
+        - id
+        - priority
+        - message
+        - count
+        - since
+        - changed_at
+        - source
+        - name
+        - node
+        - key
+      type: object
+    AlertDependency:
+      additionalProperties: false
+      properties:
+        alerts:
+          description: "The critical alerts that mean a parent is down. Default: any monitor's."
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        name:
+          type: string
+        "on":
+          description: The dependent nodes and scopes.
+          items:
+            description: Id of a node or a scope.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        parents:
+          description: Nodes and scopes. One healthy parent is enough.
+          items:
+            description: Id of a node or a scope.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        wait:
+          description: How long an alert waits for its parents' next check, and after their recovery. Default 1m.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          patternDescription: a duration like 500ms, 30s or 10m
+          type: string
+      required:
+        - name
+        - "on"
+        - parents
+      type: object
+    AlertEntry:
+      properties:
+        at:
+          format: date-time
+          type: string
+        delivery:
+          format: int64
+          minimum: 0
+          type: integer
+        request:
+          type: string
+        text:
+          type: string
+      required:
+        - at
+        - text
+      type: object
+    AlertNotified:
+      properties:
+        at:
+          format: date-time
+          type: string
+        channel:
+          type: string
+        priority:
+          type: string
+        route:
+          type: string
+      required:
+        - channel
+        - route
+        - priority
+        - at
+      type: object
+    AlertOperation:
+      additionalProperties: false
+      properties:
+        action:
+          enum:
+            - acknowledge
+            - unacknowledge
+            - comment
+            - resolve
+            - silence
+          type: string
+        comment:
+          type: string
+        for:
+          description: How long the acknowledgement or silence lasts.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          patternDescription: a duration like 500ms, 30s or 10m
+          type: string
+        ids:
+          items:
+            format: int64
+            minimum: 0
+            type: integer
+          maxItems: 200
+          minItems: 1
+          type:
+            - array
+            - "null"
+        owner:
+          description: "Who takes care of it. Default: the caller."
+          type: string
+      required:
+        - action
+        - ids
+      type: object
+    AlertPage:
+      properties:
+        alerts:
+          items:
+            $ref: "#/components/schemas/AlertAlert"
+          type:
+            - array
+            - "null"
+        next:
+          format: int64
+          minimum: 0
+          type: integer
+        scopes:
+          items:
+            $ref: "#/components/schemas/AlertScopeStatus"
+          type:
+            - array
+            - "null"
+      required:
+        - alerts
+      type: object
+    AlertProblem:
+      properties:
+        message:
+          type: string
+        priority:
+          type: string
+      required:
+        - priority
+        - message
+      type: object
+    AlertRateLimit:
+      additionalProperties: false
+      properties:
+        messages:
+          format: int64
+          type: integer
+        within:
+          description: "A duration: 500ms, 30s, 1h30m."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          patternDescription: a duration like 500ms, 30s or 10m
+          type: string
+      required:
+        - messages
+        - within
+      type: object
+    AlertRoute:
+      additionalProperties: false
+      properties:
+        alerts:
+          description: Names of monitors, rules or built-in alerts; * and ? are wildcards.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        calendar:
+          description: Applies only while this calendar operates.
+          type: string
+        channels:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        description:
+          type: string
+        escalate:
+          items:
+            $ref: "#/components/schemas/AlertStep"
+          type:
+            - array
+            - "null"
+        group_by:
+          description: Alerts share a message only if these are equal.
+          items:
+            enum:
+              - name
+              - node
+              - priority
+            type: string
+          type:
+            - array
+            - "null"
+        group_wait:
+          description: How long to collect alerts for one message. Default 30s; 0s turns grouping off.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          patternDescription: a duration like 500ms, 30s or 10m
+          type: string
+        limit:
+          $ref: "#/components/schemas/AlertRateLimit"
+        name:
+          type: string
+        "on":
+          description: Nodes and scopes.
+          items:
+            description: Id of a node or a scope.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        priorities:
+          items:
+            enum:
+              - critical
+              - warning
+              - unknown
+            type: string
+          type:
+            - array
+            - "null"
+        repeat:
+          description: Interval of reminders until the alert is acknowledged.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          patternDescription: a duration like 500ms, 30s or 10m
+          type: string
+      required:
+        - name
+        - channels
+      type: object
+    AlertScopeStatus:
+      properties:
+        nodes:
+          additionalProperties:
+            format: int64
+            type: integer
+          type: object
+        priority:
+          type: string
+        scope:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+      required:
+        - scope
+        - priority
+        - nodes
+      type: object
+    AlertSilence:
+      additionalProperties: false
+      properties:
+        alerts:
+          description: Names of monitors, rules or built-in alerts; * and ? are wildcards.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        calendar:
+          description: Applies only while this calendar operates.
+          type: string
+        comment:
+          type: string
+        from:
+          format: date-time
+          type: string
+        name:
+          type: string
+        "on":
+          description: Nodes and scopes.
+          items:
+            description: Id of a node or a scope.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        priorities:
+          items:
+            enum:
+              - critical
+              - warning
+              - unknown
+            type: string
+          type:
+            - array
+            - "null"
+        subject:
+          $ref: "#/components/schemas/AlertSubject"
+          description: Only exactly this subject.
+        until:
+          format: date-time
+          type: string
+      required:
+        - name
+      type: object
+    AlertStep:
+      additionalProperties: false
+      properties:
+        after:
+          description: "A duration: 500ms, 30s, 1h30m."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          patternDescription: a duration like 500ms, 30s or 10m
+          type: string
+        calendar:
+          type: string
+        channels:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - after
+        - channels
+      type: object
+    AlertSubject:
+      additionalProperties: false
+      properties:
+        key:
+          type: string
+        name:
+          type: string
+        node:
+          type: string
+        source:
+          enum:
+            - monitor
+            - rule
+            - system
+          type: string
+      required:
+        - source
+        - name
+        - node
+        - key
+      type: object
     Calendar:
       additionalProperties: false
       properties:
@@ -2591,6 +3046,26 @@ components:
         - id
         - platform
       type: object
+    NotifyChannel:
+      additionalProperties: false
+      properties:
+        name:
+          type: string
+        webhook:
+          $ref: "#/components/schemas/NotifyWebhook"
+      required:
+        - name
+      type: object
+    NotifyWebhook:
+      additionalProperties: false
+      properties:
+        url:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+      required:
+        - url
+      type: object
     Operation:
       additionalProperties: false
       properties:
@@ -4830,6 +5305,188 @@ paths:
       tags:
         - agents
       x-futago-role: operator
+  /api/v1/alerts:
+    get:
+      description: Open alerts, worst first, with the status of each scope. Needs the role viewer.
+      operationId: list-alerts
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: List resolved alerts, newest first, instead of open ones, worst first.
+          explode: false
+          in: query
+          name: resolved
+          schema:
+            description: List resolved alerts, newest first, instead of open ones, worst first.
+            type: boolean
+        - description: A node or scope.
+          explode: false
+          in: query
+          name: "on"
+          schema:
+            description: A node or scope.
+            type: string
+        - description: Monitor, rule or built-in alert; * and ? are wildcards.
+          explode: false
+          in: query
+          name: name
+          schema:
+            description: Monitor, rule or built-in alert; * and ? are wildcards.
+            type: string
+        - explode: false
+          in: query
+          name: priority
+          schema:
+            enum:
+              - critical
+              - warning
+              - unknown
+            type: string
+        - description: The previous page's next.
+          explode: false
+          in: query
+          name: cursor
+          schema:
+            description: The previous page's next.
+            format: int64
+            minimum: 0
+            type: integer
+        - explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            format: int64
+            maximum: 1000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AlertPage"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List alerts
+      tags:
+        - events
+      x-futago-role: viewer
+  /api/v1/alerts/operations:
+    post:
+      description: Alerts that have resolved meanwhile are skipped. A standby refuses it (421). Needs the role operator.
+      operationId: operate-alerts
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/AlertOperation"
+        required: true
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Acknowledge, comment on, silence or resolve alerts
+      tags:
+        - events
+      x-futago-role: operator
+  /api/v1/alerts/{id}:
+    get:
+      description: Its history lists who was told when, or what withheld the notification. Needs the role viewer.
+      operationId: get-alert
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - in: path
+          name: id
+          required: true
+          schema:
+            format: int64
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AlertAlert"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one alert
+      tags:
+        - events
+      x-futago-role: viewer
   /api/v1/backup:
     get:
       description: "A gzip-compressed tar archive, written while this manager's database is read at one moment; intake goes on. It is whole only if it ends with SHA256SUMS (futago backup --verify). When it has to be given up midway, the connection breaks off, or, for clients that send TE: trailers, the trailer Futago-Problem says why. Needs the role admin."
@@ -5278,6 +5935,674 @@ paths:
       tags:
         - settings
       x-futago-role: viewer
+  /api/v1/channels:
+    get:
+      description: Sorted by name. Needs the role viewer.
+      operationId: list-channels
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/NotifyChannel"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List channels
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      operationId: set-channels
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/NotifyChannel"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several channels
+      tags:
+        - settings
+      x-futago-role: operator
+  /api/v1/channels/{name}:
+    delete:
+      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      operationId: delete-channel
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one channel
+      tags:
+        - settings
+      x-futago-role: operator
+    get:
+      description: As it was set, with secrets masked. Needs the role viewer.
+      operationId: get-channel
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/NotifyChannel"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one channel
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: A channel is a destination of notifications. A standby refuses it (421). Needs the role operator.
+      operationId: put-channel
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NotifyChannel"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/NotifyChannel"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one channel
+      tags:
+        - settings
+      x-futago-role: operator
+  /api/v1/dependencies:
+    get:
+      description: Sorted by name. Needs the role viewer.
+      operationId: list-dependencies
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/AlertDependency"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List dependencies
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      operationId: set-dependencies
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/AlertDependency"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several dependencies
+      tags:
+        - settings
+      x-futago-role: operator
+  /api/v1/dependencies/{name}:
+    delete:
+      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      operationId: delete-dependency
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one dependency
+      tags:
+        - settings
+      x-futago-role: operator
+    get:
+      description: As it was set, with secrets masked. Needs the role viewer.
+      operationId: get-dependency
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AlertDependency"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one dependency
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: A dependency withholds the notifications of nodes while all their parents are down. A standby refuses it (421). Needs the role operator.
+      operationId: put-dependency
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/AlertDependency"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AlertDependency"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one dependency
+      tags:
+        - settings
+      x-futago-role: operator
   /api/v1/diag:
     get:
       description: "A gzip-compressed tar archive: status, merged time line, and of each member's host the configuration, metrics, goroutines and facts of kernel, disks and network. It holds no secret. Needs the role admin."
@@ -7172,6 +8497,340 @@ paths:
       tags:
         - repository
       x-futago-role: operator
+  /api/v1/routes:
+    get:
+      description: Sorted by name. Needs the role viewer.
+      operationId: list-routes
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/AlertRoute"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List routes
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      operationId: set-routes
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/AlertRoute"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several routes
+      tags:
+        - settings
+      x-futago-role: operator
+  /api/v1/routes/{name}:
+    delete:
+      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      operationId: delete-route
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one route
+      tags:
+        - settings
+      x-futago-role: operator
+    get:
+      description: As it was set, with secrets masked. Needs the role viewer.
+      operationId: get-route
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AlertRoute"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one route
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: A route sends the alerts that it selects to channels. A standby refuses it (421). Needs the role operator.
+      operationId: put-route
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/AlertRoute"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AlertRoute"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one route
+      tags:
+        - settings
+      x-futago-role: operator
   /api/v1/runs:
     get:
       description: The newest first, without scripts and output. When next is set, it is the cursor of the next page. Needs the role viewer.
@@ -8067,6 +9726,340 @@ paths:
         "507":
           $ref: "#/components/responses/Problem"
       summary: Replace the rules of registration
+      tags:
+        - settings
+      x-futago-role: operator
+  /api/v1/silences:
+    get:
+      description: Sorted by name. Needs the role viewer.
+      operationId: list-silences
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/AlertSilence"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List silences
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      operationId: set-silences
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/AlertSilence"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several silences
+      tags:
+        - settings
+      x-futago-role: operator
+  /api/v1/silences/{name}:
+    delete:
+      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      operationId: delete-silence
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one silence
+      tags:
+        - settings
+      x-futago-role: operator
+    get:
+      description: As it was set, with secrets masked. Needs the role viewer.
+      operationId: get-silence
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AlertSilence"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one silence
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: A silence withholds notifications for a period, or whenever a calendar operates. A standby refuses it (421). Needs the role operator.
+      operationId: put-silence
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/AlertSilence"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AlertSilence"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one silence
       tags:
         - settings
       x-futago-role: operator

@@ -1,11 +1,19 @@
 // Package kinds lists the declared kinds of configuration objects.
 package kinds
 
-import "github.com/futago/futago/internal/resource"
+import (
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/internal/resource"
+)
 
 // All is in dependency order: a kind follows those that it refers to.
 var All = []resource.Kind{
 	Calendars,
+	notify.Channels,
+	alert.Routes,
+	alert.Silences,
+	alert.Dependencies,
 }
 
 // Of returns the declaration of the kind whose objects are of type T.

@@ -2,7 +2,9 @@ package task
 
 import (
 	"context"
+	"time"
 
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
@@ -12,6 +14,21 @@ import (
 
 // Records reads the replica's documents.
 func (r *Replica) Records() record.Reader { return private.Of[record.Reader](r.Store) }
+
+// AwaitRecords waits until the cluster version allows writing documents. It returns false
+// if ctx is done or the replica closes first.
+func (r *Replica) AwaitRecords(ctx context.Context) bool {
+	for private.Of[clusterversion.Version](r.Machine) < (entry.WriteRecords{}).MinVersion() {
+		select {
+		case <-time.After(100 * time.Millisecond):
+		case <-r.Closed:
+			return false
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return true
+}
 
 // ConfigStamp identifies a state of the configuration. It is comparable.
 type ConfigStamp struct {

@@ -1,0 +1,160 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/notify"
+)
+
+const alertsPath = "/api/v1/alerts"
+
+// alertingCmds are the commands of alerts and notifications.
+type alertingCmds struct {
+	Alert      alertCmd                  `cmd:"" aliases:"alerts" help:"List, explain, acknowledge and silence alerts."`
+	Channel    kindCmd[notify.Channel]   `cmd:"" aliases:"channels" set:"kind=channel" help:"Where notifications are sent."`
+	Route      kindCmd[alert.Route]      `cmd:"" aliases:"routes" set:"kind=route" help:"Which alerts go to which channels."`
+	Silence    kindCmd[alert.Silence]    `cmd:"" aliases:"silences" set:"kind=silence" help:"Silences and maintenance windows."`
+	Dependency kindCmd[alert.Dependency] `cmd:"" aliases:"dependencies" set:"kind=dependency" help:"Which nodes are reached through which."`
+}
+
+type alertCmd struct {
+	List          alertListCmd    `cmd:"" default:"withargs" help:"List open alerts, worst first."`
+	Scopes        alertScopesCmd  `cmd:"" help:"Count each scope's nodes by their worst alert."`
+	Why           alertWhyCmd     `cmd:"" aliases:"show" help:"Show who was told when, or what withheld the notification."`
+	Acknowledge   alertOperateCmd `cmd:"" aliases:"ack" help:"Take ownership, and stop reminders and escalation."`
+	Unacknowledge alertOperateCmd `cmd:"" aliases:"unack" help:"Remove an acknowledgement."`
+	Comment       alertOperateCmd `cmd:"" help:"Add a comment."`
+	Silence       alertOperateCmd `cmd:"" help:"Withhold notifications for a time, also if the problem recurs."`
+	Resolve       alertOperateCmd `cmd:"" help:"Resolve an alert that no event will clear."`
+}
+
+type alertFilter struct {
+	On       string `help:"Only alerts of this node or scope."`
+	Name     string `help:"Only alerts of this monitor or rule; * and ? are wildcards."`
+	Priority string `help:"Only critical, warning or unknown alerts."`
+}
+
+// fetch reads pages until it has limit alerts or all of them.
+func (f alertFilter) fetch(e *env, c *client.Client, resolved bool, limit int) (alert.Page, error) {
+	all := alert.Page{Alerts: []alert.Alert{}}
+	for {
+		var page alert.Page
+		err := c.Get(e.ctx, alertsPath, url.Values{
+			"on": {f.On}, "name": {f.Name}, "priority": {f.Priority}, "resolved": {fmt.Sprint(resolved)},
+			"cursor": {fmt.Sprint(all.Next)}, "limit": {fmt.Sprint(min(limit-len(all.Alerts), futago.MaxPage))},
+		}, &page)
+		all = alert.Page{Alerts: append(all.Alerts, page.Alerts...), Next: page.Next, Scopes: append(all.Scopes, page.Scopes...)}
+		if err != nil || all.Next == 0 || len(all.Alerts) >= limit {
+			return all, err
+		}
+	}
+}
+
+type alertListCmd struct {
+	alertFilter
+	Resolved bool `help:"List resolved alerts, newest first."`
+	Limit    int  `default:"200" help:"List at most this many."`
+}
+
+// Run lists alerts.
+func (c *alertListCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *alert.Page) (err error) {
+		*out, err = c.fetch(e, cl, c.Resolved, c.Limit)
+		return err
+	}, func(t *tabwriter.Writer, page alert.Page) {
+		if len(page.Alerts) == 0 {
+			row(t, "No alerts.")
+			return
+		}
+		row(t, "ID", "PRIORITY", "SINCE", "ALERT", "STATE", "MESSAGE")
+		for _, a := range page.Alerts {
+			p := a.LastProblem()
+			row(t, a.ID, p.Priority, a.Since.Local().Format(time.DateTime), printable(a.Title()), printable(a.Status()), printable(p.Message))
+		}
+		if page.Next != 0 {
+			row(t, "There are more; raise --limit or add a filter.")
+		}
+	})
+}
+
+type alertScopesCmd struct{}
+
+// Run prints the status grid.
+func (*alertScopesCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *[]alert.ScopeStatus) error {
+		page, err := alertFilter{}.fetch(e, cl, false, 1)
+		*out = append([]alert.ScopeStatus{}, page.Scopes...)
+		return err
+	}, func(t *tabwriter.Writer, scopes []alert.ScopeStatus) {
+		row(t, "SCOPE", "CRITICAL", "WARNING", "UNKNOWN", "OK")
+		for _, s := range scopes {
+			row(t, s.Scope, s.Nodes[alert.Critical], s.Nodes[alert.Warning], s.Nodes[alert.Unknown], s.Nodes[alert.OK])
+		}
+	})
+}
+
+type alertWhyCmd struct {
+	ID uint64 `arg:"" help:"ID of the alert."`
+}
+
+// Run prints an alert's history.
+func (c *alertWhyCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *alert.Alert) error {
+		return cl.Get(e.ctx, fmt.Sprint(alertsPath, "/", c.ID), nil, out)
+	}, func(t *tabwriter.Writer, a alert.Alert) {
+		rowsOf(t, fmt.Sprint("Alert ", a.ID), a.Title(), "Priority", string(a.Priority), "State", a.Status(), "Message", a.Message)
+		row(t)
+		for _, h := range a.History {
+			row(t, h.At.Local().Format(time.DateTime), printable(h.Text))
+		}
+	})
+}
+
+type alertOperateCmd struct {
+	IDs []uint64 `arg:"" optional:"" name:"id" help:"IDs of alerts. Without any, use a filter or --all."`
+	alertFilter
+	All     bool            `help:"All open alerts."`
+	Owner   string          `help:"Who takes care of it. Default: you."`
+	Comment string          `short:"m" help:"A comment for the alert's history."`
+	For     futago.Duration `help:"How long the acknowledgement or silence lasts." placeholder:"2h"`
+}
+
+// Run applies the action that the subcommand is named after.
+func (c *alertOperateCmd) Run(e *env, k *kong.Context) error {
+	if filtered := c.All || cmp.Or(c.On, c.Name, c.Priority) != ""; filtered == (len(c.IDs) > 0) {
+		return futago.Errorf(futago.CodeInvalid, "select alerts either by ID or with --on, --name, --priority or --all")
+	}
+	return call(e, func(cl *client.Client, ids *[]uint64) error {
+		if *ids = append([]uint64{}, c.IDs...); len(c.IDs) == 0 {
+			page, err := c.fetch(e, cl, false, alert.MaxLive+1)
+			if err != nil {
+				return err
+			}
+			for _, a := range page.Alerts {
+				*ids = append(*ids, a.ID)
+			}
+		}
+		done := 0
+		for chunk := range slices.Chunk(*ids, alert.MaxSignals) {
+			op := alert.Operation{Action: k.Selected().Name, IDs: chunk, Owner: c.Owner, Comment: c.Comment, For: c.For}
+			if err := cl.Do(e.ctx, http.MethodPost, alertsPath+"/operations", newKey(), op, nil); err != nil && done > 0 {
+				return futago.Errorf(futago.CodeUnknown, "stopped after %d of %d alerts", done, len(*ids)).Wrap(err)
+			} else if err != nil {
+				return err
+			}
+			done += len(chunk)
+		}
+		return nil
+	}, func(t *tabwriter.Writer, ids []uint64) { row(t, fmt.Sprint("Alerts updated: ", len(ids))) })
+}

@@ -1,0 +1,273 @@
+// Package alert is the alert state machine: signals raise and resolve alerts, and routes
+// turn alerts into messages in the outbox. It is pure. The leader feeds it signals and
+// the time, and commits what it decides.
+package alert
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/record"
+)
+
+// Priority is how bad a state is.
+type Priority string
+
+// The priorities.
+const (
+	Critical Priority = "critical"
+	Warning  Priority = "warning"
+	Unknown  Priority = "unknown"
+	OK       Priority = "ok"
+)
+
+// Rank orders priorities from 0 for OK to 3 for Critical. An invalid one has -1.
+func (p Priority) Rank() int { return slices.Index([]Priority{OK, Unknown, Warning, Critical}, p) }
+
+// Source is the kind of thing that raises an alert.
+type Source string
+
+// The sources.
+const (
+	FromMonitor Source = "monitor"
+	FromRule    Source = "rule"
+	FromSystem  Source = "system"
+)
+
+// Subject is what an alert is about. A subject has at most one open alert.
+type Subject struct {
+	Source Source `json:"source" enum:"monitor,rule,system"`
+	// Name is that of the monitor, rule or built-in alert.
+	Name string `json:"name"`
+	// Node is a node's ID, the name or address of an unregistered sender, or empty.
+	Node string `json:"node"`
+	// Key tells apart the items of one node, such as ports or file systems.
+	Key string `json:"key"`
+}
+
+// Title names the subject for people.
+func (s Subject) Title() string {
+	title := s.Name
+	if s.Key != "" {
+		title += " [" + s.Key + "]"
+	}
+	if s.Node != "" {
+		title += " on " + s.Node
+	}
+	return title
+}
+
+// Clipped returns the subject as it is stored: valid UTF-8 of bounded length.
+func (s Subject) Clipped() Subject {
+	s.Node, s.Key = clip(s.Node, maxKey), clip(s.Key, maxKey)
+	return s
+}
+
+// Signal reports the current state of a subject. OK without an open alert does nothing.
+type Signal struct {
+	Subject
+	Priority Priority
+	Message  string
+	// NoData says that the state cannot be determined. It raises an unknown alert, but
+	// never lowers the priority of an open one.
+	NoData bool
+	// Event is the ID of the event that caused the signal, if any.
+	Event uint64
+	// Expire resolves the alert after this long without another signal.
+	Expire time.Duration
+}
+
+// Limits.
+const (
+	MaxSignals = 200    // in one Input
+	MaxExtras  = 500    // Writes and Events in one Input; together at most 1 MiB
+	MaxLive    = 50_000 // open alerts, and resolved ones with notifications still due
+	MaxText    = 1024   // bytes of a message or comment
+
+	maxKey     = 256
+	maxHistory = 10 << 10 // bytes
+)
+
+// Input is committed atomically with the alert changes that it causes.
+type Input struct {
+	Signals []Signal
+	// Writes and Events are the source's own, such as its cursor.
+	Writes []record.Doc
+	Events []record.Event
+}
+
+// Sink is the leader's alert engine as monitors and rules see it.
+type Sink interface {
+	// Submit returns once the input is committed. After an error it may or may not have
+	// been: the source must read its state again.
+	Submit(ctx context.Context, in Input) error
+}
+
+// Alert is one incident, from the first problem of a subject to its recovery.
+type Alert struct {
+	ID uint64 `json:"id"`
+	Subject
+	Priority Priority `json:"priority" enum:"critical,warning,unknown,ok"`
+	Message  string   `json:"message"`
+	NoData   bool     `json:"no_data,omitempty"`
+	Event    uint64   `json:"event,omitempty"`
+	// Count is the number of problem signals.
+	Count uint64 `json:"count"`
+
+	Since     time.Time `json:"since"`
+	ChangedAt time.Time `json:"changed_at"`
+	// ExpiresAt is when the alert resolves unless another problem signal arrives.
+	ExpiresAt time.Time `json:"expires_at,omitzero"`
+	// Problem is the last state before the recovery.
+	Problem  *Problem `json:"problem,omitempty"`
+	Flapping bool     `json:"flapping,omitempty"`
+	Ack      *Ack     `json:"acknowledged,omitempty"`
+	// Withheld says why no notification is sent now.
+	Withheld string `json:"withheld,omitempty"`
+	// Blocked says that the node's parents are down; HoldUntil is the end of the wait after that.
+	Blocked   bool      `json:"blocked,omitempty"`
+	HoldUntil time.Time `json:"hold_until,omitzero"`
+	// Notified are the channels that were told of the problem and not yet of its end.
+	Notified []Notified `json:"notified,omitempty"`
+	// Closed are the channels that were told of the recovery.
+	Closed  []string `json:"closed,omitempty"`
+	History []Entry  `json:"history,omitempty"`
+}
+
+// Problem is what a resolved alert reported.
+type Problem struct {
+	Priority Priority `json:"priority"`
+	Message  string   `json:"message"`
+}
+
+// Ack is an acknowledgement. It stops reminders and escalation until it expires or the
+// alert gets worse.
+type Ack struct {
+	Owner   string    `json:"owner"`
+	Comment string    `json:"comment,omitempty"`
+	Until   time.Time `json:"until,omitzero"`
+}
+
+// Notified is the last notification of an alert on one channel.
+type Notified struct {
+	Channel  string    `json:"channel"`
+	Route    string    `json:"route"`
+	Priority Priority  `json:"priority"`
+	At       time.Time `json:"at"`
+}
+
+// Entry is one line of an alert's history.
+type Entry struct {
+	At   time.Time `json:"at"`
+	Text string    `json:"text"`
+	// Delivery is the number of the message that was queued.
+	Delivery uint64 `json:"delivery,omitempty"`
+	// Request is the ID of the operator's request, so that a retry adds no line.
+	Request string `json:"request,omitempty"`
+}
+
+// Open reports whether the alert is not resolved.
+func (a *Alert) Open() bool { return a.Priority != OK }
+
+// Status summarises how the alert is being handled.
+func (a *Alert) Status() string {
+	status := "pending"
+	switch {
+	case !a.Open():
+		return "resolved after " + a.ChangedAt.Sub(a.Since).Round(time.Second).String()
+	case a.Ack != nil:
+		status = "acknowledged by " + a.Ack.Owner
+	case a.Withheld != "":
+		status = "withheld: " + a.Withheld
+	case len(a.Notified) > 0:
+		status = "notified"
+	}
+	if a.Flapping {
+		status = "flapping, " + status
+	}
+	if a.NoData {
+		status = "no data, " + status
+	}
+	return status
+}
+
+// LastProblem returns the current problem, or the last one of a resolved alert.
+func (a *Alert) LastProblem() Problem {
+	if a.Problem != nil {
+		return *a.Problem
+	}
+	return Problem{a.Priority, a.Message}
+}
+
+// Message is one notification, and the default body of a webhook.
+type Message struct {
+	// ID is the same in every attempt, on either manager.
+	ID      string    `json:"id"`
+	Status  string    `json:"status" enum:"firing,resolved"`
+	Route   string    `json:"route"`
+	Channel string    `json:"channel"`
+	At      time.Time `json:"at"`
+	// Digest says that a rate limit or a backlog has merged several notifications.
+	Digest bool     `json:"digest,omitempty"`
+	Alerts []Notice `json:"alerts"`
+}
+
+// The statuses of a message. It is Resolved if all its alerts are.
+const (
+	Firing   = "firing"
+	Resolved = "resolved"
+)
+
+// Notice is an alert as a message reports it. The priority of a recovery is OK.
+type Notice struct {
+	ID uint64 `json:"id"`
+	Subject
+	Priority Priority `json:"priority"`
+	// Previous is the priority that this channel was last told.
+	Previous Priority  `json:"previous,omitempty"`
+	Message  string    `json:"message"`
+	Since    time.Time `json:"since"`
+	Reason   string    `json:"reason" enum:"new,changed,reminder,escalation,resolved"`
+	NoData   bool      `json:"no_data,omitempty"`
+	Flapping bool      `json:"flapping,omitempty"`
+}
+
+// The stored classes. Documents are named by [DocName].
+const (
+	// Live holds open alerts, and resolved ones with notifications still due.
+	Live    record.Class[Alert] = "alert"
+	Archive record.Class[Alert] = "resolved alert"
+)
+
+// DocName names a numbered document so that names sort like numbers.
+func DocName(n uint64) string { return fmt.Sprintf("%016d", n) }
+
+// clip returns valid UTF-8 that takes at most about limit bytes in JSON.
+func clip(s string, limit int) string {
+	s = strings.ToValidUTF8(s, "\uFFFD")
+	for i, r := range s {
+		if limit -= jsonSize(r); limit < 0 {
+			return s[:i] + "…"
+		}
+	}
+	return s
+}
+
+func jsonSize(r rune) int {
+	switch {
+	case strings.ContainsRune("\"\\\n\t", r):
+		return 2
+	case r < ' ' || strings.ContainsRune("<>&\u2028\u2029", r):
+		return 6
+	}
+	return utf8.RuneLen(r)
+}
+
+func invalidf(format string, args ...any) *futago.Error {
+	return futago.Errorf(futago.CodeInvalid, format, args...)
+}

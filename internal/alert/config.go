@@ -1,0 +1,237 @@
+package alert
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource"
+)
+
+// Selector selects alerts. An empty field selects all.
+type Selector struct {
+	On         []futago.FacilityID `json:"on,omitempty" doc:"Nodes and scopes."`
+	Alerts     []string            `json:"alerts,omitempty" doc:"Names of monitors, rules or built-in alerts; * and ? are wildcards."`
+	Priorities []Priority          `json:"priorities,omitempty" enum:"critical,warning,unknown"`
+	Calendar   string              `json:"calendar,omitempty" doc:"Applies only while this calendar operates."`
+}
+
+const maxList = 100
+
+func (s *Selector) validate() error {
+	if len(s.On) > maxList {
+		return invalidf("on: has more than %d entries", maxList).WithAction("use a scope")
+	}
+	for _, p := range s.Priorities {
+		if p.Rank() < 1 {
+			return invalidf("priorities: %q is not critical, warning or unknown", p)
+		}
+	}
+	return validatePatterns(s.Alerts)
+}
+
+func validatePatterns(list []string) error {
+	if len(list) > maxList {
+		return invalidf("alerts: has more than %d entries", maxList)
+	}
+	for _, p := range list {
+		if _, err := path.Match(p, ""); err != nil {
+			return invalidf("alerts: %q is not a valid wildcard pattern", p)
+		}
+	}
+	return nil
+}
+
+func matchesName(patterns []string, name string) bool {
+	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(p string) bool {
+		ok, _ := path.Match(p, name)
+		return ok
+	})
+}
+
+func (s *Selector) references() []resource.Ref {
+	return append(refs("on", resource.ClassFacility, s.On), resource.Ref{Field: "calendar", Class: resource.ClassCalendar, Name: s.Calendar})
+}
+
+func refs[S ~string](field, class string, names []S) (list []resource.Ref) {
+	for _, n := range names {
+		list = append(list, resource.Ref{Field: field, Class: class, Name: string(n)})
+	}
+	return list
+}
+
+func cell[S ~string](list []S) string {
+	if len(list) == 0 {
+		return "all"
+	}
+	return strings.Trim(fmt.Sprint(list), "[]")
+}
+
+// Route sends the alerts that it selects to channels. Every matching route applies, and a
+// channel that several of them name is told once.
+type Route struct {
+	Name        string `json:"name"`
+	Description string `json:"description,omitempty"`
+	Selector
+	Channels  []string         `json:"channels"`
+	GroupBy   []string         `json:"group_by,omitempty" enum:"name,node,priority" doc:"Alerts share a message only if these are equal."`
+	GroupWait *futago.Duration `json:"group_wait,omitempty" doc:"How long to collect alerts for one message. Default 30s; 0s turns grouping off."`
+	Repeat    futago.Duration  `json:"repeat,omitempty" doc:"Interval of reminders until the alert is acknowledged."`
+	Escalate  []Step           `json:"escalate,omitempty"`
+	Limit     *RateLimit       `json:"limit,omitempty"`
+}
+
+// Step adds channels once an alert has been open and unacknowledged for a time.
+type Step struct {
+	After    futago.Duration `json:"after"`
+	Channels []string        `json:"channels"`
+	Calendar string          `json:"calendar,omitempty"`
+}
+
+// RateLimit bounds a route's messages on each channel. The excess is sent as a digest.
+type RateLimit struct {
+	Messages int             `json:"messages"`
+	Within   futago.Duration `json:"within"`
+}
+
+const (
+	defaultGroupWait = 30 * time.Second
+	maxWindow        = 24 * time.Hour
+)
+
+func durationOr(d *futago.Duration, fallback time.Duration) time.Duration {
+	if d == nil {
+		return fallback
+	}
+	return d.D()
+}
+
+func (r *Route) wait() time.Duration { return durationOr(r.GroupWait, defaultGroupWait) }
+
+func (r *Route) steps() []Step { return append([]Step{{Channels: r.Channels}}, r.Escalate...) }
+
+func (r *Route) check() error {
+	switch {
+	case r.wait() < 0 || r.wait() > maxWindow:
+		return invalidf("group_wait: must be between 0s and 24h")
+	case r.Repeat != 0 && r.Repeat.D() < time.Second:
+		return invalidf("repeat: must be at least 1s")
+	case len(r.Escalate) > 10:
+		return invalidf("escalate: has more than 10 steps")
+	case r.Limit != nil && (r.Limit.Messages < 1 || r.Limit.Messages > 100 || r.Limit.Within.D() < time.Second || r.Limit.Within.D() > maxWindow):
+		return invalidf("limit: needs 1 to 100 messages within 1s to 24h")
+	}
+	steps := r.steps()
+	for i, s := range steps {
+		if len(s.Channels) == 0 || len(s.Channels) > 20 || slices.Contains(s.Channels, "") {
+			return invalidf("channels: the route and each escalation step need 1 to 20 channels")
+		}
+		if i > 0 && s.After <= steps[i-1].After {
+			return invalidf("escalate[%d].after: must be later than %s", i-1, steps[i-1].After.D())
+		}
+	}
+	return r.validate()
+}
+
+// ClassChannel is the stored class of channels.
+const ClassChannel = "channel"
+
+// Routes declares routes.
+var Routes = &resource.Declaration[Route]{
+	Info: resource.Info{
+		Name: "route", Plural: "routes", Class: "route", Write: futago.RoleOperator, Limit: 500,
+		Doc:     "A route sends the alerts that it selects to channels.",
+		Example: "name: everything\nchannels: [ops]\nescalate:\n  - {after: 15m, channels: [pager]}",
+	},
+	Validate: (*Route).check,
+	References: func(r *Route) []resource.Ref {
+		list := r.references()
+		for _, s := range r.steps() {
+			list = append(list, refs("channels", ClassChannel, s.Channels)...)
+			list = append(list, resource.Ref{Field: "escalate", Class: resource.ClassCalendar, Name: s.Calendar})
+		}
+		return list
+	},
+	Columns: []string{"on", "alerts", "priorities", "channels", "group wait"},
+	Row: func(r *Route) []string {
+		return []string{cell(r.On), cell(r.Alerts), cell(r.Priorities), cell(r.Channels), r.wait().String()}
+	},
+}
+
+// Silence withholds the notifications of the alerts that it selects. With a calendar it is
+// a recurring maintenance window.
+type Silence struct {
+	Name    string `json:"name"`
+	Comment string `json:"comment,omitempty"`
+	Selector
+	Subject *Subject  `json:"subject,omitempty" doc:"Only exactly this subject."`
+	From    time.Time `json:"from,omitzero"`
+	Until   time.Time `json:"until,omitzero"`
+}
+
+// Silences declares silences and maintenance windows.
+var Silences = &resource.Declaration[Silence]{
+	Info: resource.Info{
+		Name: "silence", Plural: "silences", Class: "silence", Write: futago.RoleOperator, Limit: 2000,
+		Doc:     "A silence withholds notifications for a period, or whenever a calendar operates.",
+		Example: "name: rack-move\non: [web1]\nuntil: 2027-01-31T06:00:00+09:00",
+	},
+	Validate: func(s *Silence) error {
+		switch {
+		case s.Until.IsZero() && s.Calendar == "":
+			return invalidf("a silence needs until or calendar")
+		case !s.Until.IsZero() && !s.Until.After(s.From):
+			return invalidf("until: must be later than from")
+		}
+		return s.validate()
+	},
+	References: func(s *Silence) []resource.Ref { return s.references() },
+	Columns:    []string{"on", "alerts", "until", "calendar", "comment"},
+	Row: func(s *Silence) []string {
+		row := []string{cell(s.On), cell(s.Alerts), "", s.Calendar, s.Comment}
+		if s.Subject != nil {
+			row[0], row[1] = s.Subject.Node, s.Subject.Title()
+		}
+		if !s.Until.IsZero() {
+			row[2] = s.Until.Local().Format(time.DateTime)
+		}
+		return row
+	},
+}
+
+// Dependency withholds the notifications of nodes while all their parents are down.
+type Dependency struct {
+	Name    string              `json:"name"`
+	On      []futago.FacilityID `json:"on" doc:"The dependent nodes and scopes."`
+	Parents []futago.FacilityID `json:"parents" doc:"Nodes and scopes. One healthy parent is enough."`
+	Alerts  []string            `json:"alerts,omitempty" doc:"The critical alerts that mean a parent is down. Default: any monitor's."`
+	Wait    *futago.Duration    `json:"wait,omitempty" doc:"How long an alert waits for its parents' next check, and after their recovery. Default 1m."`
+}
+
+func (d *Dependency) wait() time.Duration { return durationOr(d.Wait, time.Minute) }
+
+// Dependencies declares dependencies.
+var Dependencies = &resource.Declaration[Dependency]{
+	Info: resource.Info{
+		Name: "dependency", Plural: "dependencies", Class: "dependency", Write: futago.RoleOperator, Limit: 2000,
+		Doc:     "A dependency withholds the notifications of nodes while all their parents are down.",
+		Example: "name: osaka\non: [osaka-office]\nparents: [osaka-router]\nalerts: [ping]",
+	},
+	Validate: func(d *Dependency) error {
+		switch {
+		case min(len(d.On), len(d.Parents)) == 0 || max(len(d.On), len(d.Parents)) > maxList:
+			return invalidf("on and parents each need 1 to %d nodes or scopes", maxList)
+		case d.wait() < 0 || d.wait() > time.Hour:
+			return invalidf("wait: must be between 0s and 1h")
+		}
+		return validatePatterns(d.Alerts)
+	},
+	References: func(d *Dependency) []resource.Ref {
+		return append(refs("on", resource.ClassFacility, d.On), refs("parents", resource.ClassFacility, d.Parents)...)
+	},
+	Columns: []string{"on", "parents", "wait"},
+	Row:     func(d *Dependency) []string { return []string{cell(d.On), cell(d.Parents), d.wait().String()} },
+}

@@ -1,0 +1,115 @@
+package alert
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/record"
+)
+
+// The actions of an Operation.
+const (
+	ActionAck     = "acknowledge"
+	ActionUnack   = "unacknowledge"
+	ActionComment = "comment"
+	ActionResolve = "resolve"
+	ActionSilence = "silence"
+)
+
+// Operation is an operator's action on open alerts.
+type Operation struct {
+	Action  string          `json:"action" enum:"acknowledge,unacknowledge,comment,resolve,silence"`
+	IDs     []uint64        `json:"ids" minItems:"1" maxItems:"200"`
+	Owner   string          `json:"owner,omitempty" doc:"Who takes care of it. Default: the caller."`
+	Comment string          `json:"comment,omitempty"`
+	For     futago.Duration `json:"for,omitempty" doc:"How long the acknowledgement or silence lasts."`
+}
+
+// Validate names what is wrong with the operation.
+func (o *Operation) Validate() error {
+	switch {
+	case !slices.Contains([]string{ActionAck, ActionUnack, ActionComment, ActionResolve, ActionSilence}, o.Action):
+		return invalidf("action: %q is not a valid action", o.Action)
+	case len(o.IDs) == 0 || len(o.IDs) > MaxSignals:
+		return invalidf("select 1 to %d alerts", MaxSignals)
+	case clip(o.Comment, MaxText) != o.Comment || clip(o.Owner, maxKey) != o.Owner:
+		return invalidf("the comment must be UTF-8 of at most %d bytes, and the owner of at most %d", MaxText, maxKey)
+	case o.Action == ActionComment && o.Comment == "":
+		return invalidf("comment: is empty")
+	case o.For < 0 || o.Action == ActionSilence && o.For == 0:
+		return invalidf("for: must be a positive duration")
+	}
+	return nil
+}
+
+// Request is an operation on its way from either manager to the leader's engine.
+type Request struct {
+	Operation
+	ID string    `json:"id"`
+	By string    `json:"by"`
+	At time.Time `json:"at"`
+}
+
+// Requests holds the requests that the engine has not processed yet.
+const Requests record.Class[Request] = "alert request"
+
+// DocName orders requests by time.
+func (r *Request) DocName() string { return DocName(uint64(r.At.UnixMicro())) + "/" + r.ID }
+
+// Done reports whether the request was already applied to an alert.
+func (r *Request) Done(a *Alert) bool {
+	return slices.ContainsFunc(a.History, func(e Entry) bool { return e.Request == r.ID })
+}
+
+// Targets returns the open alerts that the request has yet to change.
+func (r *Request) Targets(ctx context.Context, from record.Reader) (list []Alert, _ error) {
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(r.IDs))) {
+		a, err := Get(ctx, from, id)
+		switch {
+		case err != nil:
+			return nil, err
+		case r.Done(&a):
+		case a.Open():
+			list = append(list, a)
+		case len(r.IDs) == 1:
+			return nil, futago.Errorf(futago.CodeConflict, "alert %d is already resolved", id)
+		}
+	}
+	return list, nil
+}
+
+// Operate processes a request and removes it.
+func (s *State) Operate(now time.Time, r Request) {
+	Requests.Delete(&s.batch, r.DocName())
+	for _, id := range r.IDs {
+		a := s.live[id]
+		if a == nil || !a.Open() || r.Done(a) {
+			continue
+		}
+		text := "comment by " + r.By
+		switch r.Action {
+		case ActionAck:
+			a.Ack, text = &Ack{Owner: cmp.Or(r.Owner, r.By), Comment: r.Comment}, "acknowledged by "+r.By
+			if r.Owner != "" {
+				text += " for " + r.Owner
+			}
+			if r.For > 0 {
+				a.Ack.Until = now.Add(r.For.D())
+			}
+		case ActionUnack:
+			a.Ack, text = nil, "acknowledgement removed by "+r.By
+		case ActionSilence:
+			text = "silenced for " + r.For.D().String() + " by " + r.By
+		case ActionResolve:
+			text = "resolved by " + r.By
+			s.resolve(a, now, "resolved manually")
+		}
+		if r.Comment != "" {
+			text += ": " + r.Comment
+		}
+		s.log(a, now, text).Request = r.ID
+	}
+}

@@ -1,0 +1,149 @@
+package alert
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/repository"
+)
+
+// Config is the configuration that decides who is notified.
+type Config struct {
+	Routes       []Route
+	Silences     []Silence
+	Dependencies []Dependency
+	Calendars    map[string]*calendar.Calendar
+	Nodes        *repository.Index
+}
+
+// policy evaluates a Config at one moment, and caches what alerts have in common.
+type policy struct {
+	*Config
+	now      time.Time
+	critical map[string]map[Subject]bool
+	scopes   map[string][]futago.FacilityID
+	open     map[string]bool // by calendar
+}
+
+func (c *Config) at(now time.Time, critical map[string]map[Subject]bool) *policy {
+	return &policy{c, now, critical, map[string][]futago.FacilityID{}, map[string]bool{}}
+}
+
+// Channels returns the channels that would be told of a new alert at once.
+func (c *Config) Channels(now time.Time, a *Alert) (channels []string) {
+	p := c.at(now, nil)
+	for i := range c.Routes {
+		if r := &c.Routes[i]; p.selects(&r.Selector, a) && p.operates(r.Calendar) && p.silence(a) == "" {
+			channels = append(channels, r.Channels...)
+		}
+	}
+	slices.Sort(channels)
+	return slices.Compact(channels)
+}
+
+func (p *policy) operates(name string) bool {
+	c := p.Calendars[name]
+	if c == nil {
+		return true
+	}
+	if _, known := p.open[name]; !known {
+		p.open[name] = c.Operates(p.now)
+	}
+	return p.open[name]
+}
+
+func (p *policy) within(node string, facilities []futago.FacilityID) bool {
+	if p.scopes[node] == nil {
+		id := futago.FacilityID(node)
+		if _, registered := p.Nodes.Node(id); registered {
+			p.scopes[node] = append([]futago.FacilityID{id}, p.Nodes.ScopesOf(id)...)
+		} else if node != "" {
+			p.scopes[node] = []futago.FacilityID{futago.ScopeUnregistered}
+		}
+	}
+	return slices.ContainsFunc(p.scopes[node], func(id futago.FacilityID) bool { return slices.Contains(facilities, id) })
+}
+
+// selects ignores the selector's calendar.
+func (p *policy) selects(s *Selector, a *Alert) bool {
+	return (len(s.Priorities) == 0 || slices.Contains(s.Priorities, a.LastProblem().Priority)) &&
+		matchesName(s.Alerts, a.Name) && (len(s.On) == 0 || p.within(a.Node, s.On))
+}
+
+// silence returns the reason why an alert is silenced, or "".
+func (p *policy) silence(a *Alert) string {
+	for i := range p.Silences {
+		s := &p.Silences[i]
+		if (s.Subject == nil || *s.Subject == a.Subject) && !p.now.Before(s.From) && (s.Until.IsZero() || p.now.Before(s.Until)) &&
+			p.selects(&s.Selector, a) && p.operates(s.Calendar) {
+			return "silence " + s.Name
+		}
+	}
+	return ""
+}
+
+// dependency returns why a node is cut off, or "", and the longest wait of its dependencies.
+func (p *policy) dependency(node string) (reason string, wait time.Duration) {
+	for i := range p.Dependencies {
+		d := &p.Dependencies[i]
+		if !p.depends(node, d) {
+			continue
+		}
+		wait = max(wait, d.wait())
+		if parents := p.downParents(d); len(parents) > 0 && !p.leadsTo(node, parents, map[futago.FacilityID]bool{}) {
+			reason = fmt.Sprintf("dependency %s: %s is down", d.Name, parents[0])
+		}
+	}
+	return reason, wait
+}
+
+func (p *policy) depends(node string, d *Dependency) bool {
+	return p.within(node, d.On) && !p.within(node, d.Parents)
+}
+
+// downParents returns the parents of a dependency if all of them are down.
+func (p *policy) downParents(d *Dependency) (parents []futago.FacilityID) {
+	for _, facility := range d.Parents {
+		for _, parent := range p.Nodes.Nodes(facility) {
+			down := false
+			for s := range p.critical[string(parent)] {
+				down = down || matchesName(d.Alerts, s.Name) && (len(d.Alerts) > 0 || s.Source == FromMonitor)
+			}
+			if !down {
+				return nil
+			}
+			parents = append(parents, parent)
+		}
+	}
+	return parents
+}
+
+// leadsTo finds cycles, in which every node would otherwise withhold the next one's alerts.
+func (p *policy) leadsTo(node string, parents []futago.FacilityID, seen map[futago.FacilityID]bool) bool {
+	for _, parent := range parents {
+		if string(parent) == node {
+			return true
+		}
+		if seen[parent] {
+			continue
+		}
+		seen[parent] = true
+		for i := range p.Dependencies {
+			if d := &p.Dependencies[i]; p.depends(string(parent), d) && p.leadsTo(node, p.downParents(d), seen) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// route returns a route by name. A removed one still delivers the recoveries that it owes.
+func (p *policy) route(name string) *Route {
+	if i := slices.IndexFunc(p.Routes, func(r Route) bool { return r.Name == name }); i >= 0 {
+		return &p.Routes[i]
+	}
+	return &Route{Name: name, GroupWait: new(futago.Duration)}
+}

@@ -1,0 +1,171 @@
+package alert
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/repository"
+)
+
+// Query selects alerts.
+type Query struct {
+	Resolved bool     `query:"resolved" doc:"List resolved alerts, newest first, instead of open ones, worst first."`
+	On       string   `query:"on" doc:"A node or scope."`
+	Name     string   `query:"name" doc:"Monitor, rule or built-in alert; * and ? are wildcards."`
+	Priority Priority `query:"priority" enum:"critical,warning,unknown"`
+	Cursor   uint64   `query:"cursor" doc:"The previous page's next."`
+	Limit    int      `query:"limit" minimum:"1" maximum:"1000" default:"100"`
+}
+
+// Page is one page of alerts, without their history.
+type Page struct {
+	Alerts []Alert `json:"alerts"`
+	// Next is the cursor of the next page, 0 after the last.
+	Next uint64 `json:"next,omitempty"`
+	// Scopes is the status of each scope that has nodes, on the first page of open alerts.
+	Scopes []ScopeStatus `json:"scopes,omitempty"`
+}
+
+// ScopeStatus counts the nodes of a scope by their worst open alert.
+type ScopeStatus struct {
+	Scope    futago.FacilityID `json:"scope"`
+	Priority Priority          `json:"priority"`
+	Nodes    map[Priority]int  `json:"nodes"`
+}
+
+// maxScan bounds the resolved alerts that one page reads.
+const maxScan = 5000
+
+// List returns a page of alerts.
+func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query) (Page, error) {
+	page, p := Page{Alerts: []Alert{}}, (&Config{Nodes: nodes}).at(time.Time{}, nil)
+	filter, err := q.selector(nodes)
+	if err != nil {
+		return page, err
+	}
+	list, err := Live.Scan(ctx, r, record.Range{})
+	if err != nil {
+		return page, err
+	}
+	list = slices.DeleteFunc(list, func(a Alert) bool { return a.Open() == q.Resolved })
+	if q.Resolved {
+		within := record.Range{Descending: true, Limit: maxScan + 1}
+		if q.Cursor > 0 {
+			within.Before = DocName(q.Cursor)
+		}
+		archived, err := Archive.Scan(ctx, r, within)
+		if err != nil {
+			return page, err
+		}
+		list = append(list, archived...)
+	} else if q.Cursor == 0 {
+		page.Scopes = scopeStatus(nodes, list)
+	}
+	slices.SortFunc(list, func(a, b Alert) int { return cmp.Compare(b.cursor(), a.cursor()) })
+	list = slices.CompactFunc(list, func(a, b Alert) bool { return a.ID == b.ID }) // archived between the two reads
+	list = slices.DeleteFunc(list, func(a Alert) bool { return q.Cursor > 0 && a.cursor() >= q.Cursor })
+	for i, a := range list {
+		if len(page.Alerts) == cmp.Or(q.Limit, 100) || q.Resolved && i == maxScan {
+			page.Next = list[i-1].cursor()
+			break
+		}
+		if a.History = nil; p.selects(&filter, &a) {
+			page.Alerts = append(page.Alerts, a)
+		}
+	}
+	return page, nil
+}
+
+// cursor sorts by priority, then by ID. It is exact as a JSON number.
+func (a *Alert) cursor() uint64 { return uint64(a.Priority.Rank())<<48 | a.ID }
+
+func (q Query) selector(nodes *repository.Index) (s Selector, err error) {
+	if id := futago.FacilityID(q.On); id != "" {
+		_, node := nodes.Node(id)
+		if _, scope := nodes.Scope(id); !node && !scope {
+			return s, invalidf("on: node or scope %q does not exist", id)
+		}
+		s.On = append(s.On, id)
+	}
+	if q.Name != "" {
+		s.Alerts = []string{q.Name}
+	}
+	if q.Priority != "" {
+		s.Priorities = []Priority{q.Priority}
+	}
+	return s, s.validate()
+}
+
+func scopeStatus(nodes *repository.Index, open []Alert) (list []ScopeStatus) {
+	worst := map[string]Priority{}
+	for _, a := range open {
+		if a.Priority.Rank() > worst[a.Node].Rank() {
+			worst[a.Node] = a.Priority
+		}
+	}
+	for _, scope := range nodes.Scopes() {
+		s := ScopeStatus{scope.ID, OK, map[Priority]int{}}
+		for _, node := range nodes.Nodes(scope.ID) {
+			p := cmp.Or(worst[string(node)], OK)
+			if s.Nodes[p]++; p.Rank() > s.Priority.Rank() {
+				s.Priority = p
+			}
+		}
+		if len(s.Nodes) > 0 && scope.ID != futago.ScopeRegistered { // which equals ALL
+			list = append(list, s)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b ScopeStatus) int { return b.Priority.Rank() - a.Priority.Rank() })
+	return list
+}
+
+// Get returns an open or resolved alert.
+func Get(ctx context.Context, r record.Reader, id uint64) (Alert, error) {
+	a, found, err := firstOf(ctx, r, id, Live, Archive)
+	if err == nil && !found {
+		err = futago.Errorf(futago.CodeNotFound, "alert %d does not exist", id)
+	}
+	return a, err
+}
+
+func firstOf[T any](ctx context.Context, r record.Reader, n uint64, current, finished record.Class[T]) (T, bool, error) {
+	if v, found, err := current.Get(ctx, r, DocName(n)); found || err != nil {
+		return v, found, err
+	}
+	return finished.Get(ctx, r, DocName(n))
+}
+
+// Explain returns an alert whose history includes the outcome of each notification.
+func Explain(ctx context.Context, r record.Reader, id uint64) (Alert, error) {
+	a, err := Get(ctx, r, id)
+	for i, e := range a.History {
+		if e.Delivery == 0 {
+			continue
+		}
+		d, found, err := firstOf(ctx, r, e.Delivery, Outbox, Sent)
+		if err != nil {
+			return a, err
+		}
+		if found {
+			a.History[i].Text += ": message " + d.ID + " " + d.outcome()
+		}
+	}
+	return a, err
+}
+
+func (d *Delivery) outcome() string {
+	switch {
+	case d.Attempts == 0:
+		return "is queued"
+	case d.EndedAt.IsZero():
+		return fmt.Sprintf("is being retried; attempt %d failed: %s", d.Attempts, d.Error)
+	case d.Error != "":
+		return fmt.Sprintf("was abandoned at attempt %d: %s", d.Attempts, d.Error)
+	}
+	return fmt.Sprintf("was delivered after %s", d.EndedAt.Sub(d.At).Round(time.Millisecond))
+}

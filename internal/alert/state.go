@@ -1,0 +1,261 @@
+package alert
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/futago/futago/internal/record"
+)
+
+const (
+	sequence = "alerts"
+
+	// A subject flaps from its flapCount-th alert within flapWindow. That alert stays open
+	// until the subject has been healthy for flapQuiet.
+	flapCount  = 6
+	flapWindow = 10 * time.Minute
+	flapQuiet  = 5 * time.Minute
+)
+
+// counters number the alerts and messages.
+type counters struct {
+	Alerts   uint64 `json:"alerts"`
+	Messages uint64 `json:"messages"`
+}
+
+const classCounters record.Class[counters] = "alert counters"
+
+// State is all live alerts and the outbox. Its methods collect changes, which [State.Flush]
+// returns. If those are not committed, the state must be loaded again.
+type State struct {
+	nonce    string
+	counters counters
+	live     map[uint64]*Alert
+	open     map[Subject]*Alert
+	critical map[string]map[Subject]bool // by node
+	outbox   map[string][]*Delivery      // by channel, oldest first
+	usage    map[string]usage
+	raised   map[Subject][]time.Time // not stored: a failover restarts flap counting
+
+	active map[uint64]bool // alerts that Plan must evaluate
+	dirty  map[uint64]bool
+	batch  record.Batch
+	err    error
+}
+
+// Load reads the state. The nonce makes message IDs unique, also after a restore.
+func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
+	batch, err := record.Begin(ctx, r, sequence)
+	if err != nil {
+		return nil, err
+	}
+	s := &State{
+		nonce: nonce, batch: batch, live: map[uint64]*Alert{}, open: map[Subject]*Alert{}, critical: map[string]map[Subject]bool{},
+		outbox: map[string][]*Delivery{}, usage: map[string]usage{}, raised: map[Subject][]time.Time{},
+		active: map[uint64]bool{}, dirty: map[uint64]bool{},
+	}
+	s.counters, _, err = classCounters.Get(ctx, r, sequence)
+	alerts, errAlerts := Live.Scan(ctx, r, record.Range{})
+	queued, errOutbox := Outbox.Scan(ctx, r, record.Range{})
+	used, errUsage := classUsage.Scan(ctx, r, record.Range{})
+	for _, a := range alerts {
+		s.live[a.ID], s.active[a.ID] = &a, true
+		s.index(&a)
+	}
+	for _, d := range queued {
+		s.outbox[d.Channel] = append(s.outbox[d.Channel], &d)
+	}
+	for _, u := range used {
+		s.usage[u.Lane] = u
+	}
+	return s, errors.Join(err, errAlerts, errOutbox, errUsage)
+}
+
+// Flush returns the changes since the last call, and whether there are any.
+func (s *State) Flush() (b record.Batch, changed bool, err error) {
+	for _, id := range slices.Sorted(maps.Keys(s.dirty)) {
+		if a := s.live[id]; a != nil {
+			put(s, Live, DocName(id), *a)
+		}
+	}
+	clear(s.dirty)
+	if len(s.batch.Writes)+len(s.batch.Events) == 0 {
+		return b, false, s.err
+	}
+	put(s, classCounters, sequence, s.counters)
+	b, s.batch = s.batch, record.Batch{Sequence: sequence, Step: s.batch.Step + 1}
+	return b, true, s.err
+}
+
+// Fence makes the next Flush return a batch. Once that is committed, no earlier batch with
+// an unknown outcome can be.
+func (s *State) Fence() { put(s, classCounters, sequence, s.counters) }
+
+func put[T any](s *State, c record.Class[T], name string, v T) {
+	s.err = errors.Join(s.err, c.Put(&s.batch, name, v))
+}
+
+// Accept processes an input.
+func (s *State) Accept(now time.Time, in Input) {
+	s.batch.Writes = append(s.batch.Writes, in.Writes...)
+	s.batch.Events = append(s.batch.Events, in.Events...)
+	for _, sig := range in.Signals {
+		s.signal(now, sig)
+	}
+}
+
+var overflow = Subject{Source: FromSystem, Name: "too-many-alerts"}
+
+func (s *State) signal(now time.Time, sig Signal) {
+	sig.Subject, sig.Message = sig.Clipped(), clip(sig.Message, MaxText)
+	if sig.NoData || sig.Priority.Rank() < 0 {
+		sig.Priority = Unknown
+	}
+	a := s.open[sig.Subject]
+	switch {
+	case sig.Priority == OK && a == nil:
+		return
+	case sig.Priority == OK && a.Flapping:
+		if a.ExpiresAt.IsZero() || a.ExpiresAt.After(now.Add(flapQuiet)) {
+			a.ExpiresAt = now.Add(flapQuiet)
+			s.log(a, now, "healthy, but flapping: "+sig.Message)
+		}
+		return
+	case sig.Priority == OK:
+		s.resolve(a, now, sig.Message)
+		return
+	case a == nil && len(s.live) >= capacity(sig.Source) && sig.Subject != overflow:
+		s.signal(now, Signal{Subject: overflow, Priority: Critical, Expire: time.Hour,
+			Message: fmt.Sprintf("%d alerts are open, so new ones are dropped; the last was %s", len(s.live), sig.Title())})
+		return
+	case a == nil:
+		a = s.raise(now, sig.Subject)
+	}
+	worse := sig.Priority.Rank() > a.Priority.Rank()
+	if worse || sig.Priority != a.Priority && !sig.NoData && !a.Flapping {
+		a.Priority, a.ChangedAt = sig.Priority, now
+		s.log(a, now, string(sig.Priority)+": "+sig.Message)
+		s.index(a)
+	} else if sig.NoData && !a.NoData {
+		s.log(a, now, "no data: "+sig.Message)
+	}
+	if worse {
+		s.countFlap(a, now)
+		if a.Ack != nil {
+			a.Ack = nil
+			s.log(a, now, "the acknowledgement ended because the alert got worse")
+		}
+	}
+	a.Message, a.NoData, a.Event, a.ExpiresAt = sig.Message, sig.NoData, sig.Event, time.Time{}
+	if a.Count++; sig.Expire > 0 {
+		a.ExpiresAt = now.Add(sig.Expire)
+	}
+	s.touch(a)
+}
+
+// capacity keeps a flood of events from crowding out monitors and Futago's own alerts.
+func capacity(source Source) int {
+	switch source {
+	case FromRule:
+		return MaxLive / 2
+	case FromMonitor:
+		return MaxLive - 1000
+	default:
+		return MaxLive
+	}
+}
+
+func (s *State) raise(now time.Time, subject Subject) *Alert {
+	s.counters.Alerts++
+	a := &Alert{ID: s.counters.Alerts, Subject: subject, Priority: OK, Since: now}
+	s.live[a.ID] = a
+	return a
+}
+
+func (s *State) countFlap(a *Alert, now time.Time) {
+	times, known := s.raised[a.Subject]
+	if a.Flapping || !known && len(s.raised) >= MaxLive {
+		return
+	}
+	s.raised[a.Subject] = append(since(times, now.Add(-flapWindow)), now)
+	if a.Flapping = len(s.raised[a.Subject]) >= flapCount; a.Flapping {
+		s.log(a, now, fmt.Sprintf("flapping: it stays open until it has been healthy for %s", flapQuiet))
+	}
+}
+
+// since returns the times after t of a sorted list.
+func since(times []time.Time, t time.Time) []time.Time {
+	for len(times) > 0 && !times[0].After(t) {
+		times = times[1:]
+	}
+	return times
+}
+
+func (s *State) resolve(a *Alert, now time.Time, message string) {
+	a.Problem = &Problem{a.Priority, a.Message}
+	a.Priority, a.Message, a.NoData, a.ChangedAt, a.ExpiresAt = OK, message, false, now, time.Time{}
+	s.index(a)
+	s.log(a, now, "ok: "+message)
+}
+
+// index updates the look-up tables for a subject's newest alert.
+func (s *State) index(a *Alert) {
+	if s.open[a.Subject] = a; !a.Open() {
+		delete(s.open, a.Subject)
+	}
+	if a.Priority == Critical {
+		if s.critical[a.Node] == nil {
+			s.critical[a.Node] = map[Subject]bool{}
+		}
+		s.critical[a.Node][a.Subject] = true
+	} else if delete(s.critical[a.Node], a.Subject); len(s.critical[a.Node]) == 0 {
+		delete(s.critical, a.Node)
+	}
+}
+
+func (s *State) touch(a *Alert) { s.dirty[a.ID], s.active[a.ID] = true, true }
+
+// log adds a line to an alert's history, dropping the oldest but the first to make room.
+func (s *State) log(a *Alert, now time.Time, text string) *Entry {
+	a.History = append(a.History, Entry{At: now, Text: text})
+	size := 0
+	for i := len(a.History) - 1; i > 0; i-- {
+		for _, r := range a.History[i].Text {
+			size += jsonSize(r)
+		}
+		if size += 80; size > maxHistory && i < len(a.History)-1 {
+			a.History = slices.Delete(a.History, 1, i+1)
+			break
+		}
+	}
+	s.touch(a)
+	return &a.History[len(a.History)-1]
+}
+
+// Sweep has the next Plan evaluate every alert. Call it about once a second, and after a
+// change of the configuration.
+func (s *State) Sweep(now time.Time) {
+	for id := range s.live {
+		s.active[id] = true
+	}
+	maps.DeleteFunc(s.raised, func(_ Subject, times []time.Time) bool { return len(since(times, now.Add(-flapWindow))) == 0 })
+	for lane, u := range s.usage {
+		if len(since(u.Sent, now.Add(-maxWindow))) == 0 {
+			delete(s.usage, lane)
+			classUsage.Delete(&s.batch, lane)
+			break
+		}
+	}
+}
+
+// Stats returns the numbers of open alerts and of queued messages.
+func (s *State) Stats() (open, queued int) {
+	for _, q := range s.outbox {
+		queued += len(q)
+	}
+	return len(s.open), queued
+}

@@ -1,0 +1,81 @@
+package manager
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/alerting"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+func (m *Manager) courier() alerting.Courier {
+	return alerting.Courier{Keys: m.dir.Keys(), Sender: m.sender()}
+}
+
+func (s service) Alerts(ctx context.Context, q alert.Query) (alert.Page, error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return alert.Page{}, err
+	}
+	nodes, err := ses.repository(ctx)
+	if err != nil {
+		return alert.Page{}, err
+	}
+	return alert.List(ctx, ses.replica.Records(), nodes, q)
+}
+
+func (s service) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return alert.Alert{}, err
+	}
+	return alert.Explain(ctx, ses.replica.Records(), id)
+}
+
+// OperateAlerts commits a request for the leader's engine and waits briefly for its effect.
+func (s service) OperateAlerts(ctx context.Context, a httpapi.Actor, op alert.Operation) error {
+	ses, err := s.m.session()
+	if err != nil {
+		return err
+	}
+	if err := op.Validate(); err != nil {
+		return err
+	}
+	records, req := ses.replica.Records(), alert.Request{Operation: op, ID: a.Proposal.String(), By: a.Name, At: s.m.now().UTC()}
+	targets, err := req.Targets(ctx, records)
+	if err != nil || len(targets) == 0 {
+		return err
+	}
+	if op.Action == alert.ActionSilence {
+		var change resource.Change
+		for _, t := range targets {
+			v := alert.Silence{Name: fmt.Sprint("alert-", t.ID), Comment: op.Comment, Subject: &t.Subject, Until: req.At.Add(op.For.D())}
+			doc, err := json.Marshal(v)
+			if err != nil {
+				return err
+			}
+			change.Set = append(change.Set, doc)
+		}
+		if _, err := s.ChangeObjects(ctx, a, alert.Silences, change); err != nil {
+			return err
+		}
+	}
+	err = s.writeRecords(ctx, a, "alert requests", func(b *record.Batch) error { return alert.Requests.Put(b, req.DocName(), req) })
+	if err != nil {
+		return err
+	}
+	if l := s.m.leadership.Load(); l != nil {
+		l.alerts.Wake()
+	}
+	ctx, cancel := context.WithTimeout(ctx, awaitPatience)
+	defer cancel()
+	for pending := true; pending && ctx.Err() == nil; _, pending, _ = alert.Requests.Get(ctx, records, req.DocName()) {
+		task.Sleep(ctx, task.MinWait)
+	}
+	return nil
+}
