@@ -267,7 +267,8 @@ func TestCommand(t *testing.T) {
 }
 
 func TestServices(t *testing.T) {
-	tier.Lab(t) // ICMP needs privileges
+	// ICMP needs privileges.
+	tier.Lab(t)
 	ln, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // closed below
 	if err != nil {
 		t.Fatal(err)
@@ -293,7 +294,7 @@ func TestServices(t *testing.T) {
 		{futago.GroupMonitor{Interface: &futago.MonitorInterface{Name: "none0"}}, nil, "there is no interface none0"},
 		{futago.GroupMonitor{NFS: &futago.MonitorNFS{Directory: "/a", Server: "127.0.0.1", Port: 1}}, nil, "does not listen at 127.0.0.1:1"},
 	} {
-		tc.Name, tc.Interval = "look", beat
+		tc.Name, tc.Interval, tc.Timeout = "look", beat, futago.Duration(patience) // a busy disk takes longer than an interval
 		r := run(t, watch.Options{}, tc.GroupMonitor)
 		if tc.harm != nil {
 			r.next("look", futago.CheckOK)
