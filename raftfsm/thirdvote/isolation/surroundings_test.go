@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 )
 
 // lookVar has the test binary look around and print what it sees: a look uses many
@@ -184,6 +185,8 @@ func TestNetwork_Outside_Quorum(t *testing.T) {
 }
 
 func TestNetwork_Check(t *testing.T) {
+	// ICMP needs privileges.
+	tier.Lab(t)
 	n := &Network{Peer: func() []string { return []string{"localhost:7701"} }}
 	if err := n.Check(t.Context()); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), "health.targets") {
 		t.Error(err)
