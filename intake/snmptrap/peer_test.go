@@ -235,6 +235,7 @@ var (
 )
 
 func TestReceiver_NetSNMP_Trap(t *testing.T) {
+	tier.Lab(t)
 	r := startRig(t, true, &futago.IntakeSettings{SNMPUsers: testUsers})
 	n := 0
 	next := func(t *testing.T) futago.Trap {
@@ -293,6 +294,7 @@ func TestReceiver_NetSNMP_Trap(t *testing.T) {
 }
 
 func TestReceiver_NetSNMP_Inform(t *testing.T) {
+	tier.Lab(t)
 	r := startRig(t, true, &futago.IntakeSettings{SNMPUsers: testUsers})
 	n := 0
 	check := func(t *testing.T, args []string) {
@@ -319,6 +321,7 @@ func TestReceiver_NetSNMP_Inform(t *testing.T) {
 // An inform is answered after its commitment, not before; what the sender sends
 // again meanwhile is no second record.
 func TestReceiver_NetSNMP_InformWaitsForCommit(t *testing.T) {
+	tier.Lab(t)
 	for _, args := range [][]string{{"-v2c", "-c", "public"}, v3Args(testUsers[9])} {
 		t.Run(args[0], func(t *testing.T) {
 			r := startRig(t, false, &futago.IntakeSettings{SNMPUsers: testUsers})
@@ -352,6 +355,7 @@ func TestReceiver_NetSNMP_InformWaitsForCommit(t *testing.T) {
 
 // What is not accepted is recorded with the reason, and its sender is told.
 func TestReceiver_NetSNMP_NotAccepted(t *testing.T) {
+	tier.Lab(t)
 	r := startRig(t, true, &futago.IntakeSettings{SNMPUsers: testUsers, Communities: []string{"right"}})
 	n := 0
 	next := func(t *testing.T, problem string, parsed bool) {
