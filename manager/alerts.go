@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/record"
@@ -15,6 +17,15 @@ import (
 
 func (m *Manager) courier() alerting.Courier {
 	return alerting.Courier{Keys: m.dir.Keys(), Sender: m.sender()}
+}
+
+func (m *Manager) alertGauge(name, help string, read func(*alerting.Engine) int64) prometheus.Collector {
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "futago", Name: name, Help: help}, func() float64 {
+		if l := m.leadership.Load(); l != nil {
+			return float64(read(l.alerts))
+		}
+		return 0
+	})
 }
 
 func (s service) Alerts(ctx context.Context, q alert.Query) (alert.Page, error) {

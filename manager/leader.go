@@ -30,6 +30,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: l.triggers.Run, onThirdMember: true},
 		{run: l.groups.Run},
 		{run: l.alerts.Run},
+		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status}.Run},
 		{run: m.tidyRuns, onThirdMember: true},
 	}
 }

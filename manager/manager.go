@@ -24,6 +24,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/diary"
 	"github.com/futago/futago/manager/agents"
+	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/transfer"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/version"
@@ -209,6 +210,7 @@ func (m *Manager) Run(ctx context.Context) error {
 		inner.Go(func() { m.agents.Run(membership) })
 		inner.Go(func() { m.tellAgents(membership) })
 		inner.Go(func() { m.transfers.Run(membership) })
+		inner.Go(func() { alerting.WatchQuorum(membership, m.taskEnv(), m.courier()) })
 		g.Go(func() error { return m.api.run(ctx) })
 	}
 	err := g.Wait()

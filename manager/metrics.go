@@ -3,6 +3,8 @@ package manager
 import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
+
+	"github.com/futago/futago/manager/internal/alerting"
 )
 
 // collector turns this member's own status into metrics: one source for the
@@ -50,6 +52,8 @@ var descriptions = []*prometheus.Desc{
 // registerMetrics adds this member's metrics and those of its process.
 func (m *Manager) registerMetrics() error {
 	for _, c := range []prometheus.Collector{
+		m.alertGauge("alerts_open", "Open alerts, on the leader.", func(e *alerting.Engine) int64 { return e.Open.Load() }),
+		m.alertGauge("outbox_messages", "Queued notifications, on the leader.", func(e *alerting.Engine) int64 { return e.Queued.Load() }),
 		collector{m}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	} {
 		if err := m.registry.Register(c); err != nil {

@@ -16,13 +16,18 @@ import (
 	"github.com/futago/futago/manager"
 )
 
-// rest sends a request to a manager's socket and checks the status of the reply.
 func (s *site) rest(at futago.MemberID, want int, method, path, body string, headers ...string) (string, http.Header) {
+	s.t.Helper()
+	return s.http(at, want, method, "/api/v1"+path, body, headers...)
+}
+
+// http sends a request to a manager's socket and checks the status of the reply.
+func (s *site) http(at futago.MemberID, want int, method, path, body string, headers ...string) (string, http.Header) {
 	s.t.Helper()
 	c := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(s.dir(at), manager.SocketName))
 	}}}
-	req, err := http.NewRequestWithContext(s.t.Context(), method, "http://local/api/v1"+path, strings.NewReader(body))
+	req, err := http.NewRequestWithContext(s.t.Context(), method, "http://local"+path, strings.NewReader(body))
 	s.must(err)
 	for h := range slices.Chunk(headers, 2) {
 		req.Header.Set(h[0], h[1])

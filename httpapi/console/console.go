@@ -104,7 +104,7 @@ type console struct {
 // pageNames are the templates that fill the layout.
 var pageNames = []string{
 	"live", "event", "sign-in", "problem", "agents", "nodes", "node", "sessions", "session", "job", "run", "units", "unit", "calendars", "calendar",
-	"groups", "group",
+	"groups", "group", "alerts", "alert",
 }
 
 // Mount adds the console's routes. It panics when a built-in template is wrong,
@@ -135,7 +135,11 @@ func Mount(r chi.Router, o Options) {
 		r.Get("/sign-in", c.signInPage)
 		r.Post("/sign-in", c.signIn)
 		r.Post("/sign-out", c.signOut)
-		r.Get("/", c.member(c.live))
+		r.Get("/", c.member(c.home))
+		r.Get("/alerts", c.member(c.alertsPage))
+		r.Post("/alerts", c.member(c.operateAlerts))
+		r.Get("/alerts/{id}", c.member(c.alertPage))
+		r.Get("/events", c.member(c.live))
 		r.Get("/events/{id}", c.member(c.event))
 		r.Get("/part/status", c.member(c.statusPart))
 		r.Get("/part/events", c.member(c.eventsPart))

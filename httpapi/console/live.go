@@ -94,7 +94,7 @@ func (f form) link(before uint64) string {
 		v.Set("before", strconv.FormatUint(before, 10))
 	}
 	if len(v) == 0 {
-		return "/"
+		return "/events"
 	}
 	return "/?" + v.Encode()
 }
@@ -188,7 +188,7 @@ func (c *console) live(w http.ResponseWriter, r *http.Request, who Caller) error
 		c.log.Debug("no events for the live page", "err", err)
 	}
 	c.render(w, http.StatusOK, "live", page{
-		Title: string(body.Status.Redundancy), Nav: "/", Caller: who, Refresh: true, Unknown: c.unknown(r.Context()), Body: body,
+		Title: string(body.Status.Redundancy), Nav: "/events", Caller: who, Refresh: true, Unknown: c.unknown(r.Context()), Body: body,
 	})
 	return nil
 }
@@ -217,6 +217,6 @@ func (c *console) event(w http.ResponseWriter, r *http.Request, who Caller) erro
 		return err
 	}
 	slices.SortFunc(e.Receipts, func(a, b futago.Receipt) int { return strings.Compare(string(a.Member), string(b.Member)) })
-	c.render(w, http.StatusOK, "event", page{Title: "Event " + strconv.FormatUint(id, 10), Nav: "/", Caller: who, Unknown: c.unknown(r.Context()), Body: rowOf(e)})
+	c.render(w, http.StatusOK, "event", page{Title: "Event " + strconv.FormatUint(id, 10), Nav: "/events", Caller: who, Unknown: c.unknown(r.Context()), Body: rowOf(e)})
 	return nil
 }

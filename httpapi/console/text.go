@@ -44,6 +44,7 @@ var funcs = template.FuncMap{
 	"offset":    offset,
 	"output":    outputOf,
 	"phase":     lookOfPhase,
+	"priority":  priorityLook,
 	"command":   commandOf,
 	"startedBy": func(t futago.JobTrigger) string { return cmp.Or(t.Run, t.By, t.Kind) },
 }
@@ -52,7 +53,8 @@ var funcs = template.FuncMap{
 type navItem struct{ Path, Name string }
 
 var nav = []navItem{
-	{"/", "Events"},
+	{"/", "Alerts"},
+	{"/events", "Events"},
 	{"/sessions", "Sessions"},
 	{"/jobs", "Jobs"},
 	{"/nodes", "Nodes"},

@@ -61,7 +61,9 @@
     const at = document.activeElement;
     const focused = part.contains(at) ? at.id || at.closest("details")?.dataset.keep : "";
     const caret = at?.selectionStart;
+    const ticked = [...part.querySelectorAll("input[id]:checked")].map((f) => f.id);
     part.innerHTML = html;
+    for (const id of ticked) if ($(id)) $(id).checked = true;
     remember(part);
     for (const d of part.querySelectorAll("details")) if (toggled.has(d.dataset.keep)) d.open = toggled.get(d.dataset.keep);
     for (const [id, value] of typed) if ($(id)) $(id).value = value;

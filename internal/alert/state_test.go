@@ -1,0 +1,244 @@
+package alert_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/record/recordtest"
+	"github.com/futago/futago/repository"
+	"github.com/futago/futago/yamljson"
+)
+
+// world drives the state machine as the leader does.
+type world struct {
+	*alert.State
+	t      *testing.T
+	log    recordtest.Memory
+	config alert.Config
+	now    time.Time
+	broken map[string]alert.Attempt
+	sent   []alert.Message
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func newWorld(t *testing.T, config string) *world {
+	c := must(yamljson.ReadOne[struct {
+		Routes       []alert.Route      `json:"routes"`
+		Silences     []alert.Silence    `json:"silences"`
+		Dependencies []alert.Dependency `json:"dependencies"`
+	}]([]byte(config)))
+	w := &world{t: t, now: time.Date(2027, 1, 4, 8, 0, 0, 0, time.UTC), config: alert.Config{
+		Routes: c.Routes, Silences: c.Silences, Dependencies: c.Dependencies,
+		Calendars: must(calendar.Compile([]futago.Calendar{{Name: "nine", TimeZone: "UTC", Rules: []futago.CalendarRule{{Hours: []string{"09:00-10:00"}}}}})),
+		Nodes:     repository.New([]futago.Node{{ID: "a"}, {ID: "b"}, {ID: "gw"}, {ID: "gw2"}}, []futago.Scope{{ID: "site", Nodes: []futago.FacilityID{"a", "gw"}}}),
+	}}
+	w.failover()
+	return w
+}
+
+func (w *world) failover() { w.State = must(alert.Load(w.t.Context(), &w.log, "x")) }
+
+func (w *world) commit() (more bool) {
+	more = w.Plan(w.now, &w.config)
+	b, changed, err := w.Flush()
+	if err == nil && changed {
+		err = w.log.Write(w.t.Context(), b)
+	}
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	return more
+}
+
+func (w *world) settle() {
+	for w.Sweep(w.now); w.commit() || len(w.Ready(w.now)) > 0; {
+		ready := w.Ready(w.now)
+		slices.SortFunc(ready, func(a, b alert.Delivery) int { return strings.Compare(a.Channel, b.Channel) })
+		for _, d := range ready {
+			a := w.broken[d.Channel]
+			if a.Channel, a.Number = d.Channel, d.Number; a.Error == "" {
+				w.sent = append(w.sent, d.Message)
+			}
+			w.Record(w.now, a)
+		}
+	}
+}
+
+// step performs words like "a=critical", "5m" and "acknowledge", and returns what was sent.
+func (w *world) step(words string) string {
+	for word := range strings.FieldsSeq(words) {
+		if node, p, ok := strings.Cut(word, "="); ok {
+			s := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "ping", Node: node}, Priority: alert.Priority(p), NoData: p == "nodata"}
+			w.Accept(w.now, alert.Input{Signals: []alert.Signal{s}})
+		} else if d, err := time.ParseDuration(word); err == nil {
+			w.now = w.now.Add(d)
+		} else {
+			w.Operate(w.now, alert.Request{ID: word + w.now.String(), By: "admin", Operation: alert.Operation{Action: word, IDs: []uint64{1}, For: futago.Duration(time.Hour)}})
+		}
+	}
+	w.settle()
+	var got []string
+	for _, m := range w.sent {
+		var alerts []string
+		for _, n := range m.Alerts {
+			alerts = append(alerts, n.Node+n.Key+"="+string(n.Priority))
+		}
+		got = append(got, m.Channel+":"+strings.Join(alerts, ","))
+	}
+	w.sent = nil
+	return strings.Join(got, " ")
+}
+
+// play checks lines of the form "words > messages".
+func (w *world) play(script string, failover bool) {
+	w.t.Helper()
+	for line := range strings.SplitSeq(script, ";") {
+		words, want, _ := strings.Cut(line, ">")
+		if got := w.step(words); got != strings.TrimSpace(want) {
+			w.t.Fatalf("%q sent %q", line, got)
+		}
+		if failover {
+			w.failover()
+		}
+	}
+}
+
+const atOnce = "routes: [{name: r, channels: ops, group_wait: 0s}]\n"
+
+func TestNotifications(t *testing.T) {
+	for name, c := range map[string]struct{ config, script string }{
+		"once":            {atOnce, "a=ok; a=warning > ops:a=warning; a=warning; 9h; a=critical > ops:a=critical; a=ok > ops:a=ok; a=ok"},
+		"in order":        {atOnce, "a=critical a=ok a=warning > ops:a=critical ops:a=ok ops:a=warning"},
+		"no data":         {atOnce, "a=nodata > ops:a=unknown; a=critical > ops:a=critical; a=nodata; 9h; a=ok > ops:a=ok"},
+		"manual":          {atOnce, "a=critical > ops:a=critical; resolve > ops:a=ok"},
+		"grouping":        {"routes: [{name: r, channels: ops}]", "a=warning; 29s b=critical; 1s > ops:b=critical,a=warning; a=ok b=ok; 30s > ops:a=ok,b=ok"},
+		"group by":        {"routes: [{name: r, channels: ops, group_by: node}]", "a=warning b=warning; 30s > ops:a=warning ops:b=warning"},
+		"clock goes back": {"routes: [{name: r, channels: ops}]", "a=warning; -9h > ops:a=warning"},
+		"two routes":      {"routes: [{name: q, channels: ops}, {name: r, channels: ops, group_wait: 0s}]", "a=warning > ops:a=warning; 1h"},
+		"selection": {
+			"routes: [{name: r, channels: ops, group_wait: 0s, on: site, priorities: critical}]",
+			"b=critical a=warning; a=critical > ops:a=critical; a=warning > ops:a=warning; a=ok b=ok > ops:a=ok",
+		},
+		"calendar": {
+			"routes: [{name: r, channels: ops, group_wait: 0s, calendar: nine}]",
+			"a=critical b=critical; b=ok; 1h > ops:a=critical; 2h a=ok > ops:a=ok",
+		},
+		"escalation": {
+			"routes: [{name: r, channels: ops, group_wait: 0s, escalate: [{after: 10m, channels: pager}]}]",
+			"a=critical b=critical > ops:a=critical ops:b=critical; acknowledge; 599s; 1s > pager:b=critical; a=ok > ops:a=ok; b=ok > ops:b=ok pager:b=ok",
+		},
+		"acknowledgement": {
+			"routes: [{name: r, channels: ops, group_wait: 0s, repeat: 10m}]",
+			"a=warning > ops:a=warning; 10m > ops:a=warning; acknowledge; 59m; 1m > ops:a=warning; acknowledge; a=critical > ops:a=critical; 10m > ops:a=critical",
+		},
+		"rate limit": {
+			"routes: [{name: r, channels: ops, group_wait: 0s, limit: {messages: 1, within: 1h}}]",
+			"a=warning > ops:a=warning; b=critical; a=ok; 59m; 1m > ops:b=critical,a=ok",
+		},
+		"maintenance": {
+			atOnce + "silences: [{name: s, calendar: nine}]",
+			"gw=critical > ops:gw=critical; 1h a=critical b=critical; b=ok gw=ok > ops:gw=ok; 1h > ops:a=critical",
+		},
+		"dead router": {
+			atOnce + "dependencies: [{name: d, on: ALL, parents: gw}]",
+			"a=critical b=critical; 30s gw=critical > ops:gw=critical; 1h; gw=ok > ops:gw=ok; 30s a=ok; 30s > ops:b=critical",
+		},
+		"redundant parents": {
+			atOnce + "dependencies: [{name: d, on: a, parents: [gw, gw2]}]",
+			"a=critical gw=critical > ops:gw=critical; a=ok; 1m > ops:a=critical ops:a=ok",
+		},
+		"dependency cycle": {
+			atOnce + "dependencies: [{name: d, on: a, parents: b}, {name: e, on: b, parents: a}]",
+			"a=critical b=critical; 1m > ops:a=critical ops:b=critical",
+		},
+	} {
+		for _, failover := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, "/failover=", failover), func(t *testing.T) { newWorld(t, c.config).play(c.script, failover) })
+		}
+	}
+}
+
+func TestFlapping(t *testing.T) {
+	newWorld(t, atOnce).play(strings.Repeat("a=critical a=ok 10s > ops:a=critical ops:a=ok;", 5)+
+		"a=critical a=ok > ops:a=critical; 4m a=warning; 1h a=ok; 299s; 1s > ops:a=ok", false)
+}
+
+func TestFailingChannel(t *testing.T) {
+	w := newWorld(t, "routes: [{name: r, channels: [mail, ops], group_wait: 0s}]")
+	w.broken = map[string]alert.Attempt{"mail": {Error: "refused", RetryAfter: time.Minute}}
+	w.play("a=critical > ops:a=critical; 59s; 1s a=ok > ops:a=ok; 1m > ops:mail=critical", true)
+	if why := fmt.Sprint(must(alert.Explain(t.Context(), &w.log, 1)).History); !strings.Contains(why, "x-1 is being retried; attempt 3 failed: refused") {
+		t.Error(why)
+	}
+	w.broken = nil
+	w.play("1m > mail:a=critical mail:a=ok ops:mail=ok", true)
+
+	w.broken = map[string]alert.Attempt{"mail": {Error: "too large", Permanent: true}}
+	w.play("b=critical > ops:b=critical; 1s; 2s > ops:mail=critical", true)
+	w.broken = nil
+	w.play("b=ok > mail:b=ok ops:b=ok ops:mail=ok", true)
+}
+
+// TestStorm sends the largest valid inputs, with failovers between any two commits.
+func TestStorm(t *testing.T) {
+	const alerts = 1000
+	w, random := newWorld(t, "routes: [{name: r, channels: [x, y], group_wait: 0s}]"), rand.New(rand.NewPCG(1, 1))
+	for _, p := range []alert.Priority{alert.Critical, alert.OK} {
+		var in alert.Input
+		for i := range alerts {
+			in.Signals = append(in.Signals, alert.Signal{Subject: alert.Subject{Key: fmt.Sprint(i)}, Priority: p, Message: strings.Repeat("<\xff", 1000)})
+			if len(in.Signals) == alert.MaxSignals {
+				w.Accept(w.now, in)
+				w.commit()
+				if in.Signals = nil; random.IntN(2) == 0 {
+					w.failover()
+				}
+			}
+		}
+	}
+	w.settle()
+	told := map[string]alert.Priority{}
+	for _, m := range w.sent {
+		for _, n := range m.Alerts {
+			told[m.Channel+n.Key] += n.Priority
+		}
+	}
+	for key, got := range told {
+		if got != alert.Critical+alert.OK {
+			t.Fatalf("%s was told %s", key, got)
+		}
+	}
+	listed := 0
+	for q := (alert.Query{Resolved: true, Limit: 400}); listed == 0 || q.Cursor != 0; {
+		page := must(alert.List(t.Context(), &w.log, w.config.Nodes, q))
+		listed, q.Cursor = listed+len(page.Alerts), page.Next
+	}
+	if len(told) != 2*alerts || listed != alerts {
+		t.Errorf("%d notified and %d listed of %d alerts", len(told)/2, listed, alerts)
+	}
+}
+
+func TestList(t *testing.T) {
+	w := newWorld(t, atOnce)
+	w.step("a=critical gw=warning b=critical gw2=warning gw2=ok")
+	page := must(alert.List(t.Context(), &w.log, w.config.Nodes, alert.Query{On: "site"}))
+	if len(page.Alerts) != 2 || page.Alerts[0].Node != "a" {
+		t.Errorf("got %+v", page.Alerts)
+	}
+	if got := fmt.Sprint(page.Scopes[0]); got != "{ALL critical map[critical:2 ok:1 warning:1]}" {
+		t.Error(got)
+	}
+}

@@ -1,0 +1,108 @@
+package manager_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/tier"
+)
+
+// routeAll sends every alert to a webhook, and returns a function that waits for one.
+func (s *site) routeAll(at futago.MemberID) (await func(name string, p alert.Priority) alert.Notice) {
+	var (
+		mu   sync.Mutex
+		told []alert.Notice
+	)
+	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		var m alert.Message
+		_ = json.NewDecoder(r.Body).Decode(&m) // a stopping manager may cut a request short
+		mu.Lock()
+		defer mu.Unlock()
+		told = append(told, m.Alerts...)
+	}))
+	s.t.Cleanup(hook.Close)
+	s.rest(at, 200, "PUT", "/channels/ops", fmt.Sprintf(`{"name":"ops","webhook":{"url":%q}}`, hook.URL))
+	s.rest(at, 200, "PUT", "/routes/all", `{"name":"all","channels":["ops"],"group_wait":"0s"}`)
+	return func(name string, p alert.Priority) (n alert.Notice) {
+		s.t.Helper()
+		s.eventually(name+" "+string(p), func() error {
+			mu.Lock()
+			defer mu.Unlock()
+			i := slices.IndexFunc(told, func(n alert.Notice) bool { return n.Name == name && n.Priority == p })
+			if i < 0 {
+				return fmt.Errorf("got %+v", told)
+			}
+			n = told[i]
+			return nil
+		})
+		return n
+	}
+}
+
+func TestAlerts_Jobs(t *testing.T) {
+	t.Parallel()
+	s := newPair(t)
+	at := s.leader(futago.MemberA)
+	await := s.routeAll(at)
+	s.set(at, "{id: nightly, jobs: [{id: ask, approval: {question: 'Run?'}, deadlines: [{must: end, running: 1s}]}]}")
+	start := httpapi.NewSession{Unit: "nightly"}
+	session := s.startSession(at, start)
+	await("job-late", alert.Warning)
+	id := await("job-waiting", alert.Warning).ID
+
+	form, path := "application/x-www-form-urlencoded", fmt.Sprint("/alerts/", id)
+	for range 2 { // a form that is sent twice takes effect once
+		s.http(at, 200, "POST", "/alerts", fmt.Sprintf("verb=acknowledge&alert=%d&comment=<b>mine&key=01234567890123456789&next=/", id), "Content-Type", form)
+	}
+	s.rest(at.Peer(), 204, "POST", "/alerts/operations", fmt.Sprintf(`{"action":"silence","ids":[%d],"for":"1h"}`, id))
+	s.eventually("the silence", func() error {
+		if page, _ := s.http(at, 200, "GET", path, ""); !strings.Contains(page, "withheld: silence alert-") {
+			return fmt.Errorf("got %s", page)
+		} else if strings.Count(page, "&lt;b&gt;mine") != 1 {
+			t.Errorf("the comment is not shown once, as text: %s", page)
+		}
+		return nil
+	})
+	if page, _ := s.http(at, 200, "GET", "/", ""); !strings.Contains(page, "acknowledged by") {
+		t.Errorf("the first page is %s", page)
+	}
+
+	s.rest(at, 204, "POST", "/sessions/"+session+"/operate", `{"job":"ask","verb":"end","value":9}`)
+	await("job-waiting", alert.OK)
+	if n := await("job-failed", alert.Critical); n.Key != "nightly" {
+		t.Errorf("got %+v", n)
+	}
+	s.rest(at, 204, "POST", "/sessions/"+s.startSession(at, start)+"/operate", `{"job":"ask","verb":"approve"}`)
+	await("job-failed", alert.OK)
+}
+
+func TestAlerts_RedundancyAndQuorum(t *testing.T) {
+	tier.Lab(t)
+	t.Parallel()
+	s := newPair(t)
+	at := s.leader(futago.MemberA)
+	await := s.routeAll(at)
+	s.eventually("the route on the standby", func() error {
+		if list, _ := s.rest(at.Peer(), 200, "GET", "/routes", ""); !strings.Contains(list, "ops") {
+			return fmt.Errorf("got %s", list)
+		}
+		return nil
+	})
+	s.mustStop(at.Peer())
+	await("redundancy", alert.Critical)
+	s.mustStop(at)
+	s.start(at.Peer()) // it lacks the newest entries, so it gets no vote
+	await("no-quorum", alert.Critical)
+	s.start(at)
+	await("no-quorum", alert.OK)
+	await("redundancy", alert.OK)
+}
