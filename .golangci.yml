@@ -72,6 +72,9 @@ linters:
       # in a transaction has that of the transaction.
       - path: (_test\.go$|^integration/)
         linters: [contextcheck]
+      # This file is compiled into the commands under comparison, where it is called.
+      - path: ^integration/internal/compat/testdata/grammar\.go$
+        linters: [unused]
 # Report everything: integration/lint.sh filters by file afterwards.
 issues:
   max-issues-per-linter: 0
