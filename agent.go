@@ -48,6 +48,8 @@ type AgentPoll struct {
 	Runs []string `json:"runs,omitempty"`
 	// Watching is the revision of the [WatchOrder] that it goes by, "" for none.
 	Watching string `json:"watching,omitempty"`
+	// Monitoring is the revision of the agent's monitoring plan, "" for none.
+	Monitoring string `json:"monitoring,omitempty"`
 	// Hold is how long the answer may wait for something to do, 0 for not at all. The
 	// next poll comes that much, and Interval, later at most.
 	Hold     Duration `json:"hold,omitempty"`
@@ -104,6 +106,8 @@ type Topic struct {
 	Follow *FollowOrder `json:"follow,omitempty"`
 	// Watch is for all nodes of the agent, and not kept in the log either.
 	Watch *WatchOrder `json:"watch,omitempty"`
+	// Monitors tells the agent to fetch its monitoring plan. It is not kept in the log.
+	Monitors bool `json:"monitors,omitempty"`
 }
 
 // RunOrder has an agent run something once.

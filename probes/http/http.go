@@ -2,15 +2,18 @@
 package http
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -74,12 +77,16 @@ type Probe struct {
 // that leads elsewhere is an answer like any other. What is wrong, the wrapped [Failure] tells
 // programs.
 func (p Probe) Look(ctx context.Context) error {
+	return p.exchange(ctx, Request{}, &Response{})
+}
+
+func (p Probe) exchange(ctx context.Context, r Request, out *Response) error {
 	u, err := url.Parse(p.URL)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
 		return futago.Errorf(futago.CodeInvalid, "%q is no address of a web page", p.URL)
 	}
 	start := time.Now()
-	f := p.look(ctx, u)
+	f := p.look(ctx, u, r, out)
 	if f == nil {
 		return nil
 	}
@@ -89,7 +96,7 @@ func (p Probe) Look(ctx context.Context) error {
 	return p.explain(u.Redacted(), f, time.Since(start))
 }
 
-func (p Probe) look(ctx context.Context, u *url.URL) *Failure {
+func (p Probe) look(ctx context.Context, u *url.URL, r Request, out *Response) *Failure {
 	var stage atomic.Value // the trace's calls come from other goroutines
 	stage.Store(StageName)
 	fail := func(err error) *Failure { return &Failure{Stage: stage.Load().(Stage), Err: err} }
@@ -110,18 +117,21 @@ func (p Probe) look(ctx context.Context, u *url.URL) *Failure {
 		}
 		return c, err
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
+	req, err := http.NewRequestWithContext(ctx, r.Method, u.String(), strings.NewReader(r.Body))
 	if err != nil {
 		return fail(err)
 	}
 	req.Header.Set("User-Agent", "futago-monitor")
+	maps.Copy(req.Header, r.Header)
+	req.Host = cmp.Or(r.Header.Get("Host"), req.Host)
 	client := http.Client{
+		Jar: r.Jar,
 		Transport: &http.Transport{
 			DialContext: dial, DisableKeepAlives: true, DisableCompression: true, MaxResponseHeaderBytes: maxHeader,
-			TLSClientConfig: &tls.Config{InsecureSkipVerify: p.Insecure}, //nolint:gosec // where the operator says so
+			TLSClientConfig: &tls.Config{InsecureSkipVerify: p.Insecure, RootCAs: r.Roots}, //nolint:gosec // where the operator says so
 		},
 		CheckRedirect: func(next *http.Request, before []*http.Request) error {
-			if len(before) > maxRedirects || !strings.EqualFold(next.URL.Hostname(), u.Hostname()) {
+			if len(before) > maxRedirects || !strings.EqualFold(next.URL.Hostname(), u.Hostname()) || slices.Contains(r.Status, next.Response.StatusCode) {
 				return http.ErrUseLastResponse
 			}
 			return nil
@@ -135,15 +145,16 @@ func (p Probe) look(ctx context.Context, u *url.URL) *Failure {
 		return fail(err)
 	}
 	defer res.Body.Close()
-	if res.StatusCode < 200 || res.StatusCode > 399 {
+	out.Status, out.TLS = res.StatusCode, res.TLS
+	if !r.accepts(res.StatusCode) {
 		return &Failure{Stage: StageStatus, Status: res.StatusCode}
 	}
-	if p.Contains == "" {
+	if p.Contains == "" && r.Read == 0 {
 		return nil
 	}
-	text, err := io.ReadAll(io.LimitReader(res.Body, MaxText))
+	out.Body, err = io.ReadAll(io.LimitReader(res.Body, cmp.Or(r.Read, MaxText)))
 	switch {
-	case strings.Contains(string(text), p.Contains):
+	case strings.Contains(string(out.Body), p.Contains) && (err == nil || r.Read == 0):
 		return nil
 	case err != nil:
 		return fail(err)

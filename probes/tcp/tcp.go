@@ -23,13 +23,22 @@ type Probe struct {
 }
 
 // Look makes one connection.
-func (p Probe) Look(ctx context.Context) error {
+func (p Probe) Look(ctx context.Context) error { return p.Converse(ctx, nil) }
+
+// Converse is Look, and calls talk with the connection unless talk is nil. Reads and writes
+// fail once ctx ends.
+func (p Probe) Converse(ctx context.Context, talk func(net.Conn) error) error {
 	if !p.Address.IsValid() {
 		return futago.Errorf(futago.CodeInvalid, "a TCP probe has no address")
 	}
 	start := time.Now()
-	var d net.Dialer
+	d := net.Dialer{KeepAlive: -1}
 	c, err := d.DialContext(ctx, "tcp", p.Address.String())
+	if err == nil && talk != nil {
+		defer c.Close()
+		defer context.AfterFunc(ctx, func() { _ = c.SetDeadline(time.Unix(1, 0)) })()
+		return talk(c)
+	}
 	if err == nil {
 		_ = c.Close() // it was accepted, whatever becomes of it now
 		return nil

@@ -1,0 +1,114 @@
+package monitoring
+
+import (
+	"cmp"
+	"strings"
+)
+
+// Check says what a monitor checks. Exactly one field is set. Fields with the tag vars may
+// contain node variables.
+type Check struct {
+	Ping       *Ping       `json:"ping,omitempty"`
+	TCP        *TCP        `json:"tcp,omitempty"`
+	DNS        *DNS        `json:"dns,omitempty"`
+	NTP        *Endpoint   `json:"ntp,omitempty"`
+	HTTP       *HTTP       `json:"http,omitempty"`
+	SNMP       *SNMP       `json:"snmp,omitempty"`
+	SQL        *SQL        `json:"sql,omitempty"`
+	Samba      *Samba      `json:"samba,omitempty"`
+	NFS        *NFS        `json:"nfs,omitempty"`
+	Prometheus *Prometheus `json:"prometheus,omitempty"`
+	Agent      *NoOptions  `json:"agent,omitempty"`
+
+	CPU     *NoOptions `json:"cpu,omitempty"`
+	Memory  *NoOptions `json:"memory,omitempty"`
+	Disk    *Disk      `json:"disk,omitempty"`
+	Network *NoOptions `json:"network,omitempty"`
+	Process *Process   `json:"process,omitempty"`
+	Systemd *Systemd   `json:"systemd,omitempty"`
+	Log     *Log       `json:"log,omitempty"`
+	Command *Command   `json:"command,omitempty"`
+}
+
+// NoOptions is a check that needs no settings.
+type NoOptions struct{}
+
+// Type describes a type of check.
+type Type struct {
+	Name    string
+	OnAgent bool
+	// Metrics are the names that thresholds may use. It is empty if the target decides them.
+	Metrics []string
+}
+
+// Type returns the type of a valid check.
+func (c *Check) Type() Type { return append(c.types(), Type{})[0] }
+
+const trafficMetrics = "in_bps out_bps errors_per_second"
+
+func (c *Check) types() (list []Type) {
+	onAgent := false
+	add := func(set bool, name, metrics string) {
+		if set {
+			list = append(list, Type{name, onAgent, strings.Fields(metrics)})
+		}
+	}
+	add(c.Ping != nil, "ping", "loss_percent latency_ms")
+	add(c.TCP != nil, "tcp", "latency_ms certificate_days")
+	add(c.DNS != nil, "dns", "latency_ms answers")
+	add(c.NTP != nil, "ntp", "latency_ms offset_ms stratum")
+	add(c.HTTP != nil, "http", "latency_ms status certificate_days")
+	if c.SNMP != nil {
+		add(true, "snmp", snmpMetrics[c.SNMP.Table])
+	}
+	add(c.SQL != nil, "sql", "")
+	add(c.Samba != nil, "samba", "latency_ms")
+	add(c.NFS != nil, "nfs", "latency_ms")
+	add(c.Prometheus != nil, "prometheus", "value")
+	add(c.Agent != nil, "agent", "connected")
+	onAgent = true
+	add(c.CPU != nil, "cpu", "used_percent iowait_percent steal_percent load_per_cpu")
+	add(c.Memory != nil, "memory", "used_percent available_bytes swap_percent")
+	add(c.Disk != nil, "disk", "used_percent free_bytes inodes_percent")
+	add(c.Network != nil, "network", trafficMetrics)
+	add(c.Process != nil, "process", "count")
+	add(c.Systemd != nil, "systemd", "active restarts")
+	add(c.Log != nil, "log", "files")
+	add(c.Command != nil, "command", "")
+	return list
+}
+
+func (c *Check) validate() error {
+	switch {
+	case c.Ping != nil:
+		return require(c.Ping.Count >= 0 && c.Ping.Count <= 20, "count: must be between 1 and 20")
+	case c.TCP != nil:
+		return cmp.Or(require(c.TCP.Port != 0, "port: is required"), c.TCP.Banner.validate("banner"), c.TCP.validate())
+	case c.DNS != nil:
+		return c.DNS.validate()
+	case c.HTTP != nil:
+		return c.HTTP.validate()
+	case c.SNMP != nil:
+		return c.SNMP.validate()
+	case c.SQL != nil:
+		return c.SQL.validate()
+	case c.Samba != nil:
+		return require(c.Samba.Share != "", "share: is required")
+	case c.NFS != nil:
+		v := c.NFS.Version
+		return cmp.Or(validatePath("directory", c.NFS.Directory), require(v == 0 || v == 3 || v == 4, "version: must be 3 or 4"))
+	case c.Prometheus != nil:
+		return cmp.Or(validateURL(c.Prometheus.URL), require(c.Prometheus.Metric != "", "metric: is required"), c.Prometheus.validate())
+	case c.Disk != nil && c.Disk.Path != "":
+		return validatePath("path", c.Disk.Path)
+	case c.Process != nil:
+		return c.Process.validate()
+	case c.Systemd != nil:
+		return require(c.Systemd.Unit != "" && !strings.ContainsAny(c.Systemd.Unit, "*?["), "unit: must name one unit")
+	case c.Log != nil:
+		return c.Log.validate()
+	case c.Command != nil:
+		return c.Command.validate()
+	}
+	return nil
+}

@@ -1,0 +1,66 @@
+package monitoring
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+
+	"github.com/futago/futago/internal/resource"
+)
+
+// Disk measures file systems.
+type Disk struct {
+	Path string `json:"path,omitempty" vars:"text" doc:"Default: discover all local file systems."`
+}
+
+// Process counts the processes that match all given fields.
+type Process struct {
+	Name    string  `json:"name,omitempty" vars:"text" doc:"The exact program name."`
+	Pattern Pattern `json:"pattern,omitempty" doc:"Must match the command line."`
+	User    string  `json:"user,omitempty" vars:"text"`
+}
+
+func (p *Process) validate() error { return p.Pattern.validate("pattern") }
+
+// Systemd checks that a unit is active.
+type Systemd struct {
+	Unit string `json:"unit" vars:"text"`
+}
+
+// Log turns the new lines of files into events.
+type Log struct {
+	Path     string  `json:"path" vars:"text" doc:"The file name may contain * and ?."`
+	Encoding string  `json:"encoding,omitempty" doc:"utf-8 (default), shift_jis, euc-jp or iso-8859-1."`
+	Start    Pattern `json:"start,omitempty" doc:"Matches the first line of a multi-line record."`
+	Match    Pattern `json:"match,omitempty" doc:"Only records that match are sent."`
+	Ignore   Pattern `json:"ignore,omitempty" doc:"Records that match are not sent."`
+	// FromStart applies to the files that exist when the monitor is created.
+	FromStart bool `json:"from_start,omitempty" doc:"Also read what the files already contain."`
+}
+
+func (l *Log) validate() error {
+	dir := l.Path[:strings.LastIndexAny(l.Path, `/\`)+1]
+	return cmp.Or(validatePath("path", l.Path), require(!strings.ContainsAny(dir, "*?"), "path: only the file name may contain wildcards"),
+		oneOf("encoding", l.Encoding, "utf-8", "shift_jis", "euc-jp", "iso-8859-1"),
+		l.Start.validate("start"), l.Match.validate("match"), l.Ignore.validate("ignore"))
+}
+
+// Command runs a program without a shell.
+type Command struct {
+	Run    []string                   `json:"run" vars:"text" doc:"The program and its arguments."`
+	Format string                     `json:"format,omitempty" doc:"nagios (default), or values for lines of name,value."`
+	Delta  bool                       `json:"delta,omitempty" doc:"With format values: use the difference from the previous check."`
+	User   string                     `json:"user,omitempty" doc:"Default: the agent's."`
+	Env    map[string]resource.Secret `json:"env,omitempty"`
+}
+
+func (c *Command) validate() error {
+	return cmp.Or(require(len(c.Run) > 0 && c.Run[0] != "", "run: needs a program"), oneOf("format", c.Format, "nagios", "values"),
+		require(!c.Delta || c.Format == "values", "delta: needs format: values"))
+}
+
+var absolutePath = regexp.MustCompile(`^(/|\\\\|[A-Za-z]:[/\\]|\{\{)`)
+
+func validatePath(field, path string) error {
+	return require(absolutePath.MatchString(path), field+": must be an absolute path")
+}

@@ -1,0 +1,159 @@
+// Package monitoring defines monitors and what the leader and the agents share to run
+// them: schedules, results, thresholds and templates. It performs no check itself.
+package monitoring
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/resource"
+)
+
+// AgentConnection names the built-in monitor of nodes that have monitors on their agent.
+const AgentConnection = "agent-connection"
+
+// MaxTimeout is the longest that one check may take.
+const MaxTimeout = 5 * time.Minute
+
+const (
+	maxOverrides = 1000
+	maxPattern   = 1024
+)
+
+// Monitor runs one check at an interval on each of its nodes.
+type Monitor struct {
+	Name        string            `json:"name"`
+	Description string            `json:"description,omitempty"`
+	On          futago.FacilityID `json:"on" doc:"A node or scope."`
+	Disabled    bool              `json:"disabled,omitempty" doc:"Only jobs and tests run a disabled monitor."`
+	Every       futago.Duration   `json:"every,omitempty" doc:"1s to 24h. Default 1m; 1s for log files."`
+	Timeout     futago.Duration   `json:"timeout,omitempty" doc:"At most 5m. Default 10s."`
+	Calendar    string            `json:"calendar,omitempty" doc:"Checks run only while this calendar operates."`
+	Confirm     int               `json:"confirm,omitempty" doc:"Consecutive bad results before an alert is raised or gets worse. Default 1."`
+	Failure     alert.Priority    `json:"failure,omitempty" enum:"critical,warning,unknown" doc:"Priority of a failed check. Default critical."`
+	Check
+	Include    Pattern    `json:"include,omitempty" doc:"Only discovered items whose key matches."`
+	Exclude    Pattern    `json:"exclude,omitempty" doc:"No discovered items whose key matches."`
+	Thresholds Thresholds `json:"thresholds,omitempty" doc:"By metric name."`
+	Overrides  []Override `json:"overrides,omitempty" doc:"Exceptions for nodes and items. Later ones win."`
+}
+
+// Override changes a monitor for some nodes or items.
+type Override struct {
+	On         futago.FacilityID `json:"on,omitempty" doc:"A node or scope. Default: all."`
+	Key        string            `json:"key,omitempty" doc:"One item, such as a mount point. Default: all."`
+	Disabled   bool              `json:"disabled,omitempty"`
+	Thresholds Thresholds        `json:"thresholds,omitempty"`
+}
+
+// Interval returns Every or its default.
+func (m *Monitor) Interval() time.Duration {
+	if m.Log != nil {
+		return cmp.Or(m.Every.D(), time.Second)
+	}
+	return cmp.Or(m.Every.D(), time.Minute)
+}
+
+// TimeLimit returns Timeout or its default.
+func (m *Monitor) TimeLimit() time.Duration { return cmp.Or(m.Timeout.D(), 10*time.Second) }
+
+// Validate names the first invalid field.
+func (m *Monitor) Validate() error {
+	types := m.types()
+	switch {
+	case m.Name == AgentConnection:
+		return invalidf("name: %s is a built-in monitor", m.Name)
+	case !m.On.Valid() || m.On == futago.ScopeUnregistered:
+		return invalidf("on: must name a node or a scope of nodes")
+	case m.Interval() < time.Second || m.Interval() > 24*time.Hour:
+		return invalidf("every: must be between 1s and 24h")
+	case m.TimeLimit() < 10*time.Millisecond || m.TimeLimit() > MaxTimeout:
+		return invalidf("timeout: must be between 10ms and 5m")
+	case m.Confirm < 0 || m.Confirm > 100:
+		return invalidf("confirm: must be between 1 and 100")
+	case m.Failure != "" && m.Failure.Rank() < 1:
+		return invalidf("failure: %q is not critical, warning or unknown", m.Failure)
+	case len(m.Overrides) > maxOverrides:
+		return invalidf("overrides: has more than %d entries", maxOverrides)
+	case len(types) != 1:
+		return invalidf("a monitor needs exactly one check, such as ping: {} or http: {url: ...}; it has %d", len(types))
+	}
+	t := types[0]
+	if err := cmp.Or(m.validate(), m.validateVariables()); err != nil {
+		return invalidf("%s.%v", t.Name, err)
+	}
+	for i, o := range m.Overrides {
+		if err := o.Thresholds.validate(t.Metrics); err != nil {
+			return invalidf("overrides[%d].%v", i, err)
+		}
+	}
+	return cmp.Or(m.Include.validate("include"), m.Exclude.validate("exclude"), m.Thresholds.validate(t.Metrics))
+}
+
+// Monitors declares monitors. They can run commands on agents.
+var Monitors = &resource.Declaration[Monitor]{
+	Info: resource.Info{
+		Name: "monitor", Plural: "monitors", Class: "monitor", Write: futago.RoleOperator,
+		Doc:     "A monitor runs one check at an interval on a node or on each node of a scope.",
+		Example: "name: shop\non: web1\nevery: 30s\nhttp: {url: \"http://{{node.address}}/\"}\nthresholds:\n  latency_ms: {warning: 500, critical: 2000}",
+	},
+	Validate: (*Monitor).Validate,
+	References: func(m *Monitor) []resource.Ref {
+		refs := []resource.Ref{{Field: "on", Class: resource.ClassFacility, Name: string(m.On)}, {Field: "calendar", Class: resource.ClassCalendar, Name: m.Calendar}}
+		for _, o := range m.Overrides {
+			refs = append(refs, resource.Ref{Field: "overrides", Class: resource.ClassFacility, Name: string(o.On)})
+		}
+		return refs
+	},
+	Columns: []string{"on", "check", "every", "description"},
+	Row: func(m *Monitor) []string {
+		every := m.Interval().String()
+		if m.Disabled {
+			every = "disabled"
+		}
+		return []string{string(m.On), m.Type().Name, every, m.Description}
+	},
+}
+
+// Pattern is an unanchored regular expression in RE2 syntax.
+type Pattern string
+
+// Regexp compiles a validated pattern. It returns nil for an empty one.
+func (p Pattern) Regexp() *regexp.Regexp {
+	if p == "" {
+		return nil
+	}
+	re, _ := regexp.Compile(string(p))
+	return re
+}
+
+func (p Pattern) validate(field string) error {
+	if len(p) > maxPattern {
+		return invalidf("%s: is longer than %d bytes", field, maxPattern)
+	}
+	if _, err := regexp.Compile(string(p)); err != nil {
+		return invalidf("%s: %v", field, err)
+	}
+	return nil
+}
+
+func invalidf(format string, args ...any) error {
+	return futago.Errorf(futago.CodeInvalid, format, args...)
+}
+
+func require(ok bool, message string) error {
+	if ok {
+		return nil
+	}
+	return invalidf("%s", message)
+}
+
+// oneOf also accepts an empty value.
+func oneOf(field, value string, valid ...string) error {
+	return require(value == "" || slices.Contains(valid, value), fmt.Sprintf("%s: %q is not one of %v", field, value, valid))
+}

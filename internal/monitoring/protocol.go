@@ -1,0 +1,73 @@
+package monitoring
+
+import (
+	"time"
+
+	"github.com/futago/futago"
+)
+
+// Paths of the agents' API.
+const (
+	PlanPath   = "/agent/v1/monitors/plan"
+	ReportPath = "/agent/v1/monitors/report"
+)
+
+// Limits of a report.
+const (
+	MaxReportBytes   = 1 << 20
+	MaxReportEntries = 400
+	MaxLineBytes     = 16 << 10
+)
+
+// Plan is everything that an agent checks. The agent fetches it when its poll is answered
+// with a new revision.
+type Plan struct {
+	Revision    string            `json:"revision"`
+	Assignments []Assignment      `json:"assignments,omitempty"`
+	Calendars   []futago.Calendar `json:"calendars,omitempty"`
+}
+
+// Assignment is a check for one node, with its variables filled in.
+type Assignment struct {
+	Monitor  string            `json:"monitor"`
+	Node     futago.FacilityID `json:"node"`
+	Every    futago.Duration   `json:"every"`
+	Timeout  futago.Duration   `json:"timeout"`
+	Calendar string            `json:"calendar,omitempty"`
+	Check    Check             `json:"check"`
+	// Revision identifies the check, so that results of a replaced one are not evaluated.
+	Revision string `json:"revision,omitempty"`
+	// Request is the ID of a test or job that wants one result now.
+	Request string `json:"request,omitempty"`
+}
+
+// Report carries the oldest entries of an agent's outbox, or the reply to a request.
+type Report struct {
+	Entries []Entry `json:"entries"`
+}
+
+// Position identifies an entry. Each start of an agent begins a new stream, so a restored
+// data directory reuses no position. The entries of one report are of one stream.
+type Position struct {
+	Stream string `json:"stream"`
+	Number uint64 `json:"number"`
+}
+
+// Entry is a result, or a record of a log file.
+type Entry struct {
+	Position
+	Monitor  string            `json:"monitor"`
+	Node     futago.FacilityID `json:"node"`
+	Revision string            `json:"revision,omitempty"`
+	Request  string            `json:"request,omitempty"`
+	At       time.Time         `json:"at"`
+	Result   Result            `json:"result,omitempty"`
+	Line     *Line             `json:"line,omitempty"`
+}
+
+// Line is a record of a log file.
+type Line struct {
+	File      string `json:"file"`
+	Text      string `json:"text"`
+	Truncated bool   `json:"truncated,omitempty"`
+}

@@ -1,0 +1,228 @@
+package monitoring
+
+import (
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"net/url"
+	"reflect"
+	"regexp"
+	"slices"
+
+	"golang.org/x/net/http/httpguts"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource"
+)
+
+// Endpoint is the server that the leader checks.
+type Endpoint struct {
+	Host string `json:"host,omitempty" vars:"text" doc:"Default: the node's address."`
+	Port uint16 `json:"port,omitempty"`
+}
+
+// Trust says which server certificates are accepted.
+type Trust struct {
+	CA       string `json:"ca,omitempty" doc:"PEM certificates to trust instead of the system's."`
+	Insecure bool   `json:"insecure,omitempty" doc:"Accept any certificate."`
+}
+
+// Config returns the TLS configuration for a server.
+func (t Trust) Config(server string) *tls.Config {
+	c := &tls.Config{ServerName: server, InsecureSkipVerify: t.Insecure}
+	if t.CA != "" {
+		c.RootCAs = x509.NewCertPool()
+		c.RootCAs.AppendCertsFromPEM([]byte(t.CA))
+	}
+	return c
+}
+
+func (t Trust) validate() error {
+	return require(t.CA == "" || x509.NewCertPool().AppendCertsFromPEM([]byte(t.CA)), "ca: contains no PEM certificate")
+}
+
+// Login is a user and password.
+type Login struct {
+	User     string          `json:"user,omitempty" vars:"text"`
+	Password resource.Secret `json:"password,omitempty"`
+}
+
+// Ping sends ICMP echo requests.
+type Ping struct {
+	Host  string `json:"host,omitempty" vars:"text" doc:"Default: the node's address."`
+	Count int    `json:"count,omitempty" doc:"Default 3."`
+}
+
+// TCP connects to a port.
+type TCP struct {
+	Endpoint
+	Send   string  `json:"send,omitempty" vars:"text"`
+	Banner Pattern `json:"banner,omitempty" doc:"Must match the first 4 KiB that the server sends."`
+	TLS    bool    `json:"tls,omitempty"`
+	Trust
+}
+
+// DNS queries a name server.
+type DNS struct {
+	Endpoint
+	Name   string  `json:"name" vars:"text"`
+	Type   string  `json:"type,omitempty" doc:"A (default), AAAA, CNAME, MX, NS, PTR, SOA, SRV or TXT."`
+	Expect Pattern `json:"expect,omitempty" doc:"Must match one answer."`
+}
+
+func (d *DNS) validate() error {
+	return cmp.Or(require(d.Name != "" && len(d.Name) < 255, "name: must have 1 to 254 characters"),
+		oneOf("type", d.Type, "A", "AAAA", "CNAME", "MX", "NS", "PTR", "SOA", "SRV", "TXT"), d.Expect.validate("expect"))
+}
+
+// HTTP sends one request, or several that share cookies.
+type HTTP struct {
+	Step
+	Steps []Step `json:"steps,omitempty" doc:"Instead of one request."`
+	Login
+	Trust
+	Secrets map[string]resource.Secret `json:"secrets,omitempty" doc:"Sealed variables for URLs, headers and bodies."`
+}
+
+// Step is one HTTP request and what its response must be.
+type Step struct {
+	URL      string            `json:"url,omitempty"`
+	Method   string            `json:"method,omitempty" doc:"Default GET, or POST with a body."`
+	Headers  map[string]string `json:"headers,omitempty"`
+	Body     string            `json:"body,omitempty"`
+	Status   []int             `json:"status,omitempty" doc:"Default: 200 to 399."`
+	Contains string            `json:"contains,omitempty" vars:"text"`
+	Expect   Pattern           `json:"expect,omitempty" doc:"Must match the body. Named groups are variables of later steps."`
+	Reject   Pattern           `json:"reject,omitempty" doc:"Must not match the body."`
+}
+
+// Requests returns the steps, or the only request.
+func (h *HTTP) Requests() []Step {
+	if len(h.Steps) > 0 {
+		return h.Steps
+	}
+	return []Step{h.Step}
+}
+
+func (h *HTTP) validate() error {
+	if len(h.Steps) > 20 || len(h.Steps) > 0 && !reflect.ValueOf(h.Step).IsZero() {
+		return invalidf("steps: give either one request or up to 20 steps")
+	}
+	var known []string
+	for name := range h.Secrets {
+		known = append(known, name)
+	}
+	for i, s := range h.Requests() {
+		if err := s.validate(known); err != nil && len(h.Steps) > 0 {
+			return fmt.Errorf("steps[%d].%w", i, err)
+		} else if err != nil {
+			return err
+		}
+		if s.Expect != "" {
+			known = append(known, s.Expect.Regexp().SubexpNames()...)
+		}
+	}
+	return h.Trust.validate()
+}
+
+func (s *Step) validate(variables []string) error {
+	for name, value := range s.Headers {
+		valid := httpguts.ValidHeaderFieldName(name) && httpguts.ValidHeaderFieldValue(value)
+		if err := cmp.Or(require(valid, fmt.Sprintf("headers: %q is not a valid header", name)), validateText("headers", value, variables)); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(validateURL(s.URL), validateText("url", s.URL, variables), validateText("body", s.Body, variables),
+		oneOf("method", s.Method, "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"),
+		require(!slices.ContainsFunc(s.Status, func(n int) bool { return n < 100 || n > 599 }), "status: must be between 100 and 599"),
+		s.Expect.validate("expect"), s.Reject.validate("reject"))
+}
+
+func validateURL(text string) error {
+	sample := ""
+	for _, p := range futago.ParseJobText(text) {
+		if sample == "" && p.Variable != "" {
+			sample = "http://"
+		}
+		sample += cmp.Or(p.Literal, "1")
+	}
+	u, err := url.Parse(sample)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
+		return invalidf("url: is not a valid http:// or https:// URL")
+	}
+	return require(u.User == nil, "url: must not contain credentials; use user and password")
+}
+
+// SNMP reads the node with its own SNMP settings. Exactly one of Get, Walk and Table is set.
+type SNMP struct {
+	Get     string  `json:"get,omitempty" vars:"text" doc:"A numeric OID."`
+	Walk    string  `json:"walk,omitempty" vars:"text" doc:"The numeric OID of a table column."`
+	Labels  string  `json:"labels,omitempty" doc:"The column that names the rows of a walk."`
+	Expect  Pattern `json:"expect,omitempty" doc:"Must match each value of a get or walk."`
+	Table   string  `json:"table,omitempty" doc:"cpu, storage, interfaces or processes."`
+	Process Pattern `json:"process,omitempty" doc:"Counts the processes whose name and arguments match."`
+}
+
+var (
+	snmpMetrics = map[string]string{
+		"": "value", "cpu": "used_percent", "storage": "used_percent free_bytes", "interfaces": "up used_percent " + trafficMetrics, "processes": "count",
+	}
+	numericOID = regexp.MustCompile(`^(\.?[0-2](\.([0-9]{1,10}|\{\{[^{}]+\}\}))+)?$`)
+)
+
+func (s *SNMP) validate() error {
+	oid := func(field, v string) error {
+		return require(len(v) < 1000 && numericOID.MatchString(v), field+": is not a valid numeric OID")
+	}
+	first := cmp.Or(s.Get, s.Walk, s.Table)
+	return cmp.Or(require(first != "" && first == s.Get+s.Walk+s.Table, "get, walk or table: exactly one is required"),
+		oid("get", s.Get), oid("walk", s.Walk), oid("labels", s.Labels), oneOf("table", s.Table, "cpu", "storage", "interfaces", "processes"),
+		require(s.Labels == "" || s.Walk != "", "labels: needs walk"), require(s.Expect == "" || s.Table == "", "expect: needs get or walk"),
+		require(s.Process == "" || s.Table == "processes", "process: needs table: processes"), s.Expect.validate("expect"), s.Process.validate("process"))
+}
+
+// SQL runs a query. Its numeric columns are the metrics.
+type SQL struct {
+	Driver string `json:"driver" doc:"postgres, mysql or sqlserver."`
+	Endpoint
+	Database string `json:"database,omitempty" vars:"text"`
+	Login
+	TLS bool `json:"tls,omitempty"`
+	Trust
+	Query  string   `json:"query,omitempty" doc:"Default: SELECT 1 AS value."`
+	Args   []string `json:"args,omitempty" vars:"text" doc:"Values of the query's placeholders."`
+	Key    string   `json:"key,omitempty" doc:"The column that names each row. Without it, the query must return one row."`
+	Expect Pattern  `json:"expect,omitempty" doc:"Must match the last column."`
+}
+
+func (s *SQL) validate() error {
+	variables := slices.ContainsFunc(futago.ParseJobText(s.Query), func(p futago.JobText) bool { return isNodeVariable(p.Variable) })
+	return cmp.Or(require(s.Driver != "", "driver: is required"), oneOf("driver", s.Driver, "postgres", "mysql", "sqlserver"),
+		require(s.User != "", "user: is required"), require(!variables, "query: must not contain variables; pass them in args"),
+		s.Expect.validate("expect"), s.Trust.validate())
+}
+
+// Samba connects to an SMB share.
+type Samba struct {
+	Endpoint
+	Share string `json:"share" vars:"text"`
+	Login
+}
+
+// NFS reads the attributes of an exported directory.
+type NFS struct {
+	Endpoint
+	Directory string `json:"directory" vars:"text"`
+	Version   int    `json:"version,omitempty"`
+}
+
+// Prometheus reads one metric from an exporter. Each series is an item.
+type Prometheus struct {
+	URL    string            `json:"url" vars:"url"`
+	Metric string            `json:"metric"`
+	Labels map[string]string `json:"labels,omitempty" doc:"Only series with these label values."`
+	Token  resource.Secret   `json:"token,omitempty" doc:"A bearer token."`
+	Login
+	Trust
+}

@@ -1,0 +1,158 @@
+package monitoring
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+)
+
+// Limits of one result.
+const (
+	MaxItems   = 2000
+	MaxValues  = 100 // of one item
+	maxName    = 200 // bytes of a key or metric name
+	maxMessage = 900
+)
+
+// Value is one measurement.
+type Value struct {
+	Metric string  `json:"metric"`
+	Value  float64 `json:"value"`
+}
+
+// String formats the value as metric=number.
+func (v Value) String() string { return v.Metric + "=" + number(v.Value) }
+
+func number(v float64) string {
+	if a := math.Abs(v); a < 1 || a >= 1e18 {
+		return strconv.FormatFloat(v, 'g', 3, 64)
+	}
+	return strconv.FormatFloat(math.Round(v*100)/100, 'f', -1, 64)
+}
+
+// ParseNumber accepts only finite numbers.
+func ParseNumber(text string) (float64, bool) {
+	v, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
+	return v, err == nil && finite(v)
+}
+
+func finite(v float64) bool { return !math.IsNaN(v) && !math.IsInf(v, 0) }
+
+// Outcome is what a check itself says about an item, before thresholds apply.
+type Outcome string
+
+// The outcomes. The zero value is healthy.
+const (
+	Failed   Outcome = "failed"   // has the monitor's failure priority
+	Degraded Outcome = "degraded" // a warning
+	NoData   Outcome = "no-data"  // the check could not find out
+	// Pending changes no alert: a rate needs a second sample, or an agent may still reconnect.
+	Pending Outcome = "pending"
+	// Absent is a failure unless a threshold on the item's values says what is acceptable.
+	Absent Outcome = "absent"
+	// Down is a failure only for an item that has been seen healthy, such as a port in use.
+	Down Outcome = "down"
+)
+
+// Item is the target of a check, or one of the things that the check discovered there.
+type Item struct {
+	Key     string  `json:"key,omitempty"`
+	Outcome Outcome `json:"outcome,omitempty"`
+	Message string  `json:"message,omitempty"`
+	Values  []Value `json:"values,omitempty"`
+}
+
+// With returns the item with one more value.
+func (i Item) With(metric string, v float64) Item {
+	i.Values = append(i.Values, Value{metric, v})
+	return i
+}
+
+// Result is the outcome of one check. If the whole check failed, it is one item without a key.
+type Result []Item
+
+// Failure returns the result of a probe's error: a failure, unless the probe could not run.
+func Failure(err error) Result {
+	if code := futago.CodeOf(err); code == futago.CodeInvalid || code == futago.CodeForbidden {
+		return Unknown(err.Error())
+	}
+	return Result{{Outcome: Failed, Message: err.Error()}}
+}
+
+// Unknown returns the result of a check that has no data.
+func Unknown(message string) Result { return Result{{Outcome: NoData, Message: message}} }
+
+// complete reports whether the result lists every item that exists.
+func (r Result) complete() bool { return len(r) != 1 || r[0].Key != "" || r[0].Outcome == "" }
+
+// Bounded enforces the limits in place, drops values that are not finite, and makes keys unique.
+func (r Result) Bounded() Result {
+	if len(r) > MaxItems {
+		return Unknown(fmt.Sprintf("the check returned %d items; the limit is %d", len(r), MaxItems))
+	}
+	seen := map[string]int{}
+	for i := range r {
+		item := &r[i]
+		key := alert.Subject{Key: Clip(item.Key, maxName)}.Clipped().Key
+		if key != item.Key {
+			key = fmt.Sprintf("%s~%016x", Clip(key, 36), hash(item.Key))
+		}
+		for item.Key = key; seen[item.Key] > 0; item.Key = fmt.Sprintf("%s #%d", key, seen[key]) {
+			seen[key]++
+		}
+		seen[item.Key]++
+		item.Message = Clip(item.Message, maxMessage)
+		item.Values = slices.DeleteFunc(item.Values, func(v Value) bool { return !finite(v.Value) || len(v.Metric) > maxName })
+		item.Values = item.Values[:min(len(item.Values), MaxValues)]
+	}
+	return r
+}
+
+// Clip returns valid UTF-8 of at most limit bytes.
+func Clip(s string, limit int) string {
+	if s = strings.ToValidUTF8(s, "\uFFFD"); len(s) <= limit {
+		return s
+	}
+	return strings.Clone(strings.ToValidUTF8(s[:limit], ""))
+}
+
+// Checker runs one check until its context ends. It may remember the previous call, so
+// calls must not overlap.
+type Checker func(context.Context) Result
+
+// Constant returns a checker that always has no data because of an error.
+func Constant(err error) Checker { return func(context.Context) Result { return Unknown(err.Error()) } }
+
+// Run checks with a timeout. A reply that makes a protocol library panic must not take
+// down first one manager and then the other, so a panic is a result too.
+func (c Checker) Run(ctx context.Context, timeout time.Duration) (r Result) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	defer func() {
+		if p := recover(); p != nil {
+			r = Unknown(fmt.Sprint("the check crashed: ", p)).Bounded()
+		}
+	}()
+	return c(ctx).Bounded()
+}
+
+// RunOnce is Run for tests and jobs: it takes a second sample if a rate needs one.
+func (c Checker) RunOnce(ctx context.Context, timeout time.Duration) Result {
+	r := c.Run(ctx, timeout)
+	if !slices.ContainsFunc(r, func(i Item) bool { return i.Outcome == Pending }) {
+		return r
+	}
+	select {
+	case <-ctx.Done():
+		return r
+	case <-time.After(time.Second):
+		return c.Run(ctx, timeout)
+	}
+}

@@ -1,0 +1,122 @@
+package monitoring
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago/internal/alert"
+)
+
+// State is what the leader remembers about one monitor on one node. The zero value is healthy.
+type State struct {
+	items []itemState // sorted by key
+}
+
+type itemState struct {
+	last     Verdict
+	priority alert.Priority // as signalled
+	exceeded []string       // metrics that keep the alert open until they recover
+	streak   int            // consecutive results that were worse than signalled
+	noData   bool           // as signalled
+	resend   bool
+	used     bool // it has been seen other than Down
+	listed   bool // by the current result
+}
+
+func (s *State) item(key string) *itemState {
+	i, found := slices.BinarySearchFunc(s.items, key, func(i itemState, key string) int { return cmp.Compare(i.last.Key, key) })
+	if !found {
+		s.items = slices.Insert(s.items, i, itemState{last: Verdict{Key: key, Priority: alert.OK}, priority: alert.OK})
+	}
+	return &s.items[i]
+}
+
+// Adopt continues from an alert that an earlier leader raised.
+func (s *State) Adopt(p *Policy, a *alert.Alert) {
+	i := s.item(a.Key)
+	i.last = Verdict{Key: a.Key, Priority: a.Priority, NoData: a.NoData, Message: a.Message}
+	i.priority, i.noData, i.used = a.Priority, a.NoData, true
+	for metric := range p.thresholds(a.Key) {
+		if strings.Contains(a.Message, metric+" is ") || a.NoData && a.Priority != alert.Unknown {
+			i.exceeded = append(i.exceeded, metric)
+		}
+	}
+}
+
+// Used returns the keys of the items that have been seen other than Down.
+func (s *State) Used() (keys []string) {
+	for i := range s.items {
+		if item := &s.items[i]; item.used && item.last.Key != "" {
+			keys = append(keys, item.last.Key)
+		}
+	}
+	return keys
+}
+
+// SetUsed restores what Used returned.
+func (s *State) SetUsed(keys []string) {
+	for _, key := range keys {
+		s.item(key).used = true
+	}
+}
+
+// Reconcile has the next result signal each problem again that has no open alert.
+func (s *State) Reconcile(open func(key string) bool) {
+	for i := range s.items {
+		item := &s.items[i]
+		item.resend = item.priority != alert.OK && !open(item.last.Key)
+	}
+}
+
+// Observe takes a result and returns the confirmed changes.
+func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
+	for _, item := range r {
+		if i := s.item(item.Key); i.observe(p, item) {
+			changes = append(changes, i.last)
+		}
+	}
+	kept := s.items[:0]
+	for _, i := range s.items {
+		switch key := i.last.Key; {
+		case i.listed || !r.complete() && p.selects(key):
+			i.listed = false
+			kept = append(kept, i)
+		case i.priority == alert.OK:
+		case key == "":
+			changes = append(changes, Verdict{Priority: alert.OK})
+		default:
+			changes = append(changes, Verdict{Key: key, Priority: alert.OK, Message: "the item no longer exists or is excluded"})
+		}
+	}
+	s.items = kept
+	return changes
+}
+
+func (i *itemState) observe(p *Policy, item Item) (changed bool) {
+	v, exceeded := p.judge(item, i)
+	i.last, i.listed, i.used = v, true, i.used || item.Outcome != Down && item.Outcome != NoData
+	if item.Outcome == Pending {
+		return false
+	}
+	if v.Priority.Rank() > i.priority.Rank() || v.NoData && !i.noData {
+		if i.streak++; i.streak < p.Confirm {
+			return false
+		}
+	}
+	if v.NoData && i.priority != alert.OK && !i.resend {
+		v.Priority = i.priority // as in the alert, no data lowers nothing
+	}
+	changed = v.Priority != i.priority || v.NoData != i.noData || i.resend
+	i.priority, i.noData, i.exceeded, i.streak, i.resend = v.Priority, v.NoData, exceeded, 0, false
+	return changed
+}
+
+// Verdicts returns the latest verdict of each item, confirmed or not.
+func (s *State) Verdicts() []Verdict {
+	list := make([]Verdict, len(s.items))
+	for i := range s.items {
+		list[i] = s.items[i].last
+	}
+	return list
+}

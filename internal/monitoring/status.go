@@ -1,0 +1,57 @@
+package monitoring
+
+import (
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+)
+
+// REST paths.
+const (
+	StatusPath = "/api/v1/monitor-status"
+	TestPath   = "/api/v1/monitor-tests"
+)
+
+// Status is the latest result of one monitor on one node.
+type Status struct {
+	Monitor string            `json:"monitor"`
+	Node    futago.FacilityID `json:"node"`
+	At      time.Time         `json:"at,omitzero" doc:"When the check was due. Absent until this leader has a result."`
+	Items   []Verdict         `json:"items"`
+}
+
+// Worst returns the highest priority of the items.
+func (s *Status) Worst() alert.Priority {
+	worst := alert.OK
+	for _, v := range s.Items {
+		if v.Priority.Rank() > worst.Rank() {
+			worst = v.Priority
+		}
+	}
+	return worst
+}
+
+// Query selects statuses.
+type Query struct {
+	Monitor string `query:"monitor" maxLength:"64"`
+	On      string `query:"on" maxLength:"64" doc:"A node or scope."`
+	After   string `query:"after" maxLength:"130" doc:"The previous page's next."`
+	Limit   int    `query:"limit" minimum:"1" maximum:"1000" default:"200"`
+}
+
+// Page lists statuses by monitor and node.
+type Page struct {
+	Statuses []Status `json:"statuses"`
+	Next     string   `json:"next,omitempty"`
+}
+
+// Sample is one numeric result, as metric history needs it.
+type Sample struct {
+	Monitor string
+	Node    futago.FacilityID
+	Key     string
+	Value
+	// At is the scheduled time. An agent's samples arrive late after an outage.
+	At time.Time
+}

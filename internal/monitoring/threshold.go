@@ -1,0 +1,62 @@
+package monitoring
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago/internal/alert"
+)
+
+// Thresholds are by metric name.
+type Thresholds map[string]Threshold
+
+// Threshold makes values above its limits a problem. A value equal to a limit is within it.
+type Threshold struct {
+	Below    bool     `json:"below,omitempty" doc:"Values below the limits are the problem."`
+	Warning  *float64 `json:"warning,omitempty"`
+	Critical *float64 `json:"critical,omitempty"`
+	Recover  *float64 `json:"recover,omitempty" doc:"An alert stays open until the value is back within this limit."`
+}
+
+func (t Threshold) exceeds(v float64, limit *float64) bool {
+	return limit != nil && (t.Below && v < *limit || !t.Below && v > *limit)
+}
+
+func (all Thresholds) validate(metrics []string) error {
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		t := all[name]
+		switch first := cmp.Or(t.Warning, t.Critical); {
+		case len(metrics) > 0 && !slices.Contains(metrics, name):
+			return invalidf("thresholds: this check has no metric %q, only %s", name, strings.Join(metrics, ", "))
+		case t.Warning != nil && t.exceeds(*t.Warning, t.Critical):
+			return invalidf("thresholds.%s: warning is beyond critical; below says whether low values are the problem", name)
+		case t.Recover != nil && (first == nil || t.exceeds(*t.Recover, first)):
+			return invalidf("thresholds.%s: recover must be on the healthy side of warning and critical", name)
+		}
+	}
+	return require(len(all) <= MaxValues, fmt.Sprintf("thresholds: has more than %d entries", MaxValues))
+}
+
+// judge applies the recovery limit only if the threshold was exceeded before.
+func (t Threshold) judge(v Value, exceeded bool) (p alert.Priority, reason string) {
+	side, limit := "above", t.Critical
+	if t.Below {
+		side = "below"
+	}
+	switch {
+	case t.exceeds(v.Value, t.Critical):
+		p = alert.Critical
+	case t.exceeds(v.Value, t.Warning):
+		p, limit = alert.Warning, t.Warning
+	case !exceeded || !t.exceeds(v.Value, t.Recover):
+		return alert.OK, ""
+	case t.Warning != nil:
+		p, limit = alert.Warning, t.Recover
+	default:
+		p, limit = alert.Critical, t.Recover
+	}
+	return p, fmt.Sprintf("%s is %s (%s %s)", v.Metric, number(v.Value), side, number(*limit))
+}
