@@ -104,6 +104,7 @@ func (a *API) operations(api huma.API) {
 	a.eventOperations(api)
 	a.settingsOperations(api)
 	a.resourceOperations(api)
+	a.monitorOperations(api)
 	a.alertOperations(api)
 	a.calendarOperations(api)
 	a.userOperations(api)

@@ -6,6 +6,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/coordinator"
+	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/triggerrunner"
@@ -29,6 +30,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: m.jobScheduler().Run, onThirdMember: true},
 		{run: l.triggers.Run, onThirdMember: true},
 		{run: l.groups.Run},
+		{run: l.monitors.Run},
 		{run: l.alerts.Run},
 		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status}.Run},
 		{run: m.tidyRuns, onThirdMember: true},
@@ -39,6 +41,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 type leadership struct {
 	cancel   context.CancelFunc
 	alerts   *alerting.Engine
+	monitors *monitors.Engine
 	triggers *triggerrunner.Runner
 	groups   *coordinator.Coordinator // nil on a third member
 }
@@ -49,6 +52,7 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &leadership{cancel: cancel, triggers: triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)}
 	l.alerts = alerting.New(m.taskEnv(), m.courier())
+	l.monitors = m.newMonitors(ctx, l.alerts)
 	third := m.node.Member == futago.MemberW
 	if !third {
 		timers := m.cfg.Timing.Timers()

@@ -53,6 +53,7 @@ type cli struct {
 	Events eventsCmd `cmd:"" help:"List, search and follow events."`
 	Event  eventCmd  `cmd:"" help:"Show one event with its receipts."`
 
+	Monitor monitorsCmd `cmd:"" aliases:"monitors" set:"kind=monitor" help:"Check nodes and services at an interval."`
 	alertingCmds
 
 	Nodes      nodesCmd      `cmd:"" help:"List the nodes."`

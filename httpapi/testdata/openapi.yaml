@@ -2762,6 +2762,595 @@ components:
       required:
         - address
       type: object
+    MonitoringCommand:
+      additionalProperties: false
+      properties:
+        delta:
+          description: "With format values: use the difference from the previous check."
+          type: boolean
+        env:
+          additionalProperties:
+            description: Shown as ********; sent back like that, it stays as it is.
+            format: password
+            type: string
+          type: object
+        format:
+          description: nagios (default), or values for lines of name,value.
+          type: string
+        run:
+          description: The program and its arguments.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        user:
+          description: "Default: the agent's."
+          type: string
+      required:
+        - run
+      type: object
+    MonitoringDNS:
+      additionalProperties: false
+      properties:
+        expect:
+          description: Must match one answer.
+          type: string
+        host:
+          description: "Default: the node's address."
+          type: string
+        name:
+          type: string
+        port:
+          format: int32
+          minimum: 0
+          type: integer
+        type:
+          description: A (default), AAAA, CNAME, MX, NS, PTR, SOA, SRV or TXT.
+          type: string
+      required:
+        - name
+      type: object
+    MonitoringDisk:
+      additionalProperties: false
+      properties:
+        path:
+          description: "Default: discover all local file systems."
+          type: string
+      type: object
+    MonitoringEndpoint:
+      additionalProperties: false
+      properties:
+        host:
+          description: "Default: the node's address."
+          type: string
+        port:
+          format: int32
+          minimum: 0
+          type: integer
+      type: object
+    MonitoringHTTP:
+      additionalProperties: false
+      properties:
+        body:
+          type: string
+        ca:
+          description: PEM certificates to trust instead of the system's.
+          type: string
+        contains:
+          type: string
+        expect:
+          description: Must match the body. Named groups are variables of later steps.
+          type: string
+        headers:
+          additionalProperties:
+            type: string
+          type: object
+        insecure:
+          description: Accept any certificate.
+          type: boolean
+        method:
+          description: Default GET, or POST with a body.
+          type: string
+        password:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+        reject:
+          description: Must not match the body.
+          type: string
+        secrets:
+          additionalProperties:
+            description: Shown as ********; sent back like that, it stays as it is.
+            format: password
+            type: string
+          description: Sealed variables for URLs, headers and bodies.
+          type: object
+        status:
+          description: "Default: 200 to 399."
+          items:
+            format: int64
+            type: integer
+          type:
+            - array
+            - "null"
+        steps:
+          description: Instead of one request.
+          items:
+            $ref: "#/components/schemas/MonitoringStep"
+          type:
+            - array
+            - "null"
+        url:
+          type: string
+        user:
+          type: string
+      type: object
+    MonitoringLog:
+      additionalProperties: false
+      properties:
+        encoding:
+          description: utf-8 (default), shift_jis, euc-jp or iso-8859-1.
+          type: string
+        from_start:
+          description: Also read what the files already contain.
+          type: boolean
+        ignore:
+          description: Records that match are not sent.
+          type: string
+        match:
+          description: Only records that match are sent.
+          type: string
+        path:
+          description: The file name may contain * and ?.
+          type: string
+        start:
+          description: Matches the first line of a multi-line record.
+          type: string
+      required:
+        - path
+      type: object
+    MonitoringMonitor:
+      additionalProperties: false
+      properties:
+        agent:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+        calendar:
+          description: Checks run only while this calendar operates.
+          type: string
+        command:
+          $ref: "#/components/schemas/MonitoringCommand"
+        confirm:
+          description: Consecutive bad results before an alert is raised or gets worse. Default 1.
+          format: int64
+          type: integer
+        cpu:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+        description:
+          type: string
+        disabled:
+          description: Only jobs and tests run a disabled monitor.
+          type: boolean
+        disk:
+          $ref: "#/components/schemas/MonitoringDisk"
+        dns:
+          $ref: "#/components/schemas/MonitoringDNS"
+        every:
+          description: 1s to 24h. Default 1m; 1s for log files.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          patternDescription: a duration like 500ms, 30s or 10m
+          type: string
+        exclude:
+          description: No discovered items whose key matches.
+          type: string
+        failure:
+          description: Priority of a failed check. Default critical.
+          enum:
+            - critical
+            - warning
+            - unknown
+          type: string
+        http:
+          $ref: "#/components/schemas/MonitoringHTTP"
+        include:
+          description: Only discovered items whose key matches.
+          type: string
+        log:
+          $ref: "#/components/schemas/MonitoringLog"
+        memory:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+        name:
+          type: string
+        network:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+        nfs:
+          $ref: "#/components/schemas/MonitoringNFS"
+        ntp:
+          $ref: "#/components/schemas/MonitoringEndpoint"
+        "on":
+          description: A node or scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        overrides:
+          description: Exceptions for nodes and items. Later ones win.
+          items:
+            $ref: "#/components/schemas/MonitoringOverride"
+          type:
+            - array
+            - "null"
+        ping:
+          $ref: "#/components/schemas/MonitoringPing"
+        process:
+          $ref: "#/components/schemas/MonitoringProcess"
+        prometheus:
+          $ref: "#/components/schemas/MonitoringPrometheus"
+        samba:
+          $ref: "#/components/schemas/MonitoringSamba"
+        snmp:
+          $ref: "#/components/schemas/MonitoringSNMP"
+        sql:
+          $ref: "#/components/schemas/MonitoringSQL"
+        systemd:
+          $ref: "#/components/schemas/MonitoringSystemd"
+        tcp:
+          $ref: "#/components/schemas/MonitoringTCP"
+        thresholds:
+          additionalProperties:
+            $ref: "#/components/schemas/MonitoringThreshold"
+          description: By metric name.
+          type: object
+        timeout:
+          description: At most 5m. Default 10s.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          patternDescription: a duration like 500ms, 30s or 10m
+          type: string
+      required:
+        - name
+        - "on"
+      type: object
+    MonitoringNFS:
+      additionalProperties: false
+      properties:
+        directory:
+          type: string
+        host:
+          description: "Default: the node's address."
+          type: string
+        port:
+          format: int32
+          minimum: 0
+          type: integer
+        version:
+          format: int64
+          type: integer
+      required:
+        - directory
+      type: object
+    MonitoringNoOptions:
+      additionalProperties: false
+      type: object
+    MonitoringOverride:
+      additionalProperties: false
+      properties:
+        disabled:
+          type: boolean
+        key:
+          description: "One item, such as a mount point. Default: all."
+          type: string
+        "on":
+          description: "A node or scope. Default: all."
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        thresholds:
+          additionalProperties:
+            $ref: "#/components/schemas/MonitoringThreshold"
+          type: object
+      type: object
+    MonitoringPage:
+      properties:
+        next:
+          type: string
+        statuses:
+          items:
+            $ref: "#/components/schemas/MonitoringStatus"
+          type:
+            - array
+            - "null"
+      required:
+        - statuses
+      type: object
+    MonitoringPing:
+      additionalProperties: false
+      properties:
+        count:
+          description: Default 3.
+          format: int64
+          type: integer
+        host:
+          description: "Default: the node's address."
+          type: string
+      type: object
+    MonitoringProcess:
+      additionalProperties: false
+      properties:
+        name:
+          description: The exact program name.
+          type: string
+        pattern:
+          description: Must match the command line.
+          type: string
+        user:
+          type: string
+      type: object
+    MonitoringPrometheus:
+      additionalProperties: false
+      properties:
+        ca:
+          description: PEM certificates to trust instead of the system's.
+          type: string
+        insecure:
+          description: Accept any certificate.
+          type: boolean
+        labels:
+          additionalProperties:
+            type: string
+          description: Only series with these label values.
+          type: object
+        metric:
+          type: string
+        password:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+        token:
+          description: A bearer token.
+          format: password
+          type: string
+        url:
+          type: string
+        user:
+          type: string
+      required:
+        - url
+        - metric
+      type: object
+    MonitoringSNMP:
+      additionalProperties: false
+      properties:
+        expect:
+          description: Must match each value of a get or walk.
+          type: string
+        get:
+          description: A numeric OID.
+          type: string
+        labels:
+          description: The column that names the rows of a walk.
+          type: string
+        process:
+          description: Counts the processes whose name and arguments match.
+          type: string
+        table:
+          description: cpu, storage, interfaces or processes.
+          type: string
+        walk:
+          description: The numeric OID of a table column.
+          type: string
+      type: object
+    MonitoringSQL:
+      additionalProperties: false
+      properties:
+        args:
+          description: Values of the query's placeholders.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        ca:
+          description: PEM certificates to trust instead of the system's.
+          type: string
+        database:
+          type: string
+        driver:
+          description: postgres, mysql or sqlserver.
+          type: string
+        expect:
+          description: Must match the last column.
+          type: string
+        host:
+          description: "Default: the node's address."
+          type: string
+        insecure:
+          description: Accept any certificate.
+          type: boolean
+        key:
+          description: The column that names each row. Without it, the query must return one row.
+          type: string
+        password:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+        port:
+          format: int32
+          minimum: 0
+          type: integer
+        query:
+          description: "Default: SELECT 1 AS value."
+          type: string
+        tls:
+          type: boolean
+        user:
+          type: string
+      required:
+        - driver
+      type: object
+    MonitoringSamba:
+      additionalProperties: false
+      properties:
+        host:
+          description: "Default: the node's address."
+          type: string
+        password:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+        port:
+          format: int32
+          minimum: 0
+          type: integer
+        share:
+          type: string
+        user:
+          type: string
+      required:
+        - share
+      type: object
+    MonitoringStatus:
+      properties:
+        at:
+          description: When the check was due. Absent until this leader has a result.
+          format: date-time
+          type: string
+        items:
+          items:
+            $ref: "#/components/schemas/MonitoringVerdict"
+          type:
+            - array
+            - "null"
+        monitor:
+          type: string
+        node:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+      required:
+        - monitor
+        - node
+        - items
+      type: object
+    MonitoringStep:
+      additionalProperties: false
+      properties:
+        body:
+          type: string
+        contains:
+          type: string
+        expect:
+          description: Must match the body. Named groups are variables of later steps.
+          type: string
+        headers:
+          additionalProperties:
+            type: string
+          type: object
+        method:
+          description: Default GET, or POST with a body.
+          type: string
+        reject:
+          description: Must not match the body.
+          type: string
+        status:
+          description: "Default: 200 to 399."
+          items:
+            format: int64
+            type: integer
+          type:
+            - array
+            - "null"
+        url:
+          type: string
+      type: object
+    MonitoringSystemd:
+      additionalProperties: false
+      properties:
+        unit:
+          type: string
+      required:
+        - unit
+      type: object
+    MonitoringTCP:
+      additionalProperties: false
+      properties:
+        banner:
+          description: Must match the first 4 KiB that the server sends.
+          type: string
+        ca:
+          description: PEM certificates to trust instead of the system's.
+          type: string
+        host:
+          description: "Default: the node's address."
+          type: string
+        insecure:
+          description: Accept any certificate.
+          type: boolean
+        port:
+          format: int32
+          minimum: 0
+          type: integer
+        send:
+          type: string
+        tls:
+          type: boolean
+      type: object
+    MonitoringThreshold:
+      additionalProperties: false
+      properties:
+        below:
+          description: Values below the limits are the problem.
+          type: boolean
+        critical:
+          format: double
+          type: number
+        recover:
+          description: An alert stays open until the value is back within this limit.
+          format: double
+          type: number
+        warning:
+          format: double
+          type: number
+      type: object
+    MonitoringValue:
+      properties:
+        metric:
+          type: string
+        value:
+          format: double
+          type: number
+      required:
+        - metric
+        - value
+      type: object
+    MonitoringVerdict:
+      properties:
+        key:
+          type: string
+        message:
+          type: string
+        no_data:
+          type: boolean
+        priority:
+          enum:
+            - critical
+            - warning
+            - unknown
+            - ok
+          type: string
+        values:
+          items:
+            $ref: "#/components/schemas/MonitoringValue"
+          type:
+            - array
+            - "null"
+      required:
+        - key
+        - priority
+      type: object
     NewAgentToken:
       additionalProperties: false
       properties:
@@ -8075,6 +8664,456 @@ paths:
       tags:
         - cluster
       x-futago-role: viewer
+  /api/v1/monitor-status:
+    get:
+      description: The leader keeps them in memory; a standby asks it. Needs the role viewer.
+      operationId: list-monitor-status
+      parameters:
+        - explode: false
+          in: query
+          name: monitor
+          schema:
+            maxLength: 64
+            type: string
+        - description: A node or scope.
+          explode: false
+          in: query
+          name: "on"
+          schema:
+            description: A node or scope.
+            maxLength: 64
+            type: string
+        - description: The previous page's next.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The previous page's next.
+            maxLength: 130
+            type: string
+        - explode: false
+          in: query
+          name: limit
+          schema:
+            default: 200
+            format: int64
+            maximum: 1000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/MonitoringPage"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List the latest results of monitors
+      tags:
+        - events
+      x-futago-role: viewer
+  /api/v1/monitor-tests:
+    post:
+      description: Nothing is stored and no alert is raised. A repeated request checks again. A standby refuses it (421). Needs the role operator.
+      operationId: test-monitor
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/MonitoringMonitor"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/MonitoringStatus"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Run a monitor once
+      tags:
+        - events
+      x-futago-role: operator
+  /api/v1/monitors:
+    get:
+      description: Sorted by name. Needs the role viewer.
+      operationId: list-monitors
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/MonitoringMonitor"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List monitors
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      operationId: set-monitors
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/MonitoringMonitor"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several monitors
+      tags:
+        - settings
+      x-futago-role: operator
+  /api/v1/monitors/{name}:
+    delete:
+      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      operationId: delete-monitor
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one monitor
+      tags:
+        - settings
+      x-futago-role: operator
+    get:
+      description: As it was set, with secrets masked. Needs the role viewer.
+      operationId: get-monitor
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/MonitoringMonitor"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one monitor
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: A monitor runs one check at an interval on a node or on each node of a scope. A standby refuses it (421). Needs the role operator.
+      operationId: put-monitor
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/MonitoringMonitor"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/MonitoringMonitor"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one monitor
+      tags:
+        - settings
+      x-futago-role: operator
   /api/v1/nodes:
     get:
       description: All nodes in the order of their ids, or those of a scope and of the scopes below it. Secrets are shown as ********. Needs the role viewer.

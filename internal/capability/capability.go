@@ -11,6 +11,9 @@ import (
 // Jobs covers everything in the first release: commands, tasks, transfers and file watches.
 const Jobs = "jobs"
 
+// Monitors covers monitoring plans and the checks in them.
+const Monitors = "monitors"
+
 // Own returns the capabilities of this build's agent.
 func Own() []string { return []string{Jobs} }
 

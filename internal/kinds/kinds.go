@@ -3,6 +3,7 @@ package kinds
 
 import (
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
 )
@@ -10,6 +11,7 @@ import (
 // All is in dependency order: a kind follows those that it refers to.
 var All = []resource.Kind{
 	Calendars,
+	monitoring.Monitors,
 	notify.Channels,
 	alert.Routes,
 	alert.Silences,

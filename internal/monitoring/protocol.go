@@ -71,3 +71,23 @@ type Line struct {
 	Text      string `json:"text"`
 	Truncated bool   `json:"truncated,omitempty"`
 }
+
+// Presence is what the leader knows about a node's agent.
+type Presence struct {
+	Connected bool
+	// Capable says that the agent can run monitors.
+	Capable bool
+	// Expected says that the leader is too new to miss an agent.
+	Expected bool
+	// Since is when the agent connected, and Polled when its latest poll arrived.
+	Since, Polled time.Time
+}
+
+// Agents is the leader's list of agents.
+type Agents interface {
+	Presence(node futago.FacilityID) Presence
+	// Served returns the nodes that an agent serves, and those that it served before.
+	Served(a futago.Agent) (current, former []futago.FacilityID, err error)
+	// News has the agents of the nodes check their plans' revisions.
+	News(nodes ...futago.FacilityID)
+}

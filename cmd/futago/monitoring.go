@@ -1,0 +1,100 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/yamljson"
+)
+
+type monitorsCmd struct {
+	kindCmd[monitoring.Monitor]
+	Status monitorStatusCmd `cmd:"" help:"Show the latest values and verdicts."`
+	Test   monitorTestCmd   `cmd:"" help:"Run the monitors in a file once, without storing them. Exits with 1 unless all are ok."`
+}
+
+type monitorStatusCmd struct {
+	Name string `arg:"" optional:"" help:"Only this monitor."`
+	On   string `help:"Only this node or scope."`
+}
+
+// Run prints the latest results.
+func (c *monitorStatusCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *[]monitoring.Status) error {
+		*out = []monitoring.Status{}
+		for after := ""; ; {
+			var page monitoring.Page
+			err := cl.Get(e.ctx, monitoring.StatusPath, url.Values{"monitor": {c.Name}, "on": {c.On}, "after": {after}, "limit": {"1000"}}, &page)
+			if *out, after = append(*out, page.Statuses...), page.Next; err != nil || after == "" {
+				return err
+			}
+		}
+	}, printMonitorStatus)
+}
+
+func printMonitorStatus(t *tabwriter.Writer, list []monitoring.Status) {
+	if len(list) == 0 {
+		row(t, "No monitors are running.")
+		return
+	}
+	row(t, "MONITOR", "NODE", "KEY", "VERDICT", "CHECKED", "RESULT")
+	for _, s := range list {
+		at := "-"
+		if !s.At.IsZero() {
+			at = s.At.Local().Format(time.DateTime)
+		}
+		if len(s.Items) == 0 {
+			row(t, s.Monitor, s.Node, "-", alert.OK, at, "no items")
+		}
+		for _, v := range s.Items {
+			row(t, s.Monitor, s.Node, printable(cmp.Or(v.Key, "-")), v.Priority, at, printable(strings.TrimSpace(v.Measurements()+"  "+v.Message)))
+		}
+	}
+}
+
+type monitorTestCmd struct {
+	File string            `arg:"" help:"YAML or JSON, with --- between documents. - is standard input."`
+	On   futago.FacilityID `help:"Run on this node or scope instead."`
+}
+
+// Run prints the values and verdicts.
+func (c *monitorTestCmd) Run(e *env) error {
+	file, err := readFile(c.File)
+	if err != nil {
+		return err
+	}
+	monitors, err := yamljson.Read[monitoring.Monitor](file)
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.File, err)
+	}
+	if len(monitors) == 0 {
+		return futago.Errorf(futago.CodeInvalid, "there is no monitor in %s", c.File).WithAction("see futago monitor set --help")
+	}
+	unhealthy := false
+	err = call(e, func(cl *client.Client, out *[]monitoring.Status) error {
+		for _, m := range monitors {
+			m.Name, m.On = cmp.Or(m.Name, "test"), cmp.Or(c.On, m.On)
+			var list []monitoring.Status
+			if err := cl.Do(e.ctx, http.MethodPost, monitoring.TestPath, newKey(), m, &list); err != nil {
+				return err
+			}
+			*out = append(*out, list...)
+		}
+		unhealthy = slices.ContainsFunc(*out, func(s monitoring.Status) bool { return s.Worst() != alert.OK })
+		return nil
+	}, printMonitorStatus)
+	if err == nil && unhealthy {
+		return futago.Errorf(futago.CodeConflict, "not every verdict is ok")
+	}
+	return err
+}

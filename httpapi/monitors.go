@@ -1,0 +1,44 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+type monitorBackend interface {
+	MonitorStatus(ctx context.Context, q monitoring.Query) (monitoring.Page, error)
+	TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monitoring.Status, error)
+}
+
+func (a *API) monitorOperations(api huma.API) {
+	tags := []string{"events"}
+	status := huma.Operation{
+		OperationID: "list-monitor-status", Path: monitoring.StatusPath, Tags: tags, Summary: "List the latest results of monitors",
+		Description: "The leader keeps them in memory; a standby asks it.",
+	}
+	errorsOf(&status, http.StatusNotFound)
+	read(a, api, status, futago.RoleViewer, func(ctx context.Context, q *monitoring.Query) (*body[monitoring.Page], error) {
+		b, err := optional[monitorBackend](a)
+		if err != nil {
+			return nil, err
+		}
+		page, err := b.MonitorStatus(ctx, *q)
+		return &body[monitoring.Page]{page}, err
+	})
+	change(a, api, huma.Operation{
+		OperationID: "test-monitor", Method: http.MethodPost, Path: monitoring.TestPath, Tags: tags, Summary: "Run a monitor once",
+		Description: "Nothing is stored and no alert is raised. A repeated request checks again.",
+	}, monitoring.Monitors.Write, func(ctx context.Context, _ Actor, in *body[monitoring.Monitor]) (*body[[]monitoring.Status], error) {
+		b, err := optional[monitorBackend](a)
+		if err != nil {
+			return nil, err
+		}
+		list, err := b.TestMonitor(ctx, in.Body)
+		return &body[[]monitoring.Status]{list}, err
+	})
+}

@@ -1,0 +1,53 @@
+package agents
+
+import (
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/capability"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
+)
+
+func init() { private.Provide(func(l *List) monitoring.Agents { return monitored{l} }) }
+
+// planner is implemented by a [Runs] that has monitors. It answers from memory.
+type planner interface {
+	PlanRevision(nodes []futago.FacilityID) (revision string, known bool)
+}
+
+// planTopics tells an agent that its monitoring plan is outdated. The caller holds mu.
+func (l *List) planTopics(s *session) []futago.Topic {
+	if p, ok := l.o.Runs.(planner); ok && s.monitors() {
+		if revision, known := p.PlanRevision(s.serves); known && revision != s.poll.Monitoring {
+			return []futago.Topic{{Number: "monitors " + revision, Monitors: true}}
+		}
+	}
+	return nil
+}
+
+func (s *session) monitors() bool { return slices.Contains(s.poll.Capabilities, capability.Monitors) }
+
+type monitored struct{ *List }
+
+func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if list := l.serving[node]; len(list) > 0 {
+		return monitoring.Presence{Connected: true, Capable: list[0].monitors(), Since: list[0].since, Polled: list[0].last}
+	}
+	return monitoring.Presence{Expected: !l.counted}
+}
+
+func (l monitored) Served(a futago.Agent) (current, former []futago.FacilityID, err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	s := l.all[a.ID]
+	switch {
+	case !l.leads:
+		return nil, nil, ErrNotLeading
+	case s == nil || s.missed:
+		return nil, nil, futago.Errorf(futago.CodeUnavailable, "this manager does not know the agent's nodes yet").WithAction("poll first, then retry")
+	}
+	return s.serves, slices.Concat(s.served, a.Facilities), nil
+}

@@ -1,0 +1,186 @@
+package monitors
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/repository"
+)
+
+const (
+	// maxInstances bounds the leader's memory whatever the scopes contain.
+	maxInstances = 250_000
+	// startPace is the time between the first checks of new instances.
+	startPace = time.Millisecond
+)
+
+// config is the monitoring configuration at one moment. It is immutable.
+type config struct {
+	stamp     task.ConfigStamp
+	nodes     *repository.Index
+	monitors  map[string]*definition
+	calendars map[string]*calendar.Calendar
+	stored    []futago.Calendar
+	instances []*instance // sorted by target
+	plans     map[futago.FacilityID]nodePlan
+	omitted   int // instances over the limit
+}
+
+// definition is a monitor with its secrets opened.
+type definition struct {
+	*monitoring.Policy
+	revision string
+	err      error // why it cannot run
+}
+
+var agentConnection = &definition{Policy: monitoring.NewPolicy(&monitoring.Monitor{
+	Name: monitoring.AgentConnection, Every: futago.Duration(5 * time.Second), Check: monitoring.Check{Agent: &monitoring.NoOptions{}},
+})}
+
+type target struct {
+	monitor string
+	node    futago.FacilityID
+}
+
+func (t target) String() string { return t.monitor + "/" + string(t.node) }
+
+func (t target) subject(key string) alert.Subject {
+	return alert.Subject{Source: alert.FromMonitor, Name: t.monitor, Node: string(t.node), Key: key}
+}
+
+func (t target) compare(other target) int {
+	return cmp.Or(cmp.Compare(t.monitor, other.monitor), cmp.Compare(t.node, other.node))
+}
+
+func (c *config) find(t target) *instance {
+	if i, found := slices.BinarySearchFunc(c.instances, t, (*instance).compare); found {
+		return c.instances[i]
+	}
+	return nil
+}
+
+func (c *config) operates(name string, at time.Time) bool {
+	return c.calendars[name] == nil || c.calendars[name].Operates(at)
+}
+
+func (e *Engine) load(ctx context.Context, replica *task.Replica, old *config) (*config, error) {
+	c := &config{stamp: replica.ConfigStamp(), monitors: map[string]*definition{}}
+	docs, err := replica.Records().Scan(ctx, monitoring.Monitors.Class, record.Range{})
+	var errs [3]error
+	c.nodes, errs[0] = replica.Repository(ctx)
+	c.stored, errs[1] = replica.Store.Calendars(ctx)
+	c.calendars, errs[2] = calendar.Compile(c.stored)
+	if err := errors.Join(append(errs[:], err)...); err != nil {
+		return nil, err
+	}
+	list := make([]*definition, len(docs))
+	for i, doc := range docs {
+		d, revision := old.monitors[doc.Name], resource.Revision(doc.Value)
+		if d == nil || d.revision != revision {
+			var m monitoring.Monitor
+			if err := json.Unmarshal(doc.Value, &m); err != nil {
+				return nil, fmt.Errorf("monitor %q: %w", doc.Name, err)
+			}
+			d = &definition{monitoring.NewPolicy(&m), revision, resource.Open(&m, e.o.Keys)}
+		}
+		list[i], c.monitors[doc.Name] = d, d
+	}
+	c.expand(list, old)
+	c.planAgents()
+	return c, nil
+}
+
+// expand lists an instance for each monitor and node, reusing those that have not changed.
+func (c *config) expand(monitors []*definition, old *config) {
+	needsAgent, hasAgentMonitor, unchanged := map[*futago.Node]bool{}, map[*futago.Node]bool{}, map[*futago.Node]bool{}
+	for _, n := range c.nodes.Members(futago.ScopeAll) {
+		before, _ := old.nodes.Node(n.ID)
+		unchanged[n] = c.nodes == old.nodes || reflect.DeepEqual(n, &before) && slices.Equal(c.nodes.ScopesOf(n.ID), old.nodes.ScopesOf(n.ID))
+	}
+	add := func(d *definition, p *monitoring.Policy, n *futago.Node) {
+		in := old.find(target{d.Name, n.ID})
+		if in == nil || in.definition != d || !unchanged[n] {
+			in = newInstance(d, p, n)
+		}
+		c.instances = append(c.instances, in)
+	}
+	for _, d := range monitors {
+		if d.Disabled {
+			continue
+		}
+		for _, n := range c.nodes.Members(d.On) {
+			if len(c.instances) >= maxInstances {
+				c.omitted++
+			} else if p, enabled := d.ForNode(c.nodes, n.ID); enabled && !n.Unmanaged {
+				add(d, p, n)
+				needsAgent[n], hasAgentMonitor[n] = needsAgent[n] || d.Kind.OnAgent, hasAgentMonitor[n] || d.Agent != nil
+			}
+		}
+	}
+	for n, needed := range needsAgent {
+		if needed && !hasAgentMonitor[n] {
+			add(agentConnection, agentConnection.Policy, n)
+		}
+	}
+	slices.SortFunc(c.instances, func(a, b *instance) int { return a.compare(b.target) })
+}
+
+// reload applies the stored configuration. A changed instance keeps its state.
+func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
+	old := e.config.Load()
+	first := old == nil
+	if first {
+		old = &config{nodes: repository.New(nil, nil)}
+	}
+	c, err := e.load(ctx, replica, old)
+	if err == nil && first {
+		err = e.restore(ctx, replica.Records(), c)
+	}
+	if err != nil {
+		return err
+	}
+	added := slices.DeleteFunc(slices.Clone(c.instances), func(in *instance) bool { return old.find(in.target) == in })
+	replaced := slices.DeleteFunc(slices.Clone(old.instances), func(in *instance) bool { return c.find(in.target) == in })
+	e.mu.Lock()
+	for _, in := range replaced {
+		in.stop()
+		if next := c.find(in.target); next != nil {
+			next.state, next.at, next.ports = in.state, in.at, in.ports
+		} else {
+			e.retire(in)
+		}
+	}
+	if first || c.omitted != old.omitted {
+		e.signals = append(e.signals, c.limitSignal())
+	}
+	e.config.Store(c)
+	e.mu.Unlock()
+	for _, in := range added {
+		e.start(ctx, in, time.Duration(len(added))*startPace)
+	}
+	if nodes := c.replanned(old); len(nodes) > 0 {
+		e.o.Agents.News(nodes...)
+	}
+	return nil
+}
+
+func (c *config) limitSignal() alert.Signal {
+	s := alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: "too-many-monitors"}, Priority: alert.OK, Message: "all monitors run"}
+	if c.omitted > 0 {
+		s.Priority, s.Message = alert.Critical, fmt.Sprintf("%d pairs of monitor and node are not checked; the limit is %d", c.omitted, maxInstances)
+	}
+	return s
+}

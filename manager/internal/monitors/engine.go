@@ -1,0 +1,131 @@
+// Package monitors runs monitors on the leader. It schedules the leader's own checks, gives
+// agents theirs, evaluates all results, and signals changes to the alert engine.
+package monitors
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+const (
+	configInterval = 100 * time.Millisecond
+	sweepInterval  = 2 * time.Second
+)
+
+// Options connect an engine to its manager.
+type Options struct {
+	Keys    resource.Keys
+	Alerts  alert.Sink
+	Agents  monitoring.Agents
+	Metrics *Metrics
+	// Samples, if set, receives every numeric result. It must not block.
+	Samples func(monitoring.Sample)
+}
+
+// Engine belongs to one leadership term.
+type Engine struct {
+	env task.Env
+	o   Options
+	// term ends with the leadership. Commits use it, so that no request abandons one.
+	term     context.Context
+	config   atomic.Pointer[config]
+	wake     chan struct{}
+	inFlight atomic.Int64
+	requests requests
+
+	committing sync.Mutex // orders commits; taken before mu
+
+	mu        sync.Mutex // guards the rest, and the mutable fields of instances
+	signals   []alert.Signal
+	writes    []record.Doc
+	reporting map[string]bool // agents with a report in progress
+}
+
+// New creates the engine of a leadership term.
+func New(term context.Context, env task.Env, o Options) *Engine {
+	return &Engine{env: env, o: o, term: term, wake: make(chan struct{}, 1), reporting: map[string]bool{}}
+}
+
+// Run works until ctx is done.
+func (e *Engine) Run(ctx context.Context) {
+	e.env.Loop(ctx, "monitors", e.serve)
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if c := e.config.Load(); c != nil {
+		for _, in := range c.instances {
+			in.stop()
+		}
+	}
+}
+
+func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
+	if !replica.AwaitRecords(ctx) {
+		return nil
+	}
+	if err := replica.Raft.VerifyRead(ctx); err != nil {
+		return err
+	}
+	tick := time.NewTicker(configInterval)
+	defer tick.Stop()
+	for nextSweep := time.Now(); ; {
+		if c := e.config.Load(); c == nil || c.stamp != replica.ConfigStamp() {
+			if err := e.reload(ctx, replica); err != nil {
+				return err
+			}
+		}
+		if start := time.Now(); start.After(nextSweep) {
+			if err := e.sweep(ctx, replica.Records()); err != nil {
+				return err
+			}
+			nextSweep = start.Add(min(max(sweepInterval, 100*time.Since(start)), time.Minute/2))
+		}
+		if err := e.flush(); err != nil {
+			return err
+		}
+		select {
+		case <-tick.C:
+		case <-e.wake:
+		case <-replica.Closed:
+			return nil
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// current waits briefly until the engine has loaded the configuration as it is now.
+func (e *Engine) current(ctx context.Context) (*config, error) {
+	replica, err := e.env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	for {
+		c := e.config.Load()
+		switch {
+		case e.term.Err() != nil || c == nil && ctx.Err() != nil:
+			return nil, futago.Errorf(futago.CodeUnavailable, "monitors are not running on this manager").WithAction("try again; see futago status")
+		case c != nil && (c.stamp == replica.ConfigStamp() || ctx.Err() != nil):
+			return c, nil
+		}
+		e.notify()
+		task.Sleep(ctx, task.MinWait)
+	}
+}
+
+func (e *Engine) notify() {
+	select {
+	case e.wake <- struct{}{}:
+	default:
+	}
+}

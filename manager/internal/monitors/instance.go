@@ -1,0 +1,116 @@
+package monitors
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/manager/internal/monitors/checks"
+)
+
+// maxInFlight bounds sockets and memory. Targets that timed out last time get only half,
+// so that they cannot crowd out the others.
+const maxInFlight = 10_000
+
+// instance is one monitor on one node.
+type instance struct {
+	target
+	definition *definition
+	policy     *monitoring.Policy
+	host       *futago.Node
+	assignment *monitoring.Assignment // nil if the leader checks
+	schedule   *monitoring.Schedule   // belongs to Engine.Run
+
+	// These belong to the schedule.
+	check   monitoring.Checker
+	hanging bool
+
+	// Engine.mu guards these.
+	state     monitoring.State
+	at        time.Time // of the latest result
+	awaited   time.Time // since when an agent's next result is awaited
+	suspected time.Time // since when the agent has polled without sending it
+	ports     []string  // as stored in usedPorts
+	stopped   bool
+}
+
+func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance {
+	in := &instance{target: target{d.Name, n.ID}, definition: d, policy: p, host: n, awaited: time.Now()}
+	if d.Kind.OnAgent && d.err == nil {
+		if check, err := d.For(n); err == nil { // otherwise the leader reports the error
+			in.assignment = &monitoring.Assignment{
+				Monitor: d.Name, Node: n.ID, Every: futago.Duration(d.Interval()), Timeout: futago.Duration(d.TimeLimit()),
+				Calendar: d.Calendar, Check: check, Revision: digest(check),
+			}
+		}
+	}
+	return in
+}
+
+func (in *instance) stop() {
+	if in.stopped = true; in.schedule != nil {
+		in.schedule.Stop()
+	}
+}
+
+func (e *Engine) start(ctx context.Context, in *instance, within time.Duration) {
+	if in.assignment == nil {
+		in.schedule = monitoring.NewSchedule(in.String(), in.policy.Interval(), within, func(due time.Time) { e.check(ctx, in, due) })
+	}
+}
+
+func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
+	running := e.inFlight.Add(1)
+	defer e.inFlight.Add(-1)
+	switch {
+	case !e.config.Load().operates(in.policy.Calendar, due):
+		return
+	case in.hanging && running > maxInFlight/2:
+		e.o.Metrics.skipped.Inc()
+		return
+	case running > maxInFlight:
+		e.o.Metrics.skipped.Inc()
+		e.observe(in, due, monitoring.Unknown(fmt.Sprintf("the check was skipped because %d others are in flight", maxInFlight)))
+		return
+	case in.check == nil:
+		in.check = e.checker(in)
+	}
+	start := time.Now()
+	e.o.Metrics.lateness.Observe(start.Sub(due).Seconds())
+	result := in.check.Run(ctx, in.policy.TimeLimit())
+	in.hanging = time.Since(start) >= in.policy.TimeLimit()
+	if ctx.Err() == nil {
+		e.observe(in, due, result)
+	}
+}
+
+func (e *Engine) checker(in *instance) monitoring.Checker {
+	check, err := in.definition.For(in.host)
+	if err := cmp.Or(in.definition.err, err); err != nil {
+		return monitoring.Constant(err)
+	}
+	if check.Agent != nil {
+		return e.agentChecker(in.node)
+	}
+	return checks.New(&check, in.host, e.o.Keys)
+}
+
+func (e *Engine) agentChecker(node futago.FacilityID) monitoring.Checker {
+	seen := false
+	return func(context.Context) monitoring.Result {
+		p := e.o.Agents.Presence(node)
+		seen = seen || p.Connected
+		switch {
+		case p.Connected && !p.Capable && len(e.config.Load().plans[node].assignments) > 0:
+			return monitoring.Unknown("the agent is too old to run monitors; upgrade it")
+		case p.Connected:
+			return monitoring.Result{monitoring.Item{Message: "the agent is connected"}.With("connected", 1)}
+		case p.Expected && !seen:
+			return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for the agent to connect to this leader"}}
+		}
+		return monitoring.Result{monitoring.Item{Outcome: monitoring.Failed, Message: "no agent is connected; see futago agents"}.With("connected", 0)}
+	}
+}

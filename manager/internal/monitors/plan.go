@@ -1,0 +1,90 @@
+package monitors
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+)
+
+// nodePlan is what a node's agent checks.
+type nodePlan struct {
+	assignments []*monitoring.Assignment
+	revision    string
+}
+
+func digest[T any](v T) string {
+	doc, _ := json.Marshal(v) // configuration was decoded from JSON
+	return resource.Revision(doc)
+}
+
+func (c *config) planAgents() {
+	c.plans = map[futago.FacilityID]nodePlan{}
+	calendars := digest(c.stored)
+	for _, in := range c.instances {
+		if a := in.assignment; a != nil {
+			p := c.plans[in.node]
+			inputs := p.revision + in.String() + in.definition.revision + a.Revision
+			if a.Calendar != "" {
+				inputs += calendars
+			}
+			c.plans[in.node] = nodePlan{append(p.assignments, a), resource.Revision([]byte(inputs))}
+		}
+	}
+}
+
+// replanned returns the nodes whose plans differ from those in an earlier configuration.
+func (c *config) replanned(old *config) (nodes []futago.FacilityID) {
+	for _, id := range c.nodes.Nodes(futago.ScopeAll) {
+		if c.plans[id].revision != old.plans[id].revision {
+			nodes = append(nodes, id)
+		}
+	}
+	return nodes
+}
+
+func (c *config) planRevision(nodes []futago.FacilityID, requests []monitoring.Assignment) string {
+	var inputs []byte
+	for _, n := range nodes {
+		inputs = append(inputs, c.plans[n].revision...)
+	}
+	for _, a := range requests {
+		inputs = append(inputs, a.Request...)
+	}
+	if len(inputs) == 0 {
+		return ""
+	}
+	return resource.Revision(inputs)
+}
+
+// PlanRevision identifies the plan of an agent's nodes. It is the same on either manager.
+// The list of agents calls it under its lock.
+func (e *Engine) PlanRevision(nodes []futago.FacilityID) (revision string, known bool) {
+	if c := e.config.Load(); c != nil {
+		return c.planRevision(nodes, e.requests.of(nodes)), true
+	}
+	return "", false
+}
+
+// Plan returns what an agent must check.
+func (e *Engine) Plan(ctx context.Context, a futago.Agent) (monitoring.Plan, error) {
+	c, err := e.current(ctx)
+	if err != nil {
+		return monitoring.Plan{}, err
+	}
+	nodes, _, err := e.o.Agents.Served(a)
+	requests := e.requests.of(nodes)
+	plan := monitoring.Plan{Revision: c.planRevision(nodes, requests), Assignments: requests}
+	for _, n := range nodes {
+		for _, a := range c.plans[n].assignments {
+			plan.Assignments = append(plan.Assignments, *a)
+		}
+	}
+	if slices.ContainsFunc(plan.Assignments, func(a monitoring.Assignment) bool { return a.Calendar != "" }) {
+		plan.Calendars = c.stored
+	}
+	return plan, err
+}

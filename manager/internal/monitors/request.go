@@ -1,0 +1,121 @@
+package monitors
+
+import (
+	"context"
+	"crypto/rand"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+const (
+	maxTestNodes = 100
+	// A test must end within the client's and the API's request timeouts.
+	testCheckLimit = 10 * time.Second
+	testLimit      = 13 * time.Second
+)
+
+// requests are the checks that tests and jobs are awaiting from agents.
+type requests struct {
+	mu     sync.Mutex
+	byNode map[futago.FacilityID][]*request
+}
+
+type request struct {
+	monitoring.Assignment
+	reply chan monitoring.Result
+}
+
+func (q *requests) add(r *request) (remove func()) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.byNode == nil {
+		q.byNode = map[futago.FacilityID][]*request{}
+	}
+	q.byNode[r.Node] = append(q.byNode[r.Node], r)
+	return func() {
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		q.byNode[r.Node] = slices.DeleteFunc(q.byNode[r.Node], func(other *request) bool { return other == r })
+	}
+}
+
+func (q *requests) of(nodes []futago.FacilityID) (list []monitoring.Assignment) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, n := range nodes {
+		for _, r := range q.byNode[n] {
+			list = append(list, r.Assignment)
+		}
+	}
+	return list
+}
+
+func (q *requests) answer(entry *monitoring.Entry) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, r := range q.byNode[entry.Node] {
+		if r.Request == entry.Request && len(r.reply) == 0 {
+			r.reply <- entry.Result.Bounded()
+		}
+	}
+}
+
+// once runs a monitor on one node now. It changes no state and raises no alert.
+func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.Node) monitoring.Status {
+	policy, _ := d.ForNode(c.nodes, n.ID)
+	in, status := newInstance(d, policy, n), monitoring.Status{Monitor: d.Name, Node: n.ID, At: e.env.Now().UTC()}
+	switch {
+	case n.Unmanaged:
+		status.Items = policy.Judge(monitoring.Unknown("the node is unmanaged"))
+	case in.assignment != nil:
+		status.Items = policy.Judge(e.ask(ctx, *in.assignment))
+	default:
+		status.Items = policy.Judge(e.checker(in).RunOnce(ctx, d.TimeLimit()))
+	}
+	return status
+}
+
+func (e *Engine) ask(ctx context.Context, a monitoring.Assignment) monitoring.Result {
+	switch p := e.o.Agents.Presence(a.Node); {
+	case !p.Connected && !p.Expected:
+		return monitoring.Unknown("no agent is connected; see futago agents")
+	case p.Connected && !p.Capable:
+		return monitoring.Unknown("the agent is too old to run monitors; upgrade it")
+	}
+	a.Request, a.Calendar = rand.Text(), ""
+	r := &request{a, make(chan monitoring.Result, 1)}
+	defer e.requests.add(r)()
+	e.o.Agents.News(a.Node)
+	select {
+	case result := <-r.reply:
+		return result
+	case <-ctx.Done():
+		return monitoring.Unknown("the agent did not reply in time; see futago agents")
+	}
+}
+
+// Test runs a valid monitor, with its secrets in plain text, on each of its nodes.
+func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.Status, error) {
+	ctx, cancel := context.WithTimeout(ctx, testLimit)
+	defer cancel()
+	c, err := e.current(ctx)
+	if err != nil {
+		return nil, err
+	}
+	nodes := c.nodes.Members(m.On)
+	if len(nodes) == 0 || len(nodes) > maxTestNodes {
+		return nil, futago.Errorf(futago.CodeInvalid, "on: %s has %d nodes; a test needs 1 to %d", m.On, len(nodes), maxTestNodes).WithAction("name a node with --on")
+	}
+	m.Timeout = futago.Duration(min(m.TimeLimit(), testCheckLimit))
+	d, list := &definition{Policy: monitoring.NewPolicy(m)}, make([]monitoring.Status, len(nodes))
+	var running sync.WaitGroup
+	for i, n := range nodes {
+		running.Go(func() { list[i] = e.once(ctx, c, d, n) })
+	}
+	running.Wait()
+	return list, nil
+}

@@ -1,0 +1,186 @@
+package monitors
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/record"
+)
+
+const (
+	// maxQueued is how many changes may wait for the log before results are not evaluated.
+	maxQueued = 2 * alert.MaxLive
+	// staleMargin is added to two intervals and the timeout before a result is overdue.
+	staleMargin = 30 * time.Second
+	// usedPorts is the stored class of the SNMP interfaces that have been up, by target.
+	usedPorts = "monitor ports"
+
+	retired = "the monitor no longer runs on this node"
+)
+
+// observe evaluates a result. Every scheduled result, the leader's or an agent's, passes here.
+func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (changed bool) {
+	r = in.policy.Select(r)
+	e.o.Metrics.results.Inc()
+	if e.o.Samples != nil {
+		for _, item := range r {
+			for _, v := range item.Values {
+				e.o.Samples(monitoring.Sample{Monitor: in.monitor, Node: in.node, Key: item.Key, Value: v, At: at})
+			}
+		}
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if in.stopped && in.assignment != nil { // replaced during an agent's report
+		in = cmp.Or(e.config.Load().find(in.target), in)
+	}
+	if in.stopped || len(e.signals)+len(e.writes) >= maxQueued {
+		return false
+	}
+	in.at, in.awaited = at, time.Now()
+	changes := in.state.Observe(in.policy, r)
+	for _, v := range changes {
+		message := cmp.Or(v.Message, strings.TrimSuffix("healthy: "+v.Measurements(), ": "))
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: message})
+		e.notify()
+	}
+	if s := in.policy.SNMP; s != nil && s.Table == "interfaces" {
+		e.storePorts(in, in.state.Used())
+	}
+	return len(changes) > 0
+}
+
+func (e *Engine) storePorts(in *instance, ports []string) {
+	if slices.Equal(ports, in.ports) {
+		return
+	}
+	doc := record.Doc{Class: usedPorts, Name: in.String()}
+	if in.ports = ports; len(ports) > 0 {
+		doc.Value, _ = json.Marshal(ports) // strings always encode
+	}
+	e.writes = append(e.writes, doc)
+}
+
+// retire resolves the alerts of an instance that was removed. The caller holds mu.
+func (e *Engine) retire(in *instance) {
+	for _, v := range in.state.Observe(in.policy, nil) {
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: alert.OK, Message: retired})
+	}
+	e.storePorts(in, nil)
+}
+
+// flush commits the changes that are queued now. After an error they stay queued.
+func (e *Engine) flush() error {
+	e.committing.Lock()
+	defer e.committing.Unlock()
+	e.mu.Lock()
+	signals, writes := e.signals, e.writes
+	e.mu.Unlock()
+	for len(signals)+len(writes) > 0 {
+		n, m := min(len(signals), alert.MaxSignals), min(len(writes), 1)
+		if err := e.o.Alerts.Submit(e.term, alert.Input{Signals: signals[:n:n], Writes: writes[:m:m]}); err != nil {
+			return err
+		}
+		signals, writes = signals[n:], writes[m:]
+		e.mu.Lock()
+		e.signals, e.writes = e.signals[n:], e.writes[m:]
+		e.mu.Unlock()
+	}
+	return nil
+}
+
+// eachProblem visits the open alerts of monitors, except flapping ones that are healthy now.
+func eachProblem(ctx context.Context, r record.Reader, visit func(target, *alert.Alert)) error {
+	for page := (record.Range{Limit: 500}); ; {
+		alerts, err := alert.Live.Scan(ctx, r, page)
+		for i := range alerts {
+			a := &alerts[i]
+			if page.After = alert.DocName(a.ID); a.Source == alert.FromMonitor && a.Open() && a.ExpiresAt.IsZero() {
+				visit(target{a.Name, futago.FacilityID(a.Node)}, a)
+			}
+		}
+		if err != nil || len(alerts) < page.Limit {
+			return err
+		}
+	}
+}
+
+// restore continues from what earlier leaders stored. No check is running yet.
+func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	docs, err := r.Scan(ctx, usedPorts, record.Range{})
+	for _, d := range docs {
+		monitor, node, _ := strings.Cut(d.Name, "/")
+		if in := c.find(target{monitor, futago.FacilityID(node)}); in != nil && json.Unmarshal(d.Value, &in.ports) == nil {
+			in.state.SetUsed(in.ports)
+		} else {
+			e.writes = append(e.writes, record.Doc{Class: usedPorts, Name: d.Name})
+		}
+	}
+	return cmp.Or(err, eachProblem(ctx, r, func(t target, a *alert.Alert) {
+		if in := c.find(t); in != nil {
+			in.state.Adopt(in.policy, a)
+		} else {
+			e.signals = append(e.signals, alert.Signal{Subject: a.Subject, Priority: alert.OK, Message: retired})
+		}
+	}))
+}
+
+// sweep finds problems whose alerts an operator has resolved, and overdue results.
+func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
+	c, open := e.config.Load(), map[alert.Subject]bool{}
+	if len(c.instances) == 0 {
+		return nil
+	}
+	e.committing.Lock()
+	defer e.committing.Unlock()
+	if err := eachProblem(ctx, r, func(_ target, a *alert.Alert) { open[a.Subject] = true }); err != nil {
+		return err
+	}
+	var overdue []*instance
+	now := time.Now()
+	e.mu.Lock()
+	for _, s := range e.signals {
+		open[s.Subject] = true
+	}
+	for _, in := range c.instances {
+		in.state.Reconcile(func(key string) bool { return open[in.subject(key)] })
+		if in.assignment != nil && e.overdue(c, in, now) {
+			overdue = append(overdue, in)
+		}
+	}
+	e.mu.Unlock()
+	for _, in := range overdue {
+		e.observe(in, now, monitoring.Unknown("the agent is connected, but sends no results for this monitor; see its log"))
+	}
+	return nil
+}
+
+// overdue needs a poll from after the deadline. A lost agent is therefore one alert, that of
+// its connection, however long the leader takes to miss it.
+func (e *Engine) overdue(c *config, in *instance, now time.Time) bool {
+	if !c.operates(in.policy.Calendar, now) {
+		in.awaited = now
+	}
+	patience := 2*in.policy.Interval() + in.policy.TimeLimit() + staleMargin
+	if now.Sub(in.awaited) < patience {
+		return false
+	}
+	p := e.o.Agents.Presence(in.node)
+	if !p.Capable || p.Polled.Sub(in.awaited) < patience {
+		return false
+	}
+	// The first poll after an outage precedes the results that waited in the outbox.
+	if in.suspected.Before(in.awaited) || in.suspected.Before(p.Since) {
+		in.suspected = now
+	}
+	return p.Polled.Sub(in.suspected) > staleMargin
+}

@@ -1,0 +1,58 @@
+package monitors
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// maxPageItems ends a page early if its monitors have discovered many items.
+const maxPageItems = 5000
+
+// Status returns the latest results.
+func (e *Engine) Status(ctx context.Context, q monitoring.Query) (monitoring.Page, error) {
+	page := monitoring.Page{Statuses: []monitoring.Status{}}
+	c, err := e.current(ctx)
+	if err != nil {
+		return page, err
+	}
+	nodes := c.nodes.Nodes(futago.FacilityID(q.On))
+	if _, scope := c.nodes.Scope(futago.FacilityID(q.On)); q.On != "" && !scope && len(nodes) == 0 {
+		return page, futago.Errorf(futago.CodeNotFound, "node or scope %q does not exist", q.On)
+	}
+	if q.Monitor != "" && q.Monitor != monitoring.AgentConnection && c.monitors[q.Monitor] == nil {
+		return page, futago.Errorf(futago.CodeNotFound, "monitor %q does not exist", q.Monitor)
+	}
+	monitor, node, _ := strings.Cut(q.After, "/")
+	last, items := target{monitor, futago.FacilityID(node)}, 0
+	from, _ := slices.BinarySearchFunc(c.instances, last, (*instance).compare)
+	for _, in := range c.instances[from:] {
+		if _, within := slices.BinarySearch(nodes, in.node); in.target == last || q.On != "" && !within || q.Monitor != "" && in.monitor != q.Monitor {
+			continue
+		}
+		if len(page.Statuses) >= q.Limit || items >= maxPageItems {
+			page.Next = last.String()
+			break
+		}
+		s := e.status(in)
+		page.Statuses, last, items = append(page.Statuses, s), in.target, items+len(s.Items)
+	}
+	return page, nil
+}
+
+func (e *Engine) status(in *instance) monitoring.Status {
+	e.mu.Lock()
+	s := monitoring.Status{Monitor: in.monitor, Node: in.node, At: in.at.UTC(), Items: in.state.Verdicts()}
+	e.mu.Unlock()
+	switch {
+	case in.assignment != nil && !e.o.Agents.Presence(in.node).Connected:
+		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "no agent is connected"}}
+	case s.At.IsZero() && s.Worst() == alert.OK:
+		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "not checked yet"}}
+	}
+	return s
+}
