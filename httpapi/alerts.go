@@ -14,6 +14,7 @@ type alertBackend interface {
 	Alerts(ctx context.Context, q alert.Query) (alert.Page, error)
 	Alert(ctx context.Context, id uint64) (alert.Alert, error)
 	OperateAlerts(ctx context.Context, a Actor, op alert.Operation) error
+	TestChannel(ctx context.Context, name string) error
 }
 
 func (a *API) alertOperations(api huma.API) {
@@ -55,6 +56,16 @@ func (a *API) alertOperations(api huma.API) {
 		}
 		v, err := b.Alert(ctx, in.ID)
 		return &body[alert.Alert]{v}, err
+	})
+	change(a, api, huma.Operation{
+		OperationID: "test-channel", Method: http.MethodPost, Path: "/api/v1/channels/{name}/test", Tags: tags, Summary: "Send a test message",
+		Description: "Every request sends one. A failed delivery is a 409 with the cause.",
+	}, futago.RoleOperator, func(ctx context.Context, _ Actor, in *Named) (*nothing, error) {
+		b, err := optional[alertBackend](a)
+		if err != nil {
+			return nil, err
+		}
+		return nil, b.TestChannel(ctx, in.Name)
 	})
 	change(a, api, huma.Operation{
 		OperationID: "operate-alerts", Method: http.MethodPost, Path: path + "/operations", Tags: tags, Summary: "Acknowledge, comment on, silence or resolve alerts",

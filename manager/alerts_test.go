@@ -54,6 +54,15 @@ func TestAlerts_Jobs(t *testing.T) {
 	at := s.leader(futago.MemberA)
 	await := s.routeAll(at)
 	s.set(at, "{id: nightly, jobs: [{id: ask, approval: {question: 'Run?'}, deadlines: [{must: end, running: 1s}]}]}")
+	s.set(at, "{id: repair, jobs: [{id: ask, approval: {question: 'Repair?'}}]}")
+	s.rest(at, 200, "PUT", "/channels/repair", `{"name":"repair","job":{"unit":"repair"}}`)
+	s.rest(at, 200, "PUT", "/routes/repair", `{"name":"repair","alerts":["job-failed"],"channels":["repair"],"group_wait":"0s"}`)
+	s.rest(at, 409, "DELETE", "/jobs/repair", "")
+	s.rest(at, 204, "POST", "/channels/ops/test", "")
+	await("test", alert.Warning)
+	if list, _ := s.rest(at, 200, "GET", "/channels", ""); !strings.Contains(list, `"url":"********"`) {
+		t.Errorf("the URL is not masked: %s", list)
+	}
 	start := httpapi.NewSession{Unit: "nightly"}
 	session := s.startSession(at, start)
 	await("job-late", alert.Warning)
@@ -83,6 +92,9 @@ func TestAlerts_Jobs(t *testing.T) {
 	}
 	s.rest(at, 204, "POST", "/sessions/"+s.startSession(at, start)+"/operate", `{"job":"ask","verb":"approve"}`)
 	await("job-failed", alert.OK)
+	if keys, err := s.startedBy(at, "channel repair", "key"); err != nil || !slices.Equal(keys, []string{"nightly"}) {
+		t.Errorf("the job channel started sessions for %q, %v", keys, err)
+	}
 }
 
 func TestAlerts_RedundancyAndQuorum(t *testing.T) {

@@ -22,10 +22,26 @@ const alertsPath = "/api/v1/alerts"
 // alertingCmds are the commands of alerts and notifications.
 type alertingCmds struct {
 	Alert      alertCmd                  `cmd:"" aliases:"alerts" help:"List, explain, acknowledge and silence alerts."`
-	Channel    kindCmd[notify.Channel]   `cmd:"" aliases:"channels" set:"kind=channel" help:"Where notifications are sent."`
+	Channel    channelCmd                `cmd:"" aliases:"channels" set:"kind=channel" help:"Where notifications are sent."`
 	Route      kindCmd[alert.Route]      `cmd:"" aliases:"routes" set:"kind=route" help:"Which alerts go to which channels."`
 	Silence    kindCmd[alert.Silence]    `cmd:"" aliases:"silences" set:"kind=silence" help:"Silences and maintenance windows."`
 	Dependency kindCmd[alert.Dependency] `cmd:"" aliases:"dependencies" set:"kind=dependency" help:"Which nodes are reached through which."`
+}
+
+type channelCmd struct {
+	kindCmd[notify.Channel]
+	Test channelTestCmd `cmd:"" help:"Send a test message now."`
+}
+
+type channelTestCmd struct {
+	Name string `arg:"" help:"Name of the channel."`
+}
+
+// Run sends the test message.
+func (c *channelTestCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, _ *struct{}) error {
+		return cl.Do(e.ctx, http.MethodPost, objectPath(notify.Channels.Info, c.Name)+"/test", "", nil, nil)
+	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "Channel "+c.Name+" took the test message.") })
 }
 
 type alertCmd struct {

@@ -3635,19 +3635,198 @@ components:
         - id
         - platform
       type: object
+    NotifyAlertmanager:
+      additionalProperties: false
+      properties:
+        headers:
+          additionalProperties:
+            description: Shown as ********; sent back like that, it stays as it is.
+            format: password
+            type: string
+          type: object
+        url:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+      required:
+        - url
+      type: object
     NotifyChannel:
       additionalProperties: false
       properties:
+        alertmanager:
+          $ref: "#/components/schemas/NotifyAlertmanager"
+        ca:
+          description: PEM certificates to trust besides the system's.
+          type: string
+        command:
+          $ref: "#/components/schemas/NotifyCommand"
+        description:
+          type: string
+        job:
+          $ref: "#/components/schemas/NotifyJob"
+        mail:
+          $ref: "#/components/schemas/NotifyMail"
         name:
+          type: string
+        subject:
+          description: Go template of the subject line.
+          type: string
+        syslog:
+          $ref: "#/components/schemas/NotifySyslog"
+        text:
+          description: Go template of the text.
+          type: string
+        timeout:
+          description: Of one attempt. Default 30s.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          patternDescription: a duration like 500ms, 30s or 10m
           type: string
         webhook:
           $ref: "#/components/schemas/NotifyWebhook"
       required:
         - name
       type: object
+    NotifyCommand:
+      additionalProperties: false
+      properties:
+        env:
+          additionalProperties:
+            description: Shown as ********; sent back like that, it stays as it is.
+            format: password
+            type: string
+          type: object
+        run:
+          type: string
+      required:
+        - run
+      type: object
+    NotifyJob:
+      additionalProperties: false
+      properties:
+        job:
+          description: Start only this part of the unit.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        on_recovery:
+          description: Also start it when an alert resolves.
+          type: boolean
+        unit:
+          description: Id of a job, or of a unit of jobs.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+      required:
+        - unit
+      type: object
+    NotifyMail:
+      additionalProperties: false
+      properties:
+        from:
+          type: string
+        oauth2:
+          $ref: "#/components/schemas/NotifyOAuth2"
+        password:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+        security:
+          description: "Default: tls on port 465, none on loopback, otherwise starttls."
+          enum:
+            - starttls
+            - tls
+            - none
+          type: string
+        servers:
+          description: host:port. The next one is tried when one fails.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        to:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        user:
+          type: string
+      required:
+        - servers
+        - from
+        - to
+      type: object
+    NotifyOAuth2:
+      additionalProperties: false
+      properties:
+        client_id:
+          type: string
+        client_secret:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+        refresh_token:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+        scopes:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        token_url:
+          type: string
+      required:
+        - token_url
+        - client_id
+      type: object
+    NotifySyslog:
+      additionalProperties: false
+      properties:
+        address:
+          description: host:port
+          type: string
+        facility:
+          description: 1 to 23. Default 16 (local0).
+          format: int64
+          type: integer
+        protocol:
+          description: Default udp.
+          enum:
+            - udp
+            - tcp
+            - tls
+          type: string
+      required:
+        - address
+      type: object
     NotifyWebhook:
       additionalProperties: false
       properties:
+        body:
+          description: A JSON document whose strings are Go templates.
+          type: string
+        headers:
+          additionalProperties:
+            description: Shown as ********; sent back like that, it stays as it is.
+            format: password
+            type: string
+          type: object
+        preset:
+          enum:
+            - slack
+            - teams
+            - pagerduty
+          type: string
+        routing_key:
+          description: PagerDuty's integration key.
+          format: password
+          type: string
         url:
           description: Shown as ********; sent back like that, it stays as it is.
           format: password
@@ -6593,7 +6772,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      description: Sets all of them or none. A standby refuses it (421). Needs the role admin.
       operationId: set-channels
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -6656,10 +6835,10 @@ paths:
       summary: Create or replace several channels
       tags:
         - settings
-      x-futago-role: operator
+      x-futago-role: admin
   /api/v1/channels/{name}:
     delete:
-      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      description: Refused while another object refers to it. A standby refuses it (421). Needs the role admin.
       operationId: delete-channel
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -6720,7 +6899,7 @@ paths:
       summary: Remove one channel
       tags:
         - settings
-      x-futago-role: operator
+      x-futago-role: admin
     get:
       description: As it was set, with secrets masked. Needs the role viewer.
       operationId: get-channel
@@ -6775,7 +6954,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: A channel is a destination of notifications. A standby refuses it (421). Needs the role operator.
+      description: A channel is a destination of notifications. A standby refuses it (421). Needs the role admin.
       operationId: put-channel
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -6857,6 +7036,55 @@ paths:
       summary: Create or replace one channel
       tags:
         - settings
+      x-futago-role: admin
+  /api/v1/channels/{name}/test:
+    post:
+      description: Every request sends one. A failed delivery is a 409 with the cause. A standby refuses it (421). Needs the role operator.
+      operationId: test-channel
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Send a test message
+      tags:
+        - events
       x-futago-role: operator
   /api/v1/dependencies:
     get:

@@ -163,6 +163,8 @@ type Attempt struct {
 	// Permanent says that the receiver will never take this message.
 	Permanent  bool
 	RetryAfter time.Duration
+	// Partial says that some recipients have the message, so it is not sent again.
+	Partial bool
 	// Removed says that the channel no longer exists.
 	Removed bool
 }
@@ -186,10 +188,10 @@ func (s *State) Record(now time.Time, r Attempt) {
 		s.signal(now, Signal{Subject: failingChannel(r.Channel), Priority: OK, Message: "the channel was removed"})
 	case !failed:
 		s.signal(now, Signal{Subject: failingChannel(r.Channel), Priority: OK, Message: "a message was delivered"})
-	case d.Attempts >= failingAfter:
+	case d.Attempts >= failingAfter || r.Partial:
 		s.signal(now, Signal{Subject: failingChannel(r.Channel), Priority: Critical, Message: "channel " + r.Channel + " cannot deliver: " + r.Error})
 	}
-	if hopeless := r.Permanent || now.Sub(d.At) > giveUpAfter; failed && (d.Attempts < failingAfter || !hopeless) {
+	if hopeless := r.Permanent || now.Sub(d.At) > giveUpAfter; failed && !r.Partial && (d.Attempts < failingAfter || !hopeless) {
 		backoff := min(time.Second<<min(d.Attempts-1, 10), maxBackoff)
 		d.RetryAt = now.Add(max(backoff, min(r.RetryAfter, time.Hour)))
 		put(s, Outbox, DocName(d.Number), *d)

@@ -129,8 +129,10 @@ func (s *State) signal(now time.Time, sig Signal) {
 		s.resolve(a, now, sig.Message)
 		return
 	case a == nil && len(s.live) >= capacity(sig.Source) && sig.Subject != overflow:
-		s.signal(now, Signal{Subject: overflow, Priority: Critical, Expire: time.Hour,
-			Message: fmt.Sprintf("%d alerts are open, so new ones are dropped; the last was %s", len(s.live), sig.Title())})
+		s.signal(now, Signal{
+			Subject: overflow, Priority: Critical, Expire: time.Hour,
+			Message: fmt.Sprintf("%d alerts are open, so new ones are dropped; the last was %s", len(s.live), sig.Title()),
+		})
 		return
 	case a == nil:
 		a = s.raise(now, sig.Subject)

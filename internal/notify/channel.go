@@ -3,8 +3,14 @@
 package notify
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
+	"fmt"
+	"sync"
 	"time"
 
 	"github.com/futago/futago"
@@ -12,24 +18,102 @@ import (
 	"github.com/futago/futago/internal/resource"
 )
 
-// Channel is a destination of notifications.
+// Channel is a destination of notifications. It has exactly one transport.
 type Channel struct {
-	Name    string   `json:"name"`
-	Webhook *Webhook `json:"webhook,omitempty"`
+	Name        string          `json:"name"`
+	Description string          `json:"description,omitempty"`
+	Subject     string          `json:"subject,omitempty" doc:"Go template of the subject line."`
+	Text        string          `json:"text,omitempty" doc:"Go template of the text."`
+	Timeout     futago.Duration `json:"timeout,omitempty" doc:"Of one attempt. Default 30s."`
+	CA          string          `json:"ca,omitempty" doc:"PEM certificates to trust besides the system's."`
+
+	Mail         *Mail         `json:"mail,omitempty"`
+	Webhook      *Webhook      `json:"webhook,omitempty"`
+	Alertmanager *Alertmanager `json:"alertmanager,omitempty"`
+	Syslog       *Syslog       `json:"syslog,omitempty"`
+	Command      *Command      `json:"command,omitempty"`
+	Job          *Job          `json:"job,omitempty"`
 }
 
-// Channels declares channels.
+type transport interface {
+	validate() error
+	send(ctx context.Context, s *Sender, l *letter) error
+}
+
+// transport returns the channel's transport and its field name, or nil unless there is exactly one.
+func (c *Channel) transport() (t transport, name string) {
+	for _, x := range []struct {
+		name string
+		set  bool
+		transport
+	}{
+		{"mail", c.Mail != nil, c.Mail},
+		{"webhook", c.Webhook != nil, c.Webhook},
+		{"alertmanager", c.Alertmanager != nil, c.Alertmanager},
+		{"syslog", c.Syslog != nil, c.Syslog},
+		{"command", c.Command != nil, c.Command},
+		{"job", c.Job != nil, c.Job},
+	} {
+		if x.set && t != nil {
+			return nil, ""
+		} else if x.set {
+			t, name = x.transport, x.name
+		}
+	}
+	return t, name
+}
+
+var errTransport = errors.New("a channel needs exactly one of mail, webhook, alertmanager, syslog, command and job")
+
+func (c *Channel) validate() error {
+	t, name := c.transport()
+	switch {
+	case t == nil:
+		return errTransport
+	case c.Timeout < 0 || c.Timeout.D() > 5*time.Minute:
+		return errors.New("timeout: must be between 0s and 5m")
+	case c.CA != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(c.CA)):
+		return errors.New("ca: contains no PEM certificate")
+	}
+	if err := t.validate(); err != nil {
+		return fmt.Errorf("%s.%w", name, err)
+	}
+	_, err := c.compose(sample(c.Name))
+	return err
+}
+
+// tlsConfig verifies a server. With an empty host, net/http fills it in.
+func (c *Channel) tlsConfig(host string) *tls.Config {
+	config := &tls.Config{ServerName: host, MinVersion: tls.VersionTLS12}
+	if c.CA != "" {
+		system, _ := x509.SystemCertPool()
+		config.RootCAs = cmp.Or(system, x509.NewCertPool())
+		config.RootCAs.AppendCertsFromPEM([]byte(c.CA))
+	}
+	return config
+}
+
+func (c *Channel) timeout() time.Duration { return cmp.Or(c.Timeout.D(), 30*time.Second) }
+
+// Channels declares channels. Only admins may change them, because a channel can run a
+// command on the managers.
 var Channels = &resource.Declaration[Channel]{
 	Info: resource.Info{
-		Name: "channel", Plural: "channels", Class: alert.ClassChannel, Write: futago.RoleOperator, Limit: 200,
+		Name: "channel", Plural: "channels", Class: alert.ClassChannel, Write: futago.RoleAdmin, Limit: 200,
 		Doc:     "A channel is a destination of notifications.",
-		Example: "name: ops\nwebhook: {url: \"https://hooks.example.com/futago\"}",
+		Example: "name: ops\nmail:\n  servers: [mail.example.com:587]\n  from: futago@example.com\n  to: [ops@example.com]",
 	},
-	Validate: func(c *Channel) error {
-		if c.Webhook == nil {
-			return errors.New("a channel needs a webhook")
+	Validate: (*Channel).validate,
+	References: func(c *Channel) []resource.Ref {
+		if c.Job == nil {
+			return nil
 		}
-		return nil
+		return []resource.Ref{{Field: "job.unit", Class: resource.ClassJobUnit, Name: string(c.Job.Unit)}}
+	},
+	Columns: []string{"type", "description"},
+	Row: func(c *Channel) []string {
+		_, name := c.transport()
+		return []string{name, c.Description}
 	},
 }
 
@@ -38,7 +122,9 @@ var Channels = &resource.Declaration[Channel]{
 type Failure struct {
 	Err error
 	// Permanent says that the receiver will never take this message.
-	Permanent  bool
+	Permanent bool
+	// Partial says that some recipients have it, so it must not be sent again.
+	Partial    bool
 	RetryAfter time.Duration
 }
 
@@ -46,12 +132,47 @@ func (f *Failure) Error() string { return f.Err.Error() }
 func (f *Failure) Unwrap() error { return f.Err }
 
 // Sender sends messages. It is safe for concurrent use.
-type Sender struct{}
+type Sender struct {
+	// StartJob starts a job session, at most once for each key.
+	StartJob func(ctx context.Context, key string, start futago.JobStart, trigger futago.JobTrigger) error
 
-// Send makes one attempt, within a timeout. The channel's secrets are open. The error's
-// text is shown to viewers, so it contains none of them.
+	mu     sync.Mutex
+	tokens map[string]cachedToken // by channel
+}
+
+// Send makes one attempt, within the channel's timeout. The channel's secrets are open.
+// The error's text is shown to viewers, so it contains none of them.
 func (s *Sender) Send(ctx context.Context, c *Channel, m alert.Message) error {
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+	t, _ := c.transport()
+	if t == nil {
+		return errTransport
+	}
+	l, err := c.compose(m)
+	if err != nil { // a faulty template must not cost the alert
+		l, _ = new(Channel).compose(m)
+		l.channel, l.Text = c, l.Text+"\nThe channel's template failed: "+err.Error()
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.timeout())
 	defer cancel()
-	return c.Webhook.send(ctx, m)
+	return t.send(ctx, s, l)
+}
+
+// Test sends a test message. Where that opens an incident, it also resolves it.
+func (s *Sender) Test(ctx context.Context, c *Channel) error {
+	m := sample(c.Name)
+	err := s.Send(ctx, c, m)
+	if err != nil || c.Alertmanager == nil && (c.Webhook == nil || c.Webhook.Preset != pagerDuty) {
+		return err
+	}
+	n := &m.Alerts[0]
+	m.ID, m.Status, n.Previous, n.Priority, n.Reason = m.ID+"-end", alert.Resolved, n.Priority, alert.OK, alert.Resolved
+	return s.Send(ctx, c, m)
+}
+
+func sample(channel string) alert.Message {
+	now := time.Now().UTC()
+	return alert.Message{ID: "test-" + rand.Text(), Status: alert.Firing, Channel: channel, At: now, Alerts: []alert.Notice{{
+		Subject: alert.Subject{Source: alert.FromSystem, Name: "test", Key: channel}, Priority: alert.Warning, Since: now, Reason: "new",
+		Message: "This is a test of the channel. Nothing is wrong.",
+	}}}
 }

@@ -1,39 +1,126 @@
 package notify
 
 import (
-	"bytes"
+	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
+	"regexp"
+	"strings"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/resource"
 )
 
-// Webhook posts the message as JSON.
+// Webhook posts JSON: the message itself, a preset, or a body of the user's.
 type Webhook struct {
-	URL resource.Secret `json:"url"`
+	Endpoint
+	Preset     string          `json:"preset,omitempty" enum:"slack,teams,pagerduty"`
+	RoutingKey resource.Secret `json:"routing_key,omitempty" doc:"PagerDuty's integration key."`
+	Body       string          `json:"body,omitempty" doc:"A JSON document whose strings are Go templates."`
 }
 
-func (w *Webhook) send(ctx context.Context, m alert.Message) error {
-	body, err := json.Marshal(m)
-	if err != nil {
-		return err
+const (
+	pagerDuty = "pagerduty"
+	// maxChatText stays below the size limits of Slack and Teams.
+	maxChatText = 4000
+
+	// A TextRun, unlike a TextBlock, is not parsed as Markdown.
+	teamsBody = `{"type":"message","attachments":[{"contentType":"application/vnd.microsoft.card.adaptive","contentUrl":null,"content":{
+		"$schema":"http://adaptivecards.io/schemas/adaptive-card.json","type":"AdaptiveCard","version":"1.2","body":[
+		{"type":"RichTextBlock","inlines":[{"type":"TextRun","weight":"Bolder","text":"{{.Subject}}"}]},
+		{"type":"RichTextBlock","inlines":[{"type":"TextRun","text":"{{.Text}}"}]}]}}]}`
+	slackBody = `{"text":"{{.Text}}","mrkdwn":false,"unfurl_links":false}`
+)
+
+func (w *Webhook) validate() error {
+	switch {
+	case (w.Preset == pagerDuty) != (w.RoutingKey != ""):
+		return errors.New("routing_key: is required with preset pagerduty, and only there")
+	case w.Body != "" && w.Preset != "":
+		return errors.New("body: cannot be combined with a preset")
+	case w.Body != "":
+		l, _ := new(Channel).compose(sample(""))
+		if _, err := l.renderJSON(w.Body); err != nil {
+			return fmt.Errorf("body: %w", err)
+		}
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, string(w.URL), bytes.NewReader(body))
-	if err != nil {
-		return errors.New("the URL is not valid")
+	return w.Endpoint.validate()
+}
+
+func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
+	body := w.Body
+	switch w.Preset {
+	case pagerDuty:
+		return w.page(ctx, l)
+	case "teams":
+		body, l.Text = teamsBody, cut(l.Text, maxChatText)
+	case "slack": // these characters would make links and mentions
+		body, l.Text = slackBody, strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace(cut(l.Subject+"\n"+l.Text, maxChatText))
 	}
-	req.Header.Set("Content-Type", "application/json")
-	res, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return errors.Unwrap(err) // the outer error quotes the URL
+	if body == "" {
+		return post(ctx, w.Endpoint, l, l.Message)
 	}
-	defer res.Body.Close()
-	if res.StatusCode/100 != 2 {
-		return fmt.Errorf("the receiver replied %s", res.Status)
+	doc, err := l.renderJSON(body)
+	if err != nil {
+		return &Failure{Err: err, Permanent: true}
+	}
+	return post(ctx, w.Endpoint, l, doc)
+}
+
+var jsonString = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+
+// renderJSON renders each string of a document and encodes the result, so that no event
+// text can change the document's structure.
+func (l *letter) renderJSON(doc string) (out json.RawMessage, _ error) {
+	at := func(offset int, err error) error {
+		return fmt.Errorf("line %d: %w", 1+strings.Count(doc[:offset], "\n"), err)
+	}
+	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal([]byte(doc), new(json.RawMessage))); ok {
+		return nil, at(int(syntax.Offset), syntax)
+	}
+	done := 0
+	for _, span := range jsonString.FindAllStringIndex(doc, -1) {
+		var text string
+		_ = json.Unmarshal([]byte(doc[span[0]:span[1]]), &text) // the document is valid
+		text, err := l.render("string", text)
+		if err == nil && len(out) > maxRendered {
+			err = errors.New("the result is larger than 1 MiB")
+		}
+		if err != nil {
+			return nil, at(span[0], err)
+		}
+		quoted, _ := json.Marshal(text)
+		out, done = append(append(out, doc[done:span[0]]...), quoted...), span[1]
+	}
+	return append(out, doc[done:]...), nil
+}
+
+// page sends one event of PagerDuty's Events API v2 for each alert. Its key makes a retry harmless.
+func (w *Webhook) page(ctx context.Context, l *letter) error {
+	type payload struct {
+		Summary  string       `json:"summary"`
+		Source   string       `json:"source"`
+		Severity string       `json:"severity"`
+		Details  alert.Notice `json:"custom_details"`
+	}
+	type event struct {
+		RoutingKey string   `json:"routing_key"`
+		Action     string   `json:"event_action"`
+		DedupKey   string   `json:"dedup_key"`
+		Payload    *payload `json:"payload,omitempty"`
+	}
+	for _, n := range l.Alerts {
+		e := event{string(w.RoutingKey), "resolve", fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", n.Subject))), nil}
+		if n.Priority != alert.OK {
+			severity := strings.Replace(string(n.Priority), string(alert.Unknown), "error", 1)
+			e.Action, e.Payload = "trigger", &payload{cut(n.Title()+": "+n.Message, 1024), cmp.Or(n.Node, "futago"), severity, n}
+		}
+		if err := post(ctx, w.Endpoint, l, e); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ type cursor struct {
 
 const (
 	classCursor record.Class[cursor] = "built-in alert cursor"
-	cursorName                       = "cursor"
+	cursorName  string               = "cursor"
 )
 
 // Builtin raises the alerts that need no set-up.

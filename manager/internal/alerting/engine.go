@@ -233,7 +233,7 @@ func (e *Engine) attempt(ctx context.Context, replica *task.Replica, channel []b
 	if err := e.courier.send(ctx, channel, d.Message); err != nil {
 		a.Error = err.Error()
 		if f, ok := errors.AsType[*notify.Failure](err); ok {
-			a.Permanent, a.RetryAfter = f.Permanent, f.RetryAfter
+			a.Permanent, a.Partial, a.RetryAfter = f.Permanent, f.Partial, f.RetryAfter
 		}
 	}
 	return a

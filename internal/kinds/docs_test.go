@@ -1,0 +1,45 @@
+package kinds_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/yamljson"
+)
+
+// examples validates a kind's help example, and the manual's blocks that begin with
+// "# futago KIND set".
+func examples[T any](t *testing.T, d *resource.Declaration[T]) {
+	pages, _ := filepath.Glob("../../docs/*.md")
+	text := d.Example
+	for _, page := range pages {
+		b, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range regexp.MustCompile("(?s)```yaml\n# futago "+d.Name+" set\n(.*?)```").FindAllSubmatch(b, -1) {
+			text += "\n---\n" + string(m[1])
+		}
+	}
+	list, err := yamljson.Read[T]([]byte(text))
+	if err != nil || len(list) < 2 {
+		t.Errorf("%s: %d examples, %v", d.Name, len(list), err)
+	}
+	for i := range list {
+		if err := d.Validate(&list[i]); err != nil {
+			t.Errorf("%s example %d: %v", d.Name, i, err)
+		}
+	}
+}
+
+func TestExamples(t *testing.T) {
+	examples(t, notify.Channels)
+	examples(t, alert.Routes)
+	examples(t, alert.Silences)
+	examples(t, alert.Dependencies)
+}

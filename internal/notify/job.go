@@ -1,0 +1,38 @@
+package notify
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+)
+
+// Job starts one job session for each alert. Its jobs see the alert as {{trigger.NAME}}.
+type Job struct {
+	Unit       futago.JobID `json:"unit"`
+	Job        futago.JobID `json:"job,omitempty" doc:"Start only this part of the unit."`
+	OnRecovery bool         `json:"on_recovery,omitempty" doc:"Also start it when an alert resolves."`
+}
+
+func (j *Job) validate() error {
+	if j.Unit == "" {
+		return errors.New("unit: is empty")
+	}
+	return nil
+}
+
+func (j *Job) send(ctx context.Context, s *Sender, l *letter) error {
+	for _, n := range l.Alerts {
+		if n.Priority == alert.OK && !j.OnRecovery {
+			continue
+		}
+		err := s.StartJob(ctx, fmt.Sprint(l.ID, "/", n.ID), futago.JobStart{Unit: j.Unit, Job: j.Job},
+			futago.JobTrigger{Kind: "event", By: "channel " + l.Channel, Values: l.values(n)})
+		if code := futago.CodeOf(err); err != nil {
+			return &Failure{Err: err, Permanent: code == futago.CodeInvalid || code == futago.CodeNotFound || code == futago.CodeConflict}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,76 @@
+package notify
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"strconv"
+
+	"github.com/futago/futago/internal/alert"
+)
+
+// Syslog sends one RFC 5424 message for each alert.
+type Syslog struct {
+	Address  string `json:"address" doc:"host:port"`
+	Protocol string `json:"protocol,omitempty" enum:"udp,tcp,tls" doc:"Default udp."`
+	Facility int    `json:"facility,omitempty" doc:"1 to 23. Default 16 (local0)."`
+}
+
+func (s *Syslog) validate() error {
+	if _, _, err := hostPort(s.Address); err != nil {
+		return fmt.Errorf("address: %w", err)
+	}
+	if s.Facility < 0 || s.Facility > 23 {
+		return errors.New("facility: must be between 1 and 23")
+	}
+	return nil
+}
+
+var syslogSeverity = map[alert.Priority]int{alert.Critical: 2, alert.Unknown: 3, alert.Warning: 4, alert.OK: 6}
+
+func (s *Syslog) send(ctx context.Context, _ *Sender, l *letter) error {
+	protocol := cmp.Or(s.Protocol, "udp")
+	conn, err := l.channel.dial(ctx, protocol, s.Address)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	host, _ := os.Hostname()
+	for _, n := range l.Alerts {
+		line := fmt.Sprintf("<%d>1 %s %s futago - %s - %s", cmp.Or(s.Facility, 16)*8+syslogSeverity[n.Priority],
+			l.At.Format("2006-01-02T15:04:05.000Z07:00"), cmp.Or(host, "-"), l.ID[:min(len(l.ID), 32)],
+			oneLine(fmt.Sprintf("%s: %s: %s", n.Priority, n.Title(), n.Message)))
+		if protocol != "udp" { // octet counting, RFC 6587
+			line = fmt.Sprint(len(line), " ", line)
+		}
+		if _, err := conn.Write([]byte(line)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func hostPort(address string) (host string, port int, err error) {
+	host, text, _ := net.SplitHostPort(address)
+	if port, _ = strconv.Atoi(text); host == "" || port < 1 || port > 65535 {
+		return "", 0, fmt.Errorf("%q is not a valid host:port", address)
+	}
+	return host, port, nil
+}
+
+// dial connects by udp, tcp or tls. The connection is closed when ctx is done.
+func (c *Channel) dial(ctx context.Context, protocol, address string) (conn net.Conn, err error) {
+	if protocol == "tls" {
+		conn, err = (&tls.Dialer{Config: c.tlsConfig("")}).DialContext(ctx, "tcp", address)
+	} else {
+		conn, err = new(net.Dialer).DialContext(ctx, protocol, address)
+	}
+	if err == nil {
+		context.AfterFunc(ctx, func() { _ = conn.Close() })
+	}
+	return conn, err
+}

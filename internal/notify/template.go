@@ -1,0 +1,115 @@
+package notify
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+	"text/template"
+	"text/template/parse"
+	"time"
+	"unicode"
+
+	"github.com/futago/futago/internal/alert"
+)
+
+const (
+	defaultSubject = `[{{upper .Alert.Priority}}] {{.Alert.Title}}{{with slice .Alerts 1}} and {{len .}} more{{end}}`
+	defaultText    = `{{range .Alerts}}{{upper .Priority}}: {{.Title}}{{if .Flapping}} (flapping){{end}}{{if .NoData}} (no data){{end}}
+{{.Message}}
+{{with .ID}}Alert {{.}}, {{end}}{{.Reason}}, since {{time .Since}}
+
+{{end}}`
+	maxRendered = 1 << 20
+	maxSubject  = 400
+)
+
+// letter is a message ready for a transport, and the data of templates.
+type letter struct {
+	alert.Message
+	// Alert is the worst of the message's alerts.
+	Alert         alert.Notice
+	Subject, Text string
+	channel       *Channel
+}
+
+func (c *Channel) compose(m alert.Message) (*letter, error) {
+	l := &letter{Message: m, Alert: m.Alerts[0], channel: c}
+	subject, err := l.render("subject", cmp.Or(c.Subject, defaultSubject))
+	if err != nil {
+		return nil, err
+	}
+	l.Subject = cut(oneLine(subject), maxSubject)
+	l.Text, err = l.render("text", cmp.Or(c.Text, defaultText))
+	return l, err
+}
+
+var templateFuncs = template.FuncMap{
+	"upper": func(p alert.Priority) string { return strings.ToUpper(string(p)) },
+	"time":  func(t time.Time) string { return t.Local().Format("2006-01-02 15:04:05 MST") },
+}
+
+func (l *letter) render(name, text string) (string, error) {
+	t, err := template.New(name).Funcs(templateFuncs).Parse(text)
+	if err != nil {
+		return "", err
+	}
+	if n := unbounded(t.Root, false); n != nil {
+		where, _ := t.ErrorContext(n)
+		return "", fmt.Errorf("template: %s: the only loop allowed is range .Alerts, not nested, and templates cannot call templates", where)
+	}
+	out := capped{room: maxRendered}
+	if err := t.Execute(&out, l); err != nil {
+		return "", err
+	}
+	if out.room < 0 {
+		return "", errors.New("template: " + name + ": the result is larger than 1 MiB")
+	}
+	return string(out.data), nil
+}
+
+// unbounded returns a node that could make a template run without end.
+func unbounded(list *parse.ListNode, inLoop bool) (found parse.Node) {
+	for i := 0; list != nil && found == nil && i < len(list.Nodes); i++ {
+		var branch parse.BranchNode
+		switch n := list.Nodes[i].(type) {
+		case *parse.TemplateNode:
+			return n
+		case *parse.IfNode:
+			branch = n.BranchNode
+		case *parse.WithNode:
+			branch = n.BranchNode
+		case *parse.RangeNode:
+			if branch = n.BranchNode; inLoop || len(n.Pipe.Cmds) != 1 || strings.TrimPrefix(n.Pipe.Cmds[0].String(), "$") != ".Alerts" {
+				return n
+			}
+		}
+		found = cmp.Or(unbounded(branch.List, inLoop || branch.NodeType == parse.NodeRange), unbounded(branch.ElseList, inLoop))
+	}
+	return found
+}
+
+// capped keeps the start of what is written to it. Its room is negative after an overflow.
+type capped struct {
+	data []byte
+	room int
+}
+
+func (c *capped) Write(p []byte) (int, error) {
+	c.data = append(c.data, p[:max(0, min(len(p), c.room))]...)
+	c.room -= len(p)
+	return len(p), nil
+}
+
+// oneLine replaces line breaks and other control characters with spaces.
+func oneLine(s string) string {
+	return strings.Join(strings.FieldsFunc(s, unicode.IsControl), " ")
+}
+
+// cut shortens s to at most limit bytes of valid UTF-8.
+func cut(s string, limit int) string {
+	if len(s) <= limit {
+		return s
+	}
+	return strings.ToValidUTF8(s[:limit-len("…")], "") + "…"
+}
