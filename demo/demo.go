@@ -128,6 +128,9 @@ func (d *demo) start(ctx context.Context) error {
 	if err := d.startAgents(ctx); err != nil {
 		return err
 	}
+	if err := d.startAlerts(ctx); err != nil {
+		return err
+	}
 	d.explain()
 	return d.trickle(ctx)
 }
@@ -184,7 +187,13 @@ Two managers and a witness are running, sample traps arrive at both, and two hos
   Console     https://%[1]s:7700/  or  https://%[2]s:7700/   (the demo's own CA: accept the certificate)
   User        %[3]s      Password  %[4]s
 
-Try, in another terminal:
+Get an alert, in another terminal:
+  touch %[6]s/shop-broken    # breaks a monitored service; a mail arrives in %[6]s/mailbox
+  %[5]s alerts --dir %[6]s/b
+  kill -9 $(cat %[6]s/manager-a.pid)    # the leader, unless status names manager b
+  rm %[6]s/shop-broken    # the recovery mail still arrives, once
+
+More to try:
   %[5]s status --dir %[6]s/a
   %[5]s events -f --dir %[6]s/b
   for m in %[1]s %[2]s; do logger -n $m -P %[8]s -d --rfc3164 -t demo "disk 3 failed"; done
