@@ -290,7 +290,7 @@ func TestServices(t *testing.T) {
 		{futago.GroupMonitor{HTTP: &futago.MonitorHTTP{URL: web.URL, Contains: "well"}}, web.Close, "takes no connections"},
 		{futago.GroupMonitor{Disk: &futago.MonitorDisk{Directory: dir, MinFree: 1}}, func() { os.RemoveAll(dir) }, "does not exist"},
 		{futago.GroupMonitor{Disk: &futago.MonitorDisk{Directory: t.TempDir(), MinFree: 1 << 60}}, nil, "free, and needs"},
-		{futago.GroupMonitor{Ping: &futago.MonitorPing{Addresses: []netip.Addr{here, netip.MustParseAddr("255.255.255.255")}}}, func() {}, ""},
+		{futago.GroupMonitor{Ping: &futago.MonitorPing{Addresses: []netip.Addr{here, netip.MustParseAddr("127.255.255.255")}}}, func() {}, ""},
 		{futago.GroupMonitor{Interface: &futago.MonitorInterface{Name: "none0"}}, nil, "there is no interface none0"},
 		{futago.GroupMonitor{NFS: &futago.MonitorNFS{Directory: "/a", Server: "127.0.0.1", Port: 1}}, nil, "does not listen at 127.0.0.1:1"},
 	} {
