@@ -95,6 +95,14 @@ jobs-test: build ## nets of 200 jobs under faults: SEEDS=n FIRST=seed JOBS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestJobsUnderFaults -v \
 		-parallel $(or $(JOBS),2) -jobseeds $(or $(SEEDS),1) -first $(or $(FIRST),1)
 
+.PHONY: alerts-test bench-alerts
+alerts-test: build ## 1,000 alerts under faults: SEEDS=n FIRST=seed JOBS=n
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestAlertsUnderFaults -v \
+		-parallel $(or $(JOBS),2) -alertseeds $(or $(SEEDS),20) -first $(or $(FIRST),1)
+
+bench-alerts: deps build bench-checks bench-rules ## checks, event rules, and the time from a trap to its webhook
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -run '^$$' -bench AlertLatency -benchtime 1x
+
 bench: build ## the numbers of docs/benchmarks.md
 	integration/bench.sh
 
