@@ -7,6 +7,7 @@ import (
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/coordinator"
 	"github.com/futago/futago/manager/internal/monitors"
+	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/triggerrunner"
@@ -32,6 +33,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: l.groups.Run},
 		{run: l.monitors.Run},
 		{run: l.alerts.Run},
+		{run: rules.Runner{Env: m.taskEnv(), Sink: l.alerts}.Run},
 		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status}.Run},
 		{run: m.tidyRuns, onThirdMember: true},
 	}

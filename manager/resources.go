@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
@@ -72,6 +73,9 @@ func (s service) ChangeObjects(ctx context.Context, a httpapi.Actor, k resource.
 	}
 	for {
 		b, objects, err := s.m.catalog(ses).Plan(ctx, k, c)
+		if err == nil {
+			err = eventrule.Complete(ctx, ses.replica.Records(), &b, eventrule.Start{Event: ses.machine.Applied().NextEvent, Changed: s.m.now().UTC()})
+		}
 		if err != nil || c.DryRun {
 			return objects, err
 		}

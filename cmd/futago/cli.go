@@ -55,6 +55,7 @@ type cli struct {
 
 	Monitor monitorsCmd `cmd:"" aliases:"monitors" set:"kind=monitor" help:"Check nodes and services at an interval."`
 	alertingCmds
+	ruleCmds
 
 	Nodes      nodesCmd      `cmd:"" help:"List the nodes."`
 	Node       nodeCmd       `cmd:"" help:"Show, add, change or remove a node."`

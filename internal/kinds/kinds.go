@@ -3,6 +3,8 @@ package kinds
 
 import (
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
@@ -16,6 +18,8 @@ var All = []resource.Kind{
 	alert.Routes,
 	alert.Silences,
 	alert.Dependencies,
+	mib.Modules,
+	eventrule.Rules,
 }
 
 // Of returns the declaration of the kind whose objects are of type T.

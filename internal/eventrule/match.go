@@ -1,0 +1,136 @@
+package eventrule
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/mib"
+)
+
+// compiled is a rule that is ready to match.
+type compiled struct {
+	Rule
+	event, clear *matcher
+	start        Start
+	nodes        map[futago.FacilityID]bool // nil for every sender
+}
+
+func compile(r Rule) (c *compiled, err error) {
+	c = &compiled{Rule: r}
+	if c.event, err = newMatcher(r.Event); err != nil {
+		return nil, fmt.Errorf("event: %w", err)
+	}
+	if r.Clear != nil {
+		if c.clear, err = newMatcher(*r.Clear); err != nil {
+			return nil, fmt.Errorf("clear: %w", err)
+		}
+	}
+	switch {
+	case r.Absent != 0 && c.event.captures("key"):
+		return nil, errors.New("absent: cannot be combined with a capture named key; write one rule for each key")
+	case r.Threshold != nil && r.Threshold.Value == "" && !c.event.captures("value") && !slices.Contains(r.Event.Kinds, futago.KindCustomTrap):
+		return nil, errors.New("threshold: needs value, a capture named value, or kinds: [customtrap]")
+	}
+	return c, r.validate()
+}
+
+type matcher struct {
+	Match
+	severity         futago.Severity
+	source           netip.Prefix
+	pattern, exclude *regexp.Regexp
+	traps            []string // OIDs
+}
+
+func newMatcher(m Match) (x *matcher, err error) {
+	if len(m.Kinds) == 0 && m.Severity+m.Source+m.Tag+m.Trap+m.Pattern+m.Exclude == "" {
+		return nil, errors.New(`needs a condition; pattern "^" matches every event`)
+	}
+	x = &matcher{Match: m, severity: futago.SeverityDebug}
+	if m.Severity != "" {
+		if x.severity, err = futago.ParseSeverity(m.Severity); err != nil {
+			return nil, err
+		}
+	}
+	if m.Source != "" {
+		if x.source, err = futago.ParsePrefix(m.Source); err != nil {
+			return nil, fmt.Errorf("source: %w", err)
+		}
+	}
+	if x.pattern, err = CompilePattern(m.Pattern); err != nil {
+		return nil, fmt.Errorf("pattern: %w", err)
+	}
+	if x.exclude, err = CompilePattern(m.Exclude); err != nil {
+		return nil, fmt.Errorf("exclude: %w", err)
+	}
+	return x, nil
+}
+
+// CompilePattern returns nil for an empty pattern.
+func CompilePattern(s string) (*regexp.Regexp, error) {
+	switch {
+	case s == "":
+		return nil, nil
+	case len(s) > maxPattern:
+		return nil, fmt.Errorf("is longer than %d bytes", maxPattern)
+	}
+	return regexp.Compile(s)
+}
+
+func (m *matcher) captures(name string) bool {
+	return m.pattern != nil && m.pattern.SubexpIndex(name) >= 0
+}
+
+// view is an event as rules see it. Patterns are tried on its message, then on its text.
+type view struct {
+	*futago.Trap
+	tag, text string
+}
+
+func newView(t *futago.Trap, names *mib.Table) view {
+	v := view{Trap: t, text: t.Message}
+	switch {
+	case t.Syslog != nil && t.Syslog.App != "":
+		v.tag, v.text = t.Syslog.App, t.Syslog.App+": "+t.Message
+	case t.Own != nil:
+		v.tag, v.text = t.Own.Topic, t.Own.Topic+": "+t.Message
+	case t.Custom != nil:
+		v.tag = t.Custom.Key
+	case t.SNMP != nil:
+		v.text = names.Line(t.SNMP)
+	}
+	return v
+}
+
+// refused reports whether an SNMP message came without an accepted community or user.
+func refused(t *futago.Trap) bool {
+	return t.Kind == futago.KindSNMPTrap && (!t.Parsed || strings.HasPrefix(t.Problem, `community "`))
+}
+
+func (v view) find(re *regexp.Regexp) []string {
+	if groups := re.FindStringSubmatch(v.Message); groups != nil || v.text == v.Message {
+		return groups
+	}
+	return re.FindStringSubmatch(v.text)
+}
+
+func (m *matcher) match(v view) (groups []string, ok bool) {
+	switch {
+	case m == nil, v.Severity > m.severity, m.Tag != "" && m.Tag != v.tag,
+		(len(m.Kinds) > 0 || v.Kind == futago.KindInternal) && !slices.Contains(m.Kinds, v.Kind),
+		m.source.IsValid() && !m.source.Contains(v.Source.Addr().Unmap().WithZone("")),
+		m.Trap != "" && (v.SNMP == nil || !slices.Contains(m.traps, v.SNMP.TrapOID)):
+		return nil, false
+	}
+	if m.pattern != nil {
+		if groups = v.find(m.pattern); groups == nil {
+			return nil, false
+		}
+	}
+	return groups, m.exclude == nil || v.find(m.exclude) == nil
+}

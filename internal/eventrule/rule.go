@@ -1,0 +1,138 @@
+// Package eventrule turns events into alert signals. It is pure: the leader feeds it
+// events and the time, and commits what it decides.
+package eventrule
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/resource"
+)
+
+// Rule raises an alert for the events that it matches.
+type Rule struct {
+	Name        string            `json:"name"`
+	Description string            `json:"description,omitempty"`
+	Disabled    bool              `json:"disabled,omitempty"`
+	Order       int               `json:"order,omitempty" doc:"Rules are tried by order, then by name. The first match wins."`
+	On          futago.FacilityID `json:"on,omitempty" doc:"A node or scope. Default: every sender."`
+	Calendar    string            `json:"calendar,omitempty" doc:"Raises alerts only while this calendar operates."`
+	Event       Match             `json:"event"`
+	Clear       *Match            `json:"clear,omitempty" doc:"The event that resolves the alert of the same node and key."`
+	Ignore      bool              `json:"ignore,omitempty" doc:"Raise nothing, and hide the event from later rules."`
+	Priority    alert.Priority    `json:"priority,omitempty" enum:"critical,warning,unknown" doc:"Default: warning."`
+	Key         string            `json:"key,omitempty" doc:"A template. Default: the capture named key, or a trap's ifIndex."`
+	Message     string            `json:"message,omitempty" doc:"A template. Default: the event's text."`
+	Threshold   *Threshold        `json:"threshold,omitempty"`
+	Count       *Count            `json:"count,omitempty"`
+	Absent      futago.Duration   `json:"absent,omitempty" doc:"Raise when no event has matched for this long."`
+	Expire      futago.Duration   `json:"expire,omitempty" doc:"Resolve this long after the last match."`
+}
+
+// Match selects the events that satisfy all its fields.
+type Match struct {
+	Kinds    []futago.Kind `json:"kinds,omitempty" doc:"Default: all but Futago's own events."`
+	Severity string        `json:"severity,omitempty" doc:"This syslog severity or worse."`
+	Source   string        `json:"source,omitempty" doc:"The sender's address or network."`
+	Tag      string        `json:"tag,omitempty" doc:"The syslog tag, a custom trap's key, or an internal event's topic."`
+	Trap     string        `json:"trap,omitempty" doc:"The name or OID of an SNMP trap."`
+	Pattern  string        `json:"pattern,omitempty" doc:"A regular expression (RE2)."`
+	Exclude  string        `json:"exclude,omitempty" doc:"A regular expression that must not match."`
+}
+
+// Threshold derives the priority from a number in the event.
+type Threshold struct {
+	Value    string   `json:"value,omitempty" doc:"A template. Default: the capture named value, or a custom trap's value."`
+	Warning  *float64 `json:"warning,omitempty"`
+	Critical *float64 `json:"critical,omitempty"`
+	Below    bool     `json:"below,omitempty" doc:"Low values are the problem."`
+}
+
+// Count raises the alert only after a number of occurrences within a sliding window.
+type Count struct {
+	Events uint64          `json:"events"`
+	Within futago.Duration `json:"within"`
+}
+
+const (
+	maxPattern = 2048 // bytes of a pattern or template
+	maxPeriod  = 32 * 24 * time.Hour
+)
+
+// Rules declares event rules.
+var Rules = &resource.Declaration[Rule]{
+	Info: resource.Info{
+		Name: "rule", Plural: "rules", Class: "event rule", Write: futago.RoleOperator, Limit: 5000,
+		Doc:     "An event rule raises and clears alerts from syslog messages, traps and log lines.",
+		Example: "name: link\npriority: critical\nevent: {trap: linkDown}\nclear: {trap: linkUp}",
+	},
+	Validate: func(r *Rule) error {
+		_, err := compile(*r)
+		return err
+	},
+	References: func(r *Rule) []resource.Ref {
+		return []resource.Ref{{Field: "on", Class: resource.ClassFacility, Name: string(r.On)}, {Field: "calendar", Class: resource.ClassCalendar, Name: r.Calendar}}
+	},
+	Columns: []string{"order", "on", "effect", "event"},
+	Row: func(r *Rule) []string {
+		m := r.Event
+		event := strings.Fields(strings.Join([]string{strings.Trim(fmt.Sprint(m.Kinds), "[]"), m.Severity, m.Source, m.Tag, m.Trap, m.Pattern}, " "))
+		return []string{strconv.Itoa(r.Order), cmp.Or(string(r.On), "all"), r.effect(), strings.Join(event, " ")}
+	},
+}
+
+func (r *Rule) priority() alert.Priority { return cmp.Or(r.Priority, alert.Warning) }
+
+func (r *Rule) effect() string {
+	switch {
+	case r.Disabled:
+		return "disabled"
+	case r.Ignore:
+		return "ignore"
+	case r.Threshold != nil:
+		return "threshold"
+	case r.Absent != 0:
+		return fmt.Sprintf("%s if absent for %s", r.priority(), r.Absent.D())
+	case r.Count != nil:
+		return fmt.Sprintf("%s at %d in %s", r.priority(), r.Count.Events, r.Count.Within.D())
+	}
+	return string(r.priority())
+}
+
+func validPeriod(d futago.Duration) bool { return d.D() >= time.Second && d.D() <= maxPeriod }
+
+func (r *Rule) validate() error {
+	raising := r.Clear != nil || r.Threshold != nil || r.Count != nil || r.Expire != 0 || r.Key != ""
+	switch t := r.Threshold; {
+	case r.priority().Rank() < 1:
+		return fmt.Errorf("priority: %q is not critical, warning or unknown", r.Priority)
+	case r.Ignore && (raising || r.Absent != 0 || r.Priority != "" || r.Message != ""):
+		return errors.New("ignore: cannot be combined with fields that describe an alert")
+	case r.Absent != 0 && (raising || variable.MatchString(r.Message)):
+		return errors.New("absent: cannot be combined with clear, threshold, count, expire, key or variables")
+	case r.Absent != 0 && !validPeriod(r.Absent), r.Expire != 0 && !validPeriod(r.Expire):
+		return errors.New("absent and expire must be between 1s and 768h")
+	case r.Count != nil && (r.Count.Events < 1 || !validPeriod(r.Count.Within)):
+		return errors.New("count: needs at least 1 event, within 1s to 768h")
+	case max(len(r.Key), len(r.Message), len(r.Description)) > maxPattern || t != nil && len(t.Value) > maxPattern:
+		return fmt.Errorf("the description and templates are limited to %d bytes each", maxPattern)
+	case t == nil:
+	case r.Priority != "":
+		return errors.New("priority: cannot be combined with threshold, which sets it")
+	case t.Warning == nil && t.Critical == nil:
+		return errors.New("threshold: needs warning or critical")
+	case t.Warning != nil && t.reaches(*t.Warning, t.Critical):
+		return errors.New("threshold: warning must be reached before critical; set below if low values are the problem")
+	}
+	return nil
+}
+
+func (t *Threshold) reaches(v float64, limit *float64) bool {
+	return limit != nil && (v == *limit || (v < *limit) == t.Below)
+}

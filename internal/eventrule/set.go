@@ -1,0 +1,167 @@
+package eventrule
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/repository"
+)
+
+// Config is everything that matching depends on.
+type Config struct {
+	Rules     []Rule
+	Starts    map[string]Start
+	Names     *mib.Table
+	Nodes     *repository.Index
+	Calendars map[string]*calendar.Calendar
+}
+
+// Set is the enabled rules in their order. It is for one goroutine.
+type Set struct {
+	config Config
+	rules  []*compiled
+	byName map[string]*compiled
+	filter *prefilter
+}
+
+// NewSet compiles a configuration.
+func NewSet(c Config) (s *Set, err error) {
+	s = &Set{config: c, byName: map[string]*compiled{}}
+	members := map[futago.FacilityID]map[futago.FacilityID]bool{futago.ScopeUnregistered: {futago.ScopeUnregistered: true}}
+	for _, rule := range c.Rules {
+		if rule.Disabled {
+			continue
+		}
+		r, err := compile(rule)
+		if err != nil {
+			return nil, fmt.Errorf("rule %q: %w", rule.Name, err)
+		}
+		if r.event.traps = c.Names.OIDs(r.Event.Trap); r.clear != nil {
+			r.clear.traps = c.Names.OIDs(r.Clear.Trap)
+		}
+		if r.On != "" && members[r.On] == nil {
+			members[r.On] = map[futago.FacilityID]bool{}
+			for _, id := range c.Nodes.Nodes(r.On) {
+				members[r.On][id] = true
+			}
+		}
+		r.start, r.nodes = c.Starts[r.Name], members[r.On]
+		s.rules, s.byName[r.Name] = append(s.rules, r), r
+	}
+	slices.SortFunc(s.rules, func(a, b *compiled) int { return cmp.Or(cmp.Compare(a.Order, b.Order), cmp.Compare(a.Name, b.Name)) })
+	s.filter, err = newPrefilter(s.rules)
+	return s, err
+}
+
+// FirstEvent is the lowest event ID that any rule applies to, or the largest number.
+func (s *Set) FirstEvent() uint64 {
+	first := uint64(math.MaxUint64)
+	for _, r := range s.rules {
+		first = min(first, r.start.Event)
+	}
+	return first
+}
+
+// Empty reports whether no rule is enabled.
+func (s *Set) Empty() bool { return len(s.rules) == 0 }
+
+func (s *Set) operates(r *compiled, at time.Time) bool {
+	c := s.config.Calendars[r.Calendar]
+	return c == nil || c.Operates(at)
+}
+
+// Occurrence is a new event, or repeats that were folded into an earlier one.
+type Occurrence struct {
+	Event uint64
+	Trap  *futago.Trap
+	At    time.Time // of the last arrival
+	// Count is the event's count, of which Seen were handled before.
+	Count, Seen uint64
+}
+
+// since returns how many of the occurrences are known to follow a rule's start.
+func (o Occurrence) since(start Start) uint64 {
+	switch {
+	case o.Event >= start.Event && o.Seen == 0:
+		return o.Count
+	case o.Count < 2 || !o.At.After(start.Changed):
+		return 0
+	case o.Event < start.Event && o.Seen < 2:
+		return 1
+	}
+	return o.Count - o.Seen
+}
+
+// Hit is one rule's match for one node.
+type Hit struct {
+	alert.Signal
+	rule   *compiled
+	at     time.Time
+	count  uint64
+	clears bool
+}
+
+// Match returns an occurrence's hits. For each node the first rule wins, but clearing
+// events and the events that absence rules wait for count regardless of the order.
+func (s *Set) Match(o Occurrence) (hits []Hit) {
+	if refused(o.Trap) {
+		return nil
+	}
+	v := newView(o.Trap, s.config.Names)
+	candidates := s.filter.candidates(v)
+	if len(candidates) == 0 {
+		return nil
+	}
+	nodes := s.config.Nodes.Trap(o.Trap)
+	if len(nodes) == 0 {
+		nodes = []futago.FacilityID{""}
+	}
+	for _, node := range nodes {
+		won := false
+		for _, i := range candidates {
+			r := s.rules[i]
+			if r.nodes != nil && !r.nodes[node] || o.since(r.start) == 0 {
+				continue
+			}
+			m := r.clear
+			groups, ok := m.match(v)
+			if !ok && (!won || r.Absent != 0) {
+				m = r.event
+				groups, ok = m.match(v)
+			}
+			if !ok {
+				continue
+			}
+			h := newHit(r, node, o, variables{v, m, groups, s.config.Names})
+			if h.Priority == alert.OK || s.operates(r, o.At) {
+				hits, won = append(hits, h), won || !h.clears && r.Absent == 0
+			}
+		}
+	}
+	return hits
+}
+
+func newHit(r *compiled, node futago.FacilityID, o Occurrence, v variables) Hit {
+	subject := alert.Subject{Source: alert.FromRule, Name: r.Name, Node: string(node), Key: v.key(r)}
+	if r.Absent != 0 && r.On == "" {
+		subject.Node = ""
+	} else if r.Absent == 0 && node == futago.ScopeUnregistered {
+		subject.Node = sender(o.Trap)
+	}
+	h := Hit{rule: r, at: o.At, count: o.since(r.start), clears: v.matcher == r.clear}
+	h.Signal = alert.Signal{Subject: subject.Clipped(), Priority: alert.OK, Message: v.text, Event: o.Event, Expire: r.Expire.D()}
+	if !h.clears && r.Absent == 0 {
+		if h.Priority = v.priority(r); r.Message != "" {
+			h.Message = v.expand(r.Message)
+		}
+		h.NoData = r.Threshold != nil && h.Priority == alert.Unknown
+	}
+	return h
+}

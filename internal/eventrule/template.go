@@ -1,0 +1,136 @@
+package eventrule
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/mib"
+)
+
+// variable also matches an unclosed reference, so that Check can refuse it.
+var variable = regexp.MustCompile(`\$\{([^}]*)(\}?)`)
+
+var eventVariables = map[string]func(view) string{
+	"message": func(v view) string { return v.Message },
+	"tag":     func(v view) string { return v.tag },
+	"host":    func(v view) string { return sender(v.Trap) },
+	"value": func(v view) string {
+		if v.Custom == nil {
+			return ""
+		}
+		return v.Custom.Msg
+	},
+}
+
+// Check validates a rule, including the names of its traps and variables.
+func Check(r Rule, names *mib.Table) error {
+	c, err := compile(r)
+	if err == nil {
+		err = c.checkNames(names)
+	}
+	if err != nil {
+		return futago.Errorf(futago.CodeInvalid, "rule %q: %v", r.Name, err)
+	}
+	return nil
+}
+
+func (c *compiled) checkNames(names *mib.Table) error {
+	for _, m := range []*matcher{c.event, c.clear} {
+		if m != nil && m.Trap != "" && names.OIDs(m.Trap) == nil {
+			return fmt.Errorf("no MIB defines the trap %q; upload its MIB or use the numeric OID", m.Trap)
+		}
+	}
+	for _, template := range []string{c.Key, c.Message, cmp.Or(c.Threshold, &Threshold{}).Value} {
+		for _, v := range variable.FindAllStringSubmatch(template, -1) {
+			if name := v[1]; v[2] == "" || !c.event.captures(name) && eventVariables[name] == nil && names.OIDs(name) == nil {
+				return fmt.Errorf("%s is not a capture, a variable or a name in a MIB", v[0])
+			}
+		}
+	}
+	return nil
+}
+
+// variables are the values of one match.
+type variables struct {
+	view
+	matcher *matcher
+	groups  []string
+	names   *mib.Table
+}
+
+func (v variables) get(name string) string {
+	switch {
+	case v.matcher.captures(name):
+		for i, n := range v.matcher.pattern.SubexpNames() { // alternatives may repeat a name
+			if n == name && v.groups[i] != "" {
+				return v.groups[i]
+			}
+		}
+	case eventVariables[name] != nil:
+		return eventVariables[name](v.view)
+	case v.SNMP != nil:
+		return v.names.Binding(v.SNMP, name)
+	}
+	return ""
+}
+
+func (v variables) expand(template string) string {
+	return variable.ReplaceAllStringFunc(template, func(ref string) string {
+		s := v.get(strings.Trim(ref, "${}"))
+		return s[:min(len(s), alert.MaxText)]
+	})
+}
+
+// key is empty if a template has variables and the event has a value for none of them.
+func (v variables) key(r *compiled) string {
+	switch {
+	case r.Absent != 0:
+		return ""
+	case r.Key != "":
+		refs := variable.FindAllStringSubmatch(r.Key, -1)
+		if refs != nil && !slices.ContainsFunc(refs, func(ref []string) bool { return v.get(ref[1]) != "" }) {
+			return ""
+		}
+		return v.expand(r.Key)
+	case v.matcher.captures("key"):
+		return v.get("key")
+	case r.Threshold != nil && v.Custom != nil:
+		return v.tag
+	}
+	return v.get("ifIndex")
+}
+
+func (v variables) priority(r *compiled) alert.Priority {
+	t := r.Threshold
+	if t == nil {
+		return r.priority()
+	}
+	switch x, err := strconv.ParseFloat(strings.TrimSpace(v.expand(cmp.Or(t.Value, "${value}"))), 64); {
+	case err != nil || math.IsNaN(x):
+		return alert.Unknown
+	case t.reaches(x, t.Critical):
+		return alert.Critical
+	case t.reaches(x, t.Warning):
+		return alert.Warning
+	}
+	return alert.OK
+}
+
+// sender names the origin of an event without the repository.
+func sender(t *futago.Trap) string {
+	o := t.Origin()
+	switch {
+	case o.Facility.Valid():
+		return string(o.Facility)
+	case o.Host == "" && o.Address.IsValid():
+		return o.Address.String()
+	}
+	return o.Host
+}

@@ -1,0 +1,151 @@
+// Package mib compiles MIB files into tables of names, and names SNMP traps with them.
+package mib
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+)
+
+// Module is a compiled MIB module. It does not depend on the modules that it imported.
+type Module struct {
+	Name    string            `json:"name"`
+	Objects []Object          `json:"objects,omitempty"`
+	Types   map[string]Labels `json:"types,omitempty" doc:"Enumerated types, for modules that import them."`
+}
+
+// Labels names the values of an enumeration. Keys are decimal numbers.
+type Labels map[string]string
+
+// Object is a named OID.
+type Object struct {
+	Name   string `json:"name"`
+	OID    string `json:"oid"`
+	Trap   bool   `json:"trap,omitempty"`
+	Labels Labels `json:"labels,omitempty"`
+}
+
+// Traps counts the module's notifications.
+func (m *Module) Traps() (n int) {
+	for _, o := range m.Objects {
+		if o.Trap {
+			n++
+		}
+	}
+	return n
+}
+
+var numericOID = regexp.MustCompile(`^\d+(\.\d+){0,127}$`)
+
+// Modules declares compiled modules.
+var Modules = &resource.Declaration[Module]{
+	Info: resource.Info{
+		Name: "mib", Plural: "mibs", Class: "mib", Write: futago.RoleOperator, Limit: 1000,
+		Doc:     "A compiled MIB module names SNMP traps and their bindings.",
+		Example: "name: ACME-MIB\nobjects:\n  - {name: acmeFanFailed, oid: 1.3.6.1.4.1.32473.0.1, trap: true}",
+	},
+	Validate: func(m *Module) error {
+		for i, o := range m.Objects {
+			if o.Name == "" || !numericOID.MatchString(o.OID) {
+				return fmt.Errorf("objects[%d]: needs a name and a numeric OID without a leading dot", i)
+			}
+		}
+		return nil
+	},
+	Columns: []string{"names", "traps"},
+	Row:     func(m *Module) []string { return []string{strconv.Itoa(len(m.Objects)), strconv.Itoa(m.Traps())} },
+}
+
+// Table translates between names and OIDs. It is safe for concurrent use.
+type Table struct {
+	byOID  map[string]*Object
+	byName map[string][]string // also by MODULE::name
+}
+
+// NewTable indexes the built-in names and modules. The first name of an OID is displayed.
+func NewTable(modules []Module) *Table {
+	t := &Table{byOID: map[string]*Object{}, byName: map[string][]string{}}
+	for _, m := range append(builtin(), modules...) {
+		for i, o := range m.Objects {
+			if old := t.byOID[o.OID]; old == nil || old.Name == o.Name && len(o.Labels) > len(old.Labels) {
+				t.byOID[o.OID] = &m.Objects[i]
+			}
+			for _, name := range []string{o.Name, m.Name + "::" + o.Name} {
+				if !slices.Contains(t.byName[name], o.OID) {
+					t.byName[name] = append(t.byName[name], o.OID)
+				}
+			}
+		}
+	}
+	return t
+}
+
+// Load indexes the stored modules.
+func Load(ctx context.Context, r record.Reader) (*Table, error) {
+	modules, err := Modules.All(ctx, r)
+	return NewTable(modules), err
+}
+
+// OIDs resolves a name, MODULE::name or numeric OID. Vendors may use the same name.
+func (t *Table) OIDs(name string) []string {
+	if oids := t.byName[name]; oids != nil {
+		return oids
+	}
+	if oid := strings.TrimPrefix(name, "."); strings.Contains(oid, ".") && numericOID.MatchString(oid) {
+		return []string{oid}
+	}
+	return nil
+}
+
+// find returns the object with the longest prefix of an OID, and the rest of the OID.
+func (t *Table) find(oid string) (Object, string) {
+	for end := len(oid); end > 0; end = strings.LastIndexByte(oid[:end], '.') {
+		if o := t.byOID[oid[:end]]; o != nil {
+			return *o, oid[end:]
+		}
+	}
+	return Object{}, oid
+}
+
+// Line describes a trap with names, as in "linkDown ifIndex.3=3, ifOperStatus.3=down(2)".
+func (t *Table) Line(f *futago.SNMPFields) string {
+	line := make([]byte, 0, 512)
+	add := func(parts ...string) {
+		for _, p := range parts {
+			line = append(line, p...)
+		}
+	}
+	o, rest := t.find(f.TrapOID)
+	add(o.Name, rest)
+	separator := " "
+	for _, v := range f.Varbinds {
+		o, rest = t.find(v.OID)
+		add(separator, o.Name, rest, "=")
+		if label := o.Labels[v.Value]; label != "" {
+			add(label, "(", v.Value, ")")
+		} else {
+			add(v.Value)
+		}
+		separator = ", "
+	}
+	return string(line)
+}
+
+// Binding returns the value of a trap's first binding at or below a name or OID.
+func (t *Table) Binding(f *futago.SNMPFields, name string) string {
+	for _, oid := range t.OIDs(name) {
+		for _, v := range f.Varbinds {
+			if rest, ok := strings.CutPrefix(v.OID, oid); ok && (rest == "" || rest[0] == '.') {
+				return v.Value
+			}
+		}
+	}
+	return ""
+}

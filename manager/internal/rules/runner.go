@@ -1,0 +1,189 @@
+// Package rules runs the event rules on the leader.
+package rules
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+const (
+	// The least time between commits that change an alert's priority, and between others.
+	urgentInterval = 20 * time.Millisecond
+	lazyInterval   = 500 * time.Millisecond
+	sweepInterval  = 500 * time.Millisecond
+	// spoolGrace lets the spools deliver to a new leader before an event counts as absent.
+	spoolGrace = 5 * time.Second
+)
+
+// Runner feeds committed events to the rules, and their signals to the sink.
+type Runner struct {
+	Env  task.Env
+	Sink alert.Sink
+}
+
+// Run works until ctx is done.
+func (r Runner) Run(ctx context.Context) { r.Env.Loop(ctx, "event rules", r.serve) }
+
+// run is the state of a Runner on one replica.
+type run struct {
+	Runner
+	replica *task.Replica
+	feed    *feed
+	stamp   task.ConfigStamp
+	set     *eventrule.Set
+	first   uint64 // the first event that any rule applies to
+	state   *eventrule.State
+	cursor  cursor
+
+	stored       uint64 // the committed cursor's event
+	reconfigured bool   // since the last commit
+	committedAt  time.Time
+	sweepAt      time.Time
+	// A sweep for the time markedAt waits until the events before marked are handled.
+	marked   uint64
+	markedAt time.Time
+}
+
+func (r Runner) serve(ctx context.Context, replica *task.Replica) (err error) {
+	if !replica.AwaitRecords(ctx) {
+		return nil
+	}
+	x := &run{Runner: r, replica: replica, feed: newFeed(replica.Machine)}
+	defer x.feed.Close()
+	var resumed bool
+	if x.cursor, resumed, err = classCursor.Get(ctx, replica.Records(), cursorName); err != nil {
+		return err
+	}
+	if x.state, err = eventrule.Load(ctx, replica.Records()); err != nil {
+		return err
+	}
+	if x.stored = x.cursor.Event; resumed {
+		x.sweepAt = time.Now().Add(spoolGrace)
+	}
+	for {
+		wait, err := x.step(ctx)
+		if err != nil {
+			return err
+		}
+		select {
+		case c := <-x.feed.C:
+			x.feed.queue = append(x.feed.queue, c)
+		case <-time.After(wait):
+		case <-replica.Closed:
+			return nil
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// step handles what is new, and returns the time until more is due.
+func (x *run) step(ctx context.Context) (wait time.Duration, err error) {
+	// The configuration is read second, so that it is no older than the events.
+	news := x.feed.take()
+	if err := x.configure(ctx); err != nil {
+		return 0, err
+	}
+	if err := x.scan(ctx, news); err != nil {
+		return 0, err
+	}
+	if err := x.sweep(ctx, news.next); err != nil {
+		return 0, err
+	}
+	wait = sweepInterval
+	// After a change of rules, a new leader must not try them on events that were handled.
+	if x.state.Pending() || !x.set.Empty() && (x.reconfigured && x.cursor.Event > x.stored || x.cursor.Event > x.stored+maxRescan) {
+		interval := lazyInterval
+		if x.state.Urgent() || x.reconfigured {
+			interval = urgentInterval
+		}
+		if wait = interval - time.Since(x.committedAt); wait <= 0 {
+			err = x.commit(ctx)
+		}
+	}
+	if x.cursor.Event+1 < news.next {
+		wait = 0
+	}
+	return wait, err
+}
+
+func loadConfig(ctx context.Context, replica *task.Replica) (c eventrule.Config, err error) {
+	var errs [5]error
+	r := replica.Records()
+	c.Rules, errs[0] = eventrule.Rules.All(ctx, r)
+	c.Starts, errs[1] = eventrule.Starts(ctx, r)
+	c.Names, errs[2] = mib.Load(ctx, r)
+	c.Nodes, errs[3] = replica.Repository(ctx)
+	calendars, err := replica.Store.Calendars(ctx)
+	c.Calendars, errs[4] = calendar.Compile(calendars)
+	return c, errors.Join(append(errs[:], err)...)
+}
+
+func (x *run) configure(ctx context.Context) error {
+	stamp := x.replica.ConfigStamp()
+	if stamp == x.stamp {
+		return nil
+	}
+	c, err := loadConfig(ctx, x.replica)
+	if err != nil {
+		return err
+	}
+	for _, r := range c.Rules {
+		if _, found := c.Starts[r.Name]; !found { // it was removed between the two reads
+			c.Starts[r.Name] = eventrule.Start{Event: x.feed.next, Changed: x.Env.Now()}
+		}
+	}
+	if x.set, err = eventrule.NewSet(c); err != nil {
+		return err
+	}
+	x.stamp, x.first, x.reconfigured = stamp, x.set.FirstEvent(), true
+	return nil
+}
+
+func (x *run) sweep(ctx context.Context, next uint64) error {
+	if x.marked == 0 && !time.Now().Before(x.sweepAt) {
+		x.marked, x.markedAt = max(next, x.replica.Machine.Applied().NextEvent), x.Env.Now()
+	}
+	if x.marked == 0 || x.cursor.Event+1 < x.marked {
+		return nil
+	}
+	x.marked = 0
+	if x.state.Sweep(x.set, x.markedAt); x.state.Full() {
+		return x.commit(ctx)
+	}
+	x.sweepAt = time.Now().Add(sweepInterval)
+	return nil
+}
+
+// commit submits signals, tallies and the cursor as one input. Only an event that affects
+// very many alerts needs several; the cursor is then in the last.
+func (x *run) commit(ctx context.Context) error {
+	in, err := x.state.Flush()
+	b := record.Batch{Writes: in.Writes}
+	if err := errors.Join(err, classCursor.Put(&b, cursorName, x.cursor)); err != nil {
+		return err
+	}
+	for len(b.Writes) > 0 {
+		part := alert.Input{Signals: in.Signals[:min(len(in.Signals), alert.MaxSignals)]}
+		if in.Signals = in.Signals[len(part.Signals):]; len(in.Signals) == 0 {
+			part.Writes = b.Writes[:min(len(b.Writes), alert.MaxSignals)]
+			b.Writes = b.Writes[len(part.Writes):]
+		}
+		if err := x.Sink.Submit(ctx, part); err != nil {
+			return err
+		}
+	}
+	x.stored, x.reconfigured, x.committedAt = x.cursor.Event, false, time.Now()
+	if x.state.Bloated() {
+		x.state, err = eventrule.Load(ctx, x.replica.Records())
+	}
+	return err
+}

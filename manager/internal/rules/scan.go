@@ -1,0 +1,170 @@
+package rules
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/store"
+)
+
+const (
+	page = 2000 // events per read
+	// maxRescan bounds the events that a new leader reads again.
+	maxRescan = 100_000
+	// maxRepeating bounds the repeated events whose counts are followed.
+	maxRepeating = 2000
+	// maxSkip is the largest gap between IDs that is cheaper to read than to seek over.
+	maxSkip = 16
+)
+
+// cursor says which occurrences the rules have handled.
+type cursor struct {
+	Event uint64 `json:"event"`
+	// Floor is the first event whose repeats are followed. Counts are the handled counts
+	// above 1 of matching events from there on.
+	Floor  uint64            `json:"floor"`
+	Counts map[uint64]uint64 `json:"counts,omitempty"`
+}
+
+const (
+	classCursor record.Class[cursor] = "event rule cursor"
+	cursorName                       = "cursor"
+)
+
+func (c *cursor) raiseFloor(to uint64) {
+	if len(c.Counts) > maxRepeating {
+		to = max(to, slices.Sorted(maps.Keys(c.Counts))[len(c.Counts)-maxRepeating])
+	}
+	if to > c.Floor {
+		c.Floor = to
+		maps.DeleteFunc(c.Counts, func(id, _ uint64) bool { return id < to })
+	}
+}
+
+func occurrence(row *store.EventRow, t *futago.Trap) eventrule.Occurrence {
+	o := eventrule.Occurrence{Event: row.ID, Trap: t, At: time.Unix(0, row.At), Count: 1}
+	if n := slices.Max(row.Count[:]); n > 1 && !row.Window && row.Replayed == 0 {
+		o.Count, o.At = n, time.Unix(0, slices.Max(row.Last[:]))
+	}
+	return o
+}
+
+// match is an occurrence with hits.
+type match struct {
+	eventrule.Occurrence
+	hits []eventrule.Hit
+}
+
+// scan handles the repeats of earlier events, then one page of new events.
+func (x *run) scan(ctx context.Context, n news) error {
+	c := &x.cursor
+	c.Event = max(c.Event, min(x.first, n.next)-1)
+	c.raiseFloor(c.Event - min(c.Event, maxRescan))
+	if !x.set.Empty() {
+		if err := x.scanRepeats(ctx, n); err != nil {
+			return err
+		}
+		if err := x.scanNew(ctx, min(n.next-1, c.Event+page)); err != nil {
+			return err
+		}
+	}
+	c.raiseFloor(min(n.horizon, c.Event+1))
+	return nil
+}
+
+func (x *run) scanNew(ctx context.Context, last uint64) error {
+	if last <= x.cursor.Event {
+		return nil
+	}
+	var matches []match
+	err := x.replica.Store.Traps(ctx, x.cursor.Event+1, int(last-x.cursor.Event), func(row *store.EventRow, t *futago.Trap) error {
+		if row.ID <= last && row.Reason != futago.ReasonReplayed {
+			o := occurrence(row, t)
+			if hits := x.set.Match(o); hits != nil {
+				matches = append(matches, match{o, hits})
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	err = x.apply(ctx, matches)
+	x.cursor.Event = last
+	return err
+}
+
+// spans groups the handled events whose counts may have risen into ranges of IDs.
+func (c *cursor) spans(n news) (spans [][2]uint64) {
+	if n.gap && c.Floor <= c.Event {
+		return [][2]uint64{{c.Floor, c.Event}}
+	}
+	for _, id := range n.repeated {
+		switch last := len(spans) - 1; {
+		case id < c.Floor || id > c.Event:
+		case last >= 0 && id-spans[last][1] <= maxSkip:
+			spans[last][1] = id
+		default:
+			spans = append(spans, [2]uint64{id, id})
+		}
+	}
+	return spans
+}
+
+func (x *run) scanRepeats(ctx context.Context, n news) error {
+	var risen []eventrule.Occurrence
+	for _, span := range x.cursor.spans(n) {
+		err := x.replica.Store.Heads(ctx, span[0], int(span[1]-span[0]+1), func(row *store.EventRow) error {
+			o := occurrence(row, nil)
+			if o.Seen = max(x.cursor.Counts[row.ID], 1); o.Count > o.Seen && row.ID <= span[1] {
+				risen = append(risen, o)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	slices.SortStableFunc(risen, func(a, b eventrule.Occurrence) int { return a.At.Compare(b.At) })
+	for _, o := range risen {
+		e, err := x.replica.Store.Event(ctx, o.Event)
+		if futago.CodeOf(err) == futago.CodeNotFound { // pruned meanwhile
+			continue
+		} else if err != nil {
+			return err
+		}
+		o.Trap = &e.Trap
+		if hits := x.set.Match(o); hits != nil {
+			if err := x.apply(ctx, []match{{o, hits}}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// apply moves the state and the cursor together, so that it can commit after any match.
+func (x *run) apply(ctx context.Context, matches []match) error {
+	if x.cursor.Counts == nil {
+		x.cursor.Counts = map[uint64]uint64{}
+	}
+	for _, m := range matches {
+		for _, h := range m.hits {
+			x.state.Apply(h)
+		}
+		if x.cursor.Event = max(x.cursor.Event, m.Event); m.Count > 1 {
+			x.cursor.Counts[m.Event] = m.Count
+		}
+		if x.state.Full() {
+			if err := x.commit(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
