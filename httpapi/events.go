@@ -104,4 +104,6 @@ func (a *API) eventOperations(api huma.API) {
 		return &body[futago.Event]{e}, err
 	})
 	a.streamOperation(api)
+	a.noteOperations(api)
+	a.ruleOperations(api)
 }

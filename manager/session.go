@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/machine"
@@ -35,6 +36,7 @@ type session struct {
 
 	replica    *task.Replica // what background tasks see of it
 	facilities facilities
+	mibs       rules.Names
 }
 
 // openSession opens the database and starts Raft on it.

@@ -25,6 +25,7 @@ type eventsCmd struct {
 	Limit    int      `short:"n" default:"50" help:"How many."`
 	Before   uint64   `help:"Older than the event with this id: the next page."`
 	Follow   bool     `short:"f" help:"Print events as they are recorded, until interrupted."`
+	noteFlags
 }
 
 // Help shows examples.
@@ -93,11 +94,14 @@ func (c *eventsCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
+	if c.Follow && c.given() {
+		return futago.Errorf(futago.CodeInvalid, "--follow cannot be combined with --confirm, --unconfirm or --comment")
+	}
 	if c.Follow {
 		return c.follow(e, q)
 	}
 	return call(e, func(cl *client.Client, out *futago.EventPage) (err error) {
-		*out, err = cl.Events(e.ctx, q)
+		*out, err = c.page(e, cl, q)
 		return err
 	}, func(t *tabwriter.Writer, p futago.EventPage) {
 		row(t, "ID", "TIME", "SEVERITY", "KIND", "SOURCE", "NODE", "SEEN BY", "COUNT", "MESSAGE")
@@ -198,7 +202,9 @@ func (c *eventsCmd) follow(e *env, q futago.EventQuery) error {
 }
 
 type eventCmd struct {
-	ID uint64 `arg:"" help:"Id of the event, from futago events."`
+	ID   uint64   `arg:"" help:"Id of the event, from futago events."`
+	More []uint64 `arg:"" optional:"" help:"Further events to confirm or comment on."`
+	noteFlags
 }
 
 // Help shows examples.
@@ -206,11 +212,14 @@ func (*eventCmd) Help() string { return examples("futago event 4711", "futago ev
 
 // Run shows all that is known of one event.
 func (c *eventCmd) Run(e *env) error {
-	return call(e, func(cl *client.Client, out *futago.Event) error {
-		return cl.Get(e.ctx, fmt.Sprintf("%s/%d", client.EventsPath, c.ID), nil, out)
-	}, func(t *tabwriter.Writer, ev futago.Event) {
+	if c.given() || len(c.More) > 0 {
+		return c.note(e)
+	}
+	return call(e, func(cl *client.Client, out *notedEvent) error { return c.fetch(e, cl, out) }, func(t *tabwriter.Writer, noted notedEvent) {
+		ev := noted.Event
 		row(t, "Event", ev.ID)
 		row(t, "Message", printable(ev.Trap.Message))
+		noteRows(t, noted.Note)
 		row(t, "Kind", fmt.Sprintf("%s over %s from %s", ev.Trap.Kind, ev.Trap.Transport, ev.Trap.Source))
 		row(t, "Node", nodesOf(ev))
 		row(t, "Severity", ev.Trap.Severity)

@@ -140,6 +140,7 @@ func Mount(r chi.Router, o Options) {
 		r.Post("/alerts", c.member(c.operateAlerts))
 		r.Get("/alerts/{id}", c.member(c.alertPage))
 		r.Get("/events", c.member(c.live))
+		r.Post("/events", c.member(c.noteEvents))
 		r.Get("/events/{id}", c.member(c.event))
 		r.Get("/part/status", c.member(c.statusPart))
 		r.Get("/part/events", c.member(c.eventsPart))

@@ -12,6 +12,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/eventnote"
 )
 
 // pageSize is how many events a page of the console shows.
@@ -19,8 +20,9 @@ const pageSize = 50
 
 // liveBody is the live page.
 type liveBody struct {
-	Status statusBody
-	Events eventsBody
+	Status  statusBody
+	Events  eventsBody
+	MayNote bool
 }
 
 // eventsBody is the table of events with its search form.
@@ -39,6 +41,9 @@ type eventsBody struct {
 type eventRow struct {
 	futago.Event
 	A, B *futago.Receipt
+
+	Note       eventnote.View
+	Selectable bool
 }
 
 func rowOf(e futago.Event) eventRow {
@@ -149,7 +154,7 @@ func parseTime(s string, now time.Time) (time.Time, error) {
 
 // events makes the table. A wrong search is shown beside its form, not as a
 // page of its own.
-func (c *console) events(ctx context.Context, v url.Values) (eventsBody, error) {
+func (c *console) events(ctx context.Context, who Caller, v url.Values) (eventsBody, error) {
 	b := eventsBody{Form: formOf(v), Complete: true}
 	q, err := b.Form.query(c.o.Now())
 	var p futago.EventPage
@@ -167,7 +172,9 @@ func (c *console) events(ctx context.Context, v url.Values) (eventsBody, error) 
 	b.Complete = p.Complete
 	for _, e := range p.Events {
 		b.Newest = max(b.Newest, e.ID)
-		b.Events = append(b.Events, rowOf(e))
+	}
+	if b.Events, err = c.eventRows(ctx, who, p.Events...); err != nil {
+		return b, err
 	}
 	if p.Next > 0 {
 		b.Older = b.Form.link(p.Next)
@@ -179,22 +186,22 @@ func (c *console) events(ctx context.Context, v url.Values) (eventsBody, error) 
 }
 
 func (c *console) live(w http.ResponseWriter, r *http.Request, who Caller) error {
-	body := liveBody{Status: c.statusOf(r)}
+	body := liveBody{Status: c.statusOf(r), MayNote: c.mayNote(who)}
 	var err error
-	if body.Events, err = c.events(r.Context(), r.URL.Query()); err != nil {
+	if body.Events, err = c.events(r.Context(), who, r.URL.Query()); err != nil {
 		// The state of the cluster is what one looks for now.
 		e := asError(err)
 		body.Events.Problem, body.Events.Action = e.Message, e.Action
 		c.log.Debug("no events for the live page", "err", err)
 	}
 	c.render(w, http.StatusOK, "live", page{
-		Title: string(body.Status.Redundancy), Nav: "/events", Caller: who, Refresh: true, Unknown: c.unknown(r.Context()), Body: body,
+		Title: string(body.Status.Redundancy), Nav: "/events", Path: r.URL.RequestURI(), Caller: who, Refresh: true, Unknown: c.unknown(r.Context()), Body: body,
 	})
 	return nil
 }
 
-func (c *console) eventsPart(w http.ResponseWriter, r *http.Request, _ Caller) error {
-	b, err := c.events(r.Context(), r.URL.Query())
+func (c *console) eventsPart(w http.ResponseWriter, r *http.Request, who Caller) error {
+	b, err := c.events(r.Context(), who, r.URL.Query())
 	if err != nil {
 		return err
 	}
@@ -217,6 +224,10 @@ func (c *console) event(w http.ResponseWriter, r *http.Request, who Caller) erro
 		return err
 	}
 	slices.SortFunc(e.Receipts, func(a, b futago.Receipt) int { return strings.Compare(string(a.Member), string(b.Member)) })
-	c.render(w, http.StatusOK, "event", page{Title: "Event " + strconv.FormatUint(id, 10), Nav: "/events", Caller: who, Unknown: c.unknown(r.Context()), Body: rowOf(e)})
+	rows, err := c.eventRows(r.Context(), who, e)
+	if err != nil {
+		return err
+	}
+	c.render(w, http.StatusOK, "event", page{Title: "Event " + strconv.FormatUint(id, 10), Nav: "/events", Path: r.URL.RequestURI(), Caller: who, Unknown: c.unknown(r.Context()), Body: rows[0]})
 	return nil
 }

@@ -1076,6 +1076,72 @@ components:
         - events
         - complete
       type: object
+    EventnoteEntry:
+      properties:
+        action:
+          enum:
+            - confirm
+            - unconfirm
+            - comment
+          type: string
+        at:
+          format: date-time
+          type: string
+        by:
+          type: string
+        comment:
+          type: string
+        request:
+          type: string
+      required:
+        - at
+        - by
+        - action
+        - request
+      type: object
+    EventnoteOperation:
+      additionalProperties: false
+      properties:
+        action:
+          enum:
+            - confirm
+            - unconfirm
+            - comment
+          type: string
+        comment:
+          type: string
+        ids:
+          items:
+            format: int64
+            minimum: 0
+            type: integer
+          type:
+            - array
+            - "null"
+      required:
+        - action
+        - ids
+      type: object
+    EventnoteView:
+      properties:
+        confirmed_by:
+          type: string
+        event:
+          format: int64
+          minimum: 0
+          type: integer
+        history:
+          items:
+            $ref: "#/components/schemas/EventnoteEntry"
+          type:
+            - array
+            - "null"
+        named:
+          description: An SNMP trap with the names of the current MIBs.
+          type: string
+      required:
+        - event
+      type: object
     EventruleCount:
       additionalProperties: false
       properties:
@@ -1093,6 +1159,71 @@ components:
       required:
         - events
         - within
+      type: object
+    EventruleDraft:
+      additionalProperties: false
+      properties:
+        events:
+          description: "How many of the newest events to read. Default: 100000."
+          format: int64
+          maximum: 1000000
+          minimum: 0
+          type: integer
+        from:
+          description: Skip events that arrived before this time.
+          format: date-time
+          type: string
+        limit:
+          description: "How many of the newest findings to return. Default: 50."
+          format: int64
+          maximum: 1000
+          minimum: 0
+          type: integer
+        rules:
+          items:
+            $ref: "#/components/schemas/EventruleRule"
+          maxItems: 1000
+          minItems: 1
+          type:
+            - array
+            - "null"
+      required:
+        - rules
+      type: object
+    EventruleFinding:
+      properties:
+        at:
+          format: date-time
+          type: string
+        effect:
+          description: A priority, counted, ignored, or the rule that shadows the draft.
+          type: string
+        event:
+          format: int64
+          minimum: 0
+          type: integer
+        key:
+          type: string
+        message:
+          type: string
+        name:
+          type: string
+        node:
+          type: string
+        source:
+          enum:
+            - monitor
+            - rule
+            - system
+          type: string
+      required:
+        - at
+        - effect
+        - message
+        - source
+        - name
+        - node
+        - key
       type: object
     EventruleMatch:
       additionalProperties: false
@@ -1123,11 +1254,36 @@ components:
           description: The sender's address or network.
           type: string
         tag:
-          description: The syslog tag, a custom trap's key, or an internal event's topic.
+          description: The syslog tag, a custom trap's key, a log monitor's name, or an internal event's topic.
           type: string
         trap:
           description: The name or OID of an SNMP trap.
           type: string
+      type: object
+    EventruleReport:
+      properties:
+        complete:
+          description: False if the time limit was reached before the newest event.
+          type: boolean
+        findings:
+          description: Oldest first.
+          items:
+            $ref: "#/components/schemas/EventruleFinding"
+          type:
+            - array
+            - "null"
+        matched:
+          description: Events that a draft matched.
+          format: int64
+          type: integer
+        scanned:
+          format: int64
+          type: integer
+      required:
+        - scanned
+        - matched
+        - findings
+        - complete
       type: object
     EventruleRule:
       additionalProperties: false
@@ -2756,6 +2912,18 @@ components:
         - log_bytes
         - local
       type: object
+    MibFile:
+      additionalProperties: false
+      properties:
+        name:
+          maxLength: 4096
+          type: string
+        text:
+          type: string
+      required:
+        - name
+        - text
+      type: object
     MibModule:
       additionalProperties: false
       properties:
@@ -2793,6 +2961,28 @@ components:
       required:
         - name
         - oid
+      type: object
+    MibReport:
+      properties:
+        missing_imports:
+          description: Imported modules that are not known. No OID needs them, but labels of values may.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        module:
+          type: string
+        names:
+          format: int64
+          type: integer
+        traps:
+          format: int64
+          type: integer
+      required:
+        - module
+        - names
+        - traps
       type: object
     Milestone:
       properties:
@@ -7720,6 +7910,109 @@ paths:
       tags:
         - cluster
       x-futago-role: admin
+  /api/v1/event-notes:
+    get:
+      description: Events that do not exist are left out. Needs the role viewer.
+      operationId: list-event-notes
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: The ID of an event; repeat it for several.
+          explode: true
+          in: query
+          name: id
+          schema:
+            description: The ID of an event; repeat it for several.
+            items:
+              format: int64
+              minimum: 0
+              type: integer
+            maxItems: 200
+            type:
+              - array
+              - "null"
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/EventnoteView"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get the confirmations, comments and MIB names of events
+      tags:
+        - events
+      x-futago-role: viewer
+    post:
+      description: Up to 200 events, all or none. A standby refuses it (421). Needs the role operator.
+      operationId: note-events
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/EventnoteOperation"
+        required: true
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Confirm or comment on events
+      tags:
+        - events
+      x-futago-role: operator
   /api/v1/events:
     get:
       description: "One page. When next is set, it is the cursor of the next page: before it, or after it when the order is asc. When complete is false the search ran out of time, and next goes on from there. Needs the role viewer."
@@ -9015,6 +9308,74 @@ paths:
       tags:
         - cluster
       x-futago-role: admin
+  /api/v1/mib-uploads:
+    post:
+      description: All modules are stored, or none. A standby refuses it (421). Needs the role operator.
+      operationId: upload-mibs
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Compile without storing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Compile without storing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/MibFile"
+              maxItems: 1000
+              minItems: 1
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/MibReport"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Compile and store MIB files
+      tags:
+        - events
+      x-futago-role: operator
   /api/v1/mibs:
     get:
       description: Sorted by name. Needs the role viewer.
@@ -10602,6 +10963,57 @@ paths:
       summary: Create or replace one route
       tags:
         - settings
+      x-futago-role: operator
+  /api/v1/rule-tests:
+    post:
+      description: Nothing is stored and no alert is raised. A standby refuses it (421). Needs the role operator.
+      operationId: test-rules
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/EventruleDraft"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/EventruleReport"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Try draft rules on stored events
+      tags:
+        - events
       x-futago-role: operator
   /api/v1/rules:
     get:

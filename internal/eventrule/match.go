@@ -48,7 +48,7 @@ type matcher struct {
 }
 
 func newMatcher(m Match) (x *matcher, err error) {
-	if len(m.Kinds) == 0 && m.Severity+m.Source+m.Tag+m.Trap+m.Pattern+m.Exclude == "" {
+	if len(m.Kinds) == 0 && m.Severity+m.Source+m.Tag+m.Trap == "" && m.Pattern+m.Exclude == "" {
 		return nil, errors.New(`needs a condition; pattern "^" matches every event`)
 	}
 	x = &matcher{Match: m, severity: futago.SeverityDebug}
@@ -62,24 +62,34 @@ func newMatcher(m Match) (x *matcher, err error) {
 			return nil, fmt.Errorf("source: %w", err)
 		}
 	}
-	if x.pattern, err = CompilePattern(m.Pattern); err != nil {
+	if x.pattern, err = m.Pattern.compile(); err != nil {
 		return nil, fmt.Errorf("pattern: %w", err)
 	}
-	if x.exclude, err = CompilePattern(m.Exclude); err != nil {
+	if x.exclude, err = m.Exclude.compile(); err != nil {
 		return nil, fmt.Errorf("exclude: %w", err)
 	}
 	return x, nil
 }
 
-// CompilePattern returns nil for an empty pattern.
-func CompilePattern(s string) (*regexp.Regexp, error) {
+// Pattern is a regular expression.
+type Pattern string
+
+// UnmarshalText validates the pattern, so that a file's reader can name the line.
+func (p *Pattern) UnmarshalText(b []byte) error {
+	*p = Pattern(b)
+	_, err := p.compile()
+	return err
+}
+
+// compile returns nil for an empty pattern.
+func (p Pattern) compile() (*regexp.Regexp, error) {
 	switch {
-	case s == "":
+	case p == "":
 		return nil, nil
-	case len(s) > maxPattern:
-		return nil, fmt.Errorf("is longer than %d bytes", maxPattern)
+	case len(p) > maxPattern:
+		return nil, fmt.Errorf("the pattern is longer than %d bytes", maxPattern)
 	}
-	return regexp.Compile(s)
+	return regexp.Compile(string(p))
 }
 
 func (m *matcher) captures(name string) bool {
@@ -100,7 +110,9 @@ func newView(t *futago.Trap, names *mib.Table) view {
 	case t.Own != nil:
 		v.tag, v.text = t.Own.Topic, t.Own.Topic+": "+t.Message
 	case t.Custom != nil:
-		v.tag = t.Custom.Key
+		if v.tag = t.Custom.Key; !strings.HasPrefix(t.Message, v.tag+"=") { // an agent's log line
+			v.text = v.tag + ": " + t.Message
+		}
 	case t.SNMP != nil:
 		v.text = names.Line(t.SNMP)
 	}

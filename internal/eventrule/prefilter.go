@@ -82,7 +82,7 @@ func required(re *syntax.Regexp) (all []clause) {
 
 func (m *matcher) clauses() []clause {
 	all := literalClauses(m.Tag)
-	if re, err := syntax.Parse(m.Pattern, syntax.Perl); err == nil {
+	if re, err := syntax.Parse(string(m.Pattern), syntax.Perl); err == nil {
 		all = append(all, required(re)...)
 	}
 	return all

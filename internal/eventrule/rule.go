@@ -40,10 +40,10 @@ type Match struct {
 	Kinds    []futago.Kind `json:"kinds,omitempty" doc:"Default: all but Futago's own events."`
 	Severity string        `json:"severity,omitempty" doc:"This syslog severity or worse."`
 	Source   string        `json:"source,omitempty" doc:"The sender's address or network."`
-	Tag      string        `json:"tag,omitempty" doc:"The syslog tag, a custom trap's key, or an internal event's topic."`
+	Tag      string        `json:"tag,omitempty" doc:"The syslog tag, a custom trap's key, a log monitor's name, or an internal event's topic."`
 	Trap     string        `json:"trap,omitempty" doc:"The name or OID of an SNMP trap."`
-	Pattern  string        `json:"pattern,omitempty" doc:"A regular expression (RE2)."`
-	Exclude  string        `json:"exclude,omitempty" doc:"A regular expression that must not match."`
+	Pattern  Pattern       `json:"pattern,omitempty" doc:"A regular expression (RE2)."`
+	Exclude  Pattern       `json:"exclude,omitempty" doc:"A regular expression that must not match."`
 }
 
 // Threshold derives the priority from a number in the event.
@@ -82,7 +82,7 @@ var Rules = &resource.Declaration[Rule]{
 	Columns: []string{"order", "on", "effect", "event"},
 	Row: func(r *Rule) []string {
 		m := r.Event
-		event := strings.Fields(strings.Join([]string{strings.Trim(fmt.Sprint(m.Kinds), "[]"), m.Severity, m.Source, m.Tag, m.Trap, m.Pattern}, " "))
+		event := strings.Fields(strings.Join([]string{strings.Trim(fmt.Sprint(m.Kinds), "[]"), m.Severity, m.Source, m.Tag, m.Trap, string(m.Pattern)}, " "))
 		return []string{strconv.Itoa(r.Order), cmp.Or(string(r.On), "all"), r.effect(), strings.Join(event, " ")}
 	},
 }

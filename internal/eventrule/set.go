@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -108,6 +109,9 @@ type Hit struct {
 	clears bool
 }
 
+// wins reports whether the hit hides the event from later rules.
+func (h Hit) wins() bool { return !h.clears && h.rule.Absent == 0 }
+
 // Match returns an occurrence's hits. For each node the first rule wins, but clearing
 // events and the events that absence rules wait for count regardless of the order.
 func (s *Set) Match(o Occurrence) (hits []Hit) {
@@ -141,7 +145,7 @@ func (s *Set) Match(o Occurrence) (hits []Hit) {
 			}
 			h := newHit(r, node, o, variables{v, m, groups, s.config.Names})
 			if h.Priority == alert.OK || s.operates(r, o.At) {
-				hits, won = append(hits, h), won || !h.clears && r.Absent == 0
+				hits, won = append(hits, h), won || h.wins()
 			}
 		}
 	}
@@ -149,7 +153,7 @@ func (s *Set) Match(o Occurrence) (hits []Hit) {
 }
 
 func newHit(r *compiled, node futago.FacilityID, o Occurrence, v variables) Hit {
-	subject := alert.Subject{Source: alert.FromRule, Name: r.Name, Node: string(node), Key: v.key(r)}
+	subject := alert.Subject{Source: alert.FromRule, Name: r.Name, Node: string(node), Key: strings.Clone(v.key(r))}
 	if r.Absent != 0 && r.On == "" {
 		subject.Node = ""
 	} else if r.Absent == 0 && node == futago.ScopeUnregistered {
@@ -157,7 +161,7 @@ func newHit(r *compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 	}
 	h := Hit{rule: r, at: o.At, count: o.since(r.start), clears: v.matcher == r.clear}
 	h.Signal = alert.Signal{Subject: subject.Clipped(), Priority: alert.OK, Message: v.text, Event: o.Event, Expire: r.Expire.D()}
-	if !h.clears && r.Absent == 0 {
+	if h.wins() {
 		if h.Priority = v.priority(r); r.Message != "" {
 			h.Message = v.expand(r.Message)
 		}

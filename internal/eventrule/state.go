@@ -119,10 +119,14 @@ func (s *State) Flush() (in alert.Input, err error) {
 		}
 	}
 	in = alert.Input{Signals: s.signals, Writes: b.Writes}
+	s.discard()
+	return in, err
+}
+
+func (s *State) discard() {
 	s.signals, s.urgent = nil, false
 	clear(s.last)
 	clear(s.dirty)
-	return in, err
 }
 
 func (s *State) setPriority(subject alert.Subject, p alert.Priority) (changed bool) {
@@ -279,7 +283,9 @@ func (s *State) await(r *compiled, node futago.FacilityID, now time.Time, operat
 		s.edit(subject).Waiting = now
 	case now.Sub(t.Waiting) > r.Absent.D():
 		s.edit(subject).Overdue = true
-		s.emit(alert.Signal{Subject: subject, Priority: r.priority(),
-			Message: cmp.Or(r.Message, "no matching event since "+t.Waiting.UTC().Format(time.RFC3339))})
+		s.emit(alert.Signal{
+			Subject: subject, Priority: r.priority(),
+			Message: cmp.Or(r.Message, "no matching event since "+t.Waiting.UTC().Format(time.RFC3339)),
+		})
 	}
 }

@@ -53,7 +53,10 @@ func builtin() []Module {
 		{Name: "RFC1213-MIB", Objects: children("1.3.6.1.2.1.", 3, "at ip icmp tcp udp egp")},
 		{Name: "RFC-1215", Objects: children(standardTraps, 6, "egpNeighborLoss")},
 		// These define only macros, base types and the roots above.
-		{Name: "SNMPv2-CONF"}, {Name: "RFC1155-SMI"}, {Name: "RFC1065-SMI"}, {Name: "RFC-1212"},
+		{Name: "SNMPv2-CONF"},
+		{Name: "RFC1155-SMI"},
+		{Name: "RFC1065-SMI"},
+		{Name: "RFC-1212"},
 	}
 }
 

@@ -52,22 +52,29 @@ type run struct {
 	markedAt time.Time
 }
 
-func (r Runner) serve(ctx context.Context, replica *task.Replica) (err error) {
+// open loads the committed state. The caller closes the feed.
+func (r Runner) open(ctx context.Context, replica *task.Replica) (*run, error) {
+	c, resumed, errCursor := classCursor.Get(ctx, replica.Records(), cursorName)
+	state, err := eventrule.Load(ctx, replica.Records())
+	if err := errors.Join(err, errCursor); err != nil {
+		return nil, err
+	}
+	x := &run{Runner: r, replica: replica, feed: newFeed(replica.Machine), state: state, cursor: c, stored: c.Event}
+	if resumed {
+		x.sweepAt = time.Now().Add(spoolGrace)
+	}
+	return x, nil
+}
+
+func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 	if !replica.AwaitRecords(ctx) {
 		return nil
 	}
-	x := &run{Runner: r, replica: replica, feed: newFeed(replica.Machine)}
+	x, err := r.open(ctx, replica)
+	if err != nil {
+		return err
+	}
 	defer x.feed.Close()
-	var resumed bool
-	if x.cursor, resumed, err = classCursor.Get(ctx, replica.Records(), cursorName); err != nil {
-		return err
-	}
-	if x.state, err = eventrule.Load(ctx, replica.Records()); err != nil {
-		return err
-	}
-	if x.stored = x.cursor.Event; resumed {
-		x.sweepAt = time.Now().Add(spoolGrace)
-	}
 	for {
 		wait, err := x.step(ctx)
 		if err != nil {
