@@ -11,7 +11,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 export DESTDIR PREFIX
 LDFLAGS := -s -w -X github.com/futago/futago/version.Build=$(VERSION)
 
-.PHONY: help build agent install uninstall image image-test demo lab test test-lab compat check fmt vet lint arch race short bench bench-agents bench-failover bench-groups bench-probes profile deps fuzz clean main-test jobs-test
+.PHONY: help build agent install uninstall image image-test demo lab test test-lab compat check fmt vet lint arch race short bench bench-agents bench-failover bench-groups bench-probes bench-rules profile deps fuzz clean main-test jobs-test
 
 help: ## what there is to make
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
@@ -110,6 +110,9 @@ bench-agents: build ## 10,000 agents at two managers, some five minutes: AGENTS=
 	mkdir -p build/bench
 	$(GO) build -trimpath -o build/bench/bench ./integration/bench
 	build/bench/bench $(if $(PARTS),-loads $(PARTS),-doc docs/benchmarks.md) -suites agents -heartbeat 1500ms $(if $(AGENTS),-agents $(AGENTS))
+
+bench-rules: build ## trap throughput with and without 1,000 event rules, about a minute
+	$(GO) run ./integration/bench -suites rules -heartbeat 1500ms
 
 profile: build ## what the compiler is told of managers, from loads of traps and of 10,000 agents
 	mkdir -p build/bench/profile

@@ -224,7 +224,7 @@ func TestSearchAndPages(t *testing.T) {
 		t.Errorf("query %+v", s.fake.lastQuery)
 	}
 	got = s.page(t, "/?before=71")
-	wantContains(t, got, "message 70<", "message 21<", `href="/?before=21"`, `<a href="/">Newest</a>`, "not live: an older page")
+	wantContains(t, got, "message 70<", "message 21<", `href="/?before=21"`, `<a href="/events">Newest</a>`, "not live: an older page")
 	if strings.Contains(got, `id="live-mark"`) {
 		t.Error("an older page is live")
 	}

@@ -131,6 +131,7 @@ func run(ctx context.Context, o *options) error {
 		}},
 		{"history", suiteHistory},
 		{"agents", suiteAgents},
+		{"rules", suiteRules},
 	} {
 		if !among(s.name, o.suites) || ctx.Err() != nil {
 			continue
