@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/netip"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -33,10 +35,38 @@ func (d Duration) MarshalText() ([]byte, error) { return []byte(time.Duration(d)
 func (d *Duration) UnmarshalText(b []byte) error {
 	v, err := time.ParseDuration(string(b))
 	if err != nil {
-		return Errorf(CodeInvalid, "%q is no duration", b).WithAction("write it like 500ms, 30s or 10m")
+		v, err = time.ParseDuration(durationPart.ReplaceAllStringFunc(string(b), inStandardUnits))
+	}
+	if err != nil {
+		problem := "is not a valid duration"
+		if _, err := strconv.ParseFloat(string(b), 64); err == nil {
+			problem = "has no unit"
+		}
+		return Errorf(CodeInvalid, "%q %s", b, problem).WithAction("write it like 500ms, 30s, 10m, 2h or 30d")
 	}
 	*d = Duration(v)
 	return nil
+}
+
+var durationPart = regexp.MustCompile(`\s*([0-9.]+)\s*([A-Za-z]+)\s*`)
+
+// inStandardUnits rewrites a part like "30d" or "5 min" for [time.ParseDuration].
+func inStandardUnits(part string) string {
+	m := durationPart.FindStringSubmatch(part)
+	n, err := strconv.ParseFloat(m[1], 64)
+	unit := strings.ToLower(m[2])
+	if err != nil || m[2] == "M" { // minutes or months
+		return part
+	}
+	switch strings.TrimSuffix(unit, "s") {
+	case "w", "week":
+		n, unit = n*7*24, "h"
+	case "d", "day":
+		n, unit = n*24, "h"
+	case "hr", "hour", "min", "minute", "sec", "second":
+		unit = unit[:1]
+	}
+	return strconv.FormatFloat(n, 'f', -1, 64) + unit
 }
 
 // D returns d as a [time.Duration].

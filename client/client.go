@@ -52,6 +52,8 @@ type Client struct {
 	// took is the manager that has taken a change which another one sent on, "" for none: it
 	// is asked first from then on, for the other one may not have heard of that change yet.
 	took atomic.Value
+	// changed is set once a change has succeeded, and cutOff while requests have failed since.
+	changed, cutOff atomic.Bool
 }
 
 // New makes a client; it does not connect.
@@ -151,7 +153,13 @@ type content struct {
 	data []byte
 }
 
-func (c *Client) do(ctx context.Context, method, path string, body content, key string, out any) error {
+func (c *Client) do(ctx context.Context, method, path string, body content, key string, out any) (err error) {
+	defer func() { c.noteContact(err) }()
+	if method != http.MethodGet {
+		var o outcome
+		ctx = o.trace(ctx)
+		defer func() { err = c.settle(&o, err) }()
+	}
 	var errs []error
 	order := c.base
 	if took, ok := c.took.Load().(string); ok {
@@ -223,10 +231,16 @@ func (c *Client) once(ctx context.Context, method, base, path string, body conte
 		return problem(res)
 	}
 	if out == nil || res.StatusCode == http.StatusNoContent {
-		_, err := io.Copy(io.Discard, res.Body)
+		_, _ = io.Copy(io.Discard, res.Body) // the status is the whole result
+		return nil
+	}
+	reply, err := io.ReadAll(res.Body)
+	if err != nil && method != http.MethodGet {
+		return &problemError{Problem{Code: futago.CodeUnknown, Detail: "the change was accepted, but its reply was cut off: " + err.Error()}}
+	} else if err != nil {
 		return err
 	}
-	if err := json.NewDecoder(res.Body).Decode(out); err != nil {
+	if err := json.NewDecoder(bytes.NewReader(reply)).Decode(out); err != nil {
 		return &problemError{Problem{
 			Status: res.StatusCode, Code: futago.CodeIncompatible, Detail: fmt.Sprintf("the answer to %s %s is not understood: %v", method, path, err),
 			Action: "use the futago of the manager's version",

@@ -78,6 +78,7 @@ func (d *download) Close() error { return d.res.Body.Close() }
 
 // silent is the error when no manager has answered.
 func (c *Client) silent(errs []error) error {
+	c.cutOff.Store(c.changed.Load())
 	where := strings.Join(c.cfg.Addresses, ", ")
 	if c.cfg.Socket != "" {
 		where = c.cfg.Socket

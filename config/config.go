@@ -4,18 +4,19 @@
 package config
 
 import (
-	"bytes"
 	"errors"
 	"io/fs"
 	"net"
 	"net/netip"
 	"os"
+	"regexp"
 	"strings"
 	"time"
 
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/textfile"
 )
 
 // Config is the content of the file. Listen addresses that are empty are not opened.
@@ -122,6 +123,9 @@ func Load(path string) (Config, error) {
 	return c, c.Validate()
 }
 
+// escapedPath finds a value like "C:\temp", in which \t would become a tab.
+var escapedPath = regexp.MustCompile(`(?m)^[^#=\n]*= *"[A-Za-z]:\\[^\\]`)
+
 // read reads a file over what is in c. Errors name the commands that write such a file and
 // that explain it.
 func read(path string, c any, writer, reader string) error {
@@ -133,7 +137,15 @@ func read(path string, c any, writer, reader string) error {
 	if err != nil {
 		return err
 	}
-	err = toml.NewDecoder(bytes.NewReader(b)).DisallowUnknownFields().Decode(c)
+	text, err := textfile.Decode(b)
+	if err != nil {
+		return futago.Errorf(futago.CodeInvalid, "%s %v", path, err)
+	}
+	if at := escapedPath.FindStringIndex(text); at != nil {
+		return futago.Errorf(futago.CodeInvalid, "%s line %d: in double quotes, a backslash starts an escape", path, 1+strings.Count(text[:at[0]], "\n")).
+			WithAction("put the path in single quotes")
+	}
+	err = toml.NewDecoder(strings.NewReader(text)).DisallowUnknownFields().Decode(c)
 	if strict, ok := errors.AsType[*toml.StrictMissingError](err); ok {
 		row, _ := strict.Errors[0].Position()
 		return futago.Errorf(futago.CodeInvalid, "%s line %d: unknown key %q", path, row, strings.Join(strict.Errors[0].Key(), ".")).

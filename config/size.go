@@ -22,7 +22,7 @@ var byteUnits = []struct {
 func (b *ByteSize) UnmarshalText(text []byte) error {
 	s := strings.TrimSpace(string(text))
 	for _, u := range byteUnits {
-		num, ok := strings.CutSuffix(s, u.suffix)
+		num, ok := strings.CutSuffix(strings.ToLower(s), strings.ToLower(u.suffix))
 		if !ok {
 			continue
 		}

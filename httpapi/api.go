@@ -118,6 +118,7 @@ func (a *API) operations(api huma.API) {
 	a.replayOperations(api)
 	a.runOperations(api)
 	a.repositoryOperations(api)
+	a.defineOperations(api)
 	a.jobOperations(api)
 	a.sessionOperations(api)
 	a.triggerOperations(api)

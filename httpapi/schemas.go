@@ -127,7 +127,7 @@ func (keySchema) Schema(huma.Registry) *huma.Schema {
 func (durationSchema) Schema(huma.Registry) *huma.Schema {
 	s := text("A duration: 500ms, 30s, 1h30m.")
 	s.Examples = []any{"30s"}
-	s.Pattern = `^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$`
+	s.Pattern = `^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$`
 	s.PatternDescription = "a duration like 500ms, 30s or 10m"
 	return s
 }

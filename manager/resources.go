@@ -3,7 +3,6 @@ package manager
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 
 	"github.com/futago/futago"
@@ -94,23 +93,18 @@ func (s service) ChangeObjects(ctx context.Context, a httpapi.Actor, k resource.
 
 // writeCalendarsV1 uses the entries of cluster version 1, one for each calendar.
 func (s service) writeCalendarsV1(ctx context.Context, a httpapi.Actor, writes []record.Doc) error {
-	for i, w := range writes {
+	var parts []command.Proposal
+	for _, w := range writes {
 		if len(w.Value) == 0 {
 			return s.propose(ctx, &command.DeleteCalendar{Name: w.Name}, a)
 		}
-		p, each := &command.PutCalendar{}, a
-		if i < len(writes)-1 { // the request's own ID marks its completion
-			sum := sha256.Sum256(append(a.Proposal[:], w.Name...))
-			each.Proposal = command.ID(sum[:])
-		}
+		p := &command.PutCalendar{}
 		if err := json.Unmarshal(w.Value, &p.Calendar); err != nil {
 			return err
 		}
-		if err := s.propose(ctx, p, each); err != nil {
-			return err
-		}
+		parts = append(parts, p)
 	}
-	return nil
+	return s.proposeEach(ctx, a, parts)
 }
 
 // writeRecords commits a client's batch, and fills it again if another came first.

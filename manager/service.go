@@ -115,6 +115,10 @@ func (s service) RunChanges() uint64 {
 
 // propose sends a change through the log. A standby refuses and names the leader.
 func (s service) propose(ctx context.Context, p command.Proposal, a httpapi.Actor) error {
+	if parts, ok := ctx.Value(collectKey{}).(*[]command.Proposal); ok {
+		*parts = append(*parts, p)
+		return nil
+	}
 	ses, err := s.m.session()
 	if err != nil {
 		return err

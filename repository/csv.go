@@ -1,9 +1,8 @@
 package repository
 
 import (
-	"bytes"
+	"cmp"
 	"encoding/csv"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -11,9 +10,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
+	"unicode"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/textfile"
 )
 
 // row is a node as a line of a table.
@@ -38,13 +38,13 @@ var columns = []column{
 	{"id", func(r *row) string { return string(r.ID) }, func(r *row, s string) error { r.ID = futago.FacilityID(s); return nil }},
 	textColumn("name", func(r *row) *string { return &r.Name }),
 	textColumn("description", func(r *row) *string { return &r.Description }),
-	{"platform", func(r *row) string { return string(r.Platform) }, func(r *row, s string) error { r.Platform = futago.Platform(s); return nil }},
-	{"host_names", func(r *row) string { return strings.Join(r.HostNames, " ") }, func(r *row, s string) error { r.HostNames = strings.Fields(s); return nil }},
+	{"platform", func(r *row) string { return string(r.Platform) }, func(r *row, s string) error { r.Platform = futago.Platform(textfile.Fold(s)); return nil }},
+	{"host_names", func(r *row) string { return strings.Join(r.HostNames, " ") }, func(r *row, s string) error { r.HostNames = listCell(s); return nil }},
 	{"addresses", func(r *row) string { return strings.Join(texts(r.Addresses), " ") }, setAddresses},
 	{scopesColumn, func(r *row) string { return joined(r.scopes) }, func(r *row, s string) error { r.scopes = split(s); return nil }},
 	{"unmanaged", func(r *row) string { return strconv.FormatBool(r.Unmanaged) }, func(r *row, s string) error {
-		r.Unmanaged = s == "true"
-		if s != "" && s != "true" && s != "false" {
+		var ok bool
+		if r.Unmanaged, ok = textfile.Bool(cmp.Or(s, "false")); !ok {
 			return invalid("%q is neither true nor false", s)
 		}
 		return nil
@@ -61,11 +61,11 @@ func textColumn(name string, field func(*row) *string) column {
 
 func numberColumn(name string, least, most int, get func(*row) int, set func(*row, int)) column {
 	return column{name, func(r *row) string { return strconv.Itoa(get(r)) }, func(r *row, s string) error {
-		n, err := strconv.Atoi(s)
-		if s != "" && (err != nil || n < least || n > most) {
+		n, err := textfile.Int(s)
+		if s != "" && (err != nil || n < int64(least) || n > int64(most)) {
 			return invalid("%q is no number from %d to %d", s, least, most)
 		}
-		set(r, n)
+		set(r, int(n))
 		return nil
 	}}
 }
@@ -91,7 +91,7 @@ func variableColumn(name string) column {
 
 func setAddresses(r *row, s string) error {
 	r.Addresses = nil
-	for f := range strings.FieldsSeq(s) {
+	for _, f := range listCell(s) {
 		a, err := netip.ParseAddr(f)
 		if err != nil {
 			return invalid("%q is no address", f).WithAction("write addresses with spaces between them")
@@ -99,6 +99,11 @@ func setAddresses(r *row, s string) error {
 		r.Addresses = append(r.Addresses, a)
 	}
 	return nil
+}
+
+// listCell splits a cell at white space, commas and semicolons.
+func listCell(s string) []string {
+	return strings.FieldsFunc(s, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;、", r) })
 }
 
 func joined(ids []futago.FacilityID) string {
@@ -110,7 +115,7 @@ func joined(ids []futago.FacilityID) string {
 }
 
 func split(s string) (ids []futago.FacilityID) {
-	for f := range strings.FieldsSeq(s) {
+	for _, f := range listCell(s) {
 		ids = append(ids, futago.FacilityID(f))
 	}
 	return ids
@@ -138,7 +143,9 @@ func (x *Index) WriteCSV(w io.Writer) error {
 	_ = out.Write(line) // Error has what fails here and below
 	for r := range rows {
 		for i, c := range table {
-			line[i] = c.get(&rows[r])
+			if line[i] = c.get(&rows[r]); c.name != "job_priority" { // a negative number stays a number
+				line[i] = textfile.Protect(line[i])
+			}
 		}
 		_ = out.Write(line)
 	}
@@ -149,52 +156,32 @@ func (x *Index) WriteCSV(w io.Writer) error {
 // ImportCSV puts the nodes of a table, as [Index.WriteCSV] or a spreadsheet writes it.
 // Columns may be in any order. A field that has none stays as it is. Errors name the line.
 func (e *Edit) ImportCSV(in io.Reader) error {
-	lines, err := openCSV(in)
+	file, err := io.ReadAll(in)
 	if err != nil {
 		return err
 	}
-	head, err := lines.Read()
-	if err != nil {
-		return invalid("the table has no head").WithAction("begin with a line of names: id,host_names,addresses").Wrap(err)
-	}
-	table, err := tableOf(head)
+	rows, err := textfile.Table(file, "id")
 	if err != nil {
 		return err
 	}
-	for seen := map[string]bool{}; ; {
-		cells, err := lines.Read()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return invalid("the table cannot be read").Wrap(err)
-		}
-		if err := e.putRow(table, cells, seen); err != nil {
-			line, _ := lines.FieldPos(0)
-			return fmt.Errorf("line %d: %w", line, err)
-		}
-	}
-}
-
-func openCSV(in io.Reader) (*csv.Reader, error) {
-	b, err := io.ReadAll(in)
+	table, err := tableOf(rows[0].Cells)
 	if err != nil {
-		return nil, err
+		return fmt.Errorf("line %d: %w", rows[0].Line, err)
 	}
-	if !utf8.Valid(b) {
-		return nil, invalid("the table is not in UTF-8").WithAction("save it as CSV UTF-8")
+	seen := map[string]bool{}
+	for _, r := range rows[1:] {
+		if err := e.putRow(table, r.Cells, seen); err != nil {
+			return fmt.Errorf("line %d: %w", r.Line, err)
+		}
 	}
-	b = bytes.TrimPrefix(b, []byte("\ufeff"))
-	r := csv.NewReader(bytes.NewReader(b))
-	// Spreadsheets of countries with a decimal comma write semicolons.
-	if head, _, _ := bytes.Cut(b, []byte("\n")); bytes.Contains(head, []byte(";")) {
-		r.Comma = ';'
-	}
-	return r, nil
+	return nil
 }
 
 func tableOf(head []string) (table []column, err error) {
-	for i, name := range head {
+	for i := range head {
+		field, _, _ := strings.Cut(head[i], ".") // a variable's name keeps its case
+		name := textfile.FieldName(field) + head[i][len(field):]
+		head[i] = name
 		known := slices.IndexFunc(columns, func(c column) bool { return c.name == name })
 		switch {
 		case slices.Contains(head[:i], name):
@@ -211,9 +198,6 @@ func tableOf(head []string) (table []column, err error) {
 			return nil, invalid("column %q is unknown", name).WithAction("use %s, and variable.NAME", strings.Join(all, ", "))
 		}
 	}
-	if !slices.Contains(head, "id") {
-		return nil, invalid("column id is missing")
-	}
 	return table, nil
 }
 
@@ -229,6 +213,9 @@ func (e *Edit) putRow(table []column, cells []string, seen map[string]bool) erro
 		r.Node = *n
 	}
 	for i, c := range table {
+		if cells[i] == strings.ReplaceAll(c.get(&r), "\r\n", "\n") {
+			continue // unchanged; CSV does not keep the kind of line end
+		}
 		if err := c.set(&r, cells[i]); err != nil {
 			return fmt.Errorf("%s: %w", c.name, err)
 		}

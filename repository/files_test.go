@@ -17,6 +17,7 @@ var sameAddresses = cmpopts.EquateComparable(netip.Addr{})
 func TestCSV_RoundTrip(t *testing.T) {
 	nodes := plant().Repository().Nodes
 	nodes[0].Variables = map[string]string{"RACK": "7", "OWNER": "a, b"}
+	nodes[0].Name, nodes[0].Notes = "=1+1", "- item\n"
 	nodes[1].Notes, nodes[1].Name = "two\nlines", `"quoted"; and more`
 	nodes[2].Unmanaged, nodes[2].AwakePort, nodes[2].JobPriority, nodes[2].JobSlots = true, 24006, -3, 4
 	x := repository.New(nodes, plant().Repository().Scopes)
@@ -59,19 +60,19 @@ func TestImportCSV_Partly(t *testing.T) {
 
 func TestImportCSV_Refuses(t *testing.T) {
 	for in, want := range map[string]string{
-		"":                              "has no head",
-		"name\nx\n":                     "column id is missing",
-		"id,color\nx,red\n":             `column "color" is unknown; use id, name,`,
-		"id\na\nb\na\n":                 `line 4: node "a" stands there twice`,
-		"id,id\nx,x\n":                  "twice",
-		"id,name\nx\n":                  "line 2",
-		"id\n\nx y\n":                   `line 3: node x y: "x y" is no id`,
-		"id,addresses\na,\nb,10.0.0\n":  `line 3: addresses: "10.0.0" is no address`,
-		"id,awake_port\na,70000\n":      `line 2: awake_port: "70000" is no number from 0 to 65535`,
-		"id,unmanaged\na,perhaps\n":     `"perhaps" is neither true nor false`,
-		"id,scopes\na,NOWHERE\n":        `line 2: there is no scope "NOWHERE"`,
-		"id,name\nx,\"open\n":           "cannot be read",
-		"id,name\nx,\x83\x54\x81\x5b\n": "save it as CSV UTF-8",
+		"":                             "has no head",
+		"name\nx\n":                    "column id is missing",
+		"id,color\nx,red\n":            `column "color" is unknown; use id, name,`,
+		"id\na\nb\na\n":                `line 4: node "a" stands there twice`,
+		"id,id\nx,x\n":                 "twice",
+		"id,name\nx\n":                 "line 2",
+		"id\n\nx y\n":                  `line 3: node x y: "x y" is no id`,
+		"id,addresses\na,\nb,10.0.0\n": `line 3: addresses: "10.0.0" is no address`,
+		"id,awake_port\na,70000\n":     `line 2: awake_port: "70000" is no number from 0 to 65535`,
+		"id,unmanaged\na,perhaps\n":    `"perhaps" is neither true nor false`,
+		"id,scopes\na,NOWHERE\n":       `line 2: there is no scope "NOWHERE"`,
+		"id,name\nx,\"open\n":          "cannot be read",
+		"PK\x03\x04":                   "save it as CSV UTF-8",
 	} {
 		if err := plant().Edit().ImportCSV(strings.NewReader(in)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", in, err, want)

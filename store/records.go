@@ -6,12 +6,14 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
 func init() {
+	private.Provide(func(tx *Tx) entry.Savepoint { return recordTx{tx.c}.savepoint })
 	private.Provide(func(s *Store) record.Reader { return recordReader{s} })
 	private.Provide(func(s *Store) record.Remembered { return s.remembered })
 	private.Provide(func(tx *Tx) record.Tx { return recordTx{tx.c} })
@@ -68,4 +70,17 @@ func (t recordTx) Write(d record.Doc) error {
 		return err
 	}
 	return putDoc(t.c, d.Class, d.Name, d.Value)
+}
+
+func (t recordTx) savepoint(f func() (keep bool, err error)) error {
+	if err := t.c.Script("SAVEPOINT part"); err != nil {
+		return err
+	}
+	switch keep, err := f(); {
+	case err != nil:
+		return err // the whole transaction is rolled back
+	case keep:
+		return t.c.Script("RELEASE part")
+	}
+	return t.c.Script("ROLLBACK TO part; RELEASE part")
 }

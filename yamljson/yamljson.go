@@ -7,8 +7,6 @@
 package yamljson
 
 import (
-	"bytes"
-	"encoding"
 	"encoding/json"
 	"errors"
 	"io"
@@ -16,10 +14,12 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"unicode"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/textfile"
 )
 
 // maxAliased bounds the values that come from aliases: a few aliases of aliases can stand
@@ -44,24 +44,27 @@ func ReadOne[T any](file []byte) (v T, err error) {
 // Read returns the documents of a file, which are separated by "---". Empty ones are left
 // out. It fails with CodeInvalid.
 func Read[T any](file []byte) (list []T, err error) {
-	d := yaml.NewDecoder(bytes.NewReader(file))
+	text, err := textfile.Decode(file)
+	if err != nil {
+		return nil, err
+	}
+	docs, err := parse(text)
+	if err != nil {
+		return nil, err
+	}
 	r := reader{left: maxAliased, fields: map[reflect.Type]map[string][]int{}}
-	for {
-		var n yaml.Node
-		if err := d.Decode(&n); errors.Is(err, io.EOF) {
-			return list, nil
-		} else if err != nil {
-			return nil, futago.Errorf(futago.CodeInvalid, "this is no YAML: %s", strings.TrimPrefix(err.Error(), "yaml: "))
+	for _, n := range docs {
+		next := make([]T, 1)
+		into := reflect.ValueOf(&next[0])
+		if into.Elem().Kind() == reflect.Struct { // a list of objects, as -o json prints it, is several documents
+			into = reflect.ValueOf(&next)
 		}
-		if n.Kind != yaml.DocumentNode || n.Content[0].ShortTag() == "!!null" {
-			continue
-		}
-		var v T
-		if err := r.read(n.Content[0], reflect.ValueOf(&v).Elem()); err != nil {
+		if err := r.read(n, into.Elem()); err != nil {
 			return nil, err
 		}
-		list = append(list, v)
+		list = append(list, next...)
 	}
+	return list, nil
 }
 
 type reader struct {
@@ -88,17 +91,11 @@ func (r *reader) read(n *yaml.Node, v reflect.Value) error {
 		defer func() { r.depth-- }()
 		return r.read(n.Alias, v)
 	}
-	if t, ok := reflect.TypeAssert[encoding.TextUnmarshaler](v.Addr()); ok {
-		if n.Kind != yaml.ScalarNode {
-			return wrong(n, "one value is expected here")
-		}
-		if err := t.UnmarshalText([]byte(n.Value)); err != nil {
-			return wrong(n, "this value cannot be used").Wrap(err)
-		}
-		return nil
+	if isNull(n) {
+		return checkNull(n, v.Type())
 	}
-	if n.ShortTag() == "!!null" {
-		return nil
+	if isScalar(v.Type()) {
+		return readScalar(n, v)
 	}
 	switch v.Kind() {
 	case reflect.Pointer:
@@ -110,12 +107,6 @@ func (r *reader) read(n *yaml.Node, v reflect.Value) error {
 		return r.entries(n, v)
 	case reflect.Slice:
 		return r.items(n, v)
-	case reflect.String:
-		if n.Kind != yaml.ScalarNode {
-			return wrong(n, "a text is expected here")
-		}
-		v.SetString(n.Value)
-		return nil
 	default:
 		if err := n.Decode(v.Addr().Interface()); err != nil {
 			return wrong(n, "%q is no %s", n.Value, v.Type())
@@ -127,7 +118,11 @@ func (r *reader) read(n *yaml.Node, v reflect.Value) error {
 func (r *reader) items(n *yaml.Node, v reflect.Value) error {
 	items := []*yaml.Node{n}
 	if n.Kind == yaml.SequenceNode {
-		items = n.Content
+		text := v.Type().Elem().Kind() == reflect.String // where null may be meant as a word
+		items = slices.DeleteFunc(slices.Clone(n.Content), func(n *yaml.Node) bool { return isNull(n) && (n.Value == "" || !text) })
+		if len(items) == 0 && len(n.Content) > 0 {
+			return checkNull(n.Content[0], v.Type())
+		}
 	}
 	v.Set(reflect.MakeSlice(v.Type(), len(items), len(items)))
 	for i, item := range items {
@@ -138,54 +133,75 @@ func (r *reader) items(n *yaml.Node, v reflect.Value) error {
 	return nil
 }
 
-// pairs returns the values of a mapping by their keys.
-func pairs(n *yaml.Node) (keys []*yaml.Node, values map[string]*yaml.Node, err error) {
-	if n.Kind != yaml.MappingNode {
-		return nil, nil, wrong(n, "fields are expected here, like \"name: value\"")
-	}
-	values = map[string]*yaml.Node{}
-	for i := 0; i < len(n.Content); i += 2 {
-		key := n.Content[i]
-		if values[key.Value] != nil {
-			return nil, nil, wrong(key, "%q stands twice", key.Value)
+// pairs calls f for each key of a mapping that is not in done, and then for those that it
+// merges with <<. name gives the spelling by which keys are compared.
+func (r *reader) pairs(n *yaml.Node, name func(string) string, done map[string]bool, f func(key, value *yaml.Node) error) error {
+	if n.Kind == yaml.AliasNode {
+		r.depth++
+		defer func() { r.depth-- }()
+		if r.left -= 1 + len(n.Alias.Content); r.depth > maxDepth || r.left < 0 {
+			return wrong(n, "alias *%s stands for too much; perhaps it contains itself", n.Value)
 		}
-		keys, values[key.Value] = append(keys, key), n.Content[i+1]
+		n = n.Alias
 	}
-	return keys, values, nil
+	if n.Kind != yaml.MappingNode {
+		return wrong(n, "fields are expected here, like \"name: value\"")
+	}
+	var merged []*yaml.Node
+	own := map[string]bool{}
+	for pair := range slices.Chunk(n.Content, 2) {
+		key, value := pair[0], pair[1]
+		switch k := name(key.Value); {
+		case key.ShortTag() == "!!merge" && value.Kind == yaml.SequenceNode:
+			merged = append(merged, value.Content...)
+		case key.ShortTag() == "!!merge":
+			merged = append(merged, value)
+		case own[k]:
+			return wrong(key, "%q stands twice", k)
+		case n.Style&yaml.FlowStyle != 0 && isNull(value) && value.Value == "":
+			return wrong(key, "%q has no value", key.Value).WithAction("between { and }, %s if it contains a comma", quoteIt)
+		case !done[k]:
+			own[k], done[k] = true, true
+			if err := f(key, value); err != nil {
+				return err
+			}
+		}
+	}
+	for _, m := range merged {
+		if err := r.pairs(m, name, done, f); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (r *reader) entries(n *yaml.Node, v reflect.Value) error {
-	keys, values, err := pairs(n)
-	if err != nil {
-		return err
-	}
 	v.Set(reflect.MakeMap(v.Type()))
-	for _, key := range keys {
+	return r.pairs(n, func(s string) string { return s }, map[string]bool{}, func(key, value *yaml.Node) error {
 		k, x := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
-		if err := errors.Join(r.read(key, k), r.read(values[key.Value], x)); err != nil {
-			return err
-		}
+		err := errors.Join(r.read(key, k), r.read(value, x))
 		v.SetMapIndex(k, x)
-	}
-	return nil
+		return err
+	})
 }
 
 func (r *reader) object(n *yaml.Node, v reflect.Value) error {
-	keys, values, err := pairs(n)
-	if err != nil {
-		return err
-	}
 	known := r.known(v.Type())
-	for _, key := range keys {
-		index, ok := known[key.Value]
+	name := func(s string) string {
+		if known[s] != nil || known[textfile.FieldName(s)] == nil {
+			return s
+		}
+		return textfile.FieldName(s)
+	}
+	return r.pairs(n, name, map[string]bool{}, func(key, value *yaml.Node) error {
+		index, ok := known[name(key.Value)]
 		if !ok {
 			return wrong(key, "there is no field %q here", key.Value).WithAction("use one of %q", slices.Sorted(maps.Keys(known)))
 		}
-		if err := r.read(values[key.Value], v.FieldByIndex(index)); err != nil {
-			return err
-		}
-	}
-	return nil
+		err := r.read(value, v.FieldByIndex(index))
+		matchEnum(v.FieldByIndex(index), v.Type().FieldByIndex(index).Tag.Get("enum"))
+		return err
+	})
 }
 
 func (r *reader) known(t reflect.Type) map[string][]int {
@@ -210,12 +226,12 @@ func Write[T any](w io.Writer, list []T) error {
 		if err != nil {
 			return err
 		}
-		var n yaml.Node // JSON is YAML, and keeps the order of fields
-		if err := yaml.Unmarshal(b, &n); err != nil {
-			return err
+		docs, ok := parseJSON("[" + string(b) + "]") // keeps the order of fields
+		if !ok {
+			return futago.Errorf(futago.CodeInvalid, "the document is nested too deeply")
 		}
-		plain(&n)
-		if err := e.Encode(&n); err != nil {
+		plain(docs[0])
+		if err := e.Encode(docs[0].Content[0]); err != nil {
 			return err
 		}
 	}
@@ -227,6 +243,10 @@ func plain(n *yaml.Node) {
 	n.Style = 0
 	if n.Kind == yaml.ScalarNode && strings.Contains(n.Value, "\n") {
 		n.Style = yaml.LiteralStyle
+	}
+	// These would not read back from a block, or from a table writer that expands tabs.
+	if n.Value == "<<" || strings.IndexFunc(n.Value, unicode.IsSpace) == 0 || strings.ContainsAny(n.Value, "\t\u2028\u2029") {
+		n.Style = yaml.DoubleQuotedStyle
 	}
 	for _, c := range n.Content {
 		plain(c)

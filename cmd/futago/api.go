@@ -8,10 +8,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"text/tabwriter"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager"
 )
 
@@ -32,7 +34,11 @@ func (e *env) client() (*client.Client, error) {
 		}
 		cfg.Socket = socket
 	}
-	return client.New(cfg)
+	c, err := client.New(cfg)
+	if err == nil {
+		e.cutOff = append(e.cutOff, private.Of[*atomic.Bool](c))
+	}
+	return c, err
 }
 
 // clientConfig is what flags say of the managers.

@@ -295,6 +295,7 @@ func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, v
 }
 
 type groupsSetCmd struct {
+	dryRunFlag
 	Files []string `arg:"" help:"Files, or - for standard input. Several groups in one are separated by ---."`
 }
 
@@ -324,15 +325,11 @@ func (c *groupsSetCmd) Run(e *env) error {
 		return futago.Errorf(futago.CodeInvalid, "there is no group in %s", strings.Join(c.Files, ", ")).WithAction("see futago groups set --help")
 	}
 	return call(e, func(cl *client.Client, _ *struct{}) error {
-		for _, g := range all {
-			if err := cl.Do(e.ctx, http.MethodPut, groupPath(g.Name), newKey(), g, nil); err != nil {
-				return fmt.Errorf("group %s: %w", g.Name, err)
-			}
-		}
-		return nil
+		_, err := define(e, cl, c.dryRunFlag, client.GroupsPath, all[0].Name, all)
+		return err
 	}, func(t *tabwriter.Writer, _ struct{}) {
 		for _, g := range all {
-			row(t, fmt.Sprintf("Group %s is set.", g.Name))
+			row(t, fmt.Sprintf("Group %s %s.", g.Name, c.outcome("is set")))
 		}
 	})
 }

@@ -75,6 +75,7 @@ func (c *jobsShowCmd) Run(e *env) error {
 }
 
 type jobsSetCmd struct {
+	dryRunFlag
 	Files []string `arg:"" help:"Files, or - for standard input. Several units in one are separated by ---."`
 }
 
@@ -102,18 +103,18 @@ func (c *jobsSetCmd) Run(e *env) error {
 		return err
 	}
 	defer cl.Close()
+	warnings, err := define(e, cl, c.dryRunFlag, client.JobsPath, string(units[0].ID), units)
+	if err != nil {
+		return err
+	}
 	for _, u := range units {
-		var done httpapi.PutUnit
-		if err := cl.Do(e.ctx, http.MethodPut, client.JobsPath+"/"+url.PathEscape(string(u.ID)), newKey(), u, &done); err != nil {
-			return fmt.Errorf("unit %s: %w", u.ID, err)
-		}
-		fmt.Fprintf(e.out, "Unit %s set.\n", u.ID)
-		for _, d := range done.Doubts {
-			fmt.Fprintf(e.err, "Warning: %s\n", printable(d))
-		}
-		if len(done.Doubts) > 0 {
-			fmt.Fprintln(e.err, "These jobs will not run there as it is; see futago nodes and futago agents.")
-		}
+		fmt.Fprintf(e.out, "Unit %s %s.\n", u.ID, c.outcome("set"))
+	}
+	for _, w := range warnings {
+		fmt.Fprintf(e.err, "Warning: %s\n", printable(w))
+	}
+	if len(warnings) > 0 {
+		fmt.Fprintln(e.err, "These jobs will not run there as it is; see futago nodes and futago agents.")
 	}
 	return nil
 }

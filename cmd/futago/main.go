@@ -6,7 +6,9 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"strings"
+	"sync/atomic"
 	_ "time/tzdata" // time_zone works on hosts without zone files
 
 	"github.com/alecthomas/kong"
@@ -26,6 +28,7 @@ type env struct {
 	ctx      context.Context //nolint:containedctx // the life of one command
 	out, err io.Writer
 	global   *globals
+	cutOff   []*atomic.Bool // for each client: it lost the managers after a change
 }
 
 // run executes one command line and returns the exit code.
@@ -34,7 +37,12 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 	l := program.Line{Args: args, Out: out, Err: errw, Grammar: &c, Description: description, Vars: vars()}
 	return program.Run(ctx, l, func(k *kong.Context) error {
 		c.settle()
-		err := k.Run(&env{ctx: ctx, out: out, err: errw, global: &c.globals}, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals})
+		e := &env{ctx: ctx, out: out, err: errw, global: &c.globals}
+		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals})
+		// Exit code 5 promises that nothing was changed.
+		if code := futago.CodeOf(err); (code == futago.CodeUnavailable || code == futago.CodeNotLeader) && slices.ContainsFunc(e.cutOff, (*atomic.Bool).Load) {
+			err = futago.Errorf(futago.CodeUnknown, "the command took effect in part").Wrap(err)
+		}
 		return ofCommand(k, err)
 	})
 }

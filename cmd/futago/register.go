@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/textfile"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )
 
@@ -39,8 +40,10 @@ func (p *registerFlags) choose(e *env, text string, cluster func() (string, erro
 		if b, err = os.ReadFile(p.PasswordFile); err != nil {
 			return c, "", futago.Errorf(futago.CodeInvalid, "the password file cannot be read").Wrap(err)
 		}
-		password, _, _ = strings.Cut(string(b), "\n")
-		password = strings.TrimSuffix(password, "\r")
+		if password, err = textfile.Decode(b); err != nil {
+			return c, "", err
+		}
+		password, _, _ = strings.Cut(password, "\n")
 	} else {
 		fmt.Fprintf(e.err, "The user's password for %s\n", c.Address())
 		if password, err = readPassword(e); err != nil {

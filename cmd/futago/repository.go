@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
@@ -30,6 +31,7 @@ type repositoryCmd struct {
 type repositoryExportCmd struct {
 	File   string `arg:"" optional:"" default:"-" help:"- is standard output."`
 	Format string `help:"${enum}; by the file's name, or yaml." enum:"yaml,csv,json," default:"" placeholder:"FORMAT"`
+	Excel  bool   `help:"Write CSV with a byte order mark, which Excel needs to read UTF-8."`
 }
 
 // Help shows examples.
@@ -39,6 +41,11 @@ func (*repositoryExportCmd) Help() string {
 
 // Run writes the file.
 func (c *repositoryExportCmd) Run(e *env) error {
+	if c.Excel {
+		if c.Format = cmp.Or(c.Format, "csv"); c.Format != "csv" {
+			return futago.Errorf(futago.CodeInvalid, "--excel writes CSV, not %s", c.Format)
+		}
+	}
 	cl, err := e.client()
 	if err != nil {
 		return err
@@ -53,6 +60,9 @@ func (c *repositoryExportCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
+	if c.Excel {
+		doc = append([]byte("\ufeff"), doc...)
+	}
 	if c.File == "-" {
 		_, err = e.out.Write(doc)
 		return err
@@ -65,7 +75,7 @@ func formatOf(format, file string) string {
 	switch {
 	case format != "":
 		return format
-	case strings.HasSuffix(strings.ToLower(file), ".csv"):
+	case strings.HasSuffix(strings.ToLower(file), ".csv"), strings.HasSuffix(strings.ToLower(file), ".tsv"):
 		return "csv"
 	case strings.HasSuffix(strings.ToLower(file), ".json"):
 		return "json"

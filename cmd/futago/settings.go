@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/textfile"
 )
 
 const settingsPath = "/api/v1/settings/intake"
@@ -68,8 +69,12 @@ func (c *settingsApplyCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
+	text, err := textfile.Decode(b)
+	if err != nil {
+		return err
+	}
 	var doc json.RawMessage
-	if err := json.Unmarshal(b, &doc); err != nil {
+	if err := json.Unmarshal([]byte(text), &doc); err != nil {
 		return futago.Errorf(futago.CodeInvalid, "%s is no JSON document", c.File).Wrap(err)
 	}
 	return call(e, func(cl *client.Client, out *futago.IntakeSettings) error {

@@ -100,6 +100,7 @@ func (c *triggerShowCmd) Run(e *env) error {
 }
 
 type triggerSetCmd struct {
+	dryRunFlag
 	Files []string `arg:"" help:"Files, or - for standard input. Several triggers in one are separated by ---."`
 }
 
@@ -132,12 +133,17 @@ func (c *triggerSetCmd) Run(e *env) error {
 	if len(all) == 0 {
 		return futago.Errorf(futago.CodeInvalid, "there is no trigger in these files").WithAction("see futago trigger set --help")
 	}
-	for _, t := range all {
-		if err := putTrigger(e, t, "set"); err != nil {
-			return fmt.Errorf("trigger %s: %w", t.Name, err)
+	return call(e, func(cl *client.Client, _ *struct{}) error {
+		_, err := define(e, cl, c.dryRunFlag, client.TriggersPath, all[0].Name, all)
+		for i := 0; err == nil && i < len(all); i++ {
+			noteZone(e, cl, all[i])
 		}
-	}
-	return nil
+		return err
+	}, func(t *tabwriter.Writer, _ struct{}) {
+		for _, x := range all {
+			row(t, fmt.Sprintf("Trigger %s %s.", x.Name, c.outcome("is set")))
+		}
+	})
 }
 
 func putTrigger(e *env, x futago.Trigger, done string) error {

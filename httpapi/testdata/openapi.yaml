@@ -48,7 +48,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         connected:
@@ -258,7 +258,7 @@ components:
           description: How long an alert waits for its parents' next check, and after their recovery. Default 1m.
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -317,7 +317,7 @@ components:
           description: How long the acknowledgement or silence lasts.
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         ids:
@@ -378,7 +378,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -427,7 +427,7 @@ components:
           description: How long to collect alerts for one message. Default 30s; 0s turns grouping off.
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         limit:
@@ -458,7 +458,7 @@ components:
           description: Interval of reminders until the alert is acknowledged.
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -540,7 +540,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         calendar:
@@ -886,7 +886,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         mode:
@@ -895,14 +895,14 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         window:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -957,7 +957,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         term:
@@ -1153,7 +1153,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -1292,7 +1292,7 @@ components:
           description: Raise when no event has matched for this long.
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         calendar:
@@ -1313,7 +1313,7 @@ components:
           description: Resolve this long after the last match.
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         ignore:
@@ -1497,7 +1497,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -1642,7 +1642,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         moves:
@@ -1674,7 +1674,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -1808,14 +1808,14 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         stop_timeout:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         unit:
@@ -1883,7 +1883,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -1951,7 +1951,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -1984,7 +1984,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         port:
@@ -2242,7 +2242,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         transfer:
@@ -2283,7 +2283,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         keep_output:
@@ -2319,7 +2319,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         ended:
@@ -2358,7 +2358,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       type: object
@@ -2369,7 +2369,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         else:
@@ -2390,7 +2390,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         time:
@@ -2417,14 +2417,14 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         timeout:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -2445,7 +2445,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         url:
@@ -2479,7 +2479,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         times:
@@ -2678,7 +2678,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         time_zone:
@@ -2862,7 +2862,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         commit:
@@ -3300,7 +3300,7 @@ components:
           description: 1s to 24h. Default 1m; 1s for log files.
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         exclude:
@@ -3367,7 +3367,7 @@ components:
           description: At most 5m. Default 10s.
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -3736,7 +3736,7 @@ components:
           description: "How long the token is good for: 1m to 168h, an hour when left out."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       type: object
@@ -3754,7 +3754,7 @@ components:
           description: "How long the token is good for: 1m to 168h, an hour when left out."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -3801,7 +3801,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         keep_output:
@@ -3837,7 +3837,7 @@ components:
           description: "A node whose agent has not asked for it by then does not run it: 1s to 168h, 5m when left out."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         stop_command:
@@ -3879,7 +3879,7 @@ components:
           description: How long it is good for; without end when left out.
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         name:
@@ -4042,7 +4042,7 @@ components:
           description: Of one attempt. Default 30s.
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         webhook:
@@ -4334,7 +4334,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         member:
@@ -4367,7 +4367,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         since:
@@ -4386,14 +4386,14 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         most:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -4519,21 +4519,21 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         planned:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         process:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -5037,7 +5037,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         job:
@@ -5089,7 +5089,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         end:
@@ -5190,7 +5190,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         user:
@@ -5300,7 +5300,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         from:
@@ -5790,7 +5790,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         at:
@@ -5800,7 +5800,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         cause:
@@ -5820,14 +5820,14 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         elect:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         from:
@@ -6058,7 +6058,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         limit:
@@ -6124,7 +6124,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -6157,7 +6157,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
       required:
@@ -6196,7 +6196,7 @@ components:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h))+$|^0$
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           patternDescription: a duration like 500ms, 30s or 10m
           type: string
         left_out:
@@ -8531,6 +8531,69 @@ paths:
       tags:
         - groups
       x-futago-role: viewer
+    post:
+      description: Sets all of them or none. A standby refuses it (421). Needs the role admin.
+      operationId: set-groups
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/Group"
+              maxItems: 2000
+              minItems: 1
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PutUnit"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several groups
+      tags:
+        - jobs
+      x-futago-role: admin
   /api/v1/groups/{name}:
     delete:
       description: It must be stopped first. A standby refuses it (421). Needs the role admin.
@@ -8926,6 +8989,69 @@ paths:
       tags:
         - jobs
       x-futago-role: viewer
+    post:
+      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      operationId: set-units
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/JobUnit"
+              maxItems: 2000
+              minItems: 1
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PutUnit"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several units
+      tags:
+        - jobs
+      x-futago-role: operator
   /api/v1/jobs/{id}:
     delete:
       description: Its sessions go on, and stay in the history. A standby refuses it (421). Needs the role operator.
@@ -13045,6 +13171,69 @@ paths:
       tags:
         - jobs
       x-futago-role: viewer
+    post:
+      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      operationId: set-triggers
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/Trigger"
+              maxItems: 2000
+              minItems: 1
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PutUnit"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several triggers
+      tags:
+        - jobs
+      x-futago-role: operator
   /api/v1/triggers/{name}:
     delete:
       description: Sessions that it has started go on. A standby refuses it (421). Needs the role operator.

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/textfile"
 )
 
 // Calendars declares calendars.
@@ -18,6 +19,14 @@ var Calendars = &resource.Declaration[futago.Calendar]{
 		Doc: `Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". ` +
 			"The calendars that it names must exist.",
 		Example: "name: office\ntime_zone: Asia/Tokyo\nrules:\n  - {days: business day, hours: 09:00-17:30}",
+	},
+	Validate: func(c *futago.Calendar) error { // stores the spellings that every release reads
+		for _, r := range c.Rules {
+			for i := range r.Days {
+				r.Days[i] = textfile.Dates(r.Days[i])
+			}
+		}
+		return nil
 	},
 	ValidateAll: func(all []futago.Calendar) error {
 		_, err := calendar.Compile(all)

@@ -23,6 +23,7 @@ func (e *of[P]) Content() P { return e.Payload }
 var internalForms = map[Type]form{}
 
 func init() {
+	declare[entry.Define]()
 	declare[entry.RaiseVersion]()
 	declare[entry.WriteRecords]()
 }

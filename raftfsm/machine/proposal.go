@@ -116,6 +116,8 @@ func (t *transaction) perform(e *Entry, p command.Proposal, res *Result) (refuse
 		return t.units(p)
 	case *command.StartSession, *command.OperateSession, *command.AdvanceJobs, *command.TidySessions, *command.PutJobQueue, *command.DeleteJobQueue:
 		return t.sessions(p, res.Index)
+	case entry.Of[entry.Define]:
+		return t.define(e, meta, p.Content(), res)
 	case *command.PutTrigger:
 		return t.putTrigger(p, res.Index)
 	case *command.DeleteTrigger:

@@ -10,7 +10,9 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
+	"reflect"
 	"syscall"
+	"time"
 
 	"github.com/alecthomas/kong"
 
@@ -96,6 +98,7 @@ func Run(ctx context.Context, l Line, command func(*kong.Context) error) int {
 	printed := -1
 	p, err := kong.New(l.Grammar, kong.Name("futago"), kong.Description(l.Description), l.Vars,
 		kong.Writers(l.Out, l.Err), kong.Exit(func(n int) { printed = n }),
+		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(decodeDuration)),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}))
 	if err != nil {
 		fmt.Fprintln(l.Err, "futago:", err)
@@ -139,4 +142,16 @@ func helpFor(err error) string {
 		return e.Context.Selected().FullPath() + " --help"
 	}
 	return "futago --help"
+}
+
+// decodeDuration gives flags the spellings of files, such as 30d.
+func decodeDuration(ctx *kong.DecodeContext, target reflect.Value) error {
+	token, err := ctx.Scan.PopValue("duration")
+	if err != nil {
+		return err
+	}
+	var d futago.Duration
+	err = d.UnmarshalText([]byte(token.String()))
+	target.SetInt(int64(d))
+	return err
 }

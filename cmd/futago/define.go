@@ -1,0 +1,48 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/httpapi"
+)
+
+type dryRunFlag struct {
+	DryRun bool `help:"Validate without changing anything."`
+}
+
+// outcome returns done, or what a dry run says instead.
+func (f dryRunFlag) outcome(done string) string {
+	if f.DryRun {
+		return "would be set"
+	}
+	return done
+}
+
+// define sets job units, triggers or groups, all or none, and returns the warnings. A single
+// one, named first, goes by the route that every release has.
+func define[T any](e *env, cl *client.Client, f dryRunFlag, path, first string, list []T) ([]string, error) {
+	var done httpapi.PutUnit
+	if len(list) > 1 || f.DryRun {
+		err := cl.Do(e.ctx, http.MethodPost, path+dryRunQuery(f.DryRun), newKey(), list, &done)
+		return done.Doubts, err
+	}
+	if err := cl.Do(e.ctx, http.MethodPut, path+"/"+url.PathEscape(first), newKey(), list[0], &done); err != nil {
+		return nil, fmt.Errorf("%s: %w", first, err)
+	}
+	return done.Doubts, nil
+}
+
+// noteZone says when a schedule runs in UTC only because it names no zone.
+func noteZone(e *env, cl *client.Client, t futago.Trigger) {
+	if t.Schedule == nil || t.Schedule.TimeZone != "" || t.Schedule.Calendar != "" {
+		return
+	}
+	fmt.Fprintf(e.err, "Trigger %s has no time_zone, so its schedule is in UTC.\n", t.Name)
+	if u, err := cl.JobUnit(e.ctx, t.Start.Unit); err == nil && u.TimeZone != "" && u.TimeZone != "UTC" {
+		fmt.Fprintf(e.err, "Warning: its unit %s is in %s; set schedule.time_zone if you mean that.\n", u.ID, u.TimeZone)
+	}
+}

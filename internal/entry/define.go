@@ -1,0 +1,22 @@
+package entry
+
+import "github.com/futago/futago/internal/clusterversion"
+
+// TypeDefine is the entry type of Define.
+const TypeDefine = 42
+
+// Define applies encoded PutJobUnit, PutTrigger and PutGroup entries, all or none.
+type Define struct {
+	Parts [][]byte `json:"parts"`
+	// DryRun only reports whether they would be accepted.
+	DryRun bool `json:"dry_run,omitempty"`
+}
+
+// Type implements [Payload].
+func (Define) Type() uint8 { return TypeDefine }
+
+// MinVersion implements [Payload].
+func (Define) MinVersion() clusterversion.Version { return clusterversion.V2 }
+
+// Savepoint runs f in the store's transaction, and undoes its writes unless it keeps them.
+type Savepoint func(f func() (keep bool, err error)) error

@@ -1,0 +1,56 @@
+package manager
+
+import (
+	"context"
+	"encoding/binary"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// collectKey marks a context in which propose only collects its proposals.
+type collectKey struct{}
+
+// Define calls put, which sets job units, triggers or groups, and commits all or none of them.
+func (s service) Define(ctx context.Context, a httpapi.Actor, dryRun bool, put func(context.Context) error) error {
+	ses, err := s.m.session()
+	if err != nil {
+		return err
+	}
+	var parts []command.Proposal
+	if err := put(context.WithValue(ctx, collectKey{}, &parts)); err != nil {
+		return err
+	}
+	d := entry.Define{DryRun: dryRun, Parts: make([][]byte, len(parts))}
+	if !dryRun && private.Of[clusterversion.Version](ses.machine) < d.MinVersion() {
+		return s.proposeEach(ctx, a, parts)
+	}
+	for i, p := range parts {
+		if d.Parts[i], err = command.Encode(p); err != nil {
+			return err
+		}
+	}
+	if dryRun {
+		a.Proposal = task.NewID() // the real request may carry the same Idempotency-Key
+	}
+	return s.propose(ctx, private.Of[command.Proposal](d), a)
+}
+
+// proposeEach commits proposals one by one, as cluster version 1 requires.
+func (s service) proposeEach(ctx context.Context, a httpapi.Actor, parts []command.Proposal) error {
+	for i, p := range parts {
+		each := a // the last has the request's own ID, which marks its completion
+		binary.BigEndian.PutUint32(each.Proposal[:], binary.BigEndian.Uint32(a.Proposal[:])+uint32(len(parts)-1-i))
+		if err := s.propose(ctx, p, each); err != nil && i > 0 {
+			return futago.Errorf(futago.CodeUnknown, "the first %d of %d definitions were set", i, len(parts)).Wrap(err)
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,124 @@
+package yamljson
+
+import (
+	"encoding"
+	"errors"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/textfile"
+)
+
+func isNull(n *yaml.Node) bool { return n.ShortTag() == "!!null" }
+
+// isScalar reports whether a type is written as a single value.
+func isScalar(t reflect.Type) bool {
+	return reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) ||
+		!slices.Contains([]reflect.Kind{reflect.Struct, reflect.Map, reflect.Slice, reflect.Array, reflect.Pointer, reflect.Interface}, t.Kind())
+}
+
+// checkNull refuses a missing value that would change the meaning without a word. An empty
+// list of days, for example, is every day.
+func checkNull(n *yaml.Node, t reflect.Type) error {
+	optional := t.Kind() == reflect.Pointer
+	if optional {
+		t = t.Elem()
+	}
+	switch {
+	case n.Style&yaml.TaggedStyle != 0, optional && n.Value == "null", t == reflect.TypeFor[futago.Date]():
+	case t.Kind() == reflect.String:
+		if n.Value != "" {
+			return wrong(n, "YAML takes %s for no value", n.Value).WithAction("%s, or remove it", quoteIt)
+		}
+	case n.Value == "" && (isScalar(t) || t.Kind() == reflect.Slice && isScalar(t.Elem())):
+		return wrong(n, "the value is missing").WithAction("fill it in, or remove the field")
+	}
+	return nil
+}
+
+// spellings normalise the strings of some types, so that stored values have one form.
+var spellings = map[reflect.Type]func(string) string{
+	reflect.TypeFor[futago.ClockTime]():         textfile.Clock,
+	reflect.TypeFor[futago.Platform]():          textfile.Fold,
+	reflect.TypeFor[futago.MemberID]():          textfile.Fold,
+	reflect.TypeFor[futago.JobStatus]():         textfile.Fold,
+	reflect.TypeFor[futago.JobVerb]():           textfile.Fold,
+	reflect.TypeFor[futago.GroupFinal]():        textfile.Fold,
+	reflect.TypeFor[futago.VirtualProtocol]():   textfile.Fold,
+	reflect.TypeFor[futago.VirtualScheduler]():  textfile.Fold,
+	reflect.TypeFor[futago.VirtualForwarding](): textfile.Fold,
+}
+
+func readScalar(n *yaml.Node, v reflect.Value) error {
+	if n.Kind != yaml.ScalarNode {
+		return wrong(n, "one value is expected here").WithAction(`%s if it starts with { or [ or contains ": "`, quoteIt)
+	}
+	if t, ok := reflect.TypeAssert[*time.Time](v.Addr()); ok {
+		if *t, ok = textfile.Time(n.Value, time.Local); !ok {
+			return wrong(n, "%q is not a valid time", n.Value).WithAction("write it like 2027-01-31 06:00 or 2027-01-31T06:00:00+09:00")
+		}
+		return nil
+	}
+	if t, ok := reflect.TypeAssert[encoding.TextUnmarshaler](v.Addr()); ok {
+		err := t.UnmarshalText([]byte(n.Value))
+		// In a duration, M might mean months.
+		if _, duration := t.(*futago.Duration); err != nil && (duration || t.UnmarshalText([]byte(textfile.Dates(textfile.Fold(n.Value)))) != nil) {
+			return wrong(n, "this value cannot be used").Wrap(err)
+		}
+		return nil
+	}
+	switch {
+	case v.Kind() == reflect.String:
+		if v.SetString(n.Value); spellings[v.Type()] != nil {
+			v.SetString(spellings[v.Type()](n.Value))
+		}
+	case v.Kind() == reflect.Bool:
+		b, ok := textfile.Bool(n.Value)
+		if v.SetBool(b); !ok {
+			return wrong(n, "%q is neither true nor false", n.Value)
+		}
+	case v.CanFloat():
+		f, err := strconv.ParseFloat(strings.ReplaceAll(textfile.Fold(n.Value), "_", ""), v.Type().Bits())
+		if v.SetFloat(f); err != nil || math.IsNaN(f) || math.IsInf(f, 0) {
+			return wrong(n, "%q is not a valid number", n.Value)
+		}
+	default:
+		return readInt(n, v)
+	}
+	return nil
+}
+
+func readInt(n *yaml.Node, v reflect.Value) error {
+	i, err := textfile.Int(n.Value)
+	switch {
+	case errors.Is(err, strconv.ErrRange) && v.CanUint() && n.ShortTag() == "!!int" && n.Decode(v.Addr().Interface()) == nil:
+	case err != nil:
+		return wrong(n, "%q is not a whole number", n.Value)
+	case v.CanInt() && !v.OverflowInt(i):
+		v.SetInt(i)
+	case v.CanUint() && i >= 0 && !v.OverflowUint(uint64(i)):
+		v.SetUint(uint64(i))
+	default:
+		return wrong(n, "%s is out of range", n.Value)
+	}
+	return nil
+}
+
+// matchEnum corrects the letter case of values that a field's enum tag lists.
+func matchEnum(v reflect.Value, enum string) {
+	for i := 0; enum != "" && v.Kind() == reflect.Slice && i < v.Len(); i++ {
+		matchEnum(v.Index(i), enum)
+	}
+	for word := range strings.SplitSeq(enum, ",") {
+		if v.Kind() == reflect.String && strings.EqualFold(word, v.String()) {
+			v.SetString(word)
+		}
+	}
+}
