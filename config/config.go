@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"reflect"
 	"regexp"
 	"strings"
 	"time"
@@ -157,6 +158,9 @@ func read(path string, c any, writer, reader string) error {
 	}
 	if err != nil {
 		return futago.Errorf(futago.CodeInvalid, "%s: %v", path, err)
+	}
+	if key := unitless(reflect.ValueOf(c), ""); key != "" {
+		return futago.Errorf(futago.CodeInvalid, "%s: %s has no unit, or is below 1ms", path, key).WithAction(`write it like "500ms" or "30s"`)
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func write(ctx context.Context, cfg client.Config, acked *marks) {
 				acked.add(time.Now())
 			}
 			sleep(ctx, every)
-			if futago.CodeOf(err) == futago.CodeUnavailable {
+			if futago.CodeOf(err) == futago.CodeUnavailable || futago.CodeOf(err) == futago.CodeUnknown {
 				break // with a fresh connection, as a person reloads a page
 			}
 		}

@@ -93,7 +93,7 @@ func (h *history) client(ctx context.Context, id int, at netip.Addr) {
 		if err == nil {
 			err = h.change(id, c, doc)
 		}
-		if _, answered := errors.AsType[*futago.Error](err); err != nil && !answered || futago.CodeOf(err) == futago.CodeUnavailable {
+		if _, answered := errors.AsType[*futago.Error](err); err != nil && !answered || futago.CodeOf(err) == futago.CodeUnavailable || futago.CodeOf(err) == futago.CodeUnknown {
 			// The connection may lead to who had the address.
 			c.Close()
 			c = h.connect(at)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/textfile"
 )
 
 type eventsCmd struct {
@@ -77,13 +78,8 @@ func parseTime(s string, now time.Time) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
 	}
-	if d, err := time.ParseDuration(s); err == nil {
-		return now.Add(-d.Abs()), nil
-	}
-	for _, layout := range []string{time.RFC3339, time.DateTime, time.DateOnly} {
-		if t, err := time.ParseInLocation(layout, s, time.Local); err == nil {
-			return t, nil
-		}
+	if t, ok := textfile.TimeOrAgo(s, now, time.Local); ok {
+		return t, nil
 	}
 	return time.Time{}, futago.Errorf(futago.CodeInvalid, "%q is no time", s).WithAction("write it like 2026-11-22T03:00:00Z, or 15m for fifteen minutes ago")
 }

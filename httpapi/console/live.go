@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/eventnote"
+	"github.com/futago/futago/internal/textfile"
 )
 
 // pageSize is how many events a page of the console shows.
@@ -140,13 +141,8 @@ func parseTime(s string, now time.Time) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
 	}
-	if d, err := time.ParseDuration(s); err == nil {
-		return now.Add(-d.Abs()), nil
-	}
-	for _, layout := range []string{time.RFC3339, time.DateTime, "2006-01-02 15:04", "2006-01-02T15:04:05", "2006-01-02T15:04", time.DateOnly} {
-		if t, err := time.Parse(layout, s); err == nil {
-			return t, nil
-		}
+	if t, ok := textfile.TimeOrAgo(s, now, time.UTC); ok {
+		return t, nil
 	}
 	return time.Time{}, futago.Errorf(futago.CodeInvalid, "%q is no time", s).
 		WithAction("write it like 2026-11-22 03:00 (UTC), 2026-11-22T03:00:00+09:00, or 15m for fifteen minutes ago")

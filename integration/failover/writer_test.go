@@ -68,7 +68,7 @@ func (w *writer) run(ctx context.Context, c *client.Client) {
 			w.acks = append(w.acks, time.Now())
 		}
 		w.mu.Unlock()
-		if _, answered := errors.AsType[*futago.Error](err); err != nil && (!answered || futago.CodeOf(err) == futago.CodeUnavailable) {
+		if _, answered := errors.AsType[*futago.Error](err); err != nil && (!answered || futago.CodeOf(err) == futago.CodeUnavailable || futago.CodeOf(err) == futago.CodeUnknown) {
 			w.hangUp()
 			if fresh, err := client.New(w.cfg); err == nil {
 				c = fresh
