@@ -131,6 +131,13 @@ func (r kindRoutes) operation(id, method, suffix, summary, description string, i
 	return op
 }
 
+func (r kindRoutes) apply(ctx context.Context, who Actor, c resource.Change) ([]resource.Object, error) {
+	if err := allows(callerOf(ctx), r.RoleFor(c.Set...)); err != nil {
+		return nil, fmt.Errorf("%s: %w", r.AdminField, err)
+	}
+	return r.a.objects().ChangeObjects(ctx, who, r.kind, c)
+}
+
 func (r kindRoutes) list() {
 	op := r.operation("list-"+r.Plural, http.MethodGet, "", "List "+r.Plural, "Sorted by name.", nil, reflect.SliceOf(r.kind.Type()))
 	read(r.a, r.api, op, futago.RoleViewer, func(ctx context.Context, in *pageInput) (*pageOutput[json.RawMessage], error) {
@@ -176,7 +183,7 @@ func (r kindRoutes) put() {
 		} else if name != in.Name {
 			return nil, futago.Errorf(futago.CodeInvalid, "body.name: is %q, and the path says %q", name, in.Name).WithAction("send the same name in both")
 		}
-		set, err := r.a.objects().ChangeObjects(ctx, who, r.kind,
+		set, err := r.apply(ctx, who,
 			resource.Change{Set: []json.RawMessage{in.Body}, IfMatch: in.IfMatch, IfNoneMatch: in.IfNoneMatch, DryRun: in.DryRun})
 		if err != nil {
 			return nil, err
@@ -196,7 +203,7 @@ func (r kindRoutes) putMany() {
 		if len(in.Body) == 0 || len(in.Body) > record.MaxWrites {
 			return nil, futago.Errorf(futago.CodeInvalid, "body: has %d %s; send 1 to %d", len(in.Body), r.Plural, record.MaxWrites)
 		}
-		set, err := r.a.objects().ChangeObjects(ctx, who, r.kind, resource.Change{Set: in.Body, DryRun: in.DryRun})
+		set, err := r.apply(ctx, who, resource.Change{Set: in.Body, DryRun: in.DryRun})
 		return &body[[]resource.Object]{set}, err
 	})
 }
@@ -209,7 +216,7 @@ func (r kindRoutes) remove() {
 	}
 	op := r.operation("delete-"+r.Name, http.MethodDelete, "/{name}", "Remove one "+r.Name, "Refused while another object refers to it.", nil, nil)
 	change(r.a, r.api, op, r.Write, func(ctx context.Context, who Actor, in *input) (*nothing, error) {
-		_, err := r.a.objects().ChangeObjects(ctx, who, r.kind, resource.Change{Remove: in.Name, IfMatch: in.IfMatch, DryRun: in.DryRun})
+		_, err := r.apply(ctx, who, resource.Change{Remove: in.Name, IfMatch: in.IfMatch, DryRun: in.DryRun})
 		return nil, err
 	})
 }

@@ -7133,7 +7133,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role admin.
+      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
       operationId: set-channels
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -7196,10 +7196,10 @@ paths:
       summary: Create or replace several channels
       tags:
         - settings
-      x-futago-role: admin
+      x-futago-role: operator
   /api/v1/channels/{name}:
     delete:
-      description: Refused while another object refers to it. A standby refuses it (421). Needs the role admin.
+      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
       operationId: delete-channel
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -7260,7 +7260,7 @@ paths:
       summary: Remove one channel
       tags:
         - settings
-      x-futago-role: admin
+      x-futago-role: operator
     get:
       description: As it was set, with secrets masked. Needs the role viewer.
       operationId: get-channel
@@ -7315,7 +7315,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: A channel is a destination of notifications. A standby refuses it (421). Needs the role admin.
+      description: A channel is a destination of notifications. Only admins may set a command. A standby refuses it (421). Needs the role operator.
       operationId: put-channel
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -7397,7 +7397,7 @@ paths:
       summary: Create or replace one channel
       tags:
         - settings
-      x-futago-role: admin
+      x-futago-role: operator
   /api/v1/channels/{name}/test:
     post:
       description: Every request sends one. A failed delivery is a 409 with the cause. A standby refuses it (421). Needs the role operator.

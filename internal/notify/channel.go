@@ -95,12 +95,11 @@ func (c *Channel) tlsConfig(host string) *tls.Config {
 
 func (c *Channel) timeout() time.Duration { return cmp.Or(c.Timeout.D(), 30*time.Second) }
 
-// Channels declares channels. Only admins may change them, because a channel can run a
-// command on the managers.
+// Channels declares channels. A command runs on the managers, so only admins may set one.
 var Channels = &resource.Declaration[Channel]{
 	Info: resource.Info{
-		Name: "channel", Plural: "channels", Class: alert.ClassChannel, Write: futago.RoleAdmin, Limit: 200,
-		Doc:     "A channel is a destination of notifications.",
+		Name: "channel", Plural: "channels", Class: alert.ClassChannel, Write: futago.RoleOperator, AdminField: "command", Limit: 200,
+		Doc:     "A channel is a destination of notifications. Only admins may set a command.",
 		Example: "name: ops\nmail:\n  servers: [mail.example.com:587]\n  from: futago@example.com\n  to: [ops@example.com]",
 	},
 	Validate: (*Channel).validate,

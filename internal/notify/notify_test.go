@@ -51,6 +51,7 @@ func send(t *testing.T, text string) error {
 
 func TestValidate(t *testing.T) {
 	for text, want := range map[string]string{
+		`{command: {run: x}, text: '{{printf "%99999d" 1}}'}`: "over 16 KiB",
 		`{name: x}`:                                                            "exactly one",
 		`{command: {run: x}, job: {unit: u}}`:                                  "exactly one",
 		`{webhook: {url: "ftp://x"}}`:                                          "webhook.url:",

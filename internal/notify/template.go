@@ -47,6 +47,31 @@ func (c *Channel) compose(m alert.Message) (*letter, error) {
 var templateFuncs = template.FuncMap{
 	"upper": func(p alert.Priority) string { return strings.ToUpper(string(p)) },
 	"time":  func(t time.Time) string { return t.Local().Format("2006-01-02 15:04:05 MST") },
+
+	"print": bounded(fmt.Sprint), "println": bounded(fmt.Sprintln),
+	"html": bounded(template.HTMLEscaper), "js": bounded(template.JSEscaper), "urlquery": bounded(template.URLQueryEscaper),
+	"printf": func(format string, args ...any) (string, error) {
+		if strings.Count(format, "%") > maxArguments {
+			return "", errTooLarge
+		}
+		return bounded(func(args ...any) string { return fmt.Sprintf(format, args...) })(args...)
+	},
+}
+
+const maxArguments = 20
+
+var errTooLarge = errors.New("more than 20 arguments, or a result over 16 KiB")
+
+// bounded keeps a template from doubling a string until memory runs out.
+func bounded(f func(...any) string) func(...any) (string, error) {
+	return func(args ...any) (string, error) {
+		if len(args) <= maxArguments {
+			if s := f(args...); len(s) <= 16<<10 {
+				return s, nil
+			}
+		}
+		return "", errTooLarge
+	}
 }
 
 func (l *letter) render(name, text string) (string, error) {

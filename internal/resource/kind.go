@@ -12,6 +12,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/record"
@@ -33,6 +34,8 @@ type Info struct {
 	Doc string
 	// Write is the role that may change objects. Viewers may read them.
 	Write futago.Role
+	// AdminField names a top-level field that only admins may set.
+	AdminField string
 	// Limit is the largest number of objects; 0 means DefaultLimit.
 	Limit int
 	// Example is a YAML document for the CLI's help.
@@ -41,6 +44,20 @@ type Info struct {
 
 // Path is the REST path of the collection.
 func (i Info) Path() string { return "/api/v1/" + i.Plural }
+
+// RoleFor returns the role that may set these objects.
+func (i Info) RoleFor(docs ...json.RawMessage) futago.Role {
+	for _, doc := range docs {
+		var fields map[string]json.RawMessage
+		_ = json.Unmarshal(doc, &fields) // an invalid object is refused later
+		for name := range fields {
+			if strings.EqualFold(name, i.AdminField) { // as encoding/json matches names
+				return futago.RoleAdmin
+			}
+		}
+	}
+	return i.Write
+}
 
 // Ref is a reference from a field to another object. The target must exist, and cannot
 // be removed while the reference does. A Ref without a Name is ignored.
