@@ -46,8 +46,10 @@ func benchRules(enabled bool) []eventrule.Rule {
 type ruleRound struct {
 	Rules bool `json:"rules"`
 	// Handled is events per second until both managers and the rules have handled the last.
-	Handled float64     `json:"handled_per_second"`
-	Load    *loadResult `json:"load"`
+	Handled float64 `json:"handled_per_second"`
+	// CPU is the processor time of both managers for each event. Other load affects it less.
+	CPU  time.Duration `json:"cpu_ns"`
+	Load *loadResult   `json:"load"`
 }
 
 // suiteRules compares the throughput of a saturated cluster with and without rules. The
@@ -60,17 +62,18 @@ func suiteRules(ctx context.Context, o *options) error {
 	defer c.stop()
 	l := load{Name: "rules", flavour: generate.SyslogBSD, rate: cmp.Or(o.rate, 150_000), seconds: cmp.Or(o.seconds, 1.5), port: syslogPort}
 	var rounds []ruleRound
-	sum := map[bool]float64{}
+	sum, cpu := map[bool]float64{}, map[bool]float64{}
 	for i, enabled := range []bool{false, true, true, false, true, false, false, true} {
 		r, err := c.ruleRound(ctx, l, uint32(i+1), enabled)
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(os.Stderr, "bench: rules %-5t offered %.0f/s, handled %.0f/s\n", enabled, r.Load.Offered, r.Handled)
+		fmt.Fprintf(os.Stderr, "bench: rules %-5t offered %.0f/s, handled %.0f/s, CPU %s each\n", enabled, r.Load.Offered, r.Handled, r.CPU)
+		cpu[enabled] += r.CPU.Seconds()
 		rounds, sum[enabled] = append(rounds, r), sum[enabled]+r.Handled
 	}
 	cost := 1 - sum[true]/sum[false]
-	fmt.Fprintf(os.Stderr, "bench: %d rules cost %.1f %% of throughput\n", ruleCount, 100*cost)
+	fmt.Fprintf(os.Stderr, "bench: %d rules cost %.1f %% of throughput and add %.1f %% CPU\n", ruleCount, 100*cost, 100*(cpu[true]/cpu[false]-1))
 	if cost > maxRuleCost {
 		err = fmt.Errorf("the goal is at most %.0f %%", 100*maxRuleCost)
 	}
@@ -90,6 +93,7 @@ func (c *testCluster) ruleRound(ctx context.Context, l load, run uint32, enabled
 	if err := api.Do(ctx, http.MethodPost, eventrule.Rules.Path(), newKey(), benchRules(enabled), nil); err != nil {
 		return r, err
 	}
+	before := c.managersCPU()
 	if r.Load, err = c.runLoad(ctx, l, run); err != nil {
 		return r, err
 	} else if r.Load.Problem != "" {
@@ -99,9 +103,17 @@ func (c *testCluster) ruleRound(ctx context.Context, l load, run uint32, enabled
 	if r.Rules = enabled; enabled {
 		err = awaitRules(ctx, api, leader.host, run)
 	}
+	r.CPU = (c.managersCPU() - before) / time.Duration(r.Load.Sent)
 	sent := float64(r.Load.Sent)
 	r.Handled = sent / (sent/r.Load.Committed + time.Since(start).Seconds())
 	return r, err
+}
+
+func (c *testCluster) managersCPU() (sum time.Duration) {
+	for _, n := range c.nodes {
+		sum += treeCPU(n.proc.cmd.Process.Pid)
+	}
+	return sum
 }
 
 // awaitRules sends one more event and waits for its alert.

@@ -63,7 +63,10 @@ func Compile(files []File, stored []Module) (modules []Module, reports []Report,
 		}
 		for _, s := range sources {
 			if old := c.scopes[s.name]; old != nil && old.file != "" {
-				return nil, nil, futago.Errorf(futago.CodeInvalid, "%s and %s both define %s", old.file, s.file, s.name).WithAction("upload only one of them")
+				if slices.EqualFunc(old.definitions, s.definitions, sameOID) { // files often embed their imports
+					continue
+				}
+				return nil, nil, futago.Errorf(futago.CodeInvalid, "%s and %s define %s differently", old.file, s.file, s.name).WithAction("upload only one of them")
 			}
 			uploaded = append(uploaded, c.add(s))
 		}
@@ -81,6 +84,10 @@ func Compile(files []File, stored []Module) (modules []Module, reports []Report,
 		modules, reports = append(modules, m), append(reports, Report{m.Name, len(m.Objects), m.Traps(), c.missing(s)})
 	}
 	return modules, reports, nil
+}
+
+func sameOID(a, b *definition) bool {
+	return a.text == b.text && a.parent == b.parent && slices.Equal(a.path, b.path)
 }
 
 func (m *Module) source() *source {

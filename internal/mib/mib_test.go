@@ -29,7 +29,7 @@ oldFanFailed TRAP-TYPE ENTERPRISE acme DESCRIPTION "Old." ::= 7
 `
 
 func TestCompile_FaultyFile(t *testing.T) {
-	root, _, err := Compile([]File{{"root", acmeRoot}}, nil)
+	root, _, err := Compile([]File{{"root", acmeRoot}, {"copy", acmeRoot}}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
