@@ -21,7 +21,7 @@ type Start struct {
 
 const (
 	classStarts record.Class[map[string]Start] = "event rule starts"
-	startsName                                 = "starts"
+	startsName  string                         = "starts"
 )
 
 // Starts returns the start of each enabled rule.

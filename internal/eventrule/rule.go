@@ -82,7 +82,10 @@ var Rules = &resource.Declaration[Rule]{
 	Columns: []string{"order", "on", "effect", "event"},
 	Row: func(r *Rule) []string {
 		m := r.Event
-		event := strings.Fields(strings.Join([]string{strings.Trim(fmt.Sprint(m.Kinds), "[]"), m.Severity, m.Source, m.Tag, m.Trap, string(m.Pattern)}, " "))
+		event := strings.Fields(strings.Join([]string{m.Severity, m.Source, m.Tag, m.Trap, string(m.Pattern)}, " "))
+		for _, k := range m.Kinds {
+			event = append(event, k.String())
+		}
 		return []string{strconv.Itoa(r.Order), cmp.Or(string(r.On), "all"), r.effect(), strings.Join(event, " ")}
 	},
 }

@@ -33,7 +33,7 @@ type cursor struct {
 
 const (
 	classCursor record.Class[cursor] = "event rule cursor"
-	cursorName                       = "cursor"
+	cursorName  string               = "cursor"
 )
 
 func (c *cursor) raiseFloor(to uint64) {
