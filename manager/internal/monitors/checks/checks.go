@@ -3,8 +3,10 @@
 package checks
 
 import (
+	"cmp"
 	"crypto/tls"
 	"fmt"
+	"regexp"
 	"time"
 
 	"github.com/futago/futago"
@@ -17,6 +19,24 @@ func New(c *monitoring.Check, n *futago.Node, keys resource.Keys) monitoring.Che
 	switch {
 	case c.HTTP != nil:
 		return newHTTP(c.HTTP, n)
+	case c.Ping != nil:
+		return at(monitoring.Endpoint{Host: c.Ping.Host}, n, 0, ping(cmp.Or(c.Ping.Count, 3)))
+	case c.TCP != nil:
+		return at(c.TCP.Endpoint, n, 0, connect(c.TCP, n))
+	case c.DNS != nil:
+		return at(c.DNS.Endpoint, n, 53, resolve(c.DNS))
+	case c.NTP != nil:
+		return at(*c.NTP, n, 123, timeServer)
+	case c.Samba != nil:
+		return at(c.Samba.Endpoint, n, 0, share(c.Samba))
+	case c.NFS != nil:
+		return at(c.NFS.Endpoint, n, 0, export(c.NFS))
+	case c.SNMP != nil:
+		return newSNMP(c.SNMP, n, keys)
+	case c.SQL != nil:
+		return newSQL(c.SQL, n)
+	case c.Prometheus != nil:
+		return newPrometheus(c.Prometheus)
 	}
 	return monitoring.Constant(fmt.Errorf("a manager cannot run a check of type %q", c.Type().Name))
 }
@@ -38,4 +58,15 @@ func certificateDays(s *tls.ConnectionState) float64 {
 		left = min(left, time.Until(c.NotAfter))
 	}
 	return left.Hours() / 24
+}
+
+// textItem shows a value that is not a number, and fails if the value does not match.
+func textItem(text string, expect *regexp.Regexp) (item monitoring.Item) {
+	if expect != nil && !expect.MatchString(text) {
+		return monitoring.Item{Outcome: monitoring.Failed, Message: fmt.Sprintf("%.200q does not match %q", text, expect)}
+	}
+	if _, numeric := monitoring.ParseNumber(text); !numeric {
+		item.Message = text
+	}
+	return item
 }

@@ -1,0 +1,97 @@
+package monitoringtest
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/futago/futago/internal/tier"
+)
+
+const nobody = 65534
+
+// Peer runs real servers without privileges, in a directory of their own. Shell commands
+// find a free loopback port in $PORT.
+type Peer struct {
+	Dir  string
+	Port uint16
+	t    testing.TB
+}
+
+// NewPeer puts the test in the lab tier.
+func NewPeer(t testing.TB) *Peer {
+	t.Helper()
+	tier.Lab(t)
+	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	dir, err := os.MkdirTemp("/tmp", "futago-peer") //nolint:usetesting // another user must reach it, by a path short enough for sockets
+	if err == nil && os.Geteuid() == 0 {
+		err = os.Chown(dir, nobody, nobody)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	return &Peer{dir, netip.MustParseAddrPort(l.Addr().String()).Port(), t}
+}
+
+func (p *Peer) command(line string) *exec.Cmd {
+	postgres, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
+	cmd := exec.CommandContext(p.t.Context(), "sh", "-c", line)
+	cmd.Dir, cmd.SysProcAttr = p.Dir, &syscall.SysProcAttr{Setpgid: true}
+	cmd.Env = []string{
+		"PATH=" + strings.Join(append(postgres, "/usr/sbin:/usr/bin:/sbin:/bin"), ":"), fmt.Sprint("PORT=", p.Port),
+		fmt.Sprint("PGPORT=", p.Port), "PGHOST=" + p.Dir, "PGUSER=postgres",
+	}
+	if os.Geteuid() == 0 {
+		cmd.SysProcAttr.Credential = &syscall.Credential{Uid: nobody, Gid: nobody}
+	}
+	return cmd
+}
+
+// Run returns the output of a shell command that must succeed.
+func (p *Peer) Run(line string) string {
+	p.t.Helper()
+	out, err := p.command(line).CombinedOutput()
+	if err != nil {
+		p.t.Fatalf("%s: %v (integration/deps.sh installs the servers)\n%s", line, err, out)
+	}
+	return string(out)
+}
+
+// Serve starts a server until the test ends, and waits for a pattern in its output.
+func (p *Peer) Serve(ready, line string) (pid int) {
+	p.t.Helper()
+	log := filepath.Join(p.Dir, strings.Fields(line)[0]+".log")
+	cmd := p.command("exec " + line + " >" + log + " 2>&1")
+	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, 3*time.Second
+	if err := cmd.Start(); err != nil {
+		p.t.Fatal(err)
+	}
+	p.t.Cleanup(func() {
+		_ = cmd.Wait()
+		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
+	})
+	Await(p.t, ready, func() string {
+		out, _ := os.ReadFile(log)
+		return string(out)
+	})
+	return cmd.Process.Pid
+}
+
+// PostgreSQL serves a new database cluster. Its user postgres needs the password only over TCP.
+func (p *Peer) PostgreSQL(password string) (pid int) {
+	p.t.Helper()
+	p.Run("echo '" + password + "' >password && initdb -N -E UTF8 -U postgres --pwfile password --auth-local trust --auth-host scram-sha-256 data")
+	return p.Serve("ready to accept", "postgres -D data -h 127.0.0.1 -k $PWD")
+}

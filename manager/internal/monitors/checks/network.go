@@ -1,0 +1,163 @@
+package checks
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"io"
+	"math"
+	"net"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/probes/dns"
+	"github.com/futago/futago/probes/icmp"
+	"github.com/futago/futago/probes/network"
+	"github.com/futago/futago/probes/nfs"
+	"github.com/futago/futago/probes/ntp"
+	"github.com/futago/futago/probes/samba"
+	"github.com/futago/futago/probes/tcp"
+)
+
+const (
+	maxBanner = 4 << 10
+	pingGap   = 100 * time.Millisecond
+)
+
+// addressCheck checks a resolved address.
+type addressCheck func(context.Context, netip.AddrPort) (monitoring.Result, error)
+
+// at resolves the endpoint before each check, because a name's address may change.
+func at(e monitoring.Endpoint, n *futago.Node, defaultPort uint16, check addressCheck) monitoring.Checker {
+	host, port := cmp.Or(e.Host, monitoring.Address(n)), cmp.Or(e.Port, defaultPort)
+	return func(ctx context.Context) monitoring.Result {
+		address, err := netip.ParseAddr(host)
+		if err != nil {
+			list, err := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
+			if err != nil {
+				return monitoring.Failure(err)
+			}
+			address = list[max(0, slices.IndexFunc(list, func(a netip.Addr) bool { return a.Unmap().Is4() }))].Unmap()
+		}
+		r, err := check(ctx, netip.AddrPortFrom(address, port))
+		if err != nil {
+			return monitoring.Failure(err)
+		}
+		return r
+	}
+}
+
+func ping(count int) addressCheck {
+	return func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
+		gap := pingGap
+		if deadline, ok := ctx.Deadline(); ok {
+			gap = min(gap, time.Until(deadline)/time.Duration(2*count))
+		}
+		var echoes sync.WaitGroup
+		errs, times := make([]error, count), make([]time.Duration, count)
+		for i := range count {
+			echoes.Go(func() {
+				time.Sleep(time.Duration(i) * gap)
+				start := time.Now()
+				if errs[i] = (icmp.Probe{Address: to.Addr()}).Look(ctx); errs[i] == nil {
+					times[i] = time.Since(start)
+				}
+			})
+		}
+		echoes.Wait()
+		errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil })
+		r, total := monitoring.Result{{}}, time.Duration(0)
+		for _, t := range times {
+			total += t
+		}
+		if len(errs) == count {
+			r = monitoring.Failure(errs[0])
+		}
+		if r[0].Outcome != monitoring.NoData {
+			r[0] = r[0].With("loss_percent", 100*float64(len(errs))/float64(count)).With("latency_ms", milliseconds(total)/float64(count-len(errs)))
+		}
+		return r, nil
+	}
+}
+
+func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
+	banner := c.Banner.Regexp()
+	return func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
+		start, days := time.Now(), math.NaN()
+		talk := func(conn net.Conn) error {
+			if c.TLS {
+				secure := tls.Client(conn, c.Config(cmp.Or(c.Host, monitoring.Address(n))))
+				if err := secure.HandshakeContext(ctx); err != nil {
+					return fmt.Errorf("the TLS handshake with %s failed: %w", to, err)
+				}
+				conn, days = secure, certificateDays(new(secure.ConnectionState()))
+			}
+			if _, err := io.WriteString(conn, c.Send); err != nil || banner == nil {
+				return err
+			}
+			return awaitBanner(conn, banner)
+		}
+		if !c.TLS && c.Send == "" && banner == nil {
+			talk = nil
+		}
+		err := tcp.Probe{Address: to}.Converse(ctx, talk)
+		return monitoring.Result{latency(start).With("certificate_days", days)}, err
+	}
+}
+
+func awaitBanner(conn net.Conn, banner *regexp.Regexp) error {
+	buf, size := make([]byte, maxBanner), 0
+	for {
+		n, err := io.ReadAtLeast(conn, buf[size:], 1)
+		if size += n; banner.Match(buf[:size]) {
+			return nil
+		}
+		if err != nil && size == 0 {
+			return fmt.Errorf("%s sent no banner: %w", conn.RemoteAddr(), network.Cause(err))
+		} else if err != nil {
+			return fmt.Errorf("the banner of %s does not match %q: %.200q", conn.RemoteAddr(), banner, buf[:size])
+		}
+	}
+}
+
+func resolve(c *monitoring.DNS) addressCheck {
+	expect := c.Expect.Regexp()
+	return func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
+		start := time.Now()
+		answers, err := dns.Probe{Server: to, Name: c.Name, Type: c.Type}.Query(ctx)
+		item := latency(start).With("answers", float64(len(answers)))
+		if item.Message = strings.Join(answers, ", "); expect != nil && !slices.ContainsFunc(answers, expect.MatchString) {
+			item.Outcome, item.Message = monitoring.Failed, fmt.Sprintf("no answer for %s matches %q: %s", c.Name, expect, item.Message)
+		}
+		return monitoring.Result{item}, err
+	}
+}
+
+func timeServer(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
+	start := time.Now()
+	offset, stratum, err := ntp.Probe{Server: to}.Query(ctx)
+	return monitoring.Result{latency(start).With("offset_ms", milliseconds(offset.Abs())).With("stratum", float64(stratum))}, err
+}
+
+func share(c *monitoring.Samba) addressCheck {
+	return func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
+		start := time.Now()
+		err := samba.Probe{Server: to, Share: c.Share, User: c.User, Password: string(c.Password)}.Look(ctx)
+		return monitoring.Result{latency(start)}, err
+	}
+}
+
+func export(c *monitoring.NFS) addressCheck {
+	return func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
+		start := time.Now()
+		err := nfs.Probe{Server: to.Addr(), Port: to.Port(), Directory: c.Directory, Version: c.Version}.Look(ctx)
+		return monitoring.Result{latency(start)}, err
+	}
+}

@@ -1,0 +1,105 @@
+package checks
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/internal/tier"
+)
+
+func TestPing(t *testing.T) {
+	tier.Lab(t)
+	expect(t, `^ok loss_percent=0 latency_ms=\d`, "ping: {}")
+}
+
+func TestDnsmasq(t *testing.T) {
+	p := monitoringtest.NewPeer(t)
+	t.Parallel()
+	long := strings.Repeat(","+strings.Repeat("x", 200), 4) // too long for UDP
+	p.Serve("started", "dnsmasq -d -C /dev/null -R -h -z -a 127.0.0.1 -p $PORT --local=/test/ --host-record=shop.test,192.0.2.7 "+
+		"--mx-host=shop.test,mail.test,10 --txt-record=long.test"+long)
+	for fields, want := range map[string]string{
+		"name: shop.test": `^ok .*answers=1 192.0.2.7$`, "name: shop.test, type: MX": `^ok .* 10 mail.test.$`, "name: long.test, type: TXT": `^ok .* x{800}$`,
+		"name: shop.test, expect: ^10": `^critical .*no answer`, "name: none.test": `^critical .*NXDOMAIN`, "name: a..b": `^unknown .*not a valid`,
+	} {
+		expect(t, want, "dns: {port: %d, %s}", p.Port, fields)
+	}
+}
+
+func TestSnmpd(t *testing.T) {
+	p := monitoringtest.NewPeer(t)
+	t.Parallel()
+	// snmpd needs a minute to measure the processors, so their load is overridden.
+	config := "rocommunity secret 127.0.0.1\nsysLocation rack 7\ncreateUser mon SHA-256 authpass1 AES privpass1\nrouser mon priv\n" +
+		fmt.Sprintf("override .%s.1 integer 20\noverride .%[1]s.2 integer 50\n", hrProcessorLoad)
+	if err := os.WriteFile(filepath.Join(p.Dir, "config"), []byte(config), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	p.Serve("NET-SNMP version", "env MIBS= SNMP_PERSISTENT_DIR=$PWD snmpd -f -r -Le -C -c config -I -smux,hr_proc udp:127.0.0.1:$PORT")
+	n := localNode()
+	for _, version := range []string{"1", "2c", "3"} {
+		n.SNMP = &futago.SNMPAccess{
+			Port: p.Port, Version: version, Community: "secret",
+			User: &futago.SNMPUser{Name: "mon", Auth: "SHA-256", AuthPass: "authpass1", Priv: "AES", PrivPass: "privpass1"},
+		}
+		for fields, want := range map[string]string{
+			"get: .1.3.6.1.2.1.1.6.0, expect: rack":           `^ok +rack 7$`,
+			"get: 1.3.6.1.2.1.1.6.0, expect: roof":            `^critical`,
+			"get: 1.3.6.1.2.1.1.99.0":                         `^unknown .*no value`,
+			"walk: " + ifAdminStatus + ", labels: " + ifDescr: `(?m)^lo ok value=1$`,
+			"table: cpu":                         `^ok used_percent=35$`,
+			"table: storage":                     `Physical memory ok used_percent=\S+ free_bytes=\d`,
+			"table: interfaces":                  `(?m)^lo ok up=1 in_bps=\S+ out_bps=`,
+			"table: processes, process: ^absent": `^critical count=0`,
+			fmt.Sprintf("table: processes, process: '^snmpd .*:%d'", p.Port): `^ok count=1$`,
+		} {
+			expectOn(t, n, want, "snmp: {%s}", fields)
+		}
+	}
+	n.SNMP.User.AuthPass = "wrongpass"
+	expectOn(t, n, `^critical .*SNMP request`, "timeout: 1s, snmp: {table: cpu}")
+}
+
+const schema = "CREATE TABLE t (name varchar(20), depth int); INSERT INTO t VALUES ('a', 3), ('b', 30), ('c', NULL);"
+
+func checkDatabase(t *testing.T, server, placeholder, sleep string) {
+	for fields, want := range map[string]string{
+		`query: "SELECT * FROM t", key: name`:                       `^a ok depth=3\nb warning depth=30 .*\nc unknown `,
+		`query: "SELECT * FROM t WHERE depth > 99", key: name`:      `^$`,
+		`query: "SELECT * FROM t"`:                                  `^unknown .*3 rows`,
+		`query: "SELECT 1.5 AS depth, 'standby', 1 = 1 AS healthy"`: `^ok depth=1.5 healthy=1`,
+		`query: "SELECT 'standby'", expect: primary`:                `^critical .*does not match`,
+		`query: "DELETE FROM t"`:                                    `^critical .*(?i:read.only)`,
+		`query: "SELECT repeat('x', 12000000)"`:                     `^critical .*query failed`,
+		`tls: true`:                                                 `^critical .*TLS`,
+
+		`query: "SELECT length(` + placeholder + `) AS depth", args: ["{{node.text}}"]`: fmt.Sprint("^warning depth=", len(awkward)),
+	} {
+		expect(t, want, `sql: {%s, password: "p@ss/ w", %s}, thresholds: {depth: {warning: 10}}`, server, fields)
+	}
+	expect(t, `^critical .*cannot connect`, `sql: {%s, password: wrong}`, server)
+	expect(t, `^critical .*deadline`, `timeout: 300ms, sql: {%s, password: "p@ss/ w", query: "SELECT %s(600)"}`, server, sleep)
+}
+
+func TestPostgreSQL(t *testing.T) {
+	p := monitoringtest.NewPeer(t)
+	t.Parallel()
+	p.PostgreSQL("p@ss/ w")
+	p.Run(`psql -c "` + schema + `"`)
+	checkDatabase(t, fmt.Sprint("driver: postgres, user: postgres, port: ", p.Port), "$1", "pg_sleep")
+}
+
+func TestMariaDB(t *testing.T) {
+	p := monitoringtest.NewPeer(t)
+	t.Parallel()
+	const options = " --no-defaults --datadir=$PWD/data --innodb-log-file-size=4M --skip-name-resolve"
+	p.Run("mariadb-install-db" + options + " --auth-root-authentication-method=normal")
+	p.Serve("ready for connections", "mariadbd"+options+" --socket=$PWD/socket --pid-file=$PWD/pid --bind-address=127.0.0.1 --port=$PORT --skip-ssl")
+	p.Run(`mariadb --no-defaults -S socket -u root test -e "GRANT ALL ON test.* TO mon@'127.0.0.1' IDENTIFIED BY 'p@ss/ w'; ` + schema + `"`)
+	checkDatabase(t, fmt.Sprint("driver: mysql, user: mon, database: test, port: ", p.Port), "?", "sleep")
+}

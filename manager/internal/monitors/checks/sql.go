@@ -1,0 +1,47 @@
+package checks
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/probes/sql"
+)
+
+func newSQL(c *monitoring.SQL, n *futago.Node) monitoring.Checker {
+	p := sql.Probe{
+		Driver: c.Driver, Host: cmp.Or(c.Host, monitoring.Address(n)), Port: c.Port, Database: c.Database, User: c.User, Password: string(c.Password),
+		Query: cmp.Or(c.Query, "SELECT 1 AS value"), Args: c.Args,
+	}
+	if c.TLS {
+		p.TLS = c.Config(p.Host)
+	}
+	expect, booleans := c.Expect.Regexp(), map[string]string{"true": "1", "false": "0"}
+	return func(ctx context.Context) (r monitoring.Result) {
+		columns, rows, err := p.Rows(ctx)
+		key := slices.IndexFunc(columns, func(name string) bool { return name != "" && name == c.Key })
+		switch {
+		case err != nil:
+			return monitoring.Failure(err)
+		case c.Key != "" && key < 0:
+			return monitoring.Unknown(fmt.Sprintf("the query has no column %q, only %q", c.Key, columns))
+		case key < 0 && (len(rows) != 1 || len(columns) == 0):
+			return monitoring.Unknown(fmt.Sprintf("the query returned %d rows of %d columns; without key it must return one row", len(rows), len(columns)))
+		}
+		for _, row := range rows {
+			item := textItem(row[len(row)-1], expect)
+			for i, cell := range row {
+				if v, numeric := monitoring.ParseNumber(cmp.Or(booleans[cell], cell)); i == key {
+					item.Key = cmp.Or(cell, "NULL")
+				} else if numeric {
+					item = item.With(cmp.Or(columns[i], "value"), v)
+				}
+			}
+			r = append(r, item)
+		}
+		return r
+	}
+}

@@ -1,0 +1,158 @@
+// Package snmp reads variables from an SNMP agent, in versions 1, 2c and 3.
+package snmp
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/gosnmp/gosnmp"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/probes/network"
+)
+
+const (
+	maxRows = 20_000 // of one walk; it also ends the walk of an agent that loops
+	maxText = 1024
+)
+
+// Probe gets single variables and walks table columns. OIDs are numeric.
+type Probe struct {
+	Address netip.Addr
+	// Access has its secrets in plain text. The default community is "public".
+	Access    futago.SNMPAccess
+	Get, Walk []string
+}
+
+// Variable is a value that an agent returned.
+type Variable struct {
+	// Text is the value, in decimal if it is a number.
+	Text string
+	// CounterBits is 32 or 64 for a counter, otherwise 0.
+	CounterBits int
+}
+
+// Reading holds variables by requested OID and then by row index, which is "" for a get.
+// Variables that the agent does not have are left out.
+type Reading map[string]map[string]Variable
+
+// Look fails unless the agent responds to every request.
+func (p Probe) Look(ctx context.Context) error {
+	_, err := p.Read(ctx)
+	return err
+}
+
+// Read is Look, and returns the variables.
+func (p Probe) Read(ctx context.Context) (Reading, error) {
+	c, r := p.client(ctx), Reading{}
+	err := c.Connect()
+	if err == nil {
+		conn := c.Conn
+		defer conn.Close()
+		defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	}
+	for i := 0; err == nil && i < len(p.Get); i++ {
+		r[p.Get[i]], err = get(c, p.Get[i])
+	}
+	for i := 0; err == nil && i < len(p.Walk); i++ {
+		r[p.Walk[i]], err = walk(c, "."+strings.TrimPrefix(p.Walk[i], ".")+".")
+	}
+	if err != nil {
+		return nil, futago.Errorf(futago.CodeUnavailable, "SNMP request to %s failed", netip.AddrPortFrom(p.Address, c.Port)).
+			Wrap(cmp.Or(ctx.Err(), network.Cause(err))).WithAction("check the agent and the node's SNMP settings")
+	}
+	return r, nil
+}
+
+var (
+	versions = map[string]gosnmp.SnmpVersion{"1": gosnmp.Version1, "": gosnmp.Version2c, "2c": gosnmp.Version2c, "3": gosnmp.Version3}
+	digests  = map[string]gosnmp.SnmpV3AuthProtocol{
+		"": gosnmp.NoAuth, "MD5": gosnmp.MD5, "SHA": gosnmp.SHA, "SHA-224": gosnmp.SHA224, "SHA-256": gosnmp.SHA256, "SHA-384": gosnmp.SHA384, "SHA-512": gosnmp.SHA512,
+	}
+	ciphers = map[string]gosnmp.SnmpV3PrivProtocol{
+		"": gosnmp.NoPriv, "DES": gosnmp.DES, "AES": gosnmp.AES, "AES-192": gosnmp.AES192, "AES-256": gosnmp.AES256, "AES-192-C": gosnmp.AES192C, "AES-256-C": gosnmp.AES256C,
+	}
+)
+
+func (p Probe) client(ctx context.Context) *gosnmp.GoSNMP {
+	a := p.Access
+	c := &gosnmp.GoSNMP{
+		Context: ctx, Target: p.Address.String(), Port: cmp.Or(a.Port, 161), Version: versions[a.Version], Community: cmp.Or(a.Community.Reveal(), "public"),
+		Timeout: cmp.Or(a.Timeout.D(), 3*time.Second), Retries: cmp.Or(a.Retries, 2),
+	}
+	if u := a.User; u != nil && c.Version == gosnmp.Version3 {
+		c.SecurityModel, c.SecurityParameters = gosnmp.UserSecurityModel, &gosnmp.UsmSecurityParameters{
+			UserName: u.Name, AuthenticationProtocol: digests[u.Auth], AuthenticationPassphrase: u.AuthPass.Reveal(),
+			PrivacyProtocol: ciphers[u.Priv], PrivacyPassphrase: u.PrivPass.Reveal(),
+		}
+		if u.Priv != "" {
+			c.MsgFlags = gosnmp.AuthPriv
+		} else if u.Auth != "" {
+			c.MsgFlags = gosnmp.AuthNoPriv
+		}
+	}
+	return c
+}
+
+// bindings returns none for version 1's way of saying that there is no such variable.
+func bindings(reply *gosnmp.SnmpPacket, err error) ([]gosnmp.SnmpPDU, error) {
+	switch {
+	case err != nil || reply.Error == gosnmp.NoSuchName:
+		return nil, err
+	case reply.Error != gosnmp.NoError:
+		return nil, errors.New(reply.Error.String())
+	}
+	return reply.Variables, nil
+}
+
+func get(c *gosnmp.GoSNMP, oid string) (map[string]Variable, error) {
+	list, err := bindings(c.Get([]string{oid}))
+	if len(list) == 0 || list[0].Value == nil {
+		return nil, err
+	}
+	return map[string]Variable{"": convert(list[0])}, nil
+}
+
+// walk differs from the library's in that an error status is not the end of the table:
+// missing rows would resolve their alerts.
+func walk(c *gosnmp.GoSNMP, prefix string) (map[string]Variable, error) {
+	next := func(oids []string) (*gosnmp.SnmpPacket, error) { return c.GetBulk(oids, 0, 25) }
+	if c.Version == gosnmp.Version1 {
+		next = c.GetNext
+	}
+	rows := map[string]Variable{}
+	for last := strings.TrimSuffix(prefix, "."); len(rows) <= maxRows; {
+		list, err := bindings(next([]string{last}))
+		if len(list) == 0 {
+			return rows, err
+		}
+		for _, v := range list {
+			index, inside := strings.CutPrefix(v.Name, prefix)
+			if !inside || v.Type == gosnmp.EndOfMibView {
+				return rows, nil
+			}
+			if _, repeated := rows[index]; repeated {
+				return nil, fmt.Errorf("the agent returned %s twice", v.Name)
+			}
+			rows[index], last = convert(v), v.Name
+		}
+	}
+	return nil, fmt.Errorf("%s has more than %d rows", prefix, maxRows)
+}
+
+func convert(v gosnmp.SnmpPDU) Variable {
+	if b, ok := v.Value.([]byte); ok && utf8.Valid(b) {
+		return Variable{Text: strings.TrimRight(string(b[:min(len(b), maxText)]), "\x00")}
+	} else if ok {
+		return Variable{Text: fmt.Sprintf("% X", b[:min(len(b), maxText/3)])}
+	}
+	return Variable{fmt.Sprint(v.Value), counterBits[v.Type]}
+}
+
+var counterBits = map[gosnmp.Asn1BER]int{gosnmp.Counter32: 32, gosnmp.Counter64: 64}

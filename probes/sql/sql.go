@@ -1,0 +1,87 @@
+// Package sql checks that PostgreSQL, MySQL, MariaDB or SQL Server answers a query.
+package sql
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"database/sql"
+	"fmt"
+
+	"github.com/futago/futago"
+)
+
+const (
+	maxRows  = 2000
+	maxBytes = 8 << 20 // received on one connection
+)
+
+// Probe opens a connection and runs one query in a transaction that it rolls back. Except
+// on SQL Server, the transaction is read-only.
+type Probe struct {
+	// Driver is postgres, mysql or sqlserver.
+	Driver string
+	Host   string
+	// Port is 0 for the driver's default.
+	Port                     uint16
+	Database, User, Password string
+	// TLS, if set, requires encryption.
+	TLS   *tls.Config
+	Query string
+	// Args are bound to the query's placeholders.
+	Args []string
+}
+
+// Look fails unless the query succeeds.
+func (p Probe) Look(ctx context.Context) error {
+	_, _, err := p.Rows(ctx)
+	return err
+}
+
+// Rows is Look, and returns the result. NULL is an empty string.
+func (p Probe) Rows(ctx context.Context) (columns []string, rows [][]string, _ error) {
+	connector, err := p.connector(ctx)
+	if err != nil {
+		return nil, nil, futago.Errorf(futago.CodeInvalid, "the connection settings for %s at %s are not valid", p.Driver, p.Host)
+	}
+	db := sql.OpenDB(connector)
+	defer db.Close()
+	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: p.Driver != "sqlserver"})
+	if err != nil {
+		return nil, nil, futago.Errorf(futago.CodeUnavailable, "cannot connect to %s at %s", p.Driver, p.Host).Wrap(cmp.Or(ctx.Err(), err))
+	}
+	defer func() { _ = tx.Rollback() }()
+	if columns, rows, err = p.query(ctx, tx); err != nil {
+		return nil, nil, futago.Errorf(futago.CodeUnavailable, "the query failed on %s at %s", p.Driver, p.Host).Wrap(cmp.Or(ctx.Err(), err))
+	}
+	return columns, rows, nil
+}
+
+func (p Probe) query(ctx context.Context, tx *sql.Tx) (columns []string, table [][]string, _ error) {
+	args := make([]any, len(p.Args))
+	for i, a := range p.Args {
+		args[i] = a
+	}
+	rows, err := tx.QueryContext(ctx, p.Query, args...)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer rows.Close()
+	columns, err = rows.Columns()
+	cells, pointers := make([]sql.NullString, len(columns)), make([]any, len(columns))
+	for i := range cells {
+		pointers[i] = &cells[i]
+	}
+	for err == nil && rows.Next() {
+		if len(table) == maxRows {
+			return nil, nil, fmt.Errorf("it returned more than %d rows", maxRows)
+		}
+		err = rows.Scan(pointers...)
+		row := make([]string, len(cells))
+		for i, c := range cells {
+			row[i] = c.String
+		}
+		table = append(table, row)
+	}
+	return columns, table, cmp.Or(err, rows.Err())
+}
