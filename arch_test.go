@@ -55,15 +55,18 @@ var rules = []struct {
 	{module + "/cluster/enrol", []string{"golang.org/x/sys"}, "agents enrol on every system"},
 	{module + "/manager/recovery", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", "net/http", module + "/store", module + "/client"}, "a diagnosis is pure"},
 	{module + "/backup", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", module + "/store", module + "/cluster"}, "a backup is a file format"},
-	{module + "/cmd/futago-agent", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", "github.com/prometheus", module + "/store", module + "/raftfsm", module + "/manager", module + "/httpapi", module + "/controller", module + "/intake"}, "monitored hosts get a small program"},
+	{module + "/cmd/futago-agent", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", "github.com/prometheus", module + "/store", module + "/raftfsm", module + "/manager", module + "/httpapi", module + "/controller", module + "/intake", module + "/probes/sql"}, "monitored hosts get a small program"},
 	{module + "/cluster", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", module + "/store"}, "identity is read before there is a leader"},
 }
 
 // owners are the packages that alone may import a library.
 var owners = map[string][]string{
-	"github.com/cloudsoda/go-smb2": {module + "/raftfsm/thirdvote/smbregister", module + "/probes/samba"},
-	"github.com/moby/ipvs":         {module + "/groups/resource"},
-	"go.yaml.in/yaml/v3":           {module + "/yamljson"},
+	"github.com/cloudsoda/go-smb2":    {module + "/raftfsm/thirdvote/smbregister", module + "/probes/samba"},
+	"github.com/moby/ipvs":            {module + "/groups/resource"},
+	"github.com/jackc/pgx/v5":         {module + "/probes/sql"},
+	"github.com/go-sql-driver/mysql":  {module + "/probes/sql"},
+	"github.com/microsoft/go-mssqldb": {module + "/probes/sql"},
+	"go.yaml.in/yaml/v3":              {module + "/yamljson"},
 }
 
 // exceptions within a denied prefix.

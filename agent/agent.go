@@ -8,10 +8,12 @@ import (
 	"log/slog"
 	"os/exec"
 	"runtime"
+	"sync"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/identity"
+	"github.com/futago/futago/agent/internal/monitors"
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/agent/runs"
@@ -41,6 +43,8 @@ type agent struct {
 	runs  *runs.Runs
 	files *watch.Watches
 	awake *awake
+
+	monitors *monitors.Monitors
 
 	status Status
 }
@@ -77,7 +81,11 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	a.log.Info("agent started", "version", version.String(), "name", a.id.Name(), "managers", a.up.Manager(), "runs", len(a.runs.Names()))
+	a.monitors = monitors.New(o.Config.DataDir, a.up, a.warn)
+	var monitoring sync.WaitGroup
+	monitoring.Go(func() { a.monitors.Run(ctx) })
 	polls.Run(ctx, polls.Options{Agent: a, Managers: a.up, Hold: a.cfg.Hold.D(), Interval: a.cfg.Interval.D(), Awake: a.awake.C()})
+	monitoring.Wait()
 	a.files.Wait()
 	a.runs.Wait()
 	return nil
@@ -124,6 +132,7 @@ func (a *agent) Say(ctx context.Context, changed func()) futago.AgentPoll {
 	})
 	p := introduce(a.cfg, &a.status, h)
 	p.AwakePort, p.Runs, p.Watching = a.awake.port(), a.runs.Names(), a.files.Revision()
+	p.Monitoring = a.monitors.Revision()
 	return p
 }
 

@@ -36,6 +36,7 @@ func (a *agent) take(was host, in *polls.Answer) polls.Taken {
 		}
 	}
 	news = a.runs.Take(o) || news
+	news = a.monitors.Take(o) || news
 	if news = a.files.Take(o) || news; news {
 		return polls.New
 	}

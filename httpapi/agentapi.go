@@ -41,6 +41,7 @@ func (a *API) agentRoutes(r chi.Router) {
 	r.Post("/agent/v1/runs/output", agentCall(a, maxAgentOutput, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in []futago.OutputPart) {
 		a.reply(w, r, nil, a.o.Backend.AgentOutput(r.Context(), who, in))
 	}))
+	a.agentMonitorRoutes(r)
 	r.Put("/agent/v1/files/{run}/{part}", a.leading(a.file(a.putFile)))
 	r.Get("/agent/v1/files/{run}/{part}", a.leading(a.file(a.getFile)))
 }

@@ -5,12 +5,15 @@ import (
 	"net/http"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
 
 type monitorBackend interface {
+	MonitorPlan(ctx context.Context, a futago.Agent) (monitoring.Plan, error)
+	MonitorReport(ctx context.Context, a futago.Agent, r monitoring.Report) error
 	MonitorStatus(ctx context.Context, q monitoring.Query) (monitoring.Page, error)
 	TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monitoring.Status, error)
 }
@@ -41,4 +44,18 @@ func (a *API) monitorOperations(api huma.API) {
 		list, err := b.TestMonitor(ctx, in.Body)
 		return &body[[]monitoring.Status]{list}, err
 	})
+}
+
+func (a *API) agentMonitorRoutes(r chi.Router) {
+	b, err := optional[monitorBackend](a)
+	if err != nil {
+		return
+	}
+	r.Post(monitoring.PlanPath, agentCall(a, maxAgentOutput, func(w http.ResponseWriter, r *http.Request, who futago.Agent, _ struct{}) {
+		plan, err := b.MonitorPlan(r.Context(), who)
+		a.reply(w, r, plan, err)
+	}))
+	r.Post(monitoring.ReportPath, agentCall(a, monitoring.MaxReportBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in monitoring.Report) {
+		a.reply(w, r, nil, b.MonitorReport(r.Context(), who, in))
+	}))
 }

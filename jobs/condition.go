@@ -98,7 +98,7 @@ func (s *session) result(i int) end {
 		}
 	}
 	value := map[futago.JobStatus]int{futago.JobWarning: 1, futago.JobAbnormal: -1}[worst]
-	return end{reason: futago.JobRan, status: statusOf(s.jobs[i].def, value), value: &value}
+	return end{reason: futago.JobRan, status: s.statusOf(s.jobs[i].def, value), value: &value}
 }
 
 // weight is what a job means for the end of its net. In place of one that could not run,

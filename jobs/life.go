@@ -175,7 +175,7 @@ func (s *session) conclude(i int, how end) {
 	if how.value != nil {
 		j.Value = *how.value
 		if how.status == "" {
-			j.Status = statusOf(j.def, j.Value)
+			j.Status = s.statusOf(j.def, j.Value)
 		}
 	}
 	s.changed(i)
@@ -221,12 +221,12 @@ func (s *session) title(i int) string {
 }
 
 // statusOf sorts an end value.
-func statusOf(def *futago.Job, value int) futago.JobStatus {
+func (s *session) statusOf(def *futago.Job, value int) futago.JobStatus {
 	normal, warning := futago.JobValues("0"), futago.JobValues("")
 	switch {
 	case def.HTTP != nil:
 		normal = "200..299"
-	case def.Jobs != nil, def.Start != nil:
+	case def.Jobs != nil, def.Start != nil, def.Monitor != nil && s.runsMonitors():
 		warning = "1"
 	}
 	if def.Ends != nil {

@@ -81,6 +81,9 @@ func (s *session) newOrder(i int, node *futago.Node) (*Order, error) {
 		o.Run = runOrder(def.Run, env)
 	case def.Start != nil:
 		o.Start = def.Start
+	case def.Monitor != nil && s.runsMonitors():
+		o.Run = &futago.RunOrder{KeepOutput: futago.DefaultKeptOutput}
+		o.Run.Task, err = json.Marshal(map[string]*futago.JobMonitor{"monitor": def.Monitor})
 	case def.Monitor != nil:
 		o.Monitor = def.Monitor
 	default:
@@ -95,6 +98,9 @@ func (s *session) newOrder(i int, node *futago.Node) (*Order, error) {
 	s.e.act(Action{Order: o})
 	return o, nil
 }
+
+// runsMonitors reports whether monitor jobs are ordered. In cluster version 1 they never start.
+func (s *session) runsMonitors() bool { return s.ClusterVersion >= 2 }
 
 func runOrder(c *futago.JobCommand, env map[string]string) *futago.RunOrder {
 	maps.Copy(env, c.Env)

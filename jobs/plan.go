@@ -108,7 +108,7 @@ func (p *planner) operate(op futago.JobOperation) (Effects, error) {
 func (p *planner) good(run string) int {
 	s, i, _ := p.e.find(run)
 	for value := range 1000 {
-		if s != nil && statusOf(s.jobs[i].def, value) == futago.JobNormal {
+		if s != nil && s.statusOf(s.jobs[i].def, value) == futago.JobNormal {
 			return value
 		}
 	}

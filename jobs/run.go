@@ -197,11 +197,11 @@ func (e *Engine) ended(res *futago.RunResult) {
 	switch {
 	case res.End == futago.RunExited:
 		value = res.ExitCode
-		status = statusOf(j.def, value)
+		status = s.statusOf(j.def, value)
 		r.Output = s.capture(j.def.ID, res.Stdout.Tail)
 	case res.End == futago.RunIndeterminate && j.def.IfUnknown != nil:
 		value = *j.def.IfUnknown
-		status = statusOf(j.def, value)
+		status = s.statusOf(j.def, value)
 	}
 	s.finish(i, n, res.End, status, value, explain(res))
 }

@@ -104,7 +104,7 @@ func (s *session) answer(i int, op futago.JobOperation, by string) *futago.Error
 	if op.Verb == futago.JobVerbDeny {
 		value = 1
 	}
-	s.finish(i, 0, futago.RunExited, statusOf(s.jobs[i].def, value), value, by)
+	s.finish(i, 0, futago.RunExited, s.statusOf(s.jobs[i].def, value), value, by)
 	return nil
 }
 

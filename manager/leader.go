@@ -32,6 +32,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: l.triggers.Run, onThirdMember: true},
 		{run: l.groups.Run},
 		{run: l.monitors.Run},
+		{run: l.monitors.RunJobs},
 		{run: l.alerts.Run},
 		{run: rules.Runner{Env: m.taskEnv(), Sink: l.alerts}.Run},
 		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status}.Run},

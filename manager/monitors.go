@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 
 	"github.com/futago/futago"
@@ -109,4 +110,25 @@ func (m *Manager) serveMonitorStatus(w http.ResponseWriter, r *http.Request) {
 	reply.Error = link.ErrorOf(err)
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(reply) // the standby reports a broken reply
+}
+
+func (s service) MonitorPlan(ctx context.Context, a futago.Agent) (monitoring.Plan, error) {
+	e, err := s.monitors()
+	if err != nil {
+		return monitoring.Plan{}, err
+	}
+	return e.Plan(ctx, a)
+}
+
+func (s service) MonitorReport(ctx context.Context, a futago.Agent, r monitoring.Report) error {
+	e, err := s.monitors()
+	if err != nil {
+		return err
+	}
+	return e.Report(ctx, a, r)
+}
+
+// withoutMonitorJobs removes the runs that the leader performs from an agent's orders.
+func withoutMonitorJobs(topics []futago.Topic) []futago.Topic {
+	return slices.DeleteFunc(topics, func(t futago.Topic) bool { return monitoring.OrderedMonitor(t.Run) != "" })
 }

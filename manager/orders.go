@@ -65,7 +65,7 @@ func (o orders) Topics(ctx context.Context, nodes []futago.FacilityID) ([]futago
 			o.m.openOrder(topics[i].Run)
 		}
 	}
-	return topics, err
+	return withoutMonitorJobs(topics), err
 }
 
 func (o orders) StartRun(ctx context.Context, a futago.Agent, s futago.RunStart) (futago.RunGrant, error) {

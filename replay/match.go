@@ -88,7 +88,7 @@ func (f *finder) read(ctx context.Context, from, to int64) (n int, err error) {
 // rule is the zero one for Futago's own reports: they are the same as themselves
 // alone.
 func (f *finder) rule(e *futago.Event) futago.DedupRule {
-	if e.Trap.Kind == futago.KindInternal {
+	if e.Trap.Kind == futago.KindInternal || e.Reason == futago.ReasonInternal {
 		return futago.DedupRule{}
 	}
 	return f.settings.Rule(e.Trap.Kind, e.Trap.Source.Addr())

@@ -19,8 +19,10 @@ import (
 
 type monitorsCmd struct {
 	kindCmd[monitoring.Monitor]
-	Status monitorStatusCmd `cmd:"" help:"Show the latest values and verdicts."`
-	Test   monitorTestCmd   `cmd:"" help:"Run the monitors in a file once, without storing them. Exits with 1 unless all are ok."`
+	Add      monitorAddCmd      `cmd:"" help:"Monitor nodes or enrolled agents with a built-in template."`
+	Template monitorTemplateCmd `cmd:"" help:"Print the monitors of a built-in template."`
+	Status   monitorStatusCmd   `cmd:"" help:"Show the latest values and verdicts."`
+	Test     monitorTestCmd     `cmd:"" help:"Run the monitors in a file once, without storing them. Exits with 1 unless all are ok."`
 }
 
 type monitorStatusCmd struct {

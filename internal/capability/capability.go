@@ -15,7 +15,7 @@ const Jobs = "jobs"
 const Monitors = "monitors"
 
 // Own returns the capabilities of this build's agent.
-func Own() []string { return []string{Jobs} }
+func Own() []string { return []string{Jobs, Monitors} }
 
 // Of returns the capabilities of a polling agent. The first release reports none.
 func Of(p *futago.AgentPoll) []string {

@@ -27,6 +27,11 @@ type Plan struct {
 	Calendars   []futago.Calendar `json:"calendars,omitempty"`
 }
 
+// PlanTopic announces a revision in the answer to a poll.
+func PlanTopic(revision string) futago.Topic {
+	return futago.Topic{Number: "monitors " + revision, Monitors: true}
+}
+
 // Assignment is a check for one node, with its variables filled in.
 type Assignment struct {
 	Monitor  string            `json:"monitor"`

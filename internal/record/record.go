@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"github.com/futago/futago"
 )
@@ -29,6 +30,16 @@ type Event struct {
 	Topic    string          `json:"topic"`
 	Severity futago.Severity `json:"severity"`
 	Message  string          `json:"message"`
+	// Line makes it a node's log record instead, with the monitor's name as Topic.
+	Line *Line `json:"line,omitempty"`
+}
+
+// Line is the origin of a log record.
+type Line struct {
+	Node      futago.FacilityID `json:"node"`
+	File      string            `json:"file"`
+	ReadAt    time.Time         `json:"read_at"`
+	Truncated bool              `json:"truncated,omitempty"`
 }
 
 // Batch is an atomic change. Batches of one sequence are serialised by optimistic

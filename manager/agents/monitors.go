@@ -20,7 +20,7 @@ type planner interface {
 func (l *List) planTopics(s *session) []futago.Topic {
 	if p, ok := l.o.Runs.(planner); ok && s.monitors() {
 		if revision, known := p.PlanRevision(s.serves); known && revision != s.poll.Monitoring {
-			return []futago.Topic{{Number: "monitors " + revision, Monitors: true}}
+			return []futago.Topic{monitoring.PlanTopic(revision)}
 		}
 	}
 	return nil

@@ -49,7 +49,7 @@ func (m *Machine) loadJudge(ctx context.Context) (*dedup.Judge, error) {
 				yield(dedup.Group{}, err)
 				return
 			}
-			if row.Kind == futago.KindInternal || row.Replayed != 0 {
+			if row.Kind == futago.KindInternal || row.Reason == futago.ReasonInternal || row.Replayed != 0 {
 				continue
 			}
 			g, err := groupOf(&row, len(rules))

@@ -43,7 +43,7 @@ func (t *transaction) writeRecords(meta *command.Meta, b record.Batch) (refused 
 		}
 	}
 	for _, e := range b.Events {
-		if _, err := t.internal(meta.At, futago.InternalField{Topic: e.Topic}, e.Severity, e.Message); err != nil {
+		if err := t.recordEvent(meta.At, e); err != nil {
 			return nil, err
 		}
 	}

@@ -30,6 +30,7 @@ const (
 // config is the monitoring configuration at one moment. It is immutable.
 type config struct {
 	stamp     task.ConfigStamp
+	records   record.Reader
 	nodes     *repository.Index
 	monitors  map[string]*definition
 	calendars map[string]*calendar.Calendar
@@ -77,7 +78,7 @@ func (c *config) operates(name string, at time.Time) bool {
 }
 
 func (e *Engine) load(ctx context.Context, replica *task.Replica, old *config) (*config, error) {
-	c := &config{stamp: replica.ConfigStamp(), monitors: map[string]*definition{}}
+	c := &config{stamp: replica.ConfigStamp(), records: replica.Records(), monitors: map[string]*definition{}}
 	docs, err := replica.Records().Scan(ctx, monitoring.Monitors.Class, record.Range{})
 	var errs [3]error
 	c.nodes, errs[0] = replica.Repository(ctx)
@@ -147,7 +148,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	}
 	c, err := e.load(ctx, replica, old)
 	if err == nil && first {
-		err = e.restore(ctx, replica.Records(), c)
+		err = errors.Join(e.restore(ctx, replica.Records(), c), e.pruneCursors(ctx, replica))
 	}
 	if err != nil {
 		return err

@@ -36,23 +36,23 @@ type Engine struct {
 	env task.Env
 	o   Options
 	// term ends with the leadership. Commits use it, so that no request abandons one.
-	term     context.Context
-	config   atomic.Pointer[config]
-	wake     chan struct{}
-	inFlight atomic.Int64
-	requests requests
+	term      context.Context
+	config    atomic.Pointer[config]
+	wake      chan struct{}
+	inFlight  atomic.Int64
+	requests  requests
+	reporting sync.Map // IDs of agents with a report in progress
 
 	committing sync.Mutex // orders commits; taken before mu
 
-	mu        sync.Mutex // guards the rest, and the mutable fields of instances
-	signals   []alert.Signal
-	writes    []record.Doc
-	reporting map[string]bool // agents with a report in progress
+	mu      sync.Mutex // guards the rest, and the mutable fields of instances
+	signals []alert.Signal
+	writes  []record.Doc
 }
 
 // New creates the engine of a leadership term.
 func New(term context.Context, env task.Env, o Options) *Engine {
-	return &Engine{env: env, o: o, term: term, wake: make(chan struct{}, 1), reporting: map[string]bool{}}
+	return &Engine{env: env, o: o, term: term, wake: make(chan struct{}, 1)}
 }
 
 // Run works until ctx is done.

@@ -1,0 +1,19 @@
+package hostchecks
+
+import (
+	"os/exec"
+	"syscall"
+
+	_ "github.com/futago/futago/agent/shim" // provides the user look-up of jobs
+	"github.com/futago/futago/internal/private"
+)
+
+// confine runs a command as a user, in a process group that a timeout kills as a whole.
+func confine(cmd *exec.Cmd, user string) error {
+	cmd.Dir, cmd.SysProcAttr = "/", &syscall.SysProcAttr{Setpgid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+	if user == "" {
+		return nil
+	}
+	return private.Of[func(user string) error](cmd)(user)
+}

@@ -1,0 +1,42 @@
+// Package hostchecks performs the checks that an agent runs on its own host, except log files.
+package hostchecks
+
+import (
+	"context"
+	"errors"
+
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// measurement fails if it cannot measure, which says nothing about the host's health.
+type measurement func(context.Context) (monitoring.Result, error)
+
+// New returns the checker of a valid check whose node variables are filled in.
+func New(c *monitoring.Check) monitoring.Checker {
+	var m measurement
+	switch {
+	case c.CPU != nil:
+		m = processors()
+	case c.Memory != nil:
+		m = memory
+	case c.Disk != nil:
+		m = fileSystems(c.Disk)
+	case c.Network != nil:
+		m = interfaces()
+	case c.Process != nil:
+		m = processes(c.Process)
+	case c.Systemd != nil:
+		m = unit(c.Systemd.Unit)
+	case c.Command != nil:
+		m = command(c.Command)
+	default:
+		return monitoring.Constant(errors.New("the agent does not know this check; upgrade it"))
+	}
+	return func(ctx context.Context) monitoring.Result {
+		r, err := m(ctx)
+		if err != nil {
+			return monitoring.Unknown(err.Error())
+		}
+		return r
+	}
+}

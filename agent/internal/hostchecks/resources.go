@@ -1,0 +1,119 @@
+package hostchecks
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/shirou/gopsutil/v4/cpu"
+	"github.com/shirou/gopsutil/v4/disk"
+	"github.com/shirou/gopsutil/v4/load"
+	"github.com/shirou/gopsutil/v4/mem"
+	"github.com/shirou/gopsutil/v4/net"
+	"github.com/shirou/gopsutil/v4/process"
+
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// percent is not finite, and therefore dropped, if the total is zero.
+func percent[T uint64 | float64](part, total T) float64 { return 100 * float64(part) / float64(total) }
+
+func processors() measurement {
+	var rates monitoring.Rates[float64]
+	return func(ctx context.Context) (monitoring.Result, error) {
+		times, err := cpu.TimesWithContext(ctx, false)
+		if len(times) == 0 {
+			return monitoring.Unknown("the host reports no CPU times"), err
+		}
+		t := times[0]
+		busy := t.User + t.Nice + t.System + t.Irq + t.Softirq + t.Steal
+		rates.Sample(time.Now())
+		total := rates.Rate("total", busy+t.Idle+t.Iowait, 64)
+		share := func(name string, v float64) float64 { return math.Min(100, percent(rates.Rate(name, v, 64), total)) }
+		item := monitoring.Item{}.WithRate("used_percent", share("busy", busy)).With("iowait_percent", share("iowait", t.Iowait)).With("steal_percent", share("steal", t.Steal))
+		if average, err := load.AvgWithContext(ctx); err == nil {
+			count, _ := cpu.CountsWithContext(ctx, true)
+			item = item.With("load_per_cpu", average.Load5/float64(count))
+		}
+		return monitoring.Result{item}, nil
+	}
+}
+
+func memory(ctx context.Context) (monitoring.Result, error) {
+	m, err := mem.VirtualMemoryWithContext(ctx)
+	if err != nil {
+		return nil, err
+	}
+	item := monitoring.Item{}.With("used_percent", 100-percent(m.Available, m.Total)).With("available_bytes", float64(m.Available))
+	return monitoring.Result{item.With("swap_percent", percent(m.SwapTotal-m.SwapFree, m.SwapTotal))}, nil
+}
+
+// localTypes leaves out images, which are always full, and remote file systems, which may hang.
+var localTypes = []string{"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "jfs", "bcachefs", "vfat", "exfat", "ntfs3", "NTFS", "ReFS", "FAT32"}
+
+func fileSystems(c *monitoring.Disk) measurement {
+	return func(ctx context.Context) (r monitoring.Result, _ error) {
+		if c.Path != "" {
+			return monitoring.Result{usage(ctx, c.Path)}, nil
+		}
+		mounts, err := disk.PartitionsWithContext(ctx, true)
+		if len(mounts) == 0 && err != nil {
+			return nil, err
+		}
+		seen := map[string]bool{}
+		for _, m := range mounts {
+			if (m.Mountpoint == "/" || slices.Contains(localTypes, m.Fstype)) && !seen[m.Device] && !seen[m.Mountpoint] {
+				r, seen[m.Device], seen[m.Mountpoint] = append(r, usage(ctx, m.Mountpoint)), true, true
+			}
+		}
+		return r.OrUnknown("no local file system was found"), nil
+	}
+}
+
+func usage(ctx context.Context, path string) monitoring.Item {
+	u, err := disk.UsageWithContext(ctx, path)
+	if err != nil {
+		return monitoring.Item{Key: path, Outcome: monitoring.NoData, Message: fmt.Sprintf("%s: %v", path, err)}
+	}
+	return monitoring.Item{Key: path}.With("used_percent", u.UsedPercent).With("free_bytes", float64(u.Free)).With("inodes_percent", percent(u.InodesUsed, u.InodesTotal))
+}
+
+func interfaces() measurement {
+	var rates monitoring.Rates[uint64]
+	return func(ctx context.Context) (r monitoring.Result, _ error) {
+		list, err := net.IOCountersWithContext(ctx, true)
+		rates.Sample(time.Now())
+		for _, n := range list {
+			rate := func(name string, v uint64) float64 { return rates.Rate(name+" "+n.Name, v, 64) }
+			item := monitoring.Item{Key: n.Name}.WithRate("in_bps", 8*rate("in", n.BytesRecv)).WithRate("out_bps", 8*rate("out", n.BytesSent))
+			r = append(r, item.WithRate("errors_per_second", rate("errors", n.Errin+n.Errout)))
+		}
+		return r, err
+	}
+}
+
+func processes(c *monitoring.Process) measurement {
+	pattern := c.Pattern.Regexp()
+	return func(ctx context.Context) (monitoring.Result, error) {
+		// A process that exits meanwhile has empty properties, and does not match.
+		get := func(property func(context.Context) (string, error)) string {
+			v, _ := property(ctx)
+			return v
+		}
+		pids, err := process.PidsWithContext(ctx)
+		count := 0
+		for _, pid := range pids {
+			p := &process.Process{Pid: pid}
+			if c.Name != "" && get(p.NameWithContext) != c.Name || pattern != nil && !pattern.MatchString(get(p.CmdlineWithContext)) ||
+				c.User != "" && get(p.UsernameWithContext) != c.User {
+				continue
+			}
+			if status, _ := p.StatusWithContext(ctx); !slices.Contains(status, process.Zombie) {
+				count++
+			}
+		}
+		return monitoring.ProcessCount(count), err
+	}
+}

@@ -1,0 +1,183 @@
+// Package logtail reads new records from log files, across rotations and restarts. It keeps
+// no file open: all its state is a value that the caller commits together with the records.
+package logtail
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"io/fs"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/japanese"
+
+	"github.com/futago/futago/internal/monitoring"
+)
+
+const (
+	chunkBytes = 256 << 10
+	maxRecords = 2000 // of one call
+	// settle is how long an unfinished record waits for more text.
+	settle = 3 * time.Second
+	// remember is how long a vanished file may take to reappear under another name.
+	remember = time.Minute
+)
+
+// State is how far the files have been read. The zero value is that of a new monitor.
+type State struct {
+	Changed time.Time `json:"changed"`
+	Cursors []Cursor  `json:"cursors"`
+}
+
+// Reader reads the files of one monitor.
+type Reader struct {
+	log                  *monitoring.Log
+	encoding             encoding.Encoding
+	start, match, ignore *regexp.Regexp
+}
+
+// New returns the reader of a valid check.
+func New(l *monitoring.Log) *Reader {
+	encodings := map[string]encoding.Encoding{"shift_jis": japanese.ShiftJIS, "euc-jp": japanese.EUCJP, "iso-8859-1": charmap.Windows1252}
+	return &Reader{l, encodings[l.Encoding], l.Start.Regexp(), l.Match.Regexp(), l.Ignore.Regexp()}
+}
+
+// Batch is the outcome of one call.
+type Batch struct {
+	State State
+	Lines []monitoring.Line
+	// Files counts the current files, without rotated ones.
+	Files int
+	// More says that another call would read more at once.
+	More bool
+}
+
+// Read returns the next records, from the oldest file first. The batch is valid even with an
+// error, because one unreadable file must not hold up the others.
+func (r *Reader) Read(before State, now time.Time) (Batch, error) {
+	first := before.Changed.IsZero()
+	files, err := list(r.log.Path, before.Cursors)
+	if err != nil {
+		if first && errors.Is(err, fs.ErrNotExist) {
+			before.Changed = now // whatever appears there is new
+		}
+		return Batch{State: before}, err
+	}
+	b := Batch{State: State{Changed: before.Changed}}
+	for _, c := range identify(files, before.Cursors) {
+		if c.Missing = cmp.Or(c.Missing, now); now.Sub(c.Missing) < remember && len(b.State.Cursors) < maxFiles {
+			b.State.Cursors = append(b.State.Cursors, c)
+		}
+	}
+	for _, f := range files {
+		switch {
+		case f.cursor != nil:
+		case f.role == renamed || f.role == rotated && f.copies(files):
+			continue
+		case first && (!r.log.FromStart || f.role == rotated), f.role == rotated && f.Modified < before.Changed.Add(-remember).UnixNano():
+			f.cursor = f.end()
+		default:
+			f.cursor = &Cursor{}
+		}
+		if failed := r.advance(f, now, &b); f.role == current {
+			b.Files, err = b.Files+1, cmp.Or(err, failed)
+		}
+		b.State.Cursors = append(b.State.Cursors, *f.cursor)
+	}
+	if first || !reflect.DeepEqual(b.State.Cursors, before.Cursors) {
+		b.State.Changed = now
+	}
+	return b, err
+}
+
+func (r *Reader) advance(f *file, now time.Time, b *Batch) error {
+	c := f.cursor
+	if c.Name, c.Missing = f.name, (time.Time{}); c.Stamp != f.Stamp {
+		c.Stamp, c.Grown, c.Done = f.Stamp, now, false
+	}
+	if c.Done || b.More {
+		return nil
+	}
+	data, err := f.read(c.Offset-int64(len(c.Tail)), len(c.Tail)+chunkBytes)
+	data, same := bytes.CutPrefix(data, c.Tail)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && !same {
+		c.Done = err == nil && f.compressed()
+		return nil // it was rotated just now
+	} else if err != nil {
+		return err
+	}
+	full := len(data) == chunkBytes
+	used := r.split(data, full, now.Sub(c.Grown).Abs() >= settle, f, b)
+	c.consume(data[:used])
+	b.More, c.Done = full || len(b.Lines) >= maxRecords, !full && used == len(data)
+	return nil
+}
+
+// split adds the finished records of a chunk to the batch, and returns their size.
+func (r *Reader) split(data []byte, full, settled bool, f *file, b *Batch) (used int) {
+	c := f.cursor
+	for used < len(data) && len(b.Lines) < maxRecords {
+		if data[used] == 0 { // after copytruncate, a writer without O_APPEND leaves a hole
+			used++
+			continue
+		}
+		size, finished := r.record(data[used:])
+		oversized := !finished && full && used == 0
+		if oversized {
+			if i := bytes.LastIndexByte(data, '\n'); i > 0 {
+				size = i // the last line may start the next record
+			}
+		} else if !finished && (full || !settled) {
+			break
+		}
+		text := r.decode(data[used : used+size])
+		if !c.Skip && text != "" && (r.match == nil || r.match.MatchString(text)) && (r.ignore == nil || !r.ignore.MatchString(text)) {
+			clipped := monitoring.Clip(text, monitoring.MaxLineBytes)
+			b.Lines = append(b.Lines, monitoring.Line{File: f.path, Text: clipped, Truncated: len(clipped) < len(text)})
+		}
+		used, c.Skip = used+size, oversized
+	}
+	return used
+}
+
+// record returns the size of the first record. No supported encoding has a newline byte
+// inside a character.
+func (r *Reader) record(data []byte) (size int, finished bool) {
+	for line := range bytes.Lines(data) {
+		if r.start == nil {
+			return len(line), line[len(line)-1] == '\n'
+		}
+		if size > 0 && r.start.MatchString(r.decode(line)) {
+			return size, true
+		}
+		size += len(line)
+	}
+	return size, false
+}
+
+func (r *Reader) decode(b []byte) string {
+	if r.encoding != nil {
+		b, _ = r.encoding.NewDecoder().Bytes(b) // invalid bytes become U+FFFD
+	}
+	return strings.ToValidUTF8(strings.TrimPrefix(strings.TrimRight(string(b), "\r\n"), "\uFEFF"), "\uFFFD")
+}
+
+// Preview returns the records in the last 16 KiB of the newest file, for a test or a job.
+func (r *Reader) Preview() (b Batch, _ error) {
+	files, err := list(r.log.Path, nil)
+	files = slices.DeleteFunc(files, func(f *file) bool { return f.role != current })
+	if b.Files = len(files); b.Files == 0 {
+		return b, err
+	}
+	f := files[len(files)-1]
+	f.cursor = &Cursor{Skip: f.Size > monitoring.MaxLineBytes}
+	data, err := f.read(max(0, f.Size-monitoring.MaxLineBytes), monitoring.MaxLineBytes)
+	r.split(data, false, true, f, &b)
+	return b, err
+}

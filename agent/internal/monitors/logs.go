@@ -1,0 +1,68 @@
+package monitors
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/futago/futago/agent/internal/logtail"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// tail returns a checker that moves new records to the outbox while the worker lives.
+func (w *worker) tail(life context.Context) monitoring.Checker {
+	reader, outbox := logtail.New(w.Check.Log), w.m.outbox
+	state, err := outbox.offsets(w.Assignment)
+	if err != nil {
+		return monitoring.Constant(err)
+	}
+	found := false // by the previous check
+	return func(ctx context.Context) monitoring.Result {
+		for outbox.size.Load() < maxBacklog {
+			now := time.Now().UTC()
+			b, failed := reader.Read(state, now)
+			var entries []monitoring.Entry
+			if w.operates(now) {
+				for i := range b.Lines {
+					entries = append(entries, monitoring.Entry{At: now, Line: &b.Lines[i]})
+				}
+			}
+			if b.State.Changed.Equal(now) && life.Err() == nil {
+				if err := outbox.add(w.Assignment, &b.State, entries...); err != nil {
+					return monitoring.Unknown("log records cannot be stored: " + err.Error())
+				}
+			}
+			if state = b.State; b.More && ctx.Err() == nil {
+				continue
+			}
+			rotating := found && b.Files == 0
+			if found = b.Files > 0; rotating {
+				return monitoring.Result{{Outcome: monitoring.Pending}}
+			}
+			return logResult(w.Check.Log, b, failed)
+		}
+		return monitoring.Unknown("reading is paused until the agent's outbox has been delivered")
+	}
+}
+
+func logResult(l *monitoring.Log, b logtail.Batch, err error) monitoring.Result {
+	switch {
+	case err != nil:
+		return monitoring.Unknown(err.Error())
+	case b.Files == 0:
+		return monitoring.Result{monitoring.Item{Outcome: monitoring.Absent, Message: "no file matches " + l.Path}.With("files", 0)}
+	}
+	return monitoring.Result{monitoring.Item{}.With("files", float64(b.Files))}
+}
+
+// preview shows the last matching record without moving any offset.
+func preview(l *monitoring.Log) monitoring.Checker {
+	return func(context.Context) monitoring.Result {
+		b, err := logtail.New(l).Preview()
+		r := logResult(l, b, err)
+		if n := len(b.Lines); n > 0 && err == nil {
+			r[0].Message = fmt.Sprint("last matching record: ", b.Lines[n-1].Text)
+		}
+		return r
+	}
+}

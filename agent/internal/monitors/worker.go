@@ -1,0 +1,132 @@
+package monitors
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"sync"
+	"time"
+
+	"github.com/futago/futago/agent/internal/hostchecks"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+const (
+	// logHeartbeat is how often a log monitor repeats an unchanged result.
+	logHeartbeat = 30 * time.Second
+	// stuckAfter is how long a check may overrun its timeout before it is left behind.
+	stuckAfter    = 2 * time.Second
+	directTimeout = 10 * time.Second
+)
+
+// worker runs one assignment.
+type worker struct {
+	*monitoring.Assignment
+	m        *Monitors
+	check    monitoring.Checker
+	cancel   context.CancelFunc
+	schedule *monitoring.Schedule
+
+	running  sync.Mutex // guards the rest
+	last     monitoring.Result
+	reported time.Time
+}
+
+func (m *Monitors) start(ctx context.Context, a *monitoring.Assignment, within time.Duration) *worker {
+	ctx, cancel := context.WithCancel(ctx)
+	w := &worker{Assignment: a, m: m, cancel: cancel}
+	if a.Check.Log != nil {
+		w.check, within = abandonable(w.tail(ctx)), 0
+	} else {
+		w.check = abandonable(hostchecks.New(&a.Check))
+	}
+	w.schedule = monitoring.NewSchedule(nameOf(a), max(a.Every.D(), time.Second), within, func(due time.Time) { w.run(ctx, due) })
+	return w
+}
+
+// stop waits for a check in progress, so that a successor reads the final offsets.
+func (w *worker) stop() {
+	w.cancel()
+	w.running.Lock()
+	defer w.running.Unlock()
+	w.schedule.Stop()
+}
+
+func (w *worker) operates(at time.Time) bool {
+	c := (*w.m.calendars.Load())[w.Calendar]
+	return c == nil || c.Operates(at)
+}
+
+func (w *worker) run(ctx context.Context, due time.Time) {
+	w.running.Lock()
+	defer w.running.Unlock()
+	isLog := w.Check.Log != nil // its offsets advance outside the calendar too
+	if ctx.Err() != nil || !isLog && !w.operates(due) {
+		return
+	}
+	r := sendable(w.check.Run(ctx, w.Timeout.D()))
+	if ctx.Err() != nil || isLog && (!w.operates(due) || reflect.DeepEqual(r, w.last) && due.Sub(w.reported) < logHeartbeat) {
+		return
+	}
+	w.last, w.reported = r, due
+	e := monitoring.Entry{Revision: w.Revision, At: due.UTC(), Result: r}
+	if err := w.m.outbox.add(w.Assignment, nil, e); err != nil {
+		// The disk may be full, which is just what a monitor must be able to report.
+		w.m.warn("cannot store a monitoring result; sending it directly", err)
+		w.m.sendDirectly(ctx, w.Assignment, e)
+	}
+}
+
+func (m *Monitors) sendDirectly(ctx context.Context, a *monitoring.Assignment, e monitoring.Entry) {
+	ctx, cancel := context.WithTimeout(ctx, directTimeout)
+	defer cancel()
+	e.Monitor, e.Node = a.Monitor, a.Node
+	if err := m.managers.Send(ctx, monitoring.ReportPath, monitoring.Report{Entries: []monitoring.Entry{e}}, nil); err != nil {
+		m.warn("a monitoring result was dropped", err)
+	}
+}
+
+// answer runs a check once for a test or a job.
+func (m *Monitors) answer(ctx context.Context, a *monitoring.Assignment) {
+	check := hostchecks.New(&a.Check)
+	if a.Check.Log != nil {
+		check = preview(a.Check.Log)
+	}
+	m.sendDirectly(ctx, a, monitoring.Entry{Request: a.Request, Result: sendable(abandonable(check).RunOnce(ctx, a.Timeout.D()))})
+}
+
+func sendable(r monitoring.Result) monitoring.Result {
+	if doc, _ := json.Marshal(r); len(doc) > maxReport {
+		return monitoring.Unknown(fmt.Sprintf("the result exceeds %d bytes", maxReport))
+	}
+	return r
+}
+
+// abandonable makes a checker return even if it is stuck in the kernel, as on a dead mount.
+// No further call starts until that one has ended.
+func abandonable(check monitoring.Checker) monitoring.Checker {
+	var busy sync.Mutex
+	return func(ctx context.Context) monitoring.Result {
+		stuck, done := monitoring.Unknown("the check is stuck in a system call; a file system may be hanging"), make(chan monitoring.Result, 1)
+		if !busy.TryLock() {
+			return stuck
+		}
+		go func() {
+			r := check.Run(ctx, monitoring.MaxTimeout)
+			busy.Unlock()
+			done <- r
+		}()
+		select {
+		case r := <-done:
+			return r
+		case <-ctx.Done():
+		}
+		select {
+		case r := <-done:
+			return r
+		case <-time.After(stuckAfter):
+			return stuck
+		}
+	}
+}

@@ -1,0 +1,171 @@
+package monitoring_test
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/repository"
+	"github.com/futago/futago/yamljson"
+)
+
+func TestInvalidMonitors(t *testing.T) {
+	for fields, want := range map[string]string{
+		`every: 1s`:                     "exactly one check",
+		`ping: {}, cpu: {}`:             "exactly one check",
+		`ping: {}, every: 999ms`:        "every:",
+		`ping: {}, timeout: 6m`:         "timeout:",
+		`tcp: {port: 1, banner: "("}`:   "tcp.banner: error parsing",
+		`http: {url: "ftp://x"}`:        "http.url:",
+		`http: {url: "http://u:p@x"}`:   "credentials",
+		`ping: {host: "{{address}}"}`:   "{{node.address}}",
+		`snmp: {get: sysUpTime.0}`:      "numeric OID",
+		`snmp: {get: 1.3.6, table: cpu}`: "exactly one",
+		`log: {path: app.log}`:          "absolute",
+		`log: {path: "/*/app.log"}`:     "wildcards",
+		`command: {run: []}`:            "needs a program",
+
+		`http: {steps: [{url: "http://x"}, {url: "http://x/{{t}}"}]}`:      "http.steps[1].url: variable",
+		`http: {url: "http://x", headers: {A: "b\r\nC: d"}}`:               "valid header",
+		`sql: {driver: mysql, user: u, query: "SELECT {{node.id}}"}`:       "pass them in args",
+		`cpu: {}, thresholds: {used_percent: {warning: 9, critical: 8}}`:   "beyond critical",
+		`cpu: {}, thresholds: {used_percent: {warning: 80, recover: 85}}`:  "healthy side",
+		`cpu: {}, overrides: [{thresholds: {used_procent: {warning: 1}}}]`: "overrides[0].thresholds",
+	} {
+		list, err := yamljson.Read[monitoring.Monitor]([]byte("{name: m, on: n1, " + fields + "}"))
+		if err == nil {
+			err = list[0].Validate()
+		}
+		if futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", fields, err, want)
+		}
+	}
+}
+
+// observe feeds results like "a:7,b:failed" and returns the changes, with "-" for none.
+func observe(s *monitoring.State, p *monitoring.Policy, results string) string {
+	var out []string
+	for result := range strings.FieldsSeq(results) {
+		var r monitoring.Result
+		for text := range strings.SplitSeq(result, ",") {
+			colon := strings.Index(text, ":") + 1
+			item := monitoring.Item{Key: text[:colon], Outcome: monitoring.Outcome(text[colon:])}
+			if v, ok := monitoring.ParseNumber(text[colon:]); ok {
+				item = monitoring.Item{Key: item.Key}.With("value", v)
+			}
+			r = append(r, item)
+		}
+		changes := "-"
+		for _, v := range s.Observe(p, p.Select(r)) {
+			changes += "," + v.Key + string(v.Priority)
+		}
+		out = append(out, strings.TrimPrefix(changes, "-,"))
+	}
+	return strings.Join(out, " ")
+}
+
+func policy(t *testing.T, fields string) *monitoring.Policy {
+	m := monitoringtest.Parse(t, "command: {run: [x]}, thresholds: {value: {warning: 80, critical: 90, recover: 70}}, "+fields)
+	p, _ := monitoring.NewPolicy(m).ForNode(repository.New([]futago.Node{{ID: "n1", Platform: futago.PlatformLinux}}, nil), "n1")
+	return p
+}
+
+func TestStateChanges(t *testing.T) {
+	for name, c := range map[string]struct{ fields, results, want string }{
+		"recovery threshold":          {"", "80 81 85 91 75 70 75", "- warning - critical warning ok -"},
+		"a failure has no hysteresis": {"", "failed 75", "critical ok"},
+		"confirmation":                {"confirm: 3", "95 95 75 95 85 95 10", "- - - - - critical ok"},
+		"no data is no recovery":      {"", "95 no-data no-data pending 75 1", "critical unknown - - warning ok"},
+		"an outage keeps items":       {"", "a:95,b:1 failed a:95,b:1 b:1", "a:critical critical ok a:ok"},
+		"unused ports":                {"failure: warning", "a:down,b:pending a:down,b:down a:1,b:1 a:down,b:1", "- b:warning b:ok a:warning"},
+		"overrides": {
+			`exclude: ^d, overrides: [{on: linux, key: "a:", thresholds: {value: {warning: 94}}}, {key: "b:", disabled: true}, {on: n2, key: "c:", disabled: true}]`,
+			"a:95,b:95,c:95,d:95", "a:warning,c:critical",
+		},
+	} {
+		if got := observe(&monitoring.State{}, policy(t, c.fields), c.results); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestNewLeaderContinues(t *testing.T) {
+	p, s := policy(t, "confirm: 2"), &monitoring.State{}
+	v := p.Judge(monitoring.Result{monitoring.Item{}.With("value", 85)})[0]
+	s.Adopt(p, &alert.Alert{Priority: v.Priority, Message: v.Message})
+	if got := observe(s, p, "pending 75 85"); got != "- - -" {
+		t.Errorf("after the failover: %s", got)
+	}
+	s.Reconcile(func(string) bool { return false })
+	if got := observe(s, p, "85 85 1"); got != "warning - ok" {
+		t.Errorf("after a manual resolution: %s", got)
+	}
+}
+
+func TestNodeVariables(t *testing.T) {
+	n := &futago.Node{ID: "n1", Addresses: []netip.Addr{netip.IPv6Loopback()}, Variables: map[string]string{"v": "a b; {{node.id}}"}}
+	m := monitoringtest.Parse(t, `command: {run: [x, "{{node.v}}", "{{node.address}}", "{{.State}}{{end}}"]}`)
+	if c, err := m.For(n); err != nil || !slices.Equal(c.Command.Run, []string{"x", "a b; {{node.id}}", "::1", "{{.State}}{{end}}"}) {
+		t.Errorf("got %q, %v", c.Command.Run, err)
+	}
+	if _, err := m.For(&futago.Node{ID: "n2"}); err == nil {
+		t.Error("a node without the variable was accepted")
+	}
+	if c, _ := monitoringtest.Parse(t, `prometheus: {url: "http://{{node.address}}:1", metric: x}`).For(n); c.Prometheus.URL != "http://[::1]:1" {
+		t.Errorf("got %s", c.Prometheus.URL)
+	}
+}
+
+func TestKeysStayDistinct(t *testing.T) {
+	long := strings.Repeat("<", 300)
+	r := monitoring.Result{{Key: "a"}, {Key: "a"}, {Key: "a #2"}, {Key: long + "1"}, {Key: long + "2"}, {Key: "\xff"}, {Key: "\xfe"}}
+	seen := map[string]bool{}
+	for _, i := range r.Bounded() {
+		if seen[i.Key] || (alert.Subject{Key: i.Key}).Clipped().Key != i.Key {
+			t.Errorf("key %q is repeated, or its alert would have another", i.Key)
+		}
+		seen[i.Key] = true
+	}
+}
+
+func TestPanicIsAResult(t *testing.T) {
+	check := monitoring.Checker(func(context.Context) monitoring.Result { panic("bad reply") })
+	monitoringtest.Expect(t, monitoringtest.Parse(t, "ping: {}"), check.Run(t.Context(), time.Second), "^unknown .*bad reply")
+}
+
+func TestSchedulesAreSpreadAndIndependent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var mu sync.Mutex
+		perSecond, calls := [60]int{}, 0
+		for i := range 6000 {
+			s := monitoring.NewSchedule(fmt.Sprint("ping/node", i), time.Minute, time.Minute, func(due time.Time) {
+				mu.Lock()
+				perSecond[due.Second()]++
+				calls++
+				mu.Unlock()
+				if !due.Equal(time.Now()) {
+					t.Errorf("a check is %s late", time.Since(due))
+				}
+				if i%2 == 0 {
+					<-t.Context().Done()
+				}
+			})
+			defer s.Stop()
+		}
+		time.Sleep(3 * time.Minute)
+		synctest.Wait()
+		if most := slices.Max(perSecond[:]); calls != 3000+3*3000 || most > 300 {
+			t.Errorf("%d calls, up to %d at one second of the minute", calls, most)
+		}
+	})
+}

@@ -1,0 +1,26 @@
+// Package templates holds the built-in sets of monitors.
+package templates
+
+import (
+	"embed"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/yamljson"
+)
+
+//go:embed *.yaml
+var files embed.FS
+
+// Monitors returns a template's monitors for a node or scope.
+func Monitors(name string, on futago.FacilityID) ([]monitoring.Monitor, error) {
+	doc, err := files.ReadFile(name + ".yaml")
+	if err != nil {
+		return nil, futago.Errorf(futago.CodeInvalid, "template %q does not exist", name).WithAction("use linux-host, snmp-switch or web-site")
+	}
+	list, err := yamljson.Read[monitoring.Monitor](doc)
+	for i := range list {
+		list[i].On = on
+	}
+	return list, err
+}

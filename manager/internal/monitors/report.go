@@ -1,0 +1,102 @@
+package monitors
+
+import (
+	"context"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+// cursors holds the last committed entry of each agent's outbox, by agent ID.
+const cursors record.Class[monitoring.Position] = "monitor cursor"
+
+const maxPath = 1024
+
+// Report evaluates an agent's results and turns its log records into events. Events are
+// committed with the agent's cursor, so a repeated report adds none. A report that changes
+// nothing writes nothing.
+func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report) error {
+	malformed := func(entry monitoring.Entry) bool {
+		return len(entry.Stream) > 64 || !futago.FacilityID(entry.Monitor).Valid()
+	}
+	if len(r.Entries) > monitoring.MaxReportEntries || slices.ContainsFunc(r.Entries, malformed) {
+		return futago.Errorf(futago.CodeInvalid, "a report has at most %d entries, each with a valid stream and monitor name", monitoring.MaxReportEntries)
+	}
+	c, err := e.current(ctx)
+	if err != nil {
+		return err
+	}
+	nodes, former, err := e.o.Agents.Served(a)
+	if err != nil {
+		return err
+	}
+	if _, busy := e.reporting.LoadOrStore(a.ID, true); busy {
+		return futago.Errorf(futago.CodeUnavailable, "the agent's previous report is still being committed").WithAction("retry")
+	}
+	defer e.reporting.Delete(a.ID)
+	cursor, _, err := cursors.Get(ctx, c.records, a.ID)
+	if err != nil {
+		return err
+	}
+	var b record.Batch
+	changed, foreign := false, 0
+	for _, entry := range r.Entries {
+		if entry.Stream != "" { // otherwise it bypassed the outbox
+			if entry.Stream == cursor.Stream && entry.Number <= cursor.Number {
+				continue
+			}
+			cursor = entry.Position
+		}
+		switch in, serves := c.find(target{entry.Monitor, entry.Node}), slices.Contains(nodes, entry.Node); {
+		case entry.Line != nil && (serves || slices.Contains(former, entry.Node)):
+			b.Events = append(b.Events, lineEvent(&entry))
+		case !serves:
+			foreign++
+		case entry.Request != "":
+			e.requests.answer(&entry)
+		case in != nil && in.assignment != nil && in.assignment.Revision == entry.Revision:
+			changed = e.observe(in, entry.At, entry.Result.Bounded()) || changed
+		}
+	}
+	if foreign > 0 {
+		e.env.Log.Warn("dropped monitoring entries for nodes that the agent does not serve", "agent", a.Name, "entries", foreign)
+	}
+	if !changed && len(b.Events) == 0 {
+		return nil
+	}
+	if err = cursors.Put(&b, a.ID, cursor); err == nil && changed {
+		err = e.flush()
+	}
+	if err == nil {
+		err = e.o.Alerts.Submit(e.term, alert.Input{Writes: b.Writes, Events: b.Events})
+	}
+	if err != nil {
+		return futago.Errorf(futago.CodeUnavailable, "the report may not have been committed").Wrap(err).WithAction("retry")
+	}
+	return nil
+}
+
+func lineEvent(entry *monitoring.Entry) record.Event {
+	l := entry.Line
+	return record.Event{
+		Topic: entry.Monitor, Severity: futago.SeverityInfo, Message: monitoring.Clip(l.Text, monitoring.MaxLineBytes),
+		Line: &record.Line{Node: entry.Node, File: monitoring.Clip(l.File, maxPath), ReadAt: entry.At.UTC(), Truncated: l.Truncated},
+	}
+}
+
+// pruneCursors deletes the cursors of removed agents.
+func (e *Engine) pruneCursors(ctx context.Context, replica *task.Replica) error {
+	docs, err := replica.Records().Scan(ctx, string(cursors), record.Range{})
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, d := range docs {
+		if _, enrolled := replica.Machine.Agent(d.Name); !enrolled {
+			e.writes = append(e.writes, record.Doc{Class: string(cursors), Name: d.Name})
+		}
+	}
+	return err
+}
