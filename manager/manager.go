@@ -67,7 +67,7 @@ type Manager struct {
 	agentCA *cluster.AgentCA
 	agents  *agents.List
 	off     switches
-	room    func(agents int) // see Options
+	room    headroom
 
 	transfers *transfer.Store // nil on the third vote
 
@@ -110,9 +110,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 		cfg: o.Config, log: o.Logger, now: o.Now, registry: o.Registry, startedAt: o.Now(),
 		state: stateStarting, closing: make(chan struct{}), editing: make(chan struct{}, 1),
 	}
-	if m.room = o.Agents; m.room == nil {
-		m.room = func(int) {}
-	}
+	m.room.apply = o.Agents
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, m.Close())

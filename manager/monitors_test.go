@@ -74,7 +74,7 @@ func TestMonitors_Leader(t *testing.T) {
 	s := newPair(t)
 	at := s.leader(futago.MemberA)
 	s.rest(at, 200, "PUT", "/nodes/n1", `{"id":"n1","platform":"linux"}`)
-	s.rest(at, 200, "PUT", "/calendars/never", `{"name":"never","time_zone":"UTC","rules":[{"days":"2001-01-01"}]}`)
+	s.rest(at, 200, "PUT", "/calendars/never", `{"name":"never","time_zone":"UTC","rules":[{"days":["2001-01-01"]}]}`)
 	s.setMonitor(at, "closed", `"calendar":"never","http":{"url":%q,"status":[500]}`, web.URL)
 	s.setMonitor(at, "hang", `"timeout":"5m","http":{"url":"%s/hang"}`, web.URL)
 	s.setMonitor(at, "shop", `"http":{"url":%q,"user":"u","password":"s3cret"}`, web.URL)
@@ -125,8 +125,8 @@ func TestMonitors_Agent(t *testing.T) {
 	}
 	write := func(name, text string) { s.must(os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600)) }
 	write("1.log", "before\n")
-	// The command fails once for each marker file.
-	s.setMonitor(at, "blip", `"command":{"run":["sh","-c","! rm %s/marker"]}`, dir)
+	// The command fails three times in a row for each marker file.
+	s.setMonitor(at, "blip", `"command":{"run":["sh","-c","cd %s; ! { mv marker second || mv second third || { rm third && touch done; }; }"]}`, dir)
 	s.setMonitor(at, "app", `"log":{"path":"%s/*.log","from_start":true}`, dir)
 	stop := start()
 	const events = "/events?facility=n1&limit=1000"
@@ -139,20 +139,13 @@ func TestMonitors_Agent(t *testing.T) {
 	stop()
 	write("2.log", strings.Repeat("during\n", 500))
 	stop = start()
-	for range 2 { // the second check starts after the first one's result is stored
-		write("marker", "")
-		s.require("a check during the outage", func() error {
-			if _, err := os.Stat(filepath.Join(dir, "marker")); err == nil {
-				return os.ErrExist
-			}
-			return nil
-		})
-	}
+	write("marker", "")
+	s.require("checks during the outage", func() error { return os.Remove(filepath.Join(dir, "done")) })
 	stop()
 	s.start(at)
 	s.start(at.Peer())
 	stop = start()
-	s.awaitWord(at, futago.Redundant)
+	s.awaitWord(at, futago.RedundancyFull)
 	at = s.leader(at)
 	s.monitorAlerts(at, true, "blip")
 
@@ -180,6 +173,7 @@ func TestMonitors_Agent(t *testing.T) {
 	}
 
 	// A lost agent is one alert. It recovers even if its outbox was damaged meanwhile.
+	s.awaitReply(at, "/monitor-status?monitor=agent-connection", `"ok"`)
 	stop()
 	s.monitorAlerts(at, false, monitoring.AgentConnection)
 	s.must(os.WriteFile(filepath.Join(cfg.DataDir, "monitors.db"), []byte(strings.Repeat("x", 1<<16)), 0o600))

@@ -221,7 +221,7 @@ func (m *Manager) tellOf(ctx context.Context, ses *session) {
 	for missed := uint64(0); ; {
 		if steps := (ses.machine.Enrolled() + roomStep - 1) / roomStep; steps != room {
 			room = steps
-			m.room(steps * roomStep)
+			m.room.setAgents(steps * roomStep)
 		}
 		if x, err := ses.repository(ctx); err != nil {
 			m.log.Warn("agents do not hear of changed nodes", "err", err)

@@ -121,7 +121,7 @@ func (c *monitorAddCmd) node(index *repository.Index, agents []futago.AgentStatu
 	}
 	for _, a := range agents {
 		granted := slices.Contains(a.Facilities, id)
-		if !granted && (a.Name != name || !a.Connected) {
+		if !a.Connected || !granted && a.Name != name {
 			continue
 		}
 		if own := slices.Concat(a.Serves, a.Facilities); !granted && len(own) > 0 {
@@ -133,7 +133,7 @@ func (c *monitorAddCmd) node(index *repository.Index, agents []futago.AgentStatu
 		if slices.Contains(a.Addresses, a.Address) { // the others may be bridges that every host has
 			a.Addresses = []netip.Addr{a.Address}
 		}
-		return futago.Node{ID: id, Platform: cmp.Or(a.Platform, futago.PlatformLinux), HostNames: a.HostNames, Addresses: a.Addresses}, nil
+		return futago.Node{ID: id, Platform: a.Platform, HostNames: a.HostNames, Addresses: a.Addresses}, nil
 	}
 	if c.URL != "" {
 		return futago.Node{ID: id, Platform: futago.PlatformOther}, nil

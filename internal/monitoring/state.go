@@ -32,6 +32,9 @@ func (s *State) item(key string) *itemState {
 	return &s.items[i]
 }
 
+// Len returns the number of items.
+func (s *State) Len() int { return len(s.items) }
+
 // Adopt continues from an alert that an earlier leader raised.
 func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	i := s.item(a.Key)

@@ -19,6 +19,11 @@ import (
 const (
 	configInterval = 100 * time.Millisecond
 	sweepInterval  = 2 * time.Second
+
+	// Estimates for Options.Memory.
+	instanceBytes = 2 << 10
+	itemBytes     = 512
+	checkBytes    = 64 << 10
 )
 
 // Options connect an engine to its manager.
@@ -27,6 +32,8 @@ type Options struct {
 	Alerts  alert.Sink
 	Agents  monitoring.Agents
 	Metrics *Metrics
+	// Memory is told how many bytes the monitors need, including garbage.
+	Memory func(bytes int)
 	// Samples, if set, receives every numeric result. It must not block.
 	Samples func(monitoring.Sample)
 }
@@ -39,6 +46,7 @@ type Engine struct {
 	term      context.Context
 	config    atomic.Pointer[config]
 	wake      chan struct{}
+	items     int // as of the last sweep
 	inFlight  atomic.Int64
 	requests  requests
 	reporting sync.Map // IDs of agents with a report in progress
@@ -88,6 +96,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 			}
 			nextSweep = start.Add(min(max(sweepInterval, 100*time.Since(start)), time.Minute/2))
 		}
+		e.o.Memory(len(e.config.Load().instances)*instanceBytes + e.items*itemBytes + int(e.inFlight.Load())*checkBytes)
 		if err := e.flush(); err != nil {
 			return err
 		}

@@ -151,7 +151,9 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	for _, s := range e.signals {
 		open[s.Subject] = true
 	}
+	e.items = 0
 	for _, in := range c.instances {
+		e.items += in.state.Len()
 		in.state.Reconcile(func(key string) bool { return open[in.subject(key)] })
 		if in.assignment != nil && e.overdue(c, in, now) {
 			overdue = append(overdue, in)
