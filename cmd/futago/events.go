@@ -117,6 +117,8 @@ func eventRow(t *tabwriter.Writer, ev futago.Event) {
 	host := "-" // an event of Futago itself comes from no address
 	if ev.Trap.Source.IsValid() {
 		host = ev.Trap.Source.Addr().String()
+	} else if ev.Trap.Custom != nil { // a log record
+		host = printable(ev.Trap.Host)
 	}
 	if ev.Trap.Host != "" && ev.Trap.Host != host {
 		host += " (" + printable(ev.Trap.Host) + ")"
@@ -216,7 +218,11 @@ func (c *eventCmd) Run(e *env) error {
 		row(t, "Event", ev.ID)
 		row(t, "Message", printable(ev.Trap.Message))
 		noteRows(t, noted.Note)
-		row(t, "Kind", fmt.Sprintf("%s over %s from %s", ev.Trap.Kind, ev.Trap.Transport, ev.Trap.Source))
+		if c := ev.Trap.Custom; c != nil && !ev.Trap.Source.IsValid() {
+			row(t, "Kind", printable(fmt.Sprintf("log record from %s, monitor %s", c.Msg, c.Key)))
+		} else {
+			row(t, "Kind", fmt.Sprintf("%s over %s from %s", ev.Trap.Kind, ev.Trap.Transport, ev.Trap.Source))
+		}
 		row(t, "Node", nodesOf(ev))
 		row(t, "Severity", ev.Trap.Severity)
 		row(t, "Occurred", fmt.Sprintf("%d times, %d copies received; last judged %s", ev.Count, ev.Copies, ev.Reason))

@@ -22,9 +22,10 @@ const (
 // Plan is everything that an agent checks. The agent fetches it when its poll is answered
 // with a new revision.
 type Plan struct {
-	Revision    string            `json:"revision"`
-	Assignments []Assignment      `json:"assignments,omitempty"`
-	Calendars   []futago.Calendar `json:"calendars,omitempty"`
+	Revision    string              `json:"revision"`
+	Nodes       []futago.FacilityID `json:"nodes,omitempty"`
+	Assignments []Assignment        `json:"assignments,omitempty"`
+	Calendars   []futago.Calendar   `json:"calendars,omitempty"`
 }
 
 // PlanTopic announces a revision in the answer to a poll.

@@ -45,15 +45,15 @@ func TestCommands(t *testing.T) {
 	t.Parallel()
 	expectAll(t, map[string]string{
 		`command: {run: [printf, "OK | 'a ''b'=1,5s;2;3 u=U\nmore\nend | c=-2e1%%\nd=4c"]}`: `^ok a 'b=1.5 c=-20 d=4 OK\nmore\nend$`,
-		`command: {run: [echo, "$(id); x"]}`:                            `^ok +\$\(id\); x$`,
-		`command: {run: [sh, -c, "echo $V >&2; exit 9"], env: {V: hi}}`: `^unknown +hi$`,
-		`command: {run: [/absent]}`:                                     `^unknown .*no such file`,
-		`command: {run: [printf, "a,b,1\r\n\nc, 2"], format: values}`:   `^a,b ok value=1\nc ok value=2$`,
-		`command: {run: [printf, "a,1\nb,NaN"], format: values}`:        `^unknown +line 2`,
-		`command: {run: ["true"], format: values}`:                      `^unknown .*no values`,
-		`command: {run: ["false"], format: values}`:                     `^critical .*exited with 1`,
-		`command: {run: [seq, "100000"], format: values}`:               `^unknown .*more than`,
-		`command: {run: [echo, "a,5"], format: values, delta: true}`:    `^a ok value=0$`,
+		`command: {run: [echo, "$(id); x"]}`:                                                `^ok +\$\(id\); x$`,
+		`command: {run: [sh, -c, "echo $V >&2; exit 9"], env: {V: hi}}`:                     `^unknown +hi$`,
+		`command: {run: [/absent]}`:                                                         `^unknown .*no such file`,
+		`command: {run: [printf, "a,b,1\r\n\nc, 2"], format: values}`:                       `^a,b ok value=1\nc ok value=2$`,
+		`command: {run: [printf, "a,1\nb,NaN"], format: values}`:                            `^unknown +line 2`,
+		`command: {run: ["true"], format: values}`:                                          `^unknown .*no values`,
+		`command: {run: ["false"], format: values}`:                                         `^critical .*exited with 1`,
+		`command: {run: [seq, "100000"], format: values}`:                                   `^unknown .*more than`,
+		`command: {run: [echo, "a,5"], format: values, delta: true}`:                        `^a ok value=0$`,
 	})
 }
 

@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -15,6 +17,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/agent/internal/logtail"
 	"github.com/futago/futago/internal/monitoring"
 )
@@ -99,12 +102,15 @@ func put[T any](b *bolt.Bucket, key []byte, v T) error {
 // offsetsKey keeps a monitor's offsets through any change but that of its path.
 func offsetsKey(a *monitoring.Assignment) string { return nameOf(a) + "/" + a.Check.Log.Path }
 
-// savePlan also forgets the offsets of monitors that are gone.
+// savePlan also forgets the offsets of monitors that are gone. It keeps those of nodes that
+// the agent does not serve at the moment, as after a change of address.
 func (o *outbox) savePlan(plan monitoring.Plan) error {
 	return o.db.Update(func(tx *bolt.Tx) error {
 		offsets, unused := tx.Bucket(offsetsBucket), map[string]bool{}
 		err := offsets.ForEach(func(k, _ []byte) error {
-			unused[string(k)] = true
+			if name := strings.Split(string(k), "/"); len(name) > 1 && slices.Contains(plan.Nodes, futago.FacilityID(name[1])) {
+				unused[string(k)] = true
+			}
 			return nil
 		})
 		for _, a := range plan.Assignments {

@@ -77,7 +77,7 @@ func (e *Engine) Plan(ctx context.Context, a futago.Agent) (monitoring.Plan, err
 	}
 	nodes, _, err := e.o.Agents.Served(a)
 	requests := e.requests.of(nodes)
-	plan := monitoring.Plan{Revision: c.planRevision(nodes, requests), Assignments: requests}
+	plan := monitoring.Plan{Revision: c.planRevision(nodes, requests), Nodes: nodes, Assignments: requests}
 	for _, n := range nodes {
 		for _, a := range c.plans[n].assignments {
 			plan.Assignments = append(plan.Assignments, *a)

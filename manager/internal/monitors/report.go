@@ -34,6 +34,9 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 	if err != nil {
 		return err
 	}
+	if len(nodes)+len(former) == 0 {
+		return futago.Errorf(futago.CodeUnavailable, "the agent serves no node, so its results must wait").WithAction("see futago agents")
+	}
 	if _, busy := e.reporting.LoadOrStore(a.ID, true); busy {
 		return futago.Errorf(futago.CodeUnavailable, "the agent's previous report is still being committed").WithAction("retry")
 	}
