@@ -28,14 +28,16 @@ func (s service) doubts(ctx context.Context, u *futago.JobUnit) (list []string) 
 	}
 	var places []futago.FacilityID
 	jobs := map[futago.FacilityID][]string{}
-	eachPlace(&u.Job, func(job futago.JobID, at futago.FacilityID) {
+	needsAgent := map[futago.FacilityID]bool{}
+	eachPlace(&u.Job, func(job *futago.Job, at futago.FacilityID) {
+		needsAgent[at] = needsAgent[at] || job.Monitor == nil
 		if jobs[at] == nil {
 			places = append(places, at)
 		}
-		jobs[at] = append(jobs[at], string(job))
+		jobs[at] = append(jobs[at], string(job.ID))
 	})
 	for _, at := range places {
-		if doubt := doubtOf(x, at, func(node futago.FacilityID) bool { return served[node] || err != nil }); doubt != "" {
+		if doubt := doubtOf(x, at, func(node futago.FacilityID) bool { return served[node] || err != nil || !needsAgent[at] }); doubt != "" {
 			list = append(list, fmt.Sprintf("%s: %s", strings.Join(jobs[at], ", "), doubt))
 		}
 	}
@@ -44,12 +46,12 @@ func (s service) doubts(ctx context.Context, u *futago.JobUnit) (list []string) 
 
 // eachPlace calls f for each node and scope that a job and those in it name. One that a
 // variable names is known later.
-func eachPlace(j *futago.Job, f func(job futago.JobID, at futago.FacilityID)) {
+func eachPlace(j *futago.Job, f func(job *futago.Job, at futago.FacilityID)) {
 	if p := futago.ParseJobText(j.On); len(p) == 1 && p[0].Variable == "" {
-		f(j.ID, futago.FacilityID(j.On))
+		f(j, futago.FacilityID(j.On))
 	}
 	if j.Transfer != nil {
-		f(j.ID, j.Transfer.From)
+		f(j, j.Transfer.From)
 	}
 	for i := range j.Jobs {
 		eachPlace(&j.Jobs[i], f)

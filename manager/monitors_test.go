@@ -115,7 +115,9 @@ func TestMonitors_Agent(t *testing.T) {
 	start := func() (stop func()) {
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
-		go func() { done <- agent.Run(ctx, agent.Options{Config: cfg, Logger: slog.New(slog.NewTextHandler(t.Output(), nil))}) }()
+		go func() {
+			done <- agent.Run(ctx, agent.Options{Config: cfg, Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
+		}()
 		stop = sync.OnceFunc(func() {
 			cancel()
 			s.must(<-done)

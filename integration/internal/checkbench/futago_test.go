@@ -39,7 +39,9 @@ func benchFutago(b *testing.B, t *target) float64 {
 	must(b, err)
 	write(b, p, "futago", string(program))
 	host := func(n int) string { return fmt.Sprintf("127.%d.%d.%d", p.Port>>8, p.Port&255, n) }
-	until := func(want, line string) { monitoringtest.Await(b, want, func() string { return p.Run(line + " || true") }) }
+	until := func(want, line string) {
+		monitoringtest.Await(b, want, func() string { return p.Run(line + " || true") })
+	}
 	for i, name := range []string{"a", "b"} {
 		write(b, p, name+".toml", fmt.Sprintf(memberConfig, filepath.Join(p.Dir, name), host(1+i)))
 	}
