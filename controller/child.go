@@ -113,7 +113,7 @@ func (m *child) limit(hang time.Duration, led bool) time.Duration {
 	default:
 		// Nobody leads, perhaps because this one alone could. A new process takes about
 		// as long to do so: killing it earlier may cost more than it gains.
-		return 5 * hang
+		return restartCost * hang
 	}
 }
 
@@ -127,7 +127,7 @@ func (m *child) hangs(hang time.Duration, led bool) bool {
 		return false
 	}
 	m.watch.SetLimit(m.limit(hang, led))
-	if since, hung := m.watch.Hung(now); hung {
+	if since, hung := m.watch.Hung(now); hung && !m.slow(now, hang, led) {
 		m.killed = fmt.Sprintf("it gave no sign of life for %s", now.Sub(since).Round(time.Millisecond))
 		return true
 	}
@@ -141,6 +141,17 @@ func (m *child) hangs(hang time.Duration, led bool) bool {
 		}
 	}
 	return false
+}
+
+// restartCost is about how long a new process needs to lead, in hang timeouts.
+const restartCost = 5
+
+// slow reports whether a silent leader is only short of CPU time. Sparing it delays no
+// failover: Raft elects the standby, and the lease expires, regardless. The caller holds mu.
+func (m *child) slow(now control.Instant, hang time.Duration, led bool) bool {
+	m.watch.SetLimit(restartCost * hang)
+	_, expired := m.watch.Hung(now)
+	return !led && !expired && runnable(m.status.PID)
 }
 
 // ending is how a process ended.

@@ -14,7 +14,8 @@ const (
 	gcPercentAgents = 75
 )
 
-// What the daemons may take: the Go heap, stacks and runtime, in bytes. The limit is soft.
+// What the daemons may take: the Go heap, stacks and runtime, in bytes. The limit is soft,
+// and rises with the live heap.
 //
 // Under full load some 70 MiB of a manager are alive: open events of the de-duplication,
 // the newest log entries. SQLite's caches come beside the heap. A controller keeps the newest blocks of
@@ -50,6 +51,6 @@ func set(bytes int64, percent int) {
 		debug.SetGCPercent(percent)
 	}
 	if os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(bytes)
+		setBase(bytes)
 	}
 }
