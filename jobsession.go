@@ -78,6 +78,11 @@ type SessionJob struct {
 	Forced bool `json:"forced,omitempty"`
 	// Stopping jobs end when what they have under way has ended, with Value.
 	Stopping bool `json:"stopping,omitempty"`
+	// Deferred jobs have more nodes than one log entry handles, and continue in the next.
+	// Listing is set until each node has a run. Halted counts the runs that a stop has reached.
+	Deferred bool `json:"deferred,omitempty"`
+	Listing  bool `json:"listing,omitempty"`
+	Halted   int  `json:"halted,omitempty"`
 
 	// Reason is set at the end; Status and Value, too, but for a job that could not start and
 	// has no value for that. Detail is for people.

@@ -87,7 +87,9 @@ type Engine struct {
 	linked   []string // sessions that wait for others, in order
 	rooms    rooms
 	alarms   alarms
-	sweepAt  int // number of alarms
+	sweepAt  int             // number of alarms
+	budget   int             // left for this input
+	deferred map[string]bool // sessions that may have deferred jobs
 
 	out  Effects
 	jobs []place // that have changed
@@ -102,7 +104,7 @@ type place struct {
 
 // New returns an engine without sessions.
 func New(w World) *Engine {
-	return &Engine{world: w, sessions: map[string]*session{}, rooms: rooms{byName: map[string]*room{}}}
+	return &Engine{world: w, deferred: map[string]bool{}, sessions: map[string]*session{}, rooms: rooms{byName: map[string]*room{}}}
 }
 
 // Load brings in a session from its stored parts: after a restart all that are open, and before
@@ -118,6 +120,9 @@ func (e *Engine) Load(start futago.JobSession, jobs []futago.SessionJob, runs []
 	for _, j := range jobs {
 		if i, ok := s.index[j.Job]; ok {
 			s.jobs[i].SessionJob = j
+			if j.Deferred {
+				e.deferred[s.ID] = true
+			}
 		}
 	}
 	for _, r := range runs {
@@ -138,8 +143,8 @@ func (e *Engine) Has(session string) bool { return e.sessions[session] != nil }
 
 // Next is when Advance should be called at the latest, zero for never. It may be early.
 func (e *Engine) Next() time.Time {
-	if len(e.pending) > 0 {
-		return time.Unix(0, 0).UTC() // nobody has looked yet at what was loaded
+	if len(e.pending) > 0 || len(e.deferred) > 0 {
+		return time.Unix(0, 0).UTC() // newly loaded or deferred jobs are due immediately
 	}
 	for len(e.alarms) > 0 {
 		if a := e.alarms[0]; e.awaits(a) {
@@ -217,7 +222,7 @@ func (e *Engine) Starts() (list []Order) {
 // That of a session that has begun ends with the session, and not because a manager that
 // led before could not start it.
 func (e *Engine) Ended(now time.Time, r *futago.RunResult) Effects {
-	e.advance(now)
+	e.advanceWithin(now, resultBudget)
 	if s, i, n := e.find(r.Run); s != nil && s.jobs[i].runs[n].Child == "" {
 		e.ended(r)
 	}
@@ -247,11 +252,15 @@ func (e *Engine) Operate(now time.Time, op futago.JobOperation) (Effects, *futag
 func (e *Engine) Advance(now time.Time) Effects {
 	e.advance(now)
 	e.rooms.open()
+	e.settle()
+	e.resume()
 	return e.done()
 }
 
-func (e *Engine) advance(now time.Time) {
-	e.now = now
+func (e *Engine) advance(now time.Time) { e.advanceWithin(now, inputBudget) }
+
+func (e *Engine) advanceWithin(now time.Time, budget int) {
+	e.now, e.budget = now, budget
 	for len(e.alarms) > 0 && !e.now.Before(e.alarms[0].at) {
 		if a := heap.Pop(&e.alarms).(alarm); e.awaits(a) {
 			s := e.sessions[a.session]
@@ -321,5 +330,6 @@ func (e *Engine) done() Effects {
 
 func (e *Engine) drop(s *session) {
 	delete(e.sessions, s.ID)
+	delete(e.deferred, s.ID)
 	e.linked = slices.DeleteFunc(e.linked, func(id string) bool { return id == s.ID })
 }

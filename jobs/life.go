@@ -13,7 +13,7 @@ func (s *session) look(i int) {
 	s.deadlines(i)
 	j := &s.jobs[i]
 	switch {
-	case s.holder(i) >= 0:
+	case j.Deferred, s.holder(i) >= 0:
 	case j.State == futago.JobWaiting:
 		s.begin(i)
 	case j.State == futago.JobRunning:
@@ -74,7 +74,7 @@ func (j *job) open() bool {
 func (s *session) admitted(t ticket) {
 	if t.node == "" {
 		s.launch(t.i)
-	} else {
+	} else if !s.declineSlot(t) {
 		s.order(t.i, []int{s.runOn(t.i, t.node)})
 	}
 }
@@ -106,23 +106,29 @@ const leastPause = time.Second
 func (s *session) proceed(i int) {
 	j := &s.jobs[i]
 	if !j.NextAt.IsZero() && !j.Stopping {
-		if s.reached(i, j.NextAt) {
+		if s.reached(i, j.NextAt) && s.rewindRuns(i) {
 			s.repeat(i)
 		}
 		return
 	}
-	if next := s.next(i); len(next) > 0 {
+	if j.Listing {
+		s.spread(i)
+		s.changed(i)
+		s.mark(i)
+		return
+	}
+	if next := s.nextAffordable(i); len(next) > 0 {
 		s.ask(i, next)
 		return
 	}
-	if j.busy > 0 {
+	if j.busy > 0 || j.Deferred {
 		return
 	}
 	out := s.result(i)
 	r := j.def.Repeat
 	switch {
 	case j.Stopping:
-		out = end{reason: futago.JobStopped, value: new(j.Value), detail: j.Detail}
+		out = s.stopped(i)
 	case r != nil && j.Times < r.Times && !out.unknown && !slices.Contains(r.Until, out.status):
 		j.NextAt = s.e.now.Add(max(r.Interval.D(), leastPause))
 		s.changed(i)
@@ -140,11 +146,6 @@ func (s *session) repeat(i int) {
 	s.changed(i)
 	for k := i + 1; k <= j.last; k++ {
 		s.reset(k)
-	}
-	for n := range j.runs {
-		if !slices.Contains(j.def.Repeat.Until, j.runs[n].Status) {
-			s.rewind(i, n)
-		}
 	}
 	s.count()
 	s.enter(i)
@@ -172,6 +173,7 @@ func (s *session) conclude(i int, how end) {
 	s.vacate(i)
 	j.State, j.EndedAt, j.Reason, j.Status, j.Value, j.Detail = futago.JobEnded, s.e.now, how.reason, how.status, 0, how.detail
 	j.Held, j.Skip, j.Stopping, j.NextAt = false, false, false, time.Time{}
+	j.Deferred, j.Listing, j.Halted = false, false, 0
 	if how.value != nil {
 		j.Value = *how.value
 		if how.status == "" {

@@ -3,7 +3,6 @@ package jobs
 import (
 	"cmp"
 	"container/heap"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -83,11 +82,13 @@ func (r *rooms) give(name string) {
 
 // open has all lines looked at, since there may be more places now.
 func (r *rooms) open() {
-	for _, name := range slices.Sorted(maps.Keys(r.byName)) {
-		if len(r.byName[name].line) > 0 {
+	from := len(r.opened)
+	for name, x := range r.byName {
+		if len(x.line) > 0 {
 			r.opened = append(r.opened, name)
 		}
 	}
+	slices.Sort(r.opened[from:])
 }
 
 // admit lets in who stands first in line in the first room that was opened, as many as fit.

@@ -18,13 +18,22 @@ func (s *session) spread(i int) {
 		s.changedRun(i, 0)
 		return
 	}
+	if j.Listing = s.afford(i, 1, 1) == 0; j.Listing {
+		return
+	}
 	on, err := s.expand(i, nil, j.def.On)
 	if err != nil {
 		j.Detail = err.Error()
 		return
 	}
 	nodes := s.e.world.Nodes(futago.FacilityID(on))
-	for _, n := range nodes {
+	next, err := s.unlisted(i, nodes)
+	if err != nil {
+		j.Detail = err.Error()
+		return
+	}
+	listed := len(j.runs)
+	for _, n := range next {
 		if !n.Unmanaged {
 			j.runs = append(j.runs, run{SessionRun: futago.SessionRun{
 				Session: s.ID, Job: j.def.ID, Node: n.ID, State: futago.JobWaiting, Priority: n.JobPriority,
@@ -36,11 +45,12 @@ func (s *session) spread(i int) {
 		j.runs = nil
 		return
 	}
-	slices.SortFunc(j.runs, byNode)
-	for n := range j.runs {
+	slices.SortFunc(j.runs[listed:], byNode)
+	for n := listed; n < len(j.runs); n++ {
 		s.changedRun(i, n)
 	}
 	switch {
+	case j.Listing, listed > 0:
 	case len(nodes) == 0:
 		j.Detail = fmt.Sprintf("there is no node %q, or none in that scope", on)
 	case len(j.runs) == 0:
@@ -299,12 +309,17 @@ func (s *session) dequeue(i int) {
 		s.changed(i)
 	}
 	for n := range j.runs {
-		if r := &j.runs[n]; r.State == futago.JobQueued {
-			s.e.rooms.leave(nodeRoom(r.Node), s.ticket(i, r.Node))
-			s.rewind(i, n)
-			j.busy--
+		if j.runs[n].State == futago.JobQueued {
+			s.dequeueRun(i, n)
 		}
 	}
+}
+
+func (s *session) dequeueRun(i, n int) {
+	node := s.jobs[i].runs[n].Node
+	s.e.rooms.leave(nodeRoom(node), s.ticket(i, node))
+	s.rewind(i, n)
+	s.jobs[i].busy--
 }
 
 // vacate gives up a job's place in its queue, be it in line or not.
@@ -320,11 +335,15 @@ func (s *session) abandon(i int) {
 	s.dequeue(i)
 	for n := range s.jobs[i].runs {
 		if s.jobs[i].runs[n].State == futago.JobRunning {
-			s.halt(i, n, true)
-			if s.jobs[i].runs[n].State == futago.JobRunning {
-				s.finish(i, n, futago.RunIndeterminate, futago.JobAbnormal, -1, "not waited for")
-			}
+			s.abandonRun(i, n)
 		}
+	}
+}
+
+func (s *session) abandonRun(i, n int) {
+	s.halt(i, n, true)
+	if s.jobs[i].runs[n].State == futago.JobRunning {
+		s.finish(i, n, futago.RunIndeterminate, futago.JobAbnormal, -1, "not waited for")
 	}
 }
 
@@ -335,7 +354,7 @@ func (s *session) halt(i, n int, force bool) {
 	if child := s.e.sessions[r.Child]; child != nil {
 		how := end{reason: futago.JobStopped, value: new(-1), detail: "with the job that started it"}
 		if force {
-			child.conclude(0, how)
+			child.terminate(0, how)
 		} else {
 			child.stop(0, how)
 		}

@@ -56,8 +56,11 @@ func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 		return s.start(i, op.Nodes)
 	case futago.JobVerbHold:
 		j.Held = true
+		wide := s.wide(i) // its queued runs leave at their turn, see declineSlot
 		for k := i; k <= j.last; k++ {
-			s.dequeue(k)
+			if !wide || s.jobs[k].State == futago.JobQueued {
+				s.dequeue(k)
+			}
 		}
 	case futago.JobVerbRelease:
 		switch {
@@ -117,12 +120,11 @@ func (s *session) stop(i int, how end) {
 	}
 	j.Stopping, j.Held, j.Value, j.Detail = true, false, *how.value, how.detail
 	s.changed(i)
-	s.dequeue(i)
-	for n := range j.runs {
-		if j.runs[n].State == futago.JobRunning {
-			s.halt(i, n, false)
-		}
+	j.Deferred, j.Listing, j.Halted = false, false, 0
+	if !s.bounded() {
+		s.dequeue(i)
 	}
+	s.haltRuns(i)
 	for k := i + 1; k <= j.last; k = s.jobs[k].last + 1 {
 		switch s.jobs[k].State {
 		case futago.JobEnded:
@@ -245,7 +247,7 @@ func (s *session) set(i int, how end) *futago.Error {
 		j.State = futago.JobWaiting
 		s.count()
 	}
-	s.conclude(i, how)
+	s.terminate(i, how)
 	return nil
 }
 

@@ -28,6 +28,8 @@ func (s *session) waits(now time.Time, i int) []futago.JobWait {
 	switch {
 	case j.State == futago.JobEnded, j.State != futago.JobRunning && j.parent >= 0 && !s.jobs[j.parent].open():
 		return nil
+	case j.Deferred:
+		return one("time", now, "it continues with more nodes")
 	case j.Held:
 		return one("person", time.Time{}, "it is held")
 	case s.holder(i) >= 0 && (j.State != futago.JobRunning || !j.NextAt.IsZero()):

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/triggerrunner"
 	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/repository"
 )
 
 // RecordSwitch is recordSwitch, for tests of whole members.
@@ -65,12 +66,9 @@ func (m *Manager) InterruptTriggers(ctx context.Context) (armed []string, nodes 
 		return nil, 0, err
 	}
 	s := triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)
-	ses.facilities.mu.Lock()
-	ses.facilities.index = nil
-	short, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
-	defer cancel()
-	context.AfterFunc(short, ses.facilities.mu.Unlock)
-	if _, _, err := s.Load(short, ses.replica); err == nil {
+	interrupted := *ses.replica
+	interrupted.Repository = func(context.Context) (*repository.Index, error) { return nil, context.Canceled }
+	if _, _, err := s.Load(ctx, &interrupted); err == nil {
 		return nil, 0, errors.New("it was not interrupted")
 	}
 	return s.Load(ctx, ses.replica)

@@ -2,39 +2,18 @@ package manager
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
-	"github.com/futago/futago/store"
 )
 
-// facilities keeps the index of a session's nodes and scopes.
-type facilities struct {
-	mu    sync.Mutex // guards what follows, and has one make what all wait for
-	head  *store.RepositoryHead
-	index *repository.Index
-}
-
-// repository returns the index of the nodes and scopes as the last commit left them. It is
-// made anew after a change of them, and only then.
-func (s *session) repository(ctx context.Context) (*repository.Index, error) {
-	f := &s.facilities
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	head := s.machine.Repository() // before the reading, so that no change is missed
-	if f.index != nil && f.head == head {
-		return f.index, nil
-	}
-	r, err := s.store.Repository(ctx)
-	if err != nil {
-		return nil, err
-	}
-	f.head, f.index = head, repository.Of(r)
-	return f.index, nil
+// repository returns the index of the nodes and scopes as of the last commit.
+func (s *session) repository(context.Context) (*repository.Index, error) {
+	return private.Of[*repository.Index](s.machine), nil
 }
 
 // origins returns what is from some nodes and scopes.
@@ -103,7 +82,7 @@ func (s service) ChangeRepository(ctx context.Context, a httpapi.Actor, edit fun
 		// are the same for a request that is repeated.
 		next := a
 		next.Proposal[len(next.Proposal)-1] += try
-		err = s.propose(ctx, &command.ChangeRepository{Revision: x.Repository().Revision, Change: c}, next)
+		err = s.propose(ctx, &command.ChangeRepository{Revision: private.Of[uint64](x), Change: c}, next)
 		if futago.CodeOf(err) != futago.CodeConflict {
 			return differences, err
 		}

@@ -4,7 +4,10 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"github.com/futago/futago/internal/private"
 )
 
 // Busy is what this member does that may hang with its disk: when it began, zero
@@ -12,14 +15,35 @@ import (
 type Busy struct {
 	// Writing is the oldest write of the log under way, Applying the change of the
 	// database. Neither lasts longer than one transaction, however much there is to do;
-	// taking over a snapshot counts for neither.
+	// taking over a snapshot counts for neither. Applying restarts with each step of progress.
 	Writing  time.Time
 	Applying time.Time
 }
 
 // Busy returns what is under way now. It never waits.
 func (n *Node) Busy() Busy {
-	return Busy{Writing: n.logs.writing.since(), Applying: n.fsm.applying.since()}
+	steps := private.Of[*atomic.Uint64](n.machine).Load()
+	return Busy{Writing: n.logs.writing.since(), Applying: n.fsm.progress.since(n.fsm.applying.since(), steps)}
+}
+
+// progress distinguishes a long transaction from a stuck one.
+type progress struct {
+	mu    sync.Mutex
+	steps uint64
+	at    time.Time // when steps was first seen
+}
+
+// since returns when the transaction that began at a time last made progress.
+func (p *progress) since(began time.Time, steps uint64) time.Time {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if steps != p.steps {
+		p.steps, p.at = steps, time.Now()
+	}
+	if began.IsZero() || began.After(p.at) {
+		return began
+	}
+	return p.at
 }
 
 // touchKey is where Touch writes in the log's file. The library knows nothing of it.

@@ -18,6 +18,7 @@ type fsm struct {
 	n        *Node
 	failed   atomic.Bool
 	applying spells
+	progress progress
 	piece    piece // bytes in one transaction
 }
 

@@ -21,7 +21,7 @@ func (x *Index) Agent(p futago.AgentPoll) (served []futago.FacilityID, problem s
 		return x.named(p.Facilities)
 	}
 	called, at := x.alike(p.HostNames, p.Addresses)
-	if served := x.ids(common(called, at)); len(served) > 0 {
+	if served := common(called, at); len(served) > 0 {
 		return served, ""
 	}
 	return nil, x.why(&p, called, at)
@@ -31,7 +31,7 @@ func (x *Index) Agent(p futago.AgentPoll) (served []futago.FacilityID, problem s
 func (x *Index) named(ids []futago.FacilityID) (served []futago.FacilityID, problem string) {
 	var wrong []string
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
-		if _, ok := x.nodes[id]; ok {
+		if x.node(id) != nil {
 			served = append(served, id)
 		} else if _, scope := x.Scope(id); scope {
 			wrong = append(wrong, fmt.Sprintf("%s is a scope, and an agent serves nodes", id))
@@ -46,22 +46,22 @@ func (x *Index) named(ids []futago.FacilityID) (served []futago.FacilityID, prob
 }
 
 // alike returns the nodes that have one of the names, and those that have one of the addresses.
-func (x *Index) alike(hostNames []string, addresses []netip.Addr) (called, at []int32) {
+func (x *Index) alike(hostNames []string, addresses []netip.Addr) (called, at idList) {
 	for _, name := range hostNames {
 		called = union(called, union(x.called.find(fold(name)), x.known.find(fold(name))))
 	}
 	for _, a := range addresses {
-		at = union(at, x.addresses[a.Unmap().WithZone("")])
+		at = union(at, x.addresses.get(a.Unmap().WithZone("")))
 	}
 	return called, at
 }
 
 // why says which of name and address differ, and from which node.
-func (x *Index) why(p *futago.AgentPoll, called, at []int32) string {
+func (x *Index) why(p *futago.AgentPoll, called, at idList) string {
 	names, addresses := some(p.HostNames, ", "), some(outward(p.Addresses), ", ")
 	var parts []string
 	for _, i := range called {
-		n := &x.repo.Nodes[i]
+		n := x.node(i)
 		has := "no address"
 		if len(n.Addresses) > 0 {
 			has = "address " + some(texts(n.Addresses), ", ")
@@ -69,15 +69,15 @@ func (x *Index) why(p *futago.AgentPoll, called, at []int32) string {
 		parts = append(parts, fmt.Sprintf("node %s has the name of this host, but %s, and the host has %s", n.ID, has, addresses))
 	}
 	for _, i := range at {
-		n := &x.repo.Nodes[i]
+		n := x.node(i)
 		parts = append(parts, fmt.Sprintf("node %s has an address of this host, but is called %s, and the host is called %s", n.ID, some(hostNames(n), ", "), names))
 	}
 	advice := "correct the node"
 	switch {
 	case len(parts) == 0:
 		parts, advice = []string{fmt.Sprintf("no node is called %s, and none has address %s", names, addresses)}, "add one"+x.adding(p)
-	case len(called) == 1 && len(at) == 0 && len(x.repo.Nodes[called[0]].Addresses) == 0:
-		advice += giving(x.repo.Nodes[called[0]].ID, p)
+	case len(called) == 1 && len(at) == 0 && len(x.node(called[0]).Addresses) == 0:
+		advice += giving(called[0], p)
 	}
 	return some(parts, "; ") + ": " + advice + ", or name the facility in the agent's configuration"
 }
@@ -90,7 +90,7 @@ func (x *Index) adding(p *futago.AgentPoll) string {
 	}
 	short, _, _ := strings.Cut(fold(p.HostNames[0]), ".")
 	id := futago.FacilityID(short)
-	_, node := x.nodes[id]
+	node := x.node(id) != nil
 	if _, scope := x.Scope(id); node || scope || checkID(id) != nil {
 		return ""
 	}

@@ -217,7 +217,11 @@ func (e *Edit) Change() (c futago.RepositoryChange, err error) {
 
 // checkPlace judges a scope's members, and its way to the top.
 func (e *Edit) checkPlace(s *futago.Scope) error {
-	for _, id := range s.Nodes {
+	members := s.Nodes
+	if e.scopes[s.ID] == nil && len(e.gone) == 0 {
+		members = nil // unaffected by this edit
+	}
+	for _, id := range members {
 		if e.node(id) == nil {
 			return invalid("its member %q is no node", id).WithAction("add the node first, or take it out of the scope")
 		}

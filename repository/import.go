@@ -10,7 +10,7 @@ import (
 // revision that is not the present one, it fails with CodeConflict: what others changed
 // since would be undone.
 func (e *Edit) Import(r futago.Repository, prune bool) error {
-	if have := e.x.repo.Revision; r.Revision != 0 && r.Revision != have {
+	if have := e.x.revision; r.Revision != 0 && r.Revision != have {
 		return futago.Errorf(futago.CodeConflict, "others changed the repository: it is at revision %d, and this one is of revision %d", have, r.Revision).
 			WithAction("export it again and make the change there, or leave the revision out to import all the same")
 	}
@@ -40,13 +40,13 @@ func (e *Edit) Import(r futago.Repository, prune bool) error {
 
 // prune removes what does not stay.
 func (e *Edit) prune(stays map[futago.FacilityID]bool) {
-	for i := range e.x.repo.Scopes {
-		if id := e.x.repo.Scopes[i].ID; !stays[id] {
+	for id := range e.x.scopes {
+		if !stays[id] {
 			e.scopes[id], e.gone[id] = nil, true
 		}
 	}
-	for i := range e.x.repo.Nodes {
-		if id := e.x.repo.Nodes[i].ID; !stays[id] {
+	for _, id := range e.x.Nodes(futago.ScopeAll) {
+		if !stays[id] {
 			e.nodes[id], e.gone[id] = nil, true
 		}
 	}

@@ -8,9 +8,12 @@ package repository
 
 import (
 	"cmp"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/futago/futago"
 )
@@ -18,16 +21,27 @@ import (
 // Index is a repository at one revision. It never changes, so that any number of
 // goroutines may use it. What its methods return belongs to it and must not be changed.
 type Index struct {
-	repo futago.Repository // nodes and scopes in the order of their ids
+	revision  uint64
+	changedAt time.Time
 
-	nodes     map[futago.FacilityID]int32 // positions in repo
-	scopes    map[futago.FacilityID]int32
-	members   map[futago.FacilityID][]futago.FacilityID // of every scope, those of scopes below it too
-	in        [][]futago.FacilityID                     // the scopes that each node is in
-	listed    [][]futago.FacilityID                     // those of them that list it
-	called    names                                     // by what the host calls itself
-	known     names                                     // by its further names
-	addresses map[netip.Addr][]int32
+	nodes     *table[futago.FacilityID, *futago.Node]
+	scopes    map[futago.FacilityID]*futago.Scope
+	automatic *table[futago.FacilityID, idList] // all nodes, and those of each platform
+	children  *table[futago.FacilityID, idList] // the scopes directly below a scope
+	listed    *table[futago.FacilityID, idList] // the scopes that list a node
+	called    names                             // by what the host calls itself
+	known     names                             // by its further names
+	addresses *table[netip.Addr, idList]
+	cache     *cache
+}
+
+// cache holds what is proportional to the repository's size, computed on first use.
+type cache struct {
+	once  sync.Once
+	whole futago.Repository
+
+	mu      sync.Mutex // guards members
+	members map[futago.FacilityID]idList
 }
 
 // New makes the index of nodes and scopes, in any order. It keeps the slices and may sort
@@ -38,40 +52,7 @@ func New(nodes []futago.Node, scopes []futago.Scope) *Index {
 
 // Of is [New] for a whole repository.
 func Of(r futago.Repository) *Index {
-	byNode := func(a, b futago.Node) int { return cmp.Compare(a.ID, b.ID) }
-	if !slices.IsSortedFunc(r.Nodes, byNode) {
-		slices.SortFunc(r.Nodes, byNode)
-	}
-	byScope := func(a, b futago.Scope) int { return cmp.Compare(a.ID, b.ID) }
-	if !slices.IsSortedFunc(r.Scopes, byScope) {
-		slices.SortFunc(r.Scopes, byScope)
-	}
-	x := &Index{
-		repo: r, nodes: make(map[futago.FacilityID]int32, len(r.Nodes)), scopes: make(map[futago.FacilityID]int32, len(r.Scopes)),
-		called: newNames(len(r.Nodes)), known: newNames(0), addresses: make(map[netip.Addr][]int32, len(r.Nodes)),
-	}
-	for i := range r.Nodes {
-		x.add(&r.Nodes[i], int32(i))
-	}
-	for i := range r.Scopes {
-		x.scopes[r.Scopes[i].ID] = int32(i)
-	}
-	x.fill()
-	return x
-}
-
-func (x *Index) add(n *futago.Node, at int32) {
-	x.nodes[n.ID] = at
-	for i, name := range hostNames(n) {
-		if i == 0 {
-			x.called.add(name, at)
-		} else {
-			x.known.add(name, at)
-		}
-	}
-	for _, a := range n.Addresses {
-		x.addresses[a] = insert(x.addresses[a], at)
-	}
+	return new(Index).updated(futago.RepositoryChange{Nodes: r.Nodes, Scopes: r.Scopes}, r.Revision, r.ChangedAt)
 }
 
 // hostNames returns what a node is called, first by itself.
@@ -82,81 +63,56 @@ func hostNames(n *futago.Node) []string {
 	return n.HostNames
 }
 
-// fill works out which nodes each scope has, and which scopes each node is in.
-func (x *Index) fill() {
-	x.in, x.listed = make([][]futago.FacilityID, len(x.repo.Nodes)), make([][]futago.FacilityID, len(x.repo.Nodes))
-	members := make(map[futago.FacilityID][]int32, len(x.repo.Scopes)+len(builtIn))
-	for i := range x.repo.Nodes {
-		for _, s := range []futago.FacilityID{futago.ScopeAll, futago.ScopeRegistered, futago.FacilityID(x.repo.Nodes[i].Platform)} {
-			members[s] = append(members[s], int32(i))
-		}
+// members returns the nodes of a stored scope and of the scopes below it.
+func (x *Index) members(id futago.FacilityID) idList {
+	x.cache.mu.Lock()
+	defer x.cache.mu.Unlock()
+	if list, ok := x.cache.members[id]; ok {
+		return list
 	}
-	for i := range x.repo.Scopes {
-		s := &x.repo.Scopes[i]
-		own := make([]int32, 0, len(s.Nodes))
-		for _, id := range s.Nodes {
-			if at, ok := x.nodes[id]; ok {
-				own = append(own, at)
-				x.listed[at] = append(x.listed[at], s.ID)
+	list := idList{}
+	for queue := (idList{id}); len(queue) > 0; queue = queue[1:] {
+		list = append(list, x.scopes[queue[0]].Nodes...)
+		for _, child := range x.children.get(queue[0]) {
+			if child != id { // a scope has one parent, so any cycle leads back here
+				queue = append(queue, child)
 			}
 		}
-		members[s.ID] = append(members[s.ID], own...)
-		for above := range x.above(s) {
-			members[above] = append(members[above], own...)
-		}
 	}
-	x.members = make(map[futago.FacilityID][]futago.FacilityID, len(members))
-	for _, s := range x.Scopes() {
-		list := members[s.ID]
-		slices.Sort(list)
-		list = slices.Compact(list)
-		x.members[s.ID] = x.ids(list)
-		for _, at := range list {
-			x.in[at] = append(x.in[at], s.ID)
-		}
-	}
-}
-
-// above yields the scopes above s, the nearest first.
-func (x *Index) above(s *futago.Scope) func(yield func(futago.FacilityID) bool) {
-	return func(yield func(futago.FacilityID) bool) {
-		for range x.repo.Scopes { // and no more, should they form a circle
-			at, ok := x.scopes[s.Parent]
-			if !ok || !yield(s.Parent) {
-				return
-			}
-			s = &x.repo.Scopes[at]
-		}
-	}
-}
-
-// ids returns the nodes at ascending positions.
-func (x *Index) ids(at []int32) []futago.FacilityID {
-	list := make([]futago.FacilityID, len(at))
-	for i, n := range at {
-		list[i] = x.repo.Nodes[n].ID
-	}
+	slices.Sort(list)
+	list = slices.Clip(slices.DeleteFunc(slices.Compact(list), func(n futago.FacilityID) bool { return x.node(n) == nil }))
+	x.cache.members[id] = list
 	return list
 }
 
 // Repository returns all nodes and scopes, each in the order of their ids.
-func (x *Index) Repository() futago.Repository { return x.repo }
+func (x *Index) Repository() futago.Repository {
+	if x.cache == nil {
+		return futago.Repository{}
+	}
+	r := &x.cache.whole
+	x.cache.once.Do(func() {
+		all := x.automatic.get(futago.ScopeAll)
+		r.Revision, r.ChangedAt, r.Nodes, r.Scopes = x.revision, x.changedAt, slices.Grow(r.Nodes, len(all)), x.storedScopes()
+		for _, id := range all {
+			r.Nodes = append(r.Nodes, *x.node(id))
+		}
+	})
+	return *r
+}
+
+func (x *Index) storedScopes() (list []futago.Scope) {
+	for _, id := range slices.Sorted(maps.Keys(x.scopes)) {
+		list = append(list, *x.scopes[id])
+	}
+	return list
+}
 
 // node returns a node, nil for none.
-func (x *Index) node(id futago.FacilityID) *futago.Node {
-	if at, ok := x.nodes[id]; ok {
-		return &x.repo.Nodes[at]
-	}
-	return nil
-}
+func (x *Index) node(id futago.FacilityID) *futago.Node { return x.nodes.get(id) }
 
 // scope returns a scope, nil for none and for a built-in one.
-func (x *Index) scope(id futago.FacilityID) *futago.Scope {
-	if at, ok := x.scopes[id]; ok {
-		return &x.repo.Scopes[at]
-	}
-	return nil
-}
+func (x *Index) scope(id futago.FacilityID) *futago.Scope { return x.scopes[id] }
 
 // Node returns a node and whether there is one.
 func (x *Index) Node(id futago.FacilityID) (futago.Node, bool) {
@@ -180,7 +136,7 @@ func (x *Index) Scope(id futago.FacilityID) (futago.Scope, bool) {
 
 // Scopes returns all scopes in the order of their ids, built-in ones too.
 func (x *Index) Scopes() []futago.Scope {
-	all := slices.Concat(builtIn, x.repo.Scopes)
+	all := slices.Concat(builtIn, x.storedScopes())
 	slices.SortStableFunc(all, func(a, b futago.Scope) int { return cmp.Compare(a.ID, b.ID) })
 	return all
 }
@@ -188,10 +144,20 @@ func (x *Index) Scopes() []futago.Scope {
 // Nodes returns the nodes that a facility stands for, in the order of their ids: those of
 // a scope and of all scopes below it, or the node itself. There are none of an unknown one.
 func (x *Index) Nodes(id futago.FacilityID) []futago.FacilityID {
-	if _, ok := x.nodes[id]; ok {
-		return []futago.FacilityID{id}
+	switch _, scope := x.Scope(id); {
+	case x.node(id) != nil:
+		return idList{id}
+	case x.scope(id) != nil:
+		return x.members(id)
+	case !scope:
+		return nil
+	case id == futago.ScopeRegistered:
+		id = futago.ScopeAll
 	}
-	return x.members[id]
+	if list := x.automatic.get(id); list != nil {
+		return list
+	}
+	return idList{}
 }
 
 // Members is [Index.Nodes] with all that is known of each.
@@ -207,21 +173,30 @@ func (x *Index) Members(id futago.FacilityID) []*futago.Node {
 // ScopesOf returns the scopes that a node is in, in the order of their ids: those that
 // list it, all above them, and built-in ones.
 func (x *Index) ScopesOf(node futago.FacilityID) []futago.FacilityID {
-	at, ok := x.nodes[node]
-	if !ok {
+	n := x.node(node)
+	if n == nil {
 		return nil
 	}
-	return x.in[at]
+	list := append(make(idList, 0, 8), futago.ScopeAll, futago.ScopeRegistered)
+	if slices.Contains(platforms, n.Platform) {
+		list = append(list, futago.FacilityID(n.Platform))
+	}
+	for _, id := range x.listed.get(node) {
+		for s := x.scope(id); s != nil && !slices.Contains(list, s.ID); s = x.scope(s.Parent) {
+			list = append(list, s.ID)
+		}
+	}
+	slices.Sort(list)
+	return list
 }
 
 // ListedIn returns the scopes that have a node among their own members, in the order of
 // their ids.
 func (x *Index) ListedIn(node futago.FacilityID) []futago.FacilityID {
-	at, ok := x.nodes[node]
-	if !ok {
+	if x.node(node) == nil {
 		return nil
 	}
-	return x.listed[at]
+	return x.listed.get(node)
 }
 
 // builtIn are the scopes whose members are worked out.

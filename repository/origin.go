@@ -21,21 +21,21 @@ func (x *Index) Origin(o futago.Origin) []futago.FacilityID {
 		return nil
 	}
 	if at := x.from(o); len(at) > 0 {
-		return x.ids(at)
+		return at
 	}
 	return unregistered
 }
 
-// from returns the positions of the nodes that an origin is.
+// from returns the nodes that an origin is.
 //
 // A custom trap says which node it is about; an id that nobody has is no node's, and a
 // scope is no source, so that it counts as not said. Of a syslog message's host, the
 // name by which a node calls itself comes before further names, and any name before the
 // sender's address, which is a relay's perhaps. Everything else has only that address.
-func (x *Index) from(o futago.Origin) []int32 {
+func (x *Index) from(o futago.Origin) idList {
 	if o.Facility != "" {
-		if at, ok := x.nodes[o.Facility]; ok {
-			return []int32{at}
+		if x.node(o.Facility) != nil {
+			return idList{o.Facility}
 		}
 		if _, scope := x.Scope(o.Facility); !scope {
 			return nil
@@ -49,7 +49,7 @@ func (x *Index) from(o futago.Origin) []int32 {
 			return at
 		}
 	}
-	return x.addresses[o.Address]
+	return x.addresses.get(o.Address)
 }
 
 // maxHinted is for how many nodes it is quicker to look up what is from each than to look
@@ -59,7 +59,7 @@ const maxHinted = 32
 // Origins returns what is from the given nodes, and from the nodes of the given scopes. It
 // fails with CodeInvalid for an id that is neither.
 func (x *Index) Origins(ids ...futago.FacilityID) (*futago.Origins, error) {
-	wanted := make([]bool, len(x.repo.Nodes))
+	wanted := map[futago.FacilityID]bool{}
 	strangers, hints, nodes := false, []futago.Origin{}, 0
 	for _, id := range ids {
 		if _, scope := x.Scope(id); !scope && x.Nodes(id) == nil {
@@ -67,7 +67,7 @@ func (x *Index) Origins(ids ...futago.FacilityID) (*futago.Origins, error) {
 		}
 		strangers = strangers || id == futago.ScopeUnregistered
 		for _, n := range x.Nodes(id) {
-			wanted[x.nodes[n]] = true
+			wanted[n] = true
 			if nodes++; nodes <= maxHinted {
 				hints = append(hints, x.hints(n)...)
 			}
@@ -81,7 +81,7 @@ func (x *Index) Origins(ids ...futago.FacilityID) (*futago.Origins, error) {
 			return false
 		}
 		at := x.from(o)
-		return strangers && len(at) == 0 || slices.ContainsFunc(at, func(n int32) bool { return wanted[n] })
+		return strangers && len(at) == 0 || slices.ContainsFunc(at, func(n futago.FacilityID) bool { return wanted[n] })
 	}}, nil
 }
 

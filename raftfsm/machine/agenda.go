@@ -36,7 +36,8 @@ func (a *agenda) put(e *jobs.Engine, starts bool) {
 	next := e.Next()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if next.Equal(a.now.Next) && !starts && a.changed != nil {
+	immediate := next.Unix() == 0 // deferred jobs: wake the scheduler after each step
+	if next.Equal(a.now.Next) && !immediate && !starts && a.changed != nil {
 		return
 	}
 	a.now.Next = next

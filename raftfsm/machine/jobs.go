@@ -17,9 +17,11 @@ import (
 
 // world is the [jobs.World] of the transaction at hand. It keeps the first error.
 type world struct {
-	index *repository.Index // nil after a change, until a job asks
-	tx    *store.Tx
-	err   error
+	index   *repository.Index
+	scope   futago.FacilityID // the last one resolved: a wide job asks again in each entry
+	members []*futago.Node
+	tx      *store.Tx
+	err     error
 }
 
 func (w *world) keep(err error) {
@@ -30,12 +32,14 @@ func (w *world) keep(err error) {
 
 // Nodes implements [jobs.World].
 func (w *world) Nodes(id futago.FacilityID) []*futago.Node {
-	if w.index == nil {
-		r, err := w.tx.Repository()
-		w.keep(err)
-		w.index = repository.Of(r)
+	if id == w.scope {
+		return w.members
 	}
-	return w.index.Members(id)
+	nodes := w.index.Members(id)
+	if len(nodes) > 1 {
+		w.scope, w.members = id, nodes
+	}
+	return nodes
 }
 
 // Places implements [jobs.World].
@@ -54,7 +58,11 @@ func (w *world) Ended(unit, job futago.JobID, since time.Time) []futago.SessionJ
 
 // loadJobs makes an engine with all open sessions.
 func (m *Machine) loadJobs(ctx context.Context) error {
-	m.world = &world{}
+	r, err := m.store.Repository(ctx)
+	if err != nil {
+		return err
+	}
+	m.world = &world{index: repository.Of(r)}
 	m.jobs = jobs.New(m.world)
 	return m.store.EachOpenSession(ctx, func(s store.Session) { m.jobs.Load(s.Start, s.Jobs, s.Runs) })
 }
@@ -242,6 +250,7 @@ func (d *director) keep(out *jobs.Effects) error {
 		}
 	}
 	for _, r := range out.Runs {
+		t.m.progress.Add(1)
 		t.starts = t.starts || r.Start != nil
 		if err := t.tx.PutSessionRun(r); err != nil {
 			return err
@@ -251,6 +260,7 @@ func (d *director) keep(out *jobs.Effects) error {
 }
 
 func (d *director) act(a jobs.Action) error {
+	d.t.m.progress.Add(1)
 	switch {
 	case a.Order != nil:
 		return d.order(a.Order)

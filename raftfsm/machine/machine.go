@@ -21,6 +21,7 @@ import (
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/dedup"
+	"github.com/futago/futago/repository"
 	"github.com/futago/futago/store"
 )
 
@@ -89,6 +90,8 @@ type Machine struct {
 
 	settings   atomic.Pointer[futago.IntakeSettings] // of the last commit
 	repository atomic.Pointer[store.RepositoryHead]  // of the last commit
+	index      atomic.Pointer[repository.Index]      // of the last commit
+	progress   atomic.Uint64                         // counts the steps of Apply, for the watchdog
 	subs       subscribers
 	runs       runIndex
 	agents     mirror[futago.Agent]
@@ -236,6 +239,7 @@ func (m *Machine) Restore(ctx context.Context, path string, sum [32]byte) error 
 func (m *Machine) publish(entries []indexHash) {
 	m.settings.Store(m.rules.settings)
 	m.committedVersion.Store(m.version)
+	m.index.Store(m.world.index)
 	m.repository.Store(m.head)
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -1,10 +1,18 @@
 package machine
 
 import (
+	"time"
+
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/repository"
 	"github.com/futago/futago/store"
 )
+
+func init() {
+	private.Provide(func(m *Machine) *repository.Index { return m.index.Load() })
+}
 
 // Repository returns the revision of the nodes and scopes. It is another pointer after
 // each change and each restore: whoever keeps something made of them compares it.
@@ -20,21 +28,25 @@ func (t *transaction) changeRepository(p *command.ChangeRepository, entry uint64
 			WithAction("read it again and repeat the change"), nil
 	}
 	for _, id := range p.Change.Remove {
+		t.m.progress.Add(1)
 		if there, err := t.tx.HasFacility(id); err != nil || !there {
 			return futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", id), err
 		}
 	}
 	for _, id := range p.Change.Remove {
+		t.m.progress.Add(1)
 		if err := t.tx.DeleteFacility(id); err != nil {
 			return nil, err
 		}
 	}
 	for _, n := range p.Change.Nodes {
+		t.m.progress.Add(1)
 		if err := t.tx.PutNode(n); err != nil {
 			return nil, err
 		}
 	}
 	for _, s := range p.Change.Scopes {
+		t.m.progress.Add(1)
 		if err := t.tx.PutScope(s); err != nil {
 			return nil, err
 		}
@@ -43,7 +55,9 @@ func (t *transaction) changeRepository(p *command.ChangeRepository, entry uint64
 	if err := t.tx.PutRepositoryHead(*t.m.head); err != nil {
 		return nil, err
 	}
-	t.m.world.index = nil
+	w := t.m.world
+	update := private.Of[func(futago.RepositoryChange, uint64, time.Time) *repository.Index](w.index)
+	w.index, w.scope, w.members = update(p.Change, have+1, p.At), "", nil
 	d := t.director(p, entry)
 	return nil, d.follow(t.m.jobs.Advance(d.now))
 }

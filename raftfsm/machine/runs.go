@@ -8,13 +8,19 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/runs"
 	"github.com/futago/futago/store"
 )
+
+func init() {
+	private.Provide(func(m *Machine) *atomic.Uint64 { return &m.progress })
+}
 
 // runs applies the entries that are about runs.
 func (t *transaction) runs(p command.Proposal, entry uint64) (refused *futago.Error, err error) {
@@ -88,6 +94,7 @@ func (r runTable) PutRun(run *futago.Run) error {
 }
 
 func (t *transaction) changeRun(r *futago.Run) {
+	t.m.progress.Add(1)
 	if t.latest == nil {
 		t.latest = map[string]int{}
 	}

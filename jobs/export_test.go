@@ -1,0 +1,4 @@
+package jobs
+
+// InputBudget is the work that one input may do.
+const InputBudget = inputBudget

@@ -1,0 +1,130 @@
+package machine
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// wideSite is a member at cluster version 2 that records its largest entry.
+type wideSite struct {
+	*member
+	l       *testLog
+	steps   uint64
+	slowest time.Duration
+}
+
+func newWideSite(tb testing.TB, nodes int) *wideSite {
+	tb.Helper()
+	s := &wideSite{member: newMember(tb, 0), l: &testLog{t: tb}}
+	s.do(private.Of[command.Proposal](entry.RaiseVersion{To: clusterversion.V2}))
+	s.do(&command.ChangeRepository{Change: manyNodes(nodes)})
+	s.drain()
+	s.steps, s.slowest = 0, 0
+	return s
+}
+
+func manyNodes(n int) (c futago.RepositoryChange) {
+	for i := range n {
+		c.Nodes = append(c.Nodes, futago.Node{ID: futago.FacilityID(fmt.Sprintf("n%06d", i)), Platform: futago.PlatformLinux})
+	}
+	return c
+}
+
+func (s *wideSite) do(p command.Proposal) {
+	s.t.Helper()
+	*p.Header() = s.l.meta(1)
+	e := s.l.add(p)
+	steps, began := s.progress.Load(), time.Now()
+	if err := s.apply(e)[0].Err(); err != nil {
+		s.t.Fatal(err)
+	}
+	s.steps, s.slowest = max(s.steps, s.progress.Load()-steps), max(s.slowest, time.Since(began))
+}
+
+// drain does the job scheduler's work.
+func (s *wideSite) drain() {
+	for a, _ := s.Agenda(); !a.Next.IsZero(); a, _ = s.Agenda() {
+		s.do(&command.AdvanceJobs{})
+	}
+}
+
+func (s *wideSite) startJobs(n int, on string) {
+	u := futago.JobUnit{Job: futago.Job{ID: "u"}}
+	for i := range n {
+		u.Jobs = append(u.Jobs, futago.Job{ID: futago.JobID(fmt.Sprint("j", i)), On: on, Run: &futago.JobCommand{Command: "echo {{node.id}}"}})
+	}
+	s.do(begin(s.t, s.l, 1, futago.JobSession{ID: "s", Unit: u}))
+	s.drain()
+}
+
+func (s *wideSite) stopJobs() {
+	s.do(&command.OperateSession{Operation: futago.JobOperation{Session: "s", Verb: futago.JobVerbStop}})
+	s.drain()
+}
+
+func (s *wideSite) setNode() {
+	c := manyNodes(1)
+	c.Nodes[0].Name = fmt.Sprint(s.l.ids)
+	s.do(&command.ChangeRepository{Revision: s.Repository().Revision, Change: c})
+}
+
+func (s *wideSite) openRuns() (n int) {
+	for _, open := range s.runs.open {
+		n += len(open)
+	}
+	return n
+}
+
+func TestApply_WideSessionIsSplit(t *testing.T) {
+	s := newWideSite(t, 1200)
+	s.startJobs(3, string(futago.ScopeAll))
+	if n := s.openRuns(); n != 3600 {
+		t.Errorf("%d runs", n)
+	}
+	s.stopJobs()
+	if s.openRuns() != 0 || s.jobs.Has("s") || s.steps > 1100 {
+		t.Errorf("%d runs are left, and the largest entry had %d steps", s.openRuns(), s.steps)
+	}
+}
+
+func TestApply_NodeChangeCostsTheChange(t *testing.T) {
+	small, large := testing.AllocsPerRun(3, newWideSite(t, 10).setNode), testing.AllocsPerRun(3, newWideSite(t, 10_000).setNode)
+	if large > 2*small {
+		t.Errorf("%.0f allocations among 10 nodes, %.0f among 10,000", small, large)
+	}
+}
+
+// BenchmarkSlowestEntry reports the slowest entry of each large operation.
+func BenchmarkSlowestEntry(b *testing.B) {
+	for _, c := range []struct {
+		name  string
+		nodes int
+		run   func(*wideSite)
+	}{
+		{"10 jobs on 10000 nodes", 10_000, func(s *wideSite) { s.startJobs(10, string(futago.ScopeAll)); s.stopJobs() }},
+		{"4999 jobs", 1, func(s *wideSite) { s.startJobs(futago.MaxJobs-1, "n000000"); s.stopJobs() }},
+		{"set one of 100000 nodes", 100_000, (*wideSite).setNode},
+		{"import 100000 nodes", 0, func(s *wideSite) { s.do(&command.ChangeRepository{Revision: 1, Change: manyNodes(100_000)}) }},
+		{"run on 10000 nodes", 10_000, func(s *wideSite) {
+			s.do(&command.OrderRuns{Batch: futago.RunBatch{Name: "r"}, Nodes: s.world.index.Nodes(futago.ScopeAll)})
+			s.drain()
+			s.do(&command.StopRuns{Name: "r"})
+			s.drain()
+		}},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			for b.Loop() {
+				s := newWideSite(b, c.nodes)
+				c.run(s)
+				b.ReportMetric(s.slowest.Seconds()*1000, "ms/entry")
+			}
+		})
+	}
+}
