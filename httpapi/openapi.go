@@ -165,7 +165,7 @@ func register[I, O any](a *API, api huma.API, op huma.Operation, role futago.Rol
 		}
 		next(ctx)
 	}
-	op.Middlewares = append(huma.Middlewares{allow}, op.Middlewares...)
+	op.Middlewares = append(huma.Middlewares{allow, a.admit}, op.Middlewares...)
 	huma.Register(api, op, func(ctx context.Context, in *I) (*O, error) {
 		ctx, cancel := bounded(ctx, op.Path)
 		defer cancel()

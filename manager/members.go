@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/applyfault"
 	"github.com/futago/futago/raftfsm"
 )
 
@@ -21,6 +22,7 @@ const askTimeout = time.Second
 // local is what a member tells its peers beside its Raft state.
 type local struct {
 	futago.LocalStatus
+	applyfault.Status
 	Members map[futago.MemberID]cluster.Addresses `json:"members"`
 	// ThirdVote is its view of the register; nil without a session.
 	ThirdVote *futago.ThirdVoteStatus `json:"third_vote,omitempty"`
@@ -62,6 +64,7 @@ func (m *Manager) hello() raftfsm.Hello {
 
 // ask gets the Hello of one member, this one included. s may be nil.
 func (m *Manager) ask(ctx context.Context, s *session, id futago.MemberID) (a answer) {
+	s = s.replicating()
 	if id == m.node.Member {
 		if a.Hello = m.hello(); s != nil {
 			a.Hello = s.raft.Hello(0)

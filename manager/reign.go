@@ -62,7 +62,7 @@ type gift struct {
 // pulse is what the controller must know now.
 func (m *Manager) pulse() *control.Pulse {
 	s, err := m.session()
-	if err != nil {
+	if err != nil || s.replicating() == nil {
 		return &control.Pulse{}
 	}
 	// Reading the two clocks takes time, and a process may stand still between. A right
@@ -92,7 +92,7 @@ func instant(at control.Instant, now, t time.Time) control.Instant {
 // leader is dead.
 func (m *Manager) campaign(c control.Campaign) {
 	s, err := m.session()
-	if err != nil {
+	if err != nil || s.replicating() == nil {
 		return // it could not lead
 	}
 	if s.raft.Acting() {

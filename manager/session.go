@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -12,6 +13,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/applyfault"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm"
@@ -34,9 +37,10 @@ type session struct {
 	release func() error  // the register's connection
 	over    chan struct{} // closed when the manager has let go of the session
 
-	replica    *task.Replica // what background tasks see of it
-	facilities facilities
-	mibs       rules.Names
+	replica *task.Replica // what background tasks see of it
+	skipped []applyfault.Entry
+	halted  atomic.Pointer[applyfault.PanicError] // set when Raft is closed and only reads work
+	mibs    rules.Names
 }
 
 // openSession opens the database and starts Raft on it.
@@ -61,6 +65,10 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 	if err != nil {
 		return nil, err
 	}
+	if s.skipped, err = applyfault.Skipped(m.dir.Path()); err != nil {
+		return nil, err
+	}
+	*private.Of[*[]applyfault.Entry](s.machine) = s.skipped
 	cfg := raftfsm.Config{
 		Dir: m.dir, Link: m.link, Timing: m.timing(), Store: s.store, Machine: s.machine, Logger: m.log,
 		LocalStatus: func() any { return m.localStatus() }, Now: m.now, KeepLog: int64(m.cfg.Log.Keep),
@@ -128,7 +136,7 @@ func (m *Manager) voteEvent(e thirdvote.Event) {
 
 func (s *session) close() error {
 	var errs []error
-	if s.raft != nil {
+	if s.raft != nil && s.halted.Load() == nil {
 		errs = append(errs, s.raft.Close())
 	}
 	if s.release != nil {
@@ -238,12 +246,16 @@ func (m *Manager) runSession(ctx context.Context) error {
 			m.log.Warn("closing the session", "err", err)
 		}
 	}()
+	process := ctx
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return s.raft.Wait(ctx) })
 	g.Go(func() error { return s.search.Run(ctx) })
 	g.Go(func() error { return m.watchSpace(ctx) })
 	if err := g.Wait(); err != nil {
 		m.stepsDown(s, err)
+		if p, ok := errors.AsType[*applyfault.PanicError](err); ok {
+			m.serveHalted(process, s, p)
+		}
 		return err
 	}
 	return nil

@@ -45,7 +45,8 @@ func (m *Manager) localStatus() local {
 	host := m.tether.host()
 	l.Host, l.Spool, l.Receivers = host.Host, host.Spool, host.Receivers
 	l.Queues = append(l.Queues, host.Queues...)
-	if s != nil {
+	l.Status = m.faultStatus(s)
+	if s.replicating() != nil {
 		l.ThirdVote, l.Recorded = m.registerStatus(s), recorded(s)
 	}
 	return l

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/controller/local"
+	"github.com/futago/futago/internal/applyfault"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/recovery"
 	"github.com/futago/futago/raftfsm"
@@ -24,11 +25,12 @@ import (
 
 // host is what is known of the host that is being mended.
 type host struct {
-	o     Options
-	node  cluster.Node // as far as it can be read
-	keys  *cluster.Keys
-	other futago.MemberID // who can take it back
-	was   cluster.Addresses
+	o      Options
+	node   cluster.Node // as far as it can be read
+	keys   *cluster.Keys
+	other  futago.MemberID // who can take it back
+	was    cluster.Addresses
+	halted *applyfault.PanicError
 }
 
 // look gathers the facts.

@@ -127,11 +127,11 @@ func (m *mender) diagnose(ctx context.Context) (p recovery.Plan, name string, er
 		return p, "", err
 	}
 	f.Steady = m.settled()
-	p = recovery.Diagnose(f)
+	p = m.plan(ctx, f)
 	if p.Pattern != m.pattern {
 		m.pattern, m.since = p.Pattern, time.Now()
 		f.Steady = false
-		p = recovery.Diagnose(f)
+		p = m.plan(ctx, f)
 	}
 	return p, f.Cluster, nil
 }

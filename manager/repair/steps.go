@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/applyfault"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/recovery"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
@@ -22,6 +23,8 @@ import (
 func (h *host) do(ctx context.Context, a recovery.Action) error {
 	dir := h.o.Config.DataDir
 	switch a {
+	case skipEntry:
+		return applyfault.Skip(dir, h.halted.Entry)
 	case recovery.Rest:
 		return local.Rest(ctx, dir)
 	case recovery.Resume:

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/applyfault"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
@@ -48,11 +49,15 @@ type transaction struct {
 // Apply applies entries, in ascending order of index, in one transaction, and
 // returns the result of each. Entries that were applied before change nothing.
 //
-// An error is of this member alone: the storage failed, or an entry is damaged
-// or of a newer version. What precedes a bad entry is committed all the same, and
+// An error is of this member alone: the storage failed, or an entry is damaged,
+// panics or is of a newer version. What precedes a bad entry is committed all the same, and
 // only its results are returned. After any error Apply may be called again with
 // the same entries.
 func (m *Machine) Apply(ctx context.Context, entries []Entry) ([]Result, error) {
+	return m.applyIsolating(ctx, entries)
+}
+
+func (m *Machine) applyTransaction(ctx context.Context, entries []Entry) ([]Result, error) {
 	if !m.loaded {
 		if err := m.load(ctx); err != nil {
 			return nil, err
@@ -78,7 +83,7 @@ func (m *Machine) Apply(ctx context.Context, entries []Entry) ([]Result, error) 
 func (m *Machine) decode(entries []Entry) ([]command.Entry, error) {
 	decoded := make([]command.Entry, 0, len(entries))
 	for i := range entries {
-		e, err := command.Decode(entries[i].Data)
+		e, err := m.decodeOrSkip(&entries[i])
 		if err != nil {
 			return decoded, fmt.Errorf("log entry %d: %w", entries[i].Index, err)
 		}
@@ -132,6 +137,8 @@ func (t *transaction) entry(e *Entry, c command.Entry) (Result, error) {
 	res := Result{Index: e.Index}
 	var err error
 	switch c := c.(type) {
+	case skippedEntry:
+		res, err = t.skip(e, c.Entry)
 	case *command.TrapBatch:
 		if err = t.logTime(c.ProposedAt); err == nil {
 			res.Batch, err = t.batch(c)
@@ -145,6 +152,10 @@ func (t *transaction) entry(e *Entry, c command.Entry) (Result, error) {
 	}
 	if err != nil {
 		return Result{}, err
+	}
+	m.progress.Add(1)
+	if hook := applyfault.Hook.Load(); hook != nil && res.Code != futago.CodeInternal {
+		(*hook)(e.Data)
 	}
 	h := sum(e, m.buf)
 	p, proposal := c.(command.Proposal)

@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/applyfault"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
@@ -69,9 +70,10 @@ type Options struct {
 // Machine applies entries to a store. Apply and Restore are called from one
 // goroutine at a time; all other methods are safe for concurrent use.
 type Machine struct {
-	store *store.Store
-	log   *slog.Logger
-	limit int
+	store   *store.Store
+	log     *slog.Logger
+	limit   int
+	skipped []applyfault.Entry
 
 	// What follows belongs to Apply and Restore. It mirrors the store and is
 	// loaded anew after a transaction that failed.

@@ -1,0 +1,18 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+)
+
+func TestOversizedFilesAreRejected(t *testing.T) {
+	_, units := readUnits("/dev/zero")
+	_, other := readFile("/dev/zero")
+	for _, err := range []error{units, other} {
+		if futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), "limit of 8 MiB") {
+			t.Errorf("got %v", err)
+		}
+	}
+}

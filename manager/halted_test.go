@@ -1,0 +1,56 @@
+package manager_test
+
+import (
+	"bytes"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/applyfault"
+	"github.com/futago/futago/manager/recovery"
+	"github.com/futago/futago/manager/repair"
+)
+
+func TestManager_PanicInApply(t *testing.T) {
+	t.Parallel()
+	const poison = "injected-panic"
+	applyfault.Hook.Store(new(func(data []byte) {
+		if bytes.Contains(data, []byte(poison)) {
+			panic("boom")
+		}
+	}))
+	t.Cleanup(func() { applyfault.Hook.Store(nil) })
+	s := newPair(t)
+	both := []futago.MemberID{futago.MemberA, futago.MemberB}
+	s.send("before", futago.MemberA)
+	s.recorded(futago.MemberB, "before")
+	s.send(poison, futago.MemberA)
+	for _, id := range both {
+		s.stopped(id, futago.CodeInternal, "log entry", "1 traps", "boom", "futago recover")
+		s.recorded(id, "before")
+		err := s.client(id, func(c *client.Client) error {
+			return c.Do(t.Context(), http.MethodPut, "/api/v1/repository", newKey(), futago.Repository{Nodes: []futago.Node{{ID: "n"}}}, nil)
+		})
+		if err == nil || !strings.Contains(err.Error(), "read-only") {
+			t.Errorf("a write to %s: %v", id, err)
+		}
+	}
+	s.send("meanwhile", futago.MemberA)
+	s.must(repair.Mend(t.Context(), repair.Options{
+		Config: s.config(futago.MemberB), Limit: time.Minute, Show: func(p recovery.Plan) { t.Log(p.Found) },
+		Step: func(recovery.Step) {}, Confirm: func(recovery.Plan, string) error { return nil },
+	}))
+	for _, id := range both {
+		s.recorded(id, "meanwhile")
+		s.recorded(id, "skipped by futago recover")
+	}
+	s.require("equal hashes", func() error {
+		if st, err := s.status(futago.MemberA); err != nil || st.Equality.State != "equal" {
+			return errNotYet
+		}
+		return nil
+	})
+}
