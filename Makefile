@@ -11,7 +11,7 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 export DESTDIR PREFIX
 LDFLAGS := -s -w -X github.com/futago/futago/version.Build=$(VERSION)
 
-.PHONY: help build agent install uninstall image image-test demo lab test test-lab compat check fmt vet lint arch race short bench bench-agents bench-failover bench-groups bench-probes bench-rules profile deps fuzz clean main-test jobs-test
+.PHONY: help build agent install uninstall image image-test demo lab test test-lab compat check fmt vet lint arch race short bench bench-agents bench-failover bench-groups bench-probes bench-rules profile deps fuzz clean main-test jobs-test soak
 
 help: ## what there is to make
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
@@ -103,13 +103,17 @@ alerts-test: build ## 1,000 alerts under faults: SEEDS=n FIRST=seed JOBS=n
 bench-alerts: deps build bench-checks bench-rules ## checks, event rules, and the time from a trap to its webhook
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -run '^$$' -bench AlertLatency -benchtime 1x
 
+soak: build ## every load at once on small disks, as root: LENGTH=30m AGENTS=2000
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/bench -count=1 -timeout 0 -run TestSoak -v \
+		-soak $(or $(LENGTH),30m) -soakagents $(or $(AGENTS),2000)
+
 bench: build ## the numbers of docs/benchmarks.md
 	integration/bench.sh
 
 bench-agents: build ## 10,000 agents at two managers, some five minutes: AGENTS=n PARTS=idle,kill
 	mkdir -p build/bench
 	$(GO) build -trimpath -o build/bench/bench ./integration/bench
-	build/bench/bench $(if $(PARTS),-loads $(PARTS),-doc docs/benchmarks.md) -suites agents -heartbeat 1500ms $(if $(AGENTS),-agents $(AGENTS))
+	build/bench/bench $(if $(PARTS),-loads $(PARTS),-doc docs/benchmarks.md) -suites agents $(if $(AGENTS),-agents $(AGENTS))
 
 bench-rules: build ## trap throughput with and without 1,000 event rules, about a minute
 	$(GO) run ./integration/bench -suites rules -heartbeat 1500ms

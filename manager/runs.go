@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 )
@@ -22,6 +23,9 @@ func (s service) OrderRuns(ctx context.Context, a httpapi.Actor, b futago.RunBat
 	nodes, unmanaged, err := managed(x, targets)
 	if err != nil {
 		return o, err
+	}
+	if len(nodes) > limits.CommandNodes {
+		return o, futago.Errorf(futago.CodeInvalid, "the command is for %d nodes, and the limit is %d", len(nodes), limits.CommandNodes).WithAction("run it as a job, or on smaller scopes")
 	}
 	b.StartBefore = b.StartBefore.UTC()
 	return httpapi.OrderedRuns{Runs: len(nodes), Unmanaged: unmanaged}, s.propose(ctx, &command.OrderRuns{Batch: b, Nodes: nodes}, a)

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/limits"
 )
 
 // Edit is a change in the making. Its methods fail with CodeInvalid, or with CodeNotFound
@@ -212,7 +213,27 @@ func (e *Edit) Change() (c futago.RepositoryChange, err error) {
 			c.Scopes = append(c.Scopes, *s)
 		}
 	}
-	return c, nil
+	return c, e.checkSize(c)
+}
+
+// checkSize enforces the limits. A repository that is already too large may still change and shrink.
+func (e *Edit) checkSize(c futago.RepositoryChange) error {
+	if n := len(c.Nodes) + len(c.Scopes) + len(c.Remove); n > limits.ChangedFacilities {
+		return invalid("the change affects %d nodes and scopes, and the limit is %d", n, limits.ChangedFacilities).WithAction("split it")
+	}
+	growth := 0
+	for id, n := range e.nodes {
+		if n != nil {
+			growth++
+		}
+		if e.x.node(id) != nil {
+			growth--
+		}
+	}
+	if n := len(e.x.Nodes(futago.ScopeAll)) + growth; growth > 0 && n > limits.Nodes {
+		return invalid("there would be %d nodes, and the limit is %d", n, limits.Nodes).WithAction("remove unused nodes")
+	}
+	return nil
 }
 
 // checkPlace judges a scope's members, and its way to the top.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/limits"
 )
 
 func numbered(prefix string, i int) futago.FacilityID {
@@ -53,5 +54,23 @@ func TestUpdated_EqualsRebuilt(t *testing.T) {
 			t.Fatalf("%+v changed the previous index", c)
 		}
 		x = next
+	}
+}
+
+func TestCheckSize(t *testing.T) {
+	e := New([]futago.Node{{ID: "old"}}, nil).Edit()
+	if e.checkSize(futago.RepositoryChange{Remove: make(idList, limits.ChangedFacilities+1)}) == nil {
+		t.Error("an oversized change is accepted")
+	}
+	node := &futago.Node{}
+	for i := range limits.Nodes {
+		e.nodes[numbered("n", i)] = node
+	}
+	if e.checkSize(futago.RepositoryChange{}) == nil {
+		t.Error("one node too many is accepted")
+	}
+	e.nodes["old"] = nil
+	if err := e.checkSize(futago.RepositoryChange{}); err != nil {
+		t.Error(err)
 	}
 }

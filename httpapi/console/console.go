@@ -261,6 +261,9 @@ type problemBody struct {
 // render writes a page whole or not at all.
 func (c *console) render(w http.ResponseWriter, status int, name string, p page) {
 	p.Member, p.Version, p.Zone = c.o.Backend.Member(), c.o.Version, "UTC"
+	if status == http.StatusServiceUnavailable {
+		w.Header().Set("Retry-After", "1")
+	}
 	c.write(w, status, c.pages[name], "layout.html", p)
 }
 

@@ -73,7 +73,7 @@ func newCluster(ctx context.Context, o *options, root string) (_ *testCluster, e
 	for i, m := range []futago.MemberID{futago.MemberA, futago.MemberB} {
 		n := &node{member: m, host: fmt.Sprintf("127.0.0.%d", 21+i), dir: filepath.Join(root, string(m))}
 		c.nodes = append(c.nodes, n)
-		if err := n.writeConfig(o.heartbeat); err != nil {
+		if err := n.writeConfig(o); err != nil {
 			return nil, err
 		}
 		where := []string{"--config", n.dir + ".toml", "--cluster", n.host + ":17701", "--address", n.host + ":17700"}
@@ -99,9 +99,9 @@ func newCluster(ctx context.Context, o *options, root string) (_ *testCluster, e
 	return c, c.awaitFull(ctx, time.Minute)
 }
 
-func (n *node) writeConfig(heartbeat time.Duration) error {
+func (n *node) writeConfig(o *options) error {
 	c := config.Default()
-	c.Timing.Heartbeat = futago.Duration(heartbeat)
+	c.Timing.Heartbeat = futago.Duration(o.heartbeat)
 	c.DataDir = n.dir
 	c.APIListen, c.ClusterListen = n.host+":17700", n.host+":17701"
 	c.Controller.Listen, c.Controller.User = n.host+":17704", ""
@@ -109,6 +109,9 @@ func (n *node) writeConfig(heartbeat time.Duration) error {
 	c.Syslog.UDP, c.Syslog.TCP, c.Syslog.TLS = fmt.Sprintf("%s:%d", n.host, syslogPort), "", ""
 	c.SNMPTrap.UDP = fmt.Sprintf("%s:%d", n.host, snmpPort)
 	c.CustomTrap.HTTP, c.CustomTrap.HTTPS = "", ""
+	if o.configure != nil {
+		o.configure(&c)
+	}
 	b, err := toml.Marshal(c)
 	if err != nil {
 		return err

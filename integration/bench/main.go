@@ -39,6 +39,7 @@ type options struct {
 	agents             int
 	heartbeat          time.Duration
 	keep               bool
+	configure          func(*config.Config) // adjusts each manager; may be nil
 }
 
 func main() {

@@ -64,6 +64,9 @@ func TestScale_100000Nodes(t *testing.T) {
 	if err := s.startOnAll(11); futago.CodeOf(err) != futago.CodeInvalid {
 		t.Errorf("a session above the limit on runs: %v", err)
 	}
+	if err := s.cli("run", "-d", string(futago.ScopeAll), "--", "true"); err == nil || !strings.Contains(err.Error(), "the limit is") {
+		t.Errorf("a command above the limit on nodes: %v", err)
+	}
 	s.must(s.startOnAll(1))
 	s.writeUntilOrdered("x099999", 1)
 	s.checkUndisturbed()

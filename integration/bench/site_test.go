@@ -63,7 +63,7 @@ func (s *site) must(err error) {
 
 // cli runs a command on manager a's host.
 func (s *site) cli(args ...string) error {
-	_, err := s.futago(s.t.Context(), append(args, "--dir", s.testCluster.nodes[0].dir)...)
+	_, err := s.futago(s.t.Context(), slices.Insert(args, 1, "--dir", s.testCluster.nodes[0].dir)...)
 	return err
 }
 

@@ -5,6 +5,11 @@ const (
 	// OpenJobRuns limits the runs of all open job sessions, which the managers hold in
 	// memory. Apply depends on it: changing it needs a new cluster version.
 	OpenJobRuns = 1_000_000
+	// Nodes limits the repository, and ChangedFacilities one atomic change of it.
+	Nodes             = 250_000
+	ChangedFacilities = 110_000
+	// CommandNodes limits one command outside a job session, which is a single log entry.
+	CommandNodes = 20_000
 	// FileBytes limits a file of definitions.
 	FileBytes = 8 << 20
 )
