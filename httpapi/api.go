@@ -37,6 +37,8 @@ type API struct {
 	held    *park.Lot // polls of agents
 	gate    gate      // of agents
 	turns   turns     // of changes of runs
+
+	admission admission
 }
 
 // New makes the API.
@@ -47,6 +49,7 @@ func New(o Options) (*API, error) {
 	a := &API{
 		o: o, log: o.Logger.With("component", "httpapi"), auth: newAuthenticator(o), metrics: newMetrics(),
 		streams: make(chan struct{}, maxStreams), files: make(chan struct{}, maxFiles), closing: make(chan struct{}), held: park.New(), turns: make(turns, maxTurns),
+		admission: newAdmission(),
 	}
 	var err error
 	a.spec, err = describe(a)

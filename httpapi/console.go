@@ -14,10 +14,13 @@ import (
 
 // mountConsole adds the console for those whom who knows.
 func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)) {
-	console.Mount(r, console.Options{
+	console.Mount(r.With(withPageSlot), console.Options{
 		Backend: a.o.Backend, SignIn: a.auth.signIn, SignOut: a.auth.signOut,
 		Caller: func(r *http.Request) (console.Caller, error) {
 			c, err := who(r)
+			if err == nil {
+				err = a.admitPage(r)
+			}
 			return console.Caller{Name: c.name, Role: c.role, Check: c.check}, err
 		},
 		Changes: func(r *http.Request, key string) (console.Changes, error) {

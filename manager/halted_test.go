@@ -3,6 +3,7 @@ package manager_test
 import (
 	"bytes"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -38,6 +39,8 @@ func TestManager_PanicInApply(t *testing.T) {
 			t.Errorf("a write to %s: %v", id, err)
 		}
 	}
+	// The hook would also match the resent batch, whose skipped trap apply ignores.
+	applyfault.Hook.Store(nil)
 	s.send("meanwhile", futago.MemberA)
 	s.must(repair.Mend(t.Context(), repair.Options{
 		Config: s.config(futago.MemberB), Limit: time.Minute, Show: func(p recovery.Plan) { t.Log(p.Found) },
@@ -45,7 +48,16 @@ func TestManager_PanicInApply(t *testing.T) {
 	}))
 	for _, id := range both {
 		s.recorded(id, "meanwhile")
-		s.recorded(id, "skipped by futago recover")
+		s.must(s.client(id, func(c *client.Client) error {
+			page, err := c.Events(t.Context(), futago.EventQuery{Limit: futago.MaxPage})
+			if !slices.ContainsFunc(page.Events, func(e futago.Event) bool { return strings.Contains(e.Trap.Message, "skipped by futago recover") }) {
+				t.Errorf("%s has no event for the skipped entry", id)
+			}
+			if slices.ContainsFunc(page.Events, func(e futago.Event) bool { return e.Trap.Message == poison }) {
+				t.Errorf("%s applied the skipped trap", id)
+			}
+			return err
+		}))
 	}
 	s.require("equal hashes", func() error {
 		if st, err := s.status(futago.MemberA); err != nil || st.Equality.State != "equal" {

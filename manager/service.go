@@ -123,6 +123,9 @@ func (s service) propose(ctx context.Context, p command.Proposal, a httpapi.Acto
 	if err != nil {
 		return err
 	}
+	if halted := ses.halted.Load(); halted != nil {
+		return haltedError(halted)
+	}
 	if err := s.standby(ses); err != nil && !a.Local {
 		return err
 	}

@@ -123,10 +123,10 @@ func split(s string) (ids []futago.FacilityID) {
 
 // WriteCSV writes the nodes as a table with a head (RFC 4180), without secrets.
 func (x *Index) WriteCSV(w io.Writer) error {
-	rows := make([]row, len(x.repo.Nodes))
+	rows := make([]row, len(x.Repository().Nodes))
 	vars := map[string]bool{}
 	for i := range rows {
-		rows[i] = row{x.repo.Nodes[i], x.listed[i]}
+		rows[i] = row{x.Repository().Nodes[i], x.ListedIn(x.Repository().Nodes[i].ID)}
 		for name := range rows[i].Variables {
 			vars[variablePrefix+name] = true
 		}

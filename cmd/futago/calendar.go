@@ -2,9 +2,7 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -137,11 +135,7 @@ func ranges(days []int) string {
 
 // readFile reads a file, or standard input for "-".
 func readFile(name string) (b []byte, err error) {
-	if name == "-" {
-		b, err = io.ReadAll(os.Stdin)
-	} else {
-		b, err = os.ReadFile(name)
-	}
+	b, err = readLimited(name)
 	if err != nil {
 		return nil, futago.Errorf(futago.CodeInvalid, "the file cannot be read").Wrap(err)
 	}

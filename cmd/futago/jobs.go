@@ -3,10 +3,8 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -120,10 +118,7 @@ func (c *jobsSetCmd) Run(e *env) error {
 }
 
 func readUnits(name string) ([]futago.JobUnit, error) {
-	b, err := os.ReadFile(name)
-	if name == "-" {
-		b, err = io.ReadAll(os.Stdin)
-	}
+	b, err := readLimited(name)
 	if err != nil {
 		return nil, futago.Errorf(futago.CodeInvalid, "it cannot be read").Wrap(err)
 	}

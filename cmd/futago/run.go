@@ -79,7 +79,7 @@ func (c *runCmd) Run(e *env) error {
 		User: c.User, Login: c.Login, Directory: c.In, Env: c.Env, StartWithin: futago.Duration(c.Within),
 	}
 	if c.Script != "" {
-		b, err := os.ReadFile(c.Script)
+		b, err := readLimited(c.Script)
 		if err != nil {
 			return futago.Errorf(futago.CodeInvalid, "the script cannot be read").Wrap(err)
 		}

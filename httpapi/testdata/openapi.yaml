@@ -5444,6 +5444,8 @@ components:
       type: object
     SessionJob:
       properties:
+        deferred:
+          type: boolean
         detail:
           type: string
         ended_at:
@@ -5451,6 +5453,9 @@ components:
           type: string
         forced:
           type: boolean
+        halted:
+          format: int64
+          type: integer
         held:
           type: boolean
         job:
@@ -5458,6 +5463,8 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
+        listing:
+          type: boolean
         met:
           items:
             format: int64
@@ -5611,6 +5618,8 @@ components:
       type: object
     SessionTree:
       properties:
+        deferred:
+          type: boolean
         detail:
           type: string
         ended_at:
@@ -5618,6 +5627,9 @@ components:
           type: string
         forced:
           type: boolean
+        halted:
+          format: int64
+          type: integer
         held:
           type: boolean
         job:
@@ -5631,6 +5643,8 @@ components:
           type:
             - array
             - "null"
+        listing:
+          type: boolean
         met:
           items:
             format: int64

@@ -114,6 +114,13 @@ func (s *Scheduler) Prepare(ctx context.Context, replica *task.Replica, id comma
 	if err != nil {
 		return none, err
 	}
+	nodes, err := replica.Repository(ctx)
+	if err != nil {
+		return none, err
+	}
+	if err := checkSize(nodes, &u, start.Job); err != nil {
+		return none, err
+	}
 	calendars, err := replica.Store.Calendars(ctx)
 	if err != nil {
 		return none, err
