@@ -26,26 +26,6 @@ func (n *Node) Busy() Busy {
 	return Busy{Writing: n.logs.writing.since(), Applying: n.fsm.progress.since(n.fsm.applying.since(), steps)}
 }
 
-// progress distinguishes a long transaction from a stuck one.
-type progress struct {
-	mu    sync.Mutex
-	steps uint64
-	at    time.Time // when steps was first seen
-}
-
-// since returns when the transaction that began at a time last made progress.
-func (p *progress) since(began time.Time, steps uint64) time.Time {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if steps != p.steps {
-		p.steps, p.at = steps, time.Now()
-	}
-	if began.IsZero() || began.After(p.at) {
-		return began
-	}
-	return p.at
-}
-
 // touchKey is where Touch writes in the log's file. The library knows nothing of it.
 var touchKey = []byte("FutagoTouch")
 

@@ -70,6 +70,7 @@ func (f *fsm) apply(logs []*raft.Log, out []any, done uint64) {
 	err := errApplyStopped
 	if !f.failed.Load() {
 		end := f.applying.note()
+		defer f.progress.watch()()
 		// The results of what precedes a bad entry come with the error.
 		results, err = f.n.machine.Apply(context.Background(), entries)
 		f.piece.took(end())

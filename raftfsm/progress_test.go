@@ -19,3 +19,19 @@ func TestProgress_RestartsTheStallTimer(t *testing.T) {
 		t.Error("an idle machine is busy")
 	}
 }
+
+func TestProgress_CountsCPUTime(t *testing.T) {
+	var p progress
+	defer p.watch()()
+	began := time.Now()
+	for first := p.since(began, 0); p.since(began, 0).Equal(first); {
+		if time.Since(began) > spinLimit {
+			t.Fatal("computing is not progress")
+		}
+	}
+	last := p.at
+	p.stepped, p.cpu.Sec = began.Add(-spinLimit), -1
+	if !p.since(began, 0).Equal(last) {
+		t.Error("an endless loop is progress")
+	}
+}
