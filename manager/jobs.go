@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/store"
@@ -166,6 +167,9 @@ func (s service) PlanJobs(ctx context.Context, start futago.JobStart, at time.Ti
 	}
 	calendars, err := ses.store.Calendars(ctx)
 	if err != nil {
+		return nil, err
+	}
+	if err := scheduler.CheckSize(x, &u, start.Job); err != nil {
 		return nil, err
 	}
 	w := planWorld{index: x, store: ses.store, ctx: ctx}

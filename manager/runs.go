@@ -8,7 +8,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 )
@@ -61,8 +63,31 @@ func managed(x *repository.Index, targets []futago.FacilityID) (nodes, unmanaged
 
 // StopRuns stops a run, or all of a batch.
 func (s service) StopRuns(ctx context.Context, a httpapi.Actor, name string, force bool) error {
-	return s.propose(ctx, &command.StopRuns{Name: name, Force: force}, a)
+	ses, err := s.m.session()
+	if err != nil {
+		return err
+	}
+	q := futago.RunQuery{Batch: name, Limit: stopLimit}
+	page, err := ses.store.Runs(ctx, q)
+	if err == nil && (page.Next == 0 || private.Of[clusterversion.Version](ses.machine) < clusterversion.V2) {
+		return s.propose(ctx, &command.StopRuns{Name: name, Force: force}, a)
+	}
+	for ; err == nil && len(page.Runs) > 0; page, err = ses.store.Runs(ctx, q) {
+		var nodes []futago.FacilityID
+		for i := range page.Runs {
+			nodes = append(nodes, page.Runs[i].Facility)
+		}
+		a.Proposal = newProposalID() // stopping is idempotent
+		if err := s.propose(ctx, &command.StopRuns{Name: name, Force: force, Nodes: &nodes}, a); err != nil || page.Next == 0 {
+			return err
+		}
+		q.Before = page.Next
+	}
+	return err
 }
+
+// stopLimit is how many runs of a batch one entry stops.
+const stopLimit = 200
 
 // Runs returns a page of runs.
 func (s service) Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, error) {

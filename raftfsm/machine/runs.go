@@ -45,7 +45,15 @@ func change(pool *runs.Pool, p command.Proposal) (refused *futago.Error, err err
 	case *command.EndRun:
 		return pool.End(&p.Result, at)
 	case *command.StopRuns:
-		return pool.Stop(p.Name, at, by, p.Force)
+		if p.Nodes == nil {
+			return pool.Stop(p.Name, at, by, p.Force)
+		}
+		for _, node := range *p.Nodes { // a refusal only means that the run was deleted meanwhile
+			if _, err := pool.Stop(p.Name+":"+string(node), at, by, p.Force); err != nil {
+				return nil, err
+			}
+		}
+		return nil, nil
 	case *command.TidyRuns:
 		return nil, pool.Tidy(at, p.Before, p.Limit)
 	default:

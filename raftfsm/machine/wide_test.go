@@ -114,9 +114,6 @@ func BenchmarkSlowestEntry(b *testing.B) {
 		{"import 100000 nodes", 0, func(s *wideSite) { s.do(&command.ChangeRepository{Revision: 1, Change: manyNodes(100_000)}) }},
 		{"run on 10000 nodes", 10_000, func(s *wideSite) {
 			s.do(&command.OrderRuns{Batch: futago.RunBatch{Name: "r"}, Nodes: s.world.index.Nodes(futago.ScopeAll)})
-			s.drain()
-			s.do(&command.StopRuns{Name: "r"})
-			s.drain()
 		}},
 	} {
 		b.Run(c.name, func(b *testing.B) {

@@ -118,7 +118,7 @@ func (s *Scheduler) Prepare(ctx context.Context, replica *task.Replica, id comma
 	if err != nil {
 		return none, err
 	}
-	if err := checkSize(nodes, &u, start.Job); err != nil {
+	if err := CheckSize(nodes, &u, start.Job); err != nil {
 		return none, err
 	}
 	calendars, err := replica.Store.Calendars(ctx)

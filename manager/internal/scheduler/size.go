@@ -6,9 +6,9 @@ import (
 	"github.com/futago/futago/repository"
 )
 
-// checkSize rejects a session that would exceed the limit on runs. The engine checks again
+// CheckSize rejects a session that would exceed the limit on runs. The engine checks again
 // for each job, because targets can be variables and other sessions count too.
-func checkSize(nodes *repository.Index, u *futago.JobUnit, part futago.JobID) error {
+func CheckSize(nodes *repository.Index, u *futago.JobUnit, part futago.JobID) error {
 	if n := countRuns(nodes, &u.Job, part); n > limits.OpenJobRuns {
 		return futago.Errorf(futago.CodeInvalid, "a session of unit %q would have %d runs, and the limit is %d", u.ID, n, limits.OpenJobRuns).
 			WithAction("split the unit, or use smaller scopes")
