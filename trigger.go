@@ -123,6 +123,8 @@ type TriggerStatus struct {
 	LeftOut *TriggerLeftOut `json:"left_out,omitempty"`
 	// Problem says why it cannot start anything, or could not the last time.
 	Problem string `json:"problem,omitempty"`
+	// Warnings say where its schedule may not mean what it seems to.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // PlannedStart is something that a schedule will start.

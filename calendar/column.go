@@ -20,7 +20,7 @@ type column struct {
 var (
 	minuteColumn   = column{"minute", 0, 59, 60, nil, `"0", "*/5", "5/15"`}
 	hourColumn     = column{"hour", 0, 23, 24, nil, `"*", "22", "8-18"`}
-	monthDayColumn = column{"day of the month", 1, 31, 31, nil, `"*", "25", "1,15"; for the last day bind the schedule to a calendar`}
+	monthDayColumn = column{"day of the month", 1, 31, 31, nil, `"*", "25", "1,15", "L", "15W"; for business days bind the schedule to a calendar`}
 	monthColumn    = column{"month", 1, 12, 12, []string{
 		"january", "february", "march", "april", "may", "june", "july", "august", "september", "october", "november", "december",
 	}, `"jan", "apr-sep", "jun,dec"`}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,6 +24,8 @@ type Schedule struct {
 	minutes, hours, monthDays, months, weekdays uint64
 	// either: where both columns for days say something, one of them is enough, as ever in crontabs.
 	either bool
+	// special has the days written with L, W or #, by column.
+	special [5][]dayTest
 }
 
 const everyHour = 1<<24 - 1
@@ -77,8 +80,17 @@ func (s *Schedule) parseCron(text string) error {
 	}{
 		{&minuteColumn, &s.minutes}, {&hourColumn, &s.hours}, {&monthDayColumn, &s.monthDays}, {&monthColumn, &s.months}, {&weekdayColumn, &s.weekdays},
 	} {
+		parts := []string{columns[i]}
+		if special := [5]func(string) dayTest{2: parseMonthDay, 4: parseWeekday}[i]; special != nil {
+			if columns[i] == "?" {
+				columns[i] = "*"
+			}
+			if s.special[i], parts = cutSpecial(columns[i], special); parts == nil {
+				continue
+			}
+		}
 		var err error
-		if *c.into, err = c.parse(columns[i]); err != nil {
+		if *c.into, err = c.parse(strings.Join(parts, ",")); err != nil {
 			return err
 		}
 	}
@@ -175,5 +187,7 @@ func (s *Schedule) on(d futago.Date) (due []time.Time) {
 func (s *Schedule) fits(d futago.Date) bool {
 	_, month, day := d.UTC().Date()
 	m, w := bit(s.monthDays, day), bit(s.weekdays, int(d.UTC().Weekday()))
+	is := func(test dayTest) bool { return test(d.UTC()) }
+	m, w = m || slices.ContainsFunc(s.special[2], is), w || slices.ContainsFunc(s.special[4], is)
 	return bit(s.months, int(month)) && (m && w || s.either && (m || w))
 }

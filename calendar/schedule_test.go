@@ -195,7 +195,7 @@ func TestNewSchedule_Refuses(t *testing.T) {
 		`cron: "60" is no minute`:            {Cron: "60 * * * *"},
 		`"*/0" is no minute`:                 {Cron: "*/0 * * * *"},
 		`"24" is no hour`:                    {Cron: "0 24 * * *"},
-		`bind the schedule to a calendar`:    {Cron: "0 0 L * *"},
+		`bind the schedule to a calendar`:    {Cron: "0 0 LB * *"},
 		`"8" is no day of the week`:          {Cron: "0 0 * * 8"},
 		`"1-" is no month`:                   {Cron: "0 0 * 1- *"},
 		"every: 1m30s is no interval":        {Every: futago.Duration(90 * time.Second)},

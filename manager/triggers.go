@@ -1,6 +1,7 @@
 package manager
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/triggers"
@@ -15,9 +17,10 @@ import (
 
 // surroundings are what triggers refer to, as of the last commit.
 type surroundings struct {
-	calendars map[string]*calendar.Calendar
-	units     []futago.JobUnit
-	nodes     *repository.Index
+	calendars   map[string]*calendar.Calendar
+	definitions []futago.Calendar
+	units       []futago.JobUnit
+	nodes       *repository.Index
 }
 
 func (s service) surroundings(ctx context.Context) (w surroundings, err error) {
@@ -35,6 +38,7 @@ func (s service) surroundings(ctx context.Context) (w surroundings, err error) {
 	if err != nil {
 		return w, err
 	}
+	w.definitions = list
 	w.calendars, err = calendar.Compile(list)
 	return w, err
 }
@@ -94,6 +98,8 @@ func (s service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 		if x != nil {
 			st.Next = x.After(s.m.now())
 		}
+		st.Problem = cmp.Or(st.Problem, w.ended(t, cmp.Or(st.Next, s.m.now())))
+		st.Warnings = w.warnings(st, s.m.now())
 		list = append(list, st)
 	}
 	return list, err
@@ -115,6 +121,11 @@ func (s service) PutTrigger(ctx context.Context, a httpapi.Actor, t futago.Trigg
 	// One can be disabled also when it fits its unit no more.
 	if x, err := w.arm(t); err != nil && (x == nil || !t.Disabled) {
 		return err
+	}
+	if t.Schedule != nil && usesQuartzSyntax(t.Schedule.Cron) {
+		if err := s.m.requireVersion(ctx, clusterversion.V2); err != nil {
+			return err
+		}
 	}
 	return s.propose(ctx, &command.PutTrigger{Trigger: t}, a)
 }
@@ -149,7 +160,7 @@ func (s service) PlanTriggers(ctx context.Context, from, until time.Time) (p fut
 			if problem != nil {
 				start.Problem = problem.Error()
 			} else {
-				start.Problem = w.skipped(t.Start, at)
+				start.Problem = cmp.Or(w.skipped(t.Start, at), w.ended(t, at))
 			}
 			p.Starts = append(p.Starts, start)
 		}

@@ -1,5 +1,5 @@
 // Package zone has the time zones of the IANA database, as they were when Futago was
-// built.
+// built or as an operator has loaded them since.
 //
 // [time.LoadLocation] prefers the database of the host, also in a program that has
 // time/tzdata. Governments change their clocks at short notice, and hosts learn of it at
@@ -16,11 +16,12 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tzdata"
 )
 
-// The file is that of the Go distribution. Each release of Futago takes the newest.
+// The file is packed from Debian's tzdata (IANA, public domain). Each release takes the newest.
 //
-//go:generate cp $GOROOT/lib/time/zoneinfo.zip .
+//go:generate go test -run BuiltInRelease -from /usr/share/zoneinfo
 //go:embed zoneinfo.zip
 var archive []byte
 
@@ -31,6 +32,9 @@ var files = sync.OnceValues(func() (*zip.Reader, error) {
 // Load returns a time zone by its IANA name. It fails with CodeInvalid when there is
 // none of that name; "Local" is none, for it is another on each host.
 func Load(name string) (*time.Location, error) {
+	if newer := tzdata.Loaded(name); newer != nil {
+		return newer, nil
+	}
 	all, err := files()
 	if err != nil {
 		return nil, err

@@ -41,6 +41,7 @@ type calendarCmd struct {
 	List   calendarsCmd                   `cmd:"" help:"List the calendars."`
 	Show   calendarShowCmd                `cmd:"" default:"withargs" help:"Show a calendar as YAML, or the days of a month in it."`
 	Set    kindSetCmd[futago.Calendar]    `cmd:"" help:"Make or replace calendars by a YAML or JSON file."`
+	Import calendarImportCmd              `cmd:"" help:"Create or replace a list of holidays from iCalendar or CSV."`
 	Remove kindRemoveCmd[futago.Calendar] `cmd:"" help:"Remove a calendar that nothing refers to."`
 }
 

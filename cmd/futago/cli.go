@@ -77,6 +77,7 @@ type cli struct {
 	Agents   agentsCmd   `cmd:"" help:"The hosts that run jobs and monitors, and what is wrong with them."`
 	Switch   switchCmd   `cmd:"" help:"Hand leadership to the other manager."`
 
+	Tzdata    tzdataCmd    `cmd:"" help:"Show and update the time zone rules of schedules."`
 	Calendars calendarsCmd `cmd:"" help:"List the calendars, and whether they operate now."`
 	Calendar  calendarCmd  `cmd:"" set:"kind=calendar" help:"Show and change calendars: business days, holidays, hours."`
 

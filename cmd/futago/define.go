@@ -36,6 +36,24 @@ func define[T any](e *env, cl *client.Client, f dryRunFlag, path, first string, 
 	return done.Doubts, nil
 }
 
+// noteSchedules prints the warnings about triggers that were just set.
+func noteSchedules(e *env, cl *client.Client, set []futago.Trigger, dryRun bool) {
+	var all []futago.TriggerStatus
+	if !dryRun {
+		_ = cl.Get(e.ctx, client.TriggersPath, nil, &all) // futago triggers shows them too
+	}
+	for _, t := range set {
+		noteZone(e, cl, t)
+		for _, st := range all {
+			for _, w := range append(st.Warnings, st.Problem) {
+				if st.Name == t.Name && w != "" {
+					fmt.Fprintf(e.err, "Warning: trigger %s: %s\n", t.Name, printable(w))
+				}
+			}
+		}
+	}
+}
+
 // noteZone says when a schedule runs in UTC only because it names no zone.
 func noteZone(e *env, cl *client.Client, t futago.Trigger) {
 	if t.Schedule == nil || t.Schedule.TimeZone != "" || t.Schedule.Calendar != "" {

@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/textfile"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -36,7 +38,7 @@ func (*triggersCmd) Run(e *env) error {
 			if l := x.LeftOut; l != nil && problem == "" {
 				problem = fmt.Sprintf("%d have started nothing: %s", l.Count, l.Why)
 			}
-			row(t, x.Name, what(x.Start.Unit, x.Start.Job), printable(when(&x.Trigger)), next, cmp.Or(x.Session, "-"), printable(problem))
+			row(t, x.Name, what(x.Start.Unit, x.Start.Job), printable(when(&x.Trigger)), next, cmp.Or(x.Session, "-"), printable(cmp.Or(problem, strings.Join(x.Warnings, "; "))))
 		}
 	})
 }
@@ -135,8 +137,8 @@ func (c *triggerSetCmd) Run(e *env) error {
 	}
 	return call(e, func(cl *client.Client, _ *struct{}) error {
 		_, err := define(e, cl, c.dryRunFlag, client.TriggersPath, all[0].Name, all)
-		for i := 0; err == nil && i < len(all); i++ {
-			noteZone(e, cl, all[i])
+		if err == nil {
+			noteSchedules(e, cl, all, c.DryRun)
 		}
 		return err
 	}, func(t *tabwriter.Writer, _ struct{}) {
@@ -209,7 +211,7 @@ func (c *triggerPlanCmd) Run(e *env) error {
 	from := time.Now()
 	until := from.Add(c.For)
 	if c.On != "" {
-		day, err := time.ParseInLocation(time.DateOnly, c.On, time.Local)
+		day, err := time.ParseInLocation(time.DateOnly, textfile.Dates(c.On), time.Local)
 		if err != nil {
 			return futago.Errorf(futago.CodeInvalid, "%q is no day", c.On).WithAction("write it like 2027-01-31")
 		}

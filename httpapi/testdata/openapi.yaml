@@ -6234,9 +6234,34 @@ components:
           type: string
         start:
           $ref: "#/components/schemas/JobStart"
+        warnings:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
       required:
         - name
         - start
+      type: object
+    TzdataRelease:
+      additionalProperties: false
+      properties:
+        name:
+          enum:
+            - iana
+          type: string
+        version:
+          pattern: ^[0-9]{4}[a-z]+$
+          type: string
+        zones:
+          contentEncoding: base64
+          description: A zip archive of TZif files.
+          type: string
+      required:
+        - name
+        - version
+        - zones
       type: object
     UserChange:
       additionalProperties: false
@@ -13398,6 +13423,340 @@ paths:
       summary: Make a trigger, or replace it
       tags:
         - jobs
+      x-futago-role: operator
+  /api/v1/tzdata-releases:
+    get:
+      description: Sorted by name. Needs the role viewer.
+      operationId: list-tzdata-releases
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/TzdataRelease"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List tzdata-releases
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      operationId: set-tzdata-releases
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/TzdataRelease"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several tzdata-releases
+      tags:
+        - settings
+      x-futago-role: operator
+  /api/v1/tzdata-releases/{name}:
+    delete:
+      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      operationId: delete-tzdata-release
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one tzdata-release
+      tags:
+        - settings
+      x-futago-role: operator
+    get:
+      description: As it was set, with secrets masked. Needs the role viewer.
+      operationId: get-tzdata-release
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TzdataRelease"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one tzdata-release
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: Time zone rules that replace the built-in ones while they are newer. futago tzdata load creates this. A standby refuses it (421). Needs the role operator.
+      operationId: put-tzdata-release
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TzdataRelease"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TzdataRelease"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one tzdata-release
+      tags:
+        - settings
       x-futago-role: operator
   /api/v1/users:
     get:

@@ -62,7 +62,7 @@ func calendarInUse(ctx context.Context, r record.Reader, name string) error {
 	triggers, err := record.Class[futago.Trigger]("trigger").Scan(ctx, r, record.Range{})
 	for _, t := range triggers {
 		if t.Schedule != nil && t.Schedule.Calendar == name {
-			return resource.InUseError("trigger", t.Name, "calendar", name)
+			return futago.Errorf(futago.CodeConflict, "trigger %q needs calendar %q", t.Name, name).WithAction("change or remove the trigger first")
 		}
 	}
 	return err

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/applyfault"
 	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/tzdata"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )
@@ -41,6 +42,8 @@ type transaction struct {
 	agents  []mirrored[futago.Agent]
 	tokens  []mirrored[futago.Token]
 	starts  bool // jobs may have ordered other sessions than before
+
+	zones *json.RawMessage // the time zone rules, if they were changed
 
 	triggers bool // they, or calendars, were changed
 	groups   bool // they, or their hosts, have changed
@@ -116,6 +119,9 @@ func (m *Machine) commit(tx *store.Tx, entries []Entry, decoded []command.Entry)
 	m.agents.change(t.agents)
 	m.tokens.change(t.tokens)
 	m.agenda.put(m.jobs, t.starts)
+	if t.zones != nil {
+		tzdata.Use(*t.zones)
+	}
 	if t.triggers {
 		m.triggers.Add(1)
 	}

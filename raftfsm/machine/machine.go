@@ -186,6 +186,9 @@ func (m *Machine) load(ctx context.Context) error {
 	if err := m.loadJobs(ctx); err != nil {
 		return err
 	}
+	if err := m.publishZones(ctx); err != nil {
+		return err
+	}
 	m.loaded = true
 	m.log.Info("state loaded", "index", m.applied.Index, "next_event", m.applied.NextEvent, "open_events", m.judge.Stats().Open)
 	return nil

@@ -7,6 +7,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/tzdata"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -38,6 +39,9 @@ func (t *transaction) writeRecords(meta *command.Meta, b record.Batch) (refused 
 		return nil, err
 	}
 	for _, w := range b.Writes {
+		if w.Class == tzdata.Releases.Class {
+			t.zones = &w.Value
+		}
 		if err := tx.Write(w); err != nil {
 			return nil, err
 		}

@@ -1,0 +1,38 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/holidays"
+)
+
+type calendarImportCmd struct {
+	Name     string `arg:"" help:"Name of the calendar to create or replace."`
+	File     string `arg:"" help:"iCalendar, or CSV of dates and names such as the Japanese Cabinet Office's syukujitsu.csv."`
+	TimeZone string `help:"Default: Asia/Tokyo for the Cabinet Office's list, otherwise UTC."`
+	dryRunFlag
+}
+
+// Run sets a calendar that operates on the holidays.
+func (c *calendarImportCmd) Run(e *env) error {
+	file, err := readFile(c.File)
+	if err != nil {
+		return err
+	}
+	v, err := holidays.Read(file, time.Now())
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.File, err)
+	}
+	v.Name, v.TimeZone = c.Name, cmp.Or(c.TimeZone, v.TimeZone, "UTC")
+	return call(e, func(cl *client.Client, out *futago.Calendar) error {
+		return cl.Do(e.ctx, http.MethodPut, calendarPath(v.Name)+dryRunQuery(c.DryRun), newKey(), v, out)
+	}, func(t *tabwriter.Writer, v futago.Calendar) {
+		row(t, fmt.Sprintf("Calendar %s %s: %d holidays in %s, until %s.", v.Name, c.outcome("set"), len(v.Rules), v.TimeZone, v.Until))
+	})
+}
