@@ -15,21 +15,23 @@ import (
 const (
 	nodes  = 1000
 	ports  = 100
-	window = 20 * time.Second
+	warmUp = time.Minute // until every check has run once
+	window = 15 * time.Second
 )
 
 // BenchmarkChecks has each product connect to every port of every node once a minute, and
 // apply a threshold to the latency. The target counts the checks.
 func BenchmarkChecks(b *testing.B) {
 	t := listen(b)
-	var own float64
+	var own, ratio float64
 	b.Run("futago", func(b *testing.B) { own = benchFutago(b, t) })
 	b.Run("zabbix", func(b *testing.B) {
-		ratio := own / benchZabbix(b, t)
-		if b.ReportMetric(ratio, "futago/zabbix-cpu"); ratio > 0.5 {
-			b.Errorf("a check takes %.2f of Zabbix's CPU time; the target is 0.5", ratio)
-		}
+		ratio = own / benchZabbix(b, t)
+		b.ReportMetric(ratio, "futago/zabbix-cpu")
 	})
+	if ratio > 0.5 { // here, because a failed sub-benchmark prints no figures
+		b.Errorf("a check takes %.2f of Zabbix's CPU time; the target is 0.5", ratio)
+	}
 }
 
 func must(b *testing.B, err error) {
@@ -61,7 +63,7 @@ func listen(b *testing.B) *target {
 }
 
 // measure reports the rate of checks and the CPU time of process trees for each, and returns the sum.
-func (t *target) measure(b *testing.B, warmUp time.Duration, trees map[string]int) (perCheck float64) {
+func (t *target) measure(b *testing.B, trees map[string]int) (perCheck float64) {
 	time.Sleep(warmUp)
 	before := map[string]time.Duration{}
 	for name, pid := range trees {

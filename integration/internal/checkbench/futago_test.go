@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
@@ -64,7 +63,7 @@ func benchFutago(b *testing.B, t *target) float64 {
 	write(b, p, "nodes.yaml", "nodes:\n"+repository.String())
 	write(b, p, "monitors.yaml", monitors.String())
 	p.Run("./futago repository import nodes.yaml --dir a && ./futago monitor set monitors.yaml --dir a")
-	perCheck := t.measure(b, time.Minute-window, trees) // by then every check has run, and has its state in memory
+	perCheck := t.measure(b, trees)
 	lateness, megabytes := leaderMetrics(b, filepath.Join(p.Dir, "a", manager.SocketName))
 	b.ReportMetric(lateness*1000, "p99-late-ms")
 	if b.ReportMetric(megabytes, "leader-MB"); lateness > 1 || megabytes >= 500 {

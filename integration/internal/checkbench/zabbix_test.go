@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 )
@@ -51,7 +50,7 @@ func benchZabbix(b *testing.B, t *target) float64 {
 	p.Run("(cd /usr/share/zabbix-server-pgsql && zcat schema.sql.gz images.sql.gz data.sql.gz) | cat - items.sql | " +
 		"PGOPTIONS='-c synchronous_commit=off -c session_replication_role=replica' psql -q -v ON_ERROR_STOP=1")
 	trees["server"] = p.Serve(`started \[poller`, "zabbix_server -f -c zabbix.conf")
-	perCheck := t.measure(b, time.Minute, trees)
+	perCheck := t.measure(b, trees)
 	if got := p.Run("psql -Atc 'SELECT count(DISTINCT itemid) FROM history WHERE value > 0'"); got != fmt.Sprintln(nodes*ports) {
 		b.Errorf("only %s items have succeeded", got)
 	}

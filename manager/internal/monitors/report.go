@@ -75,7 +75,7 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 		err = e.flush()
 	}
 	if err == nil {
-		err = e.o.Alerts.Submit(e.term, alert.Input{Writes: b.Writes, Events: b.Events})
+		err = e.o.Alerts.Submit(e.term, alert.Input{Writes: b.Writes, Events: b.Events}) //nolint:contextcheck // the commit must outlive a cancelled request
 	}
 	if err != nil {
 		return futago.Errorf(futago.CodeUnavailable, "the report may not have been committed").Wrap(err).WithAction("retry")
