@@ -100,6 +100,11 @@ alerts-test: build ## 1,000 alerts under faults: SEEDS=n FIRST=seed JOBS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestAlertsUnderFaults -v \
 		-parallel $(or $(JOBS),2) -alertseeds $(or $(SEEDS),20) -first $(or $(FIRST),1)
 
+.PHONY: bench-checks
+bench-checks: deps build ## 100,000 checks a minute beside Zabbix (install zabbix-server-pgsql), about three minutes
+	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench . -benchtime 1x
+
 bench-alerts: deps build bench-checks bench-rules ## checks, event rules, and the time from a trap to its webhook
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -run '^$$' -bench AlertLatency -benchtime 1x
 
