@@ -1,0 +1,73 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/httpapi"
+)
+
+func (s *site) importNodes(n int) {
+	var csv strings.Builder
+	csv.WriteString("id\n")
+	for i := range n {
+		fmt.Fprintf(&csv, "x%06d\n", i)
+	}
+	s.must(s.cli("repository", "import", s.file("nodes.csv", csv.String())))
+}
+
+func (s *site) startOnAll(jobs int) error {
+	u := futago.JobUnit{Job: futago.Job{ID: "u"}}
+	for i := range jobs {
+		u.Jobs = append(u.Jobs, futago.Job{ID: futago.JobID(fmt.Sprint("j", i)), On: string(futago.ScopeAll), Run: &futago.JobCommand{Command: "echo {{node.id}}"}})
+	}
+	s.must(s.api.Do(s.t.Context(), http.MethodPut, client.JobsPath+"/u", newKey(), u, nil))
+	return s.api.Do(s.t.Context(), http.MethodPost, client.SessionsPath, newKey(), httpapi.NewSession{Unit: "u"}, nil)
+}
+
+// writeUntilOrdered changes a node until another one has a number of runs.
+func (s *site) writeUntilOrdered(node futago.FacilityID, runs int) {
+	var slowest time.Duration
+	s.must(eventually(s.t.Context(), 3*time.Minute, func() error {
+		began := time.Now()
+		s.must(s.cli("node", "set", "x000000", "--name", newKey()))
+		slowest = max(slowest, time.Since(began))
+		p, err := s.api.Runs(s.t.Context(), futago.RunQuery{Facility: node})
+		if len(p.Runs) != runs {
+			return errors.Join(fmt.Errorf("%s has %d runs", node, len(p.Runs)), err, sleep(s.t.Context(), 500*time.Millisecond))
+		}
+		return nil
+	}))
+	s.t.Logf("slowest node set: %s", slowest)
+}
+
+func TestScale_TenJobsOn10000Nodes(t *testing.T) {
+	s := newSite(t, &options{agents: 1})
+	s.importNodes(10_000)
+	s.must(s.startOnAll(10))
+	s.writeUntilOrdered("x009999", 10)
+	s.checkUndisturbed()
+}
+
+func TestScale_100000Nodes(t *testing.T) {
+	s := newSite(t, &options{agents: 1})
+	s.importNodes(100_000)
+	for range 3 {
+		s.writeUntilOrdered("x099999", 0)
+	}
+	if err := s.startOnAll(11); futago.CodeOf(err) != futago.CodeInvalid {
+		t.Errorf("a session above the limit on runs: %v", err)
+	}
+	if err := s.cli("run", "-d", string(futago.ScopeAll), "--", "true"); err == nil || !strings.Contains(err.Error(), "the limit is") {
+		t.Errorf("a command above the limit on nodes: %v", err)
+	}
+	s.must(s.startOnAll(1))
+	s.writeUntilOrdered("x004999", 1) // ordering starts after all nodes are listed
+	s.checkUndisturbed()
+}
