@@ -54,6 +54,12 @@ type options struct {
 
 var validID = regexp.MustCompile(`^[A-Za-z0-9]+$`)
 
+// Options with their value attached, like -i30.
+var (
+	attached     = regexp.MustCompile(`^(-passfile|-[a-z])(.*)$`)
+	attachedWait = regexp.MustCompile(`^-stop\d+$`)
+)
+
 // parse reads a command line. An error is a *message.
 func parse(kind Kind, args []string) (o options, err error) {
 	o = options{wait: time.Minute, interval: 30 * time.Second, timeout: time.Minute, retries: 5, password: os.Getenv(PasswordVariable)}
@@ -64,10 +70,16 @@ func parse(kind Kind, args []string) (o options, err error) {
 	if len(o.id) > maxText || !validID.MatchString(o.id) {
 		return o, usage(msgBadParameter, "the ID %.20q is not made of at most %d letters and digits", o.id, maxText)
 	}
+	if len(args) == 1 && attachedWait.MatchString(args[0]) {
+		args = []string{actionStop, args[0][len(actionStop):]}
+	}
 	if len(args) > 0 && isAction(args[0]) {
 		return o, o.control(args)
 	}
 	for ; len(args) > 0; args = args[2:] {
+		if m := attached.FindStringSubmatch(args[0]); m != nil && m[2] != "" && !isAction(args[0]) {
+			args = append(m[1:], args[1:]...)
+		}
 		if len(args) == 1 {
 			return o, usage(msgBadParameter, "%s is no option, or its value is missing", args[0])
 		}

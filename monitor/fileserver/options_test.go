@@ -24,7 +24,9 @@ func TestParse(t *testing.T) {
 		t.Fatal(err)
 	}
 	for line, want := range map[string]options{
-		"x -s data": preset,
+		"x -s data":          preset,
+		"x -sdata -i30 -c 5": preset,
+		"x -stop7":           with(func(o *options) { o.action, o.target, o.wait = actionStop, "", 7*time.Second }),
 		"x -s data -a 192.0.2.1 -u me -p secret -i 1 -c 2 -r 10000": with(func(o *options) {
 			o.address, o.user, o.password, o.interval, o.retries, o.timeout = "192.0.2.1", "me", "secret", time.Second, 2, 10000*time.Second
 		}),

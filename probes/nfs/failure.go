@@ -136,7 +136,7 @@ func (p Probe) refused(f *Failure, wrap func(code futago.Code, action, format st
 		}
 		return wrap(code, "see what it exports to whom (/etc/exports), and whether the disk there is mounted", "%s does not export %s to this host", p.Server, p.Directory)
 	case statusMinorVersion:
-		return wrap(futago.CodeInvalid, "allow NFS 3 or 4.0 there", "%s has neither NFS 3 nor 4.0", p.Server)
+		return wrap(futago.CodeInvalid, "allow NFS 3 or 4 there", "%s has neither NFS 3 nor 4.0 to 4.2", p.Server)
 	default:
 		return wrap(futago.CodeUnavailable, "see the log of the NFS server, and the disk below the directory", "%s exports %s and does not serve it", p.Server, p.Directory)
 	}

@@ -64,6 +64,11 @@ func (p Probe) Look(ctx context.Context) error {
 	}
 	start := time.Now()
 	f := p.look(ctx)
+	if f != nil {
+		if verdict, ok := p.tryVersion4(ctx, f); ok {
+			f = verdict
+		}
+	}
 	if f == nil {
 		return nil
 	}

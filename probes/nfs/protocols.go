@@ -115,16 +115,16 @@ const (
 	attributeType = 1 << 1
 )
 
-// lookUp walks from the root to the directory and asks for its type, all in one call.
-func (p Probe) lookUp(ctx context.Context, c *client, port uint16) *Failure {
+// walk goes from the root to the directory and asks for its type, all in one call.
+func (p Probe) walk(ctx context.Context, c *client, port uint16, minor uint32, sequence encoder) *Failure {
 	var names []string
 	for name := range strings.SplitSeq(p.Directory, "/") {
 		if name != "" {
 			names = append(names, name)
 		}
 	}
-	// No tag, and no minor version.
-	args := encoder{}.numbers(0, 0, uint32(len(names)+2), opPutRoot)
+	ops := len(names) + 2 + min(len(sequence), 1)
+	args := append(encoder{}.numbers(0, minor, uint32(ops)), sequence...).numbers(opPutRoot)
 	for _, name := range names {
 		args = args.numbers(opLookUp).opaque(name)
 	}
@@ -135,7 +135,9 @@ func (p Probe) lookUp(ctx context.Context, c *client, port uint16) *Failure {
 	}
 	if f.Err == nil {
 		d.opaque()
-		if done := int(d.number()); done <= len(names)+1 { // it ends at the operation that fails
+		if done := int(d.number()); done == ops-1 && f.Status == statusSecurity {
+			return nil // it is exported, for Kerberos only
+		} else if done < ops { // it ends at the operation that fails
 			f.Stage = StageMount
 		}
 	}

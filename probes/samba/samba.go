@@ -74,6 +74,9 @@ func (p Probe) Connect(ctx context.Context) (Type, error) {
 	}
 	start := time.Now()
 	t, f := p.connect(ctx)
+	if f != nil && f.Stage == StageNegotiate && f.Status == 0 && p.onlySMB1(ctx) {
+		f.Err = errOnlySMB1
+	}
 	if f == nil && t != p.Type && (p.Type != 0 || t != Disk && t != Printer) {
 		f = &Failure{Stage: StageType, Type: t}
 	}
