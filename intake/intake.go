@@ -24,6 +24,8 @@ import (
 	"github.com/futago/futago/intake/spool"
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/intake/udp"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/reserve"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -75,6 +77,7 @@ func Open(ctx context.Context, o Options) (_ *Intake, err error) {
 		return nil, err
 	}
 	in.cleanups = append(in.cleanups, in.spool.Close)
+	private.Of[reserve.GuardSpool](in.spool)(reserve.MinFree(o.Config.MinFree))
 	snmp := snmptrap.New(snmptrap.Options{Open: in.keys.Open})
 	custom := &customtrap.Decoder{}
 	in.forward = forward.New(forward.Options{

@@ -80,6 +80,7 @@ type Node struct {
 	compactMu sync.Mutex // guards compactor and the order of local batches
 	compactor *forward.Compactor
 	pacer     pacer
+	paused    atomic.Bool // traps are refused for lack of space
 
 	reign      atomic.Pointer[Reign] // since this member was elected
 	acting     atomic.Bool           // leader, and its barrier is behind it
@@ -139,10 +140,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 			err = errors.Join(err, n.teardown())
 		}
 	}()
-	n.snapshots, err = newSnapshotStore(cfg.Dir.Path("snapshots"), func(ctx context.Context, path string) ([32]byte, error) {
-		c, err := n.store.Backup(ctx, path)
-		return c.Sum, err
-	})
+	n.snapshots, err = newSnapshotStore(cfg.Dir.Path("snapshots"), n.store.Stream)
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package raftfsm
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -35,8 +34,8 @@ import (
 // never takes over a copy that was damaged on the way or on its disk.
 type snapshotStore struct {
 	dir    string
-	backup func(ctx context.Context, path string) (sum [32]byte, err error)
-	copies atomic.Uint64 // names the copies made for sending
+	stream streamFunc
+	copies atomic.Uint64 // streams that a member began to read
 }
 
 // snapshotFile is the content of a reference.
@@ -53,7 +52,7 @@ type snapshotFile struct {
 
 const snapshotSuffix = ".snapshot"
 
-func newSnapshotStore(dir string, backup func(context.Context, string) ([32]byte, error)) (*snapshotStore, error) {
+func newSnapshotStore(dir string, stream streamFunc) (*snapshotStore, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -67,7 +66,7 @@ func newSnapshotStore(dir string, backup func(context.Context, string) ([32]byte
 			return nil, err
 		}
 	}
-	return &snapshotStore{dir: dir, backup: backup}, nil
+	return &snapshotStore{dir: dir, stream: stream}, nil
 }
 
 // Create implements [raft.SnapshotStore].
@@ -193,76 +192,6 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 		return &f.Meta, file, err
 	}
 	return &f.Meta, &liveCopy{store: s}, nil
-}
-
-// liveCopy is the bytes of a reference: a copy of the live database, made when
-// its size or its first byte is asked for, which takes time in proportion to the
-// size. Where w is a register, the library opens a snapshot for it once w was
-// stuck for so long that the log it needs is gone, and nobody reads that.
-//
-// So the size in the [raft.SnapshotMeta] is not known yet, and is 0; see
-// [snapshotTransport].
-type liveCopy struct {
-	store *snapshotStore
-	file  *os.File // nil before the copy is made
-	err   error
-}
-
-// size makes the copy and returns its length in bytes.
-func (c *liveCopy) size() (int64, error) {
-	if err := c.make(); err != nil {
-		return 0, err
-	}
-	fi, err := c.file.Stat()
-	if err != nil {
-		return 0, err
-	}
-	return fi.Size(), nil
-}
-
-func (c *liveCopy) make() error {
-	if c.file == nil && c.err == nil {
-		path := filepath.Join(c.store.dir, fmt.Sprintf("send-%d.part", c.store.copies.Add(1)))
-		if c.file, c.err = c.store.copyTo(path); c.err != nil {
-			c.err = errors.Join(c.err, removeIfThere(path))
-		}
-	}
-	return c.err
-}
-
-func (c *liveCopy) Read(p []byte) (int, error) {
-	if err := c.make(); err != nil {
-		return 0, err
-	}
-	return c.file.Read(p)
-}
-
-// Close removes the copy.
-func (c *liveCopy) Close() error {
-	if c.file == nil {
-		return nil
-	}
-	return errors.Join(c.file.Close(), os.Remove(c.file.Name()))
-}
-
-// copyTo makes a copy of the database with its checksum behind it, positioned
-// at its beginning.
-func (s *snapshotStore) copyTo(path string) (*os.File, error) {
-	sum, err := s.backup(context.Background(), path)
-	if err != nil {
-		return nil, err
-	}
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_APPEND, 0)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := f.Write(sum[:]); err != nil {
-		return nil, errors.Join(err, f.Close())
-	}
-	if _, err := f.Seek(0, io.SeekStart); err != nil {
-		return nil, errors.Join(err, f.Close())
-	}
-	return f, nil
 }
 
 func removeIfThere(path string) error {

@@ -7,8 +7,14 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/intake/stream"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/reserve"
 	"github.com/futago/futago/raftfsm/command"
 )
+
+func init() {
+	private.Provide(func(n *Node) reserve.PauseIntake { return n.paused.Store })
+}
 
 // SubmitBatch gives a batch to this member's Raft, which must lead. Batches
 // submitted by one goroutine are proposed in that order. Unlike Propose it does not
@@ -17,6 +23,9 @@ import (
 // The mutex keeps the order in which the compactor sees batches the same as their
 // order in the log, on which its choice of bodies to leave out rests.
 func (n *Node) SubmitBatch(b *command.TrapBatch) *stream.Future {
+	if n.paused.Load() && len(b.Copies) > 0 {
+		return stream.Failed(futago.Errorf(futago.CodeStorageFull, "manager %s is low on disk space, so traps wait in the spool", n.member))
+	}
 	n.pace(b)
 	f := stream.NewFuture()
 	n.compactMu.Lock()

@@ -11,12 +11,17 @@ import (
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/raftfsm/command"
 )
 
 // versionInterval is how often a leader checks whether it can raise the cluster
 // version, and how long a member has to answer.
 const versionInterval = time.Second
+
+func init() {
+	private.Provide(func(n *Node) retention.NewCluster { return retention.NewCluster(n.founded) })
+}
 
 // admit refuses a proposal that some member could not apply.
 func (n *Node) admit(ctx context.Context, p command.Proposal) error {

@@ -244,6 +244,9 @@ func shared(ctx context.Context, c Cluster, list []futago.Milestone) (last futag
 			hi = mid
 		}
 	}
+	if last.Entry == 0 && len(list) > 1 { // retention may have deleted the cluster's older ones
+		return shared(ctx, c, list[len(list)/2:])
+	}
 	return last, nil
 }
 

@@ -36,6 +36,9 @@ func Check(ctx context.Context, path string) (err error) {
 		if _, _, err = digest(ctx, c); err != nil {
 			return err
 		}
+		if err := checkBlocks(ctx, c); err != nil {
+			return err
+		}
 		return checkDerived(ctx, c)
 	})
 }

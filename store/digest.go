@@ -29,12 +29,9 @@ func digestTable(ctx context.Context, c *litedb.Conn, d *digester, table string)
 	case "state": // the other rows are each member's own deduplication cache
 		return d.rows(ctx, c, "SELECT value FROM state WHERE name = '"+clusterversion.StateName+"'")
 	case "events":
-		return c.Query(ctx, func(r litedb.Row) error {
-			var e EventRow
-			err := parseRow(c.Path(), r, &e)
-			d.event(&e)
-			return err
-		}, "SELECT "+rowColumns+" FROM events ORDER BY id")
+		return eventsFrom(0).each(ctx, c, func(e *EventRow) error { d.event(e); return nil })
+	case "event_blocks":
+		return nil // hashed with events, by content
 	case "docs":
 		return c.Query(ctx, func(r litedb.Row) error { return d.doc(c, r.Text(3), r) }, "SELECT name, doc, sum, class FROM docs ORDER BY class, name")
 	case "switches":

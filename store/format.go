@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/futago/futago/internal/clusterversion"
@@ -19,6 +20,11 @@ func (tx *Tx) raiseFormat(encoded []byte) error {
 	}
 	if err := tx.c.Script(fmt.Sprintf("PRAGMA user_version=%d;", SchemaVersion+v-clusterversion.V1)); err != nil {
 		return err
+	}
+	if v >= clusterversion.V2 {
+		if err := createBlocks(context.Background(), tx.c); err != nil {
+			return err
+		}
 	}
 	return setMeta(tx.c, "written_by", clusterversion.Release(v))
 }

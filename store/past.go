@@ -84,8 +84,13 @@ func (p *Past) Milestones(ctx context.Context) (list []futago.Milestone, err err
 // EventBefore returns the newest event with an id below before that arrived
 // before a time, 0 when there is none. It looks at all between.
 func (p *Past) EventBefore(ctx context.Context, before uint64, at int64) (id uint64, err error) {
-	_, err = p.c.One(ctx, func(r litedb.Row) error { id = uint64(r.Int(0)); return nil },
-		"SELECT id FROM events WHERE id < ? AND at < ? ORDER BY id DESC LIMIT 1", before, at)
+	err = eventRange{hi: max(before, 1) - 1, descending: true, headsOnly: true}.each(ctx, p.c, func(e *EventRow) error {
+		if e.At >= at {
+			return nil
+		}
+		id = e.ID
+		return litedb.ErrStop
+	})
 	return id, err
 }
 
@@ -116,7 +121,7 @@ func (p *Past) Excerpt(ctx context.Context, path string, first uint64) (err erro
 	for _, name := range names {
 		where := ""
 		switch name {
-		case "meta", "events":
+		case "meta", "events", "event_blocks":
 			continue
 		case "zones":
 			where = fmt.Sprintf(" WHERE block >= %d", first>>zoneShift)
@@ -124,6 +129,9 @@ func (p *Past) Excerpt(ctx context.Context, path string, first uint64) (err erro
 		if err := c.Script("INSERT OR REPLACE INTO main." + name + " SELECT * FROM past." + name + where); err != nil {
 			return err
 		}
+	}
+	if err := p.unpack(ctx, c, first); err != nil {
+		return err
 	}
 	for from := first; from < p.Applied.NextEvent; from += excerptRows {
 		if err := ctx.Err(); err != nil {
@@ -134,4 +142,14 @@ func (p *Past) Excerpt(ctx context.Context, path string, first uint64) (err erro
 		}
 	}
 	return nil
+}
+
+// unpack copies the packed events from first on to another database, as rows.
+func (p *Past) unpack(ctx context.Context, to *litedb.Conn, first uint64) error {
+	tx := Tx{c: to}
+	err := eventsFrom(first).packed(ctx, p.c, func(e *EventRow) error { return tx.InsertEvents([]EventRow{*e}) }) //nolint:contextcheck // a bounded write
+	if err != nil {
+		return err
+	}
+	return tx.flush() //nolint:contextcheck // a bounded write
 }

@@ -56,11 +56,7 @@ func (p *Page) EventPage() futago.EventPage {
 }
 
 // event decodes a row and reports whether the filter wants it.
-func (f *Filter) event(path string, r litedb.Row) (ev futago.Event, ok bool, err error) {
-	var e EventRow
-	if err := parseRow(path, r, &e); err != nil {
-		return ev, false, err
-	}
+func (f *Filter) event(e *EventRow) (ev futago.Event, ok bool, err error) {
 	if ev, err = e.Event(); err != nil {
 		return ev, false, err
 	}
@@ -162,13 +158,8 @@ func (f *Filter) nextZone(ctx context.Context, c *litedb.Conn, lo, hi uint64) (b
 // block adds what the filter wants of ids first to last and reports whether
 // the page is full.
 func (f *Filter) block(ctx context.Context, c *litedb.Conn, first, last uint64, p *Page) (full bool, err error) {
-	order := "DESC"
-	if f.Ascending {
-		order = "ASC"
-	}
-	args := append([]any{first, last}, f.args...)
-	err = c.Query(ctx, func(r litedb.Row) error {
-		ev, ok, err := f.event(c.Path(), r)
+	err = eventRange{lo: first, hi: last, descending: !f.Ascending, filter: f}.each(ctx, c, func(e *EventRow) error {
+		ev, ok, err := f.event(e)
 		if err != nil || !ok {
 			return err
 		}
@@ -176,7 +167,7 @@ func (f *Filter) block(ctx context.Context, c *litedb.Conn, first, last uint64, 
 			return litedb.ErrStop
 		}
 		return nil
-	}, "SELECT "+rowColumns+" FROM events WHERE id BETWEEN ? AND ?"+f.where+" ORDER BY id "+order, args...)
+	})
 	return full, err
 }
 
@@ -189,36 +180,57 @@ var lookupWhere = "id IN (?" + strings.Repeat(",?", lookupIDs-1) + ")"
 // filter, and visits the events that the filter wants, until visit returns
 // false.
 func (s *Store) Lookup(ctx context.Context, f *Filter, ids []uint64, visit func(futago.Event) bool) error {
-	order := "DESC"
-	if f.Ascending {
-		order = "ASC"
-	}
-	sql := "SELECT " + rowColumns + " FROM events WHERE " + lookupWhere + f.where + " ORDER BY id " + order
-	return s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		for len(ids) > 0 {
-			n := min(len(ids), lookupIDs)
-			args := make([]any, lookupIDs, lookupIDs+len(f.args))
-			for i := range args {
-				args[i] = ids[min(i, n-1)]
-			}
-			more := true
-			err := c.Query(ctx, func(r litedb.Row) error {
-				ev, ok, err := f.event(c.Path(), r)
-				if err != nil || !ok {
-					return err
+	err := s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		return consistently(c, func() error {
+			return f.lookup(ctx, c, ids, func(e *EventRow) error {
+				ev, ok, err := f.event(e)
+				if err == nil && ok && !visit(ev) {
+					return errYieldEnd
 				}
-				if more = visit(ev); !more {
-					return litedb.ErrStop
-				}
-				return nil
-			}, sql, append(args, f.args...)...)
-			if err != nil || !more {
 				return err
-			}
-			ids = ids[n:]
-		}
-		return nil
+			})
+		})
 	})
+	if errors.Is(err, errYieldEnd) {
+		return nil
+	}
+	return err
+}
+
+func (f *Filter) lookup(ctx context.Context, c *litedb.Conn, ids []uint64, visit func(*EventRow) error) error {
+	rows, err := firstRow(ctx, c)
+	var block blockCursor
+	for err == nil && len(ids) > 0 {
+		n := 1
+		if ids[0] < rows {
+			var p *packedEvent
+			if p, err = block.find(ctx, c, ids[0]); p != nil && f.admits(&p.EventRow) {
+				err = visit(p.detach(false))
+			}
+		} else {
+			for n < min(len(ids), lookupIDs) && ids[n] >= rows {
+				n++
+			}
+			err = f.lookupRows(ctx, c, ids[:n], visit)
+		}
+		ids = ids[n:]
+	}
+	return err
+}
+
+func (f *Filter) lookupRows(ctx context.Context, c *litedb.Conn, ids []uint64, visit func(*EventRow) error) error {
+	args := make([]any, lookupIDs, lookupIDs+len(f.args))
+	for i := range args {
+		args[i] = ids[min(i, len(ids)-1)]
+	}
+	order := eventRange{descending: !f.Ascending}.order()
+	return c.Query(ctx, func(r litedb.Row) error {
+		var e EventRow
+		if err := parseRow(c.Path(), r, &e); err != nil {
+			return err
+		}
+		return visit(&e)
+	}, "SELECT "+rowColumns+" FROM events WHERE "+lookupWhere+f.where+" ORDER BY id "+order, append(args, f.args...)...)
 }
 
 // NextBlock returns the next block of ids within lo to hi, in the direction of
@@ -266,15 +278,11 @@ func (s *Store) NewestEvent(ctx context.Context) (id uint64, err error) {
 // Event returns one event; CodeNotFound when there is none with this id.
 func (s *Store) Event(ctx context.Context, id uint64) (ev futago.Event, err error) {
 	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		found, err := c.One(ctx, func(r litedb.Row) error {
-			var e EventRow
-			if err := parseRow(c.Path(), r, &e); err != nil {
-				return err
-			}
+		err := eventRange{lo: id, hi: id}.each(ctx, c, func(e *EventRow) (err error) {
 			ev, err = e.Event()
 			return err
-		}, "SELECT "+rowColumns+" FROM events WHERE id = ?", id)
-		if err == nil && !found {
+		})
+		if err == nil && ev.ID == 0 {
 			return futago.Errorf(futago.CodeNotFound, "event %d does not exist", id)
 		}
 		return err
@@ -286,22 +294,14 @@ func (s *Store) Event(ctx context.Context, id uint64) (ev futago.Event, err erro
 // their traps: what the de-duplication is rebuilt from. It sees one moment.
 // The range ends after the first error.
 func (s *Store) OpenEvents(ctx context.Context, fromID uint64) iter.Seq2[EventRow, error] {
-	return s.heads(ctx, "SELECT "+headColumns+" FROM events WHERE id >= ? ORDER BY id", fromID)
-}
-
-func (s *Store) heads(ctx context.Context, sql string, args ...any) iter.Seq2[EventRow, error] {
 	return func(yield func(EventRow, error) bool) {
-		var e EventRow
 		err := s.readAlone(ctx, func(ctx context.Context, c *litedb.Conn) error {
-			return c.Query(ctx, func(r litedb.Row) error {
-				if err := parseRow(c.Path(), r, &e); err != nil {
-					return err
-				}
-				if !yield(e, nil) {
+			return headsFrom(fromID).each(ctx, c, func(e *EventRow) error {
+				if !yield(*e, nil) {
 					return errYieldEnd
 				}
 				return nil
-			}, sql, args...)
+			})
 		})
 		if err != nil && !errors.Is(err, errYieldEnd) {
 			yield(EventRow{}, err)
@@ -314,13 +314,7 @@ var errYieldEnd = errors.New("the range ended")
 // Heads visits events from fromID on without their traps, at most n of them.
 func (s *Store) Heads(ctx context.Context, fromID uint64, n int, visit func(*EventRow) error) error {
 	return s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		return c.Query(ctx, func(r litedb.Row) error {
-			var e EventRow
-			if err := parseRow(c.Path(), r, &e); err != nil {
-				return err
-			}
-			return visit(&e)
-		}, "SELECT "+headColumns+" FROM events WHERE id >= ? ORDER BY id LIMIT ?", fromID, n)
+		return headsFrom(fromID).limit(ctx, c, n, visit)
 	})
 }
 
@@ -328,16 +322,12 @@ func (s *Store) Heads(ctx context.Context, fromID uint64, n int, visit func(*Eve
 // n of them: what the search index is built from.
 func (s *Store) Traps(ctx context.Context, fromID uint64, n int, visit func(*EventRow, *futago.Trap) error) error {
 	return s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		return c.Query(ctx, func(r litedb.Row) error {
-			var e EventRow
-			if err := parseRow(c.Path(), r, &e); err != nil {
-				return err
-			}
+		return eventsFrom(fromID).limit(ctx, c, n, func(e *EventRow) error {
 			t, err := command.DecodeTrap(e.Trap)
 			if err != nil {
 				return litedb.Corrupt(c.Path(), "event %d in %s cannot be decoded", e.ID, c.Path()).Wrap(err)
 			}
-			return visit(&e, &t)
-		}, "SELECT "+rowColumns+" FROM events WHERE id >= ? ORDER BY id LIMIT ?", fromID, n)
+			return visit(e, &t)
+		})
 	})
 }

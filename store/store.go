@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/futago/futago"
@@ -42,6 +43,8 @@ type Store struct {
 	// restore.
 	writing chan struct{}
 
+	longReads atomic.Int32 // calls of readAlone in progress
+
 	// mu guards everything below.
 	mu      sync.Mutex
 	gen     *generation // nil while closed or being replaced
@@ -59,6 +62,8 @@ type generation struct {
 	life    context.Context // done when readers have to leave
 	leave   context.CancelFunc
 	active  sync.WaitGroup // readers
+
+	reclaimer litedb.Reclaimer
 }
 
 // Page size: an update of receipts writes one page into the WAL, so larger
@@ -118,7 +123,7 @@ func (s *Store) openGeneration(ctx context.Context) (_ *generation, err error) {
 			err = errors.Join(err, g.close())
 		}
 	}()
-	if g.writer, err = litedb.Open(s.o.Path, litedb.Options{Pragmas: writerPragmas}); err != nil {
+	if g.writer, err = litedb.Open(s.o.Path, litedb.Options{Pragmas: litedb.Shrinkable(s.o.Path, writerPragmas)}); err != nil {
 		return nil, err
 	}
 	if err := migrate(ctx, g.writer, SchemaVersion, s.o.Version); err != nil {
@@ -174,7 +179,7 @@ func (g *generation) close() error {
 	// The writer goes last: the last connection copies the WAL back and
 	// removes it.
 	if g.writer != nil {
-		errs = append(errs, g.writer.Close())
+		errs = append(errs, g.writer.Close(), g.reclaimer.Close())
 	}
 	return errors.Join(errs...)
 }
@@ -285,6 +290,8 @@ func (s *Store) readAlone(ctx context.Context, f func(context.Context, *litedb.C
 		return err
 	}
 	defer leave()
+	s.longReads.Add(1)
+	defer s.longReads.Add(-1)
 	c, err := litedb.Open(s.o.Path, litedb.Options{Pragmas: readerPragmas})
 	if err != nil {
 		return err

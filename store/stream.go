@@ -78,14 +78,10 @@ func describe(ctx context.Context, c *litedb.Conn) (m Image, pages int64, err er
 		return m, 0, err
 	}
 	m.Bytes = int64(size) * int64(n)
-	for _, end := range []struct {
-		to    *Moment
-		order string
-	}{{&m.Oldest, "ASC"}, {&m.Newest, "DESC"}} {
-		if _, err = c.One(ctx, func(r litedb.Row) error {
-			*end.to = Moment{uint64(r.Int(0)), r.Int(1)}
-			return nil
-		}, "SELECT id, at FROM events ORDER BY id "+end.order+" LIMIT 1"); err != nil {
+	for i, end := range []*Moment{&m.Oldest, &m.Newest} {
+		all := headsFrom(0)
+		all.descending = i == 1
+		if err := all.limit(ctx, c, 1, func(e *EventRow) error { *end = Moment{e.ID, e.At}; return nil }); err != nil {
 			return m, 0, err
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -40,7 +39,8 @@ type Tx struct {
 	updated map[uint64]int // id -> index into updates
 	zones   []zone         // touched blocks
 	arena   []byte         // for encoded columns
-	work    bool           // runs or sessions have changed
+	block   blockCursor
+	work    bool // runs or sessions have changed
 }
 
 // Begin starts the transaction, waiting for the one before it. Only the state
@@ -212,8 +212,13 @@ func (tx *Tx) flush() error {
 		case err != nil:
 			return err
 		case n != 1:
-			return futago.Errorf(futago.CodeCorrupt, "event %d is not in the database", tx.updates[i].ID)
+			if err := tx.block.update(tx.c, &tx.updates[i]); err != nil {
+				return err
+			}
 		}
+	}
+	if err := tx.block.flush(tx.c); err != nil {
+		return err
 	}
 	clear(tx.updated)
 	clear(tx.rows) // let go of the traps
@@ -307,20 +312,32 @@ func (tx *Tx) Rows(ids []uint64) ([]EventRow, error) {
 			out = append(out, row)
 			continue
 		}
-		_, err := tx.c.One(context.Background(), func(r litedb.Row) error {
-			var e EventRow
-			if err := parseRow(tx.c.Path(), r, &e); err != nil {
-				return err
-			}
-			if j, ok := tx.updated[id]; ok {
-				e.set(&tx.updates[j])
-			}
-			out = append(out, e)
-			return nil
-		}, "SELECT "+headColumns+" FROM events WHERE id = ?", id)
+		e, err := tx.storedHead(id)
 		if err != nil {
 			return nil, err
 		}
+		if e == nil {
+			continue
+		}
+		if j, ok := tx.updated[id]; ok {
+			e.set(&tx.updates[j])
+		}
+		out = append(out, *e)
 	}
 	return out, nil
+}
+
+// storedHead returns nil for an unknown ID.
+func (tx *Tx) storedHead(id uint64) (*EventRow, error) {
+	var e EventRow
+	found, err := tx.c.One(context.Background(), func(r litedb.Row) error { return parseRow(tx.c.Path(), r, &e) },
+		"SELECT "+headColumns+" FROM events WHERE id = ?", id)
+	if err != nil || found {
+		return &e, err
+	}
+	p, err := tx.block.find(context.Background(), tx.c, id)
+	if p == nil {
+		return nil, err
+	}
+	return p.detach(true), nil
 }

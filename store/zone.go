@@ -9,8 +9,8 @@ import (
 // zoneShift: a block is 2048 consecutive ids.
 const zoneShift = 11
 
-// zone summarises one block of events, so that a filter can skip it. It only
-// ever widens.
+// zone summarises one block of events, so that a filter can skip it. Only
+// deletion narrows it.
 type zone struct {
 	block      int64
 	lo, hi     int64

@@ -91,7 +91,7 @@ const streamSlack = 5 * time.Second
 // is closed, CodeInternal when the file system fails. Records whose Seq is 0
 // afterwards were not stored; they are counted in Status.Overflowed.
 func (p *Producer) Append(recs []futago.Received) (last uint64, err error) {
-	last, rest, err := p.append(recs)
+	last, rest, err := p.appendRationed(recs)
 	if err != nil {
 		p.s.refuse(rest, err)
 	}
@@ -101,7 +101,7 @@ func (p *Producer) Append(recs []futago.Received) (last uint64, err error) {
 // TryAppend is Append for a caller that keeps what was refused and comes again
 // with it: nothing is counted as lost. That there is no room is reported.
 func (p *Producer) TryAppend(recs []futago.Received) (last uint64, err error) {
-	last, _, err = p.append(recs)
+	last, _, err = p.appendRationed(recs)
 	if err != nil {
 		p.s.refuse(0, err)
 	}
@@ -111,7 +111,6 @@ func (p *Producer) TryAppend(recs []futago.Received) (last uint64, err error) {
 func (p *Producer) append(recs []futago.Received) (last uint64, rest int, err error) {
 	for i := range recs {
 		r := &recs[i]
-		r.Seq = 0
 		if len(r.Raw) > MaxRaw {
 			r.Raw, r.Truncated = r.Raw[:MaxRaw], true
 		}
@@ -188,18 +187,21 @@ func (s *Spool) room(n int64) (*segment, error) {
 		}
 	}
 	if s.active != nil && (s.active.size+n <= s.o.SegmentBytes || s.active.last == 0) {
-		if s.bytesLocked()+n > s.o.MaxBytes {
+		if s.bytesLocked()+n > s.limitLocked() {
 			return nil, s.overLimit()
 		}
 		return s.active, nil
 	}
-	if s.bytesLocked()+n+segmentHeaderLen > s.o.MaxBytes {
+	if s.bytesLocked()+n+segmentHeaderLen > s.limitLocked() {
 		return nil, s.overLimit()
 	}
 	return s.newSegment()
 }
 
 func (s *Spool) overLimit() error {
+	if s.limitLocked() < s.o.MaxBytes {
+		return futago.Errorf(futago.CodeStorageFull, "the spool has reached the disk's reserve").WithAction("free disk space, or run futago purge")
+	}
 	return futago.Errorf(futago.CodeStorageFull, "the spool has reached its limit of %d bytes", s.o.MaxBytes).
 		WithAction("restore the quorum so that it drains, or raise the limit")
 }

@@ -82,6 +82,7 @@ type Spool struct {
 	marks       []readMark
 	stat        counters
 	full        overflow
+	guard       *guard // optional
 }
 
 // segment is one file.

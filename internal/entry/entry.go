@@ -13,6 +13,7 @@ import (
 const (
 	TypeRaiseVersion = 39
 	TypeWriteRecords = 40
+	TypeExpire       = 41
 )
 
 // Payload is the content of an entry. Its methods have value receivers.

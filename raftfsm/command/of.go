@@ -26,6 +26,7 @@ func init() {
 	declare[entry.Define]()
 	declare[entry.RaiseVersion]()
 	declare[entry.WriteRecords]()
+	declare[entry.Expire]()
 }
 
 func declare[P entry.Payload]() {

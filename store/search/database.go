@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/futago/futago/store/internal/litedb"
 )
@@ -28,8 +29,9 @@ CREATE TABLE blocks (
 
 // database is the index file. The writer is Run's alone.
 type database struct {
-	writer  *litedb.Conn
-	readers chan *litedb.Conn
+	writer    *litedb.Conn
+	readers   chan *litedb.Conn
+	reclaimer litedb.Reclaimer
 }
 
 const readers = 3
@@ -41,10 +43,10 @@ func openDatabase(ctx context.Context, path string) (_ *database, err error) {
 			err = errors.Join(err, d.close())
 		}
 	}()
-	d.writer, err = litedb.Open(path, litedb.Options{Pragmas: []string{
+	d.writer, err = litedb.Open(path, litedb.Options{Pragmas: litedb.Shrinkable(path, []string{
 		"page_size(8192)", "journal_mode(WAL)", "synchronous(NORMAL)", "cache_size(-2048)",
 		"journal_size_limit(8388608)", "busy_timeout(10000)", "temp_store(MEMORY)", "cell_size_check(1)",
-	}})
+	})})
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +82,7 @@ func (d *database) close() error {
 		errs = append(errs, c.Close())
 	}
 	if d.writer != nil {
-		errs = append(errs, d.writer.Close())
+		errs = append(errs, d.writer.Close(), d.reclaimer.Close())
 	}
 	return errors.Join(errs...)
 }
@@ -109,10 +111,12 @@ func (d *database) segments(ctx context.Context) (list []segment, err error) {
 }
 
 // drop removes the parts from key on.
-func (d *database) drop(key uint64) error {
+func (d *database) drop(key uint64) error { return d.dropRange(key, math.MaxInt64) }
+
+func (d *database) dropRange(from, before uint64) error {
 	return d.tx(func() error {
 		for _, table := range []string{"blocks", "segs"} {
-			if _, err := d.writer.Exec("DELETE FROM "+table+" WHERE seg >= ?", key); err != nil {
+			if _, err := d.writer.Exec("DELETE FROM "+table+" WHERE seg >= ? AND seg < ?", from, before); err != nil {
 				return err
 			}
 		}

@@ -60,6 +60,8 @@ type Index struct {
 
 	maxTerms int // constant of the same name; tests make it small
 
+	all     *store.Filter // matches every event
+	oldest  atomic.Uint64 // earlier segments have expired
 	indexed atomic.Uint64 // greatest id in the index
 	damaged atomic.Bool   // a query met damage; Run builds anew
 	wake    chan struct{} // tells Run of damage
@@ -95,7 +97,11 @@ func Open(ctx context.Context, o Options) (*Index, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	x := &Index{o: o, log: o.Logger.With("component", "search"), wake: make(chan struct{}, 1), maxTerms: maxTerms}
+	all, err := store.NewFilter(futago.EventQuery{Ascending: true}, nil)
+	if err != nil {
+		return nil, err
+	}
+	x := &Index{all: all, o: o, log: o.Logger.With("component", "search"), wake: make(chan struct{}, 1), maxTerms: maxTerms}
 	if err := x.reopen(ctx); err != nil {
 		x.log.Warn("the search index cannot be used and is built anew", "err", err)
 		if err := x.rebuild(ctx); err != nil {
@@ -131,21 +137,11 @@ func (x *Index) align(ctx context.Context) error {
 	next := segment{}
 	resume := uint64(1)
 	var parts []uint16
-	for _, s := range segs {
-		if s.seg != next.seg && s.seg != next.seg+1 || s.seg == next.seg && s.part != next.part || s.seg > next.seg && s.part != 0 {
-			break // a gap: what follows is of no use
-		}
-		var have lastEvent
-		err := x.o.Store.Heads(ctx, s.last.id, 1, func(e *store.EventRow) error {
-			have = fingerprint(e)
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-		if have != s.last {
-			break
-		}
+	valid, err := x.matching(ctx, segs)
+	if err != nil {
+		return err
+	}
+	for _, s := range valid {
 		for uint64(len(parts)) <= s.seg {
 			parts = append(parts, 0)
 		}
@@ -162,6 +158,7 @@ func (x *Index) align(ctx context.Context) error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.parts = parts
+	x.oldest.Store(0)
 	x.tail = newTail(next.seg, next.part)
 	x.indexed.Store(resume - 1)
 	return nil
@@ -312,6 +309,9 @@ func (x *Index) step(ctx context.Context) (n int, err error) {
 		if err := x.realign(ctx); err != nil {
 			return 0, err
 		}
+	}
+	if err := x.prune(ctx); err != nil {
+		return 0, err
 	}
 	var m termMaker
 	err = x.o.Store.Traps(ctx, x.indexed.Load()+1, batch, func(e *store.EventRow, t *futago.Trap) error {

@@ -66,7 +66,7 @@ func (x *Index) search(ctx, budget context.Context, f *store.Filter, gs []group)
 	if err != nil {
 		return store.Page{}, err
 	}
-	w := &walk{x: x, f: f, groups: gs, lo: f.Lo, hi: min(f.Hi, newest), page: store.Page{Complete: true}}
+	w := &walk{x: x, f: f, groups: gs, lo: max(f.Lo, x.oldest.Load()<<segShift), hi: min(f.Hi, newest), page: store.Page{Complete: true}}
 	x.files.RLock()
 	defer x.files.RUnlock()
 	if x.db == nil {

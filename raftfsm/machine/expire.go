@@ -1,0 +1,25 @@
+package machine
+
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/retention"
+)
+
+// expire deletes history. Deleted events are closed for deduplication, so a late copy
+// creates a new event on every member, whether or not it held the old one in memory.
+func (t *transaction) expire(p entry.Expire) (refused *futago.Error, err error) {
+	var last uint64
+	for _, r := range p.Events {
+		if r[0] <= last || r[1] < r[0] || r[1] >= t.m.applied.NextEvent-1 || r[1]-p.Events[0][0] >= entry.MaxExpireSpan {
+			return futago.Errorf(futago.CodeInvalid, "events %d to %d are not a valid range to delete", r[0], r[1]), nil
+		}
+		last = r[1]
+	}
+	tx := private.Of[retention.Tx](t.tx)
+	if err := tx.DeleteEvents(p.Events, t.m.judge.Close); err != nil {
+		return nil, err
+	}
+	return nil, tx.DeleteMilestones(p.Milestones)
+}

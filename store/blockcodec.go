@@ -1,0 +1,171 @@
+package store
+
+import (
+	"encoding/binary"
+	"errors"
+	"hash/crc32"
+	"sync"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/futago/futago"
+)
+
+// A block is a version byte, one length-prefixed zstd frame for each column, and a
+// CRC-32C. Numbers are signed varints, and differences wrap around.
+const blockVersion = 1
+
+// Columns of a block.
+const (
+	colShape = iota // ID step, kind, severity, rule, reason, counts, replay time, recipes
+	colTimes
+	colKeys // keys and sources that the trap does not yield
+	colLengths
+	colTraps
+	blockColumns
+)
+
+const maxColumnBytes = 64 << 20
+
+var errBlock = errors.New("invalid block")
+
+var (
+	compressor = sync.OnceValues(func() (*zstd.Encoder, error) {
+		return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedBetterCompression), zstd.WithEncoderConcurrency(1),
+			zstd.WithWindowSize(blockBytes), zstd.WithEncoderCRC(false))
+	})
+	decompressor = sync.OnceValues(func() (*zstd.Decoder, error) {
+		return zstd.NewReader(nil, zstd.WithDecoderMaxMemory(maxColumnBytes))
+	})
+)
+
+// packedEvent is an event in a block. Unless recipe is keyStored, only row sets its Key.
+type packedEvent struct {
+	EventRow
+	recipe keyRecipe
+}
+
+func (p *packedEvent) row() *EventRow {
+	if p.recipe != keyStored {
+		p.Key = p.recipe.key(&p.EventRow)
+	}
+	return &p.EventRow
+}
+
+func encodeBlock(events []packedEvent) ([]byte, error) {
+	var cols [blockColumns][]byte
+	put := func(col int, values ...int64) {
+		for _, v := range values {
+			cols[col] = binary.AppendVarint(cols[col], v)
+		}
+	}
+	prev := &packedEvent{}
+	for i := range events {
+		e := &events[i]
+		source := appendAddr(nil, e.Source)
+		at := sourceOffset(e.Trap, source)
+		put(colShape, int64(e.ID-prev.ID), int64(e.Kind), int64(e.Severity), e.rule(), int64(e.Reason), e.Replayed,
+			int64(e.recipe), int64(len(source)), int64(at))
+		put(colTimes, e.At-prev.At)
+		for slot, n := range e.Count {
+			put(colShape, int64(n), e.Last[slot]-e.First[slot])
+			put(colTimes, e.First[slot]-e.At*int64(min(n, 1)))
+		}
+		if at < 0 {
+			cols[colKeys] = append(cols[colKeys], source...)
+		}
+		if e.recipe == keyStored {
+			cols[colKeys] = append(cols[colKeys], e.Key[:]...)
+		}
+		put(colLengths, int64(len(e.Trap)))
+		cols[colTraps] = append(cols[colTraps], e.Trap...)
+		prev = e
+	}
+	z, err := compressor()
+	if err != nil {
+		return nil, err
+	}
+	b := []byte{blockVersion}
+	for _, col := range cols {
+		frame := z.EncodeAll(col, nil)
+		b = append(binary.AppendVarint(b, int64(len(frame))), frame...)
+	}
+	return binary.LittleEndian.AppendUint32(b, crc32.Checksum(b, castagnoli)), nil
+}
+
+// column reads values until the first error, which is sticky.
+type column struct {
+	rest []byte
+	bad  bool
+}
+
+func (c *column) number() int64 {
+	v, n := binary.Varint(c.rest)
+	c.rest, c.bad = c.rest[max(n, 0):], c.bad || n <= 0
+	return v
+}
+
+func (c *column) take(n int64) (b []byte) {
+	if c.bad = c.bad || n < 0 || n > int64(len(c.rest)); !c.bad {
+		b, c.rest = c.rest[:n:n], c.rest[n:]
+	}
+	return b
+}
+
+func decodeBlock(b []byte) ([]packedEvent, error) {
+	end := len(b) - crc32.Size
+	if end < 1 || b[0] != blockVersion || crc32.Checksum(b[:end], castagnoli) != binary.LittleEndian.Uint32(b[end:]) {
+		return nil, errBlock
+	}
+	z, err := decompressor()
+	if err != nil {
+		return nil, err
+	}
+	frames := column{rest: b[1:end]}
+	var cols [blockColumns]column
+	for i := range cols {
+		if cols[i].rest, err = z.DecodeAll(frames.take(frames.number()), nil); err != nil || frames.bad {
+			return nil, errors.Join(errBlock, err)
+		}
+	}
+	return decodeColumns(&cols)
+}
+
+func decodeColumns(cols *[blockColumns]column) ([]packedEvent, error) {
+	shape, times, keys := &cols[colShape], &cols[colTimes], &cols[colKeys]
+	events := make([]packedEvent, 0, min(blockEvents, len(cols[colLengths].rest)))
+	var e packedEvent
+	for len(shape.rest) > 0 && len(events) < blockEvents {
+		e.ID += uint64(shape.number())
+		e.At += times.number()
+		e.Kind, e.Severity = futago.Kind(shape.number()), futago.Severity(shape.number())
+		rule := shape.number()
+		e.Rule, e.Window = uint32(rule>>1), rule&1 != 0
+		e.Reason, e.Replayed, e.recipe = futago.Reason(shape.number()), shape.number(), keyRecipe(shape.number())
+		e.Trap = cols[colTraps].take(cols[colLengths].number())
+		source, length := keys, shape.number()
+		if at := shape.number(); at >= 0 {
+			source = &column{rest: e.Trap}
+			source.take(at)
+		}
+		var ok bool
+		if e.Source, ok = parseAddr(source.take(length)); !ok || e.recipe >= keyRecipes {
+			return nil, errBlock
+		}
+		for slot := range e.Count {
+			e.Count[slot] = uint64(shape.number())
+			e.First[slot] = times.number() + e.At*int64(min(e.Count[slot], 1))
+			e.Last[slot] = e.First[slot] + shape.number()
+		}
+		if e.recipe == keyStored {
+			copy(e.Key[:], keys.take(int64(len(e.Key))))
+		}
+		events = append(events, e)
+	}
+	for _, c := range cols {
+		if c.bad || len(c.rest) > 0 || len(events) == 0 {
+			return nil, errBlock
+		}
+	}
+	return events, nil
+}
