@@ -47,6 +47,8 @@ func TestScripts(t *testing.T) {
 				e.Setenv(name, fmt.Sprintf("127.%d.%d.%d", 1+r[0]%250, r[1], 20+i))
 			}
 			e.Setenv("NET", fmt.Sprintf("127.%d.%d", 1+r[0]%250, r[1]))
+			docs, _ := filepath.Abs("../../docs")
+			e.Setenv("DOCS", docs)
 			e.Setenv("HOME", e.WorkDir)
 			e.Setenv("FUTAGO_LOG_LEVEL", "error")
 			return writeConfigs(e)
