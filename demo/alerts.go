@@ -19,7 +19,7 @@ import (
 // Ports of the mailbox and the shop, on the witness's address.
 const portMail, portShop = "2525", "7780"
 
-// startAlerts serves a shop and a mailbox, and has Futago monitor one and notify the other.
+// startAlerts serves a shop and a mailbox, and has Futago monitor the shop and its hosts.
 func (d *demo) startAlerts(ctx context.Context) error {
 	shop := &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if _, err := os.Stat(d.path("shop-broken")); err == nil {
@@ -44,7 +44,7 @@ func (d *demo) startAlerts(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return d.set(ctx, "monitor", "add", "linux-host", "web1", "db2")
 }
 
 func (d *demo) serve(ctx context.Context, port string, serve func(net.Listener) error) error {

@@ -25,12 +25,19 @@ func (a *API) monitorOperations(api huma.API) {
 		Description: "The leader keeps them in memory; a standby asks it.",
 	}
 	errorsOf(&status, http.StatusNotFound)
-	read(a, api, status, futago.RoleViewer, func(ctx context.Context, q *monitoring.Query) (*body[monitoring.Page], error) {
+	type input struct {
+		Consistent
+		monitoring.Query
+	}
+	read(a, api, status, futago.RoleViewer, func(ctx context.Context, in *input) (*body[monitoring.Page], error) {
+		if err := a.verify(ctx, in.Consistent); err != nil {
+			return nil, err
+		}
 		b, err := optional[monitorBackend](a)
 		if err != nil {
 			return nil, err
 		}
-		page, err := b.MonitorStatus(ctx, *q)
+		page, err := b.MonitorStatus(ctx, in.Query)
 		return &body[monitoring.Page]{page}, err
 	})
 	change(a, api, huma.Operation{

@@ -116,6 +116,7 @@ func alertsUnderFaults(t *testing.T, random *rand.Rand) {
 	put("routes", fmt.Sprintf(`{"name":"all","channels":["ops"],"group_wait":"0s","escalate":[{"after":"%s","channels":["boss"]}]}`, escalateAfter))
 	put("rules", linkRule)
 	put("monitors", fmt.Sprintf(`{"name":"web","on":"e1","every":"1s","http":{"url":%q}}`, p.url))
+	put("monitors", `{"name":"memory","on":"e1","every":"1s","memory":{}}`)
 	await := func(channel string, port, notices int) []alert.Notice {
 		f.require(time.Minute, fmt.Sprint("port ", port, " on ", channel), func() error {
 			if got := p.told(channel)[fmt.Sprint(port)]; len(got) < notices {
@@ -172,7 +173,7 @@ func alertsUnderFaults(t *testing.T, random *rand.Rand) {
 		}
 		last[m.Channel], seen[m.ID] = m.Message, true
 		for _, n := range m.Alerts {
-			if n.NoData || n.Reason == "escalation" && m.At.Sub(n.Since) < escalateAfter {
+			if n.NoData || n.Name == "agent-connection" || n.Reason == "escalation" && m.At.Sub(n.Since) < escalateAfter {
 				t.Errorf("false alert %+v", n)
 			}
 		}

@@ -9928,6 +9928,17 @@ paths:
       description: The leader keeps them in memory; a standby asks it. Needs the role viewer.
       operationId: list-monitor-status
       parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
         - explode: false
           in: query
           name: monitor
