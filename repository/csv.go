@@ -168,6 +168,11 @@ func (e *Edit) ImportCSV(in io.Reader) error {
 	if err != nil {
 		return fmt.Errorf("line %d: %w", rows[0].Line, err)
 	}
+	last := rows[len(rows)-1]
+	if id := last.Cells[slices.Index(rows[0].Cells, "id")]; len(rows) > 2 && e.node(futago.FacilityID(id)) == nil &&
+		slices.Contains([]string{"total", "totals", "sum", "summe", "gesamt"}, textfile.Fold(id)) {
+		return invalid("line %d: %q looks like a row of totals", last.Line, id).WithAction("remove the row, or move it up if it is a node")
+	}
 	seen := map[string]bool{}
 	for _, r := range rows[1:] {
 		if err := e.putRow(table, r.Cells, seen); err != nil {

@@ -64,6 +64,7 @@ func TestImportCSV_Refuses(t *testing.T) {
 		"name\nx\n":                    "column id is missing",
 		"id,color\nx,red\n":            `column "color" is unknown; use id, name,`,
 		"id\na\nb\na\n":                `line 4: node "a" stands there twice`,
+		"id\na\nTotal\n":               "line 3: \"Total\" looks like a row of totals",
 		"id,id\nx,x\n":                 "twice",
 		"id,name\nx\n":                 "line 2",
 		"id\n\nx y\n":                  `line 3: node x y: "x y" is no id`,

@@ -33,6 +33,7 @@ func TestRead_AsPeopleWrite(t *testing.T) {
 		{"day: 1/2/2027", "line 1: this value cannot be used"},
 		{"mode: a\nMode: b", `line 2: "mode" stands twice`},
 		{"value: 010", `[{"value":10}]`},
+		{"value: 1.5E+03", `[{"value":1500}]`},
 		{"value: 1.5", `line 1: "1.5" is not a whole number`},
 		{"value: 1.000", `line 1: "1.000" is not a whole number`},
 		{"wait: 30d", `[{"wait":"720h0m0s"}]`},

@@ -5,13 +5,16 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"text/tabwriter"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/textfile"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -123,12 +126,28 @@ func (c *kindSetCmd[T]) Run(e *env) error {
 	} else {
 		err = cl.Do(e.ctx, http.MethodPost, k.Path()+dryRunQuery(c.DryRun), newKey(), list, &set)
 	}
+	err = withLine(err, file)
 	for i := 0; err == nil && i < len(set); i++ {
 		outcome := " set."
 		if c.DryRun {
 			outcome = " would be " + set[i].Effect + "."
 		}
 		err = e.print(set[i].Value, func(t *tabwriter.Writer) { row(t, objectTitle(k, set[i].Name)+outcome) })
+	}
+	return err
+}
+
+var (
+	fieldError = regexp.MustCompile(`^\w+ "([^"]+)": ((?:[\w.\[\]]+: ?)*)`)
+	pathStep   = regexp.MustCompile(`\w+`)
+)
+
+// withLine adds the line of the field that a manager has refused.
+func withLine(err error, file []byte) error {
+	if m := fieldError.FindStringSubmatch(fmt.Sprint(err)); m != nil && futago.CodeOf(err) == futago.CodeInvalid {
+		if line := private.Of[textfile.Locator](file)(m[1], pathStep.FindAllString(m[2], -1)); line > 0 {
+			return fmt.Errorf("line %d: %w", line, err)
+		}
 	}
 	return err
 }

@@ -40,6 +40,9 @@ func Int(s string) (int64, error) {
 	if strings.ContainsAny(s, "xob") {
 		return strconv.ParseInt(s, 0, 64)
 	}
+	if f, err := strconv.ParseFloat(s, 64); err == nil && strings.Contains(s, "e") { // 1.0E+03
+		s = strconv.FormatFloat(f, 'f', -1, 64)
+	}
 	return strconv.ParseInt(s, 10, 64)
 }
 
