@@ -17,7 +17,7 @@ const skipInterval = 250 * time.Millisecond
 func (m *Manager) serveHalted(ctx context.Context, s *session, p *applyfault.PanicError) {
 	s.halted.Store(p)
 	m.setStopped(futago.CodeInternal, haltedError(p))
-	if err := s.raft.Close(); err != nil {
+	if err := s.raft.Close(); err != nil { //nolint:contextcheck // closing has its own timeout
 		m.log.Warn("closing Raft", "err", err)
 	}
 	m.absent(ctx, func(ctx context.Context) {
