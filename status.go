@@ -13,6 +13,8 @@ type ClusterStatus struct {
 	// Findings say in sentences what is missing and what to do, most urgent
 	// first. When Redundancy is FULL there is nothing to do about them now.
 	Findings []string `json:"findings,omitempty"`
+	// Advice is about disk space and retention. It does not affect Redundancy.
+	Advice []string `json:"advice,omitempty"`
 	// Leader acts now; "" when nobody does.
 	Leader      MemberID        `json:"leader,omitempty"`
 	LeaderSince time.Time       `json:"leader_since,omitzero"`
@@ -89,6 +91,12 @@ type LocalStatus struct {
 	State         string `json:"state"`
 	Detail        string `json:"detail,omitempty"`
 	DatabaseBytes int64  `json:"database_bytes"`
+	// LowSpace says that the data disk has reached its reserve. IntakePaused says that this
+	// holds for every running manager, so traps wait in the spools.
+	LowSpace     bool `json:"low_space,omitempty"`
+	IntakePaused bool `json:"intake_paused,omitempty"`
+	// DaysUntilFull is when LowSpace is reached at the recent rate; 0 if it is not forecast.
+	DaysUntilFull int `json:"days_until_full,omitempty"`
 	// FreeBytes is the room on the file system of the data directory.
 	FreeBytes uint64           `json:"free_bytes"`
 	Spool     SpoolStatus      `json:"spool"`

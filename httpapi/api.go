@@ -108,6 +108,7 @@ func (a *API) operations(api huma.API) {
 	a.settingsOperations(api)
 	a.resourceOperations(api)
 	a.monitorOperations(api)
+	a.purgeOperation(api)
 	a.alertOperations(api)
 	a.calendarOperations(api)
 	a.userOperations(api)

@@ -37,6 +37,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: rules.Runner{Env: m.taskEnv(), Sink: l.alerts}.Run},
 		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status}.Run},
 		{run: m.tidyRuns, onThirdMember: true},
+		{run: m.enforcer(l.alerts).Run},
 	}
 }
 

@@ -60,6 +60,7 @@ type Manager struct {
 	admission *cluster.Admission
 	reports   *reporter
 
+	space         spaceState
 	editing       chan struct{} // held by whoever changes the repository
 	registrations registrations
 	leadership    atomic.Pointer[leadership] // nil while this manager does not lead

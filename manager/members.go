@@ -30,6 +30,8 @@ type local struct {
 	Recorded map[futago.MemberID]string `json:"recorded,omitempty"`
 	// Gave is the last lead that it gave away or lost.
 	Gave *gift `json:"gave,omitempty"`
+	// Purging asks members that have stopped for lack of space to run.
+	Purging bool `json:"purging,omitempty"`
 }
 
 // answer is a member's Hello, taken apart.

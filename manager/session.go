@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/applyfault"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/manager/internal/expiry"
 	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm"
@@ -238,6 +239,7 @@ func (m *Manager) runSession(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	m.gateIntake(s)
 	m.setSession(s)
 	defer func() { //nolint:contextcheck // the end has its own time
 		m.setSession(nil)
@@ -250,7 +252,9 @@ func (m *Manager) runSession(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return s.raft.Wait(ctx) })
 	g.Go(func() error { return s.search.Run(ctx) })
-	g.Go(func() error { return m.watchSpace(ctx) })
+	g.Go(func() error { return m.watchSpace(ctx, s) })
+	g.Go(func() error { m.watchPeerSpace(ctx, s); return nil })
+	g.Go(func() error { expiry.Compact(ctx, m.taskEnv(), s.replica, m.space.isLow); return nil })
 	if err := g.Wait(); err != nil {
 		m.stepsDown(s, err)
 		if p, ok := errors.AsType[*applyfault.PanicError](err); ok {

@@ -3,10 +3,13 @@ package manager
 import (
 	"context"
 	"fmt"
+	"sync"
 	"syscall"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/reserve"
 )
 
 // freeBytes is the room that an ordinary user has on dir's file system.
@@ -19,7 +22,7 @@ func freeBytes(dir string) (uint64, error) {
 }
 
 // spaceCheck is how often the room is looked at.
-const spaceCheck = time.Second
+const spaceCheck = 200 * time.Millisecond
 
 // resumeExtra is the least room above min_free at which a member goes on that
 // stopped for want of it, so that one at the edge does not come and go.
@@ -27,7 +30,7 @@ const resumeExtra = 16 << 20
 
 // watchSpace ends the session before the file system is full: a leader can
 // still hand over then, and SQLite and the log never meet a failed write.
-func (m *Manager) watchSpace(ctx context.Context) error {
+func (m *Manager) watchSpace(ctx context.Context, s *session) error {
 	t := time.NewTicker(spaceCheck)
 	defer t.Stop()
 	for {
@@ -38,6 +41,7 @@ func (m *Manager) watchSpace(ctx context.Context) error {
 			if err := m.checkSpace(); err != nil {
 				return err
 			}
+			m.gateIntake(s)
 		}
 	}
 }
@@ -48,9 +52,9 @@ func (m *Manager) checkSpace() error {
 	if err != nil {
 		return fmt.Errorf("look for free space: %w", err)
 	}
-	if least := uint64(m.cfg.MinFree); free < least {
+	if least := uint64(m.cfg.MinFree); free < least && !m.space.rescues(free) {
 		return futago.Errorf(futago.CodeStorageFull, "%s has %d MiB free, min_free is %d", m.dir.Path(), free>>20, least>>20).
-			WithAction("free space on that file system: at %d MiB this member goes on by itself", (m.resumeAt()+1<<20-1)>>20)
+			WithAction("free space on that file system, or run futago purge: at %d MiB this member goes on by itself", (m.resumeAt()+1<<20-1)>>20)
 	}
 	return nil
 }
@@ -63,16 +67,105 @@ func (m *Manager) resumeAt() uint64 {
 
 // awaitSpace waits until there is room again, or ctx ends.
 func (m *Manager) awaitSpace(ctx context.Context) {
-	t := time.NewTicker(spaceCheck)
+	t := time.NewTicker(peerSpaceCheck)
 	defer t.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-t.C:
-			if free, err := freeBytes(m.dir.Path()); err == nil && free >= m.resumeAt() {
+			m.askPeerSpace(ctx, nil)
+			if free, err := freeBytes(m.dir.Path()); err == nil && (free >= m.resumeAt() || m.space.rescues(free)) {
 				return
 			}
 		}
 	}
+}
+
+const (
+	peerSpaceCheck = 500 * time.Millisecond
+	// intakeMargin keeps intake from pausing and resuming at every check.
+	intakeMargin = 4 << 20
+	// For rescueFor after a purge request, managers run with as little as rescueFree.
+	rescueFor  = time.Minute
+	rescueFree = 8 << 20
+)
+
+// spaceState is what a manager knows of its own and its peer's disk.
+type spaceState struct {
+	mu          sync.Mutex
+	trend       reserve.Trend
+	days        int
+	low         bool
+	peerHasRoom bool
+	purged      time.Time // of the last request
+	peerPurges  bool
+}
+
+func (p *spaceState) beginPurge() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.purged = time.Now()
+}
+
+func (p *spaceState) isLow() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.low
+}
+
+// rescues reports whether the manager may run below min_free, to commit a purge.
+func (p *spaceState) rescues(free uint64) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return free >= rescueFree && (p.peerPurges || time.Since(p.purged) < rescueFor)
+}
+
+// describeSpace measures the disk and fills in the fields about it.
+func (m *Manager) describeSpace(l *local) {
+	free, err := freeBytes(m.cfg.DataDir)
+	p := &m.space
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err == nil {
+		spare := int64(free) - reserve.MinFree(m.cfg.MinFree).Intake()
+		p.low, p.days = spare < 0 || p.low && spare < intakeMargin, p.trend.Observe(time.Now(), spare)
+	}
+	if !p.low { // the peer is no longer asked
+		p.peerHasRoom, p.peerPurges = false, false
+	}
+	l.FreeBytes, l.LowSpace, l.DaysUntilFull = free, p.low, p.days
+	l.IntakePaused, l.Purging = p.low && !p.peerHasRoom, time.Since(p.purged) < rescueFor
+}
+
+// gateIntake pauses intake when no running manager has space. While the peer has some,
+// intake continues, and the peer takes over at min_free.
+func (m *Manager) gateIntake(s *session) {
+	var l local
+	m.describeSpace(&l)
+	private.Of[reserve.PauseIntake](s.raft)(l.IntakePaused)
+}
+
+// watchPeerSpace is separate from watchSpace, which must not wait for the network.
+func (m *Manager) watchPeerSpace(ctx context.Context, s *session) {
+	for ; ctx.Err() == nil; sleep(ctx, peerSpaceCheck) {
+		m.askPeerSpace(ctx, s)
+	}
+}
+
+func (m *Manager) askPeerSpace(ctx context.Context, s *session) {
+	var own local
+	if m.describeSpace(&own); !own.LowSpace {
+		return
+	}
+	room, purges := false, false
+	for id, a := range m.askAll(ctx, s) {
+		if id != m.node.Member && id != futago.MemberW && a.err == nil {
+			room = room || a.local.State == stateRunning && !a.local.LowSpace
+			purges = purges || a.local.Purging
+		}
+	}
+	m.space.mu.Lock()
+	defer m.space.mu.Unlock()
+	m.space.peerHasRoom, m.space.peerPurges = room, purges
 }

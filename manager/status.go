@@ -39,9 +39,7 @@ func (m *Manager) localStatus() local {
 	if reason != nil {
 		l.Detail = reason.Error()
 	}
-	if free, err := freeBytes(m.cfg.DataDir); err == nil {
-		l.FreeBytes = free
-	}
+	m.describeSpace(&l)
 	host := m.tether.host()
 	l.Host, l.Spool, l.Receivers = host.Host, host.Spool, host.Receivers
 	l.Queues = append(l.Queues, host.Queues...)
@@ -57,6 +55,7 @@ func (m *Manager) status(ctx context.Context) futago.ClusterStatus {
 	st := m.members(ctx)
 	m.placeGroups(ctx, &st)
 	judge(&st)
+	m.advise(ctx, &st)
 	return st
 }
 

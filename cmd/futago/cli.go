@@ -91,6 +91,8 @@ type cli struct {
 	Diag        diagCmd        `cmd:"" help:"What happened on both hosts: an archive for those who help, or a time line."`
 	Verify      verifyCmd      `cmd:"" help:"Check the log and the database of a stopped member, entry by entry and row by row."`
 
+	retentionCmds
+
 	Sambamon monitorCmd `cmd:"" passthrough:"" help:"Watch a share of a file server, and end when it has failed."`
 	Nfsmon   monitorCmd `cmd:"" passthrough:"" help:"Watch an exported directory of an NFS server, and end when it has failed."`
 

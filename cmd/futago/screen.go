@@ -29,6 +29,9 @@ func showStatus(t *tabwriter.Writer, s futago.ClusterStatus) {
 	if s.Redundancy != futago.RedundancyFull && !announced(&s) {
 		fmt.Fprintln(t, "  To mend it, run futago recover on the host with the fault.")
 	}
+	for _, a := range s.Advice {
+		fmt.Fprintf(t, "  Note: %s\n", printable(a))
+	}
 	fmt.Fprintln(t)
 	for _, line := range [][2]string{
 		{"Leader", leader(s)},

@@ -730,6 +730,12 @@ components:
       type: object
     ClusterStatus:
       properties:
+        advice:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         barred_hosts:
           items:
             $ref: "#/components/schemas/GroupHostState"
@@ -2785,6 +2791,9 @@ components:
         database_bytes:
           format: int64
           type: integer
+        days_until_full:
+          format: int64
+          type: integer
         detail:
           type: string
         free_bytes:
@@ -2793,6 +2802,10 @@ components:
           type: integer
         host:
           $ref: "#/components/schemas/HostStatus"
+        intake_paused:
+          type: boolean
+        low_space:
+          type: boolean
         queues:
           items:
             $ref: "#/components/schemas/QueueStatus"
@@ -4950,6 +4963,143 @@ components:
         - name
         - phase
         - since
+      type: object
+    RetentionAgeRule:
+      additionalProperties: false
+      properties:
+        days:
+          description: 0 means no age limit.
+          format: int64
+          type: integer
+        kinds:
+          items:
+            description: Sort of trap.
+            enum:
+              - syslog
+              - snmptrap
+              - customtrap
+              - internal
+            type: string
+          type:
+            - array
+            - "null"
+        severities:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - days
+      type: object
+    RetentionAlertLimits:
+      additionalProperties: false
+      properties:
+        days:
+          description: Default 400.
+          format: int64
+          type: integer
+        max_count:
+          description: Default 100000.
+          format: int64
+          type: integer
+      type: object
+    RetentionEventLimits:
+      additionalProperties: false
+      properties:
+        days:
+          description: 0 means no age limit.
+          format: int64
+          type: integer
+        max_mib:
+          description: Above this size the oldest events are deleted, whatever their age. 0 means no limit.
+          format: int64
+          type: integer
+        rules:
+          description: The first rule that matches an event overrides days.
+          items:
+            $ref: "#/components/schemas/RetentionAgeRule"
+          type:
+            - array
+            - "null"
+      type: object
+    RetentionHistoryPolicy:
+      additionalProperties: false
+      properties:
+        alerts:
+          $ref: "#/components/schemas/RetentionAlertLimits"
+        archive:
+          description: Directory on the managers that receives events, alerts and messages before they are deleted.
+          type: string
+        events:
+          $ref: "#/components/schemas/RetentionEventLimits"
+        name:
+          type: string
+        runs:
+          $ref: "#/components/schemas/RetentionRunLimits"
+      required:
+        - name
+      type: object
+    RetentionPurgeRequest:
+      additionalProperties: false
+      properties:
+        before:
+          description: Delete the events that arrived before this time.
+          format: date-time
+          type: string
+        dry_run:
+          description: Only count them.
+          type: boolean
+        from:
+          description: The value of next in the previous reply.
+          format: int64
+          minimum: 0
+          type: integer
+        kinds:
+          items:
+            description: Sort of trap.
+            enum:
+              - syslog
+              - snmptrap
+              - customtrap
+              - internal
+            type: string
+          type:
+            - array
+            - "null"
+        no_archive:
+          description: Do not write them to the policy's archive.
+          type: boolean
+        severities:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - before
+      type: object
+    RetentionPurgeResult:
+      properties:
+        events:
+          format: int64
+          minimum: 0
+          type: integer
+        next:
+          description: If present, repeat the request with this value as from.
+          format: int64
+          minimum: 0
+          type: integer
+      required:
+        - events
+      type: object
+    RetentionRunLimits:
+      additionalProperties: false
+      properties:
+        max_mib:
+          description: 0 means no limit.
+          format: int64
+          type: integer
       type: object
     Run:
       properties:
@@ -10584,6 +10734,57 @@ paths:
       tags:
         - repository
       x-futago-role: operator
+  /api/v1/purge:
+    post:
+      description: One request works for about two seconds. Repeat it while the reply has next. A standby refuses it (421). Needs the role admin.
+      operationId: purge-events
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RetentionPurgeRequest"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RetentionPurgeResult"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Delete old events
+      tags:
+        - events
+      x-futago-role: admin
   /api/v1/replays:
     get:
       description: How far each one was brought in by futago replay, and what it added. Needs the role viewer.
@@ -10806,6 +11007,340 @@ paths:
       tags:
         - repository
       x-futago-role: operator
+  /api/v1/retention-policies:
+    get:
+      description: Sorted by name. Needs the role viewer.
+      operationId: list-retention-policies
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/RetentionHistoryPolicy"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List retention-policies
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. A standby refuses it (421). Needs the role admin.
+      operationId: set-retention-policies
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/RetentionHistoryPolicy"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several retention-policies
+      tags:
+        - settings
+      x-futago-role: admin
+  /api/v1/retention-policies/{name}:
+    delete:
+      description: Refused while another object refers to it. A standby refuses it (421). Needs the role admin.
+      operationId: delete-retention
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one retention
+      tags:
+        - settings
+      x-futago-role: admin
+    get:
+      description: As it was set, with secrets masked. Needs the role viewer.
+      operationId: get-retention
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RetentionHistoryPolicy"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one retention
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: The retention policy, named default, limits the age and size of the history. A standby refuses it (421). Needs the role admin.
+      operationId: put-retention
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RetentionHistoryPolicy"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RetentionHistoryPolicy"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one retention
+      tags:
+        - settings
+      x-futago-role: admin
   /api/v1/routes:
     get:
       description: Sorted by name. Needs the role viewer.

@@ -8,12 +8,14 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/internal/tzdata"
 )
 
 // All is in dependency order: a kind follows those that it refers to.
 var All = []resource.Kind{
 	tzdata.Releases,
+	retention.Policies,
 	Calendars,
 	monitoring.Monitors,
 	notify.Channels,

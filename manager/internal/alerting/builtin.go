@@ -29,9 +29,10 @@ const (
 
 // cursor is up to where occurrences have raised their alerts.
 type cursor struct {
-	Event  uint64            `json:"event"`
-	Term   uint64            `json:"term"`
-	Grants map[string]uint64 `json:"grants,omitempty"` // by failover group
+	Event  uint64                     `json:"event"`
+	Term   uint64                     `json:"term"`
+	Grants map[string]uint64          `json:"grants,omitempty"` // by failover group
+	Drops  map[futago.MemberID]uint64 `json:"drops,omitempty"`
 }
 
 const (
@@ -169,6 +170,7 @@ func (w *watch) reconcile(name, recovery string, problems ...alert.Signal) {
 }
 
 func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
+	w.storage(st)
 	switch {
 	case st.Redundancy == futago.RedundancyFull:
 		w.degraded = time.Time{}

@@ -1,0 +1,242 @@
+// Package expiry enforces the retention policy. The leader selects what has expired and
+// deletes it through the log; each member compresses and shrinks its own database.
+package expiry
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"time"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+const (
+	sizeInterval = 500 * time.Millisecond
+	passInterval = 10 * time.Minute
+	archiveRetry = 3 * time.Second
+	// sizesValid bounds how long growth of other tables is attributed to events.
+	sizesValid = 10 * time.Second
+	// minMilestoneDays keeps replay possible when events expire sooner.
+	minMilestoneDays = 90
+	// minRunAge lets clients and waiting jobs read a result.
+	minRunAge = time.Hour
+
+	runsPerEntry     = 200
+	sessionsPerEntry = 10
+)
+
+// Enforcer is the leader task.
+type Enforcer struct {
+	Env    task.Env
+	Alerts alert.Sink // only Run needs it
+	// Free returns the free bytes of the data disk.
+	Free func() (uint64, error)
+}
+
+// Run works until ctx is done. The loops are separate, so that a long pass over old data
+// does not delay the size limit.
+func (e Enforcer) Run(ctx context.Context) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		e.repeat(ctx, "retention by size", sizeInterval, (*worker).limitEventSize)
+	}()
+	e.repeat(ctx, "retention by age", passInterval, (*worker).pass)
+	<-done
+}
+
+// worker is the state of one loop on one replica.
+type worker struct {
+	Enforcer
+	replica *task.Replica
+	history retention.History
+	policy  retention.HistoryPolicy
+
+	swept    retention.Swept
+	sizes    retention.Sizes
+	measured time.Time
+}
+
+func (e Enforcer) on(r *task.Replica) *worker {
+	return &worker{Enforcer: e, replica: r, history: private.Of[retention.History](r.Store)}
+}
+
+// repeat calls work at an interval, and when the policy changes.
+func (e Enforcer) repeat(ctx context.Context, name string, interval time.Duration, work func(*worker, context.Context) error) {
+	e.Env.Loop(ctx, name, func(ctx context.Context, r *task.Replica) error {
+		if !r.AwaitRecords(ctx) {
+			return nil
+		}
+		w := e.on(r)
+		for last := (time.Time{}); ctx.Err() == nil; task.Sleep(ctx, sizeInterval) {
+			changed, err := w.loadPolicy(ctx)
+			if err == nil && (changed || time.Since(last) >= interval) {
+				last, err = time.Now(), work(w, ctx)
+			}
+			if errors.Is(err, errArchive) {
+				err = errors.Join(err, e.Alerts.Submit(ctx, alert.Input{Signals: []alert.Signal{{
+					Subject: alert.Subject{Source: alert.FromSystem, Name: "archive-failed"}, Priority: alert.Warning, Message: err.Error(), Expire: time.Minute,
+				}}}))
+				task.Sleep(ctx, archiveRetry)
+			}
+			if err != nil && !errors.Is(err, errPolicyChanged) {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func (w *worker) pass(ctx context.Context) error {
+	return errors.Join(w.initialPolicy(ctx), w.expireEvents(ctx), w.expireMilestones(ctx), w.limitRunSize(ctx), w.expireRecords(ctx))
+}
+
+// initialised marks that a new cluster got its policy, which an operator may remove.
+const initialised record.Class[bool] = "retention initialised"
+
+func (w *worker) initialPolicy(ctx context.Context) error {
+	if !private.Of[retention.NewCluster](w.replica.Raft) {
+		return nil
+	}
+	return w.write(ctx, record.Configuration, func(b *record.Batch) error {
+		done, _, err1 := initialised.Get(ctx, w.replica.Records(), retention.PolicyName)
+		_, set, err2 := Policy(ctx, w.replica)
+		free, err3 := w.Free()
+		err := errors.Join(err1, err2, err3)
+		if err != nil || done {
+			return err
+		}
+		if !set {
+			err = retention.Policies.Records().Put(b, retention.PolicyName, retention.Initial(free))
+		}
+		return errors.Join(err, initialised.Put(b, retention.PolicyName, true))
+	})
+}
+
+func (w *worker) write(ctx context.Context, sequence string, fill func(*record.Batch) error) error {
+	log := w.Env.RecordLog(w.replica)
+	b, err := record.Begin(ctx, log, sequence)
+	if err == nil {
+		err = fill(&b)
+	}
+	if err != nil || len(b.Writes) == 0 {
+		return err
+	}
+	return log.Write(ctx, b)
+}
+
+func (w *worker) propose(ctx context.Context, p command.Proposal) error {
+	if err := w.checkPolicy(ctx); err != nil {
+		return err
+	}
+	return w.Env.Propose(ctx, w.replica, task.NewID(), p)
+}
+
+func (w *worker) daysAgo(days int64) time.Time {
+	return w.Env.Now().Add(-time.Duration(days) * retention.Day)
+}
+
+// deleteEvents archives and deletes one selection.
+func (w *worker) deleteEvents(ctx context.Context, q retention.Query) (retention.Selection, error) {
+	sel, err := w.history.Expired(ctx, q)
+	if err != nil || sel.Count == 0 {
+		return sel, err
+	}
+	if err := archive(w, "events", sel.Ranges[0][0], sel.Events); err != nil {
+		return sel, err
+	}
+	return sel, w.propose(ctx, private.Of[command.Proposal](entry.Expire{Events: sel.Ranges}))
+}
+
+func (w *worker) query(c *retention.Cutoffs) retention.Query {
+	return retention.Query{Cutoffs: c, From: 1, WithEvents: w.policy.Archive != ""}
+}
+
+func (w *worker) expireEvents(ctx context.Context) error {
+	newest, err := w.replica.Store.NewestEvent(ctx)
+	q := w.query(w.policy.Events.Cutoffs(w.Env.Now()))
+	for q.Swept = w.swept; err == nil && q.From != 0; {
+		var sel retention.Selection
+		sel, err = w.deleteEvents(ctx, q)
+		q.From = sel.Next
+	}
+	if err == nil {
+		w.swept = retention.Swept{Cutoffs: q.Cutoffs, Below: newest}
+	}
+	return err
+}
+
+func (w *worker) limitEventSize(ctx context.Context) error {
+	limit := w.policy.Events.MaxMiB << 20
+	for q := w.query(retention.EventClass{}.Before(math.MaxInt64)); limit > 0 && q.From != 0; {
+		used, err := w.history.Used(ctx)
+		if err == nil && used > limit && time.Since(w.measured) > sizesValid {
+			if w.sizes, err = w.history.Sizes(ctx); err == nil {
+				w.measured = time.Now()
+				continue
+			}
+		}
+		if err != nil || used-w.sizes.NonEvents <= limit {
+			return err
+		}
+		sel, err := w.deleteEvents(ctx, q)
+		if err != nil {
+			return err
+		}
+		q.From = sel.Next
+	}
+	return nil
+}
+
+func (w *worker) expireMilestones(ctx context.Context) error {
+	if w.policy.Name == "" {
+		return nil
+	}
+	before := w.daysAgo(max(cmp.Or(w.policy.Events.Days, retention.DefaultDays), minMilestoneDays))
+	for {
+		through, err := w.history.OldMilestones(ctx, before)
+		if err != nil || through == 0 {
+			return err
+		}
+		if err := w.propose(ctx, private.Of[command.Proposal](entry.Expire{Milestones: through})); err != nil {
+			return err
+		}
+	}
+}
+
+// limitRunSize deletes the oldest runs and job sessions in proportion to the excess.
+func (w *worker) limitRunSize(ctx context.Context) error {
+	limit := w.policy.Runs.MaxMiB << 20
+	if limit == 0 {
+		return nil
+	}
+	sizes, err := w.history.Sizes(ctx)
+	if err != nil || sizes.Runs <= limit {
+		return err
+	}
+	before, err := w.history.RunsEnded(ctx, 1-float64(limit)/float64(sizes.Runs))
+	if latest := w.Env.Now().Add(-minRunAge).UTC(); before.After(latest) {
+		before = latest
+	}
+	for err == nil {
+		runs, err1 := w.replica.Store.RunsDue(ctx, before, before)
+		sessions, err2 := w.replica.Store.SessionsDue(ctx, before)
+		switch err = errors.Join(err1, err2); {
+		case runs:
+			err = w.propose(ctx, &command.TidyRuns{Before: before, Limit: runsPerEntry})
+		case sessions:
+			err = w.propose(ctx, &command.TidySessions{Before: before, Limit: sessionsPerEntry})
+		default:
+			return err
+		}
+	}
+	return err
+}

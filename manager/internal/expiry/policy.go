@@ -1,0 +1,32 @@
+package expiry
+
+import (
+	"context"
+	"reflect"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+var errPolicyChanged = futago.Errorf(futago.CodeConflict, "the retention policy has changed").WithAction("repeat the request")
+
+// Policy returns the cluster's policy, and whether one is set.
+func Policy(ctx context.Context, r *task.Replica) (retention.HistoryPolicy, bool, error) {
+	return retention.Policies.Records().Get(ctx, r.Records(), retention.PolicyName)
+}
+
+func (w *worker) loadPolicy(ctx context.Context) (changed bool, err error) {
+	old := w.policy
+	w.policy, _, err = Policy(ctx, w.replica)
+	return !reflect.DeepEqual(old, w.policy), err
+}
+
+// checkPolicy precedes every deletion, so that correcting a policy stops a pass at once.
+func (w *worker) checkPolicy(ctx context.Context) error {
+	current, _, err := Policy(ctx, w.replica)
+	if err == nil && !reflect.DeepEqual(current, w.policy) {
+		return errPolicyChanged
+	}
+	return err
+}

@@ -1,0 +1,98 @@
+package expiry
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strconv"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/eventnote"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/retention"
+)
+
+const (
+	sequence    = "retention"
+	recordPage  = 500
+	silenceDays = 7
+)
+
+func (w *worker) expireRecords(ctx context.Context) error {
+	return errors.Join(
+		expireNumbered(ctx, w, "alerts", alert.Archive, func(a *alert.Alert) (uint64, time.Time) { return a.ID, a.ChangedAt }),
+		expireNumbered(ctx, w, "messages", alert.Sent, func(d *alert.Delivery) (uint64, time.Time) { return d.Number, d.EndedAt }),
+		w.expireSilences(ctx), w.expireNotes(ctx))
+}
+
+// expireNumbered deletes documents, oldest first, until a page has none that has expired.
+func expireNumbered[T any](ctx context.Context, w *worker, name string, class record.Class[T], describe func(*T) (number uint64, ended time.Time)) error {
+	last, err := class.Scan(ctx, w.replica.Records(), record.Range{Descending: true, Limit: 1})
+	if err != nil || len(last) == 0 {
+		return err
+	}
+	newest, _ := describe(&last[0])
+	keep := uint64(cmp.Or(w.policy.Alerts.MaxCount, retention.DefaultAlertCount))
+	before := w.daysAgo(cmp.Or(w.policy.Alerts.Days, retention.DefaultDays))
+	for more := true; more && err == nil; {
+		err = w.write(ctx, sequence, func(b *record.Batch) error {
+			page, err := class.Scan(ctx, w.replica.Records(), record.Range{Limit: recordPage})
+			var expired []T
+			for i := range page {
+				if n, ended := describe(&page[i]); n+keep <= newest || ended.Before(before) {
+					class.Delete(b, alert.DocName(n))
+					expired = append(expired, page[i])
+				}
+			}
+			if more = len(expired) > 0; !more {
+				return err
+			}
+			first, _ := describe(&expired[0])
+			return cmp.Or(archive(w, name, first, expired), w.checkPolicy(ctx))
+		})
+	}
+	return err
+}
+
+func (w *worker) expireSilences(ctx context.Context) error {
+	return w.write(ctx, record.Configuration, func(b *record.Batch) error {
+		all, err := alert.Silences.All(ctx, w.replica.Records())
+		for _, s := range all {
+			if !s.Until.IsZero() && s.Until.Before(w.daysAgo(silenceDays)) && len(b.Writes) < record.MaxWrites {
+				alert.Silences.Records().Delete(b, s.Name)
+			}
+		}
+		return err
+	})
+}
+
+// expireNotes deletes the notes of deleted events.
+func (w *worker) expireNotes(ctx context.Context) error {
+	for within := (record.Range{Limit: recordPage}); ; {
+		page, err := w.replica.Records().Scan(ctx, string(eventnote.Notes), within)
+		if err != nil || len(page) == 0 {
+			return err
+		}
+		within.After = page[len(page)-1].Name
+		if err := w.write(ctx, sequence, func(b *record.Batch) error { return w.orphans(ctx, page, b) }); err != nil {
+			return err
+		}
+	}
+}
+
+func (w *worker) orphans(ctx context.Context, notes []record.Doc, b *record.Batch) error {
+	for _, n := range notes {
+		id, err := strconv.ParseUint(n.Name, 10, 63)
+		if err == nil {
+			_, err = w.replica.Store.Event(ctx, id)
+		}
+		if futago.CodeOf(err) == futago.CodeNotFound {
+			eventnote.Notes.Delete(b, n.Name)
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,283 @@
+package manager_test
+
+import (
+	"bufio"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/config"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+const policyPath = "/retention-policies/default"
+
+func (s *site) awaitStatus(id futago.MemberID, what string, ok func(futago.ClusterStatus) bool) {
+	s.t.Helper()
+	s.eventually(what, func() error {
+		st, err := s.status(id)
+		if err == nil && !ok(st) {
+			err = fmt.Errorf("%s %q %q %+v", st.Redundancy, st.Findings, st.Advice, st.Members)
+		}
+		return err
+	})
+}
+
+func (s *site) awaitEqual() {
+	s.t.Helper()
+	s.awaitStatus(futago.MemberA, "equal hashes and an empty spool", func(st futago.ClusterStatus) bool {
+		return st.Redundancy == futago.RedundancyFull && st.Equality.State == "equal" && st.Members[0].Local.Spool.Depth == 0
+	})
+}
+
+func asksForPolicy(st futago.ClusterStatus) bool {
+	return strings.Contains(strings.Join(st.Advice, ""), "no retention policy")
+}
+
+func (s *site) removePolicy() {
+	s.awaitStatus(futago.MemberA, "the initial policy", func(st futago.ClusterStatus) bool { return st.ClusterVersion > 1 && !asksForPolicy(st) })
+	s.rest(s.leader(futago.MemberA), 204, "DELETE", policyPath, "")
+	s.awaitStatus(futago.MemberA, "the request for a policy", asksForPolicy)
+}
+
+func (s *site) purge(dryRun bool) (events uint64) {
+	s.t.Helper()
+	for req := (retention.PurgeRequest{Before: time.Now(), DryRun: dryRun, From: 1}); req.From != 0; {
+		var res retention.PurgeResult
+		s.must(s.client(futago.MemberA, func(c *client.Client) error {
+			return c.Do(s.t.Context(), http.MethodPost, retention.PurgePath, newKey(), req, &res)
+		}))
+		events, req.From = events+res.Events, res.Next
+	}
+	return events
+}
+
+// flood sends a mebibyte of syslog to a, and waits until it is stored or intake pauses.
+func (s *site) flood(r *rand.Rand) (paused bool) {
+	s.t.Helper()
+	c, err := new(net.Dialer).DialContext(s.t.Context(), "tcp", net.JoinHostPort(s.hosts[futago.MemberA], syslogPort))
+	s.must(err)
+	w, last := bufio.NewWriter(c), ""
+	for range 256 {
+		noise := make([]byte, 4000) // punctuation, so that the search index stays small
+		for i := range noise {
+			noise[i] = '!' + byte(r.UintN(15))
+		}
+		last = string(noise)
+		fmt.Fprintf(w, "<30>Nov 22 03:04:05 host app: %s\n", noise)
+	}
+	s.must(errors.Join(w.Flush(), c.Close()))
+	s.eventually("the traps", func() error {
+		return s.client(futago.MemberA, func(c *client.Client) error {
+			p, err := c.Events(s.t.Context(), futago.EventQuery{Limit: 10})
+			if slices.ContainsFunc(p.Events, func(e futago.Event) bool { return e.Trap.Message == last }) {
+				return nil
+			}
+			if ms, _ := s.self(futago.MemberA); ms.Local.IntakePaused {
+				paused = true
+				return nil
+			}
+			return errors.Join(errNotYet, err)
+		})
+	})
+	return paused
+}
+
+func twoSmallDisks(t *testing.T) *site {
+	s := newSite(t, cluster.ThirdVoteRegister)
+	dir := s.dir(futago.MemberA) // already holds its identity
+	s.must(os.Rename(dir, dir+".new"))
+	s.smallDisk(futago.MemberA, 512)
+	s.must(exec.CommandContext(t.Context(), "cp", "-a", dir+".new/.", dir).Run())
+	s.smallDisk(futago.MemberB, 512)
+	s.change = func(_ futago.MemberID, c *config.Config) {
+		c.MinFree, c.Log.Keep, c.Spool.MaxBytes = 32<<20, 1<<20, 8<<20
+	}
+	s.pair()
+	return s
+}
+
+func TestRetention_TrapsUntilTheDiskIsFull(t *testing.T) {
+	const a, b = futago.MemberA, futago.MemberB
+	s, r := twoSmallDisks(t), rand.New(rand.NewPCG(1, 1))
+	s.removePolicy()
+	await := s.routeAll(a)
+	for range 70 {
+		s.flood(r)
+	}
+	s.fill(a, 90<<20)
+	s.fill(b, 78<<20)
+	for sent := 0; !s.flood(r); sent++ {
+		if sent > 100 {
+			t.Fatal("intake does not pause")
+		}
+	}
+	s.fill(a, 70<<20) // clear of the threshold
+	s.fill(b, 70<<20)
+
+	t.Log("traps wait, and everything else works")
+	s.awaitWord(a, futago.RedundancyFull, "traps wait in the spools")
+	s.eventually("the spool overflows", func() error {
+		for range 20 {
+			s.send(strings.Repeat("#", 8000), a)
+		}
+		if ms, err := s.self(a); ms.Local.Spool.Overflowed == 0 {
+			return errors.Join(errNotYet, err)
+		}
+		return nil
+	})
+	s.set(a, "{id: nightly, jobs: [{id: ask, approval: {question: 'Run?'}}]}")
+	s.startSession(a, httpapi.NewSession{Unit: "nightly"})
+	await("job-waiting", alert.Warning)
+	await("disk-space", alert.Critical)
+	await("traps-dropped", alert.Warning)
+
+	t.Log("something else takes the reserve; purge restarts both")
+	for _, id := range []futago.MemberID{a, a, b, b} { // twice, because stopping frees the WAL
+		s.eventually("the manager stops", func() error {
+			s.fill(id, 30<<20)
+			if ms, err := s.self(id); !strings.Contains(ms.Local.Detail, "futago purge") {
+				return errors.Join(errNotYet, err)
+			}
+			return nil
+		})
+	}
+	if counted, deleted := s.purge(true), s.purge(false); counted < 70*256 || deleted < counted {
+		t.Errorf("counted %d events and deleted %d", counted, deleted)
+	}
+	s.awaitStatus(a, "enough space to keep running", func(st futago.ClusterStatus) bool {
+		return st.Members[0].Local.FreeBytes > 48<<20 && st.Members[1].Local.FreeBytes > 48<<20
+	})
+	s.free(a)
+	s.free(b)
+	s.awaitEqual()
+}
+
+func TestRetention_SizeLimit(t *testing.T) {
+	t.Parallel()
+	s, r := newPair(t), rand.New(rand.NewPCG(1, 1))
+	s.rest(s.leader(futago.MemberA), 200, "PUT", policyPath, `{"name":"default","events":{"max_mib":3}}`)
+	for range 10 {
+		s.flood(r)
+	}
+	s.awaitEqual()
+	for _, id := range []futago.MemberID{futago.MemberA, futago.MemberB} {
+		s.eventually("the file shrinks", func() error {
+			fi, err := os.Stat(filepath.Join(s.dir(id), "state.db"))
+			if n := s.purge(true); err == nil && (fi.Size() > 5<<20 || n < 100 || n > 1600) {
+				err = fmt.Errorf("%d bytes, %d events", fi.Size(), n)
+			}
+			return err
+		})
+	}
+}
+
+func TestSnapshot_LeaderWithFullDisk(t *testing.T) {
+	const a, b = futago.MemberA, futago.MemberB
+	s, r := twoSmallDisks(t), rand.New(rand.NewPCG(1, 1))
+	s.mustStop(b)
+	term := s.awaitWord(a, futago.RedundancyNoSpare).Term
+	for i := range 1200 { // more entries than the log keeps
+		s.must(s.custom(a, fmt.Sprint(i)))
+	}
+	for range 60 {
+		s.flood(r)
+	}
+	s.eventually("a leader that needs to send a snapshot", func() error {
+		if !strings.Contains(s.running[a].log.String(), "failed to install snapshot") {
+			return errNotYet
+		}
+		return nil
+	})
+	s.fill(a, 45<<20) // 91 % full, and less than the database
+	s.start(b)
+	s.awaitEqual()
+	if st := s.awaitWord(a, futago.RedundancyFull); st.Term != term || !strings.Contains(s.running[b].log.String(), "database replaced") {
+		t.Errorf("term %d became %d, or b received no snapshot", term, st.Term)
+	}
+}
+
+func archived[T any](s *site, pattern string) (list []T) {
+	files, err := filepath.Glob(pattern)
+	s.must(err)
+	for _, name := range files {
+		f, err := os.Open(name)
+		s.must(err)
+		z, err := gzip.NewReader(f)
+		s.must(err)
+		for lines := json.NewDecoder(z); lines.More(); {
+			var v T
+			s.must(lines.Decode(&v))
+			list = append(list, v)
+		}
+		s.must(f.Close())
+	}
+	return list
+}
+
+func TestRetention_AgeAndArchive(t *testing.T) {
+	t.Parallel()
+	s := newPair(t)
+	at, old := s.leader(futago.MemberA), time.Now().Add(-10*retention.Day)
+	await := s.routeAll(at)
+	m := s.manager(at)
+	b := record.Batch{Sequence: "test", Events: []record.Event{
+		{Topic: "test", Severity: futago.SeverityDebug, Message: "expires"}, {Topic: "test", Severity: futago.SeverityCritical, Message: "stays"},
+	}}
+	for n, ended := range map[uint64]time.Time{101: time.Now(), 102: old, 103: time.Now()} { // too many, too old, kept
+		s.must(alert.Archive.Put(&b, alert.DocName(n), alert.Alert{ID: n, ChangedAt: ended}))
+		s.must(alert.Sent.Put(&b, alert.DocName(n), alert.Delivery{Number: n, EndedAt: ended}))
+		s.must(alert.Silences.Records().Put(&b, fmt.Sprint(n), alert.Silence{Name: fmt.Sprint(n), Until: ended}))
+	}
+	s.must(m.ProposeAt(t.Context(), old, private.Of[command.Proposal](entry.WriteRecords(b))))
+	expires, stays := s.recorded(at, "expires").ID, s.recorded(at, "stays").ID
+	const notes record.Class[struct{}] = "event note"
+	b = record.Batch{Sequence: "notes", Events: []record.Event{{Topic: "test", Message: "newest"}}}
+	s.must(errors.Join(notes.Put(&b, alert.DocName(expires), struct{}{}), notes.Put(&b, alert.DocName(stays), struct{}{})))
+	s.must(m.ProposeAt(t.Context(), time.Now(), private.Of[command.Proposal](entry.WriteRecords(b))))
+
+	dir := filepath.Join(t.TempDir(), "archive")
+	s.rest(at, 200, "PUT", policyPath, fmt.Sprintf(`{"name":"default","archive":%q,"alerts":{"days":9,"max_count":2},
+		"events":{"days":9,"rules":[{"kinds":["syslog"],"days":0},{"severities":[%q],"days":11}]}}`, dir, futago.SeverityCritical))
+	await("archive-failed", alert.Warning)
+	s.recorded(at, "expires")
+	s.must(os.Mkdir(dir, 0o700))
+	for class, want := range map[string]string{
+		string(notes): alert.DocName(stays), string(alert.Archive): alert.DocName(103), string(alert.Sent): alert.DocName(103), alert.Silences.Class: "101 103",
+	} {
+		s.eventually(class, func() error {
+			names, err := m.RecordNames(t.Context(), class)
+			if got := strings.Join(names, " "); err == nil && got != want {
+				err = fmt.Errorf("got %s, want %s", got, want)
+			}
+			return err
+		})
+	}
+	s.rest(at, 404, "GET", fmt.Sprint("/events/", expires), "")
+	s.recorded(at.Peer(), "stays")
+	events, alerts := archived[futago.Event](s, dir+"/*/events-*"), archived[alert.Alert](s, dir+"/*/alerts-*")
+	if len(events) != 1 || events[0].Trap.Message != "expires" || len(alerts) != 2 {
+		t.Errorf("archived %+v and %+v", events, alerts)
+	}
+	s.awaitEqual()
+}
