@@ -13,6 +13,8 @@ type JobUnit struct {
 	// TimeZone is that of the times of day in it, an IANA name like "Asia/Tokyo"; "" is UTC.
 	TimeZone  string        `json:"time_zone,omitempty"`
 	Variables []JobVariable `json:"variables,omitempty"`
+	// Alone refuses a session while another one of this unit is open, however it is started.
+	Alone bool `json:"alone,omitempty" since:"2"`
 	// Revision rises by one with each change.
 	Revision uint64 `json:"revision,omitempty"`
 }

@@ -23,6 +23,9 @@ type JobSession struct {
 	Clock map[ClockTime]time.Time `json:"clock,omitempty"`
 	// Closed are those of the unit's calendars that do not operate when it was due.
 	Closed []string `json:"closed,omitempty"`
+	// Commands maps each command with variables to its form for POSIX shells, in which
+	// {{NAME}} stands for the name of the environment variable that holds the value.
+	Commands map[string]string `json:"commands,omitempty" since:"2"`
 	// ClusterVersion selects the rules that the session follows to its end. The state
 	// machine sets it at the start; 0 means version 1.
 	ClusterVersion uint32 `json:"cluster_version,omitempty" since:"2"`

@@ -176,6 +176,12 @@ func (e *Engine) begin(start futago.JobSession) (*session, *futago.Error) {
 	if e.sessions[start.ID] != nil {
 		return nil, futago.Errorf(futago.CodeConflict, "session %q exists already", start.ID)
 	}
+	if refused := e.overlap(&start); refused != nil {
+		if parent, i, n := e.find(start.Trigger.Run); parent != nil && parent.jobs[i].runs[n].Child == "" {
+			e.ended(&futago.RunResult{Run: start.Trigger.Run, End: futago.RunNotStarted, Detail: refused.Message})
+		}
+		return nil, refused
+	}
 	if refused := e.adopt(start); refused != nil {
 		return nil, refused
 	}
@@ -237,7 +243,9 @@ func (e *Engine) Operate(now time.Time, op futago.JobOperation) (Effects, *futag
 		return e.done(), futago.Errorf(futago.CodeNotFound, "session %q does not exist", op.Session)
 	}
 	refused := futago.Errorf(futago.CodeNotFound, "session %q has no job %q", op.Session, op.Job)
-	if i, ok := s.index[cmp.Or(op.Job, s.jobs[0].def.ID)]; ok {
+	if busy := e.overlap(&s.JobSession); busy != nil && s.jobs[0].State == futago.JobEnded && op.Verb == futago.JobVerbStart {
+		refused = busy
+	} else if i, ok := s.index[cmp.Or(op.Job, s.jobs[0].def.ID)]; ok {
 		refused = s.operate(i, op)
 	}
 	out := e.done()

@@ -41,8 +41,8 @@ func (q *quoting) read(text string) {
 	}
 }
 
-// word puts a value into the environment and returns what stands for it in the command.
-func (q *quoting) word(name, value string, env map[string]string) string {
+// export puts a value into the environment and returns its name there.
+func export(name, value string, env map[string]string) string {
 	name = "FUTAGO_VAR_" + strings.Map(func(r rune) rune {
 		if r == '.' || r == '-' || r == '@' {
 			return '_'
@@ -56,6 +56,12 @@ func (q *quoting) word(name, value string, env map[string]string) string {
 		}
 		name += "_"
 	}
+	return name
+}
+
+// word returns what stands for an environment variable in a command that the leader has not
+// compiled, as in sessions of cluster version 1.
+func (q *quoting) word(name string) string {
 	q.read("")
 	switch q.quotes[len(q.quotes)-1] {
 	case '"':

@@ -30,6 +30,11 @@ func (s *session) expand(i int, node *futago.Node, text string) (string, error) 
 
 // expandFor replaces the variables in a text. For a shell, values go into env.
 func (s *session) expandFor(i int, node *futago.Node, text string, shell bool, env map[string]string) (string, error) {
+	windows := node != nil && node.Platform == futago.PlatformWindows
+	compiled := shell && !windows && s.Commands[text] != ""
+	if compiled {
+		text = s.Commands[text]
+	}
 	pieces := futago.ParseJobText(text)
 	if len(pieces) == 1 && pieces[0].Variable == "" || len(pieces) == 0 {
 		return text, nil
@@ -50,13 +55,15 @@ func (s *session) expandFor(i int, node *futago.Node, text string, shell bool, e
 		case p.Raw || !shell:
 			b.WriteString(value)
 			at.read(value)
-		case node != nil && node.Platform == futago.PlatformWindows:
+		case compiled:
+			b.WriteString(export(p.Variable, value, env))
+		case windows:
 			if !plainForWindows(value) {
 				return "", fmt.Errorf("variable %s has characters that a shell of Windows would take for its own; use a script and env", p.Variable)
 			}
 			b.WriteString(value)
 		default:
-			b.WriteString(at.word(p.Variable, value, env))
+			b.WriteString(at.word(export(p.Variable, value, env)))
 		}
 	}
 	return b.String(), nil

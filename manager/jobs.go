@@ -7,6 +7,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/jobtext"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/manager/internal/scheduler"
@@ -47,6 +49,13 @@ func (s service) sealedUnit(ctx context.Context, id futago.JobID) (futago.JobUni
 func (s service) PutJobUnit(ctx context.Context, a httpapi.Actor, u futago.JobUnit) ([]string, error) {
 	if err := u.Validate(); err != nil {
 		return nil, err
+	}
+	if dates, err := jobtext.Check(&u); err != nil {
+		return nil, err
+	} else if dates {
+		if err := s.m.requireVersion(ctx, clusterversion.V2); err != nil {
+			return nil, err
+		}
 	}
 	if err := s.checkNames(ctx, &u); err != nil {
 		return nil, err

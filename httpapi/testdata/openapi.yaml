@@ -2609,6 +2609,8 @@ components:
     JobUnit:
       additionalProperties: false
       properties:
+        alone:
+          type: boolean
         approval:
           $ref: "#/components/schemas/JobApproval"
         calendar:

@@ -10,6 +10,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/jobtext"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -129,7 +132,13 @@ func (s *Scheduler) Prepare(ctx context.Context, replica *task.Replica, id comma
 	if err != nil {
 		return none, err
 	}
-	return jobs.Prepare(futago.JobSession{
+	js, err := jobs.Prepare(futago.JobSession{
 		ID: strings.ToLower(base32.StdEncoding.EncodeToString(id[:5])), Unit: u, Job: start.Job, Trigger: trigger, Given: given, StartedAt: s.env.Now(),
 	}, calendars)
+	if err != nil || private.Of[clusterversion.Version](replica.Machine) < clusterversion.V2 {
+		return js, err
+	}
+	err = jobtext.FormatDates(&js)
+	js.Commands, _ = jobtext.Commands(&js.Unit) // a stored command that would now be refused keeps its meaning
+	return js, err
 }
