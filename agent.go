@@ -139,6 +139,9 @@ type RunOrder struct {
 	// and SIGKILL after Grace.
 	StopCommand string   `json:"stop_command,omitempty"`
 	Grace       Duration `json:"grace,omitempty"`
+	// ScriptBytes marks a script that is not UTF-8. The manager sets it on delivery, so that
+	// an agent that cannot restore the bytes refuses the run.
+	ScriptBytes bool `json:"script_bytes,omitzero" since:"2"`
 }
 
 // MaxKeptOutput bounds what a result has of one stream, in bytes.
@@ -211,6 +214,9 @@ type RunResult struct {
 	Elapsed   Duration  `json:"elapsed,omitempty"`
 	Stdout    Output    `json:"stdout"`
 	Stderr    Output    `json:"stderr"`
+	// Captured has the values that the job's patterns found in all of standard output.
+	// It is nil if the agent did not search.
+	Captured map[string]string `json:"captured,omitzero" since:"2"`
 }
 
 // AgentToken is what a token for agents allows. The managers recognise it by their key

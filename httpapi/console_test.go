@@ -204,7 +204,7 @@ func TestEventPage(t *testing.T) {
 	if i, j := strings.Index(got, "<td>a<td>"), strings.Index(got, "<td>b<td>"); i < 0 || j < i {
 		t.Error("the receipts are not in the order of the managers")
 	}
-	wantContains(t, s.page(t, "/events/2"), "<bdi>2c</bdi>, inform", "1.3.6.1.6.3.1.1.5.1", "public", "4711", "OCTET STRING", "1.3.6.1.2.1.1.5.0")
+	wantContains(t, s.page(t, "/events/2"), "<bdi>2c</bdi>, inform", "1.3.6.1.6.3.1.1.5.1", futago.Masked, "4711", "OCTET STRING", "1.3.6.1.2.1.1.5.0")
 	wantContains(t, s.page(t, "/events/3"), "WEB", "NUM", "load", "42", "and 3616 bytes more")
 	for _, id := range []string{"9", "x"} {
 		a := s.with(t, s.session(t), "GET", "/events/"+id, nil)

@@ -8,6 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/community"
 )
 
 const (
@@ -82,6 +83,7 @@ func (a *API) eventOperations(api huma.API) {
 			return nil, err
 		}
 		page, err := a.o.Backend.Events(ctx, q)
+		page.Events = community.Events(callerOf(ctx).role, page.Events)
 		if page.Events == nil {
 			page.Events = []futago.Event{}
 		}
@@ -101,7 +103,7 @@ func (a *API) eventOperations(api huma.API) {
 			return nil, err
 		}
 		e, err := a.o.Backend.Event(ctx, in.ID)
-		return &body[futago.Event]{e}, err
+		return &body[futago.Event]{community.Event(callerOf(ctx).role, e)}, err
 	})
 	a.streamOperation(api)
 	a.noteOperations(api)

@@ -9,6 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/community"
 )
 
 const settingsPath = "/api/v1/settings/intake"
@@ -22,7 +23,7 @@ func (a *API) settingsOperations(api huma.API) {
 			return nil, err
 		}
 		s, err := a.o.Backend.IntakeSettings(ctx)
-		return &body[futago.IntakeSettings]{masked(s)}, err
+		return &body[futago.IntakeSettings]{community.Settings(callerOf(ctx).role, masked(s))}, err
 	})
 	type input struct {
 		Body futago.IntakeSettings
@@ -62,6 +63,9 @@ func masked(s futago.IntakeSettings) futago.IntakeSettings {
 // secret of a user that has none, and ciphertext, which may be another
 // cluster's.
 func (a *API) checkSecrets(ctx context.Context, s futago.IntakeSettings) error {
+	if slices.Contains(s.Communities, futago.Masked) {
+		return futago.Errorf(futago.CodeInvalid, "body.communities: a community is masked").WithAction("read the settings as an operator")
+	}
 	present, err := a.o.Backend.IntakeSettings(ctx)
 	if err != nil {
 		return err

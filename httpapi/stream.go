@@ -14,6 +14,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/community"
 )
 
 // Bounds of live streams. A stream holds no queue: it reads the database from
@@ -145,6 +146,7 @@ type sender struct {
 	w         http.ResponseWriter
 	rc        *http.ResponseController
 	check     func(context.Context) error // of the reader's credentials
+	role      futago.Role
 	heartbeat *time.Ticker
 	buf       bytes.Buffer
 	writing   time.Duration // spent on sending the present page
@@ -156,7 +158,7 @@ type ending struct{ reason, why string }
 
 func (a *API) sender(ctx context.Context, hc huma.Context) *sender {
 	_, w := humachi.Unwrap(hc)
-	return &sender{api: a, w: w, rc: http.NewResponseController(w), check: callerOf(ctx).check}
+	return &sender{api: a, w: w, rc: http.NewResponseController(w), check: callerOf(ctx).check, role: callerOf(ctx).role}
 }
 
 // run sends what follow writes until that returns why it ends.
@@ -296,7 +298,7 @@ func (f *follower) page(ctx context.Context) (more bool, err error) {
 	}
 	for i := range p.Events {
 		e := &p.Events[i]
-		data, err := json.Marshal(e)
+		data, err := json.Marshal(community.Event(f.role, *e))
 		if err != nil {
 			return false, fmt.Errorf("event %d: %w", e.ID, err)
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/runoutput"
 )
 
 // order orders runs of a job that have their places. Nodes for which the order is the
@@ -94,6 +95,7 @@ func (s *session) newOrder(i int, node *futago.Node) (*Order, error) {
 	}
 	if o.Run != nil {
 		o.Run.Session, o.Run.Job = s.ID, string(j.def.ID)
+		runoutput.SetPatterns(o.Run, s.patterns(j.def.ID))
 	}
 	s.e.act(Action{Order: o})
 	return o, nil

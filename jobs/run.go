@@ -208,7 +208,7 @@ func (e *Engine) ended(res *futago.RunResult) {
 	case res.End == futago.RunExited:
 		value = res.ExitCode
 		status = s.statusOf(j.def, value)
-		r.Output = s.capture(j.def.ID, res.Stdout.Tail)
+		r.Output = s.capture(j.def.ID, res)
 	case res.End == futago.RunIndeterminate && j.def.IfUnknown != nil:
 		value = *j.def.IfUnknown
 		status = s.statusOf(j.def, value)

@@ -178,24 +178,47 @@ func (s *session) compare(i int, w *futago.JobCondition) bool {
 	}
 }
 
+// patterns returns what the agent searches a job's output for, by variable name.
+func (s *session) patterns(job futago.JobID) map[string]string {
+	patterns := map[string]string{}
+	for _, v := range s.Unit.Variables {
+		if v.Job == job && s.ClusterVersion >= 2 {
+			patterns[v.Name] = v.Pattern
+		}
+	}
+	return patterns
+}
+
 // capture finds the variables that a job's output has values for.
-func (s *session) capture(job futago.JobID, output []byte) (found map[string]string) {
+func (s *session) capture(job futago.JobID, res *futago.RunResult) (found map[string]string) {
 	for _, v := range s.Unit.Variables {
 		if v.Job != job {
 			continue
 		}
-		pattern, err := regexp.Compile(v.Pattern)
-		if err != nil {
-			continue
+		value, ok := res.Captured[v.Name]
+		if res.Captured == nil || s.ClusterVersion < 2 {
+			value, ok = search(v.Pattern, res.Stdout.Tail)
 		}
-		m := pattern.FindSubmatch(output)
-		if m == nil {
+		if !ok {
 			continue
 		}
 		if found == nil {
 			found = map[string]string{}
 		}
-		found[v.Name] = Foreign(string(m[min(1, len(m)-1)]))
+		found[v.Name] = Foreign(value)
 	}
 	return found
+}
+
+// search matches the kept output, for results whose agent did not search.
+func search(pattern string, tail []byte) (string, bool) {
+	re, err := regexp.Compile(pattern)
+	if err != nil {
+		return "", false
+	}
+	m := re.FindSubmatch(tail)
+	if m == nil {
+		return "", false
+	}
+	return string(m[min(1, len(m)-1)]), true
 }

@@ -26,6 +26,9 @@ func (s service) Define(ctx context.Context, a httpapi.Actor, dryRun bool, put f
 	if err := put(context.WithValue(ctx, collectKey{}, &parts)); err != nil {
 		return err
 	}
+	if err := s.sealDefinitions(ctx, parts...); err != nil {
+		return err
+	}
 	d := entry.Define{DryRun: dryRun, Parts: make([][]byte, len(parts))}
 	if !dryRun && private.Of[clusterversion.Version](ses.machine) < d.MinVersion() {
 		return s.proposeEach(ctx, a, parts)

@@ -73,3 +73,15 @@ func (m *Manager) InterruptTriggers(ctx context.Context) (armed []string, nodes 
 	}
 	return s.Load(ctx, ses.replica)
 }
+
+// Reseal runs one pass of resealStarts, and returns the stored units and triggers.
+func (m *Manager) Reseal(ctx context.Context) ([]futago.JobUnit, []futago.Trigger, error) {
+	ses, err := m.session()
+	if err != nil {
+		return nil, nil, err
+	}
+	err = m.resealStored(ctx, ses.replica)
+	units, unitsErr := ses.store.JobUnits(ctx)
+	all, triggersErr := ses.store.Triggers(ctx)
+	return units, all, errors.Join(err, unitsErr, triggersErr)
+}

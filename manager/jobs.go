@@ -34,6 +34,12 @@ func (s service) JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, 
 	if err != nil {
 		return u, err
 	}
+	units, err := s.storedUnits(ctx)
+	if err != nil {
+		return futago.JobUnit{}, err
+	}
+	names := secretNamesOf(units)
+	u.Job = mapStarts(u.Job, func(_ futago.JobID, start futago.JobStart) futago.JobStart { return names.mask(start) })
 	return u.WithSecrets(func(*futago.JobVariable) (string, error) { return futago.Masked, nil })
 }
 
@@ -62,7 +68,7 @@ func (s service) PutJobUnit(ctx context.Context, a httpapi.Actor, u futago.JobUn
 	}
 	u, err := s.sealJobs(ctx, u)
 	if err == nil {
-		err = s.propose(ctx, &command.PutJobUnit{Unit: u}, a)
+		err = s.proposeUnit(ctx, a, &command.PutJobUnit{Unit: u})
 	}
 	if err != nil {
 		return nil, err
@@ -226,6 +232,9 @@ func (s service) Session(ctx context.Context, id string) (d futago.SessionDetail
 	}
 	v, err := ses.store.Session(ctx, id)
 	if err != nil {
+		return d, err
+	}
+	if err := s.maskRuns(ctx, v.Runs); err != nil {
 		return d, err
 	}
 	return futago.SessionDetail{SessionStart: v.Start.Head(v.Number), Whole: jobs.Tree(s.m.now(), v.Start, v.Jobs, v.Runs)}, nil

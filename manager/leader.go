@@ -36,6 +36,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: l.alerts.Run},
 		{run: rules.Runner{Env: m.taskEnv(), Sink: l.alerts}.Run},
 		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status}.Run},
+		{run: m.resealStarts},
 		{run: m.tidyRuns, onThirdMember: true},
 		{run: m.enforcer(l.alerts).Run},
 	}

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/bytetext"
+	"github.com/futago/futago/internal/runoutput"
 )
 
 // ofJobs stands before what is sealed for jobs. Whoever may define them could else have the
@@ -86,14 +88,25 @@ func (m *Manager) openForJobs(text string, inJSON bool) string {
 }
 
 // openOrder puts secrets into an order that is on its way to an agent. A script has none.
+// The agent is told to mask them in the output.
 func (m *Manager) openOrder(o *futago.RunOrder) {
+	var secrets []string
+	open := func(text string, inJSON bool) string {
+		for _, sealed := range sealedText.FindAllString(text, -1) {
+			secrets = append(secrets, m.openForJobs(sealed, false))
+		}
+		return m.openForJobs(text, inJSON)
+	}
 	for _, text := range []*string{&o.Command, &o.User, &o.Directory, &o.OutputFile, &o.StopCommand} {
-		*text = m.openForJobs(*text, false)
+		*text = open(*text, false)
 	}
 	if o.Task != nil {
-		o.Task = json.RawMessage(m.openForJobs(string(o.Task), true))
+		o.Task = json.RawMessage(open(string(o.Task), true))
 	}
 	for name, value := range o.Env { // the order is this request's own
-		o.Env[name] = m.openForJobs(value, false)
+		o.Env[name] = open(value, false)
 	}
+	slices.Sort(secrets)
+	runoutput.SetSecrets(o, slices.Compact(secrets))
+	o.ScriptBytes = bytetext.Escaped(o.Script)
 }

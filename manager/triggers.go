@@ -86,8 +86,10 @@ func (s service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 		return nil, err
 	}
 	states, err := ses.store.TriggerStates(ctx)
+	secrets := secretNamesOf(w.units)
 	for _, t := range all {
 		st := futago.TriggerStatus{Trigger: t}
+		st.Start = secrets.mask(t.Start)
 		if i := slices.IndexFunc(states, func(x futago.TriggerState) bool { return x.Trigger == t.Name }); i >= 0 {
 			st.Session, st.LeftOut, st.Problem = states[i].Session, states[i].LeftOut, states[i].Problem
 		}
@@ -110,12 +112,21 @@ func (s service) Trigger(ctx context.Context, name string) (t futago.Trigger, er
 	if err != nil {
 		return t, err
 	}
-	return ses.store.Trigger(ctx, name)
+	units, err := ses.store.JobUnits(ctx)
+	if err != nil {
+		return t, err
+	}
+	t, err = ses.store.Trigger(ctx, name)
+	t.Start = secretNamesOf(units).mask(t.Start)
+	return t, err
 }
 
 func (s service) PutTrigger(ctx context.Context, a httpapi.Actor, t futago.Trigger) error {
 	w, err := s.surroundings(ctx)
 	if err != nil {
+		return err
+	}
+	if t.Start, err = s.sealTrigger(ctx, secretNamesOf(w.units), t); err != nil {
 		return err
 	}
 	// One can be disabled also when it fits its unit no more.

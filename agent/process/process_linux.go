@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -71,6 +72,7 @@ func Lead() error {
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
 		return fmt.Errorf("adopt orphans: %w", err)
 	}
+	leading.Store(true)
 	return nil
 }
 
@@ -106,8 +108,23 @@ func Detached() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true}
 // Group makes a process the leader of a group, see [AskGroup].
 func Group() *syscall.SysProcAttr { return Detached() }
 
-// AskGroup asks the group that a process leads to end.
-func AskGroup(pid int) { _ = unix.Kill(-pid, unix.SIGTERM) } // it may have ended
+// AskGroup asks the group that a process leads to end. After [Lead], it also asks every
+// descendant of this process that is in another group.
+func AskGroup(pid int) {
+	var family []int
+	if leading.Load() {
+		family = members() // listed first, to spare what signal handlers start for cleanup
+	}
+	_ = unix.Kill(-pid, unix.SIGTERM) // it may have exited
+	for _, member := range family {
+		if group, err := unix.Getpgid(member); err == nil && group != pid {
+			_ = unix.Kill(member, unix.SIGTERM)
+		}
+	}
+}
+
+// leading is set by [Lead].
+var leading atomic.Bool
 
 // KillGroup kills the group that a process leads, unless the leader has ended.
 func KillGroup(leader ID) {

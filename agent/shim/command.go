@@ -1,6 +1,7 @@
 package shim
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
@@ -27,13 +28,14 @@ func (h *holder) line() (string, error) {
 		return o.Command, nil
 	}
 	path := h.script()
-	if err := os.WriteFile(path, []byte(o.Script), 0o600); err != nil {
+	text, command := nativeScript(o.Script)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		return "", err
 	}
 	if err := h.user.own(path); err != nil {
 		return "", err
 	}
-	return strings.TrimSpace(interpreter(o.Command) + ` "` + expand(scriptVariable) + `"`), nil
+	return strings.TrimSpace(interpreter(cmp.Or(o.Command, command)) + ` "` + expand(scriptVariable) + `"`), nil
 }
 
 // wholeFile takes both streams of a command, for ever or until the first error. It is safe

@@ -18,9 +18,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/journal"
-	"github.com/futago/futago/agent/output"
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/agent/task"
+	"github.com/futago/futago/internal/runoutput"
 )
 
 const (
@@ -44,8 +44,8 @@ type holder struct {
 	run      *journal.Run
 	user     *user
 	children process.Children
-	stdout   *output.Stream
-	stderr   *output.Stream
+	stdout   *stream
+	stderr   *stream
 	file     *wholeFile // nil when none was ordered
 	copies   sync.WaitGroup
 }
@@ -71,11 +71,10 @@ func Hold(dir string, notice io.WriteCloser, managers func() (task.Managers, err
 	if !first {
 		return err
 	}
-	h := &holder{
-		run:    run,
-		stdout: output.NewStream(dir, futago.Stdout, run.Run.KeepOutput, run.KeepFiles),
-		stderr: output.NewStream(dir, futago.Stderr, run.Run.KeepOutput, run.KeepFiles),
-	}
+	secrets, patterns := runoutput.Take(&run.Run)
+	restoreBytes(&run.Run)
+	h := &holder{run: run}
+	h.stdout, h.stderr = h.newStream(futago.Stdout, secrets, patterns), h.newStream(futago.Stderr, secrets, nil)
 	res := futago.RunResult{End: futago.RunNotStarted}
 	if err != nil { // the claim may be lost with the next power cut
 		res.Detail = err.Error()
@@ -85,6 +84,7 @@ func Hold(dir string, notice io.WriteCloser, managers func() (task.Managers, err
 		res = h.hold(asked)
 	}
 	res.Run, res.Facility, res.Request = run.Start.Run, run.Start.Facility, run.Start.Request
+	res.Captured, res.Detail = h.stdout.captured, string(runoutput.NewMasker(secrets).Next([]byte(res.Detail), true))
 	h.report(res, notice)
 	// Whoever was left behind may go on writing: a closed pipe would kill it.
 	h.copies.Wait()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/url"
 	"path/filepath"
+	"runtime"
 
 	"github.com/futago/futago"
 )
@@ -25,11 +26,13 @@ type file struct {
 	Mode  uint32   `json:"mode"` // permissions
 	Sum   string   `json:"sum"`  // SHA-256 of the whole, in hex
 	Parts []string `json:"parts,omitempty"`
+	// RawName replaces Name if the name is not UTF-8. Older agents refuse the empty Name.
+	RawName []byte `json:"raw_name,omitempty"`
 }
 
 // check refuses names that lead elsewhere: the list is what another host says.
 func (f *file) check() error {
-	if !filepath.IsLocal(f.Name) || filepath.Base(f.Name) != f.Name || f.Name == "." {
+	if runtime.GOOS == "windows" && f.RawName != nil || !filepath.IsLocal(f.Name) || filepath.Base(f.Name) != f.Name || f.Name == "." {
 		return futago.Errorf(futago.CodeInvalid, "%q is no name that a file can have on this host", f.Name).WithAction("give it another one where it comes from")
 	}
 	return nil

@@ -36,8 +36,14 @@ func receive(ctx context.Context, t *futago.JobTransfer, e Env) error {
 	if err := json.Unmarshal(b, &all); err != nil {
 		return fmt.Errorf("the list of the files is damaged: %w", err)
 	}
+	seen := map[string]bool{}
 	for i := range all.Files {
 		f := &all.Files[i]
+		f.Name = cmp.Or(string(f.RawName), f.Name)
+		if seen[f.Name] {
+			return futago.Errorf(futago.CodeInvalid, "two files were sent under the name %q", f.Name).WithAction("upgrade the sending agent")
+		}
+		seen[f.Name] = true
 		if err := f.check(); err != nil {
 			return err
 		}

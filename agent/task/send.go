@@ -12,6 +12,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"unicode/utf8"
 
 	"github.com/futago/futago"
 )
@@ -108,6 +109,9 @@ func (s *sender) file(ctx context.Context, name string, f *os.File) error {
 		return err
 	}
 	out := file{Name: name, Size: before.Size(), Mode: uint32(before.Mode().Perm())}
+	if !utf8.ValidString(name) {
+		out.Name, out.RawName = "", []byte(name)
+	}
 	sum := sha256.New()
 	for left := out.Size; left > 0; {
 		data := s.buf[:min(left, int64(len(s.buf)))]

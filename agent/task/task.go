@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/bytetext"
 	"github.com/futago/futago/version"
 )
 
@@ -66,7 +67,24 @@ func Parse(order json.RawMessage) (*Task, error) {
 		return nil, futago.Errorf(futago.CodeIncompatible, "this agent, version %s, does not know such a job", version.Number).
 			WithAction("install the managers' version on this host").Wrap(err)
 	}
+	t.restoreBytes()
 	return t, nil
+}
+
+// restoreBytes decodes the strings that may contain file names or captured values.
+func (t *Task) restoreBytes() {
+	if f := t.order.File; f != nil {
+		f.Path = bytetext.Decode(f.Path)
+	}
+	if x := t.order.Transfer; x != nil {
+		x.Path, x.Directory = bytetext.Decode(x.Path), bytetext.Decode(x.Directory)
+	}
+	if h := t.order.HTTP; h != nil {
+		h.URL, h.Body = bytetext.Decode(h.URL), bytetext.Decode(h.Body)
+		for name, value := range h.Headers {
+			h.Headers[name] = bytetext.Decode(value)
+		}
+	}
 }
 
 // Run does the task and returns its end value. The error explains a value that does not speak

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/glob"
+	"github.com/futago/futago/internal/bytetext"
 )
 
 // Stamp tells one state of a file from another.
@@ -42,7 +43,7 @@ func stamps(file string) (map[string]Stamp, error) {
 	}
 	all := make(map[string]Stamp, len(files))
 	for name, info := range files {
-		all[p.Dir+name] = Stamp{info.Size(), info.ModTime().UnixNano()}
+		all[bytetext.Encode(p.Dir+name)] = Stamp{info.Size(), info.ModTime().UnixNano()}
 	}
 	return all, nil
 }
@@ -67,10 +68,13 @@ type Seen struct {
 	// another file system: a share that is unmounted comes back with its files.
 	Directory Directory        `json:"directory,omitzero"`
 	Away      map[string]Stamp `json:"away,omitempty"`
+	// Identities distinguish a file from an earlier one with the same name.
+	Identities map[string]string `json:"identities,omitempty"`
 }
 
 func (s Seen) clone() Seen {
 	s.Known = maps.Clone(s.Known) // nobody changes Away
+	s.Identities = maps.Clone(s.Identities)
 	return s
 }
 
@@ -102,6 +106,7 @@ func (t *Tracker) Look(now time.Time) (found map[string]Stamp, news bool, err er
 		if t.Known, t.Directory = files, at; files == nil {
 			t.Known = map[string]Stamp{}
 		}
+		t.forgetReplaced(files)
 		return nil, true, nil
 	}
 	if err != nil {
@@ -111,9 +116,10 @@ func (t *Tracker) Look(now time.Time) (found map[string]Stamp, news bool, err er
 		before := t.Known
 		t.Known = maps.Clone(before)
 		maps.Copy(t.Known, t.Away)
-		t.Away = before
+		t.Away, t.Identities = before, nil
 	}
 	t.Directory = at
+	news = t.forgetReplaced(files) || news
 	for path := range t.Known {
 		if _, there := files[path]; !there {
 			delete(t.Known, path)

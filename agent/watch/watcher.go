@@ -171,7 +171,7 @@ func (x *watcher) note(ctx context.Context, t *Tracker, files map[string]Stamp) 
 	for i, path := range paths {
 		if i >= room {
 			if delete(next.Known, path); x.state.Known[path] != (Stamp{}) {
-				next.Known[path] = x.state.Known[path]
+				next.Known[path], next.Identities[path] = x.state.Known[path], x.state.Identities[path]
 			}
 			continue
 		}

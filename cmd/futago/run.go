@@ -21,6 +21,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/bytetext"
 )
 
 type runCmd struct {
@@ -83,7 +84,7 @@ func (c *runCmd) Run(e *env) error {
 		if err != nil {
 			return futago.Errorf(futago.CodeInvalid, "the script cannot be read").Wrap(err)
 		}
-		n.Script = string(b)
+		n.Script = bytetext.Script(string(b))
 	}
 	cl, err := e.client()
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/community"
 	"github.com/futago/futago/internal/eventnote"
 )
 
@@ -34,7 +35,7 @@ func (c *console) eventRows(ctx context.Context, who Caller, events ...futago.Ev
 		}
 	}
 	for i, e := range events {
-		row := rowOf(e)
+		row := rowOf(community.Event(who.Role, e))
 		row.Note, row.Selectable = notes[i], selectable
 		rows = append(rows, row)
 	}

@@ -1,0 +1,47 @@
+package shim
+
+import (
+	"sync"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/agent/output"
+	"github.com/futago/futago/internal/runoutput"
+)
+
+// stream masks secrets, then keeps and searches the output. It is safe for concurrent use.
+type stream struct {
+	mu       sync.Mutex
+	masker   *runoutput.Masker
+	search   *runoutput.Search
+	kept     *output.Stream
+	captured map[string]string // set by End
+}
+
+func (h *holder) newStream(name string, secrets []string, patterns map[string]string) *stream {
+	return &stream{
+		masker: runoutput.NewMasker(secrets), search: runoutput.NewSearch(patterns),
+		kept: output.NewStream(h.run.Dir(), name, h.run.Run.KeepOutput, h.run.KeepFiles),
+	}
+}
+
+// Write implements [io.Writer]. It never fails.
+func (s *stream) Write(p []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.pass(s.masker.Next(p, false))
+	return len(p), nil
+}
+
+func (s *stream) pass(masked []byte) {
+	_, _ = s.kept.Write(masked) // never fails
+	s.search.Add(masked)
+}
+
+// End returns the output so far. Later output is discarded.
+func (s *stream) End() futago.Output {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.pass(s.masker.Next(nil, true))
+	s.captured = s.search.End()
+	return s.kept.End()
+}

@@ -1,0 +1,43 @@
+// Package runoutput masks secrets in a run's output and searches it for patterns, on the node.
+//
+// The instructions travel in the order's environment, because older agents refuse an
+// order with unknown fields.
+package runoutput
+
+import (
+	"encoding/json"
+
+	"github.com/futago/futago"
+)
+
+const (
+	secretsVariable  = "FUTAGO_OUTPUT_MASK"
+	patternsVariable = "FUTAGO_OUTPUT_PATTERNS"
+)
+
+// SetSecrets asks the agent to mask secrets.
+func SetSecrets(o *futago.RunOrder, secrets []string) { set(o, secretsVariable, secrets) }
+
+// SetPatterns asks the agent to search standard output. The keys are variable names.
+func SetPatterns(o *futago.RunOrder, patterns map[string]string) { set(o, patternsVariable, patterns) }
+
+func set[T []string | map[string]string](o *futago.RunOrder, name string, value T) {
+	if len(value) == 0 {
+		return
+	}
+	if o.Env == nil {
+		o.Env = map[string]string{}
+	}
+	b, _ := json.Marshal(value) // strings cannot fail
+	o.Env[name] = string(b)
+}
+
+// Take removes the instructions from an order and returns them.
+func Take(o *futago.RunOrder) (secrets []string, patterns map[string]string) {
+	// An absent variable is not valid JSON, and leaves its result nil.
+	_ = json.Unmarshal([]byte(o.Env[secretsVariable]), &secrets)
+	_ = json.Unmarshal([]byte(o.Env[patternsVariable]), &patterns)
+	delete(o.Env, secretsVariable)
+	delete(o.Env, patternsVariable)
+	return secrets, patterns
+}

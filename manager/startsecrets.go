@@ -1,0 +1,239 @@
+package manager
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// secretNames has the secret variables of each unit. A value in start.variables is a
+// secret if the started unit declares it so.
+type secretNames map[futago.JobID][]string
+
+// secretNamesOf lets a later definition of a unit replace an earlier one.
+func secretNamesOf(units []futago.JobUnit) secretNames {
+	names := secretNames{}
+	for i := range units {
+		u := &units[i]
+		names[u.ID] = nil
+		for _, v := range u.Variables {
+			if v.Type == futago.JobTypeSecret {
+				names[u.ID] = append(names[u.ID], v.Name)
+			}
+		}
+	}
+	return names
+}
+
+func (s service) storedUnits(ctx context.Context) ([]futago.JobUnit, error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return nil, err
+	}
+	return ses.store.JobUnits(ctx)
+}
+
+// mask hides the secrets of a start, sealed or not. Mere references to variables stay visible.
+func (n secretNames) mask(start futago.JobStart) futago.JobStart {
+	start.Variables = maps.Clone(start.Variables)
+	for name, value := range start.Variables {
+		literal := slices.ContainsFunc(futago.ParseJobText(value), func(p futago.JobText) bool { return p.Literal != "" })
+		if literal && slices.Contains(n[start.Unit], name) || sealedText.MatchString(value) {
+			start.Variables[name] = futago.Masked
+		}
+	}
+	return start
+}
+
+// mapStarts returns a copy of a job net in which f has replaced every start.
+func mapStarts(j futago.Job, f func(futago.JobID, futago.JobStart) futago.JobStart) futago.Job {
+	if j.Start != nil {
+		j.Start = new(f(j.ID, *j.Start))
+	}
+	j.Jobs = slices.Clone(j.Jobs)
+	for i := range j.Jobs {
+		j.Jobs[i] = mapStarts(j.Jobs[i], f)
+	}
+	return j
+}
+
+// sealStart encrypts the secrets of a start. A masked value keeps the stored one.
+func (m *Manager) sealStart(n secretNames, start, stored futago.JobStart) (_ futago.JobStart, err error) {
+	start.Variables = maps.Clone(start.Variables)
+	shown := n.mask(stored)
+	for name, value := range start.Variables {
+		secret := slices.Contains(n[start.Unit], name)
+		switch {
+		case value != futago.Masked:
+		case stored.Unit == start.Unit && shown.Variables[name] == futago.Masked:
+			value = stored.Variables[name]
+		case secret:
+			return start, futago.Errorf(futago.CodeInvalid, "start: variable %q is masked, but has no stored value", name).WithAction("give the secret itself")
+		}
+		if secret {
+			if value, err = m.sealLiterals(value); err != nil {
+				return start, err
+			}
+		}
+		start.Variables[name] = value
+	}
+	return start, nil
+}
+
+// dateReference finds a variable with a date filter, which ParseJobText takes for literal text.
+var dateReference = regexp.MustCompile(`\{\{\s*[\w.-]+\s*\|\s*date[^{}]*\}\}`)
+
+// sealLiterals encrypts a text except for its references to variables. It is idempotent.
+func (m *Manager) sealLiterals(text string) (string, error) {
+	var b strings.Builder
+	for _, p := range futago.ParseJobText(text) {
+		if p.Variable != "" {
+			b.WriteString("{{" + p.Variable + "}}")
+			continue
+		}
+		dates := append(dateReference.FindAllString(p.Literal, -1), "")
+		for i, literal := range dateReference.Split(p.Literal, -1) {
+			if sealedText.FindString(literal) != literal {
+				sealed, err := m.sealForJobs(m.openForJobs(literal, false))
+				if err != nil {
+					return "", err
+				}
+				literal = jobs.SealedText(futago.Secret(sealed))
+			}
+			b.WriteString(literal + dates[i])
+		}
+	}
+	return b.String(), nil
+}
+
+// sealStarts applies sealStart to every job of a net.
+func (m *Manager) sealStarts(n secretNames, net, stored futago.Job) (_ futago.Job, failed error) {
+	kept := map[futago.JobID]futago.JobStart{}
+	mapStarts(stored, func(id futago.JobID, start futago.JobStart) futago.JobStart {
+		kept[id] = start
+		return start
+	})
+	net = mapStarts(net, func(id futago.JobID, start futago.JobStart) futago.JobStart {
+		if failed == nil {
+			start, failed = m.sealStart(n, start, kept[id])
+		}
+		return start
+	})
+	return net, failed
+}
+
+func (s service) sealTrigger(ctx context.Context, n secretNames, t futago.Trigger) (futago.JobStart, error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return t.Start, err
+	}
+	stored, err := ses.store.Trigger(ctx, t.Name)
+	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+		return t.Start, err
+	}
+	return s.m.sealStart(n, t.Start, stored.Start)
+}
+
+func (s service) proposeUnit(ctx context.Context, a httpapi.Actor, p *command.PutJobUnit) error {
+	if ctx.Value(collectKey{}) == nil { // otherwise Define seals all units together
+		if err := s.sealDefinitions(ctx, p); err != nil {
+			return err
+		}
+	}
+	return s.propose(ctx, p, a)
+}
+
+// sealDefinitions seals the starts of units that are set together, and may start each other.
+func (s service) sealDefinitions(ctx context.Context, parts ...command.Proposal) error {
+	units, err := s.storedUnits(ctx)
+	if err != nil {
+		return err
+	}
+	stored := map[futago.JobID]futago.Job{}
+	for i := range units {
+		stored[units[i].ID] = units[i].Job
+	}
+	var changed []*futago.JobUnit
+	for _, part := range parts {
+		if p, ok := part.(*command.PutJobUnit); ok {
+			units, changed = append(units, p.Unit), append(changed, &p.Unit)
+		}
+	}
+	names := secretNamesOf(units)
+	for _, u := range changed {
+		if u.Job, err = s.m.sealStarts(names, u.Job, stored[u.ID]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// maskRuns hides the secrets that runs passed to the sessions they started.
+func (s service) maskRuns(ctx context.Context, runs []futago.SessionRun) error {
+	if !slices.ContainsFunc(runs, func(r futago.SessionRun) bool { return r.Start != nil && len(r.Start.Variables) > 0 }) {
+		return nil
+	}
+	units, err := s.storedUnits(ctx)
+	names := secretNamesOf(units)
+	for i := range runs {
+		if start := runs[i].Start; start != nil {
+			runs[i].Start = new(names.mask(*start))
+		}
+	}
+	return err
+}
+
+// resealInterval bounds how long a value stays in clear after its variable is declared secret.
+const resealInterval = time.Minute
+
+// resealStarts is the leader task that seals start variables stored in clear: by an
+// earlier release, or before the started unit declared them secret.
+func (m *Manager) resealStarts(ctx context.Context) {
+	m.taskEnv().Loop(ctx, "sealing start variables", func(ctx context.Context, r *task.Replica) error {
+		if !r.AwaitRecords(ctx) {
+			task.Sleep(ctx, time.Second)
+			return nil
+		}
+		err := m.resealStored(ctx, r)
+		task.Sleep(ctx, resealInterval)
+		return err
+	})
+}
+
+// resealStored proposes each change with the revision it read, so it overwrites no edit.
+func (m *Manager) resealStored(ctx context.Context, r *task.Replica) error {
+	units, err := r.Store.JobUnits(ctx)
+	if err != nil {
+		return err
+	}
+	all, failed := r.Store.Triggers(ctx)
+	names := secretNamesOf(units)
+	for _, u := range units {
+		net, err := m.sealStarts(names, u.Job, u.Job)
+		if err == nil && !reflect.DeepEqual(net, u.Job) {
+			u.Job = net
+			err = m.taskEnv().Propose(ctx, r, task.NewID(), &command.PutJobUnit{Unit: u})
+		}
+		failed = errors.Join(failed, err)
+	}
+	for _, t := range all {
+		start, err := m.sealStart(names, t.Start, t.Start)
+		if err == nil && !maps.Equal(start.Variables, t.Start.Variables) {
+			t.Start = start
+			err = m.taskEnv().Propose(ctx, r, task.NewID(), &command.PutTrigger{Trigger: t})
+		}
+		failed = errors.Join(failed, err)
+	}
+	return failed
+}
