@@ -60,7 +60,7 @@ func (a *audience) listen(name, prefix string) {
 		return
 	}
 	ctx, stop := context.WithCancel(a.ctx)
-	l := &listener{pen: a.paper.pen(prefix), stop: stop, done: make(chan struct{})}
+	l := &listener{pen: a.runPen(a.paper, name, prefix), stop: stop, done: make(chan struct{})}
 	a.live[name] = l
 	go func() {
 		var state futago.RunState
@@ -126,7 +126,7 @@ func (a *audience) attend(runs []futago.SessionRun, prefix func(futago.SessionRu
 func (a *audience) finish(r *futago.Run, prefix string) {
 	l := a.live[r.Name]
 	if l == nil {
-		l = &listener{pen: a.paper.pen(prefix)}
+		l = &listener{pen: a.runPen(a.paper, r.Name, prefix)}
 	} else {
 		l.settle()
 		delete(a.live, r.Name)

@@ -45,6 +45,8 @@ type pen struct {
 	place  futago.OutputPlace
 	rest   map[string][]byte // by stream: what is no whole line or character yet
 	open   map[string]bool   // the last line that was written has no end
+
+	charset func() string // of the node; may be nil
 }
 
 func (p *paper) pen(prefix string) *pen {
@@ -68,7 +70,7 @@ func (p *pen) write(part futago.OutputPart) {
 		return
 	}
 	text := append(p.rest[part.Stream], part.Data...)
-	n := ready(text, p.prefix != "")
+	n := p.complete(text)
 	p.put(part.Stream, text[:n])
 	p.rest[part.Stream] = slices.Clone(text[n:])
 }
@@ -100,7 +102,7 @@ func (p *pen) put(stream string, b []byte) {
 	if len(b) == 0 {
 		return
 	}
-	text := legible(string(b))
+	text := legible(p.decode(b))
 	if p.prefix != "" {
 		text = strings.TrimSuffix(text, "\n")
 		text = p.prefix + strings.ReplaceAll(text, "\n", "\n"+p.prefix) + "\n"

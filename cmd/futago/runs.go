@@ -171,7 +171,7 @@ func (c *runsShowCmd) Run(e *env) error {
 		if r.Result != nil {
 			_ = t.Flush() // an error shows at the next one
 			for _, o := range r.Result.Kept() {
-				p := (&paper{out: e.out, err: e.out}).pen(o.Stream + ": ")
+				p := e.runPen(&paper{out: e.out, err: e.out}, r.Name, o.Stream+": ")
 				p.write(o)
 				p.end()
 			}

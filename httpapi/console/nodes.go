@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/community"
 	"github.com/futago/futago/repository"
 )
 
@@ -182,24 +183,24 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	} else {
 		b.Agents = agents.serving[id]
 	}
-	if err := c.latest(r.Context(), &b); err != nil {
+	if err := c.latest(r.Context(), who.Role, &b); err != nil {
 		return err
 	}
 	return c.show(w, r, "node", page{Title: string(id), Nav: "/nodes", Caller: who, Body: b})
 }
 
 // latest adds what has happened on a node.
-func (c *console) latest(ctx context.Context, b *nodeBody) error {
+func (c *console) latest(ctx context.Context, role futago.Role, b *nodeBody) error {
 	runs, err := c.o.Backend.Runs(ctx, futago.RunQuery{Facility: b.ID, Limit: shownLatest})
 	if err != nil {
 		return err
 	}
 	for _, run := range runs.Runs {
-		b.Runs = append(b.Runs, runBody{run, stateOfOrder(run)})
+		b.Runs = append(b.Runs, runBody{shownRun{Run: run}, stateOfOrder(run)})
 	}
 	events, err := c.o.Backend.Events(ctx, futago.EventQuery{Facilities: []futago.FacilityID{b.ID}, Limit: shownLatest})
 	for _, e := range events.Events {
-		b.Events = append(b.Events, rowOf(e))
+		b.Events = append(b.Events, rowOf(community.Event(role, e)))
 	}
 	return err
 }

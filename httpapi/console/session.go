@@ -143,7 +143,7 @@ type jobRun struct {
 	futago.SessionRun
 	Is State
 	// Order is the command with its output, nil where that is not shown.
-	Order *futago.Run
+	Order *shownRun
 }
 
 // How much the page of a job has, the worst first.
@@ -200,7 +200,7 @@ func (c *console) fetchOutputs(ctx context.Context, runs []jobRun) error {
 		if r.Run == "" || r.Node == "" {
 			continue
 		}
-		order, err := c.o.Backend.Run(ctx, r.Run)
+		order, err := c.shownRun(ctx, r.Run)
 		switch {
 		case futago.CodeOf(err) == futago.CodeNotFound: // it could not be ordered, or was removed
 		case err != nil:
@@ -214,14 +214,14 @@ func (c *console) fetchOutputs(ctx context.Context, runs []jobRun) error {
 
 // runBody is one command on one node.
 type runBody struct {
-	futago.Run
+	shownRun
 	Is State
 }
 
 func (c *console) runPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	run, err := c.o.Backend.Run(r.Context(), chi.URLParam(r, "name"))
+	run, err := c.shownRun(r.Context(), chi.URLParam(r, "name"))
 	if err != nil {
 		return err
 	}
-	return c.show(w, r, "run", page{Title: "Run " + run.Name, Nav: "/nodes", Caller: who, Body: runBody{run, stateOfOrder(run)}})
+	return c.show(w, r, "run", page{Title: "Run " + run.Name, Nav: "/nodes", Caller: who, Body: runBody{run, stateOfOrder(run.Run)}})
 }

@@ -1,0 +1,36 @@
+package console
+
+import (
+	"context"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/charset"
+)
+
+// shownRun is a run with the character set of its node.
+type shownRun struct {
+	futago.Run
+	charset string
+}
+
+func (c *console) shownRun(ctx context.Context, name string) (shownRun, error) {
+	run, err := c.o.Backend.Run(ctx, name)
+	if err != nil {
+		return shownRun{}, err
+	}
+	x, err := c.o.Backend.Repository(ctx)
+	if err != nil {
+		return shownRun{}, err
+	}
+	n, _ := x.Node(run.Facility)
+	return shownRun{run, charset.OfNode(n.Variables)}, nil
+}
+
+// Decoded converts the text of a stream for display.
+func (r shownRun) Decoded(raw futago.Output, o output) output {
+	if r.charset != "" {
+		text, _ := charset.Decode(raw.Tail, r.charset)
+		o.Text = lines(text)
+	}
+	return o
+}
