@@ -5205,6 +5205,8 @@ components:
           type: string
         script:
           type: string
+        script_bytes:
+          type: boolean
         session:
           type: string
         stop_command:
@@ -5235,6 +5237,10 @@ components:
       type: object
     RunResult:
       properties:
+        captured:
+          additionalProperties:
+            type: string
+          type: object
         detail:
           type: string
         elapsed:
