@@ -54,3 +54,10 @@ func AskVoteForTest(l *link.Link, m futago.MemberID, q *raft.RequestVoteRequest)
 
 // OpenBoltForTest opens the log as a Node does.
 var OpenBoltForTest = openBolt
+
+// CloseIdle makes the next request to another member dial.
+func (n *Node) CloseIdle() {
+	for _, p := range n.peers {
+		p.client.CloseIdleConnections()
+	}
+}

@@ -23,6 +23,7 @@ func TestPropose_LeaderSilent(t *testing.T) {
 		}
 		defer silent.Close()
 		b.link.SetAddress(l.id, silent.Addr().String())
+		b.node.CloseIdle()
 		done := make(chan error, 1)
 		go func() {
 			ctx, cancel := context.WithTimeout(t.Context(), 4*time.Second) // a handshake may take five

@@ -67,7 +67,8 @@ func (v *Voter) admit(ctx context.Context, stable raft.StableStore) error {
 	for n := 1; n < tries && !v.Admitted() && errors.Is(err, register.ErrUnavailable) && ctx.Err() == nil; n++ {
 		rec, err = v.reads.do(ctx)
 	}
-	if v.Admitted() {
+	// A reverted disk may have forgotten a term that it led, and must not lead it again.
+	if v.Admitted() && (err != nil || rec.VotedFor != v.cfg.Self) {
 		if err != nil {
 			v.cfg.Logger.Warn("starting without the register", "error", err)
 		}
@@ -94,7 +95,7 @@ func (v *Voter) admit(ctx context.Context, stable raft.StableStore) error {
 		if err := stable.SetUint64(currentTermKey, first); err != nil {
 			return futago.Errorf(futago.CodeInternal, "the raft term cannot be stored").Wrap(err)
 		}
-		v.cfg.Logger.Info("not admitted yet: term raised to the register's", "from", current, "to", first)
+		v.cfg.Logger.Info("term raised to the register's", "from", current, "to", first)
 	}
 	return nil
 }

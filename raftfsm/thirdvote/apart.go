@@ -30,7 +30,7 @@ func (v *Voter) over() error {
 	if err := v.apart(); futago.CodeOf(err) == futago.CodeConflict {
 		return err
 	}
-	return nil
+	return v.forked()
 }
 
 // SetHeartbeatHandler implements [raft.Transport]. Heartbeats come on a way of their own.
@@ -49,6 +49,9 @@ func (t *Transport) turnedAway(rpc raft.RPC) bool {
 		return false
 	}
 	err := t.v.apart()
+	if _, snapshot := rpc.Command.(*raft.InstallSnapshotRequest); snapshot && err == nil {
+		err = t.v.mayInstall()
+	}
 	if err == nil {
 		return false
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/raftfsm/thirdvote/internal/revert"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 	"github.com/futago/futago/rulesoff"
@@ -70,6 +71,9 @@ type Config struct {
 
 	// switches is for tests: see rules.Switches.
 	switches rules.Switches
+	revert   revert.Switches
+	// floorInterval is the time between writes that only raise the floor; one minute.
+	floorInterval time.Duration
 }
 
 func (c Config) withDefaults() (Config, error) {
@@ -97,6 +101,7 @@ func (c Config) withDefaults() (Config, error) {
 	set(&c.DetectSilent, hb/2)
 	set(&c.DetectStalled, 4*hb)
 	set(&c.ReadmitTimeout, 4*hb)
+	set(&c.floorInterval, time.Minute)
 	set(&c.CommitPoll, time.Millisecond)
 	if c.ReadmitLag == 0 {
 		c.ReadmitLag = 256
@@ -105,5 +110,10 @@ func (c Config) withDefaults() (Config, error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	c.Logger = c.Logger.With("component", "thirdvote", "member", string(c.Self))
-	return c, rulesoff.Apply(&c.switches, "R", c.Logger)
+	err := rulesoff.Apply(&c.switches, "R", c.Logger)
+	if c.switches != (rules.Switches{}) {
+		// R11 to R13 would hide the loss that a test expects without another rule.
+		c.revert = revert.Switches{NoFloor: true, NoPeer: true, NoGap: true}
+	}
+	return c, err
 }

@@ -21,6 +21,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/raftfsm/thirdvote/internal/revert"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
@@ -76,6 +77,10 @@ type node struct {
 	place    Place // on its disk, with client
 	full     bool  // nothing can be written there
 	switches rules.Switches
+
+	revert        revert.Switches
+	floorInterval time.Duration
+	passive       bool // it never campaigns
 
 	logs   *raft.InmemStore
 	snaps  *raft.InmemSnapshotStore
@@ -158,6 +163,9 @@ func (n *node) raftConfig() *raft.Config {
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(n.id)
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = heartbeat, heartbeat, heartbeat
+	if n.passive {
+		c.HeartbeatTimeout, c.ElectionTimeout = time.Hour, time.Hour
+	}
 	c.CommitTimeout = 5 * time.Millisecond
 	c.SnapshotThreshold = 1 << 40
 	c.MaxAppendEntries = 8
@@ -188,7 +196,7 @@ func (n *node) bootstrap() {
 func (n *node) open(ctx context.Context) (*Voter, error) {
 	return Open(ctx, Config{
 		Self: n.id, Identity: n.identity, Register: n.client, Place: n.place, Places: placesOf{n}, Peer: peerOf{n}, File: n.file(),
-		HeartbeatTimeout: heartbeat, switches: n.switches,
+		HeartbeatTimeout: heartbeat, switches: n.switches, revert: n.revert, floorInterval: n.floorInterval,
 		OnEvent: func(e Event) {
 			n.mu.Lock()
 			defer n.mu.Unlock()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/raftfsm/thirdvote/internal/revert"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
@@ -21,6 +22,7 @@ type memory struct {
 	Identity register.Identity `json:"identity"`
 	Mark     rules.Mark        `json:"mark"`
 	Admitted bool              `json:"admitted"`
+	Branch   revert.Position   `json:"branch,omitzero"` // see noteBranch
 }
 
 // loadMemory reads the file. A file that does not exist is an empty memory. A

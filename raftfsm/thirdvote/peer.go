@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/raftfsm/thirdvote/internal/revert"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
@@ -26,6 +27,12 @@ type Greeting struct {
 	Generation uint64 `json:"generation,omitempty"`
 	Place      *Place `json:"place,omitempty"`
 	Refused    string `json:"refused,omitempty"`
+	// Last is the end of the sender's log (R12), and Committed the latest entry that
+	// it knows to be committed (R11). The first release sends neither.
+	Last      revert.Position `json:"last,omitzero"`
+	Committed revert.Position `json:"committed,omitzero"`
+	// Branch is the first entry of the term in which the sender began to work alone.
+	Branch revert.Position `json:"branch,omitzero"`
 }
 
 // Peer asks the other manager. The other side answers with its
@@ -47,6 +54,7 @@ func (v *Voter) Greet(ctx context.Context, q Greeting) (Greeting, error) {
 	if err := v.heardOf(q.Mark); err != nil {
 		return Greeting{}, err
 	}
+	v.noteHistory(q)
 	refused := v.follow(ctx, q.Place)
 	g := v.greeting()
 	g.Place, g.Refused = v.placeFor(q.Generation), refused
@@ -56,8 +64,12 @@ func (v *Voter) Greet(ctx context.Context, q Greeting) (Greeting, error) {
 // greeting is what this manager says about itself.
 func (v *Voter) greeting() Greeting {
 	l := v.local()
+	v.mu.Lock()
+	branch := v.mem.Branch
+	v.mu.Unlock()
 	return Greeting{
 		From: v.cfg.Self, Identity: v.cfg.Identity, Mark: v.mark(), Term: l.Term, Generation: l.Generation, Leading: v.leading(l.Term),
+		Last: v.lastEntry(), Committed: v.committed(l), Branch: branch,
 	}
 }
 
@@ -87,6 +99,7 @@ func (v *Voter) exchange(ctx context.Context) (Greeting, error) {
 	if err := v.heardOf(a.Mark); err != nil {
 		return a, err
 	}
+	v.noteHistory(a)
 	v.follow(ctx, a.Place)
 	return a, nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/raftfsm/thirdvote/internal/revert"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
@@ -43,6 +44,7 @@ func Seize(ctx context.Context, r register.Register, generation uint64, file str
 	if c, ok := r.(interface{ Alone() bool }); ok { // a copy counts without the other one, or it does not
 		alone = c.Alone()
 	}
+	alone = alone && !lastStored(stable).Before(floorOf(old)) // R11
 	if _, _, ok := rules.Judge(rules.Switches{}, mem.Mark, old); !missing && ok && alone && old.Generation == generation && old.Holds(self, id) {
 		return old, futago.Errorf(futago.CodeConflict, "the register names manager %s as a holder already", self).
 			WithAction("start this manager: it can go on without that")
@@ -66,7 +68,7 @@ func Seize(ctx context.Context, r register.Register, generation uint64, file str
 	if err := stable.SetUint64(currentTermKey, next.Term); err != nil {
 		return got, futago.Errorf(futago.CodeInternal, "the raft term cannot be stored").Wrap(err)
 	}
-	mem.Mark, mem.Admitted = rules.MarkOf(got), true
+	mem.Mark, mem.Admitted, mem.Branch = rules.MarkOf(got), true, revert.Position{}
 	if err := mem.save(file); err != nil {
 		return got, futago.Errorf(futago.CodeStorageFull, "file %s cannot be written", file).Wrap(err)
 	}

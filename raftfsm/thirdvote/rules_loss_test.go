@@ -347,6 +347,7 @@ func TestRule_R4_OneVotePerTerm(t *testing.T) {
 				c.t.Fatal(err)
 			}
 			// The voters without their Raft: only its term is looked at.
+			n.revert.NoFloor, n.revert.NoPeer, n.revert.NoGap = true, true, true // the logs below are empty
 			v, err := n.open(c.t.Context())
 			if err != nil {
 				c.t.Fatal(err)

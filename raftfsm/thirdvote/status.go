@@ -77,6 +77,8 @@ type Status struct {
 	PeerAge   time.Duration `json:"peer_age"`
 	LastError string        `json:"last_error,omitempty"`
 	Counters  Counters      `json:"counters"`
+	// Outdated explains why this manager must not lead although the record names it as a holder.
+	Outdated string `json:"outdated,omitempty"`
 }
 
 // Status returns this manager's view now. It asks nobody.
@@ -90,8 +92,12 @@ func (v *Voter) Status() Status {
 		}
 		return now.Sub(t)
 	}
+	outdated := v.outdated()
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	if v.rec.Holds(l.Self, l.Identity) {
+		s.Outdated = outdated
+	}
 	s.Record, s.ReadAge, s.Reachable = v.rec, age(v.readAt), v.reachable
 	s.Replaced = v.replaced
 	s.Phase = v.phase

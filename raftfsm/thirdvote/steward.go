@@ -17,6 +17,7 @@ type steward struct {
 	led uint64 // the term in which this node was seen to lead, 0 if it does not
 
 	nextGreeting time.Time
+	nextFloor    time.Time
 	// nextSolo and nextReadmit hold the next try back after one that failed;
 	// readmitPause grows with failures.
 	nextSolo     time.Time
@@ -30,7 +31,7 @@ type steward struct {
 // takes the peer back when it has caught up. It returns when ctx ends, and before with
 // the error with which this manager must stop taking part.
 func (v *Voter) Run(ctx context.Context) error {
-	s := &steward{v: v}
+	s := &steward{v: v, nextFloor: time.Now().Add(v.cfg.floorInterval)}
 	// The library tells observers of a new state at once; the channel holds
 	// one, for one is enough to look again.
 	obs := make(chan raft.Observation, 1)
@@ -74,6 +75,7 @@ func (s *steward) step(ctx context.Context) time.Duration {
 	now := time.Now()
 	l := v.local()
 	s.follow(l)
+	v.noteBranch(l)
 
 	// R7: a read at least once per heartbeat time-out, whoever asks for it.
 	pause := hb / 2
@@ -86,6 +88,7 @@ func (s *steward) step(ctx context.Context) time.Duration {
 		pause = hb/2 - idle
 	}
 	if !l.Leader {
+		s.greetAfterStart(now)
 		return pause
 	}
 	if !now.Before(s.nextGreeting) {
@@ -121,6 +124,7 @@ func (s *steward) step(ctx context.Context) time.Duration {
 		}
 		return 0
 	}
+	s.raiseFloor(ctx, l, now)
 	return pause
 }
 

@@ -151,6 +151,9 @@ func (v *Voter) deposed() {
 // register's is.
 func (v *Voter) vote(term uint64, trial bool) (granted bool, answerTerm uint64) {
 	const tries = 3 // a record moves under a candidate once or twice, not for ever
+	if v.awaitsPeer(trial) {
+		return false, term
+	}
 	for try := range tries {
 		rep, ok := v.voteOnce(term, trial, try == 0 && !trial)
 		if !ok {
@@ -191,6 +194,10 @@ func (v *Voter) voteOnce(term uint64, trial, unread bool) (rep rules.VoteReply, 
 	switch {
 	case unread && !rep.Write:
 		return rep, false // an answer without a write needs a look
+	case (rep.Granted || rep.Write) && v.outdated() != "":
+		return rules.VoteReply{Term: term}, true
+	case trial && (rep.Granted || rep.Write) && term < v.freshTerm(term):
+		return rules.VoteReply{Term: max(term, v.freshTerm(term))}, true
 	case trial:
 		rep.Granted = rep.Granted || rep.Write
 		if rep.Granted && v.peerLeads(peer, term) {

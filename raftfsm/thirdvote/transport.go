@@ -146,7 +146,7 @@ func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 		return errUnadmitted
 	}
 	if id != ServerID {
-		return t.noted(func() error { return t.Transport.RequestVote(id, target, args, resp) })
+		return t.canvass(func() error { return t.Transport.RequestVote(id, target, args, resp) })
 	}
 	if t.v.raft.Load() == nil {
 		return errNotBound
@@ -164,7 +164,7 @@ func (t *Transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 		return errUnadmitted
 	}
 	if id != ServerID {
-		return t.noted(func() error { return t.preVote.RequestPreVote(id, target, args, resp) })
+		return t.canvass(func() error { return t.preVote.RequestPreVote(id, target, args, resp) })
 	}
 	granted, term := t.v.vote(args.Term, true)
 	*resp = raft.RequestPreVoteResponse{RPCHeader: header(), Term: term, Granted: granted}
@@ -177,6 +177,14 @@ func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args
 		return errNeverLeads
 	}
 	return t.Transport.TimeoutNow(id, target, args, resp)
+}
+
+// canvass asks for the peer's vote. R11 applies to it too, because both logs may be old.
+func (t *Transport) canvass(rpc func() error) error {
+	if t.v.outdated() != "" {
+		return errOutdated
+	}
+	return t.noted(rpc)
 }
 
 func (t *Transport) noted(rpc func() error) error {

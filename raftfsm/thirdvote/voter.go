@@ -77,6 +77,11 @@ type Voter struct {
 	// leadership of askedTerm.
 	askedTerm, askedPrev uint64
 
+	started    time.Time
+	answeredAt time.Time // when peer was received
+	history    peerHistory
+	skipTo     uint64 // see freshTerm
+
 	lastErr error
 	count   Counters
 }
@@ -90,14 +95,14 @@ type waiting struct {
 }
 
 func newVoter(cfg Config, mem memory) *Voter {
-	v := &Voter{cfg: cfg, place: cfg.Place, reg: cfg.Register, mem: mem, changed: make(chan struct{}), reachable: true}
+	v := &Voter{cfg: cfg, place: cfg.Place, reg: cfg.Register, mem: mem, changed: make(chan struct{}), reachable: true, started: time.Now()}
 	v.reads = newShared(cfg.ReadTimeout, v.readRegister)
 	v.reads.begin, v.reads.end = v.readBegins, v.readEnds
 	v.greetings = newShared(cfg.HeartbeatTimeout, v.exchange)
 	v.greetings.end = func(_ uint64, g Greeting, err error) {
 		if err == nil {
 			v.mu.Lock()
-			v.peer = g
+			v.peer, v.answeredAt = g, time.Now()
 			v.mu.Unlock()
 			v.wake()
 		}
@@ -437,6 +442,8 @@ func (v *Voter) write(ctx context.Context, ch rules.Change) (rules.Result, error
 	defer cancel()
 	next := ch.Next
 	next.Nonce = register.NewNonce()
+	floor := v.nextFloor(ch)
+	next.FloorTerm, next.FloorIndex = floor.Term, floor.Index
 	got, err := v.register().CompareAndSet(ctx, ch.Old, next)
 	switch {
 	case err == nil:

@@ -25,6 +25,10 @@ type Record struct {
 	// IdentityA and IdentityB name the managers' data directories.
 	IdentityA Identity `json:"identity_a"`
 	IdentityB Identity `json:"identity_b"`
+	// FloorTerm and FloorIndex identify a committed entry that every leader must
+	// have. A manager of the first release ignores them, and clears them when it writes.
+	FloorTerm  uint64 `json:"floor_term,omitempty"`
+	FloorIndex uint64 `json:"floor_index,omitempty"`
 }
 
 // Identity returns the recorded data directory of a manager, zero for unknown

@@ -1,0 +1,10 @@
+// Package finding holds the phrases by which futago recover recognises what a
+// manager reports in its status.
+package finding
+
+// The phrases.
+const (
+	OldCopy      = "runs on an old copy of its data directory"
+	TwoHistories = "the leader contradicts entry"
+	Unreachable  = "cannot be reached at its published address"
+)
