@@ -68,7 +68,7 @@ func (s service) enrolled(id string) (a futago.Agent, err error) {
 	case !ses.raft.Acting(): // it may not know the agent yet
 		return a, cmp.Or[error](s.standby(ses), agents.ErrNotLeading)
 	default:
-		return a, futago.Errorf(futago.CodeUnauthorized, "this agent was removed").WithAction("enrol it anew (futago token agent)")
+		return a, futago.Errorf(futago.CodeUnauthorized, "this agent was removed, or the cluster was restored from a backup older than its enrolment").WithAction("enrol it anew (futago token agent)")
 	}
 }
 

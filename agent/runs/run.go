@@ -38,6 +38,9 @@ func (x *run) carryOut(ctx context.Context) (futago.RunResult, error) {
 	if ctx.Err() != nil {
 		return futago.RunResult{}, context.Cause(ctx)
 	}
+	if x.runs.finished.has(x.name) {
+		return x.result(futago.RunIndeterminate, "the agent has already finished this run and does not repeat it; the managers lost its result, probably in a revert"), nil
+	}
 	said, err := x.launch()
 	if err != nil {
 		return x.never(ctx, err.Error())

@@ -47,12 +47,13 @@ type Options struct {
 
 // Runs is safe for concurrent use.
 type Runs struct {
-	o       Options
-	ctx     context.Context //nolint:containedctx // the life of the agent
-	live    sync.WaitGroup
-	slots   chan struct{} // has an element for each command that may run
-	dropped atomic.Uint64
-	refused atomic.Uint64
+	o        Options
+	ctx      context.Context //nolint:containedctx // the life of the agent
+	live     sync.WaitGroup
+	slots    chan struct{} // has an element for each command that may run
+	dropped  atomic.Uint64
+	refused  atomic.Uint64
+	finished finished
 
 	mu     sync.Mutex // guards what follows
 	all    map[string]*run
@@ -85,6 +86,9 @@ func New(ctx context.Context, o Options) (*Runs, error) {
 	r := &Runs{o: o, ctx: ctx, slots: make(chan struct{}, o.Most), all: map[string]*run{}}
 	if err := o.Journal.Sweep(); err != nil { // what a command has left behind may hold its files
 		o.Logger.Warn("the remains of old runs stay until the next start", "err", err)
+	}
+	if err := r.finished.load(o.Dir); err != nil {
+		o.Logger.Error("cannot read the list of finished runs", "err", err)
 	}
 	list, err := journal.Runs(o.Dir)
 	if err != nil {
@@ -291,6 +295,11 @@ func (r *Runs) carry(x *run, out func(context.Context) (futago.RunResult, error)
 		f := x.follow
 		r.mu.Unlock()
 		f.wait() // it reads what would be removed
+		if res.End != futago.RunNotStarted {
+			if err := r.finished.add(x.name); err != nil { // removing the record may free the space
+				x.log.Warn("cannot save the run as finished", "err", err)
+			}
+		}
 		x.insist("a run's record cannot be removed", x.rec.Forget)
 	}
 	if r.ctx.Err() != nil {

@@ -10,6 +10,9 @@ import (
 // StartRun asks for the start of a run on a node that the agent serves.
 func (l *List) StartRun(ctx context.Context, a futago.Agent, s futago.RunStart) (futago.RunGrant, error) {
 	if err := first(checkStart(&s), l.allow(a, s.Facility, false)); err != nil {
+		if futago.CodeOf(err) == futago.CodeForbidden && l.displaced(a.ID, s.Instance) {
+			err = errCloned
+		}
 		return futago.RunGrant{}, err
 	}
 	defer func() {
@@ -36,6 +39,9 @@ func (l *List) EndRun(ctx context.Context, a futago.Agent, r futago.RunResult) e
 	}
 	if err != nil {
 		return err
+	}
+	if r.End == futago.RunIndeterminate && l.maybeCloned(a.ID) {
+		return errCloned // a clone has the run's journal, but not its process
 	}
 	return l.o.Runs.EndRun(ctx, a, r)
 }

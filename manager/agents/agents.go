@@ -103,13 +103,14 @@ type List struct {
 	back    []string                         // came again and not told yet
 	follows map[string]*follow               // by run
 	told    map[string]time.Time             // when somebody was last reported, by topic and name
+	clones  map[string]time.Time             // by agent, see suspectClone; it outlasts a failover
 	flow    flow
 	ways    []string // to the managers, as agents are told; never changed in place
 }
 
 // New returns a List that takes no agents yet, see [List.Begin].
 func New(o Options) *List {
-	l := &List{o: o, log: o.Logger.With("component", "agents"), parked: map[string]*parked{}}
+	l := &List{o: o, log: o.Logger.With("component", "agents"), parked: map[string]*parked{}, clones: map[string]time.Time{}}
 	l.clear()
 	return l
 }
@@ -301,7 +302,14 @@ func (l *List) again(s *session, p futago.AgentPoll, from netip.Addr, now time.T
 	case s.missed:
 		s.missed, s.since = false, now
 		l.back = append(l.back, s.agent.Name)
+	case p.Instance != s.poll.Instance && p.Instance != s.former:
+		if s.here != nil { // a live process polls again at once
+			l.suspectClone(s.agent.ID, patience)
+		} else if from != s.from {
+			l.suspectClone(s.agent.ID, s.due.Sub(now))
+		}
 	case p.Instance == s.former:
+		l.suspectClone(s.agent.ID, 2*p.Interval.D()+patience)
 		// A process that was started again does not come back. So there are two, and the
 		// newer one has no way to know. It stays, unless only the older one is where a node is:
 		// a copy on another host must not keep jobs from the original.

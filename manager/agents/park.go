@@ -72,6 +72,9 @@ func (l *List) park(v *visit, a futago.Agent, p futago.AgentPoll, from netip.Add
 func (l *List) keep(k *parked) {
 	id := k.agent.ID
 	if last := l.parked[id]; last != nil && last.visit.timer.Stop() {
+		if last.poll.Instance != k.poll.Instance {
+			l.suspectClone(id, patience)
+		}
 		go last.visit.refuse(replaced(&last.poll, &k.poll))
 	}
 	l.parked[id] = k

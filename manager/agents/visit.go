@@ -36,6 +36,11 @@ func (v *visit) settle(p futago.AgentPoll) error {
 	l, s := v.list, v.session
 	l.mu.Lock()
 	settled, a, nodes := s.settled, s.agent, s.serves
+	if until := l.clones[a.ID]; !settled && time.Now().Before(until) {
+		if settled = true; until.Before(v.end) { // left to the next poll
+			v.end = until
+		}
+	}
 	l.mu.Unlock()
 	if settled {
 		return nil

@@ -1,0 +1,32 @@
+package agents
+
+import (
+	"time"
+
+	"github.com/futago/futago"
+)
+
+var errCloned = futago.Errorf(futago.CodeUnavailable, "another process may be using this agent's certificate").
+	WithAction("if this host is a clone, enrol it again (futago token agent)")
+
+// suspectClone notes that a second process of an agent may be alive for d more.
+// Meanwhile neither process can declare the agent's runs lost. The caller holds mu.
+func (l *List) suspectClone(agent string, d time.Duration) {
+	if until := time.Now().Add(d); until.After(l.clones[agent]) {
+		l.clones[agent] = until
+	}
+}
+
+func (l *List) maybeCloned(agent string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return time.Now().Before(l.clones[agent])
+}
+
+// displaced reports whether a suspected clone has taken the place of an instance.
+func (l *List) displaced(agent, instance string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	s := l.all[agent]
+	return s != nil && s.former == instance && time.Now().Before(l.clones[agent])
+}
