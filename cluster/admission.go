@@ -232,6 +232,9 @@ func (a *Admission) sign(m futago.MemberID, addr Addresses, req joinRequest) (re
 	if err := checkAddresses(m, addr); err != nil {
 		return resp, err
 	}
+	if err := checkUnused(a.dir.Node().Members, m, addr); err != nil {
+		return resp, err
+	}
 	if len(req.Directory) != 32 {
 		return resp, futago.Errorf(futago.CodeInvalid, "the request names no data directory")
 	}

@@ -179,7 +179,7 @@ func (k *Keys) sign(pub crypto.PublicKey, clusterID string, m futago.MemberID, a
 		if ip := net.ParseIP(host); ip != nil {
 			tmpl.IPAddresses = append(tmpl.IPAddresses, ip)
 		} else {
-			tmpl.DNSNames = append(tmpl.DNSNames, host)
+			tmpl.DNSNames = append(tmpl.DNSNames, strings.TrimSuffix(host, "."))
 		}
 	}
 	return x509.CreateCertificate(rand.Reader, tmpl, k.caCert, pub, k.caKey)
@@ -441,7 +441,7 @@ func readPEM(dir, name string) ([]byte, error) {
 }
 
 // restore is what an operator can do about damaged keys.
-const restore = "put it back from a backup, or give this directory up and join anew (futago token join on the other manager)"
+const restore = "run futago recover, put it back from a backup, or give this directory up and join anew (futago token join on the other manager)"
 
 func damaged(dir, name string, err error) error {
 	return futago.Errorf(futago.CodeCorrupt, "%s is damaged", pkiPath(dir, name)).WithAction(restore).Wrap(err)

@@ -53,6 +53,8 @@ type Addresses struct {
 	// Joins counts how often a host took this member's place: of two members'
 	// memories the higher one is the newer.
 	Joins uint64 `json:"joins,omitempty"`
+	// Revision orders the address changes since that join.
+	Revision uint64 `json:"revision,omitempty"`
 }
 
 // Node is the content of node.json.
@@ -149,6 +151,9 @@ func (d *Dir) Refresh() error {
 }
 
 func noMember(dir string) error {
+	if _, err := os.Stat(filepath.Join(dir, "raft.db")); err == nil {
+		return futago.Errorf(futago.CodeNotFound, "no member in %s: node.json is missing", dir).WithAction("run futago recover")
+	}
 	return futago.Errorf(futago.CodeNotFound, "no member in %s", dir).
 		WithAction("run futago init on the first host, futago join on the others")
 }
@@ -185,7 +190,7 @@ func (d *Dir) load() error {
 }
 
 // anew is what an operator can do about a directory that is of no more use.
-const anew = "the other members hold the same history: move this directory away, issue a token on a running manager " +
+const anew = "the other members hold the same history: run futago recover, or move this directory away, issue a token on a running manager " +
 	"(futago token join --member %s) and run futago join here"
 
 func readNode(path string) (n Node, err error) {
@@ -266,12 +271,19 @@ func (d *Dir) Retire(now time.Time) error {
 }
 
 // AddMember records durably where a member is. It reports whether that is
-// news: what is known from a later join is kept.
+// news: what is known from a later join or revision is kept. A new revision of this
+// member's own addresses also reissues its certificate, for the next start.
 func (d *Dir) AddMember(m futago.MemberID, a Addresses) (bool, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if known, ok := d.node.Members[m]; ok && a.Joins <= known.Joins {
+	known, ok := d.node.Members[m]
+	if ok && !a.newerThan(known) {
 		return false, nil
+	}
+	if m == d.node.Member && a.Joins == known.Joins {
+		if err := d.reissue(a); err != nil {
+			return false, err
+		}
 	}
 	n := d.node
 	n.Members = maps.Clone(n.Members)

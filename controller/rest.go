@@ -99,7 +99,8 @@ func (c *Controller) awaitPerson(ctx context.Context, look <-chan struct{}) erro
 	if err := c.dir.Refresh(); err != nil {
 		return nil //nolint:nilerr // the manager process says it better
 	}
-	if c.dir.Node().Directory != c.node.Directory {
+	// New addresses come with a new certificate, which the receivers must load too.
+	if n := c.dir.Node(); n.Directory != c.node.Directory || n.Members[n.Member].Revision != c.node.Members[n.Member].Revision {
 		return ErrReplaced
 	}
 	return nil

@@ -80,7 +80,8 @@ type Manager struct {
 	mu       sync.Mutex                            // guards what follows
 	current  *session
 	state    string
-	reason   error // why there is no session
+	reason   error           // why there is no session
+	reached  map[string]bool // see addressChecker; never changed in place
 	cleanups []cleanup
 
 	backingUp sync.Mutex // held while a backup is streamed

@@ -32,6 +32,10 @@ type local struct {
 	Gave *gift `json:"gave,omitempty"`
 	// Purging asks members that have stopped for lack of space to run.
 	Purging bool `json:"purging,omitempty"`
+	// Reached holds the results of its address checks.
+	Reached map[string]bool `json:"reached,omitempty"`
+	// Outdated explains which committed entry it lacks.
+	Outdated string `json:"outdated,omitempty"`
 }
 
 // answer is a member's Hello, taken apart.
@@ -157,26 +161,30 @@ const memberInterval = 5 * time.Second
 // through the other manager: each manager knows only whom it admitted itself,
 // and who was there when it joined.
 func (m *Manager) followMembers(ctx context.Context) {
-	t := time.NewTicker(memberInterval)
-	defer t.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-t.C:
-			s, _ := m.session() // none: the link asks
-			for id, a := range m.askAll(ctx, s) {
-				if id != m.node.Member && a.err == nil {
-					m.learn(a.local.Members)
-				}
+	checker := addressChecker{m: m}
+	// The first round comes early, because a member that has moved is cut off until then.
+	for sleep(ctx, memberInterval/10); ctx.Err() == nil; sleep(ctx, memberInterval) {
+		s, _ := m.session() // none: the link asks
+		answers := m.askAll(ctx, s)
+		for id, a := range answers {
+			if id == m.node.Member || a.err != nil {
+				continue
+			}
+			m.learn(a.local.Members)
+			if err := m.announce(ctx, id, a.local.Members[m.node.Member]); err != nil {
+				m.log.Warn("cannot announce this member's new addresses", "to", string(id), "err", err)
 			}
 		}
+		checker.check(ctx, answers)
 	}
 }
 
 // learn takes up what another member knows and this one does not.
 func (m *Manager) learn(members map[futago.MemberID]cluster.Addresses) {
 	for id, a := range members {
+		if id == m.node.Member && a.Joins == m.node.Members[id].Joins {
+			continue // only its operator changes a member's own addresses
+		}
 		news, err := m.dir.AddMember(id, a)
 		if err != nil {
 			m.log.Error("write down a member's addresses", "of", string(id), "err", err)

@@ -19,9 +19,9 @@ import (
 // localStatus is what this member knows of itself.
 func (m *Manager) localStatus() local {
 	m.mu.Lock()
-	state, reason, s := m.state, m.reason, m.current
+	state, reason, s, reached := m.state, m.reason, m.current, m.reached
 	m.mu.Unlock()
-	l := local{Members: m.dir.Node().Members, Gave: m.given(), LocalStatus: futago.LocalStatus{
+	l := local{Members: m.dir.Node().Members, Gave: m.given(), Reached: reached, LocalStatus: futago.LocalStatus{
 		Version: version.String(), Supports: clusterversion.Supported, StartedAt: m.startedAt, State: state,
 		DatabaseBytes: m.databaseBytes(), Queues: []futago.QueueStatus{m.reports.status()},
 	}}
@@ -38,6 +38,9 @@ func (m *Manager) localStatus() local {
 	}
 	if reason != nil {
 		l.Detail = reason.Error()
+		if state == string(futago.CodeCorrupt) && !strings.Contains(l.Detail, "futago recover") {
+			l.Detail += "; futago recover repairs this"
+		}
 	}
 	m.describeSpace(&l)
 	host := m.tether.host()
@@ -46,6 +49,8 @@ func (m *Manager) localStatus() local {
 	l.Status = m.faultStatus(s)
 	if s.replicating() != nil {
 		l.ThirdVote, l.Recorded = m.registerStatus(s), recorded(s)
+		vote, _ := s.raft.VoteStatus()
+		l.Outdated = vote.Outdated
 	}
 	return l
 }
@@ -54,8 +59,13 @@ func (m *Manager) localStatus() local {
 func (m *Manager) status(ctx context.Context) futago.ClusterStatus {
 	st := m.members(ctx)
 	m.placeGroups(ctx, &st)
+	placement := st.Findings
+	st.Findings = nil
 	judge(&st)
 	m.advise(ctx, &st)
+	if st.Findings = append(st.Findings, placement...); len(placement) > 0 && st.Redundancy == futago.RedundancyFull {
+		st.Redundancy = futago.RedundancySurvivesOne
+	}
 	return st
 }
 
@@ -92,6 +102,7 @@ func (m *Manager) members(ctx context.Context) futago.ClusterStatus {
 		st.Term = answers[m.node.Member].Term
 	}
 	st.ThirdVote = m.thirdVote(&st, answers)
+	st.Findings = placementFindings(answers)
 	st.Maintenance = m.maintenance(ctx)
 	if p, ok := m.cfg.Timing.Promise(); ok {
 		st.Promise = &p

@@ -15,6 +15,7 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/finding"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -149,8 +150,8 @@ func (g *guardedLog) DeleteRange(lo, hi uint64) error {
 		return err
 	}
 	if g.applied != nil && lo > first && lo <= g.applied() {
-		err := futago.Errorf(futago.CodeCorrupt, "the leader contradicts entry %d, and this member has applied all up to %d", lo, g.applied()).
-			WithAction("the other manager was made the leader without this one's entries: move this data directory away, join anew, then bring in what it alone has (futago replay)")
+		err := futago.Errorf(futago.CodeCorrupt, "%s %d, and this member has applied all up to %d: there are two histories", finding.TwoHistories, lo, g.applied()).
+			WithAction("the other manager was made the leader without this one's entries: run futago recover on this host to choose one history and rejoin; futago replay imports the other")
 		g.report(err)
 		return err
 	}

@@ -83,7 +83,7 @@ func newRig(t testing.TB, reg *registertest.Register) *rig {
 			t.Fatal(err)
 		}
 		d, err := cluster.Join(t.Context(), cluster.JoinOptions{
-			Dir: r.dirs[id], Token: token, Addresses: cluster.Addresses{Cluster: "localhost:1", API: "localhost:1"}, Now: time.Now(),
+			Dir: r.dirs[id], Token: token, Addresses: cluster.Addresses{Cluster: map[futago.MemberID]string{"a": "localhost:4", "b": "localhost:2", "w": "localhost:3"}[id], API: "localhost:1"}, Now: time.Now(),
 		})
 		if err != nil {
 			t.Fatal(err)

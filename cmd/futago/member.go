@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/repair"
@@ -37,10 +38,17 @@ type placement struct {
 // config reads the configuration, writing a default one first where there is none.
 func (p *placement) config(e *env) (config.Config, error) {
 	if _, err := os.Stat(p.Config); err == nil {
-		return loadConfig(e, p.Config)
+		cfg, err := loadConfig(e, p.Config)
+		if err != nil {
+			return cfg, err
+		}
+		return cfg, checkDataDir(cfg.DataDir)
 	}
 	cfg := config.Default()
 	cfg.DataDir = e.global.Dir
+	if err := checkDataDir(cfg.DataDir); err != nil {
+		return cfg, err
+	}
 	b, err := toml.Marshal(cfg)
 	if err != nil {
 		return cfg, err
@@ -53,6 +61,16 @@ func (p *placement) config(e *env) (config.Config, error) {
 			WithAction("run this as root, or choose a place of your own (--config, --dir)").Wrap(err)
 	}
 	return cfg, nil
+}
+
+// checkDataDir rejects a directory in which no Unix socket can be bound.
+func checkDataDir(dir string) error {
+	const limit = 107 - len("/"+local.SocketName) // sun_path, see unix(7)
+	if len(filepath.Clean(dir)) > limit {
+		return futago.Errorf(futago.CodeInvalid, "the path of the data directory %s is too long", dir).
+			WithAction("use at most %d bytes, or a symbolic link with a shorter path", limit)
+	}
+	return nil
 }
 
 // loadConfig reads the configuration. Its data_dir counts, and another one on
@@ -174,7 +192,11 @@ func (c *initCmd) directory(cfg config.Config, kind cluster.ThirdVote, register 
 			return nil, err
 		}
 		if n := d.Node(); n.Founder && n.ClusterName == c.Name && n.ThirdVote == kind {
-			if kind == cluster.ThirdVoteRegister { // the first try may have named a wrong one
+			if old, a := n.Members[n.Member], c.addresses(cfg); a.Cluster != old.Cluster || a.API != old.API {
+				a.Joins, a.Revision = old.Joins, old.Revision+1
+				_, err = d.AddMember(n.Member, a)
+			}
+			if err == nil && kind == cluster.ThirdVoteRegister { // the first try may have named a wrong one
 				err = d.SetRegister(register, n.Generation)
 			}
 			return d, err

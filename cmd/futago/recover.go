@@ -26,7 +26,7 @@ type recoverCmd struct {
 	Config  string        `help:"Configuration file; written when it does not exist and this host joins." default:"${config}" type:"path"`
 	Cluster string        `help:"Address of this host for the other members, if it has changed." placeholder:"HOST:7701"`
 	Address string        `help:"Address of this host for clients of the API, if it has changed." placeholder:"HOST:7700"`
-	Peer    string        `help:"Address of the other manager's member link, if this host does not know it any more." placeholder:"HOST:7701"`
+	Peer    string        `help:"Address of the other manager's member link, if it has changed or is unknown here." placeholder:"HOST:7701"`
 	Witness string        `help:"Another register takes the place of one that is lost: an invitation, or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
 	Lost    bool          `help:"Your word that what does not answer is lost for good, and that this manager may go on without it."`
 	DryRun  bool          `help:"Say what is wrong and what would be done, and change nothing."`
@@ -41,6 +41,7 @@ func (*recoverCmd) Help() string {
 		examples(
 			"futago recover --dry-run",
 			"futago recover",
+			"futago recover --cluster hostB:7701     after this host's address has changed",
 			"futago recover fgj1.…     on a new host or an empty disk",
 		)
 }
@@ -84,7 +85,9 @@ func (c *recoverCmd) Run(e *env) error {
 
 // configuration is that of this host. One that has none yet gets it when it joins.
 func (c *recoverCmd) configuration(e *env) (config.Config, error) {
-	if _, err := os.Stat(c.Config); err == nil {
+	if _, err := os.Stat(c.Config); err == nil && c.Token != "" {
+		return (&placement{Config: c.Config}).config(e)
+	} else if err == nil {
 		return loadConfig(e, c.Config)
 	}
 	if c.Token != "" && !c.DryRun {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/finding"
 	"github.com/futago/futago/manager/forecast"
 )
 
@@ -17,11 +18,21 @@ func (f *Facts) cluster() Plan {
 	}
 	other := member(st, f.Member.Peer())
 	work, planned := st.InMaintenance(f.Member.Peer())
+	old, moved := f.reported(fmt.Sprintf("manager %s %s", f.Member, finding.OldCopy)), f.reported(finding.Unreachable)
 	switch {
 	case st.Redundancy == futago.RedundancyFull:
 		return Plan{Pattern: Healthy, Found: "Nothing is wrong: the redundancy is FULL."}
 	case st.Equality.State == "different":
 		return f.diverged()
+	case old != "":
+		return f.unlessPasses(f.reverted(old))
+	case moved != "" && !f.Lost && !f.Register:
+		return f.unlessPasses(Plan{Pattern: unreachable, Found: sentence(moved), Person: "Add --address if the API has another address, and --peer if the other manager has moved too."})
+	case st.Leader == other.Member && member(st, f.Member).Role == "candidate":
+		return f.unlessPasses(Plan{
+			Pattern: unreachable, Found: fmt.Sprintf("Manager %s leads, but this manager receives nothing from it.", st.Leader), Passes: true,
+			Person: "Check the firewall. If this host's address has changed, run futago recover --cluster HOST:PORT.",
+		})
 	case member(st, f.Member).Lag > forecast.InStep:
 		return f.behind()
 	case st.Leader == "":

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/finding"
 )
 
 // What a manager says about its state when it takes part, or is about to; otherwise it
@@ -22,6 +23,9 @@ func Diagnose(f Facts) Plan {
 		return Plan{Pattern: Newer, Found: sentence(f.Damage), Person: "Install the version of Futago that wrote it, or a newer one."}
 	case f.Directory == DirectoryEmpty:
 		return f.empty()
+	case f.Other.Refuses && f.Directory == DirectoryDamaged && f.Damage != "":
+		f.Other = Other{Member: f.Other.Member} // the certificate may be one that was set aside
+		return f.anew(f.Damage)
 	case f.Other.Refuses:
 		return f.replaced()
 	case f.Directory == DirectoryDamaged:
@@ -58,6 +62,9 @@ func (f *Facts) manager() Plan {
 	case starting:
 		return Plan{Pattern: Starting, Found: "The manager opens its database.", Passes: true}
 	case string(futago.CodeCorrupt), string(futago.CodeConflict): // the latter is a history that was given up
+		if strings.Contains(f.Detail, finding.TwoHistories) {
+			return f.twoHistories()
+		}
 		return f.anew(f.Detail)
 	case string(futago.CodeIncompatible):
 		return Plan{Pattern: Newer, Found: detail, Person: "Install the version of Futago that the other host has."}
@@ -137,6 +144,8 @@ func (f *Facts) anew(why string) Plan {
 		p.Person = fmt.Sprintf("Manager %s does not lead now, so that some of what is here may be nowhere else: leave it as it is, and run futago recover on the host of manager %[1]s first.", o.Member)
 	case o.Answers || f.Token: // who issued the token has looked
 		return f.rejoin(p, true)
+	case o.Problem == finding.NoAddress:
+		p.Person, p.Token = fmt.Sprintf("The address of manager %s is unknown here. Pass it with --peer HOST:7701, or use a token. %s", o.Member, f.askForToken()), true
 	case o.Member != "" && o.Problem != "":
 		p.Person = fmt.Sprintf("Manager %s does not answer (%s), and what is here may be nowhere else: leave it as it is, and bring that host back first.", o.Member, o.Problem)
 	default:

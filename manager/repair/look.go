@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/internal/applyfault"
+	"github.com/futago/futago/internal/finding"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/recovery"
 	"github.com/futago/futago/raftfsm"
@@ -30,6 +31,7 @@ type host struct {
 	keys   *cluster.Keys
 	other  futago.MemberID // who can take it back
 	was    cluster.Addresses
+	moved  bool // the operator's addresses have been recorded
 	halted *applyfault.PanicError
 }
 
@@ -142,7 +144,9 @@ func (h *host) dialer() *link.Dialer {
 			peer = net.JoinHostPort(host, port)
 		}
 	}
-	if m := h.node.Member.Peer(); m != "" && (addrs[m] == "" || h.o.Peer != "") && peer != "" {
+	if m := h.node.Member.Peer(); m == "" && h.o.Peer != "" {
+		addrs[futago.MemberA] = peer
+	} else if m != "" && (addrs[m] == "" || h.o.Peer != "") && peer != "" {
 		addrs[m] = peer
 	}
 	return link.NewDialer(h.node.ClusterID, h.keys, addrs)
@@ -158,6 +162,10 @@ func (h *host) askOther(ctx context.Context, o *recovery.Other) {
 		}
 		*o = recovery.Other{Member: id}
 		if d == nil {
+			continue
+		}
+		if d.Paths(id) == 0 {
+			o.Problem = finding.NoAddress
 			continue
 		}
 		r, err := manager.Ask(ctx, d, id)

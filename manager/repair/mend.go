@@ -22,7 +22,7 @@ type Options struct {
 	Service string
 
 	// Token is a join token, Peer where the other manager's member link is, and
-	// Addresses where this host is reached: each only where that is not known here.
+	// Addresses where this host is reached: they replace what is recorded here.
 	Token     string
 	Peer      string
 	Addresses cluster.Addresses
@@ -67,6 +67,9 @@ func Mend(ctx context.Context, o Options) error {
 		if _, _, err := cluster.ReadJoinToken(o.Token); err != nil {
 			return err
 		}
+	}
+	if err := o.checkAddresses(); err != nil {
+		return err
 	}
 	m := &mender{host: host{o: o}, done: map[recovery.Pattern]int{}}
 	for end := time.Now().Add(o.Limit); ; {
@@ -132,6 +135,9 @@ func (m *mender) diagnose(ctx context.Context) (p recovery.Plan, name string, er
 		m.pattern, m.since = p.Pattern, time.Now()
 		f.Steady = false
 		p = m.plan(ctx, f)
+	}
+	if p.Over() {
+		p.Found += m.unused()
 	}
 	return p, f.Cluster, nil
 }

@@ -33,6 +33,9 @@ func (h *host) askFault(ctx context.Context, id futago.MemberID) (m memberFault)
 
 // plan is [recovery.Diagnose], extended to a manager that has halted at a log entry.
 func (h *host) plan(ctx context.Context, f recovery.Facts) recovery.Plan {
+	if p, ok := h.planMove(&f); ok {
+		return p
+	}
 	if f.State != string(futago.CodeInternal) || f.Directory != recovery.DirectoryMember {
 		return recovery.Diagnose(f)
 	}

@@ -23,6 +23,8 @@ import (
 func (h *host) do(ctx context.Context, a recovery.Action) error {
 	dir := h.o.Config.DataDir
 	switch a {
+	case setAddresses:
+		return h.onDirectory(h.applyMoves)
 	case skipEntry:
 		return applyfault.Skip(dir, h.halted.Entry)
 	case recovery.Rest:
