@@ -95,6 +95,12 @@ jobs-test: build ## nets of 200 jobs under faults: SEEDS=n FIRST=seed JOBS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestJobsUnderFaults -v \
 		-parallel $(or $(JOBS),2) -jobseeds $(or $(SEEDS),1) -first $(or $(FIRST),1)
 
+.PHONY: revert-test
+revert-test: build ## reverted and renumbered managers: SEEDS=n FIRST=seed JOBS=n
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestRevertsAndRenumbering -v \
+		-parallel $(or $(JOBS),2) -revertseeds $(or $(SEEDS),20) -first $(or $(FIRST),1)
+	$(GO) test ./manager -count=1 -run TestManager_EachFileDamaged -alldamage
+
 .PHONY: alerts-test bench-alerts
 alerts-test: build ## 1,000 alerts under faults: SEEDS=n FIRST=seed JOBS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestAlertsUnderFaults -v \
