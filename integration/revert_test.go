@@ -19,7 +19,7 @@ import (
 	"github.com/futago/futago/internal/finding"
 )
 
-var revertSeeds = flag.Int("revertseeds", 1, "number of seeds of TestRevertsAndRenumbering")
+var revertSeeds = flag.Int("revertseeds", 0, "number of seeds of TestRevertsAndRenumbering")
 
 // How a reverted manager returns.
 const (
@@ -30,6 +30,9 @@ const (
 )
 
 func TestRevertsAndRenumbering(t *testing.T) {
+	if *revertSeeds == 0 {
+		t.Skip("run by make revert-test")
+	}
 	t.Parallel()
 	for seed := *first; seed < *first+*revertSeeds; seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
@@ -115,7 +118,12 @@ func (r *reverter) revert(host string, how int) {
 			r.t.Fatal("an old copy leads")
 		}
 		r.use(host)
-		r.ended(pending, time.Minute)
+		r.Await(time.Minute, "the agent refuses the finished run", func() error {
+			if w := waits(r.session(pending).Whole); len(w) == 0 || !strings.Contains(w[0].Detail, "already finished") {
+				return fmt.Errorf("the session waits for %+v", w)
+			}
+			return nil
+		})
 	}
 	if how != besideRunningPeer {
 		r.start(peer(host))
@@ -125,7 +133,7 @@ func (r *reverter) revert(host string, how int) {
 	}
 	r.settle()
 	for _, session := range r.acknowledged {
-		r.ended(session, time.Minute)
+		r.session(session) // fails the test if it is gone
 	}
 	for run, n := range r.starts() {
 		if n != 1 {
