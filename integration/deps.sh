@@ -52,17 +52,23 @@ fi
 
 # The kernel's NFS server is for virtual machines alone: installed, it would start here.
 nfs=$(dirname "$0")/../build/nfs
-unpack_nfs() {
+unpack() {
 	local new
 	new=$(mktemp -d)
 	mkdir -p "$new/root" "$new/partial"
-	$sudo apt-get install -qq --download-only --no-install-recommends -o "Dir::Cache::archives=$new" nfs-kernel-server >/dev/null &&
+	$sudo apt-get install -qq --download-only --no-install-recommends -o "Dir::Cache::archives=$new" "$1" >/dev/null &&
 		for package in "$new"/*.deb; do dpkg-deb -x "$package" "$new/root" || return; done &&
-		mkdir -p "$(dirname "$nfs")" && rm -rf "$nfs" && mv "$new/root" "$nfs"
+		mkdir -p "$(dirname "$2")" && rm -rf "$2" && mv "$new/root" "$2"
 	local done=$?
 	$sudo rm -rf "$new"
 	return $done
 }
 if ! [ -x "$nfs/usr/sbin/rpc.nfsd" ]; then
-	unpack_nfs || echo "$0: no NFS server for virtual machines; its test will say so" >&2
+	unpack nfs-kernel-server "$nfs" || echo "$0: no NFS server for virtual machines; its test will say so" >&2
+fi
+
+# syslog-ng conflicts with rsyslog, so it is unpacked too.
+syslog_ng=$(dirname "$0")/../build/syslog-ng
+if ! [ -x "$syslog_ng/usr/sbin/syslog-ng" ]; then
+	unpack syslog-ng-core "$syslog_ng" || echo "$0: no syslog-ng; its test will be skipped" >&2
 fi

@@ -2,11 +2,14 @@ package raftfsm
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/intake/stream"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/pairing"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/reserve"
 	"github.com/futago/futago/raftfsm/command"
@@ -30,7 +33,7 @@ func (n *Node) SubmitBatch(b *command.TrapBatch) *stream.Future {
 	f := stream.NewFuture()
 	n.compactMu.Lock()
 	defer n.compactMu.Unlock()
-	n.compactor.Compact(n.raft.CurrentTerm(), b)
+	n.omitBodies(b)
 	data, err := command.Encode(b)
 	if err != nil {
 		f.Complete(command.BatchResult{}, err)
@@ -44,6 +47,21 @@ func (n *Node) SubmitBatch(b *command.TrapBatch) *stream.Future {
 		f.Complete(lf.res.Batch, lf.res.Err())
 	})
 	return f
+}
+
+// omitBodies shrinks the bodies that are expected to pair. From cluster version 2 on,
+// pairing needs a stub of each.
+func (n *Node) omitBodies(b *command.TrapBatch) {
+	var bodies []command.Body
+	if private.Of[clusterversion.Version](n.machine) >= clusterversion.V2 {
+		bodies = slices.Clone(b.Bodies)
+	}
+	n.compactor.Compact(n.raft.CurrentTerm(), b)
+	for i := range bodies {
+		if b.Bodies[i].Trap == nil {
+			b.Bodies[i].Trap = pairing.Stub(bodies[i].Trap)
+		}
+	}
 }
 
 // serveTraps answers the hosts' trap streams until ctx ends or the link closes.

@@ -123,6 +123,10 @@ func (p *Past) Excerpt(ctx context.Context, path string, first uint64) (err erro
 		switch name {
 		case "meta", "events", "event_blocks":
 			continue
+		case "unpaired":
+			if err := (backlog{c}).Create(); err != nil { //nolint:contextcheck // a bounded write
+				return err
+			}
 		case "zones":
 			where = fmt.Sprintf(" WHERE block >= %d", first>>zoneShift)
 		}

@@ -79,6 +79,7 @@ func (r *reader) take(ctx context.Context, at int64, end ending) {
 				cuts++
 			}
 			bytes += uint64(len(m))
+			at++ // arrival times keep the order of messages
 			r.recs = append(r.recs, futago.Received{
 				At: at, Kind: futago.KindSyslog, Transport: r.s.transport, Source: r.source, Raw: m, Truncated: cut,
 			})

@@ -85,6 +85,7 @@ type Occurrence struct {
 	At    time.Time // of the last arrival
 	// Count is the event's count, of which Seen were handled before.
 	Count, Seen uint64
+	Arrivals    Arrivals
 }
 
 // since returns how many of the occurrences are known to follow a rule's start.
@@ -103,10 +104,12 @@ func (o Occurrence) since(start Start) uint64 {
 // Hit is one rule's match for one node.
 type Hit struct {
 	alert.Signal
-	rule   *compiled
-	at     time.Time
-	count  uint64
-	clears bool
+	rule     *compiled
+	at       time.Time
+	count    uint64
+	clears   bool
+	folded   bool
+	arrivals Arrivals
 }
 
 // wins reports whether the hit hides the event from later rules.
@@ -159,7 +162,7 @@ func newHit(r *compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 	} else if r.Absent == 0 && node == futago.ScopeUnregistered {
 		subject.Node = sender(o.Trap)
 	}
-	h := Hit{rule: r, at: o.At, count: o.since(r.start), clears: v.matcher == r.clear}
+	h := Hit{rule: r, at: o.At, count: o.since(r.start), clears: v.matcher == r.clear, folded: o.Count > 1, arrivals: o.Arrivals}
 	h.Signal = alert.Signal{Subject: subject.Clipped(), Priority: alert.OK, Message: v.text, Event: o.Event, Expire: r.Expire.D()}
 	if h.wins() {
 		if h.Priority = v.priority(r); r.Message != "" {

@@ -65,6 +65,7 @@ type State struct {
 	// or that an operator resolved, after the state was loaded.
 	open   map[alert.Subject]map[string]alert.Priority
 	raised int
+	folded foldedHits
 
 	signals []alert.Signal
 	last    map[alert.Subject]int // position in signals
@@ -197,8 +198,8 @@ func (s *State) resolveAll(sig alert.Signal) {
 	}
 }
 
-// Apply processes a hit and names its effect.
-func (s *State) Apply(h Hit) (effect string) {
+// apply processes a hit and names its effect.
+func (s *State) apply(h Hit) (effect string) {
 	switch r := h.rule; {
 	case r.Ignore:
 		return "ignored"

@@ -239,7 +239,9 @@ func (t *transaction) finish() error {
 			return err
 		}
 	}
-	m.applied.Horizon = m.judge.Horizon()
+	if err := t.savePairing(); err != nil {
+		return err
+	}
 	n := len(m.state)
 	m.state = m.judge.AppendState(m.state)
 	old, now := m.state[:n], m.state[n:]

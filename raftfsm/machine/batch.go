@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/dedup"
 	"github.com/futago/futago/store"
@@ -110,6 +111,9 @@ func (t *transaction) batch(b *command.TrapBatch) (command.BatchResult, error) {
 	for range b.Bodies {
 		t.rules = append(t.rules, -1)
 	}
+	if m.version >= clusterversion.V2 {
+		t.beginPairing(b)
+	}
 	for _, c := range b.Copies[skip:] {
 		counted, err := t.copy(slot, &b.Bodies[c.Body], c)
 		if err != nil {
@@ -132,7 +136,7 @@ func (t *transaction) batch(b *command.TrapBatch) (command.BatchResult, error) {
 		s.mark.Watermark = b.Watermark
 	}
 	m.buf = appendAnswer(m.buf, &res, b.Watermark, advance)
-	return res, nil
+	return res, m.advancePairing(len(b.Copies))
 }
 
 func appendAnswer(b []byte, r *command.BatchResult, watermark int64, advance bool) []byte {
@@ -172,15 +176,15 @@ func (t *transaction) copy(slot int, body *command.Body, c command.Copy) (bool, 
 	x := dedup.Copy{Key: body.Key, Slot: slot, At: c.At}
 	var v dedup.Verdict
 	var err error
-	if len(body.Trap) == 0 {
-		var known bool
-		if v, known, err = m.judge.Match(x, m.applied.NextEvent, spill{t}); err == nil && !known {
-			return false, nil
-		}
-	} else {
+	switch {
+	case m.version >= clusterversion.V2:
+		v, err = t.pair(x, m.pairer.bodies[c.Body], rule)
+	case len(body.Trap) == 0:
+		v, _, err = m.judge.Match(x, m.applied.NextEvent, spill{t})
+	default:
 		v, err = m.judge.Judge(x, rule, m.applied.NextEvent, spill{t})
 	}
-	if err != nil {
+	if err != nil || v.Group == nil {
 		return false, err
 	}
 	m.counters.Copies++

@@ -18,7 +18,7 @@ func (t *transaction) expire(p entry.Expire) (refused *futago.Error, err error) 
 		last = r[1]
 	}
 	tx := private.Of[retention.Tx](t.tx)
-	if err := tx.DeleteEvents(p.Events, t.m.judge.Close); err != nil {
+	if err := tx.DeleteEvents(p.Events, t.m.closeEvent); err != nil {
 		return nil, err
 	}
 	return nil, tx.DeleteMilestones(p.Milestones)

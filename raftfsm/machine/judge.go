@@ -6,6 +6,7 @@ import (
 	"net/netip"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/pairing"
 	"github.com/futago/futago/raftfsm/dedup"
 	"github.com/futago/futago/store"
 )
@@ -43,13 +44,19 @@ func (m *Machine) loadJudge(ctx context.Context) (*dedup.Judge, error) {
 			j.Rule(r.Rule)
 		}
 	}
+	ledger, err := pairing.Load(func(name string) ([]byte, error) { return m.store.State(ctx, name) })
+	if err != nil {
+		return nil, err
+	}
+	m.pairer = pairer{Ledger: ledger}
 	scanned := func(yield func(dedup.Group, error) bool) {
-		for row, err := range m.store.OpenEvents(ctx, max(m.applied.Horizon, 1)) {
+		for row, err := range m.store.OpenEvents(ctx, max(m.applied.Horizon, ledger.JudgeHorizon, 1)) {
 			if err != nil {
 				yield(dedup.Group{}, err)
 				return
 			}
-			if row.Kind == futago.KindInternal || row.Reason == futago.ReasonInternal || row.Replayed != 0 {
+			inLedger := ledger.FirstEvent != 0 && row.ID >= ledger.FirstEvent && !row.Window
+			if inLedger || row.Kind == futago.KindInternal || row.Reason == futago.ReasonInternal || row.Replayed != 0 {
 				continue
 			}
 			g, err := groupOf(&row, len(rules))

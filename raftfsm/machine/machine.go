@@ -81,6 +81,7 @@ type Machine struct {
 	version  clusterversion.Version // apply rules branch on this
 	applied  store.Applied
 	judge    *dedup.Judge
+	pairer   pairer
 	rules    ruleCache
 	head     *store.RepositoryHead
 	spools   [futago.Slots]spools

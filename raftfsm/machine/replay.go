@@ -106,7 +106,7 @@ func (t *transaction) replayEvent(e *futago.ReplayedEvent, at int64) error {
 		row.Count[slot], row.First[slot], row.Last[slot] = row.Count[slot]+r.Count, first, last
 	}
 	if e.Into != 0 {
-		m.judge.Close(row.Key, row.ID)
+		m.closeEvent(row.Key, row.ID)
 		t.touched(row.ID)
 		return t.tx.UpdateReceipts([]store.Receipts{{
 			ID: row.ID, Reason: row.Reason, Count: row.Count, First: row.First, Last: row.Last, Replayed: row.Replayed,

@@ -51,6 +51,11 @@ func occurrence(row *store.EventRow, t *futago.Trap) eventrule.Occurrence {
 	if n := slices.Max(row.Count[:]); n > 1 && !row.Window && row.Replayed == 0 {
 		o.Count, o.At = n, time.Unix(0, slices.Max(row.Last[:]))
 	}
+	for slot, n := range row.Count {
+		if n == o.Count {
+			o.Arrivals.First[slot], o.Arrivals.Last[slot] = row.First[slot], row.Last[slot]
+		}
+	}
 	return o
 }
 

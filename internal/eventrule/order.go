@@ -1,0 +1,81 @@
+package eventrule
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+)
+
+// maxFolded bounds each of the two generations of foldedHits.
+const maxFolded = 10_000
+
+// Arrivals are those of an event's first and last occurrence at each manager, in nanoseconds.
+// They are 0 for a manager that lacks a copy.
+type Arrivals struct{ First, Last [futago.Slots]int64 }
+
+// foldedHits holds recent hits of repeated events, by subject without its key, then by key.
+type foldedHits struct {
+	generations [2]map[alert.Subject]map[string]Hit
+	added       int
+}
+
+func (f *foldedHits) add(group alert.Subject, h Hit) {
+	g := &f.generations
+	if f.added%maxFolded == 0 {
+		g[0], g[1] = g[1], map[alert.Subject]map[string]Hit{}
+	}
+	if f.added++; g[1][group] == nil {
+		g[1][group] = map[string]Hit{}
+	}
+	h.count = 0
+	g[1][group][h.Key] = h
+}
+
+// outlasts reports whether h's event was repeated after the other's last occurrence.
+func (h Hit) outlasts(other Hit) bool {
+	for slot, last := range other.arrivals.Last {
+		if last != 0 && h.arrivals.Last[slot] != 0 {
+			// A newer event that seems to precede h's follows a clock step.
+			return last < h.arrivals.Last[slot] && (other.Event < h.Event || last >= h.arrivals.First[slot])
+		}
+	}
+	return false
+}
+
+func (h Hit) clearsAll() bool { return h.clears && h.Key == "" }
+
+// Apply handles a hit and names its effect. In a storm an event can be repeated after a newer
+// one. Its hit is then applied again, so that the alert follows the last occurrence.
+func (s *State) Apply(h Hit) (effect string) {
+	effect = s.apply(h)
+	group := h.Subject
+	group.Key = ""
+	outlasted := false
+	for _, generation := range s.folded.generations {
+		hits, keys := generation[group], []string{"", h.Key}
+		if h.clearsAll() {
+			keys = slices.Sorted(maps.Keys(hits))
+		}
+		for _, key := range slices.Compact(keys) {
+			switch old, found := hits[key]; {
+			case !found:
+			case old.rule != h.rule || old.Event == h.Event || !old.outlasts(h):
+				if key == h.Key || h.clearsAll() {
+					delete(hits, key)
+				}
+			case key == h.Key || h.clearsAll():
+				s.apply(old)
+				outlasted = outlasted || key == h.Key
+			case old.clearsAll():
+				old.Key, outlasted = h.Key, true
+				s.apply(old)
+			}
+		}
+	}
+	if h.folded && !outlasted {
+		s.folded.add(group, h)
+	}
+	return effect
+}
