@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/trapview"
 	"github.com/futago/futago/jobs"
 )
 
@@ -22,11 +23,12 @@ func (x *Trigger) Match(id uint64, at time.Time, t *futago.Trap) map[string]stri
 	case own && t.Own != nil && t.Own.Topic == Topic,
 		len(x.Event.Kinds) == 0 && own,
 		len(x.Event.Kinds) > 0 && !slices.Contains(x.Event.Kinds, t.Kind),
+		trapview.Refused(t),
 		t.Severity > x.severity,
 		x.source.IsValid() && !x.source.Contains(t.Source.Addr().Unmap().WithZone("")):
 		return nil
 	}
-	found := x.pattern.FindStringSubmatchIndex(t.Message)
+	text, found := x.find(t)
 	if found == nil {
 		return nil
 	}
@@ -41,11 +43,24 @@ func (x *Trigger) Match(id uint64, at time.Time, t *futago.Trap) map[string]stri
 		if name != "" {
 			values[name] = ""
 			if from := found[2*i]; from >= 0 {
-				values[name] = jobs.Foreign(t.Message[from:found[2*i+1]])
+				values[name] = jobs.Foreign(text[from:found[2*i+1]])
 			}
 		}
 	}
 	return values
+}
+
+// find tries the pattern on the message, then on the message with its tag.
+func (x *Trigger) find(t *futago.Trap) (text string, found []int) {
+	if found = x.pattern.FindStringSubmatchIndex(t.Message); found != nil || t.Syslog == nil {
+		return t.Message, found
+	}
+	text = trapview.Line(t)
+	if found = x.pattern.FindStringSubmatchIndex(text); found != nil || t.Syslog.ProcID == "" {
+		return text, found
+	}
+	text = t.Syslog.App + ": " + strings.TrimPrefix(t.Message, " ")
+	return text, x.pattern.FindStringSubmatchIndex(text)
 }
 
 func (x *Trigger) dueValues(due time.Time) map[string]string {

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/eventnote"
+	"github.com/futago/futago/internal/trapview"
 )
 
 const eventNotesPath = "/api/v1/event-notes"
@@ -94,7 +95,7 @@ func (c *eventsCmd) page(e *env, cl *client.Client, q futago.EventQuery) (futago
 	for i := range p.Events {
 		t, n := &p.Events[i].Trap, notes[p.Events[i].ID]
 		if t.Message = cmp.Or(n.Named, t.Message); n.ConfirmedBy != "" {
-			t.Message = "[confirmed] " + t.Message
+			*t = futago.Trap{Kind: t.Kind, Source: t.Source, Severity: t.Severity, Host: t.Host, Custom: t.Custom, Message: "[confirmed] " + trapview.Marked(t)}
 		}
 	}
 	return p, err

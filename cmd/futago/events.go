@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/textfile"
+	"github.com/futago/futago/internal/trapview"
 )
 
 type eventsCmd struct {
@@ -123,7 +124,7 @@ func eventRow(t *tabwriter.Writer, ev futago.Event) {
 	if ev.Trap.Host != "" && ev.Trap.Host != host {
 		host += " (" + printable(ev.Trap.Host) + ")"
 	}
-	row(t, ev.ID, ev.At.Local().Format("01-02 15:04:05.000"), ev.Trap.Severity, ev.Trap.Kind, host, nodesOf(ev), seenBy(ev), ev.Count, printable(ev.Trap.Message))
+	row(t, ev.ID, ev.At.Local().Format("01-02 15:04:05.000"), ev.Trap.Severity, ev.Trap.Kind, host, nodesOf(ev), seenBy(ev), ev.Count, printable(trapview.Marked(&ev.Trap)))
 }
 
 // nodesOf names the nodes that an event is from.
@@ -216,7 +217,7 @@ func (c *eventCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *notedEvent) error { return c.fetch(e, cl, out) }, func(t *tabwriter.Writer, noted notedEvent) {
 		ev := noted.Event
 		row(t, "Event", ev.ID)
-		row(t, "Message", printable(ev.Trap.Message))
+		row(t, "Message", printable(trapview.Marked(&ev.Trap)))
 		noteRows(t, noted.Note)
 		if c := ev.Trap.Custom; c != nil && !ev.Trap.Source.IsValid() {
 			row(t, "Kind", printable(fmt.Sprintf("log record from %s, monitor %s", c.Msg, c.Key)))

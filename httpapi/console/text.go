@@ -11,12 +11,15 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/trapview"
 )
 
 // funcs are what the templates call.
 var funcs = template.FuncMap{
 	"visible": func(s string) template.HTML { return visible(s, maxField) },
 	"line":    func(s string) template.HTML { return visible(s, maxLine) },
+	"tagged":  func(t futago.Trap) string { return trapview.Line(&t) },
+	"refused": func(t futago.Trap) bool { return trapview.Refused(&t) },
 	"plain":   plain,
 	"raw":     raw,
 	"more":    func(b []byte) int { return max(0, len(b)-maxRaw) },

@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/internal/trapview"
 )
 
 // compiled is a rule that is ready to match.
@@ -100,6 +101,7 @@ func (m *matcher) captures(name string) bool {
 type view struct {
 	*futago.Trap
 	tag, text string
+	line      string // as in lists, where that differs from both
 }
 
 func newView(t *futago.Trap, names *mib.Table) view {
@@ -116,19 +118,27 @@ func newView(t *futago.Trap, names *mib.Table) view {
 	case t.SNMP != nil:
 		v.text = names.Line(t.SNMP)
 	}
+	if line := trapview.Line(t); t.Message == "" && line != "" {
+		v.text = line
+	} else if line != v.text && line != t.Message {
+		v.line = line
+	}
 	return v
 }
 
 // refused reports whether an SNMP message came without an accepted community or user.
 func refused(t *futago.Trap) bool {
-	return t.Kind == futago.KindSNMPTrap && (!t.Parsed || strings.HasPrefix(t.Problem, `community "`))
+	return t.Kind == futago.KindSNMPTrap && (!t.Parsed || trapview.Refused(t))
 }
 
 func (v view) find(re *regexp.Regexp) []string {
 	if groups := re.FindStringSubmatch(v.Message); groups != nil || v.text == v.Message {
 		return groups
 	}
-	return re.FindStringSubmatch(v.text)
+	if groups := re.FindStringSubmatch(v.text); groups != nil || v.line == "" {
+		return groups
+	}
+	return re.FindStringSubmatch(v.line)
 }
 
 func (m *matcher) match(v view) (groups []string, ok bool) {

@@ -153,7 +153,7 @@ func mostSelective(clauses []clause, uses map[string]int) clause {
 
 // candidates returns sorted positions, valid until the next call.
 func (p *prefilter) candidates(v view) []int {
-	p.found, p.text = append(p.found[:0], p.always...), appendFolded(p.text[:0], v.text)
+	p.found, p.text = append(p.found[:0], p.always...), appendFolded(appendFolded(p.text[:0], v.text), v.line)
 	if v.SNMP != nil { // the only text that does not contain the message
 		p.found, p.text = append(p.found, p.byTrap[v.SNMP.TrapOID]...), appendFolded(p.text, v.Message)
 	}

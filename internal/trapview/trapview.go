@@ -1,0 +1,56 @@
+// Package trapview renders traps for lists and patterns.
+package trapview
+
+import (
+	"strings"
+
+	"github.com/futago/futago"
+)
+
+// Refused reports whether an SNMP message came without an accepted community or user.
+// The prefixes are part of stored events.
+func Refused(t *futago.Trap) bool {
+	return t.Kind == futago.KindSNMPTrap &&
+		(strings.HasPrefix(t.Problem, `community "`) || !t.Parsed && strings.HasPrefix(t.Message, "SNMPv3 message not accepted"))
+}
+
+// Line returns the message with its syslog tag, as in "smartd[7]: disk failed". The message
+// ID and structured data stand in for an empty message.
+func Line(t *futago.Trap) string {
+	s := t.Syslog
+	if s == nil {
+		return t.Message
+	}
+	tag, text := s.App, t.Message
+	if text == "" {
+		text = structured(s)
+	}
+	if s.ProcID != "" {
+		tag += "[" + s.ProcID + "]"
+	}
+	if s.App == "" || strings.HasPrefix(text, tag+":") || strings.Contains(text, tag+"\t") || tag[0] == '%' && strings.Contains(text, tag) {
+		return text
+	}
+	return tag + ": " + strings.TrimPrefix(text, " ") // rsyslog keeps the space after the tag
+}
+
+func structured(s *futago.SyslogFields) string {
+	var b strings.Builder
+	b.WriteString(s.MsgID)
+	for _, e := range s.StructuredData {
+		b.WriteString(" [" + e.ID)
+		for _, p := range e.Params {
+			b.WriteString(" " + p.Name + `="` + p.Value + `"`)
+		}
+		b.WriteByte(']')
+	}
+	return strings.TrimPrefix(b.String(), " ")
+}
+
+// Marked is Line with a mark in front of a refused trap.
+func Marked(t *futago.Trap) string {
+	if Refused(t) {
+		return "[refused] " + t.Message
+	}
+	return Line(t)
+}
