@@ -11,7 +11,7 @@ import (
 
 // formVersion changes when terms or their coding do; an index of another one
 // is built anew.
-const formVersion = 2
+const formVersion = 3
 
 const schema = `
 CREATE TABLE segs (

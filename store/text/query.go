@@ -156,6 +156,7 @@ func (m *Matcher) at(c *Clause, at int) bool {
 // repeat each other to some degree: a message line holds most of them.
 func Fields(t *futago.Trap, visit func(string)) {
 	visit(t.Message)
+	addresses(t.Message, visit)
 	visit(t.Host)
 	if y := t.Syslog; y != nil {
 		visit(y.App)
@@ -166,10 +167,12 @@ func Fields(t *futago.Trap, visit func(string)) {
 			for _, p := range y.StructuredData[i].Params {
 				visit(p.Name)
 				visit(p.Value)
+				addresses(p.Value, visit)
 			}
 		}
 	}
 	if n := t.SNMP; n != nil {
+		visit(standardNames().Line(n))
 		visit(n.TrapOID)
 		visit(n.Enterprise)
 		visit(n.AgentAddress)
