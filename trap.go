@@ -305,7 +305,8 @@ type Origin struct {
 	// Address is the sender's, or the one by which a syslog message names its host. It has
 	// no zone, and is no IPv4 address in an IPv6 one.
 	Address netip.Addr
-	// Host is the host that a syslog message names, in lower case.
+	// Host is the host that a syslog message names, in lower case, or the agent address of
+	// a forwarded SNMP trap.
 	Host string
 	// Facility is what a custom trap says that it is about. It may be no valid id, and
 	// then no node has it.
@@ -343,6 +344,10 @@ func (t *Trap) Origin() Origin {
 			o.Address = a.Unmap().WithZone("")
 		} else if len(host) <= maxHostName {
 			o.Host = host
+		}
+	case t.Kind == KindSNMPTrap && t.Host != "":
+		if a, err := netip.ParseAddr(t.Host); err == nil && a != o.Address && !a.IsLoopback() {
+			o.Host = t.Host
 		}
 	case t.Custom != nil && t.Custom.FacilityID != "":
 		o.Facility = FacilityID(t.Custom.FacilityID)

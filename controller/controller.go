@@ -79,6 +79,7 @@ type Controller struct {
 	refused  governor.Reason // why there was no switch last
 
 	settings atomic.Pointer[futago.IntakeSettings]
+	gate     settingsGate
 	manager  child
 	dog      *watchdog.Device // nil without one
 	tasks    sync.WaitGroup
@@ -126,6 +127,7 @@ func New(ctx context.Context, o Options) (_ *Controller, err error) {
 		// The third member's host has no ways in, and no address but its own.
 		return c, nil
 	}
+	c.gate = newSettingsGate()
 	c.readSettings()
 	c.members = link.NewDialer(c.node.ClusterID, c.dir.Keys(), clusterAddresses(c.node))
 	c.members.SetFurther(c.node.Member.Peer(), c.cfg.Controller.PeerHosts())
@@ -139,7 +141,7 @@ func New(ctx context.Context, o Options) (_ *Controller, err error) {
 		c.log.Warn("systemd may go on holding sockets that nobody reads", "err", err)
 	}
 	if c.intake, err = intake.Open(ctx, intake.Options{
-		Config: c.cfg, Dir: c.dir, Submit: c.traps.submit, Settings: c.settings.Load, Report: c.report, Sockets: kept, Logger: c.log, Now: c.now,
+		Config: c.cfg, Dir: c.dir, Submit: c.gate.guard(c.traps.submit), Settings: c.settings.Load, Report: c.report, Sockets: kept, Logger: c.log, Now: c.now,
 	}); err != nil {
 		return nil, err
 	}
@@ -371,4 +373,7 @@ func (c *Controller) readSettings() {
 		c.report("intake-settings", futago.SeverityWarning, fmt.Sprintf("manager %s receives traps by default settings until its manager process runs: %v", c.node.Member, err))
 	}
 	c.settings.Store(s)
+	if !errors.Is(err, fs.ErrNotExist) {
+		c.gate.open()
+	}
 }

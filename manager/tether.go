@@ -150,8 +150,8 @@ func (t *tether) showSettings(ctx context.Context) error {
 	for ctx.Err() == nil {
 		changed := t.m.changed()
 		var s *futago.IntakeSettings
-		// Before its database is open, the controller knows more than this process.
-		if ses, err := t.m.session(); err == nil {
+		// Before its database is open and has content, the controller knows more than this process.
+		if ses, err := t.m.session(); err == nil && ses.machine.Applied().Index > 0 {
 			s = ses.machine.Settings()
 		}
 		if s != shown && s != nil {

@@ -120,7 +120,7 @@ func TestIndex_Trap(t *testing.T) {
 		{"a node without names is called by its id", syslog("198.51.100.1", "core"), ids{"core"}},
 		{"a host name of unlikely length", syslog("192.0.2.12", strings.Repeat("x", 300)), ids{"web2"}},
 		{"nobody", syslog("198.51.100.1", "stranger"), ids{"UNREGISTERED"}},
-		{"SNMP is the sender's address", snmp, ids{"relay"}},
+		{"a forwarded SNMP trap", snmp, ids{"web1"}},
 		{"custom trap with a node", custom("192.0.2.9", "db1"), ids{"db1"}},
 		{"custom trap without", custom("192.0.2.12", ""), ids{"web2"}},
 		{"custom trap of an unknown facility", custom("192.0.2.12", "db7"), ids{"UNREGISTERED"}},

@@ -1,6 +1,7 @@
 package repository
 
 import (
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -31,7 +32,7 @@ func (x *Index) Origin(o futago.Origin) []futago.FacilityID {
 // A custom trap says which node it is about; an id that nobody has is no node's, and a
 // scope is no source, so that it counts as not said. Of a syslog message's host, the
 // name by which a node calls itself comes before further names, and any name before the
-// sender's address, which is a relay's perhaps. Everything else has only that address.
+// sender's address, which is a relay's perhaps. So does an SNMP trap's agent address.
 func (x *Index) from(o futago.Origin) idList {
 	if o.Facility != "" {
 		if x.node(o.Facility) != nil {
@@ -41,7 +42,11 @@ func (x *Index) from(o futago.Origin) idList {
 			return nil
 		}
 	}
-	if o.Host != "" {
+	if a, ok := agentAddress(o.Host); ok {
+		if at := x.from(futago.Origin{Address: a}); len(at) > 0 {
+			return at
+		}
+	} else if o.Host != "" {
 		if at := x.called.find(o.Host); len(at) > 0 {
 			return at
 		}
@@ -85,12 +90,21 @@ func (x *Index) Origins(ids ...futago.FacilityID) (*futago.Origins, error) {
 	}}, nil
 }
 
+// agentAddress avoids the cost of a parse error for host names.
+func agentAddress(host string) (netip.Addr, bool) {
+	if host == "" || host[0] > '9' && !strings.Contains(host, ":") {
+		return netip.Addr{}, false
+	}
+	a, err := netip.ParseAddr(host)
+	return a, err == nil
+}
+
 // hints returns what origins of a node may have.
 func (x *Index) hints(id futago.FacilityID) []futago.Origin {
 	n := x.node(id)
 	list := []futago.Origin{{Facility: id}}
 	for _, a := range n.Addresses {
-		list = append(list, futago.Origin{Address: a})
+		list = append(list, futago.Origin{Address: a}, futago.Origin{Host: a.String()})
 	}
 	for _, name := range hostNames(n) {
 		first, _, _ := strings.Cut(fold(name), ".")

@@ -2141,6 +2141,8 @@ components:
           format: int64
           minimum: 0
           type: integer
+        snmp_timeliness:
+          type: boolean
         snmp_users:
           items:
             $ref: "#/components/schemas/SNMPUser"

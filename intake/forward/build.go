@@ -93,6 +93,7 @@ func (m *builder) decode(recs []futago.Received) {
 		m.cache.clear()
 		m.revision = s.Revision
 	}
+	m.cache.timeliness = s.SNMPTimeliness
 	m.entries, m.todo = m.entries[:0], m.todo[:0]
 	for i := range recs {
 		r := &recs[i]

@@ -45,6 +45,7 @@ type cache struct {
 	ring        entry // ring.next is the most recently used
 	hits        uint64
 	misses      uint64
+	timeliness  bool // whether an SNMP trap is accepted depends on its arrival
 }
 
 // entryOverhead is about what an entry takes besides its bytes.
@@ -71,9 +72,13 @@ func (c *cache) get(r *futago.Received) (e *entry, fresh bool) {
 	if r.Truncated {
 		h = ^h
 	}
+	age := cacheFor
+	if c.timeliness && r.Kind == futago.KindSNMPTrap {
+		age = int64(time.Second)
+	}
 	e = c.entries[h]
 	if e != nil && e.kind == r.Kind && e.transport == r.Transport && e.truncated == r.Truncated && e.source == source &&
-		r.At-e.at < cacheFor && e.at-r.At < cacheFor && bytes.Equal(e.raw, r.Raw) {
+		r.At-e.at < age && e.at-r.At < age && bytes.Equal(e.raw, r.Raw) {
 		c.hits++
 		c.unlink(e)
 		c.front(e)

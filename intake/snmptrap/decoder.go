@@ -35,6 +35,8 @@ type Decoder struct {
 	users   atomic.Pointer[userTable]
 	usersMu sync.Mutex // held while a table is made
 
+	clocks engineClocks
+
 	unparsed, refused atomic.Uint64
 }
 
@@ -92,17 +94,17 @@ func (d *Decoder) Decode(r *futago.Received, s *futago.IntakeSettings) (futago.T
 	}
 	var m message
 	if err := parseMessage(r.Raw, &m); err != nil {
-		return d.notParsed(&t, &m, err.Error())
+		return d.decodeIrregular(&t, &m, s, err.Error())
 	}
 	if m.version == versionV3 {
-		return d.decodeV3(&t, &m, s)
+		return d.decodeV3(&t, &m, s, r.At)
 	}
 	p, err := parsePDU(m.data)
 	if err == nil && !p.isNotification() {
 		err = fmt.Errorf("%s is no notification", tagName(p.tag))
 	}
 	if err != nil {
-		return d.notParsed(&t, &m, err.Error())
+		return d.decodeIrregular(&t, &m, s, err.Error())
 	}
 	f := &futago.SNMPFields{Version: versionName(m.version), Community: string(bytes.ToValidUTF8(m.community, []byte("\ufffd")))}
 	var problems []string
@@ -115,13 +117,17 @@ func (d *Decoder) Decode(r *futago.Received, s *futago.IntakeSettings) (futago.T
 }
 
 // decodeV3 is Decode for version 3.
-func (d *Decoder) decodeV3(t *futago.Trap, m *message, s *futago.IntakeSettings) (futago.Trap, futago.Key) {
+func (d *Decoder) decodeV3(t *futago.Trap, m *message, s *futago.IntakeSettings, arrival int64) (futago.Trap, futago.Key) {
 	o := d.table(s).open(t.Raw, m)
 	p, err := parsePDU(o.pdu)
 	if err == nil && !p.isNotification() {
 		err = fmt.Errorf("%s is no notification", tagName(p.tag))
 	}
-	if o.fault != faultNone {
+	stale := s.SNMPTimeliness && o.fault == faultNone && m.flags&flagAuth != 0 && p.tag != tagInform && !d.clocks.timely(m, arrival)
+	if stale {
+		o.reason = "outside the time window"
+	}
+	if o.fault != faultNone || stale {
 		d.refused.Add(1)
 		t.Problem = o.reason
 		t.Message = fmt.Sprintf("SNMPv3 message not accepted: %s (engine %x, %s)", o.reason, m.engineID, m.level())

@@ -328,7 +328,7 @@ func TestValue_Charset(t *testing.T) {
 		{"1b 24 42 34 46 3b 6b 1b 28 42", "", "監視", "iso-2022-jp"},
 		{"b8 a9 c4 d2 e4 f1", "", "0xb8a9c4d2e4f1", ""}, // a hardware address
 		{"4b fc 68 6c 75 6e 67 20 61 75 73", "iso-8859-1", "Kühlung aus", "iso-8859-1"},
-		{"4b fc 68 6c 75 6e 67 20 61 75 73", "", "0x4bfc686c756e6720617573", ""},
+		{"4b fc 68 6c 75 6e 67 20 61 75 73", "", "Kühlung aus", "iso-8859-1"},
 		{"92 e1 01 b7", "shift_jis", "0x92e101b7", ""},
 		{"ff fe fd fa ff", "shift_jis", "0xfffefdfaff", ""},
 	} {

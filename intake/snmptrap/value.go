@@ -138,6 +138,9 @@ func appendText(dst, b []byte, setting string) (out []byte, name string) {
 	if text, name := convert(s, setting); name != "" {
 		return append(dst, text...), name
 	}
+	if text, name := likelyText(s, setting); name != "" {
+		return append(dst, text...), name
+	}
 	return appendHex(dst, b), ""
 }
 

@@ -94,6 +94,7 @@ func Decode(r *futago.Received, s *futago.IntakeSettings) (futago.Trap, futago.K
 	t.Message = c.text(p.message)
 	if !known {
 		t.Problem = "no syslog header"
+		addVendorFields(&t, r.At, s.TimeZone)
 		return t, futago.NewKey(futago.KindSyslog, r.Source.Addr(), nil, raw)
 	}
 	if !p.pri {
@@ -120,11 +121,13 @@ func Decode(r *futago.Received, s *futago.IntakeSettings) (futago.Trap, futago.K
 	part := func(s span) []byte { return raw[s.from:s.to] }
 	var key futago.Key
 	if p.format == formatRFC5424 {
+		p.restoreShortHeader(&t, &c)
 		key = futago.NewKey(futago.KindSyslog, r.Source.Addr(),
 			part(p.host), part(p.app), part(p.procID), part(p.msgID), part(p.sd), part(p.body))
 	} else {
 		key = futago.NewKey(futago.KindSyslog, r.Source.Addr(), part(p.host), part(p.body))
 	}
+	addVendorFields(&t, r.At, s.TimeZone)
 	return t, key
 }
 

@@ -39,6 +39,10 @@ type framer struct {
 	skip     int
 	skipLine bool
 	counting bool
+	lines    bool // the sender has ended a line
+	// overdue says that the connection has had data for flushAfter, and silent that none
+	// has arrived for that long.
+	overdue, silent bool
 
 	discarded uint64 // bytes left out of messages that were cut
 	faults    uint64 // frames without count where there should be one
@@ -100,6 +104,7 @@ func (f *framer) next(end ending) (m []byte, cut, ok bool) {
 	for {
 		b := f.buf[f.r:f.w]
 		if len(b) == 0 {
+			f.skipLine = f.skipLine && (!f.silent || f.lines || f.counting)
 			return nil, false, false
 		}
 		if f.skip > 0 {
@@ -123,7 +128,7 @@ func (f *framer) next(end ending) (m []byte, cut, ok bool) {
 		switch {
 		case unsure && end == more:
 			return nil, false, false
-		case head > 0:
+		case head > 0 && !f.falseCount(b, size, head, end):
 			return f.counted(b, size, head, end)
 		}
 		return f.line(b, end)
@@ -199,6 +204,10 @@ func (f *framer) line(b []byte, ending ending) (m []byte, cut, ok bool) {
 		if i := nextCount(b[:end], f.scanned); i > 0 {
 			end, next, found = i, i, true
 		}
+	}
+	f.lines = f.lines || found
+	if n := f.unterminated(b, ending); n > 0 {
+		end, next, found = n, n, true
 	}
 	switch {
 	case trimmed(b[:end]) > f.max && (found || ending != more || end > f.max+1): // a CR may come

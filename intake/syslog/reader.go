@@ -1,6 +1,7 @@
 package syslog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -27,16 +28,17 @@ type reader struct {
 // read runs until the connection ends, the receiver stops or the connection is
 // idle for too long. The end that is nobody's fault is no error.
 func (r *reader) read(ctx context.Context, c net.Conn) error {
+	var first time.Time
 	for {
-		if d := r.s.cfg.IdleTimeout; d > 0 {
-			r.mu.Lock()
-			if !r.stopping {
-				_ = c.SetReadDeadline(time.Now().Add(d)) // the read tells
-			}
-			r.mu.Unlock()
-		}
+		flush := r.setDeadline(c)
 		n, err := c.Read(r.f.space())
-		at := time.Now().UnixNano()
+		now := time.Now()
+		at := now.UnixNano()
+		first = cmp.Or(first, now)
+		r.f.overdue = now.Sub(first) >= flushAfter
+		if r.f.silent = flush && errors.Is(err, os.ErrDeadlineExceeded) && ctx.Err() == nil; r.f.silent {
+			err = nil
+		}
 		r.f.advance(n)
 		end := more
 		switch {
@@ -50,6 +52,24 @@ func (r *reader) read(ctx context.Context, c net.Conn) error {
 			return unlessNormal(ctx, err)
 		}
 	}
+}
+
+// setDeadline reports whether the deadline is for a waiting message, not the idle timeout.
+func (r *reader) setDeadline(c net.Conn) (flush bool) {
+	wait := r.s.cfg.IdleTimeout
+	if flush = r.f.waiting() && (wait <= 0 || wait > flushAfter); flush {
+		wait = flushAfter
+	}
+	var deadline time.Time
+	if wait > 0 {
+		deadline = time.Now().Add(wait)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.stopping {
+		_ = c.SetReadDeadline(deadline) // the read reports any error
+	}
+	return flush
 }
 
 // unlessNormal returns err unless it is how connections end.
