@@ -182,10 +182,10 @@ func TestConsoleInABrowser(t *testing.T) {
 	b.until("location.search", "?kind=syslog") // where the reader wanted to go
 
 	first := "document.querySelector('table.events tbody .message')?.innerText"
-	b.until(first, "already there")
+	b.until(first, "kernel: already there")
 	f.add(trap(futago.KindSyslog, "arrives <b>live</b> \u202e"))
-	b.until(first, "arrives <b>live</b> U+202E")
-	b.until("document.querySelector('tr.new .message')?.innerText", "arrives <b>live</b> U+202E")
+	b.until(first, "kernel: arrives <b>live</b> U+202E")
+	b.until("document.querySelector('tr.new .message')?.innerText", "kernel: arrives <b>live</b> U+202E")
 	f.add(trap(futago.KindSNMPTrap, "of another kind"), trap(futago.KindSyslog, hostile))
 	b.until("document.querySelectorAll('table.events tbody tr').length", "3")
 	if got := b.eval("document.querySelectorAll('#events script, #events img').length"); got != "0" {
@@ -209,7 +209,7 @@ func TestConsoleInABrowser(t *testing.T) {
 	b.until("document.querySelector('.word').innerText", "FULL") // the state goes on
 	b.until("document.querySelectorAll('table.events tbody tr').length", "3")
 	b.eval("document.getElementById('pause').click()")
-	b.until(first, "while paused")
+	b.until(first, "kernel: while paused")
 
 	// What cannot be renewed is not shown as if it were the present state.
 	f.mu.Lock()
@@ -220,7 +220,7 @@ func TestConsoleInABrowser(t *testing.T) {
 	f.mu.Lock()
 	f.readErr = nil
 	f.mu.Unlock()
-	b.until(first, "not seen yet")
+	b.until(first, "kernel: not seen yet")
 	b.until("document.getElementById('events').dataset.old === undefined", "true")
 
 	// The manager goes, and comes back.
@@ -231,7 +231,7 @@ func TestConsoleInABrowser(t *testing.T) {
 	s = listen(address)
 	f.add(trap(futago.KindSyslog, "after the restart"))
 	b.until("document.getElementById('gone').hidden", "true")
-	b.until(first, "after the restart") // and the session is still good
+	b.until(first, "kernel: after the restart") // and the session is still good
 
 	b.eval("document.querySelector('table.events tbody a').click()")
 	b.until("document.querySelector('h1')?.innerText", "Event 7 err")
