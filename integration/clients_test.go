@@ -120,10 +120,8 @@ func TestClients_EachToBothManagers(t *testing.T) {
 				t.Skip(err)
 			}
 			text := fmt.Sprintf(`client %d: こんにちは "quoted" 100%% [x]`, i)
-			for _, host := range []string{"a", "b"} {
-				if err := c.Send(t.Context(), s.Lab.Host("d1"), s.receiver(host), text); err != nil {
-					t.Fatal(err)
-				}
+			if err := s.sendToBoth(t.Context(), c, text); err != nil {
+				t.Fatal(err)
 			}
 			e := s.both(text, c.Kind, c.Transport)
 			switch c.Kind {

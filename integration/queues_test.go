@@ -1,6 +1,8 @@
 package integration_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -47,6 +49,23 @@ func startSyslogNG(s *site) (log func(text string)) {
 		_, err := host.Run(s.t.Context(), lab.Proc{Path: "logger", Args: []string{"--socket", base, "--tag", "ng", text}})
 		s.must(err)
 	}
+}
+
+// sendToBoth sends one occurrence. Two rsyslog daemons in turn would stamp their messages
+// seconds apart, which makes two occurrences, so one daemon serves both managers.
+func (s *site) sendToBoth(ctx context.Context, c realclient.Client, text string) error {
+	host, a, b := s.Lab.Host("d1"), s.receiver("a"), s.receiver("b")
+	via, daemon := map[string]realclient.RsyslogTransport{
+		"rsyslog-udp": realclient.RsyslogUDP, "rsyslog-tcp": realclient.RsyslogTCP, "rsyslog-tls": realclient.RsyslogTLS,
+	}[c.Name]
+	if !daemon {
+		return errors.Join(c.Send(ctx, host, a, text), c.Send(ctx, host, b, text))
+	}
+	r, err := realclient.StartRsyslog(ctx, host, via, a, b)
+	if err != nil {
+		return err
+	}
+	return errors.Join(r.Log(ctx, text), r.Stop(ctx))
 }
 
 // Real senders deliver their queues after pair_within has passed.
