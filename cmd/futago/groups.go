@@ -262,14 +262,15 @@ const (
 // follow tells of each step until the word is followed, or cannot be.
 func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, verb futago.GroupVerb) error {
 	said := before.Why
-	waiting := time.Now()
+	began := time.Now()
+	waiting := began
 	for {
 		g, err := c.status(e, cl)
 		if err != nil {
 			return err
 		}
 		s, phase := &g.State, g.Whole()
-		if s.Why != said {
+		if s.Why != said && s.Why != "" {
 			said = s.Why
 			fmt.Fprintln(e.err, printable(said))
 		}
@@ -283,6 +284,8 @@ func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, v
 		case under:
 		case verb == futago.GroupVerbMove && s.Grant == before.Grant && s.Host != "", s.Awaits, phase == futago.GroupBroken, time.Since(waiting) > groupPatience:
 			return futago.Errorf(futago.CodeConflict, "group %s is %s: %s", c.Name, phase, cmp.Or(g.Problem, s.Why)).WithAction("see futago groups show %s", c.Name)
+		case g.BuiltIn && verb == futago.GroupVerbMove && (s.Why == "" || s.Why == before.Why) && time.Since(began) < groupPatience:
+			// The new leader records the switchover a moment after it leads.
 		case phase == futago.GroupRunning && verb != futago.GroupVerbStop:
 			return e.print(g, func(t *tabwriter.Writer) { row(t, fmt.Sprintf("Group %s runs on host %s.", c.Name, s.Host)) })
 		}
