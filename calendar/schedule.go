@@ -24,8 +24,8 @@ type Schedule struct {
 	minutes, hours, monthDays, months, weekdays uint64
 	// either: where both columns for days say something, one of them is enough, as ever in crontabs.
 	either bool
-	// special has the days written with L, W or #, by column.
-	special [5][]dayTest
+	// special has the days written with L, W or #, by column. A pointer keeps the type comparable.
+	special *[5][]dayTest
 }
 
 const everyHour = 1<<24 - 1
@@ -38,7 +38,7 @@ var macros = map[string]string{
 // NewSchedule makes a schedule ready to be asked. Its calendar must be among those given.
 // It fails with CodeInvalid and names the wrong field.
 func NewSchedule(given futago.Schedule, calendars map[string]*Calendar) (*Schedule, error) {
-	s := &Schedule{}
+	s := &Schedule{special: new([5][]dayTest)}
 	home := "UTC"
 	if given.Calendar != "" {
 		if s.calendar = calendars[given.Calendar]; s.calendar == nil {
