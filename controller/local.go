@@ -46,9 +46,10 @@ func (c *Controller) serveLocal(ctx context.Context) error {
 	})
 	mux.HandleFunc("POST "+local.ResumePath, func(w http.ResponseWriter, _ *http.Request) {
 		// The answer goes first: a controller whose host has joined anew ends by the other.
-		w.WriteHeader(http.StatusNoContent)
-		_ = http.NewResponseController(w).Flush() // else the client asks again
-		c.looked()
+		c.looked(func() {
+			w.WriteHeader(http.StatusNoContent)
+			_ = http.NewResponseController(w).Flush() // else the client asks again
+		})
 	})
 	srv := &http.Server{Handler: mux, ReadHeaderTimeout: localPatience}
 	defer context.AfterFunc(ctx, func() { _ = srv.Close() })()

@@ -70,13 +70,15 @@ func (c *Controller) rest(ctx context.Context) error {
 
 // looked takes note that a person has looked at this host: a manager process that was
 // given up, or rests, starts again, and failing checks may switch again.
-func (c *Controller) looked() {
+// reply runs under the lock, so the caller's next status request sees the new state.
+func (c *Controller) looked(reply func()) {
 	m := &c.manager
 	m.mu.Lock()
 	m.resting = false
 	if m.status.State == futago.ProcessResting || m.status.State == futago.ProcessGivenUp {
 		m.status.State = futago.ProcessWaiting
 	}
+	reply()
 	close(m.look)
 	m.look = make(chan struct{})
 	m.mu.Unlock()

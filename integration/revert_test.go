@@ -19,7 +19,7 @@ import (
 	"github.com/futago/futago/internal/finding"
 )
 
-var revertSeeds = flag.Int("revertseeds", 0, "number of seeds of TestRevertsAndRenumbering")
+var revertSeeds = flag.Int("revertseeds", 1, "number of seeds of TestRevertsAndRenumbering")
 
 // How a reverted manager returns.
 const (
@@ -30,9 +30,6 @@ const (
 )
 
 func TestRevertsAndRenumbering(t *testing.T) {
-	if *revertSeeds == 0 {
-		t.Skip("run by make revert-test")
-	}
 	t.Parallel()
 	for seed := *first; seed < *first+*revertSeeds; seed++ {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
