@@ -29,7 +29,7 @@ type API struct {
 	log     *slog.Logger
 	auth    *authenticator
 	metrics *metrics
-	spec    document
+	spec    lazyDocument
 	streams chan struct{} // one element for each that is open
 	files   chan struct{} // one for each part on its way
 	closing chan struct{}
@@ -51,9 +51,8 @@ func New(o Options) (*API, error) {
 		streams: make(chan struct{}, maxStreams), files: make(chan struct{}, maxFiles), closing: make(chan struct{}), held: park.New(), turns: make(turns, maxTurns),
 		admission: newAdmission(),
 	}
-	var err error
-	a.spec, err = describe(a)
-	return a, err
+	a.spec = sync.OnceValues(func() (document, error) { return describe(a) })
+	return a, nil
 }
 
 // Close ends the live streams, which would otherwise hold up the shutdown of an
@@ -79,8 +78,8 @@ func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*ht
 	r.Use(a.observe, a.recoverer, secureHeaders, middleware.GetHead)
 	r.Get("/healthz", health)
 	r.Get("/readyz", a.ready)
-	r.Get("/openapi.json", a.spec.serveJSON)
-	r.Get("/openapi.yaml", a.spec.serveYAML)
+	r.Get("/openapi.json", a.spec.serve(document.serveJSON))
+	r.Get("/openapi.yaml", a.spec.serve(document.serveYAML))
 	if a.o.Join != nil {
 		r.Handle("/join/v1", a.o.Join)
 	}

@@ -31,6 +31,19 @@ func (d document) serveYAML(w http.ResponseWriter, _ *http.Request) {
 	_, _ = w.Write(d.yaml) // the client is gone if this fails
 }
 
+// lazyDocument builds the document on first use, so that it does not delay a restart.
+type lazyDocument func() (document, error)
+
+func (l lazyDocument) serve(as func(document, http.ResponseWriter, *http.Request)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if d, err := l(); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+		} else {
+			as(d, w, r)
+		}
+	}
+}
+
 // describe makes the document from the operations that a registers.
 func describe(a *API) (d document, err error) {
 	api := humachi.New(chi.NewRouter(), humaConfig())
