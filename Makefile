@@ -111,12 +111,9 @@ bench-checks: deps build ## 100,000 checks a minute beside Zabbix (install zabbi
 	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench . -benchtime 1x
 
-bench-alerts: deps build bench-checks bench-rules ## checks, event rules, and the time from a trap to its webhook
+bench-alerts: deps build ## the time from a trap to its webhook, then event rules and checks
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -run '^$$' -bench AlertLatency -benchtime 1x
-
-soak: build ## every load at once on small disks, as root: LENGTH=30m AGENTS=2000
-	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/bench -count=1 -timeout 0 -run TestSoak -v \
-		-soak $(or $(LENGTH),30m) -soakagents $(or $(AGENTS),2000)
+	$(MAKE) -k bench-rules bench-checks
 
 bench: build ## the numbers of docs/benchmarks.md
 	integration/bench.sh
