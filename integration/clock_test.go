@@ -35,6 +35,7 @@ func TestClock(t *testing.T) {
 	for _, step := range []time.Duration{time.Hour, -time.Hour, year, -2 * year, year} {
 		value := s.writes(leader)
 		before := s.send()
+		s.only(leader, before, "a", "b") // sent is not yet received: the step must not fall between the copies
 		s.must(setClock(step))
 		time.Sleep(time.Second) // what is under way at the very moment may show twice
 		after := s.send()
