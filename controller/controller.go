@@ -123,11 +123,11 @@ func New(ctx context.Context, o Options) (_ *Controller, err error) {
 			c.health = health.New(health.Options{Checks: c.checks(), Changed: c.checkChanged, Logger: c.log})
 		}
 	}()
+	c.gate = newSettingsGate()
 	if c.node.Member == futago.MemberW {
 		// The third member's host has no ways in, and no address but its own.
 		return c, nil
 	}
-	c.gate = newSettingsGate()
 	c.readSettings()
 	c.members = link.NewDialer(c.node.ClusterID, c.dir.Keys(), clusterAddresses(c.node))
 	c.members.SetFurther(c.node.Member.Peer(), c.cfg.Controller.PeerHosts())
