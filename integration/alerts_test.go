@@ -188,7 +188,10 @@ func alertsUnderFaults(t *testing.T, random *rand.Rand) {
 // BenchmarkAlertLatency measures from a syslog message to its webhook, on the default
 // timing profile. Run it with -benchtime 1x.
 func BenchmarkAlertLatency(b *testing.B) {
-	r := rig.New(b, rig.Options{Configure: func(_ string, c *config.Config) { c.Timing = config.Default().Timing }})
+	r := rig.New(b, rig.Options{
+		Binary: rig.Binary(b), Settings: rig.Settings(nil),
+		Configure: func(_ string, c *config.Config) { c.Timing = config.Default().Timing },
+	})
 	p := newPager(r)
 	for _, o := range [][2]string{
 		{"channels/ops", fmt.Sprintf(`{"name":"ops","webhook":{"url":%q}}`, p.url)},
