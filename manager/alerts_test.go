@@ -118,3 +118,17 @@ func TestAlerts_RedundancyAndQuorum(t *testing.T) {
 	await("no-quorum", alert.OK)
 	await("redundancy", alert.OK)
 }
+
+func TestAlerts_GroupFailover(t *testing.T) {
+	t.Parallel()
+	s := newPair(t)
+	await := s.routeAll(futago.MemberA)
+	a, b := s.run(futago.MemberA), s.run(futago.MemberB)
+	s.putGroup(futago.MemberA, "files")
+	s.awaitGroup(futago.MemberA, "files", a, futago.MemberA)
+	a.end()
+	s.awaitGroup(futago.MemberA, "files", b, futago.MemberB)
+	if n := await("group-failover", alert.Warning); n.Key != "files" {
+		t.Errorf("the alert is for %q, want files", n.Key)
+	}
+}
