@@ -118,7 +118,7 @@ type EventPage struct {
 	// 0 when there is none.
 	Next uint64 `json:"next,omitempty"`
 	// Complete is false when the search ran out of time before the page was
-	// full; Next goes on from there.
+	// full; Next continues from there.
 	Complete bool `json:"complete"`
 }
 
