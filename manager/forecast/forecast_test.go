@@ -126,7 +126,7 @@ func TestTableOfFaults(t *testing.T) {
 		seen++
 		t.Run(cells[0], func(t *testing.T) {
 			o := row(t)
-			goesOn := strings.Contains(cells[1], "goes on")
+			goesOn := strings.HasPrefix(cells[1], "continues")
 			if goesOn != (o.Service == futago.ServiceGoesOn) || string(o.Redundancy) != cells[2] {
 				t.Errorf("%s, %s; the table says %s, %s", o, o.Redundancy, cells[1], cells[2])
 			}
