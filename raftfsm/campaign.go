@@ -46,6 +46,11 @@ func (n *Node) standInstead(q *raft.RequestVoteRequest) {
 	if n.logs.GetLog(n.raft.LastIndex(), &last) != nil || n.raft.State() != raft.Follower || n.raft.CurrentTerm() != q.Term {
 		return
 	}
+	// The request can arrive after the candidate has won with the other vote, and even
+	// after its first entries. Another election would depose it.
+	if _, won := n.Leader(); won || last.Term == q.Term {
+		return
+	}
 	if last.Term < q.LastLogTerm || last.Term == q.LastLogTerm && last.Index <= q.LastLogIndex {
 		return
 	}

@@ -178,3 +178,20 @@ func TestCampaign_UnderLoad(t *testing.T) {
 		}
 	})
 }
+
+// The winner's own vote request arrives after its first entries.
+func TestCampaign_LateVoteRequest(t *testing.T) {
+	kinds(t, func(t *testing.T, r *rig) {
+		r.steady()
+		l := r.leader()
+		b, term := r.other(l), l.node.Proof().Term
+		r.propose(l, user(1, "before"))
+		require(t, "the entry on the standby", func() bool { return b.has("before") })
+		b.node.RefusedVoteForTest(&raft.RequestVoteRequest{Term: term, LastLogTerm: term - 1, LastLogIndex: 1, LeadershipTransfer: true})
+		r.propose(b, user(2, "after"))
+		require(t, "the next entry on the standby", func() bool { return b.has("after") })
+		if now := b.node.Proof().Term; now != term {
+			t.Errorf("the standby started an election: term %d, want %d", now, term)
+		}
+	})
+}

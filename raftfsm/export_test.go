@@ -61,3 +61,6 @@ func (n *Node) CloseIdle() {
 		p.client.CloseIdleConnections()
 	}
 }
+
+// RefusedVoteForTest reacts to a refused vote, and returns once Raft has any resulting order.
+func (n *Node) RefusedVoteForTest(q *raft.RequestVoteRequest) { n.standInstead(q) }
