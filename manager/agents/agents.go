@@ -310,14 +310,12 @@ func (l *List) again(s *session, p futago.AgentPoll, from netip.Addr, now time.T
 		}
 	case p.Instance == s.former:
 		l.suspectClone(s.agent.ID, 2*p.Interval.D()+patience)
-		// A process that was started again does not come back. So there are two, and the
-		// newer one has no way to know. It stays, unless only the older one is where a node is:
-		// a copy on another host must not keep jobs from the original.
+		// A restarted process does not come back, so there are two.
 		if !s.twin.IsValid() {
 			l.report("agent-twice", s.agent.ID, "agent "+s.agent.Name+" runs twice with one certificate, at "+s.from.String()+" and "+from.String()+
 				": enrol the host that was copied anew (futago token agent)")
 		}
-		if nodes, _ := l.mayServe(s.agent, p); len(s.serves) > 0 || len(nodes) == 0 {
+		if !l.isOriginal(s, p) {
 			s.twin = from
 			return futago.Errorf(futago.CodeConflict, "another process uses this agent's certificate, at %s", s.from).
 				WithAction("if this host is a copy of that one, enrol it anew (futago token agent)")

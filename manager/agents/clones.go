@@ -30,3 +30,14 @@ func (l *List) displaced(agent, instance string) bool {
 	s := l.all[agent]
 	return s != nil && s.former == instance && time.Now().Before(l.clones[agent])
 }
+
+// isOriginal reports whether a returning process should replace the session's current one:
+// it serves a node, and the other either serves none or started later. Comparing uptimes
+// makes the choice independent of the hosts' clocks, and the same on both managers.
+func (l *List) isOriginal(s *session, p futago.AgentPoll) bool {
+	if nodes, _ := l.mayServe(s.agent, p); len(nodes) == 0 || len(s.serves) == 0 {
+		return len(nodes) > 0
+	}
+	current := s.poll.Now.Sub(s.poll.StartedAt) + time.Since(s.last)
+	return !p.StartedAt.IsZero() && p.Now.Sub(p.StartedAt) > current
+}

@@ -41,3 +41,29 @@ func TestPoll_CloneLeavesRunsAlone(t *testing.T) {
 		}
 	})
 }
+
+func TestPoll_OriginalKeepsItsOrders(t *testing.T) {
+	for _, cloneFirst := range []bool{false, true} { // as after a failover
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld()
+			l := w.list()
+			l.Begin()
+			h := newHost(t, w, l, "hosta", "192.0.2.1")
+			h.poll.StartedAt = time.Now().Add(-time.Hour)
+			clone := *h
+			clone.poll.Instance, clone.poll.StartedAt = "clone", time.Now()
+			if !cloneFirst {
+				h.must()
+			}
+			clone.must()
+			for range 3 {
+				if o, _ := h.must(); len(o.Facilities) != 1 {
+					t.Errorf("the original serves %v", o.Facilities)
+				}
+				if _, err := clone.ask(); futago.CodeOf(err) != futago.CodeConflict {
+					t.Errorf("the clone's poll: %v", err)
+				}
+			}
+		})
+	}
+}
