@@ -99,11 +99,9 @@ func TestMonitors_Leader(t *testing.T) {
 	s.monitorAlerts(at, false)
 }
 
-func TestMonitors_Agent(t *testing.T) {
-	tier.Lab(t)
-	t.Parallel()
-	s, dir := newPair(t), t.TempDir()
-	at := s.leader(futago.MemberA)
+// enrolMonitored enrols a real agent for node n1.
+func (s *site) enrolMonitored(t *testing.T, at futago.MemberID) (_ config.Agent, start func() (stop func())) {
+	t.Helper()
 	cfg := config.DefaultAgent()
 	cfg.DataDir, cfg.Facilities, cfg.Interval, cfg.AwakePort = t.TempDir(), []futago.FacilityID{"n1"}, futago.Duration(time.Second), 0
 	for _, n := range []string{"n1", "n2"} {
@@ -112,7 +110,7 @@ func TestMonitors_Agent(t *testing.T) {
 	token := s.agentToken(at, map[string][]futago.FacilityID{"facilities": cfg.Facilities})
 	_, err := identity.Enrol(t.Context(), identity.Enrolment{Dir: cfg.DataDir, Name: "n1", Token: token})
 	s.must(err)
-	start := func() (stop func()) {
+	return cfg, func() (stop func()) {
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() {
@@ -125,6 +123,35 @@ func TestMonitors_Agent(t *testing.T) {
 		t.Cleanup(stop)
 		return stop
 	}
+}
+
+func TestMonitors_LogsWaitForSpace(t *testing.T) {
+	const a, b = futago.MemberA, futago.MemberB
+	s, file := twoSmallDisks(t), filepath.Join(t.TempDir(), "app.log")
+	_, start := s.enrolMonitored(t, a)
+	s.setMonitor(a, "app", `"log":{"path":%q,"from_start":true}`, file)
+	s.setMonitor(a, "exists", `"command":{"run":["test","-e",%q]}`, file)
+	start()
+	s.awaitReply(a, "/monitor-status?monitor=app", "no file matches")
+	s.fill(a, 70<<20)
+	s.fill(b, 70<<20)
+	s.awaitReply(a, "/monitor-status?monitor=app", "until the managers have free disk space")
+	s.must(os.WriteFile(file, []byte("held back\n"), 0o600))
+	s.awaitReply(a, "/monitor-status?monitor=exists", `"ok"`)
+	if events, _ := s.rest(a, 200, "GET", "/events?facility=n1", ""); strings.Contains(events, "held back") {
+		t.Error("a log line was stored while intake was paused")
+	}
+	s.free(a)
+	s.free(b)
+	s.awaitReply(a, "/events?facility=n1", `"held back"`)
+}
+
+func TestMonitors_Agent(t *testing.T) {
+	tier.Lab(t)
+	t.Parallel()
+	s, dir := newPair(t), t.TempDir()
+	at := s.leader(futago.MemberA)
+	cfg, start := s.enrolMonitored(t, at)
 	write := func(name, text string) { s.must(os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600)) }
 	write("1.log", "before\n")
 	// The command fails three times in a row for each marker file.

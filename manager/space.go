@@ -144,6 +144,9 @@ func (m *Manager) gateIntake(s *session) {
 	var l local
 	m.describeSpace(&l)
 	private.Of[reserve.PauseIntake](s.raft)(l.IntakePaused)
+	if lead := m.leadership.Load(); lead != nil {
+		lead.monitors.PauseLogs(l.IntakePaused)
+	}
 }
 
 // watchPeerSpace is separate from watchSpace, which must not wait for the network.

@@ -26,6 +26,8 @@ type Plan struct {
 	Nodes       []futago.FacilityID `json:"nodes,omitempty"`
 	Assignments []Assignment        `json:"assignments,omitempty"`
 	Calendars   []futago.Calendar   `json:"calendars,omitempty"`
+	// PauseLogs leaves log records in their files, because the managers' disks are full.
+	PauseLogs bool `json:"pause_logs,omitempty"`
 }
 
 // PlanTopic announces a revision in the answer to a poll.

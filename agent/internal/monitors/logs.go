@@ -19,6 +19,9 @@ func (w *worker) tail(life context.Context) monitoring.Checker {
 	found := false // by the previous check
 	return func(ctx context.Context) monitoring.Result {
 		for outbox.size.Load() < maxBacklog {
+			if w.m.pauseLogs.Load() {
+				return monitoring.Unknown("reading is paused until the managers have free disk space")
+			}
 			now := time.Now().UTC()
 			b, failed := reader.Read(state, now)
 			var entries []monitoring.Entry

@@ -34,6 +34,7 @@ type Monitors struct {
 	managers  Managers
 	warn      func(what string, err error)
 	outdated  chan struct{}
+	pauseLogs atomic.Bool
 	revision  atomic.Pointer[string]
 	calendars atomic.Pointer[map[string]*calendar.Calendar]
 
@@ -143,6 +144,7 @@ func (m *Monitors) apply(ctx context.Context, plan monitoring.Plan) error {
 		return err
 	}
 	m.calendars.Store(&calendars)
+	m.pauseLogs.Store(plan.PauseLogs)
 	workers := map[string]*worker{}
 	for _, a := range plan.Assignments {
 		if w := m.workers[nameOf(&a)]; w != nil && reflect.DeepEqual(w.Assignment, &a) {

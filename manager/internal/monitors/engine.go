@@ -48,6 +48,7 @@ type Engine struct {
 	wake      chan struct{}
 	items     int // as of the last sweep
 	inFlight  atomic.Int64
+	pauseLogs atomic.Bool
 	requests  requests
 	reporting sync.Map // IDs of agents with a report in progress
 

@@ -16,6 +16,10 @@ type nodePlan struct {
 	revision    string
 }
 
+func (p nodePlan) readsLogs() bool {
+	return slices.ContainsFunc(p.assignments, func(a *monitoring.Assignment) bool { return a.Check.Log != nil })
+}
+
 func digest[T any](v T) string {
 	doc, _ := json.Marshal(v) // configuration was decoded from JSON
 	return resource.Revision(doc)
@@ -46,10 +50,13 @@ func (c *config) replanned(old *config) (nodes []futago.FacilityID) {
 	return nodes
 }
 
-func (c *config) planRevision(nodes []futago.FacilityID, requests []monitoring.Assignment) string {
+func (c *config) planRevision(nodes []futago.FacilityID, requests []monitoring.Assignment, pauseLogs bool) string {
 	var inputs []byte
 	for _, n := range nodes {
 		inputs = append(inputs, c.plans[n].revision...)
+		if pauseLogs && c.plans[n].readsLogs() {
+			inputs = append(inputs, "paused"...)
+		}
 	}
 	for _, a := range requests {
 		inputs = append(inputs, a.Request...)
@@ -64,7 +71,7 @@ func (c *config) planRevision(nodes []futago.FacilityID, requests []monitoring.A
 // The list of agents calls it under its lock.
 func (e *Engine) PlanRevision(nodes []futago.FacilityID) (revision string, known bool) {
 	if c := e.config.Load(); c != nil {
-		return c.planRevision(nodes, e.requests.of(nodes)), true
+		return c.planRevision(nodes, e.requests.of(nodes), e.pauseLogs.Load()), true
 	}
 	return "", false
 }
@@ -76,8 +83,8 @@ func (e *Engine) Plan(ctx context.Context, a futago.Agent) (monitoring.Plan, err
 		return monitoring.Plan{}, err
 	}
 	nodes, _, err := e.o.Agents.Served(a)
-	requests := e.requests.of(nodes)
-	plan := monitoring.Plan{Revision: c.planRevision(nodes, requests), Nodes: nodes, Assignments: requests}
+	requests, paused := e.requests.of(nodes), e.pauseLogs.Load()
+	plan := monitoring.Plan{Revision: c.planRevision(nodes, requests, paused), Nodes: nodes, Assignments: requests, PauseLogs: paused}
 	for _, n := range nodes {
 		for _, a := range c.plans[n].assignments {
 			plan.Assignments = append(plan.Assignments, *a)
@@ -87,4 +94,16 @@ func (e *Engine) Plan(ctx context.Context, a futago.Agent) (monitoring.Plan, err
 		plan.Calendars = c.stored
 	}
 	return plan, err
+}
+
+// PauseLogs tells agents to stop or resume reading log files. Their other checks continue.
+func (e *Engine) PauseLogs(pause bool) {
+	changed := e.pauseLogs.Swap(pause) != pause
+	if c := e.config.Load(); changed && c != nil {
+		for node, p := range c.plans {
+			if p.readsLogs() {
+				e.o.Agents.News(node)
+			}
+		}
+	}
 }
