@@ -1,6 +1,7 @@
 package manager
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 
@@ -8,7 +9,9 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -24,6 +27,9 @@ func (s service) Define(ctx context.Context, a httpapi.Actor, dryRun bool, put f
 	}
 	var parts []command.Proposal
 	if err := put(context.WithValue(ctx, collectKey{}, &parts)); err != nil {
+		return err
+	}
+	if err := s.checkDefinitionLimits(ctx, parts...); err != nil {
 		return err
 	}
 	if err := s.sealDefinitions(ctx, parts...); err != nil {
@@ -56,4 +62,45 @@ func (s service) proposeEach(ctx context.Context, a httpapi.Actor, parts []comma
 		}
 	}
 	return nil
+}
+
+// proposeDefinition proposes a trigger or group. Within Define, the limits are checked once for all.
+func (s service) proposeDefinition(ctx context.Context, p command.Proposal, a httpapi.Actor) error {
+	if ctx.Value(collectKey{}) == nil {
+		if err := s.checkDefinitionLimits(ctx, p); err != nil {
+			return err
+		}
+	}
+	return s.propose(ctx, p, a)
+}
+
+// checkDefinitionLimits rejects additions above a limit. Existing objects can always be changed.
+func (s service) checkDefinitionLimits(ctx context.Context, parts ...command.Proposal) error {
+	ses, err := s.m.session()
+	if err != nil {
+		return err
+	}
+	triggers, groups := map[string]bool{}, map[string]bool{}
+	for _, p := range parts {
+		switch p := p.(type) {
+		case *command.PutTrigger:
+			triggers[p.Trigger.Name] = true
+		case *command.PutGroup:
+			groups[p.Group.Name] = true
+		}
+	}
+	check := func(class string, names map[string]bool, limit int) error {
+		if len(names) == 0 {
+			return nil
+		}
+		stored, err := ses.replica.Records().Scan(ctx, class, record.Range{})
+		for _, d := range stored {
+			names[d.Name] = true
+		}
+		if err == nil && len(names) > max(limit, len(stored)) {
+			return futago.Errorf(futago.CodeInvalid, "there would be %d %ss; the limit is %d", len(names), class, limit)
+		}
+		return err
+	}
+	return cmp.Or(check("trigger", triggers, limits.Triggers), check("group", groups, limits.Groups))
 }

@@ -76,7 +76,7 @@ func (s service) PutGroup(ctx context.Context, a httpapi.Actor, g futago.Group) 
 	if err := g.Validate(); err != nil {
 		return err
 	}
-	return s.propose(ctx, &command.PutGroup{Group: g}, a)
+	return s.proposeDefinition(ctx, &command.PutGroup{Group: g}, a)
 }
 
 func (s service) DeleteGroup(ctx context.Context, a httpapi.Actor, name string) error {

@@ -138,7 +138,7 @@ func (s service) PutTrigger(ctx context.Context, a httpapi.Actor, t futago.Trigg
 			return err
 		}
 	}
-	return s.propose(ctx, &command.PutTrigger{Trigger: t}, a)
+	return s.proposeDefinition(ctx, &command.PutTrigger{Trigger: t}, a)
 }
 
 func (s service) DeleteTrigger(ctx context.Context, a httpapi.Actor, name string) error {

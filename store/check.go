@@ -62,7 +62,7 @@ func checkDerived(ctx context.Context, c *litedb.Conn) error {
 		WHERE NOT EXISTS (SELECT 1 FROM session_jobs AS j WHERE j.session = s.id AND j.job = s.whole)
 		UNION ALL
 		SELECT 'session', 0 FROM (SELECT session FROM session_jobs UNION ALL SELECT session FROM session_runs) AS p
-		WHERE NOT EXISTS (SELECT 1 FROM sessions AS s WHERE s.id = p.session)
+		WHERE NOT EXISTS (SELECT 1 FROM sessions AS s WHERE s.id = p.session) AND p.session NOT IN (` + deletedSession + `)
 		LIMIT 1`
 	return c.Query(ctx, func(r litedb.Row) error {
 		return litedb.Corrupt(c.Path(), "%s is damaged: %s %d does not agree with the other tables", c.Path(), r.Text(0), r.Int(1))

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 )
 
 // Groups returns all failover groups in the order of their names.
@@ -91,4 +92,12 @@ func (s *Store) disownGroups(ctx context.Context, tx *Tx, a Applied) error {
 		err = errors.Join(err, tx.PutGroupHost(h))
 	}
 	return errors.Join(err, err2)
+}
+
+func init() {
+	private.Provide(func(tx *Tx) func(name string) (futago.Group, bool, error) { return tx.group })
+}
+
+func (tx *Tx) group(name string) (futago.Group, bool, error) {
+	return getDoc[futago.Group](context.Background(), tx.c, classGroup, name)
 }

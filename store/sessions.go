@@ -160,7 +160,7 @@ func (tx *Tx) DeleteSessions(before time.Time, limit int) error {
 // SessionsDue reports whether there are sessions for [Tx.DeleteSessions].
 func (s *Store) SessionsDue(ctx context.Context, before time.Time) (due bool, err error) {
 	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		due, err = c.One(ctx, func(litedb.Row) error { return nil }, "SELECT 1 FROM sessions WHERE ended < ? LIMIT 1", before.UnixNano())
+		due, err = c.One(ctx, func(litedb.Row) error { return nil }, deletedSession+" UNION ALL SELECT 1 FROM sessions WHERE ended < ? LIMIT 1", before.UnixNano())
 		return err
 	})
 	return due, err

@@ -10,6 +10,9 @@ const (
 	ChangedFacilities = 110_000
 	// CommandNodes limits one command outside a job session, which is a single log entry.
 	CommandNodes = 20_000
+	// Triggers and Groups limit what apply reads to check a reference.
+	Triggers = 5000
+	Groups   = 500
 	// FileBytes limits a file of definitions.
 	FileBytes = 8 << 20
 )

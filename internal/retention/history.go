@@ -87,4 +87,7 @@ type Tx interface {
 	// DeleteEvents deletes the events in the ranges of a [Selection], and reports each.
 	DeleteEvents(ranges [][2]uint64, deleted func(key futago.Key, id uint64)) error
 	DeleteMilestones(through uint64) error
+	// DeleteSessions deletes up to limit sessions that ended before a time. A wide session
+	// disappears at once, and later calls delete the rest of its runs.
+	DeleteSessions(before time.Time, limit int) error
 }

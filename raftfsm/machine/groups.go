@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -45,23 +46,17 @@ func (m *Machine) GroupsChanged() <-chan struct{} {
 // putGroup checks what others may have changed meanwhile, as with calendars.
 func (t *transaction) putGroup(p *command.PutGroup, entry uint64) (refused *futago.Error, err error) {
 	x := p.Group
-	all, err := t.tx.Groups()
+	group := private.Of[func(name string) (futago.Group, bool, error)](t.tx)
+	old, _, err := group(x.Name)
 	if err != nil {
 		return nil, err
-	}
-	named := func(name string) int {
-		return slices.IndexFunc(all, func(g futago.Group) bool { return g.Name == name })
-	}
-	var old futago.Group
-	if i := named(x.Name); i >= 0 {
-		old = all[i]
 	}
 	if refused := overtaken("group", x.Name, x.Revision, old.Revision); refused != nil {
 		return refused, nil
 	}
 	for _, other := range x.Apart {
-		if named(other) < 0 {
-			return futago.Errorf(futago.CodeConflict, "group %q is to be apart from %q, which does not exist", x.Name, other).WithAction("make that first, or take it out of apart"), nil
+		if _, found, err := group(other); err != nil || !found {
+			return futago.Errorf(futago.CodeConflict, "group %q is to be apart from %q, which does not exist", x.Name, other).WithAction("make that first, or take it out of apart"), err
 		}
 	}
 	s, had, err := t.tx.GroupState(x.Name)

@@ -8,6 +8,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/runs"
@@ -128,7 +130,11 @@ func (t *transaction) sessions(p command.Proposal, entry uint64) (refused *futag
 	case *command.AdvanceJobs:
 		out = t.m.jobs.Advance(d.now)
 	case *command.TidySessions:
-		err = t.tx.DeleteSessions(p.Before, p.Limit)
+		if t.m.version >= clusterversion.V2 {
+			err = private.Of[retention.Tx](t.tx).DeleteSessions(p.Before, p.Limit)
+		} else {
+			err = t.tx.DeleteSessions(p.Before, p.Limit)
+		}
 	default:
 		err = fmt.Errorf("%v is not about sessions", p.EntryType())
 	}

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -94,6 +96,86 @@ func TestApply_WideSessionIsSplit(t *testing.T) {
 	}
 }
 
+// deleteSessions calls after for each entry that it needs.
+func (s *wideSite) deleteSessions(after func()) {
+	for due, err := true, error(nil); due; after() {
+		s.do(&command.TidySessions{Before: time.Unix(1, 0), Limit: 10})
+		if due, err = s.s.SessionsDue(context.Background(), time.Unix(1, 0)); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+}
+
+const definitionsPerFile = 2000 // the limit of the API
+
+// defineMany sets n objects in files of the largest size.
+func (s *wideSite) defineMany(n int, part func(name string) command.Proposal) {
+	var d entry.Define
+	for i := range n {
+		b, err := command.Encode(part(fmt.Sprint("x", i)))
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		if d.Parts = append(d.Parts, b); len(d.Parts) == definitionsPerFile || i == n-1 {
+			s.do(private.Of[command.Proposal](d))
+			d.Parts = nil
+		}
+	}
+}
+
+func (s *wideSite) manyGroups(n int) {
+	s.defineMany(n, func(name string) command.Proposal { return &command.PutGroup{Group: futago.Group{Name: name}} })
+	s.do(&command.DeleteGroup{Name: "x0"})
+}
+
+func (s *wideSite) manyTriggers() {
+	s.defineMany(definitionsPerFile, func(name string) command.Proposal {
+		return &command.PutJobUnit{Unit: futago.JobUnit{Job: futago.Job{ID: futago.JobID(name)}}}
+	})
+	s.defineMany(limits.Triggers, func(name string) command.Proposal {
+		return &command.PutTrigger{Trigger: futago.Trigger{Name: name, Start: futago.JobStart{Unit: "x0"}, Event: &futago.TriggerEvent{Pattern: name}}}
+	})
+	s.do(&command.DeleteJobUnit{Unit: "x1"})
+	states, err := s.s.TriggerStates(context.Background())
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	pass := &command.PassEvents{Event: 9, Steps: map[string]uint64{}}
+	for _, state := range states {
+		pass.Steps[state.Trigger] = state.Step
+	}
+	s.do(pass)
+}
+
+func TestApply_WideSessionIsDeletedInSteps(t *testing.T) {
+	s := newWideSite(t, 1200)
+	s.startJobs(5, string(futago.ScopeAll))
+	s.stopJobs()
+	entries := 0
+	s.deleteSessions(func() {
+		entries++
+		if _, err := s.s.Session(t.Context(), "s"); futago.CodeOf(err) != futago.CodeNotFound {
+			t.Errorf("a partly deleted session is visible: %v", err)
+		}
+		if err := s.s.Check(t.Context()); err != nil { // finds runs that were left behind
+			t.Error(err)
+		}
+	})
+	if entries != 2 {
+		t.Errorf("6,000 runs took %d entries, want 2", entries)
+	}
+}
+
+func TestApply_GroupFileCostsItsLength(t *testing.T) {
+	cost := func(n int) float64 {
+		s := newWideSite(t, 1)
+		return testing.AllocsPerRun(1, func() { s.manyGroups(n) })
+	}
+	if small, large := cost(20), cost(200); large > 15*small {
+		t.Errorf("%.0f allocations for 20 groups, %.0f for 200", small, large)
+	}
+}
+
 func TestApply_NodeChangeCostsTheChange(t *testing.T) {
 	small, large := testing.AllocsPerRun(3, newWideSite(t, 10).setNode), testing.AllocsPerRun(3, newWideSite(t, 10_000).setNode)
 	if large > 2*small {
@@ -108,7 +190,18 @@ func BenchmarkSlowestEntry(b *testing.B) {
 		nodes int
 		run   func(*wideSite)
 	}{
-		{"10 jobs on 10000 nodes", 10_000, func(s *wideSite) { s.startJobs(10, string(futago.ScopeAll)); s.stopJobs() }},
+		{"10 jobs on 10000 nodes", 10_000, func(s *wideSite) {
+			s.startJobs(10, string(futago.ScopeAll))
+			s.stopJobs()
+			s.deleteSessions(func() {})
+		}},
+		{"restart a job on 10000 nodes", 10_000, func(s *wideSite) {
+			s.startJobs(1, string(futago.ScopeAll))
+			s.stopJobs()
+			s.do(&command.OperateSession{Operation: futago.JobOperation{Session: "s", Verb: futago.JobVerbStart}})
+		}},
+		{"most triggers", 1, (*wideSite).manyTriggers},
+		{"most groups", 1, func(s *wideSite) { s.manyGroups(limits.Groups) }},
 		{"4999 jobs", 1, func(s *wideSite) { s.startJobs(futago.MaxJobs-1, "n000000"); s.stopJobs() }},
 		{"set one of 100000 nodes", 100_000, (*wideSite).setNode},
 		{"import 100000 nodes", 0, func(s *wideSite) { s.do(&command.ChangeRepository{Revision: 1, Change: manyNodes(100_000)}) }},
