@@ -15,6 +15,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -63,6 +64,9 @@ func New(cfg Config) (*Client, error) {
 	}
 	c := &Client{cfg: cfg}
 	tr := &http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute, ForceAttemptHTTP2: true, DialContext: cfg.Dial}
+	if cfg.Dial == nil { // a dial must fail before its request does, to be recognised
+		tr.DialContext = (&net.Dialer{Timeout: cfg.Timeout * 2 / 3}).DialContext
+	}
 	// A stream from a host that has died would stand still for a quarter of an hour.
 	tr.HTTP2 = &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingAfter}
 	switch {
@@ -175,6 +179,9 @@ func (c *Client) do(ctx context.Context, method, path string, body content, key 
 				leader := "https://" + p.LeaderAddress
 				if err = c.once(ctx, method, leader, path, body, key, out); err == nil {
 					c.took.Store(leader)
+				} else if method != http.MethodGet && unreachable(err) && ctx.Err() == nil {
+					// A load balancer may be the only way to the managers.
+					err = c.once(context.WithValue(ctx, forwardKey{}, true), method, base, path, body, key, out)
 				}
 			}
 			return unwrapProblem(err)
@@ -182,6 +189,20 @@ func (c *Client) do(ctx context.Context, method, path string, body content, key 
 		errs = append(errs, err)
 	}
 	return c.silent(errs)
+}
+
+// forwardKey marks the context of a request that the standby is to forward.
+type forwardKey struct{}
+
+// unreachable reports whether a request failed before it was sent.
+func unreachable(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	return ok && op.Op == "dial" || untrusted(err)
+}
+
+func untrusted(err error) bool {
+	_, ok := errors.AsType[*tls.CertificateVerificationError](err)
+	return ok
 }
 
 type problemError struct{ Problem }
@@ -203,6 +224,7 @@ func (c *Client) request(ctx context.Context, method, base, path string, body co
 	if len(body.data) > 0 {
 		req.Header.Set("Content-Type", body.kind)
 	}
+	req.Header.Set("Futago-Forward", strconv.FormatBool(ctx.Value(forwardKey{}) != nil))
 	if key != "" {
 		req.Header.Set("Idempotency-Key", key)
 	}

@@ -83,6 +83,10 @@ func (c *Client) silent(errs []error) error {
 	if c.cfg.Socket != "" {
 		where = c.cfg.Socket
 	}
+	if err := errors.Join(errs...); untrusted(err) {
+		return futago.Errorf(futago.CodeUnavailable, "the certificate of %s cannot be verified", where).
+			WithAction("pass --ca with a copy of pki/ca.crt from a manager's data directory, and use a name or address that the certificate covers").Wrap(err)
+	}
 	return futago.Errorf(futago.CodeUnavailable, "no manager answers at %s", where).
 		WithAction("check that futago manager runs there and that the port is open").Wrap(errors.Join(errs...))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/go-chi/chi/v5/middleware"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/park"
@@ -39,6 +40,7 @@ type API struct {
 	turns   turns     // of changes of runs
 
 	admission admission
+	writers   *semaphore.Weighted // see maxWriters
 }
 
 // New makes the API.
@@ -49,7 +51,7 @@ func New(o Options) (*API, error) {
 	a := &API{
 		o: o, log: o.Logger.With("component", "httpapi"), auth: newAuthenticator(o), metrics: newMetrics(),
 		streams: make(chan struct{}, maxStreams), files: make(chan struct{}, maxFiles), closing: make(chan struct{}), held: park.New(), turns: make(turns, maxTurns),
-		admission: newAdmission(),
+		admission: newAdmission(), writers: semaphore.NewWeighted(maxWriters),
 	}
 	a.spec = sync.OnceValues(func() (document, error) { return describe(a) })
 	return a, nil

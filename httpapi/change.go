@@ -22,7 +22,8 @@ const keyHeader = "Idempotency-Key"
 
 // pending is a change whose request is being read.
 type pending struct {
-	hash hash.Hash // of all that makes the request what it is; nil without a key
+	hash    hash.Hash // of all that makes the request what it is; nil without a key
+	compact hash.Hash // the same without JSON whitespace
 }
 
 type pendingKey struct{}
@@ -30,18 +31,17 @@ type pendingKey struct{}
 // hashingBody hashes a request's body as it is read.
 type hashingBody struct {
 	io.ReadCloser
-	hash hash.Hash
+	hash io.Writer
 }
 
 func (b hashingBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
-	b.hash.Write(p[:n])
+	_, _ = b.hash.Write(p[:n]) // hashes never fail
 	return n, err
 }
 
 // change registers an operation that changes something through the log.
 func change[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, Actor, *I) (*O, error)) {
-	op.Description += " A standby refuses it (421)."
 	op.Parameters = append(op.Parameters, &huma.Param{
 		Name: keyHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString, Examples: []any{"6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c"}},
 		Description: "32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.",
@@ -57,8 +57,7 @@ func change[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role,
 // costs anything, and takes its idempotency key.
 func (a *API) prepare(ctx huma.Context, next func(huma.Context)) {
 	c := callerOf(ctx.Context())
-	if err := a.leads(c); err != nil {
-		a.refuse(ctx, err)
+	if a.forwarded(ctx) {
 		return
 	}
 	p := &pending{}
@@ -69,12 +68,17 @@ func (a *API) prepare(ctx huma.Context, next func(huma.Context)) {
 				WithAction("send 32 hexadecimal digits or a UUID, made at random for each change"))
 			return
 		}
-		p.hash = hmac.New(sha256.New, a.o.SessionKey[:])
+		p.hash, p.compact = hmac.New(sha256.New, a.o.SessionKey[:]), hmac.New(sha256.New, a.o.SessionKey[:])
 		r, _ := humachi.Unwrap(ctx)
 		for _, s := range []string{"idempotency key", string(raw), c.name, r.Method, r.URL.Path} {
 			writeFramed(p.hash, s)
+			writeFramed(p.compact, s)
 		}
-		r.Body = hashingBody{r.Body, p.hash}
+		compact := io.Writer(p.compact)
+		if kind := ctx.Header("Content-Type"); kind == "" || strings.Contains(kind, "json") {
+			compact = &compactWriter{to: p.compact}
+		}
+		r.Body = hashingBody{r.Body, io.MultiWriter(p.hash, compact)}
 	}
 	next(huma.WithValue(ctx, pendingKey{}, p))
 }
@@ -99,7 +103,7 @@ func (a *API) actor(ctx context.Context) Actor {
 	c := callerOf(ctx)
 	actor := Actor{Name: c.name, Local: c.local}
 	if p, ok := ctx.Value(pendingKey{}).(*pending); ok && p.hash != nil {
-		actor.Proposal = command.ID(p.hash.Sum(nil)[:len(actor.Proposal)])
+		actor.Proposal = a.proposalID(ctx, p)
 		return actor
 	}
 	_, _ = rand.Read(actor.Proposal[:]) // never fails

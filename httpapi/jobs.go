@@ -142,6 +142,9 @@ func (a *API) planOperation(api huma.API, tags []string) {
 }
 
 func (a *API) queueOperations(api huma.API, tags []string) {
+	getOne(a, api, "job-queue", queuesPath+"/{name}", "jobs", futago.RoleViewer, func(ctx context.Context, in *namedRead) (futago.JobQueue, error) {
+		return findQueue(ctx, a.o.Backend, in.Name)
+	})
 	read(a, api, huma.Operation{
 		OperationID: "list-job-queues", Path: queuesPath, Tags: tags, Summary: "Queues of jobs", Description: "Jobs that stand in a queue run so many at once.",
 	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.JobQueue], error) {

@@ -196,7 +196,7 @@ func (a *API) repository(ctx context.Context, c Consistent) (*repository.Index, 
 
 // edit makes a change, and answers with what it did.
 func (a *API) edit(ctx context.Context, who Actor, f func(*repository.Edit) error) (*body[Imported], error) {
-	done, err := a.o.Backend.ChangeRepository(ctx, who, f)
+	done, err := a.o.Backend.ChangeRepository(ctx, who, a.conditionalEdit(ctx, f))
 	return &body[Imported]{Imported{Differences: done}}, err
 }
 

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -53,12 +54,16 @@ func describe(a *API) (d document, err error) {
 	delete(doc.Components.Schemas.Map(), "ErrorModel")
 	delete(doc.Components.Schemas.Map(), "ErrorDetail")
 	open(doc)
+	complete(doc)
 	if d.json, err = json.MarshalIndent(doc, "", "  "); err != nil {
 		return d, fmt.Errorf("describe the API: %w", err)
 	}
 	if d.yaml, err = doc.YAML(); err != nil {
 		return d, fmt.Errorf("describe the API: %w", err)
 	}
+	// The framework's own keyword is only valid as an extension.
+	d.json = bytes.ReplaceAll(d.json, []byte(`"patternDescription":`), []byte(`"x-pattern-description":`))
+	d.yaml = bytes.ReplaceAll(d.yaml, []byte(" patternDescription:"), []byte(" x-pattern-description:"))
 	return d, nil
 }
 
@@ -109,7 +114,7 @@ func open(doc *huma.OpenAPI) {
 // load scripts from other hosts) and its links in each answer.
 func humaConfig() huma.Config {
 	cfg := huma.DefaultConfig("Futago", "1")
-	cfg.Info.Description = "Two managers that lose no trap. A standby serves reads; a change that it gets is refused with 421 and the leader's address. " +
+	cfg.Info.Description = "Two managers that lose no trap. A standby serves reads and forwards changes to the leader; with Futago-Forward: false it returns 421 and the leader's address. " +
 		"Repeat a change whose outcome is unknown (504) with the same Idempotency-Key. Errors are problem documents (RFC 9457)."
 	cfg.Info.License = nil
 	cfg.OpenAPIPath, cfg.DocsPath, cfg.SchemasPath = "", "", ""
@@ -117,9 +122,7 @@ func humaConfig() huma.Config {
 	cfg.Transformers = []huma.Transformer{fromHuma}
 	cfg.RejectUnknownQueryParameters = true
 	cfg.Servers = []*huma.Server{{URL: "/"}}
-	cfg.Tags = []*huma.Tag{
-		{Name: "status"}, {Name: "events"}, {Name: "repository"}, {Name: "settings"}, {Name: "accounts"}, {Name: "agents"}, {Name: "cluster"}, {Name: "runs"}, {Name: "jobs"},
-	}
+	cfg.Tags = documentTags
 	cfg.Components.SecuritySchemes = map[string]*huma.SecurityScheme{
 		"token":    {Type: "http", Scheme: "bearer", Description: "API token (futago token create)."},
 		"password": {Type: "http", Scheme: "basic", Description: "User and password."},
@@ -164,6 +167,17 @@ func read[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f
 	register(a, api, op, role, f)
 }
 
+// handler serves one operation.
+type handler[I, O any] = func(context.Context, *I) (*O, error)
+
+type exchangeKey struct{}
+
+// exchangeOf returns the request and response of a handler's context.
+func exchangeOf(ctx context.Context) huma.Context {
+	x, _ := ctx.Value(exchangeKey{}).(huma.Context)
+	return x
+}
+
 // register adds an operation that needs a role. The role is judged before the
 // request is looked at any further.
 func register[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, *I) (*O, error)) {
@@ -176,8 +190,9 @@ func register[I, O any](a *API, api huma.API, op huma.Operation, role futago.Rol
 			a.refuse(ctx, err)
 			return
 		}
-		next(ctx)
+		next(huma.WithValue(ctx, exchangeKey{}, ctx))
 	}
+	f = withPaging(&op, withETag(a, &op, f))
 	op.Middlewares = append(huma.Middlewares{allow, a.admit}, op.Middlewares...)
 	huma.Register(api, op, func(ctx context.Context, in *I) (*O, error) {
 		ctx, cancel := bounded(ctx, op.Path)

@@ -71,7 +71,7 @@ func (a *API) repositoryOperations(api huma.API) {
 		if in.DryRun {
 			out.Differences, err = a.foresee(ctx, edit)
 		} else {
-			out.Differences, err = a.o.Backend.ChangeRepository(ctx, who, edit)
+			out.Differences, err = a.o.Backend.ChangeRepository(ctx, who, a.conditionalEdit(ctx, edit))
 		}
 		return &body[Imported]{out}, err
 	})

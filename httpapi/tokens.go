@@ -72,9 +72,16 @@ func (a *API) tokenOperations(api huma.API) {
 		ts, err := a.o.Backend.Tokens(ctx)
 		out := make([]TokenView, len(ts))
 		for i, t := range ts {
-			out[i] = TokenView{ID: t.ID, Name: t.Name, Role: t.Role, CreatedBy: t.CreatedBy, CreatedAt: t.CreatedAt, ExpiresAt: t.ExpiresAt}
+			out[i] = viewOfToken(t)
 		}
 		return &body[[]TokenView]{out}, err
+	})
+	type tokenID struct {
+		Consistent
+		ID string `path:"id" maxLength:"64"`
+	}
+	getOne(a, api, "token", tokensPath+"/{id}", "accounts", futago.RoleAdmin, func(ctx context.Context, in *tokenID) (TokenView, error) {
+		return findToken(ctx, a.o.Backend, in.ID)
 	})
 	change(a, api, huma.Operation{
 		OperationID: "create-token", Method: http.MethodPost, Path: tokensPath, Tags: tags, Summary: "Make an API token", DefaultStatus: http.StatusCreated,
@@ -147,4 +154,8 @@ func tokenLife(d futago.Duration) (time.Duration, error) {
 		return 0, futago.Errorf(futago.CodeInvalid, "body.valid: %s is out of range", valid).WithAction("use %s to %s", joinMin, joinMax)
 	}
 	return valid, nil
+}
+
+func viewOfToken(t futago.Token) TokenView {
+	return TokenView{ID: t.ID, Name: t.Name, Role: t.Role, CreatedBy: t.CreatedBy, CreatedAt: t.CreatedAt, ExpiresAt: t.ExpiresAt}
 }

@@ -49,6 +49,10 @@ func (a *API) userOperations(api huma.API) {
 		}
 		return &body[[]UserView]{out}, err
 	})
+	getOne(a, api, "user", usersPath+"/{name}", "accounts", futago.RoleAdmin, func(ctx context.Context, in *namedRead) (UserView, error) {
+		u, err := a.o.Backend.User(ctx, in.Name)
+		return viewOf(u), err
+	})
 	type created struct {
 		Location string `header:"Location"`
 		Body     UserView

@@ -33,6 +33,9 @@ func (s *session) locate(ctx context.Context, events []futago.Event) error {
 	}
 	for i := range events {
 		events[i].Facilities = x.Trap(&events[i].Trap)
+		if events[i].Trap.Raw == nil {
+			events[i].Trap.Raw = []byte{} // the API documents a string, never null
+		}
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         connected:
           type: boolean
@@ -65,7 +65,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -100,7 +100,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -239,7 +239,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -249,7 +249,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -259,7 +259,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - name
@@ -318,7 +318,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         ids:
           items:
@@ -379,7 +379,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - messages
@@ -428,7 +428,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         limit:
           $ref: "#/components/schemas/AlertRateLimit"
@@ -439,7 +439,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -459,7 +459,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - name
@@ -477,7 +477,7 @@ components:
         scope:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
         - scope
@@ -509,7 +509,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -541,7 +541,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         calendar:
           type: string
@@ -905,7 +905,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         mode:
           type: string
@@ -914,14 +914,14 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         window:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - mode
@@ -947,7 +947,7 @@ components:
         id:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         scope:
           type: boolean
@@ -976,7 +976,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         term:
           format: int64
@@ -1032,7 +1032,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -1172,7 +1172,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - events
@@ -1311,7 +1311,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         calendar:
           description: Raises alerts only while this calendar operates.
@@ -1332,7 +1332,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         ignore:
           description: Raise nothing, and hide the event from later rules.
@@ -1348,7 +1348,7 @@ components:
         "on":
           description: "A node or scope. Default: every sender."
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         order:
           description: Rules are tried by order, then by name. The first match wins.
@@ -1516,7 +1516,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - name
@@ -1661,7 +1661,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         moves:
           format: int64
@@ -1693,7 +1693,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - name
@@ -1827,14 +1827,14 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         stop_timeout:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         unit:
           $ref: "#/components/schemas/GroupUnit"
@@ -1902,7 +1902,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - group
@@ -1970,7 +1970,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - state
@@ -2011,7 +2011,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         port:
           format: int64
@@ -2225,7 +2225,7 @@ components:
           items:
             description: Id of a job, or of a unit of jobs.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-            patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -2243,7 +2243,7 @@ components:
         id:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         if_skipped:
           format: int64
@@ -2285,7 +2285,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         transfer:
           $ref: "#/components/schemas/JobTransfer"
@@ -2341,7 +2341,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         keep_output:
           format: int64
@@ -2377,7 +2377,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         ended:
           items:
@@ -2396,7 +2396,7 @@ components:
         job:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         not:
           type: string
@@ -2405,7 +2405,7 @@ components:
         unit:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         values:
           type: string
@@ -2416,7 +2416,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       type: object
     JobDeadline:
@@ -2427,7 +2427,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         else:
           description: What can be asked of a job.
@@ -2448,7 +2448,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         time:
           type: string
@@ -2475,14 +2475,14 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         timeout:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - path
@@ -2503,7 +2503,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         url:
           type: string
@@ -2537,7 +2537,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         times:
           format: int64
@@ -2563,12 +2563,12 @@ components:
         job:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         unit:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         variables:
           additionalProperties:
@@ -2587,13 +2587,13 @@ components:
         job:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         nodes:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -2622,7 +2622,7 @@ components:
         from:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         mode:
           type: string
@@ -2676,7 +2676,7 @@ components:
           items:
             description: Id of a job, or of a unit of jobs.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-            patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -2694,7 +2694,7 @@ components:
         id:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         if_skipped:
           format: int64
@@ -2740,7 +2740,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         time_zone:
           type: string
@@ -2764,7 +2764,7 @@ components:
         id:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         jobs:
           format: int64
@@ -2794,7 +2794,7 @@ components:
         job:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         name:
           type: string
@@ -2816,12 +2816,12 @@ components:
         job:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         node:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         until:
           format: date-time
@@ -2931,7 +2931,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         commit:
           format: int64
@@ -3369,7 +3369,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         exclude:
           description: No discovered items whose key matches.
@@ -3401,7 +3401,7 @@ components:
         "on":
           description: A node or scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         overrides:
           description: Exceptions for nodes and items. Later ones win.
@@ -3436,7 +3436,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - name
@@ -3474,7 +3474,7 @@ components:
         "on":
           description: "A node or scope. Default: all."
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         thresholds:
           additionalProperties:
@@ -3657,7 +3657,7 @@ components:
         node:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
         - monitor
@@ -3794,7 +3794,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           maxItems: 100
           type:
@@ -3805,7 +3805,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       type: object
     NewJoinToken:
@@ -3823,7 +3823,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - member
@@ -3837,7 +3837,7 @@ components:
         reason:
           maxLength: 200
           pattern: ^\P{C}*$
-          patternDescription: one line
+          x-pattern-description: one line
           type: string
         until:
           description: When it ends by itself; within 30 days.
@@ -3870,7 +3870,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         keep_output:
           description: How many bytes of the end of each output stream are kept; 65536 when left out.
@@ -3886,7 +3886,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           maxItems: 10000
           minItems: 1
@@ -3906,7 +3906,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         stop_command:
           description: Ends it when it is stopped. Without one its process group gets SIGTERM, and SIGKILL after grace.
@@ -3925,12 +3925,12 @@ components:
         job:
           description: A part of it, whatever that waits for; all of it when left out.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         unit:
           description: The unit to run.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         variables:
           additionalProperties:
@@ -3948,14 +3948,14 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         name:
           description: What it is for.
           maxLength: 64
           minLength: 1
           pattern: ^[^\x00-\x1f\x7f]+$
-          patternDescription: printable
+          x-pattern-description: printable
           type: string
         role:
           description: Each role includes those below it.
@@ -3975,7 +3975,7 @@ components:
           maxLength: 64
           minLength: 1
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first
           type: string
         password:
           format: password
@@ -4020,7 +4020,7 @@ components:
         id:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         job_priority:
           format: int64
@@ -4045,7 +4045,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type: array
         snmp:
@@ -4111,7 +4111,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         webhook:
           $ref: "#/components/schemas/NotifyWebhook"
@@ -4138,7 +4138,7 @@ components:
         job:
           description: Start only this part of the unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         on_recovery:
           description: Also start it when an alert resolves.
@@ -4146,7 +4146,7 @@ components:
         unit:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
       required:
         - unit
@@ -4272,14 +4272,14 @@ components:
         job:
           description: The session itself when left out.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         nodes:
           description: "For start: on these alone of the nodes where it has run."
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -4317,7 +4317,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -4403,7 +4403,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         member:
           description: "Member of the cluster: managers a and b, third vote w."
@@ -4436,7 +4436,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         since:
           format: date-time
@@ -4455,14 +4455,14 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         most:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - about
@@ -4475,7 +4475,7 @@ components:
         job:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         problem:
           type: string
@@ -4484,7 +4484,7 @@ components:
         unit:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
       required:
         - at
@@ -4588,21 +4588,21 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         planned:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         process:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - planned
@@ -4861,7 +4861,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -5224,7 +5224,7 @@ components:
         facility:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         granted_at:
           format: date-time
@@ -5297,7 +5297,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         job:
           type: string
@@ -5355,7 +5355,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         end:
           description: How a run ended, as its agent knows it.
@@ -5374,7 +5374,7 @@ components:
         facility:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         request:
           type: string
@@ -5456,7 +5456,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         user:
           $ref: "#/components/schemas/SNMPUser"
@@ -5566,7 +5566,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         from:
           type: string
@@ -5581,7 +5581,7 @@ components:
         id:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         name:
           type: string
@@ -5589,7 +5589,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -5597,7 +5597,7 @@ components:
         parent:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
         - id
@@ -5616,14 +5616,14 @@ components:
         id:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         name:
           type: string
         parent:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
         - id
@@ -5649,7 +5649,7 @@ components:
         unit:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         whole:
           $ref: "#/components/schemas/SessionTree"
@@ -5687,7 +5687,7 @@ components:
         unit:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         whole:
           $ref: "#/components/schemas/SessionJob"
@@ -5726,7 +5726,7 @@ components:
         job:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         listing:
           type: boolean
@@ -5834,12 +5834,12 @@ components:
         job:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         node:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         output:
           additionalProperties:
@@ -5900,7 +5900,7 @@ components:
         job:
           description: Id of a job, or of a unit of jobs.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-          patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         jobs:
           items:
@@ -6070,7 +6070,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         at:
           format: date-time
@@ -6080,7 +6080,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         cause:
           description: Why leadership went over.
@@ -6100,14 +6100,14 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         elect:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         from:
           description: "Member of the cluster: managers a and b, third vote w."
@@ -6338,7 +6338,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         limit:
           $ref: "#/components/schemas/TriggerLimit"
@@ -6363,7 +6363,7 @@ components:
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
             - array
@@ -6395,7 +6395,7 @@ components:
         "on":
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         path:
           type: string
@@ -6404,7 +6404,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - "on"
@@ -6437,7 +6437,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       required:
         - sessions
@@ -6476,7 +6476,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         left_out:
           $ref: "#/components/schemas/TriggerLeftOut"
@@ -6610,7 +6610,7 @@ components:
       scheme: bearer
       type: http
 info:
-  description: Two managers that lose no trap. A standby serves reads; a change that it gets is refused with 421 and the leader's address. Repeat a change whose outcome is unknown (504) with the same Idempotency-Key. Errors are problem documents (RFC 9457).
+  description: "Two managers that lose no trap. A standby serves reads and forwards changes to the leader; with Futago-Forward: false it returns 421 and the leader's address. Repeat a change whose outcome is unknown (504) with the same Idempotency-Key. Errors are problem documents (RFC 9457)."
   title: Futago
   version: "1"
 openapi: 3.1.0
@@ -6632,9 +6632,17 @@ paths:
               schema:
                 $ref: "#/components/schemas/JoinToken"
           description: Created
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -6653,6 +6661,18 @@ paths:
       description: "All enrolled agents: which nodes each serves, and what is wrong. The leader knows who comes; a standby asks it. Needs the role viewer."
       operationId: list-agents
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -6675,9 +6695,16 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -6693,7 +6720,7 @@ paths:
       x-futago-role: viewer
   /api/v1/agents/{id}:
     delete:
-      description: Both managers refuse its certificate from then on. What it runs goes on. A standby refuses it (421). Needs the role operator.
+      description: Both managers refuse its certificate from then on. What it runs goes on. Needs the role operator.
       operationId: delete-agent
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -6813,6 +6840,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -6827,7 +6856,7 @@ paths:
       x-futago-role: viewer
   /api/v1/alerts/operations:
     post:
-      description: Alerts that have resolved meanwhile are skipped. A standby refuses it (421). Needs the role operator.
+      description: Alerts that have resolved meanwhile are skipped. Needs the role operator.
       operationId: operate-alerts
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -6846,13 +6875,21 @@ paths:
       responses:
         "204":
           description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -6908,6 +6945,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -6956,6 +6995,8 @@ paths:
         "403":
           $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -7025,6 +7066,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -7038,7 +7081,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      description: Sets all of them or none. Needs the role operator.
       operationId: set-calendars
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -7076,13 +7119,21 @@ paths:
                   - array
                   - "null"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -7104,7 +7155,7 @@ paths:
       x-futago-role: operator
   /api/v1/calendars/{name}:
     delete:
-      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-calendar
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -7120,7 +7171,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Remove only this revision.
           in: header
@@ -7176,7 +7227,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -7207,6 +7258,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -7220,7 +7273,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". The calendars that it names must exist. A standby refuses it (421). Needs the role operator.
+      description: Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". The calendars that it names must exist. Needs the role operator.
       operationId: put-calendar
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -7236,7 +7289,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Replace only this revision.
           in: header
@@ -7275,15 +7328,23 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
         "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -7314,7 +7375,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -7337,7 +7398,7 @@ paths:
             examples:
               - 2027-01
             pattern: ^[0-9]{4}-[0-9]{2}$
-            patternDescription: a month like 2027-01
+            x-pattern-description: a month like 2027-01
             type: string
       responses:
         "200":
@@ -7355,6 +7416,8 @@ paths:
         "403":
           $ref: "#/components/responses/Problem"
         "404":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -7424,6 +7487,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -7437,7 +7502,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      description: Sets all of them or none. Needs the role operator.
       operationId: set-channels
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -7475,13 +7540,21 @@ paths:
                   - array
                   - "null"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -7503,7 +7576,7 @@ paths:
       x-futago-role: operator
   /api/v1/channels/{name}:
     delete:
-      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-channel
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -7519,7 +7592,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Remove only this revision.
           in: header
@@ -7575,7 +7648,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -7606,6 +7679,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -7619,7 +7694,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: A channel is a destination of notifications. Only admins may set a command. A standby refuses it (421). Needs the role operator.
+      description: A channel is a destination of notifications. Only admins may set a command. Needs the role operator.
       operationId: put-channel
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -7635,7 +7710,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Replace only this revision.
           in: header
@@ -7674,15 +7749,23 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
         "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -7704,7 +7787,7 @@ paths:
       x-futago-role: operator
   /api/v1/channels/{name}/test:
     post:
-      description: Every request sends one. A failed delivery is a 409 with the cause. A standby refuses it (421). Needs the role operator.
+      description: Every request sends one. A failed delivery is a 409 with the cause. Needs the role operator.
       operationId: test-channel
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -7720,7 +7803,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
       responses:
         "204":
@@ -7807,6 +7890,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -7820,7 +7905,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      description: Sets all of them or none. Needs the role operator.
       operationId: set-dependencies
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -7858,13 +7943,21 @@ paths:
                   - array
                   - "null"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -7886,7 +7979,7 @@ paths:
       x-futago-role: operator
   /api/v1/dependencies/{name}:
     delete:
-      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-dependency
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -7902,7 +7995,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Remove only this revision.
           in: header
@@ -7958,7 +8051,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -7989,6 +8082,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -8002,7 +8097,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: A dependency withholds the notifications of nodes while all their parents are down. A standby refuses it (421). Needs the role operator.
+      description: A dependency withholds the notifications of nodes while all their parents are down. Needs the role operator.
       operationId: put-dependency
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -8018,7 +8113,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Replace only this revision.
           in: header
@@ -8057,15 +8152,23 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
         "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -8113,6 +8216,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -8151,6 +8256,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -8165,7 +8272,7 @@ paths:
       x-futago-role: admin
   /api/v1/drill:
     post:
-      description: The leader is struck for real, a moment after the answer, and the other manager takes over; futago drill measures that. The history names who ordered it. It is refused with 409 when the redundancy is not FULL, during a maintenance, and within 10 s of the last switch. A standby refuses it (421). Needs the role admin.
+      description: The leader is struck for real, a moment after the answer, and the other manager takes over; futago drill measures that. The history names who ordered it. It is refused with 409 when the redundancy is not FULL, during a maintenance, and within 10 s of the last switch. Needs the role admin.
       operationId: drill
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -8188,13 +8295,21 @@ paths:
               schema:
                 $ref: "#/components/schemas/Drill"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -8259,6 +8374,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -8272,7 +8389,7 @@ paths:
         - events
       x-futago-role: viewer
     post:
-      description: Up to 200 events, all or none. A standby refuses it (421). Needs the role operator.
+      description: Up to 200 events, all or none. Needs the role operator.
       operationId: note-events
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -8291,13 +8408,21 @@ paths:
       responses:
         "204":
           description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -8472,6 +8597,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -8592,7 +8719,7 @@ paths:
           schema:
             description: Cursor that browsers send when they connect again; it counts more than after.
             pattern: ^[0-9]{1,20}$
-            patternDescription: an event id
+            x-pattern-description: an event id
             type: string
         - description: Without effect.
           explode: false
@@ -8633,6 +8760,8 @@ paths:
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -8682,6 +8811,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -8699,6 +8830,18 @@ paths:
       description: Both managers' hosts, with whether they are barred. Needs the role viewer.
       operationId: list-group-hosts
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -8721,9 +8864,16 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -8739,7 +8889,7 @@ paths:
       x-futago-role: viewer
   /api/v1/group-hosts/{host}:
     put:
-      description: The groups of a host that is barred go to the other one, if that can run them. A standby refuses it (421). Needs the role operator.
+      description: The groups of a host that is barred go to the other one, if that can run them. Needs the role operator.
       operationId: put-group-host
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -8766,13 +8916,21 @@ paths:
       responses:
         "204":
           description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -8797,6 +8955,18 @@ paths:
       description: "All groups, each with its state, what the hosts say of it, and what is wrong. The first one, managers, is built in: the managers' service with its floating addresses, which runs with the leader. Needs the role viewer."
       operationId: list-groups
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -8819,9 +8989,16 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -8836,7 +9013,7 @@ paths:
         - groups
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role admin.
+      description: Sets all of them or none. Needs the role admin.
       operationId: set-groups
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -8872,13 +9049,21 @@ paths:
               schema:
                 $ref: "#/components/schemas/PutUnit"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -8900,7 +9085,7 @@ paths:
       x-futago-role: admin
   /api/v1/groups/{name}:
     delete:
-      description: It must be stopped first. A standby refuses it (421). Needs the role admin.
+      description: It must be stopped first. Needs the role admin.
       operationId: delete-group
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -8910,13 +9095,23 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
         - in: path
           name: name
           required: true
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
       responses:
         "204":
@@ -8928,6 +9123,8 @@ paths:
         "404":
           $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -8957,7 +9154,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -8977,11 +9174,18 @@ paths:
               schema:
                 $ref: "#/components/schemas/Group"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -8996,7 +9200,7 @@ paths:
         - groups
       x-futago-role: viewer
     put:
-      description: A new group starts by itself unless it is manual. A group that runs goes on, and its host applies what has changed. The revision is as with units of jobs. It takes an admin, for the managers' hosts run as root what the group says. A standby refuses it (421). Needs the role admin.
+      description: A new group starts by itself unless it is manual. A group that runs goes on, and its host applies what has changed. The revision is as with units of jobs. It takes an admin, for the managers' hosts run as root what the group says. Needs the role admin.
       operationId: put-group
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -9006,13 +9210,23 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
         - in: path
           name: name
           required: true
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
       requestBody:
         content:
@@ -9023,13 +9237,23 @@ paths:
       responses:
         "204":
           description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -9051,7 +9275,7 @@ paths:
       x-futago-role: admin
   /api/v1/groups/{name}/operations:
     post:
-      description: "The answer comes before it is done: the state tells how it goes on. 409 says that there is nothing to do. The managers' own group can only be moved; that hands leadership over, and needs the role admin. A standby refuses it (421). Needs the role operator."
+      description: "The answer comes before it is done: the state tells how it goes on. 409 says that there is nothing to do. The managers' own group can only be moved; that hands leadership over, and needs the role admin. Needs the role operator."
       operationId: operate-group
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -9067,7 +9291,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
       requestBody:
         content:
@@ -9078,13 +9302,21 @@ paths:
       responses:
         "204":
           description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -9109,6 +9341,18 @@ paths:
       description: Jobs that stand in a queue run so many at once. Needs the role viewer.
       operationId: list-job-queues
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -9131,9 +9375,16 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -9149,7 +9400,7 @@ paths:
       x-futago-role: viewer
   /api/v1/job-queues/{name}:
     delete:
-      description: Not while a unit names it. A standby refuses it (421). Needs the role operator.
+      description: Not while a unit names it. Needs the role operator.
       operationId: delete-job-queue
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -9159,13 +9410,23 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
         - in: path
           name: name
           required: true
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
       responses:
         "204":
@@ -9177,6 +9438,8 @@ paths:
         "404":
           $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -9196,8 +9459,63 @@ paths:
       tags:
         - jobs
       x-futago-role: operator
+    get:
+      description: As in the list. Needs the role viewer.
+      operationId: get-job-queue
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/JobQueue"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one job-queue
+      tags:
+        - jobs
+      x-futago-role: viewer
     put:
-      description: What runs already goes on. A standby refuses it (421). Needs the role operator.
+      description: What runs already goes on. Needs the role operator.
       operationId: put-job-queue
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -9207,13 +9525,23 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
         - in: path
           name: name
           required: true
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
       requestBody:
         content:
@@ -9224,13 +9552,23 @@ paths:
       responses:
         "204":
           description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -9255,6 +9593,18 @@ paths:
       description: All units, without their jobs. Needs the role viewer.
       operationId: list-jobs
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -9277,9 +9627,16 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -9294,7 +9651,7 @@ paths:
         - jobs
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      description: Sets all of them or none. Needs the role operator.
       operationId: set-units
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -9330,13 +9687,21 @@ paths:
               schema:
                 $ref: "#/components/schemas/PutUnit"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -9358,7 +9723,7 @@ paths:
       x-futago-role: operator
   /api/v1/jobs/{id}:
     delete:
-      description: Its sessions go on, and stay in the history. A standby refuses it (421). Needs the role operator.
+      description: Its sessions go on, and stay in the history. Needs the role operator.
       operationId: delete-jobs
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -9368,6 +9733,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
         - description: Id of a job, or of a unit of jobs.
           in: path
           name: id
@@ -9375,7 +9750,7 @@ paths:
           schema:
             description: Id of a job, or of a unit of jobs.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-            patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
       responses:
         "204":
@@ -9387,6 +9762,8 @@ paths:
         "404":
           $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -9417,7 +9794,7 @@ paths:
           schema:
             description: Id of a job, or of a unit of jobs.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-            patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -9437,11 +9814,18 @@ paths:
               schema:
                 $ref: "#/components/schemas/JobUnit"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -9456,7 +9840,7 @@ paths:
         - jobs
       x-futago-role: viewer
     put:
-      description: Sessions under way keep to the unit as it was. Send the revision that you have read, and the change is refused when there is another one; without it, any is replaced. A standby refuses it (421). Needs the role operator.
+      description: Sessions under way keep to the unit as it was. Send the revision that you have read, and the change is refused when there is another one; without it, any is replaced. Needs the role operator.
       operationId: put-jobs
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -9466,6 +9850,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
         - description: Id of a job, or of a unit of jobs.
           in: path
           name: id
@@ -9473,7 +9867,7 @@ paths:
           schema:
             description: Id of a job, or of a unit of jobs.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-            patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
       requestBody:
         content:
@@ -9488,13 +9882,23 @@ paths:
               schema:
                 $ref: "#/components/schemas/PutUnit"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -9526,7 +9930,7 @@ paths:
           schema:
             description: Id of a job, or of a unit of jobs.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-            patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
         - description: A part of the unit; all of it when left out.
           explode: false
@@ -9535,7 +9939,7 @@ paths:
           schema:
             description: A part of the unit; all of it when left out.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-            patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
         - description: When it would start; now when left out.
           explode: false
@@ -9584,6 +9988,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -9613,11 +10019,19 @@ paths:
               schema:
                 $ref: "#/components/schemas/JoinToken"
           description: Created
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -9633,7 +10047,7 @@ paths:
       x-futago-role: admin
   /api/v1/maintenance/{member}:
     delete:
-      description: Its absence is told again. It does not take leadership back. A standby refuses it (421). Needs the role admin.
+      description: Its absence is told again. It does not take leadership back. Needs the role admin.
       operationId: end-maintenance
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -9681,7 +10095,7 @@ paths:
         - cluster
       x-futago-role: admin
     put:
-      description: That manager hands leadership over and leads only if the other one cannot; its absence is expected. The answer comes once the other manager leads, or after 5 s. What is in force is in the status. It is refused while the other manager is in maintenance. A standby refuses it (421). Needs the role admin.
+      description: That manager hands leadership over and leads only if the other one cannot; its absence is expected. The answer comes once the other manager leads, or after 5 s. What is in force is in the status. It is refused while the other manager is in maintenance. Needs the role admin.
       operationId: put-maintenance
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -9712,13 +10126,21 @@ paths:
               schema:
                 $ref: "#/components/schemas/Maintenance"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -9740,7 +10162,7 @@ paths:
       x-futago-role: admin
   /api/v1/mib-uploads:
     post:
-      description: All modules are stored, or none. A standby refuses it (421). Needs the role operator.
+      description: All modules are stored, or none. Needs the role operator.
       operationId: upload-mibs
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -9780,13 +10202,21 @@ paths:
                   - array
                   - "null"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -9862,6 +10292,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -9875,7 +10307,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      description: Sets all of them or none. Needs the role operator.
       operationId: set-mibs
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -9913,13 +10345,21 @@ paths:
                   - array
                   - "null"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -9941,7 +10381,7 @@ paths:
       x-futago-role: operator
   /api/v1/mibs/{name}:
     delete:
-      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-mib
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -9957,7 +10397,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Remove only this revision.
           in: header
@@ -10013,7 +10453,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -10044,6 +10484,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -10057,7 +10499,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: A compiled MIB module names SNMP traps and their bindings. A standby refuses it (421). Needs the role operator.
+      description: A compiled MIB module names SNMP traps and their bindings. Needs the role operator.
       operationId: put-mib
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -10073,7 +10515,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Replace only this revision.
           in: header
@@ -10112,15 +10554,23 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
         "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -10175,6 +10625,8 @@ paths:
         "403":
           $ref: "#/components/responses/Problem"
         "404":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -10248,6 +10700,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -10262,7 +10716,7 @@ paths:
       x-futago-role: viewer
   /api/v1/monitor-tests:
     post:
-      description: Nothing is stored and no alert is raised. A repeated request checks again. A standby refuses it (421). Needs the role operator.
+      description: Nothing is stored and no alert is raised. A repeated request checks again. Needs the role operator.
       operationId: test-monitor
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -10289,13 +10743,21 @@ paths:
                   - array
                   - "null"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -10371,6 +10833,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -10384,7 +10848,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      description: Sets all of them or none. Needs the role operator.
       operationId: set-monitors
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -10422,13 +10886,21 @@ paths:
                   - array
                   - "null"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -10450,7 +10922,7 @@ paths:
       x-futago-role: operator
   /api/v1/monitors/{name}:
     delete:
-      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-monitor
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -10466,7 +10938,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Remove only this revision.
           in: header
@@ -10522,7 +10994,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -10553,6 +11025,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -10566,7 +11040,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: A monitor runs one check at an interval on a node or on each node of a scope. A standby refuses it (421). Needs the role operator.
+      description: A monitor runs one check at an interval on a node or on each node of a scope. Needs the role operator.
       operationId: put-monitor
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -10582,7 +11056,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Replace only this revision.
           in: header
@@ -10621,15 +11095,23 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
         "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -10654,6 +11136,18 @@ paths:
       description: All nodes in the order of their ids, or those of a scope and of the scopes below it. Secrets are shown as ********. Needs the role viewer.
       operationId: list-nodes
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: A scope, built-in ones too, or a single node.
           explode: false
           in: query
@@ -10684,9 +11178,16 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -10702,7 +11203,7 @@ paths:
       x-futago-role: viewer
   /api/v1/nodes/{id}:
     delete:
-      description: It leaves its scopes, too. Its events stay. A standby refuses it (421). Needs the role operator.
+      description: It leaves its scopes, too. Its events stay. Needs the role operator.
       operationId: delete-node
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -10711,6 +11212,16 @@ paths:
           schema:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
             type: string
         - in: path
           name: id
@@ -10728,6 +11239,8 @@ paths:
         "404":
           $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -10775,11 +11288,18 @@ paths:
               schema:
                 $ref: "#/components/schemas/NodeView"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -10794,7 +11314,7 @@ paths:
         - repository
       x-futago-role: viewer
     put:
-      description: Secrets that come back masked stay as they are. A standby refuses it (421). Needs the role operator.
+      description: Secrets that come back masked stay as they are. Needs the role operator.
       operationId: put-node
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -10803,6 +11323,16 @@ paths:
           schema:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
             type: string
         - in: path
           name: id
@@ -10823,13 +11353,23 @@ paths:
               schema:
                 $ref: "#/components/schemas/Imported"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -10851,7 +11391,7 @@ paths:
       x-futago-role: operator
   /api/v1/purge:
     post:
-      description: One request works for about two seconds. Repeat it while the reply has next. A standby refuses it (421). Needs the role admin.
+      description: One request works for about two seconds. Repeat it while the reply has next. Needs the role admin.
       operationId: purge-events
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -10874,13 +11414,21 @@ paths:
               schema:
                 $ref: "#/components/schemas/RetentionPurgeResult"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -10905,6 +11453,18 @@ paths:
       description: How far each one was brought in by futago replay, and what it added. Needs the role viewer.
       operationId: list-replays
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -10927,9 +11487,16 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -10944,7 +11511,7 @@ paths:
         - cluster
       x-futago-role: viewer
     post:
-      description: For futago replay, which finds out what only the other history has. A step that does not go on where the last one ended is refused with 409. A standby refuses it (421). Needs the role admin.
+      description: For futago replay, which finds out what only the other history has. A step that does not go on where the last one ended is refused with 409. Needs the role admin.
       operationId: replay
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -10963,13 +11530,21 @@ paths:
       responses:
         "204":
           description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -11034,9 +11609,15 @@ paths:
             Content-Type:
               schema:
                 type: string
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -11051,7 +11632,7 @@ paths:
         - repository
       x-futago-role: viewer
     put:
-      description: What is in it is put in place of what has the same id; the rest stays, unless prune is set. All of it happens, or nothing. With a revision that is not the present one the answer is 409; without one, it does not matter. Secrets that come back masked stay as they are. A standby refuses it (421). Needs the role operator.
+      description: What is in it is put in place of what has the same id; the rest stays, unless prune is set. All of it happens, or nothing. With a revision that is not the present one the answer is 409; without one, it does not matter. Secrets that come back masked stay as they are. Needs the role operator.
       operationId: put-repository
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -11060,6 +11641,16 @@ paths:
           schema:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
             type: string
         - description: application/json, application/yaml or text/csv.
           in: header
@@ -11096,13 +11687,23 @@ paths:
               schema:
                 $ref: "#/components/schemas/Imported"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -11178,6 +11779,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -11191,7 +11794,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role admin.
+      description: Sets all of them or none. Needs the role admin.
       operationId: set-retention-policies
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -11229,13 +11832,21 @@ paths:
                   - array
                   - "null"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -11257,7 +11868,7 @@ paths:
       x-futago-role: admin
   /api/v1/retention-policies/{name}:
     delete:
-      description: Refused while another object refers to it. A standby refuses it (421). Needs the role admin.
+      description: Refused while another object refers to it. Needs the role admin.
       operationId: delete-retention
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -11273,7 +11884,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Remove only this revision.
           in: header
@@ -11329,7 +11940,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -11360,6 +11971,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -11373,7 +11986,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: The retention policy, named default, limits the age and size of the history. A standby refuses it (421). Needs the role admin.
+      description: The retention policy, named default, limits the age and size of the history. Needs the role admin.
       operationId: put-retention
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -11389,7 +12002,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Replace only this revision.
           in: header
@@ -11428,15 +12041,23 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
         "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -11512,6 +12133,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -11525,7 +12148,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      description: Sets all of them or none. Needs the role operator.
       operationId: set-routes
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -11563,13 +12186,21 @@ paths:
                   - array
                   - "null"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -11591,7 +12222,7 @@ paths:
       x-futago-role: operator
   /api/v1/routes/{name}:
     delete:
-      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-route
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -11607,7 +12238,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Remove only this revision.
           in: header
@@ -11663,7 +12294,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -11694,6 +12325,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -11707,7 +12340,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: A route sends the alerts that it selects to channels. A standby refuses it (421). Needs the role operator.
+      description: A route sends the alerts that it selects to channels. Needs the role operator.
       operationId: put-route
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -11723,7 +12356,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Replace only this revision.
           in: header
@@ -11762,15 +12395,23 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
         "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -11792,7 +12433,7 @@ paths:
       x-futago-role: operator
   /api/v1/rule-tests:
     post:
-      description: Nothing is stored and no alert is raised. A standby refuses it (421). Needs the role operator.
+      description: Nothing is stored and no alert is raised. Needs the role operator.
       operationId: test-rules
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -11815,13 +12456,21 @@ paths:
               schema:
                 $ref: "#/components/schemas/EventruleReport"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -11897,6 +12546,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -11910,7 +12561,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      description: Sets all of them or none. Needs the role operator.
       operationId: set-rules
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -11948,13 +12599,21 @@ paths:
                   - array
                   - "null"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -11976,7 +12635,7 @@ paths:
       x-futago-role: operator
   /api/v1/rules/{name}:
     delete:
-      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-rule
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -11992,7 +12651,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Remove only this revision.
           in: header
@@ -12048,7 +12707,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -12079,6 +12738,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -12092,7 +12753,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: An event rule raises and clears alerts from syslog messages, traps and log lines. A standby refuses it (421). Needs the role operator.
+      description: An event rule raises and clears alerts from syslog messages, traps and log lines. Needs the role operator.
       operationId: put-rule
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -12108,7 +12769,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Replace only this revision.
           in: header
@@ -12147,15 +12808,23 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
         "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -12195,7 +12864,7 @@ paths:
           schema:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
         - description: "How far a run has come: waiting for its agent; allowed to start; and then final, where only ended certainly ran, and indeterminate may have."
           explode: false
@@ -12254,6 +12923,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -12267,7 +12938,7 @@ paths:
         - runs
       x-futago-role: viewer
     post:
-      description: Each node runs it once at the most, when its agent asks. Everybody who may read here can read the command, its environment and its output. A standby refuses it (421). Needs the role operator.
+      description: Each node runs it once at the most, when its agent asks. Everybody who may read here can read the command, its environment and its output. Needs the role operator.
       operationId: order-runs
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -12294,13 +12965,21 @@ paths:
             Location:
               schema:
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -12354,6 +13033,8 @@ paths:
         "403":
           $ref: "#/components/responses/Problem"
         "404":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -12409,6 +13090,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -12423,7 +13106,7 @@ paths:
       x-futago-role: viewer
   /api/v1/runs/{name}/stop:
     post:
-      description: What has not started never will. What runs is ended by its agent, which then reports how. It is no error when nothing is left to stop. A standby refuses it (421). Needs the role operator.
+      description: What has not started never will. What runs is ended by its agent, which then reports how. It is no error when nothing is left to stop. Needs the role operator.
       operationId: stop-runs
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -12448,13 +13131,21 @@ paths:
       responses:
         "204":
           description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -12479,6 +13170,18 @@ paths:
       description: All scopes in the order of their ids, built-in ones too, without their members. Needs the role viewer.
       operationId: list-scopes
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -12501,9 +13204,16 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -12519,7 +13229,7 @@ paths:
       x-futago-role: viewer
   /api/v1/scopes/{id}:
     delete:
-      description: Its nodes stay. It must have no scopes below it. A standby refuses it (421). Needs the role operator.
+      description: Its nodes stay. It must have no scopes below it. Needs the role operator.
       operationId: delete-scope
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -12528,6 +13238,16 @@ paths:
           schema:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
             type: string
         - in: path
           name: id
@@ -12545,6 +13265,8 @@ paths:
         "404":
           $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -12592,11 +13314,18 @@ paths:
               schema:
                 $ref: "#/components/schemas/Scope"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -12611,7 +13340,7 @@ paths:
         - repository
       x-futago-role: viewer
     put:
-      description: Its nodes are its own members, without those of the scopes below it. A standby refuses it (421). Needs the role operator.
+      description: Its nodes are its own members, without those of the scopes below it. Needs the role operator.
       operationId: put-scope
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -12620,6 +13349,16 @@ paths:
           schema:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
             type: string
         - in: path
           name: id
@@ -12640,13 +13379,23 @@ paths:
               schema:
                 $ref: "#/components/schemas/Imported"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -12678,7 +13427,7 @@ paths:
           schema:
             description: Of this unit.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-            patternDescription: letters, digits and . _ -, a letter or digit first, at most 64
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
         - description: That have not ended.
           explode: false
@@ -12729,6 +13478,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -12742,7 +13493,7 @@ paths:
         - jobs
       x-futago-role: viewer
     post:
-      description: The session keeps to the unit as it is now. A standby refuses it (421). Needs the role operator.
+      description: The session keeps to the unit as it is now. Needs the role operator.
       operationId: start-session
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -12769,13 +13520,21 @@ paths:
             Location:
               schema:
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -12830,6 +13589,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -12844,7 +13605,7 @@ paths:
       x-futago-role: viewer
   /api/v1/sessions/{id}/operate:
     post:
-      description: 409 says that the job is in no state for that, and what can be done. A standby refuses it (421). Needs the role operator.
+      description: 409 says that the job is in no state for that, and what can be done. Needs the role operator.
       operationId: operate-session
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -12869,13 +13630,21 @@ paths:
       responses:
         "204":
           description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -12918,9 +13687,16 @@ paths:
               schema:
                 $ref: "#/components/schemas/IntakeSettings"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -12935,7 +13711,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: "The revision is that of the settings which the change was made from: when others changed them since, the answer is 409. Secrets that come back masked stay as they are. A standby refuses it (421). Needs the role operator."
+      description: "The revision is that of the settings which the change was made from: when others changed them since, the answer is 409. Secrets that come back masked stay as they are. Needs the role operator."
       operationId: put-intake-settings
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -12944,6 +13720,16 @@ paths:
           schema:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
             type: string
       requestBody:
         content:
@@ -12958,13 +13744,23 @@ paths:
               schema:
                 $ref: "#/components/schemas/IntakeSettings"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -13007,9 +13803,16 @@ paths:
               schema:
                 $ref: "#/components/schemas/Registration"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -13024,7 +13827,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: "The revision is that of the rules which the change was made from: when others changed them since, the answer is 409. A standby refuses it (421). Needs the role operator."
+      description: "The revision is that of the rules which the change was made from: when others changed them since, the answer is 409. Needs the role operator."
       operationId: put-registration
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -13033,6 +13836,16 @@ paths:
           schema:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
             type: string
       requestBody:
         content:
@@ -13047,13 +13860,23 @@ paths:
               schema:
                 $ref: "#/components/schemas/Registration"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -13129,6 +13952,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -13142,7 +13967,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      description: Sets all of them or none. Needs the role operator.
       operationId: set-silences
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -13180,13 +14005,21 @@ paths:
                   - array
                   - "null"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -13208,7 +14041,7 @@ paths:
       x-futago-role: operator
   /api/v1/silences/{name}:
     delete:
-      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-silence
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -13224,7 +14057,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Remove only this revision.
           in: header
@@ -13280,7 +14113,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -13311,6 +14144,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -13324,7 +14159,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: A silence withholds notifications for a period, or whenever a calendar operates. A standby refuses it (421). Needs the role operator.
+      description: A silence withholds notifications for a period, or whenever a calendar operates. Needs the role operator.
       operationId: put-silence
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -13340,7 +14175,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Replace only this revision.
           in: header
@@ -13379,15 +14214,23 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
         "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -13422,6 +14265,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -13436,7 +14281,7 @@ paths:
       x-futago-role: viewer
   /api/v1/switch:
     post:
-      description: The other manager leads afterwards. It is refused when that one is not in step. A standby refuses it (421). Needs the role admin.
+      description: The other manager leads afterwards. It is refused when that one is not in step. Needs the role admin.
       operationId: switch
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -13526,6 +14371,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -13574,6 +14421,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -13588,7 +14437,7 @@ paths:
       x-futago-role: viewer
   /api/v1/third-vote:
     put:
-      description: Needs both managers, and not the old register. The answer comes when the new one is in force; after an answer 504 the managers go on with the move, and it may be repeated, also with another register. A standby refuses it (421). Needs the role admin.
+      description: Needs both managers, and not the old register. The answer comes when the new one is in force; after an answer 504 the managers go on with the move, and it may be repeated, also with another register. Needs the role admin.
       operationId: put-third-vote
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -13607,13 +14456,21 @@ paths:
       responses:
         "204":
           description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -13638,6 +14495,18 @@ paths:
       description: All tokens, without their secrets. Needs the role admin.
       operationId: list-tokens
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -13660,9 +14529,16 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -13677,7 +14553,7 @@ paths:
         - accounts
       x-futago-role: admin
     post:
-      description: The token is shown once. A standby refuses it (421). Needs the role admin.
+      description: The token is shown once. Needs the role admin.
       operationId: create-token
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -13700,13 +14576,21 @@ paths:
               schema:
                 $ref: "#/components/schemas/CreatedToken"
           description: Created
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -13728,7 +14612,7 @@ paths:
       x-futago-role: admin
   /api/v1/tokens/{id}:
     delete:
-      description: It is refused from then on, and its live streams end within seconds. A standby refuses it (421). Needs the role admin.
+      description: It is refused from then on, and its live streams end within seconds. Needs the role admin.
       operationId: delete-token
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -13737,6 +14621,16 @@ paths:
           schema:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
             type: string
         - in: path
           name: id
@@ -13755,6 +14649,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
         "422":
@@ -13770,6 +14666,59 @@ paths:
         "507":
           $ref: "#/components/responses/Problem"
       summary: Remove an API token
+      tags:
+        - accounts
+      x-futago-role: admin
+    get:
+      description: As in the list. Needs the role admin.
+      operationId: get-token
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - in: path
+          name: id
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TokenView"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one token
       tags:
         - accounts
       x-futago-role: admin
@@ -13816,6 +14765,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -13833,6 +14784,18 @@ paths:
       description: All triggers, each with when it is due next, the last session that it started, and what keeps it from starting any. Needs the role viewer.
       operationId: list-triggers
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -13855,9 +14818,16 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -13872,7 +14842,7 @@ paths:
         - jobs
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      description: Sets all of them or none. Needs the role operator.
       operationId: set-triggers
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -13908,13 +14878,21 @@ paths:
               schema:
                 $ref: "#/components/schemas/PutUnit"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -13936,7 +14914,7 @@ paths:
       x-futago-role: operator
   /api/v1/triggers/{name}:
     delete:
-      description: Sessions that it has started go on. A standby refuses it (421). Needs the role operator.
+      description: Sessions that it has started go on. Needs the role operator.
       operationId: delete-trigger
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -13946,13 +14924,23 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
         - in: path
           name: name
           required: true
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
       responses:
         "204":
@@ -13964,6 +14952,8 @@ paths:
         "404":
           $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -13993,7 +14983,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -14013,11 +15003,18 @@ paths:
               schema:
                 $ref: "#/components/schemas/Trigger"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -14032,7 +15029,7 @@ paths:
         - jobs
       x-futago-role: viewer
     put:
-      description: It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist. The revision is as with units of jobs. A standby refuses it (421). Needs the role operator.
+      description: It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist. The revision is as with units of jobs. Needs the role operator.
       operationId: put-trigger
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -14042,13 +15039,23 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
         - in: path
           name: name
           required: true
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
       requestBody:
         content:
@@ -14059,13 +15066,23 @@ paths:
       responses:
         "204":
           description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -14141,6 +15158,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -14154,7 +15173,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. A standby refuses it (421). Needs the role operator.
+      description: Sets all of them or none. Needs the role operator.
       operationId: set-tzdata-releases
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -14192,13 +15211,21 @@ paths:
                   - array
                   - "null"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -14220,7 +15247,7 @@ paths:
       x-futago-role: operator
   /api/v1/tzdata-releases/{name}:
     delete:
-      description: Refused while another object refers to it. A standby refuses it (421). Needs the role operator.
+      description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-tzdata-release
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -14236,7 +15263,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Remove only this revision.
           in: header
@@ -14292,7 +15319,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -14323,6 +15350,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -14336,7 +15365,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: Time zone rules that replace the built-in ones while they are newer. futago tzdata load creates this. A standby refuses it (421). Needs the role operator.
+      description: Time zone rules that replace the built-in ones while they are newer. futago tzdata load creates this. Needs the role operator.
       operationId: put-tzdata-release
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -14352,7 +15381,7 @@ paths:
           schema:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            patternDescription: letters, digits and . _ @ -, a letter or digit first
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
         - description: Replace only this revision.
           in: header
@@ -14391,15 +15420,23 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
           $ref: "#/components/responses/Problem"
         "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -14424,6 +15461,18 @@ paths:
       description: All users, without passwords. Needs the role admin.
       operationId: list-users
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -14446,9 +15495,16 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "421":
           $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
@@ -14463,7 +15519,7 @@ paths:
         - accounts
       x-futago-role: admin
     post:
-      description: The name must be new. A standby refuses it (421). Needs the role admin.
+      description: The name must be new. Needs the role admin.
       operationId: create-user
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -14490,13 +15546,21 @@ paths:
             Location:
               schema:
                 type: string
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -14518,7 +15582,7 @@ paths:
       x-futago-role: admin
   /api/v1/users/{name}:
     delete:
-      description: The last admin cannot be removed. A standby refuses it (421). Needs the role admin.
+      description: The last admin cannot be removed. Needs the role admin.
       operationId: delete-user
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -14527,6 +15591,16 @@ paths:
           schema:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
             type: string
         - in: path
           name: name
@@ -14544,6 +15618,8 @@ paths:
         "404":
           $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -14563,8 +15639,63 @@ paths:
       tags:
         - accounts
       x-futago-role: admin
+    get:
+      description: As in the list. Needs the role admin.
+      operationId: get-user
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/UserView"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one user
+      tags:
+        - accounts
+      x-futago-role: admin
     put:
-      description: A new password ends the user's sessions. A standby refuses it (421). Needs the role admin.
+      description: A new password ends the user's sessions. Needs the role admin.
       operationId: change-user
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -14573,6 +15704,16 @@ paths:
           schema:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
             type: string
         - in: path
           name: name
@@ -14593,13 +15734,23 @@ paths:
               schema:
                 $ref: "#/components/schemas/UserView"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -14634,6 +15785,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -14661,6 +15814,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
         "422":
           $ref: "#/components/responses/Problem"
         "429":
@@ -14680,12 +15835,23 @@ security:
 servers:
   - url: /
 tags:
-  - name: status
-  - name: events
-  - name: repository
-  - name: settings
-  - name: accounts
-  - name: agents
-  - name: cluster
-  - name: runs
-  - name: jobs
+  - description: Redundancy and diagnostics.
+    name: status
+  - description: Events, alerts and monitor results.
+    name: events
+  - description: Nodes and scopes.
+    name: repository
+  - description: Configuration objects.
+    name: settings
+  - description: Users, tokens and the audit trail.
+    name: accounts
+  - description: Agents and their enrolment.
+    name: agents
+  - description: Membership, switchovers and backups.
+    name: cluster
+  - description: Commands on nodes.
+    name: runs
+  - description: Job units, job sessions and triggers.
+    name: jobs
+  - description: Failover groups.
+    name: groups

@@ -1,0 +1,49 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humachi"
+
+	"github.com/futago/futago"
+)
+
+// forwardHeader chooses between forwarding (true) and 421 (false) on a standby.
+const forwardHeader = "Futago-Forward"
+
+type forwardBackend interface {
+	// ForwardChange relays a request to the leader. It writes nothing if it fails.
+	ForwardChange(ctx context.Context, w http.ResponseWriter, r *http.Request, local bool) error
+}
+
+func wantsForwarding(r *http.Request) bool {
+	if choice, err := strconv.ParseBool(r.Header.Get(forwardHeader)); err == nil {
+		return choice
+	}
+	// The first release's client finds the leader by 421, and can only be recognised by this.
+	return !strings.HasPrefix(r.UserAgent(), "Go-http-client/") || r.Header.Get("Accept") != ""
+}
+
+// forwarded reports whether it has answered a change that belongs to the leader.
+func (a *API) forwarded(ctx huma.Context) bool {
+	r, w := humachi.Unwrap(ctx)
+	c := callerOf(ctx.Context())
+	// Raft forwards the local operator's proposals, but only the leader can evaluate a precondition.
+	err := a.leads(caller{local: c.local && !conditional(r)})
+	if err == nil {
+		return false
+	}
+	if b, ok := a.o.Backend.(forwardBackend); ok && (wantsForwarding(r) || c.local && r.Header.Get(forwardHeader) == "") {
+		if failure := b.ForwardChange(ctx.Context(), w, r, c.local); futago.CodeOf(failure) != futago.CodeIncompatible {
+			err = failure
+		}
+	}
+	if err != nil {
+		a.refuse(ctx, err)
+	}
+	return true
+}

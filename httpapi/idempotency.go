@@ -1,0 +1,50 @@
+package httpapi
+
+import (
+	"context"
+	"io"
+
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+type proposalBackend interface {
+	// Applied reports whether the proposal has taken effect within the last day.
+	Applied(ctx context.Context, id command.ID) bool
+	ClusterVersion() clusterversion.Version
+}
+
+// proposalID ignores JSON whitespace, unless a manager that does not may have seen the
+// request or may still see it.
+func (a *API) proposalID(ctx context.Context, p *pending) command.ID {
+	exact, compact := command.ID(p.hash.Sum(nil)), command.ID(p.compact.Sum(nil))
+	if b, ok := a.o.Backend.(proposalBackend); ok && exact != compact && (b.ClusterVersion() < clusterversion.V2 || b.Applied(ctx, exact)) {
+		return exact
+	}
+	return compact
+}
+
+// compactWriter drops the whitespace between JSON tokens.
+type compactWriter struct {
+	to                io.Writer
+	inString, escaped bool
+}
+
+func (c *compactWriter) Write(p []byte) (int, error) {
+	kept := make([]byte, 0, len(p))
+	for _, b := range p {
+		switch {
+		case c.escaped:
+			c.escaped = false
+		case b == '"':
+			c.inString = !c.inString
+		case c.inString:
+			c.escaped = b == '\\'
+		case b == ' ' || b == '\t' || b == '\r' || b == '\n':
+			continue
+		}
+		kept = append(kept, b)
+	}
+	_, err := c.to.Write(kept)
+	return len(p), err
+}
