@@ -120,6 +120,8 @@ type SSHAccess struct {
 	Password   Secret `json:"password,omitempty"`
 	PrivateKey Secret `json:"private_key,omitempty"` // PEM
 	Passphrase Secret `json:"passphrase,omitempty"`
+	// HostKey has the accepted fingerprints, SHA256:..., separated by spaces.
+	HostKey string `json:"host_key,omitzero" since:"2"`
 }
 
 // WinRMAccess is how to reach a Windows node by WS-Management.
@@ -128,6 +130,15 @@ type WinRMAccess struct {
 	TLS      bool   `json:"tls,omitempty"`
 	User     string `json:"user"`
 	Password Secret `json:"password,omitempty"`
+	// Auth is ntlm (default), kerberos or basic.
+	Auth string `json:"auth,omitzero" since:"2"`
+	// KDC is a domain controller for Kerberos. By default DNS names one.
+	KDC string `json:"kdc,omitzero" since:"2"`
+	// CA, in PEM, replaces the system's roots. Fingerprint pins one certificate's SHA-256 instead.
+	CA          string `json:"ca,omitzero" since:"2"`
+	Fingerprint string `json:"fingerprint,omitzero" since:"2"`
+	// CodePage is that of remote shells, default 65001 (UTF-8).
+	CodePage int `json:"code_page,omitzero" since:"2"`
 }
 
 // Scope is a named set of nodes and further scopes. Scopes form a tree by Parent; a

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/wincmd"
 )
 
 // maxForeign bounds what a variable takes from elsewhere, in bytes.
@@ -57,6 +58,8 @@ func (s *session) expandFor(i int, node *futago.Node, text string, shell bool, e
 			at.read(value)
 		case compiled:
 			b.WriteString(export(p.Variable, value, env))
+		case windows && !plainForWindows(value) && s.ClusterVersion >= 2:
+			b.WriteString(wincmd.Reference(export(p.Variable, value, env)))
 		case windows:
 			if !plainForWindows(value) {
 				return "", fmt.Errorf("variable %s has characters that a shell of Windows would take for its own; use a script and env", p.Variable)

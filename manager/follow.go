@@ -103,7 +103,7 @@ func (f *runFollower) live(ctx context.Context) error {
 	from := f.place
 	_, node := futago.CutRunName(f.name)
 	go func() {
-		done <- f.m.agents.Follow(ctx, node, f.name, from, func(p futago.OutputPart) error {
+		done <- f.m.liveOutput(ctx, node, f.name, from, func(p futago.OutputPart) error {
 			select {
 			case parts <- p:
 				return nil

@@ -7,6 +7,7 @@ import (
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/coordinator"
 	"github.com/futago/futago/manager/internal/monitors"
+	"github.com/futago/futago/manager/internal/remote"
 	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
@@ -33,6 +34,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: l.groups.Run},
 		{run: l.monitors.Run},
 		{run: l.monitors.RunJobs},
+		{run: l.remote.Run},
 		{run: l.alerts.Run},
 		{run: rules.Runner{Env: m.taskEnv(), Sink: l.alerts}.Run},
 		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status}.Run},
@@ -47,6 +49,7 @@ type leadership struct {
 	cancel   context.CancelFunc
 	alerts   *alerting.Engine
 	monitors *monitors.Engine
+	remote   *remote.Runner
 	triggers *triggerrunner.Runner
 	groups   *coordinator.Coordinator // nil on a third member
 }
@@ -58,6 +61,7 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 	l := &leadership{cancel: cancel, triggers: triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)}
 	l.alerts = alerting.New(m.taskEnv(), m.courier())
 	l.monitors = m.newMonitors(ctx, l.alerts)
+	l.remote = m.newRemote()
 	third := m.node.Member == futago.MemberW
 	if !third {
 		timers := m.cfg.Timing.Timers()

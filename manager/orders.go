@@ -60,12 +60,10 @@ func (o orders) Topics(ctx context.Context, nodes []futago.FacilityID) ([]futago
 		return nil, err
 	}
 	topics, err := ses.machine.Topics(ctx, nodes, maxTopics)
-	for i := range topics {
-		if topics[i].Run != nil {
-			o.m.openOrder(topics[i].Run)
-		}
+	if err != nil {
+		return nil, err
 	}
-	return withoutMonitorJobs(topics), err
+	return o.deliverAll(ctx, withoutMonitorJobs(topics))
 }
 
 func (o orders) StartRun(ctx context.Context, a futago.Agent, s futago.RunStart) (futago.RunGrant, error) {

@@ -140,5 +140,5 @@ func checkAccess(n *futago.Node) error {
 	if n.WinRM != nil && n.WinRM.User == "" {
 		return invalid("winrm.user is missing")
 	}
-	return nil
+	return checkRemote(n)
 }

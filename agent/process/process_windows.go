@@ -15,7 +15,7 @@ import (
 
 // Find returns the identity of a running process. [os.ErrProcessDone] tells that there is none.
 func Find(pid int) (ID, error) {
-	h, err := windows.OpenProcess(windows.PROCESS_QUERY_LIMITED_INFORMATION, false, uint32(pid))
+	h, err := windows.OpenProcess(windows.PROCESS_QUERY_LIMITED_INFORMATION|windows.SYNCHRONIZE, false, uint32(pid))
 	// The number may belong to a process of the system now, which lets nobody look.
 	if errors.Is(err, windows.ERROR_INVALID_PARAMETER) || errors.Is(err, windows.ERROR_ACCESS_DENIED) {
 		return ID{}, fmt.Errorf("process %d: %w", pid, os.ErrProcessDone)
@@ -28,7 +28,12 @@ func Find(pid int) (ID, error) {
 	if err := windows.GetProcessTimes(h, &created, &exited, &kernel, &user); err != nil {
 		return ID{}, err
 	}
-	if exited != (windows.Filetime{}) { // somebody still has a handle
+	// The exit time is undefined while a process runs, and any exit code can be a real one.
+	state, err := windows.WaitForSingleObject(h, 0)
+	if err != nil {
+		return ID{}, err
+	}
+	if state == windows.WAIT_OBJECT_0 { // it has exited, but a handle is still open
 		return ID{}, fmt.Errorf("process %d: %w", pid, os.ErrProcessDone)
 	}
 	return ID{pid, strconv.FormatInt(created.Nanoseconds(), 10)}, nil

@@ -28,7 +28,7 @@ func (h *holder) line() (string, error) {
 		return o.Command, nil
 	}
 	path := h.script()
-	text, command := nativeScript(o.Script)
+	text, command := nativeScript(o)
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		return "", err
 	}

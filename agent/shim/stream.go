@@ -6,11 +6,13 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/output"
 	"github.com/futago/futago/internal/runoutput"
+	"github.com/futago/futago/internal/wincmd"
 )
 
 // stream masks secrets, then keeps and searches the output. It is safe for concurrent use.
 type stream struct {
 	mu       sync.Mutex
+	decoder  *wincmd.Decoder // nil except on Windows
 	masker   *runoutput.Masker
 	search   *runoutput.Search
 	kept     *output.Stream
@@ -18,8 +20,12 @@ type stream struct {
 }
 
 func (h *holder) newStream(name string, secrets []string, patterns map[string]string) *stream {
+	var decoder *wincmd.Decoder
+	if page := codePage(); page != 0 && h.run.Run.Task == nil {
+		decoder = wincmd.NewDecoder(page, name == futago.Stderr)
+	}
 	return &stream{
-		masker: runoutput.NewMasker(secrets), search: runoutput.NewSearch(patterns),
+		decoder: decoder, masker: runoutput.NewMasker(secrets), search: runoutput.NewSearch(patterns),
 		kept: output.NewStream(h.run.Dir(), name, h.run.Run.KeepOutput, h.run.KeepFiles),
 	}
 }
@@ -28,7 +34,7 @@ func (h *holder) newStream(name string, secrets []string, patterns map[string]st
 func (s *stream) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.pass(s.masker.Next(p, false))
+	s.pass(s.masker.Next(s.decoder.Next(p, false), false))
 	return len(p), nil
 }
 
@@ -41,7 +47,7 @@ func (s *stream) pass(masked []byte) {
 func (s *stream) End() futago.Output {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.pass(s.masker.Next(nil, true))
+	s.pass(s.masker.Next(s.decoder.Next(nil, true), true))
 	s.captured = s.search.End()
 	return s.kept.End()
 }

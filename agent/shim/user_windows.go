@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
+	"github.com/futago/futago/internal/wincmd"
 )
 
 // user is who runs a command: always that of this process, for Windows wants a password
@@ -41,7 +42,7 @@ func (*user) own(string) error { return nil }
 func (*user) do(f func() error) error { return f() }
 
 // interpreter returns "" for the shell, which runs a script by its name.
-func interpreter(command string) string { return command }
+func interpreter(command string) string { return wincmd.Interpreter(command) }
 
 func expand(variable string) string { return "%" + variable + "%" }
 

@@ -65,6 +65,7 @@ type cli struct {
 
 	Run      runCmd      `cmd:"" help:"Run a command on nodes, and print what it writes."`
 	Runs     runsCmd     `cmd:"" help:"List, show and stop commands on nodes."`
+	Winrm    winrmCmd    `cmd:"" help:"Check, query and configure a Windows node without an agent."`
 	Jobs     jobsCmd     `cmd:"" help:"Define jobs, plan them and run them."`
 	Sessions sessionsCmd `cmd:"" help:"List the sessions of jobs, the newest first."`
 	Session  sessionCmd  `cmd:"" help:"Show a session of jobs, and operate it."`

@@ -5533,6 +5533,8 @@ components:
     SSHAccess:
       additionalProperties: false
       properties:
+        host_key:
+          type: string
         passphrase:
           description: Shown as ********; sent back like that, it stays as it is.
           format: password
@@ -6580,6 +6582,17 @@ components:
     WinRMAccess:
       additionalProperties: false
       properties:
+        auth:
+          type: string
+        ca:
+          type: string
+        code_page:
+          format: int64
+          type: integer
+        fingerprint:
+          type: string
+        kdc:
+          type: string
         password:
           description: Shown as ********; sent back like that, it stays as it is.
           format: password
@@ -6594,6 +6607,96 @@ components:
           type: string
       required:
         - user
+      type: object
+    WinrmCall:
+      additionalProperties: false
+      properties:
+        action:
+          enum:
+            - check
+            - identify
+            - query
+            - get
+            - set
+            - invoke
+          type: string
+        method:
+          maxLength: 256
+          type: string
+        namespace:
+          description: Of the query. Default root/cimv2.
+          maxLength: 256
+          type: string
+        node:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        query:
+          description: WQL.
+          maxLength: 16384
+          type: string
+        resource:
+          description: "For get, set and invoke: winrm/config, Win32_Service?Name=Spooler or a URI."
+          maxLength: 2048
+          type: string
+        values:
+          description: The settings, or the method's arguments.
+          items:
+            $ref: "#/components/schemas/WinrmProperty"
+          maxItems: 1000
+          type:
+            - array
+            - "null"
+      required:
+        - node
+        - action
+      type: object
+    WinrmCallResult:
+      properties:
+        findings:
+          items:
+            $ref: "#/components/schemas/WinrmFinding"
+          type:
+            - array
+            - "null"
+        objects:
+          items:
+            items:
+              $ref: "#/components/schemas/WinrmProperty"
+            type:
+              - array
+              - "null"
+          type:
+            - array
+            - "null"
+      type: object
+    WinrmFinding:
+      properties:
+        detail:
+          type: string
+        fix:
+          description: Commands are for an elevated PowerShell on the host.
+          type: string
+        ok:
+          type: boolean
+        step:
+          type: string
+      required:
+        - step
+        - ok
+        - detail
+      type: object
+    WinrmProperty:
+      additionalProperties: false
+      properties:
+        name:
+          type: string
+        value:
+          type: string
+      required:
+        - name
+        - value
       type: object
   securitySchemes:
     password:
@@ -15828,6 +15931,57 @@ paths:
       tags:
         - accounts
       x-futago-role: viewer
+  /api/v1/winrm-operations:
+    post:
+      description: The manager uses the node's credentials. A repeated set or invoke is refused (409), because results are not stored. A standby refuses it (421). Needs the role operator.
+      operationId: call-winrm
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/WinrmCall"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/WinrmCallResult"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Query or change a node through WinRM
+      tags:
+        - runs
+      x-futago-role: operator
 security:
   - token: []
   - password: []

@@ -26,7 +26,8 @@ func NewMasker(secrets []string) *Masker {
 	for _, s := range secrets {
 		quoted, _ := json.Marshal(s) // strings cannot fail
 		forms = append(forms, strings.TrimSpace(s), strings.ReplaceAll(s, "'", `'\''`), strings.ReplaceAll(s, "'", `'"'"'`),
-			string(quoted[1:len(quoted)-1]), strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s), url.QueryEscape(s), url.PathEscape(s))
+			string(quoted[1:len(quoted)-1]), strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s), url.QueryEscape(s), url.PathEscape(s),
+			strings.ReplaceAll(s, `"`, `""`))
 		for line := range strings.Lines(s) {
 			if line = strings.TrimSpace(line); len(line) >= minLine {
 				forms = append(forms, line)

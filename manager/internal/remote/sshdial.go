@@ -1,0 +1,108 @@
+package remote
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"golang.org/x/crypto/ssh"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+const (
+	sshTimeout   = 15 * time.Second // to connect, and for each auxiliary command
+	sshKeepAlive = 30 * time.Second
+)
+
+// hostKeyTypes are tried in turn, because a fingerprint does not tell its key's type.
+var hostKeyTypes = [][]string{
+	{ssh.KeyAlgoED25519},
+	{ssh.KeyAlgoECDSA256, ssh.KeyAlgoECDSA384, ssh.KeyAlgoECDSA521},
+	{ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSASHA256, ssh.KeyAlgoRSA},
+}
+
+var errHostKey = errors.New("the host key is not trusted")
+
+// dialSSH takes a node with decrypted secrets. It sends them only to a host with a trusted key.
+func dialSSH(ctx context.Context, n *futago.Node) (client *ssh.Client, err error) {
+	var offered []string
+	config := ssh.ClientConfig{User: n.SSH.User, HostKeyCallback: func(_ string, _ net.Addr, key ssh.PublicKey) error {
+		if f := ssh.FingerprintSHA256(key); !slices.Contains(strings.Fields(n.SSH.HostKey), f) {
+			offered = append(offered, f+" ("+key.Type()+")")
+			return errHostKey
+		}
+		return nil
+	}}
+	if config.Auth, err = sshAuth(n.SSH); err != nil {
+		return nil, fmt.Errorf("ssh.private_key cannot be used: %w", err)
+	}
+	for _, config.HostKeyAlgorithms = range hostKeyTypes {
+		client, err = handshake(ctx, net.JoinHostPort(monitoring.Address(n), strconv.Itoa(int(cmp.Or(n.SSH.Port, 22)))), &config)
+		if _, absent := errors.AsType[*ssh.AlgorithmNegotiationError](err); !absent && !errors.Is(err, errHostKey) {
+			return client, err
+		}
+	}
+	if len(offered) > 0 {
+		err = fmt.Errorf("SSH: %w; compare %s with ssh-keygen -lf on the host, and set ssh.host_key", errHostKey, offered[0])
+	}
+	return nil, err
+}
+
+func sshAuth(a *futago.SSHAccess) (methods []ssh.AuthMethod, _ error) {
+	if key := []byte(a.PrivateKey.Reveal()); len(key) > 0 {
+		signer, err := ssh.ParsePrivateKey(key)
+		if err != nil && a.Passphrase != "" {
+			signer, err = ssh.ParsePrivateKeyWithPassphrase(key, []byte(a.Passphrase.Reveal()))
+		}
+		if err != nil {
+			return nil, err
+		}
+		methods = append(methods, ssh.PublicKeys(signer))
+	}
+	if password := a.Password.Reveal(); password != "" {
+		methods = append(methods, ssh.Password(password), ssh.KeyboardInteractive(func(_, _ string, questions []string, _ []bool) ([]string, error) {
+			return slices.Repeat([]string{password}, len(questions)), nil
+		}))
+	}
+	return methods, nil
+}
+
+func handshake(ctx context.Context, address string, config *ssh.ClientConfig) (*ssh.Client, error) {
+	ctx, cancel := context.WithTimeout(ctx, sshTimeout)
+	defer cancel()
+	raw, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
+	if err != nil {
+		return nil, fmt.Errorf("SSH: %w", err)
+	}
+	defer closeWhenDone(ctx, raw)()
+	conn, channels, requests, err := ssh.NewClientConn(raw, address, config)
+	if err != nil {
+		return nil, fmt.Errorf("SSH to %s: %w", address, cmp.Or(ctx.Err(), err))
+	}
+	client := ssh.NewClient(conn, channels, requests)
+	keepAlive(client)
+	return client, nil
+}
+
+func closeWhenDone(ctx context.Context, c io.Closer) (stop func() bool) {
+	return context.AfterFunc(ctx, func() { _ = c.Close() })
+}
+
+// keepAlive closes a connection whose server has stopped answering.
+func keepAlive(c *ssh.Client) {
+	time.AfterFunc(sshKeepAlive, func() {
+		defer time.AfterFunc(maxOutage, func() { _ = c.Close() }).Stop()
+		if _, _, err := c.SendRequest("keepalive@openssh.com", true, nil); err == nil {
+			keepAlive(c)
+		}
+	})
+}

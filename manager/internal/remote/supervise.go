@@ -1,0 +1,101 @@
+package remote
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/futago/futago"
+)
+
+const (
+	tickInterval = 250 * time.Millisecond
+	defaultGrace = 10 * time.Second
+	// killDelay is how long output is still read after a kill.
+	killDelay = 2 * time.Second
+
+	// Without a follower, checkpoints are checkpointInterval apart, plus checkpointShare for
+	// each run in progress. That bounds what they add to the log.
+	checkpointBytes    = 16 << 10
+	checkpointInterval = 2 * time.Second
+	checkpointShare    = 100 * time.Millisecond
+)
+
+// supervise waits for the run's end, while it checkpoints output and carries out a stop order.
+func (w *worker) supervise(ctx context.Context) futago.RunResult {
+	var stop stopping
+	defer stop.command.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	done := make(chan futago.RunResult, 1)
+	go func() {
+		if w.order.Task != nil {
+			done <- w.receive(ctx)
+		} else {
+			done <- w.host.wait(ctx, w.out)
+		}
+	}()
+	tick := time.NewTicker(tickInterval)
+	defer tick.Stop()
+	for saved := time.Now(); ; {
+		select {
+		case r := <-done:
+			if r.End == futago.RunIndeterminate && !stop.killed.IsZero() {
+				r = futago.RunResult{End: futago.RunSignalled, Signal: "SIGKILL"}
+			}
+			if !stop.asked.IsZero() {
+				note(&r, "it was stopped")
+			}
+			return r
+		case <-tick.C:
+		}
+		switch run, open := w.replica.Machine.OpenRun(w.name); {
+		case !open, run.Stop != nil && w.order.Task != nil, !stop.killed.IsZero() && time.Since(stop.killed) > killDelay:
+			cancel()
+		case run.Stop != nil && stop.killed.IsZero():
+			w.advance(ctx, &stop)
+		}
+		if w.out.due(time.Since(saved) > checkpointInterval+time.Duration(w.journal.writers.Load())*checkpointShare) {
+			w.checkpoint(ctx)
+			saved = time.Now()
+		}
+	}
+}
+
+// checkpoint is repeated after an error, because the output stays unpublished.
+func (w *worker) checkpoint(ctx context.Context) {
+	s := w.session
+	if s.Output = w.out.tails(min(w.order.KeepOutput, checkpointBytes)); w.journal.save(ctx, w.name, &s) == nil {
+		w.out.publish(s.Output)
+	}
+}
+
+// stopping is the progress of a stop order.
+type stopping struct {
+	asked, killed time.Time
+	failures      int
+	command       sync.WaitGroup
+}
+
+func (w *worker) advance(ctx context.Context, s *stopping) {
+	switch o := &w.order; {
+	case s.asked.IsZero() && o.StopCommand != "":
+		s.asked = time.Now()
+		s.command.Go(func() {
+			if err := w.host.execute(ctx, o.StopCommand); err != nil && ctx.Err() == nil {
+				fmt.Fprintf(w.out.stderr(), "futago: the stop command failed: %v\n", err)
+			}
+		})
+	case s.asked.IsZero():
+		s.asked = time.Now()
+		_ = w.host.signal(ctx, false) // the kill follows anyway
+	case o.StopCommand != "" && o.Grace == 0:
+	case time.Since(s.asked) < cmp.Or(o.Grace.D(), defaultGrace)+time.Duration(s.failures*s.failures)*time.Second:
+	case w.host.signal(ctx, true) == nil:
+		s.killed = time.Now()
+	default:
+		s.failures++
+	}
+}
