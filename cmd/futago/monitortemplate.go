@@ -18,7 +18,7 @@ import (
 )
 
 type monitorTemplateCmd struct {
-	Template string            `arg:"" help:"linux-host, snmp-switch or web-site."`
+	Template string            `arg:"" help:"linux-host, windows-host, snmp-switch or web-site."`
 	On       futago.FacilityID `help:"The node or scope. Default: the scope named after the template."`
 }
 
@@ -32,7 +32,7 @@ func (c *monitorTemplateCmd) Run(e *env) error {
 }
 
 type monitorAddCmd struct {
-	Template string   `arg:"" help:"linux-host, snmp-switch or web-site."`
+	Template string   `arg:"" help:"linux-host, windows-host, snmp-switch or web-site."`
 	Names    []string `arg:"" name:"name" help:"Nodes or enrolled agents. A node is created for an agent that has none."`
 	URL      string   `help:"For web-site: the page to check. The node is created if necessary."`
 }

@@ -33,7 +33,8 @@ type runCmd struct {
 	In      string            `help:"Directory where it starts." placeholder:"DIRECTORY"`
 	Env     map[string]string `help:"Variables of its environment." placeholder:"NAME=VALUE"`
 	Within  time.Duration     `help:"A node whose agent has not asked for it by then does not run it." default:"5m"`
-	Detach  bool              `short:"d" help:"Print the name of the batch, and do not wait."`
+	Timeout time.Duration     `xor:"wait" help:"Stop the command on all nodes after this long."`
+	Detach  bool              `short:"d" xor:"wait" help:"Print the name of the batch, and do not wait."`
 }
 
 // nodeList takes the arguments up to the next flag or --. It is no slice, for the parser
@@ -104,6 +105,7 @@ func (c *runCmd) Run(e *env) error {
 	}
 	w := e.waiter(cl, ordered.Batch, "")
 	w.count = ordered.Runs
+	defer w.stopAfter(c.Timeout)()
 	return w.report()
 }
 
@@ -270,7 +272,7 @@ func (e *env) unserved(c *client.Client, list []futago.FacilityID) string {
 	if err != nil {
 		return ""
 	}
-	served := map[futago.FacilityID]bool{}
+	served := e.servedByLeader(c)
 	for i := range agents {
 		for _, n := range agents[i].Serves {
 			served[n] = served[n] || agents[i].Connected

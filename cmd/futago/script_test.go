@@ -64,6 +64,7 @@ func TestScripts(t *testing.T) {
 			"damage":   cmdDamage,
 			"await":    cmdAwait,
 			"agent":    cmdAgent,
+			"windows":  cmdWindows,
 
 			"passwords": cmdPasswords,
 

@@ -2045,7 +2045,7 @@ components:
         scope:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         scope_port:
           format: int64
@@ -2320,7 +2320,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
       type: object
     JobCommand:
@@ -3258,6 +3258,35 @@ components:
           minimum: 0
           type: integer
       type: object
+    MonitoringEventLog:
+      additionalProperties: false
+      properties:
+        from_start:
+          description: Also read what the log already contains.
+          type: boolean
+        ids:
+          description: Only these event IDs.
+          items:
+            format: int64
+            type: integer
+          type:
+            - array
+            - "null"
+        ignore:
+          description: No records whose text matches.
+          type: string
+        level:
+          description: "The least severe level to keep: critical, error, warning or information. Default: all."
+          type: string
+        match:
+          description: Only records whose text matches.
+          type: string
+        name:
+          description: A log or channel, such as System.
+          type: string
+      required:
+        - name
+      type: object
     MonitoringHTTP:
       additionalProperties: false
       properties:
@@ -3364,6 +3393,8 @@ components:
           $ref: "#/components/schemas/MonitoringDisk"
         dns:
           $ref: "#/components/schemas/MonitoringDNS"
+        event_log:
+          $ref: "#/components/schemas/MonitoringEventLog"
         every:
           description: 1s to 24h. Default 1m; 1s for log files.
           examples:
@@ -3438,6 +3469,12 @@ components:
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
+        windows_resource:
+          $ref: "#/components/schemas/MonitoringWindowsResource"
+        windows_service:
+          $ref: "#/components/schemas/MonitoringWindowsService"
+        wql:
+          $ref: "#/components/schemas/MonitoringWQL"
       required:
         - name
         - "on"
@@ -3779,6 +3816,42 @@ components:
       required:
         - key
         - priority
+      type: object
+    MonitoringWQL:
+      additionalProperties: false
+      properties:
+        expect:
+          additionalProperties:
+            type: string
+          description: Patterns that properties must match.
+          type: object
+        key:
+          description: The property that names each instance. Without it, the query must return one.
+          type: string
+        namespace:
+          description: Default root/cimv2.
+          type: string
+        query:
+          description: Node variables are escaped for use in a quoted string.
+          type: string
+      required:
+        - query
+      type: object
+    MonitoringWindowsResource:
+      additionalProperties: false
+      properties:
+        type:
+          description: cpu, memory or disk.
+          type: string
+      required:
+        - type
+      type: object
+    MonitoringWindowsService:
+      additionalProperties: false
+      properties:
+        name:
+          description: "The service name, not its display name. Default: all automatic services."
+          type: string
       type: object
     NewAgentToken:
       additionalProperties: false
@@ -4684,7 +4757,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         path:
           type: string
@@ -4710,7 +4783,7 @@ components:
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          patternDescription: a duration like 500ms, 30s or 10m
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         type:
           enum:
@@ -6630,7 +6703,7 @@ components:
         node:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          patternDescription: letters, digits and . _ @ -, a letter or digit first, at most 64
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         query:
           description: WQL.
@@ -15933,7 +16006,7 @@ paths:
       x-futago-role: viewer
   /api/v1/winrm-operations:
     post:
-      description: The manager uses the node's credentials. A repeated set or invoke is refused (409), because results are not stored. A standby refuses it (421). Needs the role operator.
+      description: The manager uses the node's credentials. A repeated set or invoke is refused (409), because results are not stored. Needs the role operator.
       operationId: call-winrm
       parameters:
         - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
@@ -15956,13 +16029,21 @@ paths:
               schema:
                 $ref: "#/components/schemas/WinrmCallResult"
           description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"

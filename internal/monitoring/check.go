@@ -20,6 +20,11 @@ type Check struct {
 	Prometheus *Prometheus `json:"prometheus,omitempty"`
 	Agent      *NoOptions  `json:"agent,omitempty"`
 
+	WindowsService  *WindowsService  `json:"windows_service,omitempty"`
+	WindowsResource *WindowsResource `json:"windows_resource,omitempty"`
+	WQL             *WQL             `json:"wql,omitempty"`
+	EventLog        *EventLog        `json:"event_log,omitempty"`
+
 	CPU     *NoOptions `json:"cpu,omitempty"`
 	Memory  *NoOptions `json:"memory,omitempty"`
 	Disk    *Disk      `json:"disk,omitempty"`
@@ -66,6 +71,12 @@ func (c *Check) types() (list []Type) {
 	add(c.NFS != nil, "nfs", "latency_ms")
 	add(c.Prometheus != nil, "prometheus", "value")
 	add(c.Agent != nil, "agent", "connected")
+	add(c.WindowsService != nil, "windows_service", "running")
+	if c.WindowsResource != nil {
+		add(true, "windows_resource", windowsMetrics[c.WindowsResource.Type])
+	}
+	add(c.WQL != nil, "wql", "")
+	add(c.EventLog != nil, "event_log", "events")
 	onAgent = true
 	add(c.CPU != nil, "cpu", "used_percent iowait_percent steal_percent load_per_cpu")
 	add(c.Memory != nil, "memory", "used_percent available_bytes swap_percent")
@@ -99,6 +110,12 @@ func (c *Check) validate() error {
 		return cmp.Or(validatePath("directory", c.NFS.Directory), require(v == 0 || v == 3 || v == 4, "version: must be 3 or 4"))
 	case c.Prometheus != nil:
 		return cmp.Or(validateURL(c.Prometheus.URL), require(c.Prometheus.Metric != "", "metric: is required"), c.Prometheus.validate())
+	case c.WindowsResource != nil:
+		return require(windowsMetrics[c.WindowsResource.Type] != "", "type: must be cpu, memory or disk")
+	case c.WQL != nil:
+		return c.WQL.validate()
+	case c.EventLog != nil:
+		return c.EventLog.validate()
 	case c.Disk != nil && c.Disk.Path != "":
 		return validatePath("path", c.Disk.Path)
 	case c.Process != nil:

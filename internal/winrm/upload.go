@@ -13,14 +13,14 @@ import (
 
 // uploadScript reads lines: the path in base64, the content in base64, then # and its SHA-256.
 const uploadScript = `begin { $ErrorActionPreference = 'Stop'; $ProgressPreference = 'SilentlyContinue' }
-process {
+process { foreach ($line in $input) {
   if (!$file) {
-    $path = [IO.Path]::Combine($env:TEMP, [Text.Encoding]::UTF8.GetString([Convert]::FromBase64String($_)))
+    $path = [IO.Path]::Combine($env:TEMP, [Text.Encoding]::UTF8.GetString([Convert]::FromBase64String($line)))
     $part = $path + '.futago-part'
     $file = [IO.File]::Create($part)
-  } elseif ($_.StartsWith('#')) { $want = $_.Substring(1) }
-  else { $data = [Convert]::FromBase64String($_); $file.Write($data, 0, $data.Length) }
-}
+  } elseif ($line.StartsWith('#')) { $want = $line.Substring(1) }
+  else { $data = [Convert]::FromBase64String($line); $file.Write($data, 0, $data.Length) }
+} }
 end {
   try {
     $file.Flush($true); $file.Position = 0

@@ -16,7 +16,7 @@ var files embed.FS
 func Monitors(name string, on futago.FacilityID) ([]monitoring.Monitor, error) {
 	doc, err := files.ReadFile(name + ".yaml")
 	if err != nil {
-		return nil, futago.Errorf(futago.CodeInvalid, "template %q does not exist", name).WithAction("use linux-host, snmp-switch or web-site")
+		return nil, futago.Errorf(futago.CodeInvalid, "template %q does not exist", name).WithAction("use linux-host, windows-host, snmp-switch or web-site")
 	}
 	list, err := yamljson.Read[monitoring.Monitor](doc)
 	for i := range list {

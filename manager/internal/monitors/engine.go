@@ -50,7 +50,7 @@ type Engine struct {
 	inFlight  atomic.Int64
 	pauseLogs atomic.Bool
 	requests  requests
-	reporting sync.Map // IDs of agents with a report in progress
+	reporting sync.Map // IDs of agents with a report in progress, and targets whose event log is being read
 
 	committing sync.Mutex // orders commits; taken before mu
 
@@ -88,6 +88,9 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 	for nextSweep := time.Now(); ; {
 		if c := e.config.Load(); c == nil || c.stamp != replica.ConfigStamp() {
 			if err := e.reload(ctx, replica); err != nil {
+				return err
+			}
+			if err := e.pruneBookmarks(ctx, e.config.Load()); err != nil {
 				return err
 			}
 		}

@@ -95,6 +95,9 @@ func (e *Engine) checker(in *instance) monitoring.Checker {
 	if check.Agent != nil {
 		return e.agentChecker(in.node)
 	}
+	if check.EventLog != nil {
+		return e.eventLogChecker(in)
+	}
 	return checks.New(&check, in.host, e.o.Keys)
 }
 

@@ -35,6 +35,12 @@ func New(c *monitoring.Check, n *futago.Node, keys resource.Keys) monitoring.Che
 		return newSNMP(c.SNMP, n, keys)
 	case c.SQL != nil:
 		return newSQL(c.SQL, n)
+	case c.WindowsService != nil:
+		return windowsService(c.WindowsService.Name).on(n, keys)
+	case c.WindowsResource != nil:
+		return windowsResource(c.WindowsResource.Type).on(n, keys)
+	case c.WQL != nil:
+		return newWQL(c.WQL, n, keys)
 	case c.Prometheus != nil:
 		return newPrometheus(c.Prometheus)
 	}

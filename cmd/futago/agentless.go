@@ -1,0 +1,22 @@
+package main
+
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+)
+
+// servedByLeader returns the nodes with a run over WinRM or SSH, as far as that is known.
+func (e *env) servedByLeader(c *client.Client) map[futago.FacilityID]bool {
+	served := map[futago.FacilityID]bool{}
+	for q := (futago.RunQuery{State: futago.RunStateGranted, Limit: futago.MaxPage}); ; {
+		page, err := c.Runs(e.ctx, q)
+		for _, r := range page.Runs {
+			if r.Agent == "remote" {
+				served[r.Facility] = true
+			}
+		}
+		if q.Before = page.Next; err != nil || q.Before == 0 {
+			return served
+		}
+	}
+}

@@ -1,0 +1,148 @@
+package checks
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/winrm"
+)
+
+// wmiCheck is a query and what its instances mean.
+type wmiCheck struct {
+	namespace, query string
+	evaluate         func([]winrm.Object) monitoring.Result
+}
+
+func (c wmiCheck) on(n *futago.Node, keys resource.Keys) monitoring.Checker {
+	client, err := winrm.New(n, keys.Open)
+	if err != nil {
+		return monitoring.Constant(err)
+	}
+	return func(ctx context.Context) monitoring.Result {
+		defer client.Close()
+		objects, err := client.Query(ctx, c.namespace, c.query)
+		if err != nil {
+			return monitoring.Failure(err)
+		}
+		return c.evaluate(objects)
+	}
+}
+
+func property(o winrm.Object, name string) string {
+	v, _ := o.Get(name)
+	return v
+}
+
+func windowsService(name string) wmiCheck {
+	// Many automatic services exit by design, so those count only once they were seen running.
+	where, stopped := "StartMode = 'Auto'", monitoring.Down
+	if name != "" {
+		where, stopped = "Name = '"+winrm.EscapeWQL(name)+"'", monitoring.Absent
+	}
+	return wmiCheck{query: "SELECT Name, State FROM Win32_Service WHERE " + where, evaluate: func(services []winrm.Object) (r monitoring.Result) {
+		if name != "" && len(services) == 0 {
+			return monitoring.Result{monitoring.Item{Outcome: stopped, Message: "service " + name + " does not exist"}.With("running", 0)}
+		}
+		for _, s := range services {
+			item := monitoring.Item{}.With("running", 1)
+			if state := property(s, "State"); state != "Running" {
+				item = monitoring.Item{Outcome: stopped, Message: "service " + property(s, "Name") + " is " + state}.With("running", 0)
+			}
+			if name == "" {
+				item.Key = property(s, "Name")
+			}
+			r = append(r, item)
+		}
+		return r
+	}}
+}
+
+func windowsResource(kind string) wmiCheck {
+	switch kind {
+	case "memory":
+		return wmiCheck{
+			query:    "SELECT TotalVisibleMemorySize, FreePhysicalMemory FROM Win32_OperatingSystem",
+			evaluate: capacity("TotalVisibleMemorySize", "FreePhysicalMemory", "available_bytes", 1024),
+		}
+	case "disk":
+		return wmiCheck{query: "SELECT DeviceID, Size, FreeSpace FROM Win32_LogicalDisk WHERE DriveType = 3", evaluate: capacity("Size", "FreeSpace", "free_bytes", 1)}
+	}
+	// The raw counter is idle time. Its difference covers the whole interval between checks.
+	var lastIdle, lastTime float64
+	return wmiCheck{
+		query: "SELECT PercentProcessorTime, Timestamp_Sys100NS FROM Win32_PerfRawData_PerfOS_Processor WHERE Name = '_Total'",
+		evaluate: func(objects []winrm.Object) monitoring.Result {
+			total := append(objects, nil)[0]
+			idle, hasIdle := monitoring.ParseNumber(property(total, "PercentProcessorTime"))
+			now, hasTime := monitoring.ParseNumber(property(total, "Timestamp_Sys100NS"))
+			defer func() { lastIdle, lastTime = idle, now }()
+			switch {
+			case !hasIdle || !hasTime:
+				return monitoring.Unknown("the host has no processor counters; run lodctr /r there")
+			case lastTime == 0 || now <= lastTime || idle < lastIdle:
+				return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for a second sample"}}
+			}
+			return monitoring.Result{monitoring.Item{}.With("used_percent", max(0, 100-100*(idle-lastIdle)/(now-lastTime)))}
+		},
+	}
+}
+
+func capacity(sizeName, freeName, metric string, unit float64) func([]winrm.Object) monitoring.Result {
+	return func(objects []winrm.Object) (r monitoring.Result) {
+		for _, o := range objects {
+			size, _ := monitoring.ParseNumber(property(o, sizeName))
+			if free, ok := monitoring.ParseNumber(property(o, freeName)); ok && size > 0 { // not an unformatted volume
+				r = append(r, monitoring.Item{Key: property(o, "DeviceID")}.With("used_percent", 100-100*free/size).With(metric, free*unit))
+			}
+		}
+		if len(r) == 0 {
+			return monitoring.Unknown("the host reports no " + sizeName)
+		}
+		return r
+	}
+}
+
+func newWQL(c *monitoring.WQL, n *futago.Node, keys resource.Keys) monitoring.Checker {
+	escaped := *n
+	escaped.Name, escaped.Variables = winrm.EscapeWQL(n.Name), maps.Clone(n.Variables)
+	for name, value := range n.Variables {
+		escaped.Variables[name] = winrm.EscapeWQL(value)
+	}
+	query, err := monitoring.Variables{Node: &escaped}.Expand(c.Query)
+	if err != nil {
+		return monitoring.Constant(err)
+	}
+	return wmiCheck{c.Namespace, query, func(objects []winrm.Object) monitoring.Result { return wqlResult(c, objects) }}.on(n, keys)
+}
+
+func wqlResult(c *monitoring.WQL, objects []winrm.Object) monitoring.Result {
+	if c.Key == "" && len(objects) != 1 {
+		return monitoring.Unknown(fmt.Sprintf("the query returned %d instances; without key it must return one", len(objects)))
+	}
+	r, booleans := make(monitoring.Result, len(objects)), map[string]string{"true": "1", "false": "0"}
+	for i, o := range objects {
+		if r[i].Key = property(o, c.Key); c.Key != "" && r[i].Key == "" {
+			return monitoring.Unknown(fmt.Sprintf("an instance has no property %q", c.Key))
+		}
+		for k, p := range o {
+			if v, numeric := monitoring.ParseNumber(cmp.Or(booleans[p.Value], p.Value)); numeric && (k == 0 || o[k-1].Name != p.Name) {
+				r[i] = r[i].With(p.Name, v)
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.Expect)) {
+		pattern := c.Expect[name].Regexp()
+		for i, o := range objects {
+			if item := textItem(property(o, name), pattern); item.Outcome != "" {
+				r[i].Outcome, r[i].Message = item.Outcome, name+": "+item.Message
+			}
+		}
+	}
+	return r
+}
