@@ -57,7 +57,7 @@ func (l logLimits) trailing(average int64, last, needed uint64) (entries uint64,
 	case forVote <= entries:
 		return entries, false
 	case forVote > uint64(l.voteBytes/average):
-		return entries, true
+		return entries, last-needed >= entries // otherwise only the margin does not fit
 	default:
 		return forVote, false
 	}

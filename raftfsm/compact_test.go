@@ -32,6 +32,7 @@ func TestLogLimits_Trailing(t *testing.T) {
 		"the vote is stuck, at most":   {10, 1000, 504, 500, false},
 		"the vote is stuck too far":    {10, 1000, 503, 100, true},
 		"what it needs is not written": {10, 1000, 1001, 100, false},
+		"only the margin does not fit": {2000, 1000, 1000, 10, false},
 	} {
 		if got, forsaken := l.trailing(c.average, c.last, c.needed); got != c.want || forsaken != c.forsaken {
 			t.Errorf("%s: %d, %v; want %d, %v", name, got, forsaken, c.want, c.forsaken)
