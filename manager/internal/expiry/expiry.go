@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"sync"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
@@ -27,7 +28,9 @@ const (
 	// minMilestoneDays keeps replay possible when events expire sooner.
 	minMilestoneDays = 90
 	// minRunAge lets clients and waiting jobs read a result.
-	minRunAge = time.Hour
+	minRunAge = time.Minute
+	// Measuring runs reads all their pages, so it gets one part in measureShare of the time.
+	measureShare = 50
 
 	runsPerEntry     = 200
 	sessionsPerEntry = 10
@@ -44,13 +47,11 @@ type Enforcer struct {
 // Run works until ctx is done. The loops are separate, so that a long pass over old data
 // does not delay the size limit.
 func (e Enforcer) Run(ctx context.Context) {
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		e.repeat(ctx, "retention by size", sizeInterval, (*worker).limitEventSize)
-	}()
+	var loops sync.WaitGroup
+	loops.Go(func() { e.repeat(ctx, "retention by size", sizeInterval, (*worker).limitEventSize) })
+	loops.Go(func() { e.repeat(ctx, "retention of runs", sizesValid, (*worker).limitRunSize) })
 	e.repeat(ctx, "retention by age", passInterval, (*worker).pass)
-	<-done
+	loops.Wait()
 }
 
 // worker is the state of one loop on one replica.
@@ -63,6 +64,7 @@ type worker struct {
 	swept    retention.Swept
 	sizes    retention.Sizes
 	measured time.Time
+	runsDue  time.Time
 }
 
 func (e Enforcer) on(r *task.Replica) *worker {
@@ -96,7 +98,7 @@ func (e Enforcer) repeat(ctx context.Context, name string, interval time.Duratio
 }
 
 func (w *worker) pass(ctx context.Context) error {
-	return errors.Join(w.initialPolicy(ctx), w.expireEvents(ctx), w.expireMilestones(ctx), w.limitRunSize(ctx), w.expireRecords(ctx))
+	return errors.Join(w.initialPolicy(ctx), w.expireEvents(ctx), w.expireMilestones(ctx), w.expireRecords(ctx))
 }
 
 // initialised marks that a new cluster got its policy, which an operator may remove.
@@ -215,10 +217,15 @@ func (w *worker) expireMilestones(ctx context.Context) error {
 // limitRunSize deletes the oldest runs and job sessions in proportion to the excess.
 func (w *worker) limitRunSize(ctx context.Context) error {
 	limit := w.policy.Runs.MaxMiB << 20
-	if limit == 0 {
+	began := time.Now()
+	if limit == 0 || began.Before(w.runsDue) {
 		return nil
 	}
+	if used, err := w.history.Used(ctx); err != nil || used <= limit {
+		return err
+	}
 	sizes, err := w.history.Sizes(ctx)
+	w.runsDue = began.Add(min(measureShare*time.Since(began), passInterval))
 	if err != nil || sizes.Runs <= limit {
 		return err
 	}
