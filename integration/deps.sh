@@ -70,5 +70,5 @@ fi
 # syslog-ng conflicts with rsyslog, so it is unpacked too.
 syslog_ng=$(dirname "$0")/../build/syslog-ng
 if ! [ -x "$syslog_ng/usr/sbin/syslog-ng" ]; then
-	unpack syslog-ng-core "$syslog_ng" || echo "$0: no syslog-ng; its test will be skipped" >&2
+	unpack syslog-ng-core "$syslog_ng" || echo "$0: no syslog-ng; its tests will fail" >&2
 fi

@@ -4,8 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -24,12 +28,12 @@ destination d_futago { syslog("%s" transport("tcp") port(514)); syslog("%s" tran
 log { source(s_sys); destination(d_futago); };
 `
 
-func startSyslogNG(s *site) (log func(text string)) {
+func startSyslogNG(s *site) (log func(text string) error) {
 	root, err := filepath.Abs("../build/syslog-ng")
 	s.must(err)
 	modules, _ := filepath.Glob(root + "/usr/lib/syslog-ng/[0-9]*")
 	if len(modules) == 0 {
-		s.t.Skip("syslog-ng is missing; run integration/deps.sh")
+		s.t.Fatal("syslog-ng is missing; run integration/deps.sh")
 	}
 	host, base := s.Lab.Host("d1"), filepath.Join(s.Lab.Dir(), "ng")
 	s.must(os.WriteFile(base+".conf", fmt.Appendf(nil, syslogNGConfig, base, s.Lab.Addr("a"), s.Lab.Addr("b")), 0o600))
@@ -45,9 +49,9 @@ func startSyslogNG(s *site) (log func(text string)) {
 		}
 		return nil
 	})
-	return func(text string) {
+	return func(text string) error {
 		_, err := host.Run(s.t.Context(), lab.Proc{Path: "logger", Args: []string{"--socket", base, "--tag", "ng", text}})
-		s.must(err)
+		return err
 	}
 }
 
@@ -82,7 +86,7 @@ func TestClients_LateQueues(t *testing.T) {
 	}
 	send := func(text string, receivers ...string) {
 		s.must(rsyslog.Log(t.Context(), text+" by rsyslog"))
-		syslogNG(text + " by syslog-ng")
+		s.must(syslogNG(text + " by syslog-ng"))
 		expect(text, receivers...)
 	}
 	send("first", "a", "b")
@@ -105,4 +109,75 @@ func TestClients_LateQueues(t *testing.T) {
 	send("reconnected", up, down)
 	s.must(rsyslog.Stop(t.Context()))
 	s.same()
+}
+
+// queueSenders are rsyslog and syslog-ng in the seeded fault test.
+type queueSenders struct {
+	*site
+	log   map[string]func(text string) error
+	total int
+}
+
+func newQueueSenders(t *testing.T, r *rig.Rig) *queueSenders {
+	t.Helper()
+	s := &site{Rig: r, t: t}
+	rsyslog, err := realclient.StartRsyslog(t.Context(), s.Lab.Host("d1"), realclient.RsyslogTCP, s.receiver("a"), s.receiver("b"))
+	s.must(err)
+	return &queueSenders{site: s, log: map[string]func(string) error{
+		"rsyslog": func(text string) error { return rsyslog.Log(t.Context(), text) }, "syslog-ng": startSyslogNG(s),
+	}}
+}
+
+func (q *queueSenders) next(phase string) {
+	for name, log := range q.log {
+		q.total++
+		if err := log(fmt.Sprintf("message %d %s by %s, queued", q.total, phase, name)); err != nil {
+			q.t.Error(err)
+		}
+	}
+}
+
+// during sends messages while harm runs.
+func (q *queueSenders) during(harm func(context.Context)) func(context.Context) {
+	return func(ctx context.Context) {
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		wg.Go(func() { paced(ctx, math.MaxInt, 500*time.Millisecond, func(int) { q.next("under faults") }) })
+		harm(ctx)
+	}
+}
+
+// audit waits for the queues to drain, and requires that all copies have paired. Plain TCP
+// can lose or repeat a message when a connection breaks, so receipts are the reference.
+func (q *queueSenders) audit() (wrong error) {
+	var events []futago.Event
+	q.require(2*time.Minute, "both queues drain to both managers", func() (err error) {
+		q.next("afterwards")
+		time.Sleep(250 * time.Millisecond)
+		events, err = q.with("a", ", queued")
+		for name := range q.log {
+			if !slices.ContainsFunc(events, func(e futago.Event) bool {
+				return strings.Contains(e.Trap.Message, "afterwards by "+name) && len(e.Receipts) == 2
+			}) {
+				return errors.Join(err, fmt.Errorf("%s has not caught up", name))
+			}
+		}
+		return err
+	})
+	counted, received := map[string]uint64{}, map[futago.MemberID]map[string]uint64{"a": {}, "b": {}}
+	var delay time.Duration
+	for _, e := range events {
+		counted[e.Trap.Message] += e.Count
+		for _, r := range e.Receipts {
+			received[r.Member][e.Trap.Message] += r.Count
+			delay = max(delay, r.First.Sub(e.At).Abs())
+		}
+	}
+	for text, n := range counted {
+		if a, b := received["a"][text], received["b"][text]; n != max(a, b) {
+			wrong = errors.Join(wrong, fmt.Errorf("%q counts %d times; a received %d and b %d", text, n, a, b))
+		}
+	}
+	q.t.Logf("real senders: %d of %d messages arrived; the latest copy paired after %s", len(counted), q.total, delay.Round(time.Millisecond))
+	return wrong
 }

@@ -78,7 +78,8 @@ func TestTrapsUnderFaults(t *testing.T) {
 				c.pair, c.plan.Again = pairLong, 0
 			}
 			x := newTrial(t, c)
-			x.run(length, x.n.run)
+			x.senders = newQueueSenders(t, x.r)
+			x.run(length, x.senders.during(x.n.run))
 			if err := x.check(90 * time.Second); err != nil {
 				t.Error(err)
 			}
@@ -107,6 +108,8 @@ type trial struct {
 	n *nemesis
 	h *history
 	w *watch
+
+	senders *queueSenders // optional
 }
 
 func newTrial(t *testing.T, c conditions) *trial {
@@ -177,6 +180,9 @@ func (x *trial) check(heal time.Duration) error {
 		found = append(found, x.serves(), x.w.end(), x.explained())
 		for _, host := range []string{"a", "b"} {
 			found = append(found, x.audit(host))
+		}
+		if x.senders != nil {
+			found = append(found, x.senders.audit())
 		}
 		found = append(found, sameDatabases(x.r))
 	}

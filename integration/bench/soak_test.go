@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -44,13 +45,14 @@ type soak struct {
 	began     time.Time
 	trapBytes int
 	checks    atomic.Int64
-	memory    [2][]int64 // by host, each second
-	disk      int64      // the most that a host used
+	memory    [2][]int64       // by host, each second
+	files     map[string]int64 // the peak size of each
+	disk      int64            // the most that a host used
 }
 
 func TestSoak(t *testing.T) {
 	tier.Lab(t)
-	s := &soak{site: newSite(t, &options{agents: *soakAgents, configure: smallDisk(t)})}
+	s := &soak{files: map[string]int64{}, site: newSite(t, &options{agents: *soakAgents, configure: smallDisk(t)})}
 	s.startMonitor()
 	ctx, cancel := context.WithTimeout(t.Context(), *soakLength)
 	defer cancel()
@@ -156,6 +158,12 @@ func (s *soak) measure(context.Context) error {
 			return err
 		}
 		s.disk = max(s.disk, int64(fs.Blocks-fs.Bfree)*fs.Bsize)
+		for _, name := range []string{"raft.db", "state.db", "state.db-wal", "search.db", "search.db-wal"} {
+			var st syscall.Stat_t
+			if syscall.Stat(filepath.Join(n.dir, name), &st) == nil {
+				s.files[name] = max(s.files[name], st.Blocks*512>>20)
+			}
+		}
 	}
 	return nil
 }
@@ -178,6 +186,7 @@ func (s *soak) checkIntake() {
 
 func (s *soak) checkResources() {
 	s.t.Logf("%d MiB of traps, %d runs, %d checks, at most %d MiB of disk", s.trapBytes>>20, s.out.Runs, s.checks.Load(), s.disk>>20)
+	s.t.Logf("peak file sizes in MiB: %v", s.files)
 	if s.checks.Load() == 0 || s.disk > soakDisk*9/10 {
 		s.t.Error("want monitor checks, and a disk under 90% full")
 	}
