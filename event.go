@@ -129,7 +129,7 @@ func ParsePrefix(s string) (netip.Prefix, error) {
 	}
 	a, err := netip.ParseAddr(s)
 	if err != nil {
-		return netip.Prefix{}, Errorf(CodeInvalid, "%q is no address", s).WithAction("write it like 192.0.2.1 or 192.0.2.0/24")
+		return netip.Prefix{}, Errorf(CodeInvalid, "%q is not a valid address", s).WithAction("write it like 192.0.2.1 or 192.0.2.0/24")
 	}
 	a = a.Unmap()
 	return netip.PrefixFrom(a, a.BitLen()), nil

@@ -274,7 +274,7 @@ func (s *IntakeSettings) Validate() error {
 	}
 	for i, h := range s.CustomTrapTokens {
 		if b, err := hex.DecodeString(h); err != nil || len(b) != 32 {
-			return Errorf(CodeInvalid, "custom_trap_tokens[%d] is no SHA-256 in hexadecimal", i).
+			return Errorf(CodeInvalid, "custom_trap_tokens[%d] is not a SHA-256 in hexadecimal", i).
 				WithAction("printf %%s TOKEN | sha256sum")
 		}
 	}

@@ -79,7 +79,7 @@ func (s Switch) why() string {
 	}
 	causes := map[Cause]struct{ other, itself string }{
 		CausePlanned: {" as planned", " after a planned switch"},
-		CauseHealth:  {", whose host was not well", " after its host had not been well"},
+		CauseHealth:  {", whose host was unhealthy", " after its host had been unhealthy"},
 		CauseDied:    {", whose process died", " after its process had died"},
 		CauseHung:    {", whose process hung", " after its process had hung"},
 		CauseSilent:  {", which fell silent", " after it had fallen silent"},

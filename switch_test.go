@@ -30,12 +30,12 @@ func TestSwitch_String(t *testing.T) {
 		}
 	}
 	for want, s := range map[string]futago.Switch{
-		"manager b took over from a, whose host was not well (check disk: write took 3s)": {From: "a", To: "b", Cause: futago.CauseHealth, Detail: "check disk: write took 3s"},
-		"manager b took over from a, whose process hung: elect 20.0 ms":                   {From: "a", To: "b", Cause: futago.CauseHung, Elect: ms(20)},
-		"manager b took over from a, which fell silent: detect 12.0 + elect 0.3 = 12.3 s": {From: "a", To: "b", Cause: futago.CauseSilent, Detect: ms(12_000), Elect: ms(321)},
-		"manager b took over from w, which stepped down":                                  {From: "w", To: "b", Cause: futago.CauseStepped},
-		"manager a leads since the cluster started: elect 400.0 + barrier 5.0 = 405.0 ms": {To: "a", Cause: futago.CauseStarted, Elect: ms(400), Barrier: ms(5)},
-		"manager b took over from a (of a cause that a later version knows)":              {From: "a", To: "b", Cause: "moon", Detail: "of a cause that a later version knows"},
+		"manager b took over from a, whose host was unhealthy (check disk: write took 3s)": {From: "a", To: "b", Cause: futago.CauseHealth, Detail: "check disk: write took 3s"},
+		"manager b took over from a, whose process hung: elect 20.0 ms":                    {From: "a", To: "b", Cause: futago.CauseHung, Elect: ms(20)},
+		"manager b took over from a, which fell silent: detect 12.0 + elect 0.3 = 12.3 s":  {From: "a", To: "b", Cause: futago.CauseSilent, Detect: ms(12_000), Elect: ms(321)},
+		"manager b took over from w, which stepped down":                                   {From: "w", To: "b", Cause: futago.CauseStepped},
+		"manager a leads since the cluster started: elect 400.0 + barrier 5.0 = 405.0 ms":  {To: "a", Cause: futago.CauseStarted, Elect: ms(400), Barrier: ms(5)},
+		"manager b took over from a (of a cause that a later version knows)":               {From: "a", To: "b", Cause: "moon", Detail: "of a cause that a later version knows"},
 		"manager b took over": {To: "b", Cause: futago.CauseSilent},
 	} {
 		if got := s.String(); got != want {

@@ -146,9 +146,9 @@ func (o Outcome) String() string {
 	case o.Service == ServiceStops:
 		return "stops"
 	case o.Leader == "":
-		return "goes on, on a or b"
+		return "continues on a or b"
 	default:
-		return "goes on, on " + string(o.Leader)
+		return "continues on " + string(o.Leader)
 	}
 }
 

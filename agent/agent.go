@@ -65,7 +65,7 @@ func Run(ctx context.Context, o Options) error {
 	a.status = newStatus(rand.Text(), a.id.Name())
 	if a.awake, err = listenAwake(o.Config); err != nil {
 		// Orders only come later without it.
-		a.log.Warn("nothing can wake this agent between its polls", "err", err)
+		a.log.Warn("cannot listen for wake-up datagrams; orders wait for the next poll", "err", err)
 	}
 	defer a.awake.close()
 	ctx, cancel := context.WithCancel(ctx)
@@ -143,7 +143,7 @@ func (a *agent) Take(ctx context.Context, manager string, said *futago.AgentPoll
 	if len(a.cfg.Managers) == 0 && len(o.Managers) > 0 {
 		a.up.SetManagers(o.Managers)
 		if err := a.id.SetManagers(o.Managers); err != nil {
-			a.warn("the managers' new addresses cannot be kept", err)
+			a.warn("cannot save the managers' new addresses", err)
 		}
 	}
 	taken := a.take(host{only: a.cfg.HostName, names: said.HostNames, addresses: said.Addresses}, in) //nolint:contextcheck // it looks for files as long as the agent lives

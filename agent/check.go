@@ -115,7 +115,7 @@ func (k *check) manager(ctx context.Context, manager string) {
 		began := time.Now()
 		if conn, err = new(net.Dialer).DialContext(ctx, "tcp", first); err != nil {
 			return "", futago.Errorf(futago.CodeUnavailable, "no connection to %s", first).
-				WithAction("look whether it runs, and whether firewalls on the way let this host reach %s", what).Wrap(err)
+				WithAction("check that it is running, and that firewalls let this host reach %s", what).Wrap(err)
 		}
 		return fmt.Sprintf("in %s, from %s", time.Since(began).Round(100*time.Microsecond), conn.LocalAddr()), nil
 	})
@@ -136,7 +136,7 @@ func (k *check) tls(ctx context.Context, conn net.Conn, manager string) (string,
 		return "it is a manager of this agent's cluster", err
 	}
 	return "", futago.Errorf(futago.CodeUnavailable, "%s does not speak TLS as a manager does", manager).
-		WithAction("look whether that port is the managers' API, and whether something on the way opens connections").Wrap(err)
+		WithAction("check that this is the managers' API port, and that no proxy intercepts TLS").Wrap(err)
 }
 
 // authenticate sends no output of no run, which changes nothing.

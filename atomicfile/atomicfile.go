@@ -20,7 +20,7 @@ import (
 // ErrUnsettled marks a write whose new content is in place but not certainly on
 // the disk: after a power cut a reader may find the old content or the new one.
 // After any other error of a write the old content stands.
-var ErrUnsettled = errors.New("not certainly on the disk")
+var ErrUnsettled = errors.New("possibly not flushed to disk")
 
 // Disk holds the calls of a write that can fail on a sick disk, or hang. Tests
 // put their own in. All must be set; safe for concurrent use if they are.

@@ -44,18 +44,18 @@ func NewReader(r io.Reader) (*Reader, error) {
 	b := &Reader{from: &source{r: r}}
 	var err error
 	if b.gzip, err = gzip.NewReader(b.from); err != nil {
-		return nil, b.fault(err, "this is no backup")
+		return nil, b.fault(err, "this is not a backup")
 	}
 	b.tar = tar.NewReader(b.gzip)
 	head, err := b.part(manifestName)
 	if err != nil {
-		return nil, b.fault(err, "this is no backup")
+		return nil, b.fault(err, "this is not a backup")
 	}
 	var f struct {
 		Format int `json:"format"`
 	}
 	if err := json.Unmarshal(head, &f); err != nil || f.Format == 0 {
-		return nil, b.fault(err, "this is no backup")
+		return nil, b.fault(err, "this is not a backup")
 	}
 	if f.Format > Format {
 		return nil, futago.Errorf(futago.CodeIncompatible, "the backup has layout %d, this program knows up to %d", f.Format, Format).
@@ -141,7 +141,7 @@ func (b *Reader) Database(w io.Writer) error {
 		return b.fault(nil, "the backup fails its checksums")
 	}
 	if _, err := b.tar.Next(); !errors.Is(err, io.EOF) {
-		return b.fault(err, "something follows the backup's end")
+		return b.fault(err, "the backup has trailing data")
 	}
 	// Up to gzip's own end, whose checksum is looked at there.
 	if _, err := io.Copy(io.Discard, b.gzip); err != nil {

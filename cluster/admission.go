@@ -129,11 +129,11 @@ func (a *Admission) Issue(m futago.MemberID, ttl time.Duration) (string, error) 
 		return "", futago.Errorf(futago.CodeInvalid, "this manager is member %s itself", m).
 			WithAction("issue the token on the other manager, or name another member (--member)")
 	case m == futago.MemberW && n.ThirdVote != ThirdVoteManager:
-		return "", futago.Errorf(futago.CodeInvalid, "the third vote of this cluster is a register, which joins nothing").WithAction("use a or b")
+		return "", futago.Errorf(futago.CodeInvalid, "this cluster's third vote is a register, so there is no member to join").WithAction("use a or b")
 	case a.dir.keys.caKey == nil:
 		return "", futago.Errorf(futago.CodeInvalid, "member %s holds no CA key", n.Member).WithAction("issue the token on a manager")
 	case ttl <= 0:
-		return "", futago.Errorf(futago.CodeInvalid, "a token cannot be good for %s", ttl).WithAction("use a time like 1h")
+		return "", futago.Errorf(futago.CodeInvalid, "a token cannot be valid for %s", ttl).WithAction("use a time like 1h")
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -159,7 +159,7 @@ func (a *Admission) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	var req joinRequest
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10)).Decode(&req); err != nil {
-		http.Error(w, "the request is no join request", http.StatusBadRequest)
+		http.Error(w, "the request is not a join request", http.StatusBadRequest)
 		return
 	}
 	resp, err := a.admit(req)

@@ -127,7 +127,7 @@ func ParseAgentKey(csr string) (AgentKey, error) {
 	}
 	block, _ := pem.Decode([]byte(csr))
 	if block == nil || block.Type != "CERTIFICATE REQUEST" {
-		return fail("it is no certificate request", nil)
+		return fail("it is not a certificate request", nil)
 	}
 	r, err := x509.ParseCertificateRequest(block.Bytes)
 	if err != nil {
@@ -137,7 +137,7 @@ func ParseAgentKey(csr string) (AgentKey, error) {
 	switch r.PublicKey.(type) {
 	case ed25519.PublicKey, *ecdsa.PublicKey:
 	default:
-		return fail("its key is of another kind", nil)
+		return fail("its key type is not supported", nil)
 	}
 	if err := r.CheckSignature(); err != nil {
 		return fail("its signature is wrong", err)
@@ -167,15 +167,15 @@ func (c *AgentCA) Sign(k AgentKey, id string, now, until time.Time) (string, err
 func (c *AgentCA) Verify(chain []*x509.Certificate, now time.Time) (id string, err error) {
 	const enrol = "enrol the agent (futago token agent)"
 	if len(chain) == 0 {
-		return "", futago.Errorf(futago.CodeUnauthorized, "an agent shows its certificate here").WithAction(enrol)
+		return "", futago.Errorf(futago.CodeUnauthorized, "an agent certificate is required").WithAction(enrol)
 	}
 	leaf := chain[0]
 	if err := c.signed.check(leaf, c.cert); err != nil {
-		return "", futago.Errorf(futago.CodeUnauthorized, "the certificate is of no agent of this cluster").WithAction(enrol).Wrap(err)
+		return "", futago.Errorf(futago.CodeUnauthorized, "the certificate does not belong to an agent of this cluster").WithAction(enrol).Wrap(err)
 	}
 	if now.After(leaf.NotAfter) {
 		return "", futago.Errorf(futago.CodeUnauthorized, "the agent's certificate expired at %s", leaf.NotAfter.Format(time.RFC3339)).
-			WithAction("enrol the agent anew (futago token agent)")
+			WithAction("re-enrol the agent (futago token agent)")
 	}
 	return leaf.Subject.CommonName, nil
 }

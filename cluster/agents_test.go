@@ -72,11 +72,11 @@ func TestAgentCA(t *testing.T) {
 		t.Errorf("%q, %v", id, err)
 	}
 	for name, err := range map[string]error{
-		"expired":         second(ca.Verify(chain, now.Add(2*time.Hour))),
-		"no agent of":     second(other.Verify(chain, now)),
-		"shows its":       second(ca.Verify(nil, now)),
-		"is of no agent ": second(ca.Verify([]*x509.Certificate{d.Keys().ServerTLS().Certificates[0].Leaf}, now)),
-		"of no agent":     second(ca.Verify([]*x509.Certificate{d.Keys().ServerTLS().Certificates[0].Leaf}, now)), // nor the next time
+		"expired":                      second(ca.Verify(chain, now.Add(2*time.Hour))),
+		"not belong to an agent of":    second(other.Verify(chain, now)),
+		"is required":                  second(ca.Verify(nil, now)),
+		"does not belong to an agent ": second(ca.Verify([]*x509.Certificate{d.Keys().ServerTLS().Certificates[0].Leaf}, now)),
+		"not belong to an agent":       second(ca.Verify([]*x509.Certificate{d.Keys().ServerTLS().Certificates[0].Leaf}, now)), // nor the next time
 	} {
 		if futago.CodeOf(err) != futago.CodeUnauthorized || !strings.Contains(err.Error(), name) {
 			t.Errorf("%s: %v", name, err)
@@ -179,7 +179,7 @@ func TestParseAgentKey(t *testing.T) {
 	block, _ := pem.Decode([]byte(csr))
 	block.Bytes[len(block.Bytes)-1] ^= 1
 	for name, bad := range map[string]string{
-		"no certificate request": "hello", "another kind": request(t, large), "signature is wrong": string(pem.EncodeToMemory(block)),
+		"not a certificate request": "hello", "not supported": request(t, large), "signature is wrong": string(pem.EncodeToMemory(block)),
 		"cannot be read": "-----BEGIN CERTIFICATE REQUEST-----\nMIIB\n-----END CERTIFICATE REQUEST-----\n",
 	} {
 		if _, err := cluster.ParseAgentKey(bad); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), name) {

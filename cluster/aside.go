@@ -28,7 +28,7 @@ func SetAside(dir string, now time.Time, keep ...string) (folder string, err err
 	}
 	folder = filepath.Join(dir, asideName, now.UTC().Format("20060102T150405Z"))
 	if err := os.MkdirAll(folder, 0o700); err != nil {
-		return "", futago.Errorf(futago.CodeInvalid, "the folder %s cannot be made", folder).WithAction("run this as root").Wrap(err)
+		return "", futago.Errorf(futago.CodeInvalid, "the folder %s cannot be created", folder).WithAction("run this as root").Wrap(err)
 	}
 	names := []string{"pki", "node.json"} // a member without its log must not start
 	for _, e := range entries {

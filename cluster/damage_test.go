@@ -96,7 +96,7 @@ func TestOpen_Mixed(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			refused(t, dir, test.code, "pki/", "join anew")
+			refused(t, dir, test.code, "pki/", "rejoin")
 		})
 	}
 }

@@ -70,7 +70,7 @@ func join(ctx context.Context, d *Dir, t joinToken, o JoinOptions) error {
 		return err
 	}
 	if keys.Pin() != t.Pin {
-		return futago.Errorf(futago.CodeUnauthorized, "the answer holds another CA than the token").WithAction("issue a new token and look who answers at %s", t.API)
+		return futago.Errorf(futago.CodeUnauthorized, "the reply's CA differs from the token's").WithAction("issue a new token, and check which server answers at %s", t.API)
 	}
 	if len(resp.CAKey) > 0 {
 		if keys.caKey, err = parseKey(resp.CAKey); err != nil {
@@ -169,12 +169,12 @@ func askJoin(ctx context.Context, t joinToken, req joinRequest) (resp joinRespon
 	}
 	if err != nil {
 		return resp, futago.Errorf(futago.CodeUnavailable, "manager at %s does not answer", t.API).
-			WithAction("check that it runs and that its API port is reachable from here; the token stays good").Wrap(err)
+			WithAction("check that it runs and that its API port is reachable from here; the token stays valid").Wrap(err)
 	}
 	defer res.Body.Close()
 	b, err := io.ReadAll(io.LimitReader(res.Body, 1<<20))
 	if err != nil {
-		return resp, futago.Errorf(futago.CodeUnavailable, "the answer of %s broke off", t.API).WithAction("run the same join again").Wrap(err)
+		return resp, futago.Errorf(futago.CodeUnavailable, "the answer of %s was cut off", t.API).WithAction("run the same join again").Wrap(err)
 	}
 	if res.StatusCode != http.StatusOK {
 		code := futago.CodeInternal
@@ -186,7 +186,7 @@ func askJoin(ctx context.Context, t joinToken, req joinRequest) (resp joinRespon
 		return resp, futago.Errorf(code, "%s refused: %s", t.API, strings.TrimSpace(string(b)))
 	}
 	if err := json.Unmarshal(b, &resp); err != nil {
-		return resp, futago.Errorf(futago.CodeInternal, "%s answered something else than a join", t.API).Wrap(err)
+		return resp, futago.Errorf(futago.CodeInternal, "%s did not return a join response", t.API).Wrap(err)
 	}
 	return resp, nil
 }

@@ -50,7 +50,7 @@ func (t joinToken) encode() (string, error) {
 }
 
 func parseJoinToken(s string) (t joinToken, err error) {
-	bad := futago.Errorf(futago.CodeInvalid, "this is no join token").
+	bad := futago.Errorf(futago.CodeInvalid, "this is not a join token").
 		WithAction("paste the whole line that futago token join printed; it begins with %s", joinPrefix)
 	rest, ok := strings.CutPrefix(strings.TrimSpace(s), joinPrefix)
 	if !ok {

@@ -255,9 +255,9 @@ func (k *Keys) VerifyMember(clusterID string, chain []*x509.Certificate) (futago
 	case err != nil:
 		// The CA outlives a restore, the id does not.
 		err = futago.Errorf(futago.CodeUnauthorized, "the other side is of another cluster with the same CA: one of the two was restored from a backup").
-			WithAction("stop the members of the older one, and join their hosts to the other anew").Wrap(err)
+			WithAction("stop the older cluster's members, and join their hosts to the newer one").Wrap(err)
 	case k.superseded(id):
-		err = futago.Errorf(futago.CodeUnauthorized, "this directory of member %s was given up: another has joined in its place", id.member).
+		err = futago.Errorf(futago.CodeUnauthorized, "this directory of member %s was retired: another has joined in its place", id.member).
 			WithAction("stop it, and keep it only as a copy")
 	}
 	return id.member, err
@@ -441,7 +441,7 @@ func readPEM(dir, name string) ([]byte, error) {
 }
 
 // restore is what an operator can do about damaged keys.
-const restore = "run futago recover, put it back from a backup, or give this directory up and join anew (futago token join on the other manager)"
+const restore = "run futago recover, put it back from a backup, or give this directory up and rejoin (futago token join on the other manager)"
 
 func damaged(dir, name string, err error) error {
 	return futago.Errorf(futago.CodeCorrupt, "%s is damaged", pkiPath(dir, name)).WithAction(restore).Wrap(err)
@@ -450,7 +450,7 @@ func damaged(dir, name string, err error) error {
 // check proves that the files belong together: a directory put together from
 // two is nobody's.
 func (k *Keys) check(n Node) error {
-	const mixed = "this directory was put together from two: put the right node.json and pki/ back, or join anew with an empty directory"
+	const mixed = "this directory mixes two members' files: restore the right node.json and pki/, or rejoin with an empty directory"
 	err := signedBy(k.leaf, k.caCert)
 	var id identity
 	if err == nil {

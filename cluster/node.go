@@ -86,7 +86,7 @@ func (n Node) Runnable() error {
 	if n.Retired.IsZero() {
 		return nil
 	}
-	return futago.Errorf(futago.CodeConflict, "what this directory held was brought into the cluster on %s (futago replay)", n.Retired.Format(time.DateTime)).
+	return futago.Errorf(futago.CodeConflict, "what this directory held was imported into the cluster on %s (futago replay)", n.Retired.Format(time.DateTime)).
 		WithAction("a manager here would record it a second time: "+anew, n.Member)
 }
 
@@ -195,7 +195,7 @@ const anew = "the other members hold the same history: run futago recover, or mo
 
 func readNode(path string) (n Node, err error) {
 	lost := func(cause error) error {
-		return futago.Errorf(futago.CodeCorrupt, "%s, which says what member this is, is damaged", path).
+		return futago.Errorf(futago.CodeCorrupt, "%s, which identifies this member, is damaged", path).
 			WithAction(anew, "a|b|w").Wrap(cause)
 	}
 	b, err := atomicfile.ReadSummed(path)
@@ -336,7 +336,7 @@ func Init(o InitOptions) (*Dir, error) {
 	}
 	switch {
 	case o.ThirdVote == ThirdVoteRegister && o.Invitation == "":
-		return nil, futago.Errorf(futago.CodeInvalid, "third vote register needs the way to it").
+		return nil, futago.Errorf(futago.CodeInvalid, "the third vote's register needs an address").
 			WithAction("pass the line that futago witness invite printed, or smb://user@host/share/directory, as --witness")
 	case o.ThirdVote != ThirdVoteRegister && o.ThirdVote != ThirdVoteManager:
 		return nil, futago.Errorf(futago.CodeInvalid, "unknown third vote %q", o.ThirdVote).WithAction("use register or manager")
@@ -398,7 +398,7 @@ func Vacant(dir string) error {
 // prepare makes and locks a directory that holds no member yet.
 func prepare(dir string) (*os.File, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, futago.Errorf(futago.CodeInvalid, "the data directory %s cannot be made", dir).
+		return nil, futago.Errorf(futago.CodeInvalid, "the data directory %s cannot be created", dir).
 			WithAction("run this as root, or choose a directory of your own (--dir)").Wrap(err)
 	}
 	lock, err := lockDir(dir)

@@ -10,7 +10,7 @@ func (d *Dir) SetRegister(text string, generation uint64) error {
 	defer d.mu.Unlock()
 	n := d.node
 	if n.ThirdVote != ThirdVoteRegister {
-		return futago.Errorf(futago.CodeInvalid, "the third vote of cluster %s is no register", n.ClusterName)
+		return futago.Errorf(futago.CodeInvalid, "the third vote of cluster %s is not a register", n.ClusterName)
 	}
 	sealed, err := d.keys.Seal(text)
 	if err != nil {

@@ -97,7 +97,7 @@ func (a Agent) Validate() error {
 		}
 	}
 	if u, err := a.ProxyURL(); err != nil || u != nil && u.Host == "" {
-		return futago.Errorf(futago.CodeInvalid, "proxy is no URL").WithAction(`write it like "http://proxy.example:3128"`)
+		return futago.Errorf(futago.CodeInvalid, "proxy is not a valid URL").WithAction(`write it like "http://proxy.example:3128"`)
 	}
 	switch {
 	case a.DataDir == "":

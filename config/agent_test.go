@@ -36,7 +36,7 @@ func TestLoadAgent(t *testing.T) {
 		"manager = []":                        `unknown key "manager"; correct or remove it; futago agent run --help`,
 		"managers = [\"host\"]":               `"host" is not host:port`,
 		"managers = [\":7700\"]":              `":7700" is not host:port`,
-		"proxy = \"host:3128\"":               "proxy is no URL",
+		"proxy = \"host:3128\"":               "proxy is not a valid URL",
 		"data_dir = \"\"":                     "data_dir is empty",
 		"hold = \"16m\"":                      "use 0s to 15m",
 		"interval = \"0s\"":                   "use 1s to 1h",

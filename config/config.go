@@ -133,7 +133,7 @@ func read(path string, c any, writer, reader string) error {
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return futago.Errorf(futago.CodeNotFound, "no configuration at %s", path).
-			WithAction("make one with %s, or name it with --config", writer).Wrap(err)
+			WithAction("create one with %s, or name it with --config", writer).Wrap(err)
 	}
 	if err != nil {
 		return err

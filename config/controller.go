@@ -39,7 +39,7 @@ func (c ControllerConfig) PeerHosts() (hosts []string) {
 
 func (c ControllerConfig) validate() error {
 	if c.Listen == "" {
-		return futago.Errorf(futago.CodeInvalid, "controller.listen is empty").WithAction(`write it like ":7704"; the controllers tell each other of a death`)
+		return futago.Errorf(futago.CodeInvalid, "controller.listen is empty").WithAction(`write it like ":7704"; the controllers use it to report failures`)
 	}
 	for _, a := range c.Peers {
 		if _, port, err := net.SplitHostPort(a); err != nil || port == "" {
@@ -79,11 +79,11 @@ func (c FloatingConfig) validate() error {
 		a := p.Addr()
 		switch {
 		case !p.IsValid() || !a.IsGlobalUnicast() || a.Is4In6() || a.Zone() != "":
-			return futago.Errorf(futago.CodeInvalid, "floating.addresses: %s is no address of a host", p).WithAction(`write it like "192.0.2.10/24"`)
+			return futago.Errorf(futago.CodeInvalid, "floating.addresses: %s is not a valid address of a host", p).WithAction(`write it like "192.0.2.10/24"`)
 		case p == p.Masked() && !p.IsSingleIP():
 			return futago.Errorf(futago.CodeInvalid, "floating.addresses: %s is a network, not an address in it", p).WithAction(`write it like "192.0.2.10/24"`)
 		case seen[a]:
-			return futago.Errorf(futago.CodeInvalid, "floating.addresses: %s stands there twice", a)
+			return futago.Errorf(futago.CodeInvalid, "floating.addresses: %s is listed twice", a)
 		}
 		seen[a] = true
 	}

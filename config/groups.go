@@ -31,7 +31,7 @@ func (c GroupsConfig) validate() error {
 		return futago.Errorf(futago.CodeInvalid, "groups.fence = %q is not known", c.Fence).WithAction("use reboot or none")
 	}
 	if !filepath.IsAbs(c.RunDir) {
-		return futago.Errorf(futago.CodeInvalid, "groups.run_dir = %q is no absolute path", c.RunDir).WithAction("leave it out")
+		return futago.Errorf(futago.CodeInvalid, "groups.run_dir = %q is not an absolute path", c.RunDir).WithAction("leave it out")
 	}
 	return nil
 }

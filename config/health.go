@@ -86,8 +86,8 @@ func (c HealthConfig) validate() error {
 			host = ap.Addr().String()
 		}
 		if _, err := netip.ParseAddr(strings.Trim(host, "[]")); err != nil {
-			return futago.Errorf(futago.CodeInvalid, "health.targets: %q is no address", t).
-				WithAction(`write "192.0.2.1" for ICMP, "192.0.2.1:22" for TCP; names are not used, for name servers may be away`)
+			return futago.Errorf(futago.CodeInvalid, "health.targets: %q is not a valid address", t).
+				WithAction(`write "192.0.2.1" for ICMP or "192.0.2.1:22" for TCP; names are not allowed, because DNS may be down`)
 		}
 	}
 	if c.Quorum < 0 || c.Quorum > len(c.Targets) {

@@ -33,7 +33,7 @@ func (b *ByteSize) UnmarshalText(text []byte) error {
 		*b = ByteSize(n * u.factor)
 		return nil
 	}
-	return futago.Errorf(futago.CodeInvalid, "%q is no size", s).WithAction("write it like 512KiB, 64MiB or 1GiB")
+	return futago.Errorf(futago.CodeInvalid, "%q is not a valid size", s).WithAction("write it like 512KiB, 64MiB or 1GiB")
 }
 
 // MarshalText implements [encoding.TextMarshaler].

@@ -45,16 +45,16 @@ func TestTiming_Inequalities(t *testing.T) {
 
 func TestLoad_Controller(t *testing.T) {
 	for want, change := range map[string]func(*Config){
-		"controller.listen is empty": func(c *Config) { c.Controller.Listen = "" },
-		"switches_per_hour = -1":     func(c *Config) { c.Controller.SwitchesPerHour = -1 },
-		"is a network":               func(c *Config) { c.Floating.Addresses = prefixes("192.0.2.0/24") },
-		"stands there twice":         func(c *Config) { c.Floating.Addresses = prefixes("192.0.2.1/24", "192.0.2.1/25") },
-		"no address of a host":       func(c *Config) { c.Floating.Addresses = prefixes("127.0.0.1/8") },
-		"go together":                func(c *Config) { c.Floating.Take = "/bin/true" },
-		"health.disk.interval = 1ms": func(c *Config) { c.Health.Disk.Interval = futago.Duration(time.Millisecond) },
-		"health.disk.failures = 0":   func(c *Config) { c.Health.Disk.Failures = 0 },
-		`"router" is no address`:     func(c *Config) { c.Health.Targets = []string{"router"} },
-		"health.quorum = 2":          func(c *Config) { c.Health.Targets, c.Health.Quorum = []string{"192.0.2.1:22"}, 2 },
+		"controller.listen is empty":      func(c *Config) { c.Controller.Listen = "" },
+		"switches_per_hour = -1":          func(c *Config) { c.Controller.SwitchesPerHour = -1 },
+		"is a network":                    func(c *Config) { c.Floating.Addresses = prefixes("192.0.2.0/24") },
+		"is listed twice":                 func(c *Config) { c.Floating.Addresses = prefixes("192.0.2.1/24", "192.0.2.1/25") },
+		"not a valid address of a host":   func(c *Config) { c.Floating.Addresses = prefixes("127.0.0.1/8") },
+		"go together":                     func(c *Config) { c.Floating.Take = "/bin/true" },
+		"health.disk.interval = 1ms":      func(c *Config) { c.Health.Disk.Interval = futago.Duration(time.Millisecond) },
+		"health.disk.failures = 0":        func(c *Config) { c.Health.Disk.Failures = 0 },
+		`"router" is not a valid address`: func(c *Config) { c.Health.Targets = []string{"router"} },
+		"health.quorum = 2":               func(c *Config) { c.Health.Targets, c.Health.Quorum = []string{"192.0.2.1:22"}, 2 },
 	} {
 		c := Default()
 		change(&c)

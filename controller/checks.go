@@ -123,7 +123,7 @@ func (c *Controller) checkChanged(s futago.CheckStatus) {
 	case s.State == futago.CheckFailing:
 		c.report("check-"+s.Name, futago.SeverityError, fmt.Sprintf("check %s fails on the host of %s: %s", s.Name, c.node.Member, s.Detail))
 	case failed:
-		c.report("check-"+s.Name, futago.SeverityNotice, fmt.Sprintf("check %s is well again on the host of %s", s.Name, c.node.Member))
+		c.report("check-"+s.Name, futago.SeverityNotice, fmt.Sprintf("check %s is healthy again on the host of %s", s.Name, c.node.Member))
 	}
 	c.weigh()
 }
@@ -147,7 +147,7 @@ func (c *Controller) watchHealth(ctx context.Context) {
 	if l := c.links(); len(l.Addresses)+len(l.Interfaces) > 0 && c.cfg.Health.Interface.Interval > 0 {
 		go func() { // ends with ctx
 			if err := l.Watch(ctx, func(err error) { c.health.Push(checkInterface, err) }); err != nil {
-				c.log.Warn("changes of links are seen by looking alone", "err", err)
+				c.log.Warn("link notifications are unavailable; polling instead", "err", err)
 			}
 		}()
 	}
@@ -180,14 +180,14 @@ func (c *Controller) weigh() {
 	if !d.Allowed() {
 		if d.Reason != c.refused {
 			c.refused = d.Reason
-			c.report("no-switch", futago.SeverityError, fmt.Sprintf("manager %s leads on although check %s fails: %s", c.node.Member, ill[0].Name, d))
+			c.report("no-switch", futago.SeverityError, fmt.Sprintf("manager %s still leads although check %s fails: %s", c.node.Member, ill[0].Name, d))
 		}
 		return
 	}
 	c.refused = ""
 	detail := fmt.Sprintf("check %s: %s", ill[0].Name, ill[0].Detail)
 	if err := c.manager.send(control.Message{HandOver: &control.HandOver{Cause: futago.CauseHealth, Detail: detail}}); err != nil {
-		c.log.Warn("the manager does not hear that it should hand over", "err", err)
+		c.log.Warn("cannot ask the manager to transfer leadership", "err", err)
 	}
 }
 

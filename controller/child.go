@@ -128,7 +128,7 @@ func (m *child) hangs(hang time.Duration, led bool) bool {
 	}
 	m.watch.SetLimit(m.limit(hang, led))
 	if since, hung := m.watch.Hung(now); hung && !m.slow(now, hang, led) {
-		m.killed = fmt.Sprintf("it gave no sign of life for %s", now.Sub(since).Round(time.Millisecond))
+		m.killed = fmt.Sprintf("it sent no heartbeat for %s", now.Sub(since).Round(time.Millisecond))
 		return true
 	}
 	for _, w := range []struct {
@@ -136,7 +136,7 @@ func (m *child) hangs(hang time.Duration, led bool) bool {
 		what  string
 	}{{m.writing, "the write of its log"}, {m.applying, "a change of its database"}} {
 		if since, hung := w.watch.Hung(now); hung {
-			m.killed = fmt.Sprintf("%s takes longer than %s: look at the disk", w.what, now.Sub(since).Round(time.Second/10))
+			m.killed = fmt.Sprintf("%s takes longer than %s: check the disk", w.what, now.Sub(since).Round(time.Second/10))
 			return true
 		}
 	}
@@ -206,7 +206,7 @@ func (c *Controller) runManager(ctx context.Context) error {
 		err := c.runOnce(run)
 		end()
 		if m.over() && ctx.Err() == nil {
-			c.log.Info("the manager process rests until an operator has done his work", "err", err)
+			c.log.Info("the manager process is paused until the operator's repair is complete", "err", err)
 			continue
 		}
 		if err != nil || ctx.Err() != nil {
@@ -232,7 +232,7 @@ func (c *Controller) runManager(ctx context.Context) error {
 }
 
 func (c *Controller) giveUp(why error) {
-	c.log.Error("the manager process is not started again", "err", why, "action", "mend the cause, then futago recover")
+	c.log.Error("the manager process is not started again", "err", why, "action", "fix the cause, then futago recover")
 	c.manager.mu.Lock()
 	defer c.manager.mu.Unlock()
 	c.manager.status.State = futago.ProcessGivenUp
@@ -329,7 +329,7 @@ func (c *Controller) buried(ctx context.Context, e supervise.Exit) {
 			Member: c.node.Member, Term: end.last.Term, Led: end.last.Leader == c.node.Member, Cause: end.cause, Detail: end.how, Ago: control.Now().Sub(e.At),
 		}
 		if err := other.Tell(ctx, o); err != nil {
-			c.log.Warn("the other host does not hear that this manager is dead, and will notice by itself", "err", err)
+			c.log.Warn("cannot report this manager's failure to the other host, which will detect it by timeout", "err", err)
 		}
 	}
 	c.report("manager-ended", end.severity, fmt.Sprintf("the manager process of %s ended: %s", c.node.Member, end.how))

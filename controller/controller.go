@@ -138,7 +138,7 @@ func New(ctx context.Context, o Options) (_ *Controller, err error) {
 		return nil, err
 	}
 	if err := kept.Retain(c.cfg.Syslog.UDP, c.cfg.SNMPTrap.UDP); err != nil {
-		c.log.Warn("systemd may go on holding sockets that nobody reads", "err", err)
+		c.log.Warn("systemd may keep unused sockets open", "err", err)
 	}
 	if c.intake, err = intake.Open(ctx, intake.Options{
 		Config: c.cfg, Dir: c.dir, Submit: c.gate.guard(c.traps.submit), Settings: c.settings.Load, Report: c.report, Sockets: kept, Logger: c.log, Now: c.now,
@@ -183,7 +183,7 @@ func (c *Controller) openAddresses(ctx context.Context) error {
 			c.clients.Taken()
 		}
 		if err := c.manager.send(control.Message{Taken: &t}); err != nil {
-			c.log.Warn("the manager does not hear that its host has the floating addresses", "err", err)
+			c.log.Warn("cannot notify the manager that this host has the floating addresses", "err", err)
 		}
 	}
 	c.reign.failed = func(err error) { c.log.Error("the floating addresses cannot be taken", "err", err) }
@@ -277,7 +277,7 @@ func (c *Controller) Run(ctx context.Context) (err error) {
 	var inner sync.WaitGroup
 	inner.Go(func() {
 		if err := c.serveLocal(outlives); err != nil {
-			c.log.Error("the operator of this host is not answered", "err", err)
+			c.log.Error("cannot serve the controller's local socket", "err", err)
 		}
 	})
 	if c.link != nil {

@@ -55,11 +55,11 @@ func (c *Controller) serve(ctx context.Context, n notify.Notifier) {
 	}
 	c.tasks.Go(func() {
 		if err := kmsg.Follow(ctx, c.kernelSaid); err != nil {
-			c.log.Warn("signs of a coming failure in the kernel's log go unnoticed", "err", err)
+			c.log.Warn("cannot watch the kernel log for hardware errors", "err", err)
 		}
 	})
 	if err := n.Ready(); err != nil {
-		c.log.Warn("systemd does not hear that the service is ready", "err", err)
+		c.log.Warn("cannot notify systemd that the service is ready", "err", err)
 	}
 	<-ctx.Done()
 	tell := n.Stopping
@@ -67,7 +67,7 @@ func (c *Controller) serve(ctx context.Context, n notify.Notifier) {
 		tell = n.Reloading // another controller of this process goes on
 	}
 	if err := tell(); err != nil {
-		c.log.Warn("systemd does not hear that the service stops", "err", err)
+		c.log.Warn("cannot notify systemd that the service is stopping", "err", err)
 	}
 }
 

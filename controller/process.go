@@ -42,7 +42,7 @@ func giveTo(name, dir string) error {
 	u, err := user.Lookup(name)
 	if err != nil {
 		return futago.Errorf(futago.CodeNotFound, "there is no user %q for the manager process", name).
-			WithAction("make one (useradd --system %s), or name another one in controller.user", name).Wrap(err)
+			WithAction("create one (useradd --system %s), or name another one in controller.user", name).Wrap(err)
 	}
 	uid, err := strconv.Atoi(u.Uid)
 	gid, gerr := strconv.Atoi(u.Gid)

@@ -96,7 +96,7 @@ func (r *reign) giveWay(term uint64) bool {
 func (r *reign) ask(ctx context.Context, term uint64) {
 	way, err := r.claim(ctx, term)
 	if err != nil || !way.Given {
-		r.log.Info("the other host does not give way for the floating addresses", "term", term, "its_term", way.Term, "err", err)
+		r.log.Info("the other host did not release the floating addresses", "term", term, "its_term", way.Term, "err", err)
 		return
 	}
 	r.mu.Lock()
@@ -126,7 +126,7 @@ func (r *reign) settle() (ok bool) {
 	r.kick()
 	if err := r.addrs.Silence(); err != nil {
 		// It will be silent when the time is over.
-		r.log.Error("the floating addresses cannot be silenced", "err", err)
+		r.log.Error("cannot block traffic to the floating addresses", "err", err)
 		return false
 	}
 	return true

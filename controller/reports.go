@@ -60,7 +60,7 @@ const maxReport = 64 << 10
 func (c *Controller) takeReport(w http.ResponseWriter, r *http.Request) {
 	var e control.Report
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxReport)).Decode(&e); err != nil || e.Topic == "" || e.Message == "" {
-		http.Error(w, "this is no event", http.StatusBadRequest)
+		http.Error(w, "this is not an event", http.StatusBadRequest)
 		return
 	}
 	c.report(e.Topic, e.Severity, e.Message)

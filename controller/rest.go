@@ -10,7 +10,7 @@ import (
 
 // ErrReplaced says that the data directory has another identity than it had at the
 // start of the controller: its host has joined anew. A new [Controller] goes on.
-var ErrReplaced = errors.New("this host has joined anew")
+var ErrReplaced = errors.New("this host has rejoined")
 
 // begins reports whether a process may start now, which end ends in order: nil, or else
 // a channel that is closed when a person has looked again.
@@ -86,7 +86,7 @@ func (c *Controller) looked(reply func()) {
 	defer c.govern.Unlock()
 	c.governor.Reset()
 	c.refused = ""
-	c.log.Info("an operator has looked at this host")
+	c.log.Info("an operator has checked this host")
 }
 
 // awaitPerson waits until a person has looked at this host, which look tells, or ctx

@@ -69,7 +69,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err := d.checkPorts(ctx); err != nil {
 		return err
 	}
-	end := "Stopped. Everything is kept in " + o.Dir + "; the same command goes on with it."
+	end := "Stopped. Everything is kept in " + o.Dir + "; the same command resumes it."
 	if o.Dir == "" {
 		if o.Dir, err = os.MkdirTemp("", "futago-demo-"); err != nil {
 			return err
@@ -77,7 +77,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		end = "Stopped, and " + o.Dir + " removed."
 		defer func() { err = errors.Join(err, os.RemoveAll(o.Dir)) }()
 	} else if err := os.MkdirAll(o.Dir, 0o700); err != nil {
-		return futago.Errorf(futago.CodeInvalid, "the directory cannot be made").WithAction("choose another one with --data").Wrap(err)
+		return futago.Errorf(futago.CodeInvalid, "the directory cannot be created").WithAction("choose another one with --data").Wrap(err)
 	}
 	stopping := context.AfterFunc(ctx, func() { fmt.Fprintln(o.Out, "\nStopping …") })
 	defer stopping()

@@ -98,7 +98,7 @@ func (a *Archive) Close() error { return errors.Join(a.tar.Close(), a.gzip.Close
 // no bound.
 type bounded struct{ buf bytes.Buffer }
 
-var errFull = errors.New("the file has its size")
+var errFull = errors.New("the file has reached its size limit")
 
 func (b *bounded) Write(p []byte) (int, error) {
 	if room := maxFile - b.buf.Len(); len(p) > room {

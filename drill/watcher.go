@@ -96,7 +96,7 @@ func (w *watcher) served(ctx context.Context) error {
 		}
 		for a, m := range w.floating {
 			if m.count() < enough {
-				missing = "nobody answers at the floating address " + a
+				missing = "no answer at the floating address " + a
 			}
 		}
 		return missing == ""
@@ -156,7 +156,7 @@ func (w *watcher) successor(ctx context.Context, term uint64) (s futago.Switch, 
 	}) || s.Term != 0 {
 		return s, nil
 	}
-	return s, futago.Errorf(futago.CodeUnavailable, "nobody took over within %s", takeover).WithAction("see futago status on both hosts")
+	return s, futago.Errorf(futago.CodeUnavailable, "no manager took over within %s", takeover).WithAction("see futago status on both hosts")
 }
 
 // full waits until the redundancy is FULL again, and no trap waits.

@@ -25,7 +25,7 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 		}
 		s.Failed = append(slices.Clone(s.Failed), futago.GroupFailure{Host: s.Host, At: p.now.UTC(), Why: why, Grant: s.Grant})
 	}
-	no := "its monitor has used up its moves"
+	no := "its monitor has reached its failover limit"
 	if s.Moves < moves {
 		h, none, await := p.choose(g, &s, s.Host)
 		if h != "" {
@@ -39,12 +39,12 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 		}
 		if until := from.Add(Patience); !dealt && await && p.now.Before(until) {
 			p.again(until)
-			p.problem(g, "it waits a moment for another host (%s), for %s", none, why)
+			p.problem(g, "it waits a moment for another host (%s), because %s", none, why)
 			return
 		}
 		no = none
 	} else if moves == 0 {
-		no = "its monitor moves it nowhere"
+		no = "its monitor allows no failover"
 	}
 	if dealt {
 		if p.host(s.Host).Barred {
@@ -64,7 +64,7 @@ func (p *planner) final(g *futago.Group, s futago.GroupState, f futago.GroupFina
 		p.step(s, "it stays on %s as it is (%s), though %s", s.Host, no, why)
 	case futago.FinalStop:
 		s.Wanted, s.Leaving, s.To = false, true, ""
-		p.step(s, "it is stopped and waits for a person (%s), for %s", no, why)
+		p.step(s, "it is stopped and waits for an operator (%s), because %s", no, why)
 	default: // for the whole host, which is told first: a next leader sees the group broken still
 		if h := p.host(s.Host); !h.Barred {
 			h.Barred, h.Final = true, f
@@ -72,7 +72,7 @@ func (p *planner) final(g *futago.Group, s futago.GroupState, f futago.GroupFina
 				h.Final = futago.FinalNone
 			}
 			h.Why = fmt.Sprintf("group %s: %s", g.Name, why)
-			p.stepHost(h, fmt.Sprintf("it is to run no groups until a person allows it (%s): %s", f, h.Why))
+			p.stepHost(h, fmt.Sprintf("it is barred from running groups until an operator allows it (%s): %s", f, h.Why))
 		}
 		p.barred(g, s)
 	}

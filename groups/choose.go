@@ -38,7 +38,7 @@ func (p *planner) choose(g *futago.Group, s *futago.GroupState, but futago.Membe
 // every moment.
 func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberID) (why string, unheard bool) {
 	if host := p.host(h); host.Barred {
-		return fmt.Sprintf("host %s is to run no groups (%s)", h, host.Why), false
+		return fmt.Sprintf("host %s is barred from running groups (%s)", h, host.Why), false
 	}
 	for _, f := range recent(s.Failed, p.now) {
 		if f.Host == h && !f.Lost {

@@ -25,10 +25,10 @@ func Operate(g futago.Group, s futago.GroupState, w futago.GroupWord, by string,
 	case futago.GroupVerbMove:
 		why, err = move(&g, &s, w.Host)
 	case futago.GroupVerbClear:
-		why = "forgot where it has failed"
+		why = "cleared its failures"
 		forget(&s, "")
 	default:
-		err = futago.Errorf(futago.CodeInvalid, "a group cannot be told to %q", w.Verb).WithAction("use start, stop, move or clear")
+		err = futago.Errorf(futago.CodeInvalid, "%q is not a group operation", w.Verb).WithAction("use start, stop, move or clear")
 	}
 	if err != nil {
 		return s, err

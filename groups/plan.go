@@ -218,7 +218,7 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 		p.down(g, s)
 	case p.awaitsPerson(g, &s):
 		s.Wanted, s.Leaving = false, true
-		p.step(s, "host %s has come back without it; it waits for a person to start it", s.Host)
+		p.step(s, "host %s has come back without it; it waits for an operator to start it", s.Host)
 	case s.To != "":
 		p.wish(g, s)
 	case mine && o.Phase == futago.GroupBroken:
@@ -252,13 +252,13 @@ func (p *planner) lost(g *futago.Group, s futago.GroupState) {
 	from := p.silentFrom(s.Host)
 	if p.now.Before(from) { // since the election
 		p.again(from)
-		p.problem(g, "host %s was not heard yet", s.Host)
+		p.problem(g, "host %s has not reported yet", s.Host)
 		return
 	}
 	why := p.silence(s.Host)
 	if g.Manual {
 		s.Wanted, s.Leaving, s.To = false, true, ""
-		p.step(s, "%s; it waits for a person to start it", why)
+		p.step(s, "%s; it waits for an operator to start it", why)
 		return
 	}
 	h, no, _ := p.choose(g, &s, s.Host)
@@ -278,7 +278,7 @@ func (p *planner) down(g *futago.Group, s futago.GroupState) {
 	switch {
 	case g.Manual:
 		s.Wanted = false
-		p.goes(s, "", futago.GroupStart, "%s; it waits for a person to start it", why)
+		p.goes(s, "", futago.GroupStart, "%s; it waits for an operator to start it", why)
 	case h == "":
 		p.goes(s, "", futago.GroupStart, "%s, and no other can run it: %s", why, no)
 	default:
@@ -292,7 +292,7 @@ func (p *planner) wish(g *futago.Group, s futago.GroupState) {
 	why, await := p.unable(g, &s, to)
 	switch {
 	case why == "" && to == s.Host:
-		p.goes(s, to, futago.GroupStart, "%s wants it started anew on %s", s.By, to)
+		p.goes(s, to, futago.GroupStart, "%s wants it restarted on %s", s.By, to)
 	case why == "":
 		p.goes(s, to, futago.GroupStart, "%s wants it on %s", s.By, to)
 	case await && p.now.Before(s.Since.Add(Patience)):
@@ -306,7 +306,7 @@ func (p *planner) wish(g *futago.Group, s futago.GroupState) {
 // barred has a group leave a host that is to run none. What runs well stays until another host
 // can take it.
 func (p *planner) barred(g *futago.Group, s futago.GroupState) {
-	why := fmt.Sprintf("host %s is to run no groups", s.Host)
+	why := fmt.Sprintf("host %s is barred from running groups", s.Host)
 	h, no, _ := p.choose(g, &s, s.Host)
 	switch {
 	case h != "":
@@ -368,5 +368,5 @@ func (p *planner) failback(g *futago.Group, s futago.GroupState, runs bool) {
 		p.again(at)
 		return
 	}
-	p.goes(s, home, futago.GroupFailover, "host %s is well again; it goes back there", home)
+	p.goes(s, home, futago.GroupFailover, "host %s is healthy again; it goes back there", home)
 }

@@ -152,7 +152,7 @@ func TestPlan_Cases(t *testing.T) {
 		"a monitor fails everywhere": {[]futago.Group{monitors(futago.FinalNone, nil)}, func(s *story) {
 			s.broken["a"], s.broken["b"] = "m", "m"
 			s.pass(time.Minute)
-		}, "b", "it stays on b as it is (its monitor has used up its moves), though monitor m failed after 2 restarts: smbd ended"},
+		}, "b", "it stays on b as it is (its monitor has reached its failover limit), though monitor m failed after 2 restarts: smbd ended"},
 		"a monitor fails, and stops it": {[]futago.Group{monitors(futago.FinalStop, &none)}, func(s *story) {
 			s.broken["a"] = "m"
 			s.pass(time.Minute)

@@ -104,7 +104,7 @@ func (w *World) silence(h futago.MemberID) string {
 	why := fmt.Sprintf("host %s is silent", h)
 	switch answers, known := w.Answers[h]; {
 	case answers:
-		why += " (it answers otherwise: look at futago-groups there)"
+		why += " (it answers otherwise: check futago-groups there)"
 	case known:
 		why += " (nothing there answers: it is off, or cut off)"
 	}

@@ -46,7 +46,7 @@ func Quorum(need int, looks ...func(ctx context.Context) error) func(ctx context
 			}
 		}
 		return futago.Errorf(futago.CodeUnavailable, "%d of %d targets answer, and %d must: %s", len(well), len(looks), need, strings.Join(missing, ", ")).
-			WithAction("look at this host's cable, switch and router")
+			WithAction("check this host's cable, switch and router")
 	}
 }
 

@@ -40,11 +40,11 @@ func TestQuorum(t *testing.T) {
 		{
 			name: "one too few", need: 2, looks: []func(context.Context) error{silent, well, bad}, took: time.Second,
 			says: "1 of 3 targets answer, and 2 must: 192.0.2.9 did not answer, 192.0.2.1:53 cannot be reached: no route to host; " +
-				"look at this host's cable, switch and router",
+				"check this host's cable, switch and router",
 		},
 		{
 			name: "half of three is not one", looks: []func(context.Context) error{bad, well, after(0, errors.New("plain"))}, took: time.Millisecond,
-			says: "1 of 3 targets answer, and 2 must: 192.0.2.1:53 cannot be reached: no route to host, plain; look at this host's cable, switch and router",
+			says: "1 of 3 targets answer, and 2 must: 192.0.2.1:53 cannot be reached: no route to host, plain; check this host's cable, switch and router",
 		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -50,7 +50,7 @@ func TestDownload(t *testing.T) {
 		"whole": {func(_ context.Context, w io.Writer) error { _, err := w.Write(part); return err }, ""},
 		"given up": {func(_ context.Context, w io.Writer) error {
 			_, err := w.Write(part)
-			return errors.Join(err, futago.Errorf(futago.CodeStorageFull, "no room").WithAction("free space"))
+			return errors.Join(err, futago.Errorf(futago.CodeStorageFull, "no space").WithAction("free space"))
 		}, futago.CodeStorageFull},
 		"ended": {func(ctx context.Context, w io.Writer) error {
 			for {

@@ -15,7 +15,7 @@ import (
 
 func (f *fake) Milestone(_ context.Context, entry uint64) (futago.Milestone, error) {
 	if entry != 4096 {
-		return futago.Milestone{}, futago.Errorf(futago.CodeNotFound, "entry %d is no milestone", entry)
+		return futago.Milestone{}, futago.Errorf(futago.CodeNotFound, "entry %d is not a milestone", entry)
 	}
 	return futago.Milestone{Entry: entry, Term: 3, Hash: "00ff", NextEvent: 7, At: at}, nil
 }
@@ -77,8 +77,8 @@ func TestReplayedEvent(t *testing.T) {
 	if page := s.page(t, "/"); strings.Count(page, ">replayed</span>") != 1 {
 		t.Errorf("the live page: %s", page)
 	}
-	wantContains(t, s.page(t, "/events/1"), "All of it was brought in from another history on <time")
-	wantContains(t, s.page(t, "/events/2"), "Receipts of it were brought in")
+	wantContains(t, s.page(t, "/events/1"), "All of it was imported from another history on <time")
+	wantContains(t, s.page(t, "/events/2"), "Receipts of it were imported")
 	if e := decode[futago.Event](t, s.get(t, "/api/v1/events/1")); !e.Replayed.Equal(at) || e.Reason != futago.ReasonReplayed {
 		t.Errorf("%+v", e)
 	}

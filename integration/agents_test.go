@@ -134,7 +134,7 @@ func TestAgents_BadHosts(t *testing.T) {
 		f.serves("e2", "full")
 		f.must(d.Fill(0))
 		s := f.ended(f.begin(oneJob("full", "full", counted+done)), time.Minute)
-		if r := f.result(s.ID); r.End != futago.RunNotStarted || !strings.Contains(r.Detail, "no room in") || s.Whole.Status != futago.JobAbnormal {
+		if r := f.result(s.ID); r.End != futago.RunNotStarted || !strings.Contains(r.Detail, "no space in") || s.Whole.Status != futago.JobAbnormal {
 			t.Errorf("%+v", r)
 		}
 		f.must(d.Free())

@@ -29,7 +29,7 @@ func TestController_FrozenUnderTheOnlyLeader(t *testing.T) {
 		// Its log goes through its controller, its diary does not.
 		files, err := filepath.Glob(filepath.Join(s.Path(leader), "diary", "manager*"))
 		for _, f := range files {
-			if b, err := os.ReadFile(f); err == nil && strings.Contains(string(b), "the controller gives no sign of life") {
+			if b, err := os.ReadFile(f); err == nil && strings.Contains(string(b), "controller heartbeat timed out") {
 				return nil
 			}
 		}

@@ -107,7 +107,7 @@ func TestIsolation_CutBetweenManagers(t *testing.T) {
 		return errors.New("both take part")
 	})
 	for _, h := range []string{kept, lost} {
-		s.word(h, futago.RedundancyNoSpare, fmt.Sprintf("manager %s does not take part: the network between the managers was cut, both went on, and the history of manager %s was kept", lost, kept))
+		s.word(h, futago.RedundancyNoSpare, fmt.Sprintf("manager %s does not take part: the network between the managers was cut, both continued, and the history of manager %s was kept", lost, kept))
 	}
 	value := s.writes(kept)
 	// Its history stays as it was, and it stays out.

@@ -99,7 +99,7 @@ func TestRecover(t *testing.T) {
 		s.must(os.RemoveAll(filepath.Join(s.Path("b"), name)))
 	}
 	mended = s.mends("b", "--peer", s.Lab.Host("a").AddrPort(7701).String())
-	s.Await(20*time.Second, "b has joined anew", func() error { _, err := os.Stat(filepath.Join(s.Path("b"), "node.json")); return err })
+	s.Await(20*time.Second, "b has rejoined", func() error { _, err := os.Stat(filepath.Join(s.Path("b"), "node.json")); return err })
 	s.start("b")
 	s.found(mended(), "through manager a")
 
@@ -107,7 +107,7 @@ func TestRecover(t *testing.T) {
 	s.must(os.Remove(s.record()))
 	s.start("w")
 	s.word("b", "NO-SPARE", "the third vote does not answer")
-	s.found(s.mends("b")(), "make the record anew")
+	s.found(s.mends("b")(), "recreate the record")
 
 	s.holds("a", value)
 	s.recovered(first, value)
@@ -121,7 +121,7 @@ func TestRecover_ThirdMember(t *testing.T) {
 	s.must(os.Truncate(filepath.Join(s.Path("w"), "raft.db"), 5000))
 	s.start("w")
 	s.word("a", "NO-SPARE", "the third member w does not take part")
-	if out := s.mends("w")(); !strings.Contains(out, "join anew through manager "+s.leads()) || !strings.Contains(out, "The third member takes part.") {
+	if out := s.mends("w")(); !strings.Contains(out, "rejoin through manager "+s.leads()) || !strings.Contains(out, "The third member takes part.") {
 		t.Error(out)
 	}
 	s.AwaitFull(20 * time.Second)

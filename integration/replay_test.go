@@ -96,7 +96,7 @@ func TestOperator_TwoHistories(t *testing.T) {
 	s.only(other, done.Files[1], lost) // the summary says where it is
 
 	// That directory is of no more use for a manager.
-	if out, err := s.Run(lost, "seize", "--yes", "--dir", moved); err == nil || !strings.Contains(err.Error(), "brought into the cluster") {
+	if out, err := s.Run(lost, "seize", "--yes", "--dir", moved); err == nil || !strings.Contains(err.Error(), "imported into the cluster") {
 		t.Errorf("%s, %v", out, err)
 	}
 	s.same()

@@ -62,7 +62,7 @@ func (m *maker) net(depth int, before []futago.JobID) (list []futago.Job) {
 
 func (m *maker) work(j *futago.Job, before []futago.JobID) {
 	if m.wild && m.one(8) {
-		j.Approval = &futago.JobApproval{Question: "go on?"}
+		j.Approval = &futago.JobApproval{Question: "continue?"}
 		return
 	}
 	if m.wild && m.one(8) {

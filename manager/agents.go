@@ -68,7 +68,7 @@ func (s service) enrolled(id string) (a futago.Agent, err error) {
 	case !ses.raft.Acting(): // it may not know the agent yet
 		return a, cmp.Or[error](s.standby(ses), agents.ErrNotLeading)
 	default:
-		return a, futago.Errorf(futago.CodeUnauthorized, "this agent was removed, or the cluster was restored from a backup older than its enrolment").WithAction("enrol it anew (futago token agent)")
+		return a, futago.Errorf(futago.CodeUnauthorized, "this agent was removed, or the cluster was restored from a backup older than its enrolment").WithAction("re-enrol it (futago token agent)")
 	}
 }
 
@@ -90,7 +90,7 @@ func (s service) Agents(ctx context.Context) (list []futago.AgentStatus, err err
 	leader, ok := ses.raft.Leader()
 	switch {
 	case !ok:
-		return nil, futago.Errorf(futago.CodeUnavailable, "there is no leader, and agents come to the leader alone").WithAction("see futago status")
+		return nil, futago.Errorf(futago.CodeUnavailable, "there is no leader, and only the leader serves agents").WithAction("see futago status")
 	case leader != s.m.node.Member:
 		return s.m.peerAgents(ctx, leader)
 	}
@@ -108,7 +108,7 @@ func (m *Manager) peerAgents(ctx context.Context, leader futago.MemberID) ([]fut
 	defer body.Close()
 	var a agentsAnswer
 	if err := json.NewDecoder(io.LimitReader(body, 256<<20)).Decode(&a); err != nil {
-		return nil, futago.Errorf(futago.CodeUnavailable, "manager %s does not tell of its agents", leader).Wrap(err)
+		return nil, futago.Errorf(futago.CodeUnavailable, "manager %s did not return its agents", leader).Wrap(err)
 	}
 	return a.Agents, a.Error.Err()
 }

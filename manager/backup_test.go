@@ -219,7 +219,7 @@ func TestRestore_Refuses(t *testing.T) {
 		"another cluster's record": {file, func(o *manager.RestoreOptions) {
 			o.Config.DataDir, o.Register = s.dir("x"), other.invitation
 		}, futago.CodeConflict, "is of another cluster"},
-		"no room": {file, func(o *manager.RestoreOptions) {
+		"no space": {file, func(o *manager.RestoreOptions) {
 			o.Config.DataDir, o.Config.MinFree = s.dir("x"), 1<<60
 		}, futago.CodeStorageFull, "are needed"},
 	} {

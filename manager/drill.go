@@ -21,7 +21,7 @@ func (s service) Drill(ctx context.Context, a httpapi.Actor, kind futago.DrillKi
 	m := s.m
 	if !m.acting() {
 		id, api := s.Leader()
-		e := futago.Errorf(futago.CodeNotLeader, "manager %s does not lead, and a drill strikes the leader", m.node.Member).
+		e := futago.Errorf(futago.CodeNotLeader, "manager %s does not lead, and a drill targets the leader", m.node.Member).
 			WithAction("ask manager %s at %s", id, api)
 		e.Leader = id
 		return d, e
@@ -31,7 +31,7 @@ func (s service) Drill(ctx context.Context, a httpapi.Actor, kind futago.DrillKi
 	}
 	d = futago.Drill{Kind: kind, Leader: m.node.Member, Term: m.pulse().Term, Promise: m.promise(kind)}
 	does := map[futago.DrillKind]string{
-		futago.DrillPlanned: "hands over", futago.DrillProcess: "is killed", futago.DrillFreeze: "is made to stand still",
+		futago.DrillPlanned: "hands over", futago.DrillProcess: "is killed", futago.DrillFreeze: "is frozen",
 	}[kind]
 	if err := s.propose(ctx, &command.Report{
 		Member: m.node.Member, Topic: "drill", Severity: futago.SeverityNotice,
@@ -64,7 +64,7 @@ func (s service) mayDrill(ctx context.Context, force bool) error {
 	}
 	if st.Redundancy != futago.RedundancyFull && !force {
 		e := futago.Errorf(futago.CodeConflict, "the redundancy is %s, and a drill could stop the service", st.Redundancy).
-			WithAction("run futago recover first, or insist (--force)")
+			WithAction("run futago recover first, or override this (--force)")
 		if len(st.Findings) > 0 {
 			e.Message += ": " + st.Findings[0]
 		}

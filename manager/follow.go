@@ -37,7 +37,7 @@ func (s service) FollowRun(ctx context.Context, name string, from futago.OutputP
 	leader, ok := ses.raft.Leader()
 	switch {
 	case !ok:
-		return futago.Errorf(futago.CodeUnavailable, "there is no leader, and output comes to the leader alone").WithAction("see futago status")
+		return futago.Errorf(futago.CodeUnavailable, "there is no leader, and only the leader receives output").WithAction("see futago status")
 	case leader != s.m.node.Member:
 		return s.m.followAt(ctx, ses, leader, peerOutput+"?"+url.Values{
 			"run": {name}, "stdout": {strconv.FormatUint(from.Stdout, 10)}, "stderr": {strconv.FormatUint(from.Stderr, 10)},

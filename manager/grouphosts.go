@@ -24,7 +24,7 @@ func (m *Manager) groupReports(ctx context.Context) (g coordinator.Status, err e
 	}
 	leader, ok := ses.raft.Leader()
 	if !ok || leader == m.node.Member {
-		return g, futago.Errorf(futago.CodeUnavailable, "there is no leader, and the hosts of groups report to the leader alone").WithAction("see futago status")
+		return g, futago.Errorf(futago.CodeUnavailable, "there is no leader, and only the leader receives group reports").WithAction("see futago status")
 	}
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
@@ -34,7 +34,7 @@ func (m *Manager) groupReports(ctx context.Context) (g coordinator.Status, err e
 	}
 	defer body.Close()
 	if err := json.NewDecoder(io.LimitReader(body, 4*report.MaxBytes)).Decode(&g); err != nil {
-		return g, futago.Errorf(futago.CodeUnavailable, "manager %s does not tell of its groups", leader).Wrap(err)
+		return g, futago.Errorf(futago.CodeUnavailable, "manager %s did not return its groups", leader).Wrap(err)
 	}
 	return g, g.Error.Err()
 }

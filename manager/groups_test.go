@@ -172,7 +172,7 @@ func TestGroups_HostSilent(t *testing.T) {
 	if d := time.Since(begun); d < 4*time.Second || now.Grant != first.Grant+1 || now.Event != futago.GroupFailover {
 		t.Errorf("after %s: %+v", d, now)
 	}
-	s.recorded(futago.MemberA, "group files: host a is silent (it answers otherwise: look at futago-groups there); it goes to b")
+	s.recorded(futago.MemberA, "group files: host a is silent (it answers otherwise: check futago-groups there); it goes to b")
 	standby := s.leader(futago.MemberA).Peer()
 	if on, _, err := s.manager(standby).GroupReports(t.Context()); err != nil || len(on) != 2 {
 		t.Errorf("the standby knows %+v, %v", on, err)

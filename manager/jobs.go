@@ -91,7 +91,7 @@ func (s service) checkNames(ctx context.Context, u *futago.JobUnit) error {
 	check = func(j *futago.Job) error {
 		switch {
 		case j.Queue != "" && !slices.ContainsFunc(queues, func(q futago.JobQueue) bool { return q.Name == j.Queue }):
-			return futago.Errorf(futago.CodeInvalid, "job %q: queue %q does not exist", j.ID, j.Queue).WithAction("make it first (futago jobs queue %s PLACES)", j.Queue)
+			return futago.Errorf(futago.CodeInvalid, "job %q: queue %q does not exist", j.ID, j.Queue).WithAction("create it first (futago jobs queue %s PLACES)", j.Queue)
 		case j.Calendar != "" && !slices.ContainsFunc(calendars, func(c futago.Calendar) bool { return c.Name == j.Calendar }):
 			return futago.Errorf(futago.CodeInvalid, "job %q: calendar %q does not exist", j.ID, j.Calendar).WithAction("make it first")
 		}
@@ -161,7 +161,7 @@ func (s service) DeleteJobQueue(ctx context.Context, a httpapi.Actor, name strin
 	if unit, err := s.unitNaming(ctx, name, queueOf); err != nil {
 		return err
 	} else if unit != "" {
-		return futago.Errorf(futago.CodeConflict, "jobs of unit %q stand in queue %q", unit, name).WithAction("change the unit first")
+		return futago.Errorf(futago.CodeConflict, "jobs of unit %q use queue %q", unit, name).WithAction("change the unit first")
 	}
 	return s.propose(ctx, &command.DeleteJobQueue{Name: name}, a)
 }

@@ -25,7 +25,7 @@ func judge(st *futago.ClusterStatus) {
 		j.find("the two databases differ at entry %d, which must not happen: take a copy of both data directories, then run futago recover on the standby", st.Equality.Index)
 	}
 	if st.Leader == "" {
-		j.find("manager %s knows no leader: nothing is written, unless manager %s leads (look there); traps are kept in the spools meanwhile", st.ReportedBy, st.ReportedBy.Peer())
+		j.find("manager %s knows no leader: nothing is written, unless manager %s leads (check there); traps are kept in the spools meanwhile", st.ReportedBy, st.ReportedBy.Peer())
 	}
 	managers, behind := j.members()
 	vote := j.vote()
@@ -78,7 +78,7 @@ func (j *judgement) members() (managers int, behind bool) {
 		case j.hostAnswers(ms.Member):
 			j.find("manager %s does not answer, but its host does: its controller starts it again, or says there why not (futago status) (%s)", ms.Member, ms.Problem)
 		default:
-			j.find("manager %s does not answer: look at its host and at the network between (%s)", ms.Member, ms.Problem)
+			j.find("manager %s does not answer: check its host and the network between (%s)", ms.Member, ms.Problem)
 		}
 	}
 	return managers, behind
@@ -112,9 +112,9 @@ func (j *judgement) vote() bool {
 	case v.Kind == futago.ThirdVoteIsolation:
 		j.find("the managers' own record of the third vote does not count: %s", v.Problem)
 	case v.Kind == string(cluster.ThirdVoteRegister):
-		j.find("the third vote does not answer: look at the witness at %s (%s)", v.Address, v.Problem)
+		j.find("the third vote does not answer: check the witness at %s (%s)", v.Address, v.Problem)
 	default:
-		j.find("the third member w does not take part: look at its host, or join it (futago token join --member w) (%s)", v.Problem)
+		j.find("the third member w does not take part: check its host, or join it (futago token join --member w) (%s)", v.Problem)
 	}
 	return v.Reachable
 }
@@ -126,8 +126,8 @@ func (j *judgement) holders(managers int) bool {
 	switch {
 	case !short:
 	case j.st.Leader == "" && v.Holders != string(j.st.ReportedBy):
-		j.find("only manager %s is recorded as holding everything, so manager %s may not go on without it: start manager %[1]s; "+
-			"if its disk is lost for good, see docs/third-vote.md (futago seize)", v.Holders, j.st.ReportedBy)
+		j.find("only manager %s is recorded as holding everything, so manager %s may not continue without it: start manager %[1]s; "+
+			"if its disk is permanently lost, see docs/third-vote.md (futago seize)", v.Holders, j.st.ReportedBy)
 	case managers == 2:
 		j.find("only manager %s is recorded as holding everything; the other one is being taken back", v.Holders)
 	}
@@ -142,7 +142,7 @@ func (j *judgement) groups() {
 		}
 	}
 	for _, h := range j.st.BarredHosts {
-		j.find("host %s is to run no groups: %s; futago groups allow %[1]s ends that", h.Host, h.Why)
+		j.find("host %s is barred from running groups: %s; futago groups allow %[1]s ends that", h.Host, h.Why)
 	}
 }
 
@@ -156,12 +156,12 @@ func (j *judgement) small() {
 			j.find("manager %s lost %d traps since its start because its spool or its disk was full", ms.Member, n)
 		}
 		if off := ms.ClockOffset.D(); off.Abs() > clockTolerance {
-			j.find("the clock of %s is %s off against manager %s: set both by NTP, for copies are matched by time of arrival",
+			j.find("the clock of %s is %s off against manager %s: set both by NTP, because copies are matched by time of arrival",
 				name(ms.Member), off.Round(100*time.Millisecond), j.st.ReportedBy)
 		}
 	}
 	if j.st.ThirdVote.Kind == futago.ThirdVoteIsolation {
-		j.find("this cluster has no third vote in a third place (isolation): if only the network between the managers fails, both go on, " +
-			"and one of two histories is given up; futago witness move changes that")
+		j.find("this cluster has no third vote in a third place (isolation): if only the network between the managers fails, both continue, " +
+			"and one of two histories is abandoned; futago witness move changes that")
 	}
 }

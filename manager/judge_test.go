@@ -44,7 +44,7 @@ func TestJudge(t *testing.T) {
 		{"all well", func(*futago.ClusterStatus) {}, futago.RedundancyFull, nil},
 		{"isolation, all well", func(st *futago.ClusterStatus) {
 			st.ThirdVote.Kind, st.ThirdVote.Address = futago.ThirdVoteIsolation, ""
-		}, futago.RedundancyFull, []string{"if only the network between the managers fails, both go on"}},
+		}, futago.RedundancyFull, []string{"if only the network between the managers fails, both continue"}},
 		{"isolation, only this one has booted", func(st *futago.ClusterStatus) {
 			st.Leader, st.Members[1].Reachable = "", false
 			st.ThirdVote = futago.ThirdVoteStatus{Kind: futago.ThirdVoteIsolation, Problem: "only the other manager knows"}

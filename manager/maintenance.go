@@ -122,7 +122,7 @@ func (s service) dispensable(ctx context.Context, id futago.MemberID) error {
 		return nil
 	}
 	e := futago.Errorf(futago.CodeConflict, "without manager %s the service would stop now", id).
-		WithAction("see futago status for what is missing, or insist (--force)")
+		WithAction("see futago status for what is missing, or override this (--force)")
 	if len(st.Findings) > 0 {
 		e.Message += ": " + st.Findings[0]
 	}

@@ -20,7 +20,7 @@ func TestFit(t *testing.T) {
 		{"behind", func(a *answer, _ *futago.ThirdVoteStatus) { a.Applied = applied - caughtUp - 1 }, false},
 		{"away", func(a *answer, _ *futago.ThirdVoteStatus) { a.err = errors.New("refused") }, false},
 		{"without a database", func(a *answer, _ *futago.ThirdVoteStatus) { a.local.State = "corrupt" }, false},
-		{"follows nobody", func(a *answer, _ *futago.ThirdVoteStatus) { a.Leader = "" }, false},
+		{"has no leader", func(a *answer, _ *futago.ThirdVoteStatus) { a.Leader = "" }, false},
 		{"being taken back", func(_ *answer, v *futago.ThirdVoteStatus) { v.Holders = "a" }, false},
 	} {
 		other := answer{Hello: raftfsm.Hello{Leader: futago.MemberA, Applied: applied}}

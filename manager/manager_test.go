@@ -85,7 +85,7 @@ func TestManager_Rejoin(t *testing.T) {
 			t.Errorf("a token for %s, which runs: %v", lost, err)
 		}
 		s.mustStop(lost)
-		s.eventually("the survivor goes on alone", func() error { return s.custom(survivor, "without "+string(lost)) })
+		s.eventually("the survivor continues alone", func() error { return s.custom(survivor, "without "+string(lost)) })
 		s.must(os.Rename(s.dir(lost), s.dir(lost)+".lost"))
 		// The new host has another address.
 		s.hosts[lost] = strings.TrimSuffix(s.hosts[lost], "0") + "9"
@@ -119,7 +119,7 @@ func TestManager_ReplacedDirectory(t *testing.T) {
 	s.start(futago.MemberB)
 	s.awaitWord(futago.MemberB, futago.RedundancyStoppedSafe, "it refuses this member's certificate")
 	s.awaitWord(futago.MemberA, futago.RedundancyNoSpare, "another has joined in its place")
-	if log := s.running[futago.MemberA].log.String(); !strings.Contains(log, "this directory of member b was given up") {
+	if log := s.running[futago.MemberA].log.String(); !strings.Contains(log, "this directory of member b was retired") {
 		t.Errorf("a's log does not say whom it refuses: %s", log)
 	}
 	// The cluster goes on without it.

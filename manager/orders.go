@@ -143,7 +143,7 @@ func (o orders) Restarted(ctx context.Context, a futago.Agent, p futago.AgentPol
 	if err != nil {
 		return err
 	}
-	why := "the agent was started anew at " + p.StartedAt.UTC().Format(time.DateTime) + " UTC, and knows nothing of this run"
+	why := "the agent was restarted at " + p.StartedAt.UTC().Format(time.DateTime) + " UTC, and knows nothing of this run"
 	for _, node := range nodes {
 		if !ses.machine.HasOpenRuns(node) { // thousands of agents may have come at once
 			continue
@@ -222,7 +222,7 @@ func (m *Manager) tellOf(ctx context.Context, ses *session) {
 			m.room.setAgents(steps * roomStep)
 		}
 		if x, err := ses.repository(ctx); err != nil {
-			m.log.Warn("agents do not hear of changed nodes", "err", err)
+			m.log.Warn("cannot notify agents of changed nodes", "err", err)
 		} else if x != known {
 			known = x
 			m.agents.Refresh()

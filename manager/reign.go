@@ -100,7 +100,7 @@ func (m *Manager) campaign(c control.Campaign) {
 		return
 	}
 	if err := m.reigns.stand(c, func() error { return s.raft.Campaign(c.Term, c.Leader) }); err != nil {
-		m.log.Info("no election on the word of the controllers", "dead", string(c.Leader), "term", c.Term, "err", err)
+		m.log.Info("ignored the controller's request for an election", "dead", string(c.Leader), "term", c.Term, "err", err)
 	}
 }
 
@@ -136,14 +136,14 @@ func (m *Manager) stepsDown(s *session, why error) {
 // lives is closed. A handover holds up writes, so the pauses between them grow: where the
 // other controller hangs, too, the lead comes back at once.
 func (m *Manager) abandoned(ctx context.Context, lives <-chan struct{}) {
-	m.log.Error("the controller gives no sign of life")
+	m.log.Error("controller heartbeat timed out")
 	first := m.cfg.Timing.Timers().Heartbeat
 	for pause := first; ; {
 		if m.acting() {
-			err := m.handOver(ctx, futago.CauseHung, "the controller of its host gave no sign of life")
+			err := m.handOver(ctx, futago.CauseHung, "the controller of its host sent no heartbeat")
 			pause = min(2*pause, 16*first)
 			if err != nil {
-				m.log.Error("this manager leads on without its controller", "err", err, "again_in", pause)
+				m.log.Error("this manager still leads without its controller", "err", err, "again_in", pause)
 			}
 		}
 		select {

@@ -124,7 +124,7 @@ func (o *RestoreOptions) chooseVote(e *cluster.Escrow) error {
 		o.Register = e.Register
 	}
 	if o.Register == "" {
-		return futago.Errorf(futago.CodeInvalid, "the way to the register of the third vote is not known").
+		return futago.Errorf(futago.CodeInvalid, "the address of the third vote's register is unknown").
 			WithAction("name it with --witness, or choose a third manager with --third")
 	}
 	return nil
@@ -173,7 +173,7 @@ func (o *RestoreOptions) fill(ctx context.Context, d *cluster.Dir) (err error) {
 	}
 	if err := atomicfile.Fill(path, 0o600, o.Backup.Database); err != nil {
 		if errors.Is(err, syscall.ENOSPC) {
-			err = futago.Errorf(futago.CodeStorageFull, "no room for the database in %s", d.Path()).WithAction("free space, then repeat").Wrap(err)
+			err = futago.Errorf(futago.CodeStorageFull, "no space for the database in %s", d.Path()).WithAction("free space, then repeat").Wrap(err)
 		}
 		return err
 	}

@@ -34,7 +34,7 @@ func (s service) sealJobs(ctx context.Context, u futago.JobUnit) (futago.JobUnit
 			return o.Name == v.Name && o.Type == futago.JobTypeSecret && o.Value != nil
 		})
 		if i < 0 {
-			return "", futago.Errorf(futago.CodeInvalid, "variable %q is masked, and nothing is there that it could stand for", v.Name).WithAction("give the secret itself")
+			return "", futago.Errorf(futago.CodeInvalid, "variable %q is masked, but has no stored value", v.Name).WithAction("give the secret itself")
 		}
 		return *present.Variables[i].Value, nil
 	})

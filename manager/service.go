@@ -216,7 +216,7 @@ func (s service) seal(want *futago.IntakeSettings, present futago.IntakeSettings
 	one := func(v *futago.Secret, kept futago.Secret) (err error) {
 		switch {
 		case v.Reveal() == futago.Masked && kept == "":
-			return futago.Errorf(futago.CodeInvalid, "a masked passphrase stands where there was none before").
+			return futago.Errorf(futago.CodeInvalid, "a passphrase is masked, but has no stored value").
 				WithAction("send the passphrase itself; it does not move with a new user name")
 		case v.Reveal() == futago.Masked:
 			*v = kept
@@ -306,7 +306,7 @@ func (s service) IssueJoinToken(ctx context.Context, id futago.MemberID, ttl tim
 		ses, _ := s.m.session() // none: the link asks
 		if a := s.m.ask(ctx, ses, id); a.err == nil {
 			return "", futago.Errorf(futago.CodeConflict, "member %s runs at %s", id, s.m.dir.Node().Members[id].Cluster).
-				WithAction("a token replaces a member whose directory is lost: stop that one first, for good")
+				WithAction("a token replaces a member whose directory is lost: stop that one first, permanently")
 		}
 		if err := s.m.dispossesses(ses, id); err != nil {
 			return "", err
@@ -325,7 +325,7 @@ func (m *Manager) dispossesses(ses *session, id futago.MemberID) error {
 		return nil
 	}
 	return futago.Errorf(futago.CodeConflict, "manager %s alone is recorded as holding everything, and a new directory in its place holds nothing", id).
-		WithAction("bring its host back with its disk; if that is lost for good, run futago recover --lost on the host of manager %s first", m.node.Member)
+		WithAction("bring its host back with its disk; if that is permanently lost, run futago recover --lost on the host of manager %s first", m.node.Member)
 }
 
 func (s service) SwitchLeader(ctx context.Context, a httpapi.Actor) error {

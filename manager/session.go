@@ -119,7 +119,7 @@ func (m *Manager) voteEvent(e thirdvote.Event) {
 	severity, what := futago.SeverityNotice, ""
 	switch e.Kind {
 	case thirdvote.EventSolo:
-		severity, what = futago.SeverityWarning, "goes on alone: the other manager does not take entries"
+		severity, what = futago.SeverityWarning, "continues alone: the other manager does not take entries"
 	case thirdvote.EventReadmitted:
 		what = "has taken the other manager back: both hold everything"
 	case thirdvote.EventMoved:
@@ -185,10 +185,10 @@ func (m *Manager) runSessions(ctx context.Context) {
 		m.absent(ctx, func(ctx context.Context) {
 			switch code {
 			case futago.CodeStorageFull:
-				m.log.Error("no room: this member has stepped down and waits for space", "err", err)
+				m.log.Error("no space: this member has stepped down and waits for space", "err", err)
 				m.awaitSpace(ctx)
 			case futago.CodeCorrupt, futago.CodeIncompatible, futago.CodeInvalid, futago.CodeConflict:
-				m.log.Error("this member has stopped and needs a person; traps are still received into the spool", "err", err)
+				m.log.Error("this member has stopped and needs an operator; traps are still received into the spool", "err", err)
 				<-ctx.Done()
 			default:
 				m.log.Error("this member has stopped and tries again", "err", err, "in", pause)

@@ -50,11 +50,11 @@ func (m *Manager) watchSpace(ctx context.Context, s *session) error {
 func (m *Manager) checkSpace() error {
 	free, err := freeBytes(m.dir.Path())
 	if err != nil {
-		return fmt.Errorf("look for free space: %w", err)
+		return fmt.Errorf("check free space: %w", err)
 	}
 	if least := uint64(m.cfg.MinFree); free < least && !m.space.rescues(free) {
 		return futago.Errorf(futago.CodeStorageFull, "%s has %d MiB free, min_free is %d", m.dir.Path(), free>>20, least>>20).
-			WithAction("free space on that file system, or run futago purge: at %d MiB this member goes on by itself", (m.resumeAt()+1<<20-1)>>20)
+			WithAction("free space on that file system, or run futago purge: at %d MiB this member resumes automatically", (m.resumeAt()+1<<20-1)>>20)
 	}
 	return nil
 }

@@ -148,7 +148,7 @@ func (m *Manager) thirdVote(st *futago.ClusterStatus, answers map[futago.MemberI
 		}
 	}
 	kind, address := m.registerPlace()
-	return futago.ThirdVoteStatus{Kind: kind, Address: address, Problem: "no manager that takes part has looked"}
+	return futago.ThirdVoteStatus{Kind: kind, Address: address, Problem: "no running manager has checked"}
 }
 
 // recorded are the data directories that the register names, nil for the manager kind.

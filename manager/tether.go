@@ -163,7 +163,7 @@ func (t *tether) showSettings(ctx context.Context) error {
 				err = t.conn.Send(control.Message{Settings: &s.Revision})
 			}
 			if err != nil {
-				t.m.log.Warn("the controller does not have the present intake settings", "err", err)
+				t.m.log.Warn("the controller does not have the current intake settings", "err", err)
 				sleep(ctx, time.Second)
 				continue
 			}

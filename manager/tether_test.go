@@ -65,7 +65,7 @@ func TestTether_ControllerHangs(t *testing.T) {
 		s.running[l].in.Load().m.Abandoned(t.Context(), lives)
 	}()
 	s.eventually("a handover to nobody", func() error {
-		if !strings.Contains(s.running[l].log.String(), "this manager leads on without its controller") {
+		if !strings.Contains(s.running[l].log.String(), "this manager still leads without its controller") {
 			return errors.New("not tried")
 		}
 		return nil

@@ -32,7 +32,7 @@ func (m *Manager) openTransfers() error {
 func (m *Manager) roomFor(bytes int64) error {
 	free, err := freeBytes(m.dir.Path())
 	if err == nil && free < m.resumeAt()+uint64(bytes) {
-		err = futago.Errorf(futago.CodeStorageFull, "no room for %d MiB of files: %d MiB are free, and %d are kept for the manager itself",
+		err = futago.Errorf(futago.CodeStorageFull, "no space for %d MiB of files: %d MiB are free, and %d are kept for the manager itself",
 			bytes>>20, free>>20, m.resumeAt()>>20).WithAction("free space on the file system of its data directory")
 	}
 	return err
@@ -57,7 +57,7 @@ func (s service) granted(ctx context.Context, a futago.Agent, run, step string) 
 		err = json.Unmarshal(r.Batch.Order.Task, &task)
 	}
 	if err != nil || r.State != futago.RunStateGranted || r.Agent != a.ID || task.Transfer == nil || task.Transfer.Step != step {
-		return nil, nil, futago.Errorf(futago.CodeForbidden, "agent %s has no run %s under way that would %s files", a.Name, run, step)
+		return nil, nil, futago.Errorf(futago.CodeForbidden, "agent %s has no run %s in progress that would %s files", a.Name, run, step)
 	}
 	return ses, task.Transfer, nil
 }

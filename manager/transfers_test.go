@@ -211,7 +211,7 @@ func TestTransfers_Grant(t *testing.T) {
 		up := c.uplink()
 		defer up.Close()
 		err := up.Put(t.Context(), "/agent/v1/files/"+run+"/list?whole=100000000000000", []byte("x"), func(error) {})
-		if futago.CodeOf(err) != futago.CodeStorageFull || !strings.Contains(err.Error(), "manager "+string(leader)+": no room for") {
+		if futago.CodeOf(err) != futago.CodeStorageFull || !strings.Contains(err.Error(), "manager "+string(leader)+": no space for") {
 			t.Errorf("100 TB: %v", err)
 		}
 	}))

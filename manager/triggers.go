@@ -51,7 +51,7 @@ func (w *surroundings) arm(t futago.Trigger) (*triggers.Trigger, error) {
 	}
 	i := slices.IndexFunc(w.units, func(u futago.JobUnit) bool { return u.ID == t.Start.Unit })
 	if i < 0 {
-		return x, futago.Errorf(futago.CodeInvalid, "start: unit %q does not exist", t.Start.Unit).WithAction("make it first (futago jobs set)")
+		return x, futago.Errorf(futago.CodeInvalid, "start: unit %q does not exist", t.Start.Unit).WithAction("create it first (futago jobs set)")
 	}
 	if err := x.Fits(w.units[i]); err != nil {
 		return x, err

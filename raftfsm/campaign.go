@@ -65,11 +65,11 @@ func (n *Node) follows(term uint64, leader futago.MemberID) error {
 	led, known := n.Leader()
 	switch {
 	case state != raft.Follower:
-		return futago.Errorf(futago.CodeConflict, "member %s is no follower but a %s, in term %d", n.member, role(state), now)
+		return futago.Errorf(futago.CodeConflict, "member %s is not a follower but a %s, in term %d", n.member, role(state), now)
 	case now != term:
 		return futago.Errorf(futago.CodeConflict, "member %s is in term %d, not %d", n.member, now, term)
 	case !known:
-		return futago.Errorf(futago.CodeConflict, "member %s follows nobody in term %d", n.member, term)
+		return futago.Errorf(futago.CodeConflict, "member %s has no leader in term %d", n.member, term)
 	case led != leader:
 		return futago.Errorf(futago.CodeConflict, "member %s follows %s, not %q", n.member, led, leader)
 	}

@@ -60,7 +60,7 @@ func TestCampaign_Refused(t *testing.T) {
 		refused(b, term+1, l.id, "is in term")
 		refused(b, term, b.id, "follows")
 		refused(b, term, futago.MemberW, "follows")
-		refused(l, term, l.id, "no follower")
+		refused(l, term, l.id, "not a follower")
 		if p := l.node.Proof(); p.Term != term || !p.Acting {
 			t.Errorf("refused hints ended the lead: %+v", p)
 		}
@@ -70,7 +70,7 @@ func TestCampaign_Refused(t *testing.T) {
 		}
 		wait(t, "the standby to lead", b.node.Acting)
 		term = b.node.Proof().Term
-		refused(b, term-1, l.id, "no follower") // the old hint comes once more
+		refused(b, term-1, l.id, "not a follower") // the old hint comes once more
 		if p := b.node.Proof(); p.Term != term || !p.Acting {
 			t.Errorf("an old hint ended the lead: %+v", p)
 		}

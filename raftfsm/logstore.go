@@ -61,7 +61,7 @@ func openBolt(dir string) (st LogStore, err error) {
 }
 
 // joinAnew is what an operator can do about a damaged log.
-const joinAnew = "the other members have the same entries: move this member's data directory away and join anew " +
+const joinAnew = "the other members have the same entries: move this member's data directory away and rejoin " +
 	"(futago token join on the other manager)"
 
 func corruptLog(path string, err error) error {
@@ -70,8 +70,8 @@ func corruptLog(path string, err error) error {
 }
 
 func storageFull(path string, err error) error {
-	return futago.Errorf(futago.CodeStorageFull, "no room to write %s", path).
-		WithAction("free space on that file system; this member goes on by itself").Wrap(err)
+	return futago.Errorf(futago.CodeStorageFull, "no space to write %s", path).
+		WithAction("free space on that file system; this member resumes automatically").Wrap(err)
 }
 
 // guardedLog watches a LogStore: it declares itself monotonic, counts bytes,

@@ -264,16 +264,16 @@ func (n *Node) checkLog() error {
 	switch {
 	case applied > 0 && term == 0:
 		return futago.Errorf(futago.CodeCorrupt, "raft.db is empty, and state.db has applied %d entries", applied).
-			WithAction("put raft.db back if it was moved; else move the data directory away and join anew")
+			WithAction("put raft.db back if it was moved; else move the data directory away and rejoin")
 	case applied < snapped:
 		return futago.Errorf(futago.CodeCorrupt, "state.db has applied %d entries, the snapshot in snapshots/ was taken at %d", applied, snapped).
-			WithAction("put state.db back if it was moved; else move the data directory away and join anew")
+			WithAction("put state.db back if it was moved; else move the data directory away and rejoin")
 	case applied > max(last, snap) && snap == 0:
 		return futago.Errorf(futago.CodeCorrupt, "state.db has applied entry %d, raft.db ends at %d", applied, last).
-			WithAction("one of the two files is a copy from another time: move the data directory away and join anew")
+			WithAction("one of the two files is a copy from another time: move the data directory away and rejoin")
 	case first > 0 && first > max(applied, snap)+1:
 		return futago.Errorf(futago.CodeCorrupt, "raft.db begins at entry %d, state.db has applied %d: entries between are missing", first, applied).
-			WithAction("one of the two files is a copy from another time: move the data directory away and join anew")
+			WithAction("one of the two files is a copy from another time: move the data directory away and rejoin")
 	}
 	return nil
 }

@@ -90,7 +90,7 @@ func role(s raft.RaftState) string {
 func (n *Node) Ask(ctx context.Context, m futago.MemberID, index uint64) (Hello, error) {
 	p, ok := n.peers[m]
 	if !ok {
-		return Hello{}, futago.Errorf(futago.CodeInvalid, "member %s is no peer of %s", m, n.member)
+		return Hello{}, futago.Errorf(futago.CodeInvalid, "member %s is not a peer of %s", m, n.member)
 	}
 	var h Hello
 	err := p.call(ctx, http.MethodGet, helloPath+"?index="+strconv.FormatUint(index, 10), nil, &h)

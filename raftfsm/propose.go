@@ -78,7 +78,7 @@ func (n *Node) propose(ctx context.Context, p command.Proposal) (machine.Result,
 func undecided(maybe bool, last error) error {
 	if maybe {
 		return futago.Errorf(futago.CodeUnknown, "the outcome of the change is unknown").
-			WithAction("look whether it took effect, or repeat it with the same id").Wrap(last)
+			WithAction("check whether it took effect, or repeat it with the same id").Wrap(last)
 	}
 	return futago.Errorf(futago.CodeUnavailable, "no leader took the change in time; nothing was changed").
 		WithAction("see futago status for what is missing, then repeat").Wrap(last)

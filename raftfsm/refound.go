@@ -102,7 +102,7 @@ func Replaceable(ctx context.Context, reg register.Register, old Predecessor) (g
 	for _, addr := range old.Addresses {
 		if listens(ctx, addr) {
 			return 0, futago.Errorf(futago.CodeConflict, "a manager of the cluster runs at %s", addr).
-				WithAction("join this host to it (futago token join there), for it knows more than the backup; only if it is of no use, stop it first")
+				WithAction("join this host to it (futago token join there), because it knows more than the backup; only if it is of no use, stop it first")
 		}
 	}
 	return rec.Generation, nil

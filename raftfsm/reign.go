@@ -212,7 +212,7 @@ func (n *Node) abdicate(why LossReason) {
 	}
 	now := time.Now()
 	n.contacts.lost(now)
-	n.log.Info("this member leads no more", "term", r.Term, "why", string(why))
+	n.log.Info("this member no longer leads", "term", r.Term, "why", string(why))
 	if n.cfg.OnLost != nil && !r.Acting.IsZero() {
 		n.cfg.OnLost(Loss{Term: r.Term, At: now, Why: why})
 	}

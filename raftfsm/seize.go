@@ -60,7 +60,7 @@ func Look(ctx context.Context, d *cluster.Dir, reg register.Register) (register.
 
 func seizable(n cluster.Node) error {
 	if n.ThirdVote != cluster.ThirdVoteRegister || n.Member.Peer() == "" {
-		return futago.Errorf(futago.CodeInvalid, "the third vote of this cluster is no register").
+		return futago.Errorf(futago.CodeInvalid, "the third vote of this cluster is not a register").
 			WithAction("bring back any two of its three members")
 	}
 	return n.Runnable()

@@ -104,7 +104,7 @@ func (s *snapshotStore) all() ([]snapshotFile, error) {
 		}
 		var f snapshotFile
 		if err := json.Unmarshal(b, &f); err != nil {
-			return nil, futago.Errorf(futago.CodeCorrupt, "%s is no snapshot reference", n).WithAction(joinAnew).Wrap(err)
+			return nil, futago.Errorf(futago.CodeCorrupt, "%s is not a snapshot reference", n).WithAction(joinAnew).Wrap(err)
 		}
 		out = append(out, f)
 	}

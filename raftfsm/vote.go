@@ -56,7 +56,7 @@ func (n *Node) greeted(w http.ResponseWriter, r *http.Request) {
 	}
 	var q thirdvote.Greeting
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 1<<16)).Decode(&q); err != nil {
-		http.Error(w, "this is no greeting", http.StatusBadRequest)
+		http.Error(w, "this is not a greeting", http.StatusBadRequest)
 		return
 	}
 	a, err := n.voter.Greet(r.Context(), q)
@@ -77,7 +77,7 @@ func ServeCopy(l *link.Link, r *isolation.Register) {
 	l.Handle("POST "+copyPath, func(w http.ResponseWriter, req *http.Request) {
 		var q isolation.Request
 		if err := json.NewDecoder(http.MaxBytesReader(w, req.Body, 1<<16)).Decode(&q); err != nil {
-			http.Error(w, "this is no question for a copy", http.StatusBadRequest)
+			http.Error(w, "this is not a copy request", http.StatusBadRequest)
 			return
 		}
 		a, err := r.Serve(req.Context(), q)

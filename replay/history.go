@@ -160,7 +160,7 @@ func (h *History) prepare() error {
 		return err
 	}
 	if err := os.Mkdir(h.work, 0o700); err != nil {
-		return futago.Errorf(futago.CodeInvalid, "there must be room beside %s", h.Path).
+		return futago.Errorf(futago.CodeInvalid, "there must be free space beside %s", h.Path).
 			WithAction("run this as a user who may write there, or move it").Wrap(err)
 	}
 	return nil

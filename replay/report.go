@@ -57,7 +57,7 @@ func (r *Report) summary() string {
 	if err != nil {
 		host = "this host"
 	}
-	return fmt.Sprintf("what manager %s recorded alone after entry %d was brought in: %d events that were missing, and its copies of %d others; "+
+	return fmt.Sprintf("what manager %s recorded alone after entry %d was imported: %d events that were missing, and its copies of %d others; "+
 		"%d settings and records differ and stay as they are, see %s on %s",
 		r.Replay.Member, r.Shared.Entry, r.Replay.New, r.Replay.Known, len(r.Differences), r.Files[1], host)
 }

@@ -50,7 +50,7 @@ func (h *History) behind(st *futago.ClusterStatus, last time.Time, applied uint6
 			// of that time.
 		case !m.Reachable:
 			return futago.Errorf(futago.CodeUnavailable, "manager %s does not answer, and what it received at that time may wait in its spool", m.Member).
-				WithAction("start it; if it is lost for good, join its host anew (futago token join --member %s)", m.Member)
+				WithAction("start it; if it is permanently lost, rejoin its host (futago token join --member %s)", m.Member)
 		case sp.Depth > 0 && !sp.OldestAt.After(last):
 			return futago.Errorf(futago.CodeUnavailable, "the spool of manager %s holds %d traps that are not recorded yet", m.Member, sp.Depth).
 				WithAction("see futago status for why, and try again")

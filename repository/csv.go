@@ -63,7 +63,7 @@ func numberColumn(name string, least, most int, get func(*row) int, set func(*ro
 	return column{name, func(r *row) string { return strconv.Itoa(get(r)) }, func(r *row, s string) error {
 		n, err := textfile.Int(s)
 		if s != "" && (err != nil || n < int64(least) || n > int64(most)) {
-			return invalid("%q is no number from %d to %d", s, least, most)
+			return invalid("%q is not a number from %d to %d", s, least, most)
 		}
 		set(r, int(n))
 		return nil
@@ -94,7 +94,7 @@ func setAddresses(r *row, s string) error {
 	for _, f := range listCell(s) {
 		a, err := netip.ParseAddr(f)
 		if err != nil {
-			return invalid("%q is no address", f).WithAction("write addresses with spaces between them")
+			return invalid("%q is not a valid address", f).WithAction("write addresses with spaces between them")
 		}
 		r.Addresses = append(r.Addresses, a)
 	}

@@ -70,7 +70,7 @@ func (e *Edit) putNode(n futago.Node) error {
 		return err
 	}
 	if e.scope(n.ID) != nil {
-		return invalid("there is a scope of that id").WithAction("choose another; nodes and scopes share one name space")
+		return invalid("there is a scope of that id").WithAction("choose another; nodes and scopes share one namespace")
 	}
 	n.Platform = cmp.Or(n.Platform, futago.PlatformOther)
 	n.Addresses = slices.Clone(n.Addresses)
@@ -100,7 +100,7 @@ func keepSecrets(n futago.Node, present *futago.Node) (futago.Node, error) {
 	return n.WithSecrets(func(field string, s futago.Secret) (futago.Secret, error) {
 		switch {
 		case s == futago.Masked && kept[field] == "":
-			return s, invalid("%s is masked, and nothing is there that it could stand for", field).WithAction("give the secret itself, or leave it out")
+			return s, invalid("%s is masked, but has no stored value", field).WithAction("give the secret itself, or leave it out")
 		case s == futago.Masked:
 			return kept[field], nil
 		case s.Sealed() && s != kept[field]:
@@ -123,7 +123,7 @@ func (e *Edit) putScope(s futago.Scope) error {
 		return err
 	}
 	if e.node(s.ID) != nil {
-		return invalid("there is a node of that id").WithAction("choose another; nodes and scopes share one name space")
+		return invalid("there is a node of that id").WithAction("choose another; nodes and scopes share one namespace")
 	}
 	for field, text := range map[string]string{"name": s.Name, "description": s.Description} {
 		if err := checkLine(field, text); err != nil {
@@ -149,9 +149,9 @@ func (e *Edit) joinable(scopes []futago.FacilityID) error {
 	for _, id := range scopes {
 		switch {
 		case BuiltIn(id):
-			return invalid("the members of %s are worked out and cannot be chosen", id)
+			return invalid("the members of %s are computed and cannot be set", id)
 		case e.scope(id) == nil:
-			return futago.Errorf(futago.CodeNotFound, "there is no scope %q", id).WithAction("make it first: futago scope set %s", id)
+			return futago.Errorf(futago.CodeNotFound, "there is no scope %q", id).WithAction("create it first: futago scope set %s", id)
 		}
 	}
 	return nil
@@ -244,7 +244,7 @@ func (e *Edit) checkPlace(s *futago.Scope) error {
 	}
 	for _, id := range members {
 		if e.node(id) == nil {
-			return invalid("its member %q is no node", id).WithAction("add the node first, or take it out of the scope")
+			return invalid("its member %q is not a node", id).WithAction("add the node first, or take it out of the scope")
 		}
 	}
 	seen := map[futago.FacilityID]bool{s.ID: true}
@@ -258,7 +258,7 @@ func (e *Edit) checkPlace(s *futago.Scope) error {
 		case above == nil && e.gone[at.Parent]:
 			return invalid("it is below %s, which is to be removed", at.Parent).WithAction("move or remove it first")
 		case above == nil:
-			return invalid("its parent %q is no scope", at.Parent).WithAction("make that scope first; built-in ones have none below them")
+			return invalid("its parent %q is not a scope", at.Parent).WithAction("create that scope first; built-in ones have none below them")
 		}
 		seen[at.Parent] = true
 		at = above

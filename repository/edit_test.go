@@ -78,8 +78,8 @@ func TestEdit_Refuses(t *testing.T) {
 		"id begins with a dot":    {full(func(n *futago.Node) { n.ID = ".a" }), "letter or digit first"},
 		"id too long":             {full(func(n *futago.Node) { n.ID = futago.FacilityID(strings.Repeat("a", 65)) }), "1 to 64"},
 		"id of a built-in scope":  {full(func(n *futago.Node) { n.ID = "Linux" }), "is a built-in scope"},
-		"id of a scope":           {full(func(n *futago.Node) { n.ID = "SHOP" }), "share one name space"},
-		"scope with a node's id":  {scope(futago.Scope{ID: "web1"}), "share one name space"},
+		"id of a scope":           {full(func(n *futago.Node) { n.ID = "SHOP" }), "share one namespace"},
+		"scope with a node's id":  {scope(futago.Scope{ID: "web1"}), "share one namespace"},
 		"platform":                {full(func(n *futago.Node) { n.Platform = "amiga" }), `platform "amiga" is unknown; use one of`},
 		"address as a name":       {full(func(n *futago.Node) { n.HostNames = []string{"192.0.2.1"} }), "put it among the addresses"},
 		"name with a blank":       {full(func(n *futago.Node) { n.HostNames = []string{"a b"} }), "no host name"},
@@ -93,16 +93,16 @@ func TestEdit_Refuses(t *testing.T) {
 		"variable":                {full(func(n *futago.Node) { n.Variables = map[string]string{"A B": "x"} }), "no name of a variable"},
 		"masked, and nothing was": {full(func(n *futago.Node) { n.SSH = &futago.SSHAccess{User: "u", Password: futago.Masked} }), "give the secret itself"},
 		"another cluster's":       {full(func(n *futago.Node) { n.SSH = &futago.SSHAccess{User: "u", Password: "sealed:x"} }), "ssh.password begins with"},
-		"unknown member":          {scope(futago.Scope{ID: "S", Nodes: ids{"web1", "web9"}}), `scope S: its member "web9" is no node`},
-		"scope as a member":       {scope(futago.Scope{ID: "S", Nodes: ids{"SHOP"}}), `"SHOP" is no node`},
-		"unknown parent":          {scope(futago.Scope{ID: "S", Parent: "T"}), `parent "T" is no scope`},
+		"unknown member":          {scope(futago.Scope{ID: "S", Nodes: ids{"web1", "web9"}}), `scope S: its member "web9" is not a node`},
+		"scope as a member":       {scope(futago.Scope{ID: "S", Nodes: ids{"SHOP"}}), `"SHOP" is not a node`},
+		"unknown parent":          {scope(futago.Scope{ID: "S", Parent: "T"}), `parent "T" is not a scope`},
 		"below a built-in scope":  {scope(futago.Scope{ID: "S", Parent: "linux"}), "have none below them"},
 		"below itself":            {scope(futago.Scope{ID: "S", Parent: "S"}), "below itself"},
 		"in a circle":             {scope(futago.Scope{ID: "SHOP", Parent: "EMPTY"}), "below itself, by way of"},
 		"remove a built-in scope": {remove("ALL"), "is built in"},
 		"remove a parent":         {remove("SHOP"), "WEB: it is below SHOP, which is to be removed; move or remove it first"},
 		"join an unknown scope":   {func(e *repository.Edit) error { return e.Join("web1", ids{"S"}) }, "futago scope set S"},
-		"join a built-in scope":   {func(e *repository.Edit) error { return e.Join("web1", ids{"ALL"}) }, "cannot be chosen"},
+		"join a built-in scope":   {func(e *repository.Edit) error { return e.Join("web1", ids{"ALL"}) }, "cannot be set"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := plant().Edit()
@@ -253,7 +253,7 @@ func TestEdit_Import(t *testing.T) {
 	}
 	in.Revision = 7
 	in.Scopes[0].Nodes = append(in.Scopes[0].Nodes, "web2")
-	if _, err := do(in, true); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), `"web2" is no node`) {
+	if _, err := do(in, true); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), `"web2" is not a node`) {
 		t.Errorf("a member that is pruned: %v", err)
 	}
 	in.Nodes[0].Platform, in.Nodes[1].ID = "amiga", "-"

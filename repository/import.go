@@ -17,7 +17,7 @@ func (e *Edit) Import(r futago.Repository, prune bool) error {
 	stays := make(map[futago.FacilityID]bool, len(r.Nodes)+len(r.Scopes))
 	once := func(id futago.FacilityID) error {
 		if stays[id] {
-			return invalid("%q stands there twice", id).WithAction("nodes and scopes share one name space")
+			return invalid("%q stands there twice", id).WithAction("nodes and scopes share one namespace")
 		}
 		stays[id] = true
 		return nil

@@ -117,7 +117,7 @@ func (x *Index) checkRule(r *futago.RegistrationRule) error {
 		return invalid("subnet is missing").WithAction(`write it like "192.0.2.0/24"; "0.0.0.0/0" is every IPv4 address`)
 	}
 	if _, err := path.Match(r.HostName, ""); err != nil {
-		return invalid("host_name %q is no pattern", r.HostName).WithAction(`write it like "web*" or "db[0-9]"`)
+		return invalid("host_name %q is not a valid pattern", r.HostName).WithAction(`write it like "web*" or "db[0-9]"`)
 	}
 	example := number.ReplaceAllString(strings.ReplaceAll(cmp.Or(r.ID, "{host}"), "{host}", "h"), "1")
 	if err := checkID(futago.FacilityID(example)); err != nil || len(number.FindAllString(r.ID, -1)) > 1 {

@@ -79,13 +79,13 @@ func TestCheckRules(t *testing.T) {
 		want  string
 	}{
 		"no subnet":      {func(r *futago.RegistrationRule) { r.Subnet = netip.Prefix{} }, "subnet is missing"},
-		"pattern":        {func(r *futago.RegistrationRule) { r.HostName = "web[" }, "is no pattern"},
+		"pattern":        {func(r *futago.RegistrationRule) { r.HostName = "web[" }, "is not a valid pattern"},
 		"id":             {func(r *futago.RegistrationRule) { r.ID = "web {n}" }, "makes no ids"},
 		"two numbers":    {func(r *futago.RegistrationRule) { r.ID = "{n}{n}" }, "makes no ids"},
 		"unknown place":  {func(r *futago.RegistrationRule) { r.ID = "{hostname}" }, "makes no ids"},
 		"platform":       {func(r *futago.RegistrationRule) { r.Platform = "amiga" }, "amiga"},
 		"scope":          {func(r *futago.RegistrationRule) { r.Scopes = ids{"NEW"} }, "futago scope set NEW"},
-		"built-in scope": {func(r *futago.RegistrationRule) { r.Scopes = ids{"linux"} }, "cannot be chosen"},
+		"built-in scope": {func(r *futago.RegistrationRule) { r.Scopes = ids{"linux"} }, "cannot be set"},
 	} {
 		rule := futago.RegistrationRule{Subnet: netip.MustParsePrefix("10.0.0.0/8"), HostName: "*", ID: "x-{host}-{nn}", Scopes: ids{"SHOP"}}
 		if err := plant().CheckRules([]futago.RegistrationRule{rule}); err != nil {

@@ -39,7 +39,7 @@ type Filter struct {
 // them, nil when q names none.
 func NewFilter(q futago.EventQuery, origins *futago.Origins) (*Filter, error) {
 	if len(q.Facilities) > 0 && origins == nil {
-		return nil, futago.Errorf(futago.CodeInternal, "events of %v are asked for, and nobody tells which these are", q.Facilities)
+		return nil, futago.Errorf(futago.CodeInternal, "events of %v were requested without a node resolver", q.Facilities)
 	}
 	f := &Filter{
 		Kinds: q.Kinds, MaxSeverity: q.MaxSeverity, Source: q.Source, Ascending: q.Ascending, Limit: q.Limit,
@@ -84,7 +84,7 @@ func NewFilter(q futago.EventQuery, origins *futago.Origins) (*Filter, error) {
 	}
 	if q.Source != (netip.Prefix{}) {
 		if !q.Source.IsValid() {
-			return nil, futago.Errorf(futago.CodeInvalid, "the source is no address prefix").
+			return nil, futago.Errorf(futago.CodeInvalid, "the source is not a valid address prefix").
 				WithAction("write it like 192.0.2.7 or 192.0.2.0/24")
 		}
 		lo, hi := f.SourceRange()

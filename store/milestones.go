@@ -38,7 +38,7 @@ func (s *Store) Milestone(ctx context.Context, entry uint64) (m futago.Milestone
 			return err
 		}, "SELECT "+milestoneColumns+" FROM milestones WHERE log_index = ?", entry)
 		if err == nil && !found {
-			return futago.Errorf(futago.CodeNotFound, "entry %d is no milestone", entry)
+			return futago.Errorf(futago.CodeNotFound, "entry %d is not a milestone", entry)
 		}
 		return err
 	})

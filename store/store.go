@@ -336,7 +336,7 @@ func checkHeader(path string) error {
 	case errors.Is(err, io.EOF):
 		return nil
 	case errors.Is(err, io.ErrUnexpectedEOF) || (err == nil && string(h[:]) != "SQLite format 3\x00"):
-		return litedb.Corrupt(path, "%s is no database: its header is damaged", path)
+		return litedb.Corrupt(path, "%s is not a database: its header is damaged", path)
 	case err != nil:
 		return fmt.Errorf("database: %w", err)
 	}

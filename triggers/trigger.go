@@ -107,7 +107,7 @@ func checkFile(f *futago.TriggerFile) error {
 	case f.On == "":
 		return invalid("on: it is for no node").WithAction("name a node or scope")
 	case !absolute || name == "":
-		return invalid("path: %q is no file's whole path", f.Path).WithAction("begin it at the root, and end it with a name")
+		return invalid("path: %q is not an absolute file path", f.Path).WithAction("begin it at the root, and end it with a name")
 	case strings.ContainsAny(dir, "*?") || strings.Contains(f.Path, "\x00"):
 		return invalid("path: %q has a pattern that cannot be used", f.Path).WithAction("use * and ?, in the name of the file alone")
 	case f.Settled < 0 || f.Settled.D() > 24*time.Hour:

@@ -180,7 +180,7 @@ func Enrol(ctx context.Context, e Enrolment) (*Identity, error) {
 		return nil, err
 	}
 	if id.pin != t.Pin {
-		return nil, futago.Errorf(futago.CodeUnauthorized, "the answer holds another CA than the token").WithAction("issue a new token and look who answers at %s", up.Manager())
+		return nil, futago.Errorf(futago.CodeUnauthorized, "the reply's CA differs from the token's").WithAction("issue a new token, and check which server answers at %s", up.Manager())
 	}
 	if err := id.save(); err != nil {
 		return nil, err // the key stays, and the same token is good for it

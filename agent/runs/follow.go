@@ -73,7 +73,7 @@ func (r *Runs) nothing(t *futago.Topic) {
 func (r *Runs) sendOutput(ctx context.Context, parts []futago.OutputPart) bool {
 	err := r.o.Managers.Send(ctx, "/agent/v1/runs/output", parts, nil)
 	if err != nil && ctx.Err() == nil && futago.CodeOf(err) != futago.CodeNotFound {
-		r.o.Logger.Warn("the managers refuse the output that was asked for", "run", parts[0].Run, "err", err)
+		r.o.Logger.Warn("the managers rejected the requested output", "run", parts[0].Run, "err", err)
 	}
 	return err == nil
 }

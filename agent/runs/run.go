@@ -26,7 +26,7 @@ func (x *run) carryOut(ctx context.Context) (futago.RunResult, error) {
 	_, claimed, err := x.rec.Holder()
 	switch {
 	case gone(err):
-		return x.lost("somebody has removed its record"), nil
+		return x.lost("its record was deleted"), nil
 	case err != nil:
 		return futago.RunResult{}, err
 	case claimed:
@@ -119,7 +119,7 @@ func (x *run) never(ctx context.Context, why string) (futago.RunResult, error) {
 	}
 	res := x.result(futago.RunNotStarted, why)
 	if err := x.rec.SetEnd(res); err != nil {
-		x.log.Warn("the end of a run cannot be noted", "err", err) // it is reported all the same
+		x.log.Warn("cannot record the result of a run", "err", err) // it is reported all the same
 	}
 	return res, nil
 }
@@ -152,16 +152,16 @@ func (x *run) await(ctx context.Context, said <-chan []byte) (futago.RunResult, 
 		case ended:
 			return res, nil
 		case gone(err):
-			return x.lost("somebody has removed its record"), nil
+			return x.lost("its record was deleted"), nil
 		case futago.CodeOf(err) == futago.CodeCorrupt:
 			return x.lost("the record of its end is damaged: " + err.Error()), nil
 		case err != nil: // too many open files, a sick disk: nothing is certain, and it may pass
 			if !troubled {
-				x.log.Warn("a run cannot be looked after for now", "err", err)
+				x.log.Warn("cannot supervise a run; retrying", "err", err)
 			}
 			troubled = true
 		case claimed && holder == nobody:
-			return x.result(futago.RunNotStarted, "it was given up before it started"), nil
+			return x.result(futago.RunNotStarted, "it was abandoned before it started"), nil
 		case over:
 			return x.lost(x.evidence(holder)), nil
 		case !claimed && launched && said == nil:
@@ -218,13 +218,13 @@ func (x *run) evidence(holder process.ID) string {
 	command, noted, _ := x.rec.Command()
 	switch {
 	case !holder.SameBoot() && noted:
-		return fmt.Sprintf("the host was started again while it ran (%s)", command)
+		return fmt.Sprintf("the host was restarted while it ran (%s)", command)
 	case !holder.SameBoot():
-		return "the host was started again just when it was to start, and it may have run"
+		return "the host was restarted just when it was to start, and it may have run"
 	case noted && command == holder: // a task
-		return fmt.Sprintf("%s, which did it, was killed before the end", holder)
+		return fmt.Sprintf("%s, which ran it, was killed before the end", holder)
 	case noted:
-		return fmt.Sprintf("%s, which held it, was killed; its command, %s, has ended since, how is not known", holder, command)
+		return fmt.Sprintf("%s, which held it, was killed; its command, %s, has since exited with an unknown status", holder, command)
 	default:
 		return fmt.Sprintf("%s was killed just when it was to start it, and it may have run", holder)
 	}

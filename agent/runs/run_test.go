@@ -58,11 +58,11 @@ func TestRuns_Recovery(t *testing.T) {
 		text string
 	}{
 		"ordered":        {func(*journal.Run) error { return nil }, futago.RunNotStarted, "it is over"},
-		"given up":       {claim(nobody), futago.RunNotStarted, "given up before it started"},
+		"given up":       {claim(nobody), futago.RunNotStarted, "abandoned before it started"},
 		"shim killed":    {claim(gone), futago.RunIndeterminate, "killed just when it was to start it"},
-		"command killed": {claim(gone, command), futago.RunIndeterminate, "has ended since, how is not known"},
-		"task killed":    {claim(gone, gone), futago.RunIndeterminate, "which did it, was killed before the end"},
-		"power cut":      {claim(before, before), futago.RunIndeterminate, "the host was started again while it ran (process 5)"},
+		"command killed": {claim(gone, command), futago.RunIndeterminate, "has since exited with an unknown status"},
+		"task killed":    {claim(gone, gone), futago.RunIndeterminate, "which ran it, was killed before the end"},
+		"power cut":      {claim(before, before), futago.RunIndeterminate, "the host was restarted while it ran (process 5)"},
 		"early cut":      {claim(before), futago.RunIndeterminate, "just when it was to start"},
 		"ended":          {func(r *journal.Run) error { return errors.Join(claim(gone, gone)(r), r.SetEnd(end)) }, futago.RunExited, ""},
 	}
@@ -140,7 +140,7 @@ func TestRuns_Trouble(t *testing.T) {
 	}
 	cancel()
 	rs.Wait()
-	if res := m.results["r"]; res.End != futago.RunExited || res.ExitCode != 4 || strings.Count(log.String(), "for now") != 1 {
+	if res := m.results["r"]; res.End != futago.RunExited || res.ExitCode != 4 || strings.Count(log.String(), "retrying") != 1 {
 		t.Errorf("%+v\n%s", res, &log)
 	}
 }

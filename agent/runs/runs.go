@@ -85,7 +85,7 @@ type run struct {
 func New(ctx context.Context, o Options) (*Runs, error) {
 	r := &Runs{o: o, ctx: ctx, slots: make(chan struct{}, o.Most), all: map[string]*run{}}
 	if err := o.Journal.Sweep(); err != nil { // what a command has left behind may hold its files
-		o.Logger.Warn("the remains of old runs stay until the next start", "err", err)
+		o.Logger.Warn("cannot remove old runs; retrying at the next start", "err", err)
 	}
 	if err := r.finished.load(o.Dir); err != nil {
 		o.Logger.Error("cannot read the list of finished runs", "err", err)
@@ -275,7 +275,7 @@ func (r *Runs) begin(node futago.FacilityID, o futago.RunOrder, no error) {
 // carry brings a run to its end, and the result to a manager.
 func (r *Runs) carry(x *run, out func(context.Context) (futago.RunResult, error)) {
 	var res futago.RunResult
-	x.insist("a run cannot be taken up", func() (err error) {
+	x.insist("cannot resume a run", func() (err error) {
 		res, err = out(r.ctx)
 		return err
 	})
@@ -351,14 +351,14 @@ func (x *run) report(ctx context.Context, res futago.RunResult) error {
 		case ctx.Err() != nil:
 			return err
 		case res.End == futago.RunNotStarted: // nothing has happened that anybody could miss
-			x.log.Info("the managers do not want to know of a run that did not start", "err", err)
+			x.log.Info("the managers rejected the result of a run that did not start", "err", err)
 			return nil
 		case time.Since(began) > refusedLimit:
 			x.runs.dropped.Add(1)
-			x.log.Error("a result is given up: the managers refuse it", "err", err, "result", fmt.Sprintf("%+v", res))
+			x.log.Error("dropped a result that the managers reject", "err", err, "result", fmt.Sprintf("%+v", res))
 			return nil
 		default:
-			x.log.Warn("the managers refuse a result; it is sent again", "err", err, "in", refusedPause)
+			x.log.Warn("the managers rejected a result; retrying", "err", err, "in", refusedPause)
 		}
 		select {
 		case <-ctx.Done():

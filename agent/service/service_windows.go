@@ -96,7 +96,7 @@ func Install(ctx context.Context, o Options) error {
 	}
 	defer func() { _ = m.Disconnect() }()
 	s, err := m.CreateService(Name, o.Program, mgr.Config{
-		DisplayName: "Futago agent", Description: "Runs what the Futago managers order.", StartType: mgr.StartAutomatic,
+		DisplayName: "Futago agent", Description: "Runs jobs and monitors for the Futago managers.", StartType: mgr.StartAutomatic,
 	}, "agent", "run", "--config", o.Config)
 	if err != nil {
 		return err

@@ -138,7 +138,7 @@ func (h *holder) hold(asked <-chan struct{}) futago.RunResult {
 	return res
 }
 
-const toldToEnd = "it was told to end: its stop was ordered, or the host went down"
+const toldToEnd = "it was terminated by a stop request or a host shutdown"
 
 // note adds a sentence to the details of a result.
 func note(r *futago.RunResult, s string) {

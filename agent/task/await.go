@@ -69,7 +69,7 @@ func await(ctx context.Context, f *futago.JobFile, e Env) (int, error) {
 		born := w.made()
 		files, err := p.files()
 		if err != nil {
-			return Failed, explain(err, "the files cannot be looked at")
+			return Failed, explain(err, "the files cannot be checked")
 		}
 		now := time.Now()
 		seen := look(last, files, born, now)
@@ -84,7 +84,7 @@ func await(ctx context.Context, f *futago.JobFile, e Env) (int, error) {
 		}
 		if err := w.wait(ctx, pause); err != nil {
 			if errors.Is(err, errLate) {
-				return 1, fmt.Errorf("nothing of the kind within %s", f.Timeout.D())
+				return 1, fmt.Errorf("no matching file event within %s", f.Timeout.D())
 			}
 			return Failed, err
 		}

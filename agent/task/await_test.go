@@ -152,7 +152,7 @@ func TestParse(t *testing.T) {
 		`{"file":{"path":"/x","event":"melted"}}`:     "melted",
 		`{"transfer":{"path":"/x","step":"swallow"}}`: "swallow",
 		`{"monitor":{"name":"x"}}`:                    "monitor",
-		`{}`:                                          "nothing to do",
+		`{}`:                                          "has no action",
 		`{"http":{"url":"x"},"file":{"path":1}}`:      "path",
 		`{"transfer":{"path":"/x","step":"receive"}}`: "",
 	} {

@@ -34,7 +34,7 @@ func call(ctx context.Context, o *futago.JobHTTP, e Env) (int, error) {
 	}})
 	req, err := http.NewRequestWithContext(traced, cmp.Or(o.Method, http.MethodGet), o.URL, strings.NewReader(o.Body))
 	if err != nil {
-		return Failed, futago.Errorf(futago.CodeInvalid, "the request cannot be made").WithAction("correct the job").Wrap(withoutURL(err))
+		return Failed, futago.Errorf(futago.CodeInvalid, "the request cannot be created").WithAction("correct the job").Wrap(withoutURL(err))
 	}
 	req.Header.Set("User-Agent", "futago/"+version.Number)
 	for k, v := range o.Headers {
@@ -56,7 +56,7 @@ func call(ctx context.Context, o *futago.JobHTTP, e Env) (int, error) {
 	}
 	switch cause := context.Cause(ctx); {
 	case errors.Is(cause, errLate):
-		err = futago.Errorf(futago.CodeUnavailable, "no whole answer within %s", within).WithAction("see to that service, or give the job more time")
+		err = futago.Errorf(futago.CodeUnavailable, "no whole answer within %s", within).WithAction("check that service, or raise the job's timeout")
 	case cause != nil:
 		err = cause
 	default:
@@ -87,13 +87,13 @@ func unanswered(err error) error {
 	_, plain := errors.AsType[tls.RecordHeaderError](err)
 	switch {
 	case unnamed:
-		return no("the name "+dns.Name+" leads nowhere", "look whether this host can resolve it")
+		return no("the name "+dns.Name+" leads nowhere", "check whether this host can resolve it")
 	case refused(err):
-		return no("nobody listens there", "see whether the service runs, and on that port")
+		return no("connection refused", "check whether the service runs, and on that port")
 	case untrusted:
 		return no("its certificate is not trusted", "renew it, or make its issuer known to this host")
 	case plain, errors.Is(err, http.ErrSchemeMismatch):
-		return no("it does not speak TLS", "write http:// in place of https://")
+		return no("it does not speak TLS", "write http:// instead of https://")
 	}
 	return no("the request failed", "try it on this host, with curl -v")
 }

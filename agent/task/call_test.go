@@ -46,7 +46,7 @@ func TestCall(t *testing.T) {
 		"in circles": {futago.JobHTTP{URL: plain.URL + "/round"}, Failed, "10 redirects"},
 		"late":       {futago.JobHTTP{URL: plain.URL + "/slow", Timeout: futago.Duration(200 * time.Millisecond)}, Failed, "the request was sent, and may have taken effect: no whole answer within 200ms"},
 		"cut":        {futago.JobHTTP{URL: plain.URL + "/cut"}, Failed, "the answer, 200 OK, broke off"},
-		"refused":    {futago.JobHTTP{URL: gone.URL}, Failed, "nobody listens there"},
+		"refused":    {futago.JobHTTP{URL: gone.URL}, Failed, "connection refused"},
 		"untrusted":  {futago.JobHTTP{URL: secure.URL}, Failed, "its certificate is not trusted"},
 		"no TLS":     {futago.JobHTTP{URL: strings.Replace(plain.URL, "http:", "https:", 1)}, Failed, "it does not speak TLS"},
 		"no name":    {futago.JobHTTP{URL: "http://nowhere.invalid"}, Failed, "nowhere.invalid leads nowhere"},

@@ -33,7 +33,7 @@ type file struct {
 // check refuses names that lead elsewhere: the list is what another host says.
 func (f *file) check() error {
 	if runtime.GOOS == "windows" && f.RawName != nil || !filepath.IsLocal(f.Name) || filepath.Base(f.Name) != f.Name || f.Name == "." {
-		return futago.Errorf(futago.CodeInvalid, "%q is no name that a file can have on this host", f.Name).WithAction("give it another one where it comes from")
+		return futago.Errorf(futago.CodeInvalid, "%q is not a valid file name on this host", f.Name).WithAction("rename it on the source host")
 	}
 	return nil
 }

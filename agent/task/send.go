@@ -26,10 +26,10 @@ func send(ctx context.Context, t *futago.JobTransfer, e Env) error {
 	p := newPattern(t.Path)
 	found, err := p.files()
 	if err != nil {
-		return explain(err, "the files cannot be looked at")
+		return explain(err, "the files cannot be checked")
 	}
 	if len(found) == 0 {
-		return futago.Errorf(futago.CodeNotFound, "there is no file %s", t.Path).WithAction("look at what should have made it, and start the job again then")
+		return futago.Errorf(futago.CodeNotFound, "there is no file %s", t.Path).WithAction("check the step that creates it, then restart the job")
 	}
 	l, err := newLink(e)
 	if err != nil {
@@ -39,7 +39,7 @@ func send(ctx context.Context, t *futago.JobTransfer, e Env) error {
 	names := slices.Sorted(maps.Keys(found))
 	for _, name := range names { // what cannot be sent is told before much is
 		if !found[name].Mode().IsRegular() { // some would never end, or not even open
-			return futago.Errorf(futago.CodeInvalid, "%s is no ordinary file", p.Dir+name).WithAction("leave it out of the path")
+			return futago.Errorf(futago.CodeInvalid, "%s is not a regular file", p.Dir+name).WithAction("leave it out of the path")
 		}
 		if err := p.with(name, func(*os.File) error { return nil }); err != nil {
 			return err
@@ -54,7 +54,7 @@ func send(ctx context.Context, t *futago.JobTransfer, e Env) error {
 	}
 	b, err := json.Marshal(s.list)
 	if err == nil && len(b) > futago.MaxFilePart {
-		err = futago.Errorf(futago.CodeInvalid, "%d files of %d bytes are too much at once", len(found), s.whole).WithAction("split the transfer, or pack the files")
+		err = futago.Errorf(futago.CodeInvalid, "%d files of %d bytes exceed the transfer limit", len(found), s.whole).WithAction("split the transfer, or pack the files")
 	}
 	if err != nil {
 		return err

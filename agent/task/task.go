@@ -61,7 +61,7 @@ func Parse(order json.RawMessage) (*Task, error) {
 	case o.Transfer != nil && o.Transfer.Step != futago.JobSend && o.Transfer.Step != futago.JobReceive:
 		err = fmt.Errorf("step %q of a transfer", o.Transfer.Step)
 	case o.File == nil && o.Transfer == nil && o.HTTP == nil:
-		err = errors.New("it says nothing to do")
+		err = errors.New("it has no action")
 	}
 	if err != nil {
 		return nil, futago.Errorf(futago.CodeIncompatible, "this agent, version %s, does not know such a job", version.Number).
@@ -109,7 +109,7 @@ func (t *Task) Run(ctx context.Context, e Env) (value int, err error) {
 // whole wants a path that means the same wherever a process stands.
 func whole(what, path string) error {
 	if !filepath.IsAbs(path) {
-		return futago.Errorf(futago.CodeInvalid, "the %s %q is relative", what, path).WithAction("write it from the root")
+		return futago.Errorf(futago.CodeInvalid, "the %s %q is relative", what, path).WithAction("use an absolute path")
 	}
 	return nil
 }
@@ -120,7 +120,7 @@ func explain(err error, host string) error {
 	case err == nil, futago.CodeOf(err) != futago.CodeInternal:
 		return err
 	case full(err):
-		return futago.Errorf(futago.CodeStorageFull, "no room on this host").WithAction("free some there, and start the job again").Wrap(err)
+		return futago.Errorf(futago.CodeStorageFull, "no space on this host").WithAction("free some there, and start the job again").Wrap(err)
 	}
-	return futago.Errorf(futago.CodeInvalid, "%s", host).WithAction("see to it on this host, and start the job again").Wrap(err)
+	return futago.Errorf(futago.CodeInvalid, "%s", host).WithAction("fix it on this host, then restart the job").Wrap(err)
 }

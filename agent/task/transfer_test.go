@@ -158,7 +158,7 @@ func TestSend_Refusals(t *testing.T) {
 	}
 	for path, want := range map[string]string{
 		"none": "there is no file", "*.csv": "there is no file", "dir": "there is no file", "*.lnk": "a link that leads out of its directory", "*.txt": "", "out.lnk": "",
-		"../../../../../../../../dev/null": "no ordinary file",
+		"../../../../../../../../dev/null": "not a regular file",
 	} {
 		if err := r.send(path); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", path, err)

@@ -64,7 +64,7 @@ func (w *Watches) open(key string, f futago.FileWatch) *watcher {
 	}
 	if err != nil {
 		if !errors.Is(err, fs.ErrNotExist) {
-			w.o.Logger.Error("what was known of files is lost, those that are there count as known", "path", f.Path, "err", err)
+			w.o.Logger.Error("the file watch state was lost; existing files will not be reported", "path", f.Path, "err", err)
 		}
 		x.state = state{Watch: f, Journal: rand.Text()}
 	}
@@ -131,7 +131,7 @@ func (x *watcher) follow(ctx context.Context) {
 		}
 		if text := problem(err); text != said {
 			if said = text; err != nil {
-				x.o.Logger.Warn("files cannot be looked for", "trigger", f.Trigger, "path", f.Path, "err", err)
+				x.o.Logger.Warn("cannot scan for files", "trigger", f.Trigger, "path", f.Path, "err", err)
 			}
 		}
 		pause := max(min(max(f.Settled.D()/2, leastPause), mostPause), lookShare*time.Since(began))
@@ -230,13 +230,13 @@ func (x *watcher) send(w *Watches) {
 		}
 		if err != nil {
 			w.refused.Add(1)
-			x.o.Logger.Warn("the managers do not want to know of a file", "trigger", waiting[0].Trigger, "path", waiting[0].Path, "err", err)
+			x.o.Logger.Warn("the managers rejected a file report", "trigger", waiting[0].Trigger, "path", waiting[0].Path, "err", err)
 		}
 		x.mu.Lock()
 		x.state.Found = x.state.Found[1:]
 		if len(x.state.Found) == 0 || time.Since(kept) >= keepEach {
 			if err := x.keep(x.state); err != nil { // should it be sent again, the managers know its number
-				x.o.Logger.Warn("what was reported of files cannot be noted", "path", x.path, "err", err)
+				x.o.Logger.Warn("cannot save the file watch state", "path", x.path, "err", err)
 			}
 			kept = time.Now()
 		}
@@ -255,7 +255,7 @@ func (w *Watches) remove(x *watcher) bool {
 	}
 	delete(w.all, x.key)
 	if err := os.Remove(x.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		x.o.Logger.Warn("what was known of files stays on the disk", "err", err)
+		x.o.Logger.Warn("cannot remove an old file watch state", "err", err)
 	}
 	return true
 }

@@ -49,7 +49,7 @@ func Parse(s string) (t Token, err error) {
 		}
 	}
 	if !ok || err != nil || len(t.Managers) == 0 || t.Pin == "" || t.Grant == "" {
-		return Token{}, futago.Errorf(futago.CodeInvalid, "this is no token for agents").
+		return Token{}, futago.Errorf(futago.CodeInvalid, "this is not an agent token").
 			WithAction("paste the whole line that futago token agent printed; it begins with %s", tokenPrefix)
 	}
 	return t, nil
@@ -91,10 +91,10 @@ func verify(chain []*x509.Certificate, pin string) error {
 			continue
 		}
 		if err := chain[0].CheckSignatureFrom(c); err != nil {
-			return futago.Errorf(futago.CodeUnauthorized, "whoever answers holds no certificate of the token's cluster").Wrap(err)
+			return futago.Errorf(futago.CodeUnauthorized, "the server has no certificate from the token's cluster").Wrap(err)
 		}
 		return nil
 	}
-	return futago.Errorf(futago.CodeUnauthorized, "whoever answers is not the cluster that issued the token").
+	return futago.Errorf(futago.CodeUnauthorized, "the server is not the cluster that issued the token").
 		WithAction("check the address in front of the token's issuer, then issue a new token")
 }

@@ -267,7 +267,7 @@ func TestDiskFull(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	s.order(futago.RunOrder{Run: "refused", Script: strings.Repeat("#", 64<<10), Command: counted})
-	if r := s.result("refused"); r.End != futago.RunNotStarted || !strings.Contains(r.Detail, "no room in") || h.starts("refused") != 0 {
+	if r := s.result("refused"); r.End != futago.RunNotStarted || !strings.Contains(r.Detail, "no space in") || h.starts("refused") != 0 {
 		t.Errorf("%+v", r)
 	}
 	if err := os.Remove(h.dir + "/runs/fill"); err != nil {

@@ -20,7 +20,7 @@ const description = `The agent alone, for hosts that the Futago managers run job
 type cli struct {
 	program.Globals
 
-	Agent   agentcmd.Agent   `cmd:"" help:"Run what the managers order on this host."`
+	Agent   agentcmd.Agent   `cmd:"" help:"Run jobs and monitors on this host."`
 	Version kong.VersionFlag `help:"Print the version."`
 }
 

@@ -38,7 +38,7 @@ func TestTask(t *testing.T) {
 	s.do("file", futago.JobTask{File: &futago.JobFile{Path: dir + "/*.csv", Event: "created"}})
 	s.do("stopped", futago.JobTask{File: &futago.JobFile{Path: dir + "/never"}})
 	s.do("late", futago.JobTask{File: &futago.JobFile{Path: dir + "/never", Timeout: futago.Duration(time.Millisecond)}})
-	if r := s.result("late"); r.End != futago.RunExited || r.ExitCode != 1 || !strings.Contains(r.Detail, "nothing of the kind within 1ms") {
+	if r := s.result("late"); r.End != futago.RunExited || r.ExitCode != 1 || !strings.Contains(r.Detail, "no matching file event within 1ms") {
 		t.Errorf("%+v", r)
 	}
 	shims := map[string]string{}
@@ -50,7 +50,7 @@ func TestTask(t *testing.T) {
 	time.Sleep(100 * time.Millisecond) // it has begun, or else it begins now and sees the file come again
 	h.start()
 	s.stop("stopped")
-	if r := s.result("stopped"); r.End != futago.RunSignalled || !strings.Contains(r.Detail, "told to end") {
+	if r := s.result("stopped"); r.End != futago.RunSignalled || !strings.Contains(r.Detail, "terminated by a stop request") {
 		t.Errorf("%+v", r)
 	}
 	if err := os.WriteFile(dir+"/a.csv", nil, 0o600); err != nil {
@@ -183,7 +183,7 @@ func TestTask_Transfer(t *testing.T) {
 	} else {
 		r := fetch("full", small)
 		left, err := os.ReadDir(small)
-		if r.ExitCode != -1 || !strings.Contains(r.Detail, "no room on this host") || !strings.Contains(r.Detail, "free some there") || len(left) > 0 || err != nil {
+		if r.ExitCode != -1 || !strings.Contains(r.Detail, "no space on this host") || !strings.Contains(r.Detail, "free some there") || len(left) > 0 || err != nil {
 			t.Errorf("%+v, %v, %v", r, left, err)
 		}
 		if err := syscall.Unmount(small, syscall.MNT_DETACH); err != nil {

@@ -128,10 +128,10 @@ func (c *userRemoveCmd) Run(e *env) error {
 
 type tokenCmd struct {
 	List   tokenListCmd   `cmd:"" default:"1" help:"List the API tokens."`
-	Create tokenCreateCmd `cmd:"" help:"Make an API token; it is shown once."`
+	Create tokenCreateCmd `cmd:"" help:"Create an API token; it is shown once."`
 	Remove tokenRemoveCmd `cmd:"" help:"Remove an API token."`
-	Join   tokenJoinCmd   `cmd:"" help:"Make a one-time token for futago join on another host."`
-	Agent  tokenAgentCmd  `cmd:"" help:"Make a token for futago agent on another host."`
+	Join   tokenJoinCmd   `cmd:"" help:"Create a one-time token for futago join on another host."`
+	Agent  tokenAgentCmd  `cmd:"" help:"Create a token for futago agent on another host."`
 }
 
 type tokenListCmd struct{}
@@ -155,7 +155,7 @@ func (*tokenListCmd) Run(e *env) error {
 type tokenCreateCmd struct {
 	Name    string        `arg:"" help:"What it is for."`
 	Role    string        `help:"${enum}." enum:"admin,operator,viewer" default:"viewer"`
-	Expires time.Duration `help:"How long it is good for; 0 is without end." default:"0"`
+	Expires time.Duration `help:"Validity period; 0 never expires." default:"0"`
 }
 
 // Help shows examples.
@@ -183,7 +183,7 @@ func (c *tokenCreateCmd) Run(e *env) error {
 }
 
 type tokenRemoveCmd struct {
-	ID string `arg:"" help:"Id of the token, from futago token list."`
+	ID string `arg:"" help:"ID of the token, from futago token list."`
 }
 
 // Run removes the token.
@@ -195,12 +195,12 @@ func (c *tokenRemoveCmd) Run(e *env) error {
 
 type tokenJoinCmd struct {
 	Member string        `help:"Which member joins: ${enum}." enum:"a,b,w" default:"b"`
-	Valid  time.Duration `help:"How long the token is good for." default:"1h"`
+	Valid  time.Duration `help:"Validity period of the token." default:"1h"`
 }
 
 // Help tells the uses.
 func (*tokenJoinCmd) Help() string {
-	return "For a new member, and for one whose data directory is lost: whoever joins with the token takes its place.\n\n" +
+	return "For a new member, or one whose data directory is lost. The host that joins with the token replaces that member.\n\n" +
 		examples("futago token join --member b", "futago token join --member a    on manager b, when a's host is lost")
 }
 

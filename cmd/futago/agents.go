@@ -13,8 +13,8 @@ import (
 )
 
 type agentsCmd struct {
-	List   agentsListCmd   `cmd:"" default:"1" help:"List the agents: what each serves, and what is wrong."`
-	Remove agentsRemoveCmd `cmd:"" help:"Shut an agent out at once."`
+	List   agentsListCmd   `cmd:"" default:"1" help:"List agents with their nodes and problems."`
+	Remove agentsRemoveCmd `cmd:"" help:"Revoke an agent's access immediately."`
 }
 
 type agentsListCmd struct{}
@@ -26,7 +26,7 @@ func (*agentsListCmd) Run(e *env) error {
 		return err
 	}, func(t *tabwriter.Writer, all []futago.AgentStatus) {
 		if len(all) == 0 {
-			row(t, "No agent is enrolled. futago token agent lets one in.")
+			row(t, "No agent is enrolled. Start with futago token agent.")
 			return
 		}
 		row(t, "AGENT", "SERVES", "SINCE", "VERSION", "PROBLEM")
@@ -65,7 +65,9 @@ func (c *agentsRemoveCmd) Run(e *env) error {
 			return err
 		}
 		return cl.RemoveAgent(e.ctx, id, newKey())
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "Agent "+c.Agent+" removed. What it runs goes on.") })
+	}, func(t *tabwriter.Writer, _ struct{}) {
+		row(t, "Agent "+c.Agent+" removed. Its running commands continue.")
+	})
 }
 
 func (c *agentsRemoveCmd) find(all []futago.AgentStatus) (id string, err error) {
@@ -89,15 +91,15 @@ func (c *agentsRemoveCmd) find(all []futago.AgentStatus) (id string, err error) 
 }
 
 type tokenAgentCmd struct {
-	Agents   int                 `help:"How many agents it admits." default:"1"`
-	Valid    time.Duration       `help:"How long the token is good for." default:"1h"`
-	Facility []futago.FacilityID `help:"Bind the agents to nodes: they may act for no others." placeholder:"ID"`
+	Agents   int                 `help:"Number of agents that may enrol with it." default:"1"`
+	Valid    time.Duration       `help:"Validity period of the token." default:"1h"`
+	Facility []futago.FacilityID `help:"Restrict the agents to these nodes." placeholder:"ID"`
 }
 
 // Help tells the uses.
 func (*tokenAgentCmd) Help() string {
 	return "The host that uses it becomes an agent. Without --facility, it serves the nodes that have one of its names and one of its addresses.\n\n" +
-		examples("futago token agent", "futago token agent --agents 200 --valid 24h    for an image of which many hosts are made", "futago token agent --facility DB1")
+		examples("futago token agent", "futago token agent --agents 200 --valid 24h    for an image shared by many hosts", "futago token agent --facility DB1")
 }
 
 // Run prints the token alone, so that it can be piped.

@@ -46,13 +46,13 @@ func (f passphraseFlag) read(e *env, prompt string) (string, error) {
 type backupCmd struct {
 	File string `arg:"" help:"The file, or - for standard output." placeholder:"FILE"`
 	passphraseFlag
-	Replace bool `help:"Replace FILE when it exists, once the new backup is whole."`
-	Verify  bool `help:"Read FILE to its end and say what it holds; nothing is made."`
+	Replace bool `help:"Replace an existing FILE once the new backup is complete."`
+	Verify  bool `help:"Verify FILE and describe its contents, without creating a backup."`
 }
 
 // Help shows examples.
 func (*backupCmd) Help() string {
-	return "It is made while the cluster works, and appears under its name only when it is whole. See docs/backup.md.\n\n" + examples(
+	return "The cluster keeps running. The file appears only when it is complete. See docs/backup.md.\n\n" + examples(
 		"futago backup /mnt/backup/plant1.tar.gz --passphrase-file /root/futago.pass",
 		"futago backup /mnt/backup/plant1.tar.gz --verify",
 		"futago backup - | ssh elsewhere 'cat > plant1.tar.gz'",
@@ -109,7 +109,7 @@ func (c *backupCmd) Run(e *env) error {
 // noRoom says in plain words that the disk is full.
 func noRoom(err error, file string) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
-		return futago.Errorf(futago.CodeStorageFull, "no room for %s", file).WithAction("free space there, or choose another place; nothing was left behind").Wrap(err)
+		return futago.Errorf(futago.CodeStorageFull, "no space for %s", file).WithAction("free space there, or choose another place; nothing was left behind").Wrap(err)
 	}
 	return err
 }

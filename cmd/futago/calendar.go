@@ -23,7 +23,7 @@ func (*calendarsCmd) Run(e *env) error {
 		return c.Get(e.ctx, calendarsPath, nil, out)
 	}, func(t *tabwriter.Writer, list []futago.CalendarState) {
 		if len(list) == 0 {
-			row(t, "There is no calendar. futago calendar set makes one.")
+			row(t, "There is no calendar. futago calendar set creates one.")
 			return
 		}
 		row(t, "CALENDAR", "TIME ZONE", "NOW", "DESCRIPTION")
@@ -40,7 +40,7 @@ func (*calendarsCmd) Run(e *env) error {
 type calendarCmd struct {
 	List   calendarsCmd                   `cmd:"" help:"List the calendars."`
 	Show   calendarShowCmd                `cmd:"" default:"withargs" help:"Show a calendar as YAML, or the days of a month in it."`
-	Set    kindSetCmd[futago.Calendar]    `cmd:"" help:"Make or replace calendars by a YAML or JSON file."`
+	Set    kindSetCmd[futago.Calendar]    `cmd:"" help:"Create or replace calendars from a YAML or JSON file."`
 	Import calendarImportCmd              `cmd:"" help:"Create or replace a list of holidays from iCalendar or CSV."`
 	Remove kindRemoveCmd[futago.Calendar] `cmd:"" help:"Remove a calendar that nothing refers to."`
 }

@@ -13,7 +13,7 @@ type controllerCmd struct {
 
 // Help shows the whole configuration.
 func (*controllerCmd) Help() string {
-	return "It starts the manager and stands by it. " + configHelp()
+	return "It starts and supervises the manager. " + configHelp()
 }
 
 // Run serves until a signal ends it.

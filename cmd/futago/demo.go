@@ -7,15 +7,15 @@ import (
 )
 
 type demoCmd struct {
-	Data    string        `help:"Where everything goes; a temporary directory, removed at the end, when empty." type:"path"`
+	Data    string        `help:"Data directory; the default is a temporary one, removed on exit." type:"path"`
 	Rate    float64       `help:"Sample traps a second; 0 sends none." default:"2"`
-	Restart time.Duration `help:"How long a killed process stays away." default:"20s"`
+	Restart time.Duration `help:"Delay before a killed process restarts." default:"20s"`
 	Net     string        `help:"First three bytes of the loopback addresses; for a second demonstration at the same time." default:"127.0.0"`
 }
 
 // Help shows examples.
 func (*demoCmd) Help() string {
-	return examples("futago demo", "futago demo --data ~/futago-demo    kept, and gone on with the next time")
+	return examples("futago demo", "futago demo --data ~/futago-demo    keeps its data for the next run")
 }
 
 // Run shows a whole cluster on loopback.

@@ -20,15 +20,15 @@ import (
 )
 
 type diagCmd struct {
-	File     string `arg:"" optional:"" help:"The archive; the default is a name with the time, in this directory." placeholder:"FILE"`
-	Timeline bool   `help:"Print the merged time line of both hosts instead."`
-	Since    string `help:"How far back: a time, or a duration; the default is 24h, and 1h for the time line."`
+	File     string `arg:"" optional:"" help:"Path of the support bundle; the default is a timestamped name in this directory." placeholder:"FILE"`
+	Timeline bool   `help:"Print the merged timeline of both hosts instead."`
+	Since    string `help:"How far back: a time, or a duration; the default is 24h, and 1h for the timeline."`
 	Config   string `help:"Configuration file, for a host whose manager does not run." default:"${config}" type:"path"`
 }
 
 // Help shows examples.
 func (*diagCmd) Help() string {
-	return "There is no secret in the archive. Where no manager runs, it is made of what the host itself knows.\n\n" +
+	return "The bundle contains no secrets. If no manager is running, it covers only this host.\n\n" +
 		examples("futago diag --timeline --since 15m", "futago diag plant1.tar.gz --since 6h")
 }
 
@@ -50,7 +50,7 @@ func (c *diagCmd) Run(e *env) error {
 	if futago.CodeOf(err) != futago.CodeUnavailable || len(e.global.API) > 0 {
 		return err
 	}
-	fmt.Fprintf(e.err, "futago: %v\nThis is what the host itself knows.\n", err)
+	fmt.Fprintf(e.err, "futago: %v\nShowing only this host's data.\n", err)
 	return alone(e, since)
 }
 

@@ -15,15 +15,15 @@ import (
 )
 
 type drillCmd struct {
-	Kind  string `arg:"" optional:"" enum:"planned,process,freeze" default:"planned" help:"What happens to the leader: it hands over (planned), its manager is killed (process), or stands still until its controller notices (freeze)."`
+	Kind  string `arg:"" optional:"" enum:"planned,process,freeze" default:"planned" help:"Fault to inject: a switchover (planned), a killed manager (process) or a frozen manager (freeze)."`
 	Back  bool   `help:"Hand the leadership back afterwards."`
-	Force bool   `help:"Also when the redundancy is not FULL: the service may stop."`
+	Force bool   `help:"Run even if redundancy is not FULL; the service may stop."`
 }
 
 // Help shows how.
 func (*drillCmd) Help() string {
-	return "A real failover on the running cluster, measured from where this runs, beside what the timing profile promises. " +
-		"It exits with 1 when the promise is not kept. Only admins may order it.\n\n" +
+	return "Causes a real failover, measures it from this host, and compares it with the timing profile's target. " +
+		"Exits with 1 if the target is missed. Requires the admin role.\n\n" +
 		examples(
 			"futago drill                         on a manager's host",
 			"futago drill process --back",
@@ -38,7 +38,7 @@ func (c *drillCmd) Run(e *env) error {
 		return err
 	}
 	defer done()
-	fmt.Fprintln(e.err, "Clients write, and the leader is about to be struck …")
+	fmt.Fprintln(e.err, "Test clients are writing; injecting the fault …")
 	r, err := drill.Run(e.ctx, drill.Options{Kind: futago.DrillKind(c.Kind), Force: c.Force, Back: c.Back, API: api})
 	if err != nil {
 		return err
@@ -73,7 +73,7 @@ func (c *drillCmd) credentials(e *env) (cfg client.Config, done func(), err erro
 	done = func() {
 		defer local.Close()
 		if err := local.Do(e.ctx, http.MethodDelete, "/api/v1/tokens/"+made.ID, newKey(), nil, nil); err != nil {
-			fmt.Fprintf(e.err, "The drill's token %s is left, until %s: %v\n", made.ID, made.ExpiresAt.Local().Format(time.TimeOnly), err)
+			fmt.Fprintf(e.err, "Could not remove the drill's token %s, which expires at %s: %v\n", made.ID, made.ExpiresAt.Local().Format(time.TimeOnly), err)
 		}
 	}
 	st, err := local.Status(e.ctx)

@@ -82,7 +82,7 @@ func parseTime(s string, now time.Time) (time.Time, error) {
 	if t, ok := textfile.TimeOrAgo(s, now, time.Local); ok {
 		return t, nil
 	}
-	return time.Time{}, futago.Errorf(futago.CodeInvalid, "%q is no time", s).WithAction("write it like 2026-11-22T03:00:00Z, or 15m for fifteen minutes ago")
+	return time.Time{}, futago.Errorf(futago.CodeInvalid, "%q is not a valid time", s).WithAction("write it like 2026-11-22T03:00:00Z, or 15m for fifteen minutes ago")
 }
 
 // Run lists one page, or follows.
@@ -109,7 +109,7 @@ func (c *eventsCmd) Run(e *env) error {
 			fmt.Fprintf(t, "\nMore: --before %d\n", p.Next)
 		}
 		if !p.Complete {
-			fmt.Fprintln(t, "The search ran out of time; the next page goes on.")
+			fmt.Fprintln(t, "The search timed out; the next page continues it.")
 		}
 	})
 }
@@ -153,7 +153,7 @@ func replayed(ev futago.Event) string {
 	if ev.Reason == futago.ReasonReplayed {
 		what = "all of it was"
 	}
-	return fmt.Sprintf("%s brought in from another history on %s", what, ev.Replayed.Local().Format(time.DateTime))
+	return fmt.Sprintf("%s imported from another history on %s", what, ev.Replayed.Local().Format(time.DateTime))
 }
 
 // printable keeps what a sender wrote from steering the operator's terminal.
@@ -201,7 +201,7 @@ func (c *eventsCmd) follow(e *env, q futago.EventQuery) error {
 }
 
 type eventCmd struct {
-	ID   uint64   `arg:"" help:"Id of the event, from futago events."`
+	ID   uint64   `arg:"" help:"ID of the event, from futago events."`
 	More []uint64 `arg:"" optional:"" help:"Further events to confirm or comment on."`
 	noteFlags
 }

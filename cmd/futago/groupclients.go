@@ -10,12 +10,12 @@ import (
 // groupsClientsCmd is for resources of groups.
 type groupsClientsCmd struct {
 	Address netip.Addr `required:"" help:"Floating address of the group, which this host has." placeholder:"ADDRESS"`
-	File    string     `required:"" help:"Where they are kept: on the disk that goes along with the address." placeholder:"FILE"`
+	File    string     `required:"" help:"Client list, on the disk that moves with the address." placeholder:"FILE"`
 }
 
 // Help tells what for.
 func (*groupsClientsCmd) Help() string {
-	return "A client that waits for an answer does not notice that its server has gone to another host, for minutes. This has it notice at once, and keeps a list of the clients for the next host. " +
+	return "Resets clients' stale connections after a failover, so that they reconnect immediately, and records the clients for the next host. " +
 		"It runs until it is stopped."
 }
 

@@ -18,19 +18,19 @@ import (
 type groupsCmd struct {
 	List   groupsListCmd   `cmd:"" default:"1" help:"List the groups: where each runs, since when and why."`
 	Show   groupsShowCmd   `cmd:"" help:"Show a group with its resources and monitors on each host."`
-	Why    groupsWhyCmd    `cmd:"" help:"What became of a group, step by step, the newest first."`
+	Why    groupsWhyCmd    `cmd:"" help:"Show a group's state transitions, newest first."`
 	Start  groupsStartCmd  `cmd:"" help:"Start a group."`
 	Stop   groupsStopCmd   `cmd:"" help:"Stop a group until it is started again."`
 	Move   groupsMoveCmd   `cmd:"" help:"Move a group to the other host."`
-	Clear  groupsClearCmd  `cmd:"" help:"Forget where a group has failed, so that each host is tried again."`
-	Set    groupsSetCmd    `cmd:"" help:"Make groups, or replace their definitions, from files in YAML or JSON."`
-	Export groupsExportCmd `cmd:"" help:"Print the definitions of groups in such a way that they can be set."`
+	Clear  groupsClearCmd  `cmd:"" help:"Clear a group's failures, so that every host is eligible again."`
+	Set    groupsSetCmd    `cmd:"" help:"Create groups, or replace their definitions, from files in YAML or JSON."`
+	Export groupsExportCmd `cmd:"" help:"Print group definitions in the format that set accepts."`
 	Delete groupsDeleteCmd `cmd:"" help:"Remove a group. It must be stopped."`
-	Allow  groupsAllowCmd  `cmd:"" help:"Let a host run groups again."`
-	Bar    groupsBarCmd    `cmd:"" help:"Let a host run no groups. Those there go to the other one."`
+	Allow  groupsAllowCmd  `cmd:"" help:"Allow a host to run groups again."`
+	Bar    groupsBarCmd    `cmd:"" help:"Bar a host from running groups, and move them to the other host."`
 
-	Template groupsTemplateCmd `cmd:"" help:"Print a definition to begin from: a file server on two hosts."`
-	Clients  groupsClientsCmd  `cmd:"" help:"For a resource of a group: have the clients of its address notice that it has moved."`
+	Template groupsTemplateCmd `cmd:"" help:"Print a sample definition of a file server on two hosts."`
+	Clients  groupsClientsCmd  `cmd:"" help:"As a group resource: make clients reconnect after their server's address moves."`
 	groupsOnHost
 }
 
@@ -63,7 +63,7 @@ func (*groupsListCmd) Run(e *env) error {
 			row(t, g.Name, g.Whole(), dash(string(g.State.Host)), since(g.State.Since), printable(cmp.Or(g.Problem, g.State.Why)))
 		}
 		if !slices.ContainsFunc(l.Groups, func(g futago.GroupStatus) bool { return !g.BuiltIn }) {
-			fmt.Fprintln(t, "There is no other group. futago groups set makes one of a file.")
+			fmt.Fprintln(t, "There is no other group. Create one with futago groups set.")
 		}
 		for _, h := range l.Hosts {
 			if h.Barred {
@@ -185,7 +185,7 @@ func (c *groupsWhyCmd) Run(e *env) error {
 
 // groupWait is for commands that can wait until it is done.
 type groupWait struct {
-	Wait bool `short:"w" help:"Wait until it is done, and tell how it goes on."`
+	Wait bool `short:"w" help:"Wait for completion and show progress."`
 }
 
 // onHost names a host.
@@ -249,7 +249,7 @@ func (c *groupArg) operate(e *env, w futago.GroupWord, wait bool) error {
 		return c.follow(e, cl, before.State, w.Verb)
 	}
 	return e.print(struct{}{}, func(t *tabwriter.Writer) {
-		row(t, fmt.Sprintf("Group %s is told to %s. futago groups shows how it goes on.", c.Name, w.Verb))
+		row(t, fmt.Sprintf("Group %s is requested to %s. See futago groups for progress.", c.Name, w.Verb))
 	})
 }
 
@@ -304,14 +304,14 @@ type groupsSetCmd struct {
 
 // Help shows an example.
 func (*groupsSetCmd) Help() string {
-	return "With the revision that futago groups export prints, a group is replaced only if nobody\nhas changed it since. Without one, any is.\n\n" + examples(
+	return "If the file has a revision, as futago groups export prints, the change is rejected\nwhen the group has changed since.\n\n" + examples(
 		"futago groups set - <<end",
 		"name: web",
 		"resources:",
 		"- {name: ip, address: {address: 192.0.2.20/24}}",
 		"- {name: nginx, after: [ip], unit: {unit: nginx.service}}",
 		"end",
-	) + "\n\ndocs/groups.md has all that can be said."
+	) + "\n\nSee docs/groups.md for all settings."
 }
 
 // Run sets the groups once all of them are known to be right.
@@ -352,7 +352,7 @@ func readGroups(name string) ([]futago.Group, error) {
 }
 
 type groupsExportCmd struct {
-	Names []string `arg:"" optional:"" help:"Names of groups; all when there are none."`
+	Names []string `arg:"" optional:"" help:"Group names; the default is all."`
 }
 
 // Run prints the definitions as YAML, or as JSON.
@@ -410,10 +410,10 @@ func (c *groupsAllowCmd) Run(e *env) error {
 
 type groupsBarCmd struct {
 	hostArg
-	Why string `help:"Shown wherever the host is missed."`
+	Why string `help:"Reason to show in the status."`
 }
 
 // Run bars the host.
 func (c *groupsBarCmd) Run(e *env) error {
-	return c.say(e, futago.GroupHostWord{Barred: true, Why: c.Why}, "is to run no groups; those there go to the other one, if that can run them")
+	return c.say(e, futago.GroupHostWord{Barred: true, Why: c.Why}, "is barred from running groups; those there go to the other one, if that can run them")
 }

@@ -24,7 +24,7 @@ import (
 type groupsOnHost struct {
 	Host  groupsHostCmd  `cmd:"" help:"Show what runs on this host, also when no manager answers."`
 	Serve groupsServeCmd `cmd:"" help:"Run the groups of this host, as the managers order."`
-	Guard groupsGuardCmd `cmd:"" hidden:"" help:"Stop the groups when the process that runs them does not."`
+	Guard groupsGuardCmd `cmd:"" hidden:"" help:"Stop the groups if their main process fails to."`
 }
 
 type groupsServeCmd struct {
@@ -156,13 +156,13 @@ func (c *groupsHostCmd) Run(e *env) error {
 
 func printGroupsHost(t *tabwriter.Writer, s *host.Status) {
 	if !s.Running {
-		row(t, "The service does not run: see systemctl status futago-groups. This is what it wrote last.")
+		row(t, "The service is not running: see systemctl status futago-groups. This is its last state.")
 	}
 	switch {
 	case s.Problem != "":
 		row(t, "No leader answers this host: "+s.Problem)
 	case s.Left < 0 && len(s.Groups) > 0:
-		row(t, "The right to run groups has ended "+(-s.Left.D()).Round(time.Second).String()+" ago: what still runs here is being stopped.")
+		row(t, "The lease for groups expired "+(-s.Left.D()).Round(time.Second).String()+" ago: what still runs here is being stopped.")
 	}
 	row(t, "GROUP", "RESOURCE", "PHASE", "SINCE", "PROBLEM")
 	for i := range s.Groups {

@@ -12,11 +12,11 @@ type groupsTemplateCmd struct {
 	Kind string `arg:"" enum:"samba,nfs,nfs-ganesha" help:"samba, nfs (the kernel's server) or nfs-ganesha."`
 
 	Name      string `help:"Name of the group." placeholder:"NAME"`
-	Address   string `help:"Floating address with the length of its network, like 192.0.2.20/24." placeholder:"ADDRESS/N"`
+	Address   string `help:"Floating address in CIDR notation, such as 192.0.2.20/24." placeholder:"ADDRESS/N"`
 	Directory string `help:"What is served." placeholder:"PATH"`
 	Device    string `help:"Disk with that directory, which both hosts reach; none if both have it mounted." placeholder:"DEVICE"`
 	Share     string `help:"Name of the share." placeholder:"NAME"`
-	User      string `help:"Account of both hosts with which the share is watched." placeholder:"USER"`
+	User      string `help:"Account on both hosts that monitors the share." placeholder:"USER"`
 	Network   string `help:"Who may mount it by NFS; default is the address's network." placeholder:"ADDRESS/N"`
 }
 
@@ -24,7 +24,7 @@ type groupsTemplateCmd struct {
 func (*groupsTemplateCmd) Help() string {
 	return examples(
 		"futago groups template samba --address 192.0.2.20/24 --device /dev/sdb1 --directory /srv/files >files.yaml",
-	) + "\n\nIt asks no manager. What is left out gets an example to edit. See docs/groups-fileserver.md."
+	) + "\n\nNo manager is needed. Omitted options get sample values to edit. See docs/groups-fileserver.md."
 }
 
 // Run prints the definition.
@@ -39,7 +39,7 @@ func (c *groupsTemplateCmd) Run(e *env) error {
 		}
 		var err error
 		if *p.to, err = netip.ParsePrefix(p.text); err != nil {
-			return futago.Errorf(futago.CodeInvalid, "--%s: %q is no address with the length of its network", flag, p.text).WithAction("write it like 192.0.2.20/24")
+			return futago.Errorf(futago.CodeInvalid, "--%s: %q is not a valid CIDR address", flag, p.text).WithAction("write it like 192.0.2.20/24")
 		}
 	}
 	text, err := template.Write(template.Kind(c.Kind), v)

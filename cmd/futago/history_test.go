@@ -148,17 +148,17 @@ func TestWhatIf(t *testing.T) {
 	futagoPrints(t, 0, `
 FULL  cluster plant1, as manager a sees it at 2026-11-22T03:00:00Z
 
-IF THIS FAILS NOW     THE SERVICE         PAUSE                   LOST     WHAT YOU DO
-disk of manager a     goes on, on b       1.0s, 2.0s at the most  nothing  a new disk, then futago token join --member a
-host of manager a     goes on, on b       1.0s, 2.0s at the most  nothing  bring the host back
-link between a and b  goes on, on a or b  1.0s, 2.0s at the most  nothing  mend the network between them
-disk of manager b     goes on, on a       0.2s, 0.5s at the most  nothing  a new disk, then futago token join --member b
-host of manager b     goes on, on a       0.2s, 0.5s at the most  nothing  bring the host back
-process of manager b  goes on, on a       0.2s, 0.5s at the most  nothing  nothing: it is started again
-process of manager a  goes on, on b       0.2s, 0.3s at the most  nothing  nothing: it is started again
-third vote            goes on, on a       none                    nothing  bring back the third vote
+IF THIS FAILS NOW     THE SERVICE          PAUSE                   LOST     WHAT YOU DO
+disk of manager a     continues on b       1.0s, 2.0s at the most  nothing  a new disk, then futago token join --member a
+host of manager a     continues on b       1.0s, 2.0s at the most  nothing  bring the host back
+link between a and b  continues on a or b  1.0s, 2.0s at the most  nothing  fix the network between them
+disk of manager b     continues on a       0.2s, 0.5s at the most  nothing  a new disk, then futago token join --member b
+host of manager b     continues on a       0.2s, 0.5s at the most  nothing  bring the host back
+process of manager b  continues on a       0.2s, 0.5s at the most  nothing  nothing: it is started again
+process of manager a  continues on b       0.2s, 0.3s at the most  nothing  nothing: it is started again
+third vote            continues on a       none                    nothing  bring back the third vote
 
-If a second part fails before the first one is mended:
+If a second part fails before the first one is repaired:
 AFTER                 IT SURVIVES  IT STOPS WITH               LOST
 disk of a             third vote   manager b                   everything, with disk of b
 host or process of a  third vote   manager b                   what was written alone, with disk of b

@@ -17,14 +17,14 @@ import (
 )
 
 type jobsCmd struct {
-	List   jobsListCmd   `cmd:"" default:"1" help:"List the units of jobs."`
-	Show   jobsShowCmd   `cmd:"" help:"Print a unit in such a way that it can be set."`
-	Set    jobsSetCmd    `cmd:"" help:"Make units, or replace them, from files in YAML or JSON."`
-	Remove jobsRemoveCmd `cmd:"" help:"Remove a unit. Its sessions go on."`
+	List   jobsListCmd   `cmd:"" default:"1" help:"List the job units."`
+	Show   jobsShowCmd   `cmd:"" help:"Print a job unit in the format that set accepts."`
+	Set    jobsSetCmd    `cmd:"" help:"Create units, or replace them, from files in YAML or JSON."`
+	Remove jobsRemoveCmd `cmd:"" help:"Remove a unit. Its sessions continue."`
 	Plan   jobsPlanCmd   `cmd:"" help:"Show what a session would do."`
 	Run    jobsRunCmd    `cmd:"" help:"Start a session: of a unit, or of a part of it."`
-	Log    sessionLogCmd `cmd:"" help:"Print what the jobs of a session have written, or write."`
-	Queue  jobsQueueCmd  `cmd:"" help:"List the queues, or set how many jobs of one run at once."`
+	Log    sessionLogCmd `cmd:"" help:"Print or follow the output of a session's jobs."`
+	Queue  jobsQueueCmd  `cmd:"" help:"List queues, or set a queue's number of slots."`
 }
 
 type jobsListCmd struct{}
@@ -40,7 +40,7 @@ func (*jobsListCmd) Run(e *env) error {
 		return c.Get(e.ctx, client.JobsPath, nil, out)
 	}, func(t *tabwriter.Writer, list []futago.JobUnitHead) {
 		if len(list) == 0 {
-			row(t, "There is no unit of jobs. futago jobs set makes one of a file.")
+			row(t, "There is no job unit. Create one with futago jobs set.")
 			return
 		}
 		row(t, "UNIT", "JOBS", "REVISION", "NAME")
@@ -79,7 +79,7 @@ type jobsSetCmd struct {
 
 // Help shows examples.
 func (*jobsSetCmd) Help() string {
-	return "With the revision that futago jobs show prints, a unit is replaced only if nobody\nhas changed it since. Without one, any is.\n\n" +
+	return "If the file has a revision, as futago jobs show prints, the change is rejected\nwhen the unit has changed since.\n\n" +
 		examples("futago jobs show nightly > nightly.yaml", "editor nightly.yaml", "futago jobs set nightly.yaml")
 }
 
@@ -145,8 +145,8 @@ func (c *jobsRemoveCmd) Run(e *env) error {
 // startArgs say what a session is of.
 type startArgs struct {
 	Unit futago.JobID      `arg:"" help:"Id of the unit."`
-	Job  futago.JobID      `arg:"" optional:"" help:"A part of it, whatever that waits for."`
-	Set  map[string]string `help:"Answers to what the unit asks; at a terminal, it asks for them." placeholder:"NAME=VALUE"`
+	Job  futago.JobID      `arg:"" optional:"" help:"Only this job or net, ignoring its wait conditions."`
+	Set  map[string]string `help:"Values for the unit's input variables; a terminal prompts for missing ones." placeholder:"NAME=VALUE"`
 }
 
 type jobsPlanCmd struct {
@@ -197,7 +197,7 @@ func nodes(list []futago.FacilityID) string {
 
 type jobsRunCmd struct {
 	startArgs
-	Wait bool `short:"w" help:"Wait for the end, and tell how it goes on."`
+	Wait bool `short:"w" help:"Wait for completion and show progress."`
 }
 
 // Help shows examples.
@@ -229,7 +229,7 @@ func (c *jobsRunCmd) Run(e *env) error {
 
 type jobsQueueCmd struct {
 	Name   string `arg:"" optional:"" help:"Name of the queue."`
-	Places *int   `arg:"" optional:"" help:"How many of its jobs run at once; 0 for any number."`
+	Places *int   `arg:"" optional:"" help:"Number of concurrent jobs; 0 is unlimited."`
 	Remove bool   `help:"Remove it."`
 }
 
@@ -247,7 +247,7 @@ func (c *jobsQueueCmd) Run(e *env) error {
 			return cl.Get(e.ctx, client.JobQueuesPath, nil, out)
 		}, func(t *tabwriter.Writer, list []futago.JobQueue) {
 			if len(list) == 0 {
-				row(t, "There is no queue. futago jobs queue NAME PLACES makes one.")
+				row(t, "There is no queue. futago jobs queue NAME PLACES creates one.")
 				return
 			}
 			row(t, "QUEUE", "PLACES")
@@ -256,7 +256,7 @@ func (c *jobsQueueCmd) Run(e *env) error {
 			}
 		})
 	case c.Remove == (c.Places != nil):
-		return futago.Errorf(futago.CodeInvalid, "nothing says what is to become of queue %q", c.Name).WithAction("give its places, or --remove")
+		return futago.Errorf(futago.CodeInvalid, "no change was given for queue %q", c.Name).WithAction("give its number of slots, or --remove")
 	case c.Remove:
 		return call(e, func(cl *client.Client, _ *struct{}) error {
 			return cl.Do(e.ctx, http.MethodDelete, path, newKey(), nil, nil)

@@ -10,10 +10,10 @@ import (
 )
 
 type sessionLogCmd struct {
-	Session string            `arg:"" help:"Id of the session, or of a unit for its newest one."`
+	Session string            `arg:"" help:"ID of the session, or of a unit for its newest one."`
 	Job     futago.JobID      `arg:"" optional:"" help:"One of its jobs, or a net; default is all."`
 	Node    futago.FacilityID `help:"On this node alone."`
-	Follow  bool              `short:"f" help:"Go on while they write, until they have ended."`
+	Follow  bool              `short:"f" help:"Follow the output until the jobs end."`
 }
 
 // Help shows examples.

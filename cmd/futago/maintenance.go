@@ -10,14 +10,14 @@ import (
 )
 
 type maintenanceCmd struct {
-	Show maintenanceShowCmd `cmd:"" default:"1" help:"Show what is in force."`
+	Show maintenanceShowCmd `cmd:"" default:"1" help:"Show current maintenance."`
 	On   maintenanceOnCmd   `cmd:"" help:"Begin a manager's maintenance, or change it."`
-	Off  maintenanceOffCmd  `cmd:"" help:"End it before its time."`
+	Off  maintenanceOffCmd  `cmd:"" help:"End maintenance early."`
 }
 
 // Help shows how it goes.
 func (*maintenanceCmd) Help() string {
-	return "A manager in maintenance hands leadership over, leads only if the other one cannot, and is not missed.\n\n" +
+	return "A manager in maintenance transfers leadership, leads only if the other cannot, and may be down without an alarm.\n\n" +
 		examples(
 			"hostB#  futago maintenance on --for 2h --reason \"new power supply\"",
 			"hostB#  poweroff",
@@ -54,7 +54,7 @@ func (w whose) manager(e *env, c *client.Client) (futago.MemberID, error) {
 		return futago.MemberID(w.Member), nil
 	}
 	if len(e.global.API) > 0 {
-		return "", futago.Errorf(futago.CodeInvalid, "from elsewhere it must be said which manager is meant").WithAction("add --member a or --member b")
+		return "", futago.Errorf(futago.CodeInvalid, "a remote command must name the manager").WithAction("add --member a or --member b")
 	}
 	st, err := c.Status(e.ctx)
 	return st.ReportedBy, err
@@ -64,9 +64,9 @@ const maintenancePath = "/api/v1/maintenance/"
 
 type maintenanceOnCmd struct {
 	whose
-	For    time.Duration `help:"When it ends by itself." default:"2h"`
-	Reason string        `help:"Shown wherever that manager would be missed."`
-	Force  bool          `help:"Also when the service would stop without that manager."`
+	For    time.Duration `help:"When maintenance ends automatically." default:"2h"`
+	Reason string        `help:"Reason to show in the status."`
+	Force  bool          `help:"Even if the service would stop without that manager."`
 }
 
 // Run begins it, and says whether the host can be worked on.
@@ -87,7 +87,7 @@ func (c *maintenanceOnCmd) Run(e *env) error {
 	}, func(t *tabwriter.Writer, m futago.Maintenance) {
 		row(t, printable(m.String()))
 		if leader == m.Member {
-			row(t, "It still leads, for the other one cannot: see futago status.")
+			row(t, "It still leads, because the other manager cannot: see futago status.")
 		} else if leader != "" {
 			row(t, "Manager "+string(leader)+" leads.")
 		}

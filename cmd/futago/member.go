@@ -122,7 +122,7 @@ type initCmd struct {
 	Name      string `help:"Name of the cluster." required:""`
 	Witness   string `help:"The third vote is a register: the invitation that futago witness invite printed, or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote" required:""`
 	Third     bool   `help:"The third vote is a third manager, which joins later with futago join." xor:"vote" required:""`
-	Isolation bool   `help:"There are two hosts and nothing else. NOT SAFE when the network between them is cut: both go on." xor:"vote" required:""`
+	Isolation bool   `help:"Use only two hosts. NOT SAFE if the network between them fails: both continue." xor:"vote" required:""`
 }
 
 // Help shows examples.
@@ -165,7 +165,7 @@ func (c *initCmd) Run(e *env) error {
 	defer d.Close()
 	if kind == cluster.ThirdVoteRegister {
 		if err := createRecord(e, register, d); err != nil {
-			return fmt.Errorf("the directory is made, the record of the third vote is not (repeat the same command): %w", err)
+			return fmt.Errorf("the directory was created, but not the third vote's record (repeat the command): %w", err)
 		}
 	}
 	dir := dirFlag(cfg)
@@ -234,7 +234,7 @@ func createRecord(e *env, address string, d *cluster.Dir) error {
 
 type joinCmd struct {
 	placement
-	Token string `arg:"" help:"What futago token join printed on a manager." placeholder:"fgj1.…"`
+	Token string `arg:"" help:"Token from futago token join." placeholder:"fgj1.…"`
 }
 
 // Help shows an example.
@@ -259,7 +259,7 @@ func (c *joinCmd) Run(e *env) error {
 		return err
 	}
 	defer d.Close()
-	fmt.Fprintf(e.out, "Member %s of cluster %q is made in %s.\n\nNext:\n  futago controller%s\n",
+	fmt.Fprintf(e.out, "Member %s of cluster %q was created in %s.\n\nNext:\n  futago controller%s\n",
 		d.Node().Member, d.Node().ClusterName, cfg.DataDir, c.flag())
 	if text, err := d.Keys().Open(d.Node().Invitation); err == nil && text == registers.Isolation {
 		if err := checkIsolation(e, cfg); err != nil {
@@ -290,7 +290,7 @@ func configHelp() string {
 	if err != nil {
 		return ""
 	}
-	return "The configuration holds what is this host's alone; here with the defaults. An empty address closes that door.\n\n  " +
+	return "The configuration holds only this host's settings. An empty address disables that listener. Defaults:\n\n  " +
 		strings.ReplaceAll(strings.TrimSpace(string(b)), "\n", "\n  ")
 }
 

@@ -23,7 +23,7 @@ const (
 )
 
 type nodesCmd struct {
-	Scope string `arg:"" optional:"" help:"Those of this scope; see futago scopes."`
+	Scope string `arg:"" optional:"" help:"Only nodes in this scope; see futago scopes."`
 }
 
 // Help shows examples.
@@ -65,7 +65,7 @@ func spaced[T any](list []T) string {
 
 type nodeCmd struct {
 	Show   nodeShowCmd   `cmd:"" default:"withargs" help:"Show one node."`
-	Set    nodeSetCmd    `cmd:"" help:"Add a node, or change what is given of it."`
+	Set    nodeSetCmd    `cmd:"" help:"Add a node, or change the given fields."`
 	Remove nodeRemoveCmd `cmd:"" help:"Remove a node; its events stay."`
 }
 
@@ -114,14 +114,14 @@ type nodeSetCmd struct {
 	ID          string            `arg:"" help:"Id of the node."`
 	Name        *string           `help:"What people call it."`
 	Description *string           `help:"What it is."`
-	Platform    string            `help:"${enum}; a new node is other." enum:"linux,windows,network,other," default:"" placeholder:"PLATFORM"`
-	Host        []string          `help:"Host names, first what it calls itself; in place of all that are there." placeholder:"NAME"`
-	Address     []string          `help:"Addresses, in place of all that are there."`
-	Scope       []string          `help:"Scopes that list it, in place of all that do; \"\" for none."`
-	Unmanaged   *bool             `help:"Leave it alone: no jobs, no monitoring." negatable:""`
-	AwakePort   *uint16           `help:"UDP port where its agent waits for an awake."`
-	JobPriority *int              `help:"Its place among the nodes of a job, the highest first."`
-	JobSlots    *int              `help:"How many jobs may run there at once; 0 for any number."`
+	Platform    string            `help:"${enum}; a new node defaults to other." enum:"linux,windows,network,other," default:"" placeholder:"PLATFORM"`
+	Host        []string          `help:"Host names, the primary one first; replaces the list." placeholder:"NAME"`
+	Address     []string          `help:"Addresses; replaces the list."`
+	Scope       []string          `help:"Scopes that contain it; replaces the list, and \"\" clears it."`
+	Unmanaged   *bool             `help:"Exclude it from jobs and monitoring." negatable:""`
+	AwakePort   *uint16           `help:"UDP port on which its agent receives wake-ups."`
+	JobPriority *int              `help:"Priority among a job's nodes, highest first."`
+	JobSlots    *int              `help:"Number of concurrent jobs; 0 is unlimited."`
 	Var         map[string]string `help:"Variables; one with no value is removed." placeholder:"NAME=VALUE"`
 	Notes       *string           `help:"Notes."`
 }
@@ -168,7 +168,7 @@ func (c *nodeSetCmd) apply(n *httpapi.NodeView) error {
 		for _, s := range given(c.Address) {
 			a, err := netip.ParseAddr(s)
 			if err != nil {
-				return futago.Errorf(futago.CodeInvalid, "%q is no address", s).WithAction("write it like 192.0.2.11 or 2001:db8::11")
+				return futago.Errorf(futago.CodeInvalid, "%q is not a valid address", s).WithAction("write it like 192.0.2.11 or 2001:db8::11")
 			}
 			n.Addresses = append(n.Addresses, a)
 		}

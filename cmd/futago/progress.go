@@ -42,7 +42,7 @@ func await(e *env, cl *client.Client, id string) error {
 	for pause := runPause; ; pause = min(pause*5/4, runPauseMax) {
 		s, err := cl.Session(e.ctx, id)
 		if e.ctx.Err() != nil {
-			fmt.Fprintf(e.err, "\nSession %[1]s goes on without you. See futago session %[1]s, or end it with futago session stop %[1]s\n", id)
+			fmt.Fprintf(e.err, "\nSession %[1]s continues without you. See futago session %[1]s, or end it with futago session stop %[1]s\n", id)
 			return e.ctx.Err()
 		}
 		switch code := futago.CodeOf(err); {
@@ -152,8 +152,8 @@ func plea(session string, j *futago.SessionTree, w futago.JobWait) string {
 	case j.Held:
 		return fmt.Sprintf("is held: futago session release %s %s", session, j.Job)
 	case w.Node == "":
-		return fmt.Sprintf("asks: %s (futago session approve %s %s, or deny)", cmp.Or(w.Detail, "may it go on?"), session, j.Job)
+		return fmt.Sprintf("asks: %s (futago session approve %s %s, or deny)", cmp.Or(w.Detail, "may it continue?"), session, j.Job)
 	default:
-		return fmt.Sprintf("may or may not have run on %s: %s. Look there; then futago session start %s %s, or end", w.Node, w.Detail, session, j.Job)
+		return fmt.Sprintf("may or may not have run on %s: %s. Check there; then futago session start %s %s, or end", w.Node, w.Detail, session, j.Job)
 	}
 }

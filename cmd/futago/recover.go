@@ -22,22 +22,22 @@ const service = "futago.service"
 
 type recoverCmd struct {
 	registerFlags
-	Token   string        `arg:"" optional:"" help:"What futago token join printed on the manager that is left; only where this host has lost its certificate, too." placeholder:"fgj1.…"`
+	Token   string        `arg:"" optional:"" help:"Token from futago token join on the surviving manager; needed only if this host has lost its certificate." placeholder:"fgj1.…"`
 	Config  string        `help:"Configuration file; written when it does not exist and this host joins." default:"${config}" type:"path"`
 	Cluster string        `help:"Address of this host for the other members, if it has changed." placeholder:"HOST:7701"`
 	Address string        `help:"Address of this host for clients of the API, if it has changed." placeholder:"HOST:7700"`
 	Peer    string        `help:"Address of the other manager's member link, if it has changed or is unknown here." placeholder:"HOST:7701"`
-	Witness string        `help:"Another register takes the place of one that is lost: an invitation, or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
-	Lost    bool          `help:"Your word that what does not answer is lost for good, and that this manager may go on without it."`
-	DryRun  bool          `help:"Say what is wrong and what would be done, and change nothing."`
+	Witness string        `help:"Replace a lost register with a witness invitation or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
+	Lost    bool          `help:"Confirm that unreachable members are permanently lost, and continue without them."`
+	DryRun  bool          `help:"Show the diagnosis and the plan without changing anything."`
 	Yes     bool          `help:"Do not ask."`
-	Wait    time.Duration `help:"How long to wait for what mends itself." default:"10m"`
+	Wait    time.Duration `help:"How long to wait for automatic recovery." default:"10m"`
 }
 
 // Help says where.
 func (*recoverCmd) Help() string {
-	return "Run it on the host where something is wrong, whatever that is: it finds out, says what it will do and what would be lost, " +
-		"and ends when the cluster is redundant again. It can be repeated at any time. Where both disks are lost, see futago restore.\n\n" +
+	return "Run it on the faulty host. It diagnoses the fault, shows the plan and any data loss, " +
+		"and exits when the cluster is redundant again. It is safe to repeat. If both disks are lost, see futago restore.\n\n" +
 		examples(
 			"futago recover --dry-run",
 			"futago recover",
@@ -78,7 +78,7 @@ func (c *recoverCmd) Run(e *env) error {
 		o.Register = c.Witness
 	}
 	if !c.Yes && !c.DryRun && atTerminal() {
-		o.AskToken = func() (string, error) { return askLine(e, "\nThat token, to go on: ") }
+		o.AskToken = func() (string, error) { return askLine(e, "\nThat token, to continue: ") }
 	}
 	return repair.Mend(e.ctx, o)
 }
@@ -123,14 +123,14 @@ func (c *recoverCmd) show(e *env, p recovery.Plan) {
 // habit is not enough.
 func (c *recoverCmd) confirm(e *env, p recovery.Plan, name string) error {
 	if p.Vouch {
-		fmt.Fprintln(e.err, "\nYou vouch for this: what does not answer is lost for good, and does not run anywhere.")
+		fmt.Fprintln(e.err, "\nYou confirm that the unreachable members are permanently lost and are not running anywhere.")
 	}
 	if c.Yes {
 		return nil
 	}
 	want, question := "y", "\nGo on? [y/N] "
 	if p.Vouch {
-		want, question = name, "Name of the cluster, to go on: "
+		want, question = name, "Name of the cluster, to continue: "
 	}
 	got, err := askLine(e, question)
 	if err == nil && got != want && (p.Vouch || got != "Y") {

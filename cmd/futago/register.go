@@ -18,7 +18,7 @@ import (
 // registerFlags are those of commands that take a register.
 type registerFlags struct {
 	PasswordFile     string `help:"File with the password of the share's user; without it the password is asked for, or read from standard input." type:"path" placeholder:"FILE"`
-	AcceptSplitBrain bool   `help:"Do not ask whether a cluster without a third vote in a third place is what you want."`
+	AcceptSplitBrain bool   `help:"Accept the risk of split brain without a prompt."`
 }
 
 // choose reads a register as an operator writes it, and its password if it needs
@@ -51,7 +51,7 @@ func (p *registerFlags) choose(e *env, text string, cluster func() (string, erro
 		}
 	}
 	if password == "" {
-		return c, "", futago.Errorf(futago.CodeInvalid, "the share's user needs a password").WithAction("a share that lets everybody in is no third vote")
+		return c, "", futago.Errorf(futago.CodeInvalid, "the share's user needs a password").WithAction("a share with guest access cannot be the third vote")
 	}
 	return c.WithPassword(password), password, nil
 }
@@ -83,7 +83,7 @@ type witnessMoveCmd struct {
 
 // Help says when.
 func (*witnessMoveCmd) Help() string {
-	return "While both managers work, and also if the present register is gone for good. " +
+	return "Requires both managers, but not the current register. " +
 		"The same address again gives the managers a new password or invitation.\n\n" +
 		examples("futago witness move --to smb://futago@nas.example/witness/plant1", "futago witness move --to fgw1.…")
 }

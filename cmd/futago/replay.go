@@ -9,16 +9,16 @@ import (
 )
 
 type replayCmd struct {
-	Path string `arg:"" help:"Data directory of the manager that lost, stopped and moved away, or a backup of it." placeholder:"DIR|FILE"`
-	Yes  bool   `help:"Bring its events in. Without it, nothing is changed."`
+	Path string `arg:"" help:"Stopped data directory, or backup, of the manager whose history was abandoned." placeholder:"DIR|FILE"`
+	Yes  bool   `help:"Import the events; the default is a dry run."`
 }
 
 // Help says when, and shows the steps.
 func (*replayCmd) Help() string {
-	return "After one manager worked alone and the cluster went on without it (futago seize): its events are brought in, each once, " +
-		"marked as replayed. Its settings are not: what differs is written to a report beside PATH. Interrupted, the same command goes on where it was. " +
+	return "Imports the events that one manager recorded before the cluster continued without it (futago seize). Each is imported once, " +
+		"marked as replayed. Differing settings are only listed, in a report beside PATH. After an interruption, repeat the command. " +
 		"See docs/third-vote.md.\n\n" + examples(
-		"futago replay /var/lib/futago.lost          # what there is to bring in",
+		"futago replay /var/lib/futago.lost          # what there is to import",
 		"futago replay /var/lib/futago.lost --yes",
 		"futago replay plant1-a.tar.gz --yes         # where only a backup is left",
 	)
@@ -56,11 +56,11 @@ func (c *replayCmd) Run(e *env) error {
 		r.Table(t)
 		switch {
 		case r.DryRun:
-			fmt.Fprintf(t, "\nNothing was changed. To bring the events in: futago replay %s --yes\n", c.Path)
+			fmt.Fprintf(t, "\nNothing was changed. To import the events: futago replay %s --yes\n", c.Path)
 		case len(r.Files) > 0:
 			fmt.Fprintf(t, "\nReport: %s\n        %s\n", r.Files[1], r.Files[0])
 		case r.Replay.Ended:
-			fmt.Fprintf(t, "\nThis was brought in already, on %s.\n", r.Replay.At.Local().Format(time.DateTime))
+			fmt.Fprintf(t, "\nThis was imported already, on %s.\n", r.Replay.At.Local().Format(time.DateTime))
 		}
 	})
 }

@@ -24,7 +24,7 @@ const (
 
 type repositoryCmd struct {
 	Export repositoryExportCmd `cmd:"" help:"Write all nodes and scopes as YAML, or the nodes as a table."`
-	Import repositoryImportCmd `cmd:"" help:"Bring in nodes and scopes from a file."`
+	Import repositoryImportCmd `cmd:"" help:"Import nodes and scopes from a file."`
 	Rules  rulesCmd            `cmd:"" help:"Rules by which agents' hosts become nodes."`
 }
 
@@ -92,7 +92,7 @@ type repositoryImportCmd struct {
 
 // Help tells how to change many nodes.
 func (*repositoryImportCmd) Help() string {
-	return "What is in the file is put in place of what has the same id; the rest stays. All of it happens, or nothing.\n\n" +
+	return "Entries replace those with the same ID, and the rest are kept. The import is atomic.\n\n" +
 		examples("futago repository export site.yaml", "editor site.yaml", "futago repository import site.yaml --dry-run", "futago repository import site.yaml")
 }
 
@@ -188,7 +188,7 @@ type rulesApplyCmd struct {
 
 // Help shows a file of rules.
 func (*rulesApplyCmd) Help() string {
-	return "An agent's host that fits no node becomes one by the first rule that fits it:\n\n" +
+	return "An agent's host that matches no node is registered by the first matching rule:\n\n" +
 		"  revision: 0              as futago repository rules shows it\n" +
 		"  rules:\n" +
 		"  - subnet: 192.0.2.0/24   where it has an address\n" +

@@ -20,17 +20,17 @@ type restoreCmd struct {
 	placement
 	passphraseFlag
 	registerFlags
-	Witness   string `help:"The third vote is another register than before: the invitation that futago witness invite printed, or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote"`
+	Witness   string `help:"Use a different register: a witness invitation or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote"`
 	Third     bool   `help:"The third vote is a third manager now, which joins later with futago join." xor:"vote"`
-	NewKeys   bool   `help:"Do without the keys in the backup."`
+	NewKeys   bool   `help:"Generate new keys instead of using the backup's."`
 	DryRun    bool   `help:"Read and check everything, and change nothing."`
-	Unchecked bool   `help:"Do not check every row: for a damaged backup that is the only one."`
+	Unchecked bool   `help:"Skip row checks, to restore a damaged backup as a last resort."`
 	Yes       bool   `help:"Do not ask."`
 }
 
 // Help says when, and shows the steps.
 func (*restoreCmd) Help() string {
-	return "For the day on which both managers are lost. While one of them lives, join the other host to it instead (futago token join). " +
+	return "Use this only if both managers are lost. If one survives, join the other host to it (futago token join). " +
 		"The managers of the old cluster must not run again; see docs/backup.md.\n\n" + examples(
 		"hostA#  futago restore plant1.tar.gz --cluster hostA:7701 --dry-run",
 		"hostA#  futago restore plant1.tar.gz --cluster hostA:7701",

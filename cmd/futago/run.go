@@ -26,13 +26,13 @@ import (
 
 type runCmd struct {
 	Nodes   nodeList          `arg:"" help:"Nodes and scopes."`
-	Command []string          `arg:"" optional:"" help:"The command, behind --: a line for the shell."`
-	Script  string            `help:"Bring this file to the nodes and run it; the command, if there is one, is the program that gets it." placeholder:"FILE"`
-	User    string            `help:"Who runs it; default is the agent's own user."`
+	Command []string          `arg:"" optional:"" help:"Shell command, after --."`
+	Script  string            `help:"Copy this script to the nodes and run it; a command, if given, is its interpreter." placeholder:"FILE"`
+	User    string            `help:"User to run as; the default is the agent's."`
 	Login   bool              `help:"In that user's login shell."`
 	In      string            `help:"Directory where it starts." placeholder:"DIRECTORY"`
 	Env     map[string]string `help:"Variables of its environment." placeholder:"NAME=VALUE"`
-	Within  time.Duration     `help:"A node whose agent has not asked for it by then does not run it." default:"5m"`
+	Within  time.Duration     `help:"Skip nodes whose agents have not fetched the command by then." default:"5m"`
 	Timeout time.Duration     `xor:"wait" help:"Stop the command on all nodes after this long."`
 	Detach  bool              `short:"d" xor:"wait" help:"Print the name of the batch, and do not wait."`
 }
@@ -55,7 +55,7 @@ func (*runCmd) Help() string {
 		"futago run web1 web2 -- systemctl is-active nginx",
 		"futago run --user backup --script ./tidy.sh db1",
 		"futago run -d web1 -- 'sleep 600; reboot'",
-	) + "\n\nExit codes: 0 it ended well on all nodes, 1 it failed on one, 5 a node certainly\ndid not run it, 6 a node may or may not have run it."
+	) + "\n\nExit codes: 0 it succeeded on all nodes, 1 it failed on one, 5 a node certainly\ndid not run it, 6 a node may or may not have run it."
 }
 
 // AfterApply takes nothing for the command that does not stand behind a --: it may be a
@@ -69,7 +69,7 @@ func (c *runCmd) AfterApply(k *kong.Context) error {
 	case len(c.Command) != behind:
 		return errors.New("name all nodes together, then write -- and the command")
 	case behind == 0 && c.Script == "":
-		return errors.New("there is no command: write it behind --, or name a file with --script")
+		return errors.New("there is no command: write it after --, or name a file with --script")
 	}
 	return nil
 }
@@ -124,7 +124,7 @@ func order(ctx context.Context, cl *client.Client, path string, in, out any) err
 		case code != futago.CodeUnknown && code != futago.CodeUnavailable || !doubt:
 			return err
 		case time.Now().After(end):
-			return futago.Errorf(futago.CodeUnknown, "nobody knows whether this was ordered").
+			return futago.Errorf(futago.CodeUnknown, "it is unknown whether this was ordered").
 				WithAction("see futago runs and futago sessions before you repeat it").Wrap(err)
 		}
 	}
@@ -327,7 +327,7 @@ func (w *waiter) leave() error {
 }
 
 func (w *waiter) goesOn() {
-	fmt.Fprintf(w.err, "It goes on without you. See futago runs show -f %[1]s, or end it with futago runs stop %[1]s\n", w.name())
+	fmt.Fprintf(w.err, "It continues without you. See futago runs show -f %[1]s, or end it with futago runs stop %[1]s\n", w.name())
 }
 
 // summary sums the runs up for the exit code, the worst first: what nobody knows, what
@@ -346,7 +346,7 @@ func summary(runs []futago.Run) error {
 	}
 	switch {
 	case unknown > 0:
-		return futago.Errorf(futago.CodeUnknown, "%d of %d nodes may or may not have run it", unknown, len(runs)).WithAction("look there before you repeat it")
+		return futago.Errorf(futago.CodeUnknown, "%d of %d nodes may or may not have run it", unknown, len(runs)).WithAction("check there before you repeat it")
 	case failed > 0:
 		return fmt.Errorf("it failed on %d of %d nodes", failed, len(runs))
 	case missed > 0:

@@ -155,7 +155,7 @@ lost: may or may not have run: the agent was restarted
 gone: may or may not have run: given up by mai
 bad: no
 bad: exit 3 after 1.2s
-futago: 2 of 3 nodes may or may not have run it; look there before you repeat it
+futago: 2 of 3 nodes may or may not have run it; check there before you repeat it
 `, "lost", "gone", "bad", "--", "x")
 
 	script := filepath.Join(t.TempDir(), "fix.py")

@@ -21,7 +21,7 @@ type runsCmd struct {
 }
 
 type runsListCmd struct {
-	Batch  string `help:"Ordered together under this name."`
+	Batch  string `help:"Only runs of this batch."`
 	Node   string `help:"On this node."`
 	State  string `help:"${enum}" enum:"ordered,granted,ended,expired,refused,stopped,indeterminate," default:"" placeholder:"STATE"`
 	Limit  int    `short:"n" default:"50" help:"How many."`
@@ -41,7 +41,7 @@ func (c *runsListCmd) Run(e *env) error {
 		return err
 	}, func(t *tabwriter.Writer, p futago.RunPage) {
 		if len(p.Runs) == 0 {
-			row(t, "There is no such run. futago run makes some.")
+			row(t, "There is no such run. Start one with futago run.")
 			return
 		}
 		row(t, "RUN", "ORDERED", "BY", "COMMAND", "OUTCOME")
@@ -122,7 +122,7 @@ func outcome(r futago.Run) string {
 
 type runsShowCmd struct {
 	Name   string `arg:"" help:"Name of the run, or of its batch, from futago runs."`
-	Follow bool   `short:"f" help:"Show what it writes until it has ended, as futago run does."`
+	Follow bool   `short:"f" help:"Follow its output until it ends."`
 }
 
 // Run shows all that is known of one run, or what runs there are in a batch.
@@ -205,7 +205,7 @@ func (c *runsShowCmd) follow(e *env, batch string, node futago.FacilityID) error
 
 type runsStopCmd struct {
 	Name  string `arg:"" help:"Name of a run, or of a batch."`
-	Force bool   `help:"Do not wait for agents that have not reported the end, such as that of a host that is gone: nobody will know whether it ran."`
+	Force bool   `help:"Do not wait for agents to confirm, for example on a lost host. Such runs become indeterminate."`
 }
 
 // Run orders the stop.

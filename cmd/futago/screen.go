@@ -27,7 +27,7 @@ func showStatus(t *tabwriter.Writer, s futago.ClusterStatus) {
 		fmt.Fprintf(t, "  ! %s\n", printable(f))
 	}
 	if s.Redundancy != futago.RedundancyFull && !announced(&s) {
-		fmt.Fprintln(t, "  To mend it, run futago recover on the host with the fault.")
+		fmt.Fprintln(t, "  To repair it, run futago recover on the host with the fault.")
 	}
 	for _, a := range s.Advice {
 		fmt.Fprintf(t, "  Note: %s\n", printable(a))
@@ -74,7 +74,7 @@ func transfers(s futago.ClusterStatus) string {
 		}
 		text := fmt.Sprintf("%s has %s of at most %s", m.Member, size(uint64(t.Bytes)), size(uint64(t.LimitBytes)))
 		if t.Refused > 0 {
-			text += fmt.Sprintf(", and had no room %d times", t.Refused)
+			text += fmt.Sprintf(", and was full %d times", t.Refused)
 		}
 		all = append(all, text)
 	}

@@ -13,7 +13,7 @@ import (
 
 type seizeCmd struct {
 	registerFlags
-	Follow  bool   `help:"The other manager has seized the record: this one takes it as it is."`
+	Follow  bool   `help:"Accept the record that the other manager has seized."`
 	Witness string `help:"Another register takes the old one's place: an invitation, a directory on a share, or isolation:." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
 	Yes     bool   `help:"Do not ask."`
 }
@@ -34,7 +34,7 @@ func (c *seizeCmd) Run(e *env) error {
 	n := d.Node()
 	fmt.Fprintf(e.err, c.warning(), n.Member, n.ClusterName, n.Member.Peer())
 	if !c.Yes {
-		fmt.Fprint(e.err, "\nName of the cluster, to go on: ")
+		fmt.Fprint(e.err, "\nName of the cluster, to continue: ")
 		if line, _ := bufio.NewReader(os.Stdin).ReadString('\n'); strings.TrimSpace(line) != n.ClusterName {
 			return futago.Errorf(futago.CodeInvalid, "nothing was changed")
 		}
@@ -53,7 +53,7 @@ func (c *seizeCmd) Run(e *env) error {
 	rec, err := repair.Seize(e.ctx, d, another)
 	if err == nil {
 		fmt.Fprintf(e.out, "The record says now: %s.\nStart this manager. If the other one has its data still, run futago seize --follow there "+
-			"before you start it;\notherwise join it anew (futago token join --member %s).\n", rec, n.Member.Peer())
+			"before you start it;\notherwise rejoin it (futago token join --member %s).\n", rec, n.Member.Peer())
 	}
 	return err
 }

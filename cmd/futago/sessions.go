@@ -86,20 +86,20 @@ func jobState(j *futago.SessionJob) string {
 
 type sessionCmd struct {
 	Show sessionShowCmd `cmd:"" default:"withargs" help:"Show a session: its jobs, and what each waits for."`
-	Log  sessionLogCmd  `cmd:"" help:"Print what its jobs have written, or write."`
+	Log  sessionLogCmd  `cmd:"" help:"Print or follow the output of its jobs."`
 
-	Start   sessionStartCmd `cmd:"" help:"Run a job now, whatever it waits for. One that has ended runs again, and what comes after it waits anew."`
-	Hold    sessionVerbCmd  `cmd:"" help:"Have a job, and all in it, take no step. What is under way goes on."`
-	Release sessionVerbCmd  `cmd:"" help:"Take back hold and skip."`
-	Skip    sessionVerbCmd  `cmd:"" help:"Pass a job over at its turn."`
-	Stop    sessionStopCmd  `cmd:"" help:"End what a job has under way, and then the job."`
-	End     sessionEndCmd   `cmd:"" help:"End a job at once, without waiting for any node, or change how it has ended."`
-	Approve sessionVerbCmd  `cmd:"" help:"Say yes to a job that asks."`
-	Deny    sessionVerbCmd  `cmd:"" help:"Say no to a job that asks."`
+	Start   sessionStartCmd `cmd:"" help:"Run a job now, ignoring its wait conditions. A finished job reruns, and its successors wait again."`
+	Hold    sessionVerbCmd  `cmd:"" help:"Pause a job and its children. Running commands continue."`
+	Release sessionVerbCmd  `cmd:"" help:"Cancel a hold or skip."`
+	Skip    sessionVerbCmd  `cmd:"" help:"Skip a job when its turn comes."`
+	Stop    sessionStopCmd  `cmd:"" help:"Stop a job and its running commands."`
+	End     sessionEndCmd   `cmd:"" help:"End a job without waiting for nodes, or change its end value."`
+	Approve sessionVerbCmd  `cmd:"" help:"Approve a job that waits for approval."`
+	Deny    sessionVerbCmd  `cmd:"" help:"Deny a job that waits for approval."`
 }
 
 type sessionShowCmd struct {
-	Session string `arg:"" help:"Id of the session, from futago sessions, or of a unit for its newest one."`
+	Session string `arg:"" help:"ID of the session, from futago sessions, or of a unit for its newest one."`
 }
 
 // Run shows the session as a tree.
@@ -155,7 +155,7 @@ func waitText(w futago.JobWait) string {
 	case w.For == "person":
 		return "a person: " + w.Detail
 	case w.For == "room":
-		return "room in " + w.Detail
+		return "a slot in " + w.Detail
 	case w.For == "run" && w.Node != "":
 		return "node " + string(w.Node)
 	case w.For == "run":
@@ -167,9 +167,9 @@ func waitText(w futago.JobWait) string {
 
 // sessionVerbCmd is a verb that says all.
 type sessionVerbCmd struct {
-	Session string       `arg:"" help:"Id of the session, from futago sessions."`
+	Session string       `arg:"" help:"ID of the session, from futago sessions."`
 	Job     futago.JobID `arg:"" optional:"" help:"One of its jobs; default is the session itself."`
-	Comment string       `short:"m" help:"Why; it is kept with the job."`
+	Comment string       `short:"m" help:"Reason to record with the job."`
 }
 
 // Run does what the command is called.
@@ -188,7 +188,7 @@ func (c *sessionVerbCmd) operate(e *env, k *kong.Context, o httpapi.Operation) e
 
 type sessionStartCmd struct {
 	sessionVerbCmd
-	Node []futago.FacilityID `help:"On this node alone, of those where it has run."`
+	Node []futago.FacilityID `help:"Rerun only on this node."`
 }
 
 // Run starts the job.
@@ -208,7 +208,7 @@ func (c *sessionStopCmd) Run(e *env, k *kong.Context) error {
 
 type sessionEndCmd struct {
 	sessionVerbCmd
-	Value int `required:"" help:"What it ends with: 0 is normal for most jobs."`
+	Value int `required:"" help:"End value; 0 is normal for most jobs."`
 }
 
 // Run ends the job.

@@ -75,7 +75,7 @@ func (c *settingsApplyCmd) Run(e *env) error {
 	}
 	var doc json.RawMessage
 	if err := json.Unmarshal([]byte(text), &doc); err != nil {
-		return futago.Errorf(futago.CodeInvalid, "%s is no JSON document", c.File).Wrap(err)
+		return futago.Errorf(futago.CodeInvalid, "%s is not a valid JSON document", c.File).Wrap(err)
 	}
 	return call(e, func(cl *client.Client, out *futago.IntakeSettings) error {
 		return cl.Do(e.ctx, http.MethodPut, settingsPath, newKey(), doc, out)

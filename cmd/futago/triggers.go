@@ -76,11 +76,11 @@ func when(t *futago.Trigger) string {
 }
 
 type triggerCmd struct {
-	Show    triggerShowCmd    `cmd:"" help:"Print a trigger in such a way that it can be set."`
-	Set     triggerSetCmd     `cmd:"" help:"Make triggers, or replace them, from files in YAML or JSON."`
-	Remove  triggerRemoveCmd  `cmd:"" help:"Remove a trigger. Sessions that it started go on."`
-	Enable  triggerEnableCmd  `cmd:"" help:"Let a trigger start sessions from now on."`
-	Disable triggerDisableCmd `cmd:"" help:"Have a trigger start nothing until it is enabled."`
+	Show    triggerShowCmd    `cmd:"" help:"Print a trigger in the format that set accepts."`
+	Set     triggerSetCmd     `cmd:"" help:"Create triggers, or replace them, from files in YAML or JSON."`
+	Remove  triggerRemoveCmd  `cmd:"" help:"Remove a trigger. Sessions that it started continue."`
+	Enable  triggerEnableCmd  `cmd:"" help:"Enable a trigger."`
+	Disable triggerDisableCmd `cmd:"" help:"Disable a trigger."`
 	Plan    triggerPlanCmd    `cmd:"" help:"Show what schedules will start."`
 }
 
@@ -115,7 +115,7 @@ func (*triggerSetCmd) Help() string {
 		"schedule: {cron: 0 23 * * *, time_zone: Asia/Tokyo}",
 		"end",
 		"futago trigger plan --for 48h",
-	) + "\n\ndocs/triggers.md has all that can be said."
+	) + "\n\nSee docs/triggers.md for all settings."
 }
 
 // Run sets the triggers once all files are read.
@@ -167,7 +167,7 @@ type triggerEnableCmd struct{ triggerArg }
 
 // Help says what becomes of the time before.
 func (*triggerEnableCmd) Help() string {
-	return "What was due, came or was found while it was disabled starts nothing."
+	return "Schedules, events and files from the time when it was disabled start nothing."
 }
 
 // Run enables the trigger.
@@ -194,7 +194,7 @@ func (c *triggerArg) turn(e *env, disabled bool, done string) error {
 }
 
 type triggerPlanCmd struct {
-	For time.Duration `help:"For how long from now on." default:"24h" placeholder:"DURATION"`
+	For time.Duration `help:"Length of the plan, from now." default:"24h" placeholder:"DURATION"`
 	On  string        `help:"On this day, by this host's clock." placeholder:"YYYY-MM-DD"`
 }
 
@@ -213,7 +213,7 @@ func (c *triggerPlanCmd) Run(e *env) error {
 	if c.On != "" {
 		day, err := time.ParseInLocation(time.DateOnly, textfile.Dates(c.On), time.Local)
 		if err != nil {
-			return futago.Errorf(futago.CodeInvalid, "%q is no day", c.On).WithAction("write it like 2027-01-31")
+			return futago.Errorf(futago.CodeInvalid, "%q is not a valid day", c.On).WithAction("write it like 2027-01-31")
 		}
 		from, until = day, day.AddDate(0, 0, 1)
 	}

@@ -15,8 +15,8 @@ type whatIfCmd struct{}
 
 // Help explains the columns.
 func (*whatIfCmd) Help() string {
-	return "PAUSE is how long nothing is written and the floating address is away: as measured at the last switches, and as the timing profile promises. " +
-		"A second fault is one that strikes before anybody has mended the first.\n\n" + examples("futago what-if", "futago what-if -o json")
+	return "PAUSE is how long writes and the floating address are unavailable: as measured in recent failovers, and the timing profile's target. " +
+		"A second fault is one that occurs before the first is repaired.\n\n" + examples("futago what-if", "futago what-if -o json")
 }
 
 // Run prints one screen.
@@ -45,7 +45,7 @@ func showForecast(t *tabwriter.Writer, f futago.Forecast) {
 	if f.Action != "" {
 		return // it cannot stop twice
 	}
-	fmt.Fprintln(t, "\nIf a second part fails before the first one is mended:")
+	fmt.Fprintln(t, "\nIf a second part fails before the first one is repaired:")
 	row(t, "AFTER", "IT SURVIVES", "IT STOPS WITH", "LOST")
 	for _, s := range seconds(f.Outcomes) {
 		row(t, named(s.first), s.survives, s.stops, s.lost)

@@ -15,8 +15,8 @@ type whyCmd struct {
 
 // Help shows examples.
 func (*whyCmd) Help() string {
-	return "Each switch says who took over from whom, why, and how long each step took: from the fault to the begin of the election (detect), until " +
-		"the votes were won (elect), until writes were taken (barrier), and until the floating address was there (address).\n\n" +
+	return "Each entry shows the old and new leader, the cause, and the time from the fault to the start of the election (detect), until " +
+		"it was won (elect), until writes were accepted (barrier), and until the floating address had moved (address).\n\n" +
 		examples("futago why", "futago why -n 100 -o json", "futago why --term 7")
 }
 

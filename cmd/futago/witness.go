@@ -13,8 +13,8 @@ import (
 
 type witnessCmd struct {
 	Run    witnessRunCmd    `cmd:"" default:"withargs" help:"Serve the registers of any number of clusters."`
-	Invite witnessInviteCmd `cmd:"" help:"Print the line that futago init of a cluster needs."`
-	Move   witnessMoveCmd   `cmd:"" help:"Have a cluster's managers use another witness, or a directory on a share."`
+	Invite witnessInviteCmd `cmd:"" help:"Print an invitation for futago init."`
+	Move   witnessMoveCmd   `cmd:"" help:"Move a cluster's third vote to another witness or share."`
 }
 
 // witnessDir is the flag that both have.
@@ -52,7 +52,7 @@ type witnessInviteCmd struct {
 	witnessDir
 	Cluster string `help:"Name of the cluster." required:""`
 	URL     string `help:"Where its managers reach this witness." required:"" placeholder:"https://HOST:7702"`
-	Replace bool   `help:"Earlier invitations of this cluster end."`
+	Replace bool   `help:"Revoke this cluster's earlier invitations."`
 }
 
 // Run prints the invitation alone, so that it can be piped.

@@ -33,7 +33,7 @@ const (
 )
 
 // ErrLate is that of [Holder.Take] when the right to the addresses has ended, or nearly so.
-var ErrLate = futago.Errorf(futago.CodeUnavailable, "the right to the floating addresses ends before the kernel can be told")
+var ErrLate = futago.Errorf(futago.CodeUnavailable, "the floating address lease expired before the kernel was updated")
 
 var errShut = futago.Errorf(futago.CodeUnavailable, "the floating addresses were given up while they were taken")
 
@@ -201,9 +201,9 @@ func (g *gate) renewal() time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if err != nil && g.err == nil {
-		g.log.Error("the kernel refuses to hold the floating addresses longer", "err", err)
+		g.log.Error("cannot renew the floating address lease in the kernel", "err", err)
 	} else if err == nil && g.err != nil {
-		g.log.Info("the kernel holds the floating addresses again")
+		g.log.Info("the floating address lease is renewed again")
 	}
 	g.err = err
 	if err != nil {

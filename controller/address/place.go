@@ -77,7 +77,7 @@ func (p *place) attach(h host, name string) error {
 
 func (p *place) down() error {
 	return futago.Errorf(futago.CodeUnavailable, "interface %s, where %s belongs, is down or gone", p.link.name, p.addr()).
-		WithAction("look at the cable and the switch's port")
+		WithAction("check the cable and the switch's port")
 }
 
 // update brings the place up to date with the host. answers is whether the gate
@@ -105,7 +105,7 @@ func (p *place) update(h host, answers bool) (lost bool) {
 
 // errExpired is in the error of an address that went as it must when this host's
 // right to it ends.
-var errExpired = errors.New("nobody has renewed it")
+var errExpired = errors.New("its lease expired")
 
 // ErrContested is in the errors that name another host which has an address.
 var ErrContested = errors.New("the address is used twice")

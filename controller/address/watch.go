@@ -81,7 +81,7 @@ func (h *Holder) inspect() (host, error) {
 
 func (h *Holder) look() {
 	if _, err := h.inspect(); err != nil {
-		h.log.Warn("look at the interfaces", "err", err)
+		h.log.Warn("list the interfaces", "err", err)
 	}
 }
 

@@ -46,7 +46,7 @@ type wire struct {
 // openWire opens the socket. What claims the address from now on is not missed.
 func openWire(l link, a netip.Addr) (*wire, error) {
 	if len(l.mac) != 6 {
-		return nil, futago.Errorf(futago.CodeInvalid, "interface %s has no hardware address, so nobody can be told that %s is there", l.name, a).
+		return nil, futago.Errorf(futago.CodeInvalid, "interface %s has no hardware address, so %s cannot be announced", l.name, a).
 			WithAction("name an Ethernet interface in floating.interface")
 	}
 	s := neighbourDiscovery(a, l.mac)

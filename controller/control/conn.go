@@ -53,7 +53,7 @@ func Inherited() (*Conn, error) {
 	}
 	fd, err := strconv.Atoi(v)
 	if err != nil || fd < 3 {
-		return nil, fmt.Errorf("%s = %q is no descriptor", Variable, v)
+		return nil, fmt.Errorf("%s = %q is not a valid descriptor", Variable, v)
 	}
 	if err := os.Unsetenv(Variable); err != nil { // it is not for the manager's own children
 		return nil, err

@@ -49,11 +49,11 @@ func (d Decision) String() string {
 	case ReasonOff:
 		return "failing checks lead to no switch: controller.switches_per_hour is 0"
 	case ReasonPeer:
-		return "the other manager is not well either"
+		return "the other manager is not healthy either"
 	case ReasonHeld:
 		return fmt.Sprintf("the last switch was a moment ago; the next one may follow in %s", wait)
 	case ReasonPerson:
-		return fmt.Sprintf("failing checks caused %d switches within an hour: a person must look what is wrong with both hosts; "+
+		return fmt.Sprintf("failing checks caused %d switches within an hour: an operator must check both hosts; "+
 			"without that, the next one may follow in %s", d.Switches, wait)
 	default:
 		return string(d.Reason)

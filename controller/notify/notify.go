@@ -43,7 +43,7 @@ func New() (Notifier, error) {
 	}
 	v, err := strconv.ParseInt(usec, 10, 64)
 	if err != nil || v <= 0 {
-		return n, fmt.Errorf("WATCHDOG_USEC = %q is no time", usec)
+		return n, fmt.Errorf("WATCHDOG_USEC = %q is not a valid time", usec)
 	}
 	n.watchdog = time.Duration(v) * time.Microsecond
 	return n, nil

@@ -250,7 +250,7 @@ func Serve(ctx context.Context, l *link.Link, h Handler) error {
 
 func read(w http.ResponseWriter, r *http.Request, v any) bool {
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(v); err != nil {
-		http.Error(w, "this is no message of a controller", http.StatusBadRequest)
+		http.Error(w, "this is not a message of a controller", http.StatusBadRequest)
 		return false
 	}
 	return true

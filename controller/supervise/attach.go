@@ -34,7 +34,7 @@ func Attach() error {
 	}
 	var parent, fd int
 	if _, err := fmt.Sscanf(v, "%d:%d", &parent, &fd); err != nil {
-		return futago.Errorf(futago.CodeInvalid, "%s = %q is no process id and descriptor", supervisorVariable, v).Wrap(err)
+		return futago.Errorf(futago.CodeInvalid, "%s = %q is not a process id and descriptor", supervisorVariable, v).Wrap(err)
 	}
 	if err := os.Unsetenv(supervisorVariable); err != nil { // it is not for this process's own children
 		return err

@@ -76,7 +76,7 @@ func parseThread(stat string) (t thread, err error) {
 	fields := strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])
 	const third = 3 // is the first one after the name, by the manual's count
 	if len(fields) <= 52-third {
-		return t, fmt.Errorf("%q is no status of a thread", stat)
+		return t, fmt.Errorf("%q is not a status of a thread", stat)
 	}
 	t.state = fields[3-third]
 	for _, f := range []struct {

@@ -111,7 +111,7 @@ func TestExit(t *testing.T) {
 		want string
 	}{
 		"status":  {role("exit"), "ended with status 3"},
-		"line":    {role("exit", "opening the database", "no room on /var/lib/futago", ""), "ended with status 3: no room on /var/lib/futago"},
+		"line":    {role("exit", "opening the database", "no space on /var/lib/futago", ""), "ended with status 3: no space on /var/lib/futago"},
 		"panic":   {role("panic"), "ended with status 2: panic: no tape in the drive"},
 		"success": {role("delegated"), `ended with status 0: cgroup ""`},
 	} {

@@ -86,7 +86,7 @@ func (t *Tickler) Run(ctx context.Context) {
 	t.complain(t.requests.watch())
 	defer func() {
 		if err := t.requests.forget(); err != nil {
-			t.log.Warn("the kernel goes on to note connection requests", "err", err)
+			t.log.Warn("cannot stop recording connection requests in the kernel", "err", err)
 		}
 	}()
 	tick := time.NewTicker(every)

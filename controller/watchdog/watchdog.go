@@ -36,7 +36,7 @@ func Open(path string, timeout time.Duration) (*Device, error) {
 	info, err := unix.IoctlGetWatchdogInfo(int(f.Fd()))
 	if err != nil {
 		f.Close() // without a write: it may be a disk
-		return nil, futago.Errorf(futago.CodeInvalid, "%s is no watchdog", path).Wrap(err).WithAction("name the device of one, like /dev/watchdog")
+		return nil, futago.Errorf(futago.CodeInvalid, "%s is not a watchdog", path).Wrap(err).WithAction("name the device of one, like /dev/watchdog")
 	}
 	name, _, _ := bytes.Cut(info.Identity[:], []byte{0})
 	d := &Device{f: f, name: string(name), timeout: timeout}
@@ -51,7 +51,7 @@ func openError(path string, err error) error {
 	switch {
 	case errors.Is(err, unix.EBUSY):
 		e.Code = futago.CodeConflict
-		return e.WithAction("somebody else feeds %s: stop the watchdog daemon, or unset RuntimeWatchdogSec= in /etc/systemd/system.conf", path)
+		return e.WithAction("another process uses %s: stop the watchdog daemon, or unset RuntimeWatchdogSec= in /etc/systemd/system.conf", path)
 	case errors.Is(err, os.ErrNotExist):
 		e.Code = futago.CodeNotFound
 		return e.WithAction("load the driver of this host's watchdog, or softdog: modprobe softdog")

@@ -31,7 +31,7 @@ func (g *guardian) keep(workers *sync.WaitGroup) {
 	workers.Go(func() {
 		defer g.mu.Unlock()
 		if err := g.start(); err != nil {
-			g.log.error("nobody stops the groups if this process does not", "err", err)
+			g.log.error("the guard is not running, so only this process can stop the groups", "err", err)
 		}
 	})
 }
@@ -54,7 +54,7 @@ func (g *guardian) start() error {
 	cmd := g.command()
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {
-		return futago.Errorf(futago.CodeInternal, "the process that stops the groups when this one cannot").Wrap(err).WithAction("install Futago anew on this host")
+		return futago.Errorf(futago.CodeInternal, "the process that stops the groups when this one cannot").Wrap(err).WithAction("reinstall Futago on this host")
 	}
 	end := make(chan error, 1)
 	go func() { end <- cmd.Wait() }()
@@ -146,7 +146,7 @@ func guard(ctx context.Context, o *Options, j *journal) error {
 		if err := takeOver(ctx, *o, log); err != nil {
 			log.error("the groups cannot be taken over", "err", err)
 			if s, _ := stageAt(until, now, within); s == fencing {
-				_ = o.reset("the managers are not heard, and nobody can stop the groups", until.After(within).Sub(now), log) // it says so
+				_ = o.reset("the managers are unreachable, and no process can stop the groups", until.After(within).Sub(now), log) // it says so
 			}
 		}
 		pause(ctx, lockPause)
@@ -171,7 +171,7 @@ func takeOver(ctx context.Context, o Options, log *repeats) error {
 		if err != nil {
 			return err
 		}
-		log.error("the process that runs the groups does not stop them when it must, and is killed", "pid", id.PID)
+		log.error("killing the group process, which did not stop its groups in time", "pid", id.PID)
 		if id.Alive() {
 			if err := unix.Kill(id.PID, unix.SIGKILL); err != nil && !errors.Is(err, unix.ESRCH) {
 				return err
@@ -189,7 +189,7 @@ func takeOver(ctx context.Context, o Options, log *repeats) error {
 	if err != nil {
 		return err
 	}
-	log.error("the managers are not heard, and nobody else stops the groups: the guard does")
+	log.error("the managers are unreachable; the guard is stopping the groups")
 	run, stop := context.WithCancel(ctx)
 	end := make(chan error, 1)
 	go func() { end <- h.Run(run) }()

@@ -176,7 +176,7 @@ func (h *Host) note(stopping bool) {
 		})
 	}
 	if err != nil {
-		h.again.error("the end of this host's right to its groups cannot be noted", "err", err)
+		h.again.error("cannot record the expiry of this host's group lease", "err", err)
 	}
 }
 

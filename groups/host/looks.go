@@ -33,7 +33,7 @@ func (l *looks) start(ctx context.Context, g *group, def futago.Group, always bo
 		Group: def, Always: always, PID: g.pid, Problem: g.problem, Changed: func(s futago.CheckStatus) { g.observe(&def, s) }, Logger: g.h.log,
 	})
 	if err != nil {
-		g.h.log.Error("the monitors of a group cannot look", "group", g.name, "err", err)
+		g.h.log.Error("a group's monitors cannot run", "group", g.name, "err", err)
 		return
 	}
 	g.forget()

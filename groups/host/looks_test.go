@@ -85,7 +85,7 @@ func TestHost_Monitor(t *testing.T) {
 		t.Errorf("order (-want +got):\n%s", diff)
 	}
 	s.until("it runs again", func() bool { on := s.on("files"); return on.Phase == futago.GroupRunning && on.Restarts == 1 })
-	if got, want := <-told, "group files: monitor look has failed on host a, which starts web anew: as the test says"; got != want {
+	if got, want := <-told, "group files: monitor look has failed on host a, which restarts web: as the test says"; got != want {
 		t.Errorf("people hear %q, want %q", got, want)
 	}
 	c.say(t, "look", futago.CheckFailing)

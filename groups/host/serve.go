@@ -30,7 +30,7 @@ const (
 func Serve(ctx context.Context, o Options, n notify.Notifier) error {
 	o.defaults()
 	if err := n.Ready(); err != nil { // the guard may have the journal for a while
-		o.Logger.Warn("the service manager does not hear this service", "err", err)
+		o.Logger.Warn("cannot notify the service manager", "err", err)
 	}
 	outlives, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()

@@ -118,7 +118,7 @@ func (h *Host) finish(r *futago.GroupReport, o *futago.GroupOrders) {
 	if r.Done == 0 || o.Final != futago.FinalNone && o.Step == r.Done || h.o.Power == nil {
 		return
 	}
-	h.log.Warn("a final action is done with this host", "action", action)
+	h.log.Warn("running a final action on this host", "action", action)
 	if err := h.o.Power(action); err != nil {
 		h.log.Error("the final action has failed", "err", err)
 	}

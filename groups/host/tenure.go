@@ -70,7 +70,7 @@ func (h *Host) judge() time.Duration {
 		g.enter(s)
 		if s == fencing {
 			fence = true
-			h.fence("the managers are not heard, and group "+g.name+" could not be stopped in time", until.After(g.limit()).Sub(now))
+			h.fence("the managers are unreachable, and group "+g.name+" could not be stopped in time", until.After(g.limit()).Sub(now))
 		}
 		if at := g.hopeless(); at != 0 && s == serving { // a stop that was ordered fails
 			if at <= now {

@@ -129,7 +129,7 @@ func TestHost_Fence(t *testing.T) {
 		t.Error("that is too late")
 	}
 	h.mu.Unlock()
-	if !strings.Contains(s.fenced(), "not heard") || !strings.Contains(s.fenced(), "true") {
+	if !strings.Contains(s.fenced(), "unreachable") || !strings.Contains(s.fenced(), "true") {
 		t.Errorf("the reason is %q", s.fenced())
 	}
 	s.orders(futago.GroupOrder{Group: files(0), Grant: 1})

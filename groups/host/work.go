@@ -134,12 +134,12 @@ func (g *group) react(ctx context.Context, monitor string) bool {
 		g.phase(futago.GroupBroken, monitor, detail)
 		return false
 	}
-	g.h.log.Warn("a monitor fails, and its target is started anew", "group", g.name, "monitor", monitor, "detail", detail)
+	g.h.log.Warn("a monitor fails, and its target is restarted", "group", g.name, "monitor", monitor, "detail", detail)
 	what := m.Target
 	if what == "" {
 		what = "the whole group"
 	}
-	g.report(ctx, "monitor %s has failed on host %s, which starts %s anew: %s", monitor, g.h.o.Host, what, detail)
+	g.report(ctx, "monitor %s has failed on host %s, which restarts %s: %s", monitor, g.h.o.Host, what, detail)
 	g.look.stop()
 	return g.stop(ctx, targets) == nil
 }
@@ -449,7 +449,7 @@ func acyclic(g *futago.Group) error {
 		}
 	}
 	if len(done) != len(g.Resources) {
-		return futago.Errorf(futago.CodeInvalid, "resources of group %s wait for each other, or for one that does not exist", g.Name).WithAction("mend after in its definition")
+		return futago.Errorf(futago.CodeInvalid, "resources of group %s wait for each other, or for one that does not exist", g.Name).WithAction("correct the after field in its definition")
 	}
 	return nil
 }

@@ -78,7 +78,7 @@ func (c *commands) run(ctx context.Context, name string, args ...string) (string
 		select {
 		case <-end:
 		case <-time.After(2 * hangTime):
-			return "", futago.Errorf(futago.CodeUnavailable, "%s hangs, and cannot be killed", line).WithAction("look at the disk and at the kernel's log")
+			return "", futago.Errorf(futago.CodeUnavailable, "%s hangs, and cannot be killed", line).WithAction("check the disk and the kernel's log")
 		}
 	}
 	switch {

@@ -96,7 +96,7 @@ func (x *execution) Start(ctx context.Context) error {
 	case <-ctx.Done():
 		err = futago.Errorf(futago.CodeUnavailable, "it did not start in time, and was killed").WithAction("%s", x.see())
 		if ctx.Err() == context.Canceled { //nolint:errorlint // that of a context is never wrapped
-			err = futago.Errorf(futago.CodeUnavailable, "its start was broken off")
+			err = futago.Errorf(futago.CodeUnavailable, "its start was cancelled")
 		}
 		stop, cancel := context.WithTimeout(context.WithoutCancel(ctx), killTime)
 		defer cancel()

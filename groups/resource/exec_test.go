@@ -84,7 +84,7 @@ func TestExec_NoRoomForALook(t *testing.T) {
 			if err := unix.Setrlimit(unix.RLIMIT_NOFILE, &was); err != nil {
 				t.Fatal(err)
 			}
-			wantError(t, err, futago.CodeUnavailable, "nobody knows")
+			wantError(t, err, futago.CodeUnavailable, "it is unknown whether")
 		})
 	}
 }

@@ -183,7 +183,7 @@ func (m *mount) Force(ctx context.Context) error {
 		// Services with mounts of their own have a copy, and containers.
 		for _, c := range copies(at.device) {
 			if _, err := m.run(ctx, "nsenter", "--mount=/proc/"+c.pid+"/ns/mnt", "umount", "--", c.path); err != nil {
-				m.env.Logger.Warn("a copy of the mount in another name space stays", "process", c.pid, "err", err)
+				m.env.Logger.Warn("a copy of the mount in another namespace stays", "process", c.pid, "err", err)
 			}
 		}
 	})
@@ -246,7 +246,7 @@ func (m *mount) released(device string) error {
 		return nil
 	}
 	if c := copies(device); len(c) > 0 {
-		return futago.Errorf(futago.CodeConflict, "%s is still mounted on %s in the name space of process %s", m.def.Device, c[0].path, c[0].pid)
+		return futago.Errorf(futago.CodeConflict, "%s is still mounted on %s in the namespace of process %s", m.def.Device, c[0].path, c[0].pid)
 	}
 	f, err := os.OpenFile(m.node(), os.O_RDONLY|unix.O_EXCL|unix.O_CLOEXEC, 0)
 	switch {

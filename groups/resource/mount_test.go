@@ -121,7 +121,7 @@ func TestMount_Elsewhere(t *testing.T) {
 	if err := other.Start(); err != nil {
 		t.Fatal(err)
 	}
-	wantError(t, r.Stop(patient(t, 200*time.Millisecond)), futago.CodeUnavailable, "name space")
+	wantError(t, r.Stop(patient(t, 200*time.Millisecond)), futago.CodeUnavailable, "namespace")
 	if err := r.Force(patient(t, 20*time.Second)); err != nil {
 		t.Error(err)
 	}

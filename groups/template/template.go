@@ -74,7 +74,7 @@ func Write(k Kind, v Values) ([]byte, error) {
 	for _, text := range []string{v.Name, v.Directory, v.Share, v.User, v.Device} {
 		if text != "" && !plain.MatchString(text) {
 			return nil, futago.Errorf(futago.CodeInvalid, "%q does not fit into a template", text).
-				WithAction("take letters, digits and . _ - / alone, and edit what is printed")
+				WithAction("use only letters, digits and . _ - /, then edit the output")
 		}
 	}
 	if v.Directory = path.Clean(v.Directory); !path.IsAbs(v.Directory) {

@@ -71,7 +71,7 @@ func (c command) look(ctx context.Context) error {
 		said = "it said nothing"
 	}
 	fail := func(format string, args ...any) error {
-		return futago.Errorf(futago.CodeUnavailable, format, args...).Wrap(errors.New(said)).WithAction("see what it looks at")
+		return futago.Errorf(futago.CodeUnavailable, format, args...).Wrap(errors.New(said)).WithAction("check what the command tests")
 	}
 	if ctx.Err() != nil {
 		return fail("the command has not ended within %s and was killed", time.Since(start).Round(time.Millisecond))

@@ -51,7 +51,7 @@ func (m *Monitors) look(o *Options, d *futago.GroupMonitor) (func(context.Contex
 	case d.Command != nil:
 		return command{group: o.Group.Name, monitor: d.Name, line: d.Command.Command, user: d.Command.User}.look, nil
 	}
-	return nil, futago.Errorf(futago.CodeInvalid, "it does not say what to look at")
+	return nil, futago.Errorf(futago.CodeInvalid, "it has no check")
 }
 
 func lookSamba(s futago.MonitorSamba) (func(context.Context) error, error) {
@@ -76,7 +76,7 @@ func lookSamba(s futago.MonitorSamba) (func(context.Context) error, error) {
 			b, err := os.ReadFile(s.PasswordFile)
 			if err != nil {
 				return futago.Errorf(futago.CodeInvalid, "the password of user %s cannot be read", s.User).Wrap(err).
-					WithAction("write it into that file, readable by root alone")
+					WithAction("write it into that file, readable only by root")
 			}
 			p.Password = strings.TrimRight(string(b), "\r\n")
 		}
@@ -95,7 +95,7 @@ func lookNFS(n futago.MonitorNFS) (func(context.Context) error, error) {
 		p := p
 		if p.Server = nfs.OwnAddress(); !p.Server.IsValid() {
 			return futago.Errorf(futago.CodeUnavailable, "this host has no address that its NFS server could be asked at").
-				WithAction("give the monitor a server, or see whether the interfaces are up")
+				WithAction("give the monitor a server, or check whether the interfaces are up")
 		}
 		return p.Look(ctx)
 	}, nil

@@ -138,7 +138,7 @@ func (p *process) find() (f found, err error) {
 	}
 	refuse := func(err error) error {
 		return futago.Errorf(futago.CodeUnavailable, "%s names no process", p.spec.PIDFile).Wrap(err).
-			WithAction("see whether the program runs, and where it writes its number")
+			WithAction("check whether the program runs, and where it writes its number")
 	}
 	file, err := os.Open(p.spec.PIDFile)
 	if err != nil {

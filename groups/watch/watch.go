@@ -87,7 +87,7 @@ func (m *Monitors) Run(ctx context.Context) {
 		release, err := here.Use()
 		defer release()
 		if err != nil {
-			m.log.Warn("how processes end stays unknown, and that a program runs again is seen by looking alone", "err", err)
+			m.log.Warn("exit statuses are unavailable, and restarted programs are detected only by polling", "err", err)
 		}
 		for _, p := range m.processes {
 			p.life = ctx
@@ -101,7 +101,7 @@ func (m *Monitors) Run(ctx context.Context) {
 					m.checker.LookNow(name)
 				}
 			}); err != nil {
-				m.log.Warn("changes of links are seen by looking alone", "err", err)
+				m.log.Warn("link notifications are unavailable; polling instead", "err", err)
 			}
 		})
 	}

@@ -50,7 +50,7 @@ func whatOf(j *futago.Job) string {
 	case j.HTTP != nil:
 		return cmp.Or(j.HTTP.Method, http.MethodGet) + " " + j.HTTP.URL
 	case j.Monitor != nil:
-		return "looks at monitor " + j.Monitor.Name
+		return "checks monitor " + j.Monitor.Name
 	case j.Approval != nil:
 		return "asks: " + j.Approval.Question
 	case j.Start != nil:
@@ -66,7 +66,7 @@ func notesOf(j *futago.Job) (notes []string) {
 			notes = append(notes, fmt.Sprintf(format, args...))
 		}
 	}
-	note(j.Nodes == futago.JobOnFailover, "on one node after another until it ends well")
+	note(j.Nodes == futago.JobOnFailover, "on one node after another until it succeeds")
 	note(j.Nodes == futago.JobOnAny, "on one of the nodes")
 	note(j.Hold, "waits to be released")
 	note(j.Skip, "is skipped")

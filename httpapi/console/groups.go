@@ -79,7 +79,7 @@ func (g *groupRow) Choices() (list []groupChoice) {
 		}
 	}
 	if s.Wanted {
-		add(futago.GroupVerbStop, "", "Stop", "It runs nowhere until somebody starts it.", true)
+		add(futago.GroupVerbStop, "", "Stop", "It stays stopped until an operator starts it.", true)
 	}
 	if len(s.Failed) > 0 {
 		add(futago.GroupVerbClear, "", "Clear", "Each host is tried again, also where it has failed.", false)

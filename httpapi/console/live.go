@@ -144,7 +144,7 @@ func parseTime(s string, now time.Time) (time.Time, error) {
 	if t, ok := textfile.TimeOrAgo(s, now, time.UTC); ok {
 		return t, nil
 	}
-	return time.Time{}, futago.Errorf(futago.CodeInvalid, "%q is no time", s).
+	return time.Time{}, futago.Errorf(futago.CodeInvalid, "%q is not a valid time", s).
 		WithAction("write it like 2026-11-22 03:00 (UTC), 2026-11-22T03:00:00+09:00, or 15m for fifteen minutes ago")
 }
 

@@ -48,25 +48,25 @@ func (r *jobRow) choice(v futago.JobVerb) choice {
 		c.Does, c.Grave = r.starts(), r.State == futago.JobEnded || r.Lost != nil
 	case futago.JobVerbHold:
 		if !r.Held && !r.Stopping {
-			c.Does = "It takes no step until it is released. What is under way goes on."
+			c.Does = "It pauses until it is released. Running commands continue."
 		}
 	case futago.JobVerbRelease:
 		switch {
 		case r.Held:
-			c.Does = "It goes on."
+			c.Does = "It continues."
 		case r.Skip:
 			c.Does = "It is not skipped."
 		}
 	case futago.JobVerbSkip:
 		if !r.Skip {
-			c.Does = "At its turn it is passed over, as if it had run."
+			c.Does = "It is skipped when its turn comes."
 		}
 	case futago.JobVerbStop:
 		switch {
 		case waits:
 			c.Does, c.Value, c.Grave = "It ends without having run.", new(-1), true
 		case !r.Stopping:
-			c.Does, c.Value, c.Grave = "What it has under way is ended, and then the job.", new(-1), true
+			c.Does, c.Value, c.Grave = "Its running commands are stopped, and the job ends.", new(-1), true
 		}
 	case futago.JobVerbEnd:
 		c.Value, c.Grave = new(int), true
@@ -98,9 +98,9 @@ func (r *jobRow) starts() string {
 	}
 	switch {
 	case r.State == futago.JobEnded:
-		return "It runs again, and all that comes after it waits anew."
+		return "It runs again, and its successors wait for it."
 	case r.Lost != nil:
-		return "It runs again where nobody knows whether it has run. Make sure there first that it does not run still."
+		return "It runs again where its outcome is unknown. First make sure that it is no longer running there."
 	case r.State != futago.JobRunning:
 		return "It runs now, whatever it waits for."
 	case !r.NextAt.IsZero():
@@ -167,12 +167,12 @@ func (c *console) operate(w http.ResponseWriter, r *http.Request, _ Caller) erro
 		futago.JobVerbStart, futago.JobVerbHold, futago.JobVerbRelease, futago.JobVerbSkip,
 		futago.JobVerbStop, futago.JobVerbEnd, futago.JobVerbApprove, futago.JobVerbDeny,
 	}, op.Verb) || len(op.Comment) > maxComment {
-		return futago.Errorf(futago.CodeInvalid, "the form says nothing that can be done").WithAction("go back and press one of its buttons")
+		return futago.Errorf(futago.CodeInvalid, "the form has no valid action").WithAction("go back and press one of its buttons")
 	}
 	if text := typed(f.Get("value-" + string(op.Verb))); text != "" {
 		value, err := strconv.Atoi(text)
 		if err != nil {
-			return futago.Errorf(futago.CodeInvalid, "%q is no value to end with", text).WithAction("write a whole number")
+			return futago.Errorf(futago.CodeInvalid, "%q is not a valid end value", text).WithAction("write a whole number")
 		}
 		op.Value = &value
 	}

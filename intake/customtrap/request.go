@@ -39,7 +39,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if s.inWork.Add(1) > maxRequests {
 		s.inWork.Add(-1)
 		s.overloaded.Add(1)
-		unavailable("too many requests are in work", "send it again after a moment", false, 1).write(w)
+		unavailable("too many requests are in progress", "send it again after a moment", false, 1).write(w)
 		return
 	}
 	defer s.inWork.Add(-1)
@@ -224,7 +224,7 @@ func (s *Server) store(ctx context.Context, recs []futago.Received, at time.Time
 				fmt.Sprintf("only %d of %d elements were stored; DATA[%d] is the first that was not", stored, len(recs), first),
 				"send the elements that were not stored again later", false, 30)
 		}
-		return receipt{}, unavailable("there is no room to store this", "send it again later", false, 30)
+		return receipt{}, unavailable("there is no space to store this", "send it again later", false, 30)
 	}
 	last := recs[len(recs)-1].Seq
 	wait, cancel := context.WithTimeout(ctx, s.cfg.CommitTimeout)

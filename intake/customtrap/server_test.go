@@ -346,7 +346,7 @@ func TestServer_Commitment(t *testing.T) {
 }
 
 func TestServer_SpoolFull(t *testing.T) {
-	for room, detail := range map[int]string{3: "no room", 4: "DATA[1]"} {
+	for room, detail := range map[int]string{3: "no space", 4: "DATA[1]"} {
 		t.Run(fmt.Sprint(room), func(t *testing.T) {
 			spool := newMemSpool()
 			s := newServer(t, spool, &futago.IntakeSettings{})

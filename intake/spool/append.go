@@ -208,7 +208,7 @@ func (s *Spool) overLimit() error {
 
 // saveIdentity stores an identity that found no room at Open.
 func (s *Spool) saveIdentity() error {
-	err := futago.Errorf(futago.CodeStorageFull, "no room for the spool's identity").WithAction("free room on %s", s.o.Dir)
+	err := futago.Errorf(futago.CodeStorageFull, "no space for the spool's identity").WithAction("free space on %s", s.o.Dir)
 	now := s.o.Now()
 	if now.Before(s.nextSaveTry) {
 		return err
@@ -285,7 +285,7 @@ func (s *Spool) writeFailed(g *segment, err error) error {
 
 func (s *Spool) storageError(what string, err error) error {
 	if isFull(err) {
-		return futago.Errorf(futago.CodeStorageFull, "%s", what).Wrap(err).WithAction("free room on the file system of %s", s.o.Dir)
+		return futago.Errorf(futago.CodeStorageFull, "%s", what).Wrap(err).WithAction("free space on the file system of %s", s.o.Dir)
 	}
 	return futago.Errorf(futago.CodeInternal, "%s", what).Wrap(err).WithAction("check the disk and the file system of %s", s.o.Dir)
 }

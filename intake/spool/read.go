@@ -174,7 +174,7 @@ func (t *taker) take(c cachedBlock) (more bool, err error) {
 		b.Records = make([]futago.Received, 0, min(t.maxRecords, max(c.count, 64)))
 	}
 	if b.Records, err = readRecords(b.Records, c.blockHeader, c.payload, first, last); err != nil {
-		return false, futago.Errorf(futago.CodeCorrupt, "records %d to %d have a right checksum and no sense", c.first, c.last()).
+		return false, futago.Errorf(futago.CodeCorrupt, "records %d to %d have a valid checksum but cannot be decoded", c.first, c.last()).
 			WithAction("keep the spool's files and report this as a fault")
 	}
 	if start == 0 && c.size > t.maxBytes { // only a block with a long message is that large

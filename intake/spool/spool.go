@@ -159,7 +159,7 @@ func openError(dir string, err error) error {
 		code = futago.CodeStorageFull
 	}
 	return futago.Errorf(code, "spool %s cannot be opened", dir).Wrap(err).
-		WithAction("check that the directory is writable and has room")
+		WithAction("check that the directory is writable and has free space")
 }
 
 func isFull(err error) bool {
@@ -298,7 +298,7 @@ func (s *Spool) recoverTail(g *segment) error {
 	}
 	if torn := int64(len(b)) - end; torn > 0 && g.last > 0 {
 		s.stat.cut += uint64(torn)
-		s.log.Warn("cut a torn end, as a crash leaves it", "file", g.path, "offset", end, "bytes", torn, "last", g.last)
+		s.log.Warn("truncated an incomplete write left by a crash", "file", g.path, "offset", end, "bytes", torn, "last", g.last)
 	}
 	if g.last > 0 { // this also gives back what was reserved for more
 		if err := os.Truncate(g.path, end); err != nil && !isFull(err) {

@@ -106,7 +106,7 @@ func (c *conn) owe(f *Future) error {
 	case c.broken != nil:
 		return futago.Errorf(futago.CodeUnavailable, "the trap stream broke").Wrap(c.broken)
 	case len(c.owed) >= InFlight:
-		return futago.Errorf(futago.CodeUnavailable, "%d batches are under way already", len(c.owed))
+		return futago.Errorf(futago.CodeUnavailable, "%d batches are in progress already", len(c.owed))
 	case len(c.owed) == 0:
 		_ = c.net.SetReadDeadline(time.Now().Add(c.timeout))
 	}
@@ -119,7 +119,7 @@ func (c *conn) settle() (*Future, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.owed) == 0 {
-		return nil, errors.New("an answer came that nobody waits for")
+		return nil, errors.New("unexpected response")
 	}
 	f := c.owed[0]
 	c.owed = c.owed[1:]

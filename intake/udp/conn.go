@@ -189,7 +189,7 @@ func (c *Conn) adopt(kept *os.File) error {
 	}
 	var ok bool
 	if c.pc, ok = pc.(*net.UDPConn); !ok {
-		return errors.Join(listenError(c.cfg.Address, errors.New("the socket that was kept is none of UDP")), pc.Close())
+		return errors.Join(listenError(c.cfg.Address, errors.New("the inherited socket is not a UDP socket")), pc.Close())
 	}
 	raw, err := c.pc.SyscallConn()
 	if err == nil {

@@ -156,13 +156,13 @@ func literal(address string) error {
 		return err
 	}
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
-		return fmt.Errorf("port of %q is no number", address)
+		return fmt.Errorf("port of %q is not a number", address)
 	}
 	if host == "" {
 		return nil
 	}
 	if _, err := netip.ParseAddr(host); err != nil {
-		return fmt.Errorf("host of %q is no address", address)
+		return fmt.Errorf("host of %q is not a valid address", address)
 	}
 	return nil
 }

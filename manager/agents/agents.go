@@ -313,12 +313,12 @@ func (l *List) again(s *session, p futago.AgentPoll, from netip.Addr, now time.T
 		// A restarted process does not come back, so there are two.
 		if !s.twin.IsValid() {
 			l.report("agent-twice", s.agent.ID, "agent "+s.agent.Name+" runs twice with one certificate, at "+s.from.String()+" and "+from.String()+
-				": enrol the host that was copied anew (futago token agent)")
+				": re-enrol the cloned host (futago token agent)")
 		}
 		if !l.isOriginal(s, p) {
 			s.twin = from
 			return futago.Errorf(futago.CodeConflict, "another process uses this agent's certificate, at %s", s.from).
-				WithAction("if this host is a copy of that one, enrol it anew (futago token agent)")
+				WithAction("if this host is a copy of that one, re-enrol it (futago token agent)")
 		}
 		twin = s.from
 	}

@@ -333,7 +333,7 @@ func TestMayServe(t *testing.T) {
 		{"bound, and wants more", []futago.FacilityID{"B"}, []futago.FacilityID{"B", "A"}, []string{"192.0.2.1"}, []futago.FacilityID{"B"}, "--facility A"},
 		{"bound, and does not fit", []futago.FacilityID{"B"}, nil, []string{"192.0.2.77"}, nil, "name them in the agent's configuration"},
 		{"by another's name", nil, nil, []string{"192.0.2.2"}, nil, "its host is called hostb, and was HOSTA when it was enrolled"},
-		{"by another's name, named", nil, []futago.FacilityID{"B"}, []string{"192.0.2.2"}, nil, "enrol it anew"},
+		{"by another's name, named", nil, []futago.FacilityID{"B"}, []string{"192.0.2.2"}, nil, "re-enrol it"},
 		{"by another's name, bound", []futago.FacilityID{"B"}, nil, []string{"192.0.2.2"}, []futago.FacilityID{"B"}, ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

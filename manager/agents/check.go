@@ -33,7 +33,7 @@ const (
 // text checks a line that people will see.
 func text(field, s string, most int) error {
 	if len(s) > most || strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsPrint(r) }) {
-		return futago.Errorf(futago.CodeInvalid, "%s: this is no text of at most %d bytes in one line", field, most)
+		return futago.Errorf(futago.CodeInvalid, "%s: must be a single line of at most %d bytes", field, most)
 	}
 	return nil
 }
@@ -41,7 +41,7 @@ func text(field, s string, most int) error {
 // few checks how many elements a list has.
 func few(field string, n, most int) error {
 	if n > most {
-		return futago.Errorf(futago.CodeInvalid, "%s: there are %d, and at most %d may be", field, n, most)
+		return futago.Errorf(futago.CodeInvalid, "%s: there are %d, and the limit is %d", field, n, most)
 	}
 	return nil
 }

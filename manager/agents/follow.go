@@ -175,7 +175,7 @@ func (l *List) Output(ctx context.Context, a futago.Agent, parts []futago.Output
 		}
 		node, readers := l.readers(parts[i].Run)
 		if len(readers) == 0 {
-			return futago.Errorf(futago.CodeNotFound, "nobody follows run %q", parts[i].Run)
+			return futago.Errorf(futago.CodeNotFound, "no client follows run %q", parts[i].Run)
 		}
 		if err := l.allow(a, node, true); err != nil {
 			return err

@@ -73,7 +73,7 @@ func (l *List) look(ctx context.Context) {
 		return
 	}
 	if never, began := l.never(enrolled); len(never) > 0 {
-		l.o.Report("agents-missed", futago.SeverityWarning, fmt.Sprintf("agents have not come since this manager leads (%s): %s; see futago agents",
+		l.o.Report("agents-missed", futago.SeverityWarning, fmt.Sprintf("agents have not connected since this manager leads (%s): %s; see futago agents",
 			began.Format(time.TimeOnly), some(never)))
 	}
 }
@@ -161,7 +161,7 @@ func (l *List) Remove(id string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if s := l.all[id]; s != nil {
-		s.dismiss(futago.Errorf(futago.CodeUnauthorized, "the agent was removed").WithAction("enrol it anew (futago token agent)"))
+		s.dismiss(futago.Errorf(futago.CodeUnauthorized, "the agent was removed").WithAction("re-enrol it (futago token agent)"))
 		l.assign(s, nil, "")
 		delete(l.all, id)
 	}
@@ -195,7 +195,7 @@ func (l *List) status(a futago.Agent) futago.AgentStatus {
 	st := futago.AgentStatus{Agent: a}
 	s := l.all[a.ID]
 	if s == nil {
-		st.Problem = "it has not come since this manager leads (" + l.began.UTC().Format(time.DateTime) + " UTC)"
+		st.Problem = "it has not connected since this manager leads (" + l.began.UTC().Format(time.DateTime) + " UTC)"
 		return st
 	}
 	p := &s.poll

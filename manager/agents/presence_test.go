@@ -29,13 +29,13 @@ func TestLook(t *testing.T) {
 		wantReports(t, w)
 		time.Sleep(time.Second)
 		l.look(t.Context())
-		wantReports(t, w, "agents come no more: hosta", "have not come since this manager leads (00:00:01): hostc")
+		wantReports(t, w, "agents come no more: hosta", "have not connected since this manager leads (00:00:01): hostc")
 		st := l.Status(w.enrolled)
 		if st[0].Connected || len(st[0].Serves) != 0 || !st[1].Connected || st[2].Connected || !st[2].Since.IsZero() {
 			t.Errorf("%+v", st)
 		}
 		want(t, st[0].Problem, "comes no more")
-		want(t, st[2].Problem, "has not come since this manager leads (2000-01-01 00:00:01 UTC)")
+		want(t, st[2].Problem, "has not connected since this manager leads (2000-01-01 00:00:01 UTC)")
 		l.look(t.Context())
 		wantReports(t, w) // each of them once
 		a.must()

@@ -19,7 +19,7 @@ func Host(a futago.Agent, p futago.AgentPoll) (host futago.AgentPoll, problem st
 		}
 	}
 	if len(host.HostNames) == 0 && len(p.HostNames) > 0 {
-		problem = fmt.Sprintf("its host is called %s, and was %s when it was enrolled: enrol it anew (futago token agent)", some(p.HostNames), some(a.KnownAs))
+		problem = fmt.Sprintf("its host is called %s, and was %s when it was enrolled: re-enrol it (futago token agent)", some(p.HostNames), some(a.KnownAs))
 	}
 	return host, problem
 }

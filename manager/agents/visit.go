@@ -223,7 +223,7 @@ const topicsTimeout = 10 * time.Second
 func (l *List) topics(nodes []futago.FacilityID) (topics []futago.Topic, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			l.log.Error("panic while orders were looked for", "panic", p, "stack", string(debug.Stack()))
+			l.log.Error("panic while listing orders", "panic", p, "stack", string(debug.Stack()))
 			err = fmt.Errorf("panic: %v", p)
 		}
 	}()

@@ -115,7 +115,7 @@ var (
 
 func (s *Store) path(run, part string) (string, error) {
 	if !runName.MatchString(run) || !partName.MatchString(part) {
-		return "", futago.Errorf(futago.CodeInvalid, "%.80q of run %.300q is no part of a transfer", part, run)
+		return "", futago.Errorf(futago.CodeInvalid, "%.80q of run %.300q is not a part of a transfer", part, run)
 	}
 	return filepath.Join(s.o.Dir, run, part), nil
 }
@@ -129,7 +129,7 @@ func (s *Store) Put(run, part string, size, whole int64, r io.Reader) error {
 		return err
 	}
 	if size < 0 || size > futago.MaxFilePart {
-		return futago.Errorf(futago.CodeInvalid, "a part of %d bytes is none", size)
+		return futago.Errorf(futago.CodeInvalid, "%d bytes is not a valid part size", size)
 	}
 	if info, err := os.Stat(path); err == nil && part != List && info.Size() == size {
 		return nil // it comes again, for its answer was lost
@@ -195,9 +195,9 @@ func (s *Store) reserve(run, part string, size, whole int64) error {
 	claimed += now.claim() - has.claim()
 	err := s.o.Room(claimed - here)
 	if err == nil && part != List && claimed > s.o.Limit {
-		err = futago.Errorf(futago.CodeStorageFull, "no room for %d MiB of files: others have, or are to bring, %d of %d MiB here",
+		err = futago.Errorf(futago.CodeStorageFull, "no space for %d MiB of files: other transfers have reserved %d of %d MiB here",
 			now.claim()>>20, (claimed-now.claim())>>20, s.o.Limit>>20).
-			WithAction("wait until others are through, or raise max_bytes under [transfers] in futago.toml")
+			WithAction("wait for other transfers to finish, or raise max_bytes under [transfers] in futago.toml")
 	}
 	if err != nil {
 		s.refused++

@@ -167,7 +167,7 @@ func weight(o futago.Outcome) int {
 func (o Options) outcome(f futago.Fault, steps []step) futago.Outcome {
 	out := futago.Outcome{Fault: f, Service: futago.ServiceGoesOn, Lost: futago.LossNothing, Redundancy: futago.RedundancyNoSpare}
 	if f.Part == futago.PartLink && steps[0].from.isolation {
-		out.Lost, out.Action = futago.LossAlone, "mend the network between them; both go on, and one of them then stops and has to join again"
+		out.Lost, out.Action = futago.LossAlone, "fix the network between them; both continue, and one of them then stops and has to join again"
 		return out
 	}
 	leaders := parts(0)
@@ -208,7 +208,7 @@ func repair(f futago.Fault, w world) string {
 	case futago.PartDisk:
 		return "a new disk, then futago token join --member " + string(f.Member)
 	case futago.PartLink:
-		return "mend the network between them"
+		return "fix the network between them"
 	default:
 		return "bring back " + w.names(thirdVote)
 	}
@@ -260,6 +260,6 @@ func revival(stopped []world) string {
 	case intact == 0:
 		return "restore a backup"
 	default:
-		return "go on without what is lost: futago seize (docs/third-vote.md)"
+		return "continue without what is lost: futago seize (docs/third-vote.md)"
 	}
 }

@@ -147,14 +147,14 @@ func TestOf_Healthy(t *testing.T) {
 		}
 	}
 	want := []string{
-		"disk of manager a: goes on, on b; pause 1.2s, 2.0s at the most; lost nothing; to do: a new disk, then futago token join --member a",
-		"host of manager a: goes on, on b; pause 1.2s, 2.0s at the most; lost nothing; to do: bring the host back",
-		"link between a and b: goes on, on a or b; pause 1.2s, 2.0s at the most; lost nothing; to do: mend the network between them",
-		"process of manager a: goes on, on b; pause 0.3s; lost nothing; to do: nothing: it is started again",
-		"disk of manager b: goes on, on a; pause 0.2s, 0.5s at the most; lost nothing; to do: a new disk, then futago token join --member b",
-		"host of manager b: goes on, on a; pause 0.2s, 0.5s at the most; lost nothing; to do: bring the host back",
-		"process of manager b: goes on, on a; pause 0.2s, 0.5s at the most; lost nothing; to do: nothing: it is started again",
-		"third vote: goes on, on a; pause none; lost nothing; to do: bring back the third vote",
+		"disk of manager a: continues on b; pause 1.2s, 2.0s at the most; lost nothing; to do: a new disk, then futago token join --member a",
+		"host of manager a: continues on b; pause 1.2s, 2.0s at the most; lost nothing; to do: bring the host back",
+		"link between a and b: continues on a or b; pause 1.2s, 2.0s at the most; lost nothing; to do: fix the network between them",
+		"process of manager a: continues on b; pause 0.3s; lost nothing; to do: nothing: it is started again",
+		"disk of manager b: continues on a; pause 0.2s, 0.5s at the most; lost nothing; to do: a new disk, then futago token join --member b",
+		"host of manager b: continues on a; pause 0.2s, 0.5s at the most; lost nothing; to do: bring the host back",
+		"process of manager b: continues on a; pause 0.2s, 0.5s at the most; lost nothing; to do: nothing: it is started again",
+		"third vote: continues on a; pause none; lost nothing; to do: bring back the third vote",
 	}
 	if d := cmp.Diff(want, got); d != "" {
 		t.Error(d)
@@ -172,13 +172,13 @@ func TestOf_Isolation(t *testing.T) {
 		got = append(got, fmt.Sprintf("%s: %s; lost %s", o.Fault, o, o.Lost))
 	}
 	want := []string{
-		"link between a and b: goes on, on a or b; lost acknowledged-alone",
-		"disk of manager a: goes on, on b; lost nothing",
-		"host of manager a: goes on, on b; lost nothing",
-		"process of manager a: goes on, on b; lost nothing",
-		"disk of manager b: goes on, on a; lost nothing",
-		"host of manager b: goes on, on a; lost nothing",
-		"process of manager b: goes on, on a; lost nothing",
+		"link between a and b: continues on a or b; lost acknowledged-alone",
+		"disk of manager a: continues on b; lost nothing",
+		"host of manager a: continues on b; lost nothing",
+		"process of manager a: continues on b; lost nothing",
+		"disk of manager b: continues on a; lost nothing",
+		"host of manager b: continues on a; lost nothing",
+		"process of manager b: continues on a; lost nothing",
 	}
 	if d := cmp.Diff(want, got); d != "" {
 		t.Error(d)

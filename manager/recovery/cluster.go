@@ -38,7 +38,7 @@ func (f *Facts) cluster() Plan {
 	case st.Leader == "":
 		return f.unlessPasses(f.stopped(other))
 	case !takesPart(other) && planned:
-		return Plan{Pattern: Announced, Found: sentence(work.String()), Person: "Nothing is to be done before the work is."}
+		return Plan{Pattern: Announced, Found: sentence(work.String()), Person: "No action is needed until the maintenance ends."}
 	case !takesPart(other):
 		return f.unlessPasses(f.elsewhere(other))
 	case !st.ThirdVote.Reachable:
@@ -110,12 +110,12 @@ func (f *Facts) stopped(other futago.MemberStatus) Plan {
 		return p
 	case v.State == VoteFine:
 		p.Pattern = NotAHolder
-		p.Found = fmt.Sprintf("Manager %s has worked alone, and %s. Only its disk has everything, so that this manager may not go on without it.", id, absence(other))
-		p.Person = fmt.Sprintf("Bring the host of manager %s back, and run futago recover there. Only if its disk is lost for good, run futago recover --lost here.", id)
+		p.Found = fmt.Sprintf("Manager %s has worked alone, and %s. Only its disk has everything, so that this manager may not continue without it.", id, absence(other))
+		p.Person = fmt.Sprintf("Bring the host of manager %s back, and run futago recover there. Only if its disk is permanently lost, run futago recover --lost here.", id)
 	case v.Isolation:
-		p.Person = fmt.Sprintf("Bring back the host of manager %s, or mend the network of this one, which sees none of its health.targets. Only if that host is lost for good, run futago recover --lost here.", id)
+		p.Person = fmt.Sprintf("Bring back the host of manager %s, or fix the network of this one, which sees none of its health.targets. Only if that host is permanently lost, run futago recover --lost here.", id)
 	default:
-		p.Person = fmt.Sprintf("Bring back the host of manager %s, or the register at %s: one of the two is enough. Only if both are lost for good, run futago recover --lost here.", id, v.Address)
+		p.Person = fmt.Sprintf("Bring back the host of manager %s, or the register at %s: one of the two is enough. Only if both are permanently lost, run futago recover --lost here.", id, v.Address)
 	}
 	if f.Lost {
 		return f.seize(p)
@@ -130,7 +130,7 @@ func (f *Facts) seize(p Plan) Plan {
 		return p
 	}
 	p.Person, p.Passes, p.Vouch = "", false, true
-	p.Steps = append([]Step{{Rest, "end the manager process in order; traps are received meanwhile"}, {Seize, fmt.Sprintf("make manager %s the only one that may go on", f.Member)}}, f.starts()...)
+	p.Steps = append([]Step{{Rest, "stop the manager process gracefully; traps are received meanwhile"}, {Seize, fmt.Sprintf("make manager %s the only one that may continue", f.Member)}}, f.starts()...)
 	if f.Status.Leader == f.Member {
 		p.Loss = nothing + ": this manager leads, and has everything"
 		return p
@@ -139,7 +139,7 @@ func (f *Facts) seize(p Plan) Plan {
 	if !f.Newest.IsZero() {
 		p.Loss += fmt.Sprintf("; the newest event here is of %s", f.Newest.UTC().Format(time.RFC3339))
 	}
-	p.Loss += "; if its disk turns up again, futago replay brings that in"
+	p.Loss += "; if its disk turns up again, futago replay imports that"
 	return p
 }
 
@@ -164,7 +164,7 @@ func (f *Facts) vote() Plan {
 	case v.State == VoteLost:
 		return Plan{
 			Pattern: VoteGone, Found: fmt.Sprintf("The third vote is missing: the record in %s is gone, or an older one was put in its place.", where),
-			Steps: []Step{{RenewVote, "make the record anew, while both managers work"}}, Loss: nothing + ": both managers have everything",
+			Steps: []Step{{RenewVote, "recreate the record, while both managers work"}}, Loss: nothing + ": both managers have everything",
 		}
 	case v.State == VoteFine:
 		return Plan{Pattern: VoteUnheard, Found: "The third vote answers again.", Passes: true}

@@ -38,7 +38,7 @@ func Diagnose(f Facts) Plan {
 			Steps: f.starts(), Loss: nothing,
 		}
 	case f.Process.State == futago.ProcessResting:
-		return Plan{Pattern: Resting, Found: "The manager process rests, for somebody worked on its data and did not finish.", Steps: f.starts(), Loss: nothing}
+		return Plan{Pattern: Resting, Found: "The manager process is paused, because a repair of its data was interrupted.", Steps: f.starts(), Loss: nothing}
 	}
 	return f.manager()
 }
@@ -54,8 +54,8 @@ func (f *Facts) manager() Plan {
 	case "":
 		if f.Process.State == futago.ProcessWaiting {
 			return f.unlessPasses(Plan{
-				Pattern: Ending, Found: fmt.Sprintf("The manager process ends again and again: %s.", f.Process.LastExit),
-				Passes: true, Person: "Mend what its log says (futago diag --timeline).",
+				Pattern: Ending, Found: fmt.Sprintf("The manager process keeps exiting: %s.", f.Process.LastExit),
+				Passes: true, Person: "Fix the error in its log (futago diag --timeline).",
 			})
 		}
 		return Plan{Pattern: Starting, Found: "The manager process starts.", Passes: true}
@@ -69,9 +69,9 @@ func (f *Facts) manager() Plan {
 	case string(futago.CodeIncompatible):
 		return Plan{Pattern: Newer, Found: detail, Person: "Install the version of Futago that the other host has."}
 	case string(futago.CodeStorageFull):
-		return Plan{Pattern: Full, Found: detail, Passes: true, Person: "Free space on the file system of " + f.Dir + ": the manager goes on by itself."}
+		return Plan{Pattern: Full, Found: detail, Passes: true, Person: "Free space on the file system of " + f.Dir + ": the manager resumes automatically."}
 	default:
-		return f.unlessPasses(Plan{Pattern: Troubled, Found: detail, Passes: true, Person: "The manager tries again by itself; mend what it names."})
+		return f.unlessPasses(Plan{Pattern: Troubled, Found: detail, Passes: true, Person: "The manager retries automatically; fix the reported cause."})
 	}
 }
 
@@ -124,7 +124,7 @@ func (f *Facts) askForToken() string {
 
 // replaced is a host in whose place another one has joined.
 func (f *Facts) replaced() Plan {
-	p := Plan{Pattern: Replaced, Found: fmt.Sprintf("This directory of member %s was given up: another host has joined in its place, or the cluster was restored from a backup.", f.Member)}
+	p := Plan{Pattern: Replaced, Found: fmt.Sprintf("This directory of member %s was retired: another host has joined in its place, or the cluster was restored from a backup.", f.Member)}
 	if !f.Token {
 		p.Person = "Stop this host, and keep its directory only as a copy. If it shall be the member again, stop the other one. " + f.askForToken()
 		p.Token = true
@@ -158,11 +158,11 @@ func (f *Facts) anew(why string) Plan {
 func (f *Facts) rejoin(p Plan, aside bool) Plan {
 	o := f.Other
 	if o.Bytes > 0 && f.Room < uint64(o.Bytes) {
-		p.Person = fmt.Sprintf("The history needs %d MiB, and %s has room for %d MiB: free some. What was set aside may move to another disk.", o.Bytes>>20, f.Dir, f.Room>>20)
+		p.Person = fmt.Sprintf("The history needs %d MiB, and %s has %d MiB free: free more space. Files that were set aside can move to another disk.", o.Bytes>>20, f.Dir, f.Room>>20)
 		return p
 	}
 	if f.Controller {
-		p.Steps = append(p.Steps, Step{Rest, "end the manager process in order; traps are received meanwhile"})
+		p.Steps = append(p.Steps, Step{Rest, "stop the manager process gracefully; traps are received meanwhile"})
 	}
 	if aside {
 		p.Steps = append(p.Steps, Step{SetAside, fmt.Sprintf("move the member's files into %s; nothing is deleted", filepath.Join(f.Dir, "aside"))})
@@ -171,13 +171,13 @@ func (f *Facts) rejoin(p Plan, aside bool) Plan {
 	if !f.Token {
 		through = fmt.Sprintf("through manager %s", o.Member)
 	}
-	p.Steps = append(append(p.Steps, Step{Join, fmt.Sprintf("join anew %s, and get the history from there", through)}), f.starts()...)
+	p.Steps = append(append(p.Steps, Step{Join, fmt.Sprintf("rejoin %s, and get the history from there", through)}), f.starts()...)
 	p.Loss = nothing
 	if o.Leads {
 		p.Loss = fmt.Sprintf("nothing: manager %s leads, and has all %d entries", o.Member, o.Applied)
 	}
 	if aside {
-		p.Loss += "; what only this host has recorded is kept, and futago replay brings it in"
+		p.Loss += "; what only this host has recorded is kept, and futago replay imports it"
 	}
 	if f.Spooled > 0 {
 		p.Loss += fmt.Sprintf("; the traps that wait on this host (%d) are recorded afterwards", f.Spooled)

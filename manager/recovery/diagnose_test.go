@@ -81,7 +81,7 @@ func TestDiagnose(t *testing.T) {
 		{"it ends", func(f *Facts) {
 			f.State, f.Status, f.Process = "", nil, futago.ProcessStatus{State: futago.ProcessWaiting, LastExit: "no port"}
 		}, Ending, nil, "no port"},
-		{"no room", func(f *Facts) { f.State, f.Detail = string(futago.CodeStorageFull), "no room" }, Full, nil, "Free space"},
+		{"no space", func(f *Facts) { f.State, f.Detail = string(futago.CodeStorageFull), "no space" }, Full, nil, "Free space"},
 		{"it tries again", func(f *Facts) { f.State, f.Detail = string(futago.CodeUnavailable), "no register" }, Troubled, nil, "No register."},
 
 		{"new disk", noData, Empty, nil, "futago token join --member a|b|w"},
@@ -100,11 +100,11 @@ func TestDiagnose(t *testing.T) {
 		{"damaged, with traps", corrupt, Damaged, []Action{Rest, SetAside, Join, Resume}, "the traps that wait on this host (12)"},
 		{"damaged, the other does not lead", func(f *Facts) { corrupt(f); f.Other.Leads = false }, Damaged, nil, "may be nowhere else"},
 		{"damaged, the other is away", func(f *Facts) { corrupt(f); f.Other = Other{Member: "a", Problem: "refused"} }, Damaged, nil, "may be nowhere else"},
-		{"damaged, no room for another", func(f *Facts) { corrupt(f); f.Room = 100 }, Damaged, nil, "room for 0 MiB"},
+		{"damaged, no space for another", func(f *Facts) { corrupt(f); f.Room = 100 }, Damaged, nil, "has 0 MiB free"},
 
 		{"newer layout", func(f *Facts) { f.Directory = DirectoryNewer }, Newer, nil, "newer"},
 		{"newer entry", func(f *Facts) { f.State = string(futago.CodeIncompatible) }, Newer, nil, "version"},
-		{"a history that was given up", func(f *Facts) { corrupt(f); f.State = string(futago.CodeConflict) }, Damaged, []Action{Rest, SetAside, Join, Resume}, "futago replay brings it in"},
+		{"a history that was given up", func(f *Facts) { corrupt(f); f.State = string(futago.CodeConflict) }, Damaged, []Action{Rest, SetAside, Join, Resume}, "futago replay imports it"},
 		{"given up for another host", func(f *Facts) { f.Other.Refuses = true }, Replaced, nil, "Stop this host"},
 		{"given up, and wanted again", func(f *Facts) { f.Other.Refuses, f.Token = true, true }, Replaced, []Action{Rest, SetAside, Join, Resume}, ""},
 

@@ -55,7 +55,7 @@ func TestIdentify(t *testing.T) {
 			must(t, atomicfile.WriteSummed(filepath.Join(dir, "node.json"), []byte(`{"format":99}`), 0o600))
 		}, recovery.DirectoryNewer, "a", true},
 		{"set aside", func(dir string) { _, err := cluster.SetAside(dir, time.Now()); must(t, err) }, recovery.DirectoryEmpty, "a", true},
-		{"brought into the cluster", func(dir string) {
+		{"imported into the cluster", func(dir string) {
 			d, err := cluster.Open(dir)
 			must(t, err)
 			must(t, d.Retire(time.Now()))

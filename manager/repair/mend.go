@@ -154,7 +154,7 @@ func (m *mender) tell(p recovery.Plan) {
 // carryOut does the steps of a plan that the operator agrees to.
 func (m *mender) carryOut(ctx context.Context, p recovery.Plan, name string) error {
 	if m.done[p.Pattern]++; m.done[p.Pattern] > tries {
-		return futago.Errorf(futago.CodeInternal, "the same is wrong again after it was mended %d times", tries).WithAction("look into futago diag --timeline")
+		return futago.Errorf(futago.CodeInternal, "the same fault returned after %d repairs", tries).WithAction("check futago diag --timeline")
 	}
 	if err := m.o.Confirm(p, name); err != nil {
 		return err

@@ -80,7 +80,7 @@ func (h *host) join(ctx context.Context) error {
 	}
 	a := cluster.Addresses{Cluster: cmp.Or(h.o.Addresses.Cluster, h.was.Cluster, was.Cluster), API: cmp.Or(h.o.Addresses.API, h.was.API, was.API)}
 	if a.Cluster == "" {
-		return futago.Errorf(futago.CodeInvalid, "nobody knows under which address the others reach this host").WithAction("name it: --cluster HOST:7701")
+		return futago.Errorf(futago.CodeInvalid, "this host's cluster address is unknown").WithAction("name it: --cluster HOST:7701")
 	}
 	d, err := cluster.Join(ctx, cluster.JoinOptions{Dir: h.o.Config.DataDir, Token: h.o.Token, Addresses: a, Now: time.Now()})
 	if err != nil {

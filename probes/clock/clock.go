@@ -61,13 +61,13 @@ func compare(before, now reading, least time.Duration) error {
 	switch {
 	case pause >= least && stepped:
 		return futago.Errorf(futago.CodeUnavailable, "this host was suspended for %s, and its clock was set %s", round(pause), direction(step)).
-			WithAction("a manager's host must not sleep: look at the hypervisor, or at the host's power settings")
+			WithAction("a manager's host must not sleep: check the hypervisor, or the host's power settings")
 	case pause >= least:
 		return futago.Errorf(futago.CodeUnavailable, "this host was suspended for %s", round(pause)).
-			WithAction("a manager's host must not sleep: look at the hypervisor, or at the host's power settings")
+			WithAction("a manager's host must not sleep: check the hypervisor, or the host's power settings")
 	case stepped:
 		return futago.Errorf(futago.CodeUnavailable, "the clock of this host was set %s", direction(step)).
-			WithAction("look whether the time service runs and agrees with its servers")
+			WithAction("check whether the time service runs and agrees with its servers")
 	}
 	return nil
 }

@@ -90,7 +90,7 @@ func (a *access) over() bool {
 func (a *access) hangs(dir string) error {
 	step, _ := a.step.Load().(string)
 	return futago.Errorf(futago.CodeUnavailable, "the disk of %s has not answered for %s (%s)", dir, time.Since(a.began).Round(time.Millisecond), step).
-		WithAction("look at the disk, its cable and its controller: dmesg; processes that wait for it cannot be killed")
+		WithAction("check the disk, its cable and its controller: dmesg; processes that wait for it cannot be killed")
 }
 
 // errForeign: the file is not one that a probe made. In a directory that another
@@ -175,12 +175,12 @@ func (p *Probe) explain(err error) error {
 			WithAction("an error may have made it so: see dmesg, check the file system, mount it again")
 	case errors.Is(err, fs.ErrNotExist):
 		return futago.Errorf(futago.CodeNotFound, "%s does not exist", dir).Wrap(err).
-			WithAction("look whether its file system is mounted")
+			WithAction("check whether its file system is mounted")
 	case errors.Is(err, errForeign), errors.Is(err, unix.ELOOP), errors.Is(err, fs.ErrPermission):
-		return futago.Errorf(futago.CodeForbidden, "%s cannot be used to look at the disk", p.path()).Wrap(err).
+		return futago.Errorf(futago.CodeForbidden, "%s cannot be used to check the disk", p.path()).Wrap(err).
 			WithAction("see who made it and who owns its directory, then remove it")
 	default:
 		return futago.Errorf(futago.CodeUnavailable, "the disk of %s fails", dir).Wrap(err).
-			WithAction("look at the disk (dmesg, smartctl) and replace it")
+			WithAction("check the disk (dmesg, smartctl) and replace it")
 	}
 }

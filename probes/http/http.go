@@ -83,7 +83,7 @@ func (p Probe) Look(ctx context.Context) error {
 func (p Probe) exchange(ctx context.Context, r Request, out *Response) error {
 	u, err := url.Parse(p.URL)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
-		return futago.Errorf(futago.CodeInvalid, "%q is no address of a web page", p.URL)
+		return futago.Errorf(futago.CodeInvalid, "%q is not a valid HTTP URL", p.URL)
 	}
 	start := time.Now()
 	f := p.look(ctx, u, r, out)
@@ -178,17 +178,17 @@ func (p Probe) explain(at string, f *Failure, took time.Duration) error {
 		case errors.Is(f.Err, unix.ECONNREFUSED):
 			return wrap(futago.CodeUnavailable, "start the web server, or see where it listens", "%s takes no connections", at)
 		case silent:
-			return wrap(futago.CodeUnavailable, "look whether the host is up, and at the network and firewalls on the way", "%s did not answer within %s", at, took)
+			return wrap(futago.CodeUnavailable, "check whether the host is up, and the network and firewalls on the way", "%s did not answer within %s", at, took)
 		}
-		return wrap(futago.CodeUnavailable, "look at this host's links, routes and firewall", "%s cannot be reached", at)
+		return wrap(futago.CodeUnavailable, "check this host's links, routes and firewall", "%s cannot be reached", at)
 	case StageTLS:
 		if silent {
-			return wrap(futago.CodeUnavailable, "the web server hangs: look at its processes, and start it again", "%s accepts connections and agreed on no encryption within %s", at, took)
+			return wrap(futago.CodeUnavailable, "the web server hangs: check its processes, and start it again", "%s accepts connections and agreed on no encryption within %s", at, took)
 		}
-		return wrap(futago.CodeUnavailable, "see its certificate and until when that is good; insecure takes any", "%s agrees on no encryption", at)
+		return wrap(futago.CodeUnavailable, "check its certificate and expiry date; insecure disables verification", "%s agrees on no encryption", at)
 	case StageAnswer:
 		if silent {
-			return wrap(futago.CodeUnavailable, "the web server hangs: look at its processes, and start it again", "%s accepts connections and did not answer within %s", at, took)
+			return wrap(futago.CodeUnavailable, "the web server hangs: check its processes, and start it again", "%s accepts connections and did not answer within %s", at, took)
 		}
 		return wrap(futago.CodeUnavailable, "see the web server's log, and which program listens there", "%s gives no proper answer", at)
 	case StageStatus:

@@ -54,7 +54,7 @@ func TestLook(t *testing.T) {
 		{name: "own addresses", probe: addrs("10.77.0.10", "fd77::a", "10.88.0.1", "127.0.0.1")},
 		{name: "floating addresses that are elsewhere", probe: addrs("10.77.0.200", "fd77::200", "10.88.0.200")},
 		{name: "by name", probe: link.Probe{Interfaces: []string{"eth0", "lo"}}},
-		{name: "nothing to look at"},
+		{name: "nothing to check"},
 		{name: "no such interface", probe: link.Probe{Interfaces: []string{"eth0", "eth7"}}, says: []string{"there is no interface eth7"}},
 		{name: "no such network", probe: addrs("10.77.0.10", "192.0.2.1"), says: []string{"no interface has an address in the network of 192.0.2.1"}},
 		{

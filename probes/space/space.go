@@ -30,8 +30,8 @@ const readOnly = 1
 func (p Probe) Look(context.Context) error {
 	var st unix.Statfs_t
 	if err := unix.Statfs(p.Dir, &st); err != nil {
-		return futago.Errorf(futago.CodeNotFound, "%s cannot be looked at", p.Dir).Wrap(err).
-			WithAction("look whether the file system is mounted")
+		return futago.Errorf(futago.CodeNotFound, "%s cannot be checked", p.Dir).Wrap(err).
+			WithAction("check whether the file system is mounted")
 	}
 	free := st.Bavail * uint64(st.Frsize)
 	switch {

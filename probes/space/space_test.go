@@ -146,7 +146,7 @@ func TestLook_Ext4AfterAnError(t *testing.T) {
 }
 
 func TestLook_NoDirectory(t *testing.T) {
-	probetest.Expect(t, space.Probe{Dir: filepath.Join(t.TempDir(), "data")}.Look(t.Context()), futago.CodeNotFound, "data cannot be looked at", "mounted")
+	probetest.Expect(t, space.Probe{Dir: filepath.Join(t.TempDir(), "data")}.Look(t.Context()), futago.CodeNotFound, "data cannot be checked", "mounted")
 }
 
 func BenchmarkLook(b *testing.B) {

@@ -63,7 +63,7 @@ func (t *TrapBatch) check() error {
 		return futago.Errorf(futago.CodeInvalid, "trap batch: "+format, args...)
 	}
 	if _, ok := t.Member.Slot(); !ok {
-		return invalid("%q is no manager", t.Member)
+		return invalid("%q is not a manager", t.Member)
 	}
 	if t.Spool.IsZero() {
 		return invalid("it names no spool")
@@ -127,7 +127,7 @@ func decodeBatch(payload []byte) (*TrapBatch, error) {
 		return nil, corrupt("a TrapBatch of the log cannot be read (near byte %d of %d)", r.pos, len(payload))
 	}
 	if err := t.check(); err != nil {
-		return nil, corrupt("a TrapBatch of the log makes no sense").Wrap(err)
+		return nil, corrupt("a TrapBatch in the log is malformed").Wrap(err)
 	}
 	return t, nil
 }

@@ -79,7 +79,7 @@ type Config struct {
 func (c Config) withDefaults() (Config, error) {
 	switch {
 	case c.Self.Peer() == "":
-		return c, fmt.Errorf("third vote: %q is no manager", c.Self)
+		return c, fmt.Errorf("third vote: %q is not a manager", c.Self)
 	case c.Identity.IsZero():
 		return c, errors.New("third vote: no identity of the data directory")
 	case c.Register == nil:
@@ -87,7 +87,7 @@ func (c Config) withDefaults() (Config, error) {
 	case c.File == "":
 		return c, errors.New("third vote: no file")
 	case c.HeartbeatTimeout <= 0:
-		return c, errors.New("third vote: no heartbeat time-out")
+		return c, errors.New("third vote: no heartbeat timeout")
 	}
 	hb := c.HeartbeatTimeout
 	set := func(d *time.Duration, def time.Duration) {

@@ -104,7 +104,7 @@ func (v *Voter) Move(ctx context.Context, address string) error {
 }
 
 func errCatchingUp() error {
-	return futago.Errorf(futago.CodeUnavailable, "the other manager is not in step").
+	return futago.Errorf(futago.CodeUnavailable, "the other manager is not caught up").
 		WithAction("wait until futago status shows no lag")
 }
 

@@ -47,7 +47,7 @@ func Seize(ctx context.Context, r register.Register, generation uint64, file str
 	alone = alone && !lastStored(stable).Before(floorOf(old)) // R11
 	if _, _, ok := rules.Judge(rules.Switches{}, mem.Mark, old); !missing && ok && alone && old.Generation == generation && old.Holds(self, id) {
 		return old, futago.Errorf(futago.CodeConflict, "the register names manager %s as a holder already", self).
-			WithAction("start this manager: it can go on without that")
+			WithAction("start this manager: it can continue without that")
 	}
 	if !missing {
 		next.IdentityA, next.IdentityB = old.IdentityA, old.IdentityB

@@ -367,7 +367,7 @@ func (v *Voter) learn(rec register.Record, judge func(seen rules.Mark) (rules.Ma
 	if next != mem {
 		if err := next.save(v.cfg.File); err != nil {
 			return futago.Errorf(futago.CodeStorageFull, "the third vote's file cannot be written").Wrap(err).
-				WithAction("free some room on the file system of %s", v.cfg.File)
+				WithAction("free some space on the file system of %s", v.cfg.File)
 		}
 	}
 	v.mu.Lock()
@@ -393,7 +393,7 @@ func (v *Voter) wentBack(why rules.Reason, rec register.Record) error {
 	seen := v.mark()
 	err := futago.Errorf(futago.CodeCorrupt, "%s: it shows version %d, nonce %s, after version %d, nonce %s",
 		why, rec.Version, rec.Nonce, seen.Version, seen.Nonce).
-		WithAction("find out which manager went on alone before you tell the cluster to take this record")
+		WithAction("find out which manager continued alone before you tell the cluster to take this record")
 	v.mu.Lock()
 	first := v.count.WentBack == 0 || v.reachable
 	v.count.WentBack++

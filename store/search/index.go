@@ -103,7 +103,7 @@ func Open(ctx context.Context, o Options) (*Index, error) {
 	}
 	x := &Index{all: all, o: o, log: o.Logger.With("component", "search"), wake: make(chan struct{}, 1), maxTerms: maxTerms}
 	if err := x.reopen(ctx); err != nil {
-		x.log.Warn("the search index cannot be used and is built anew", "err", err)
+		x.log.Warn("the search index cannot be used and is rebuilt", "err", err)
 		if err := x.rebuild(ctx); err != nil {
 			return nil, err
 		}
@@ -255,9 +255,9 @@ func (x *Index) Run(ctx context.Context) error {
 		case futago.CodeOf(err) == futago.CodeUnavailable: // the store is being replaced
 			wait = coalesce
 		case futago.CodeOf(err) == futago.CodeCorrupt && x.indexFault(err):
-			x.log.Warn("the search index is damaged and is built anew", "err", err)
+			x.log.Warn("the search index is damaged and is rebuilt", "err", err)
 			if err := x.rebuild(ctx); err != nil {
-				x.log.Error("the search index cannot be built anew", "err", err)
+				x.log.Error("the search index cannot be rebuilt", "err", err)
 				wait = retry
 			}
 		default:

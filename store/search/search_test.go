@@ -528,7 +528,7 @@ func TestIndex_SurvivesReopeningAndDamage(t *testing.T) {
 	}
 
 	// No database at all.
-	if err := os.WriteFile(path, []byte("this is no database, and longer than a header is\n"), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte("this is not a database, and longer than a header is\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	x = openIndex(t, s)

@@ -42,12 +42,12 @@ type Env struct {
 // Agent is the tree of commands. Its help needs the variable agent_config, see
 // [DefaultConfig].
 type Agent struct {
-	Enrol   enrolCmd   `cmd:"" help:"Make this host an agent, with a token from a manager."`
+	Enrol   enrolCmd   `cmd:"" help:"Enrol this host as an agent, with a token from a manager."`
 	Install installCmd `cmd:"" help:"Run the agent as a service, now and whenever the host starts."`
 	Run     runCmd     `cmd:"" help:"Run the agent; the service does this."`
 	Status  statusCmd  `cmd:"" help:"What the agent on this host serves and runs."`
-	Check   checkCmd   `cmd:"" help:"Walk the way to the managers, and say where it ends."`
-	Exec    execCmd    `cmd:"" hidden:"" help:"Hold one command; started by the agent."`
+	Check   checkCmd   `cmd:"" help:"Check this agent's enrolment and its connection to each manager."`
+	Exec    execCmd    `cmd:"" hidden:"" help:"Supervise one command; started by the agent."`
 }
 
 // DefaultConfig is where a host's configuration is.
@@ -61,7 +61,7 @@ type configFlag struct {
 type enrolCmd struct {
 	configFlag
 	Token string `arg:"" help:"The line that futago token agent printed on a manager's host; - reads it from standard input, where no other user of this host sees it."`
-	Name  string `help:"What people see of this agent; default is host_name in the configuration, or else the host's own name."`
+	Name  string `help:"Display name; the default is host_name in the configuration, or the host name."`
 }
 
 // Help shows the whole way.
@@ -215,7 +215,7 @@ func (c *installCmd) Run(e *Env) error {
 	if err := service.Install(e.Ctx, service.Options{Program: self, Config: c.Config}); err != nil {
 		return err
 	}
-	fmt.Fprintln(e.Out, "The agent runs. futago agent check tells whether it gets its orders.")
+	fmt.Fprintln(e.Out, "The agent is running. Verify its connection with futago agent check.")
 	return nil
 }
 
@@ -289,8 +289,8 @@ func (s *statusOutput) print(w io.Writer) {
 	if d := s.ClockOffset.D(); d.Abs() > time.Second {
 		line("Clock", "%s off the manager's", d.Round(time.Millisecond))
 	}
-	line("Runs", "%d in hand, %d wait for their turn, %d refused, %d results given up", len(s.InHand), s.Waiting, s.Refused, s.Dropped)
-	line("Files", "%d paths looked at, %d reports wait for a manager, %d refused", s.Files.Paths, s.Files.Waiting, s.Files.Refused)
+	line("Runs", "%d active, %d queued, %d refused, %d results dropped", len(s.InHand), s.Waiting, s.Refused, s.Dropped)
+	line("Files", "%d paths watched, %d reports queued, %d refused", s.Files.Paths, s.Files.Waiting, s.Files.Refused)
 	for _, r := range s.InHand {
 		line("", "%s\t%s\t%s since %s", r.Run, r.Facility, r.State, when(r.Since))
 	}

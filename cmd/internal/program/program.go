@@ -23,7 +23,7 @@ import (
 type Globals struct {
 	Output   string `help:"How results are printed: ${enum}." short:"o" enum:"table,json" default:"table"`
 	LogLevel string `help:"Of the daemons: ${enum}." enum:"debug,info,warn,error" default:"info" env:"FUTAGO_LOG_LEVEL"`
-	LogJSON  bool   `help:"Daemons log JSON lines in place of text."`
+	LogJSON  bool   `help:"Daemons log JSON lines instead of text."`
 }
 
 // Logger is that of the daemons: text or JSON lines.

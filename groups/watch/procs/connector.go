@@ -43,7 +43,7 @@ type event struct {
 // connect has the kernel tell of processes. It does so for root outside of containers.
 func connect(buffer int) (*os.File, error) {
 	refuse := func(err error) error {
-		return futago.Errorf(futago.CodeForbidden, "the kernel does not tell of processes here").Wrap(err).
+		return futago.Errorf(futago.CodeForbidden, "process events from the kernel are unavailable").Wrap(err).
 			WithAction("run this as root (CAP_NET_ADMIN), outside of containers")
 	}
 	fd, err := unix.Socket(unix.AF_NETLINK, unix.SOCK_DGRAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, unix.NETLINK_CONNECTOR)

@@ -328,7 +328,7 @@ func (e End) String() string {
 	case !e.Known:
 		return "it is not known how"
 	case e.OutOfMemory:
-		return "the kernel has killed it for want of memory"
+		return "the kernel killed it: out of memory"
 	case e.Status.Signaled():
 		return "killed by " + unix.SignalName(e.Status.Signal())
 	}

@@ -27,7 +27,7 @@ func (r *Runner) FileFound(ctx context.Context, f futago.FileFound) error {
 	}
 	// The agent is authorised for its node, but the trigger may not cover that node.
 	if !slices.ContainsFunc((*r.watches.Load())[f.Facility], func(w futago.FileWatch) bool { return w.Trigger == f.Trigger }) {
-		return futago.Errorf(futago.CodeNotFound, "no trigger %q looks for files on node %s", f.Trigger, f.Facility)
+		return futago.Errorf(futago.CodeNotFound, "no trigger %q watches files on node %s", f.Trigger, f.Facility)
 	}
 	a := r.active[f.Trigger]
 	handled, err := r.replica.Store.FileMark(ctx, f.Trigger, f.Journal)

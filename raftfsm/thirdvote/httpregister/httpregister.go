@@ -68,7 +68,7 @@ func New(o Options) (*Register, error) {
 	}
 	u, err := url.Parse(inv.URL)
 	if err != nil {
-		return nil, futago.Errorf(futago.CodeInvalid, "%q is no address of a witness", inv.URL)
+		return nil, futago.Errorf(futago.CodeInvalid, "%q is not a valid address of a witness", inv.URL)
 	}
 	pin, err := witness.DecodePin(inv.Pin)
 	if err != nil {
@@ -255,7 +255,7 @@ func (a *answer) reason() error {
 	case a.problem != nil:
 		return futago.Errorf(a.problem.Code, "witness: %s", a.problem.Detail).WithAction("%s", a.problem.Action)
 	default:
-		return fmt.Errorf("witness: answer %d that makes no sense", a.status)
+		return fmt.Errorf("witness: malformed answer %d", a.status)
 	}
 }
 

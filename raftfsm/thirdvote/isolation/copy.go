@@ -151,7 +151,7 @@ func (c *cell) write(ctx context.Context, f file) error {
 	case err := <-written:
 		if err != nil {
 			return futago.Errorf(futago.CodeStorageFull, "file %s cannot be written", c.path).Wrap(err).
-				WithAction("look at the disk of this manager, and free some room")
+				WithAction("check the disk of this manager, and free some space")
 		}
 		return nil
 	case <-ctx.Done():

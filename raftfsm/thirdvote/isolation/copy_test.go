@@ -121,7 +121,7 @@ func TestCopy_Seized(t *testing.T) {
 		a.stop()
 		c, err := OpenCopy(a.path)
 		if err != nil || c.Alone() {
-			t.Fatal(err, "may go on alone")
+			t.Fatal(err, "may continue alone")
 		}
 		old, err := c.Read(t.Context())
 		if err != nil {

@@ -204,12 +204,12 @@ func (r *Register) leave(ctx context.Context, own rules.Copy, l *look) (rules.Re
 	now, err := r.cell.swap(ctx, own, next, func() bool { return r.unasked(l) })
 	switch {
 	case err != nil:
-		r.o.Logger.Warn("this manager cannot go on alone", "error", err)
+		r.o.Logger.Warn("this manager cannot continue alone", "error", err)
 		return rules.ReasonUnreadable, false
 	case now != next:
 		return rules.ReasonPeerThere, false
 	}
-	r.o.Logger.Warn("the other manager does not answer: this one goes by its own copy of the third vote", "record", own.Record.String())
+	r.o.Logger.Warn("the other manager does not answer: using the local copy of the third vote", "record", own.Record.String())
 	r.call() //nolint:contextcheck // it goes on without the caller
 	return why, true
 }
@@ -227,7 +227,7 @@ func (r *Register) call() {
 		ctx, cancel := context.WithTimeout(r.ctx, r.o.Heartbeat)
 		defer cancel()
 		_, err := r.meet(ctx, true)
-		r.o.Logger.Debug("looked for the other manager", "error", err)
+		r.o.Logger.Debug("probed the other manager", "error", err)
 	})
 }
 
@@ -235,7 +235,7 @@ func (r *Register) call() {
 func (r *Register) giveUp(ctx context.Context, own rules.Copy) (rules.Copy, error) {
 	now, err := r.cell.swap(ctx, own, rules.Copy{Record: own.Record, Standing: rules.GivenUp}, nil)
 	if err == nil && now.Standing == rules.GivenUp {
-		r.o.Logger.Error("this manager's history is given up", "error", r.Apart())
+		r.o.Logger.Error("this manager's history is abandoned", "error", r.Apart())
 	}
 	return now, err
 }
@@ -247,6 +247,6 @@ func (r *Register) keep() {
 	r.kept = true
 	r.mu.Unlock()
 	if !was {
-		r.o.Logger.Error("both managers went on while the network between them was cut; this one's history is kept", "since", r.cell.since())
+		r.o.Logger.Error("both managers continued while the network between them was cut; this one's history is kept", "since", r.cell.since())
 	}
 }

@@ -54,7 +54,7 @@ func (r *Register) Serve(ctx context.Context, q Request) (Answer, error) {
 		if !r.stayOut() {
 			return Answer{}, err
 		}
-		r.o.Logger.Warn("the copy of the third vote cannot be written: this manager will not go on alone", "error", err)
+		r.o.Logger.Warn("the copy of the third vote cannot be written: this manager will not continue alone", "error", err)
 		return Answer{Out: true}, nil
 	}
 	theirs := rules.Side{Copy: q.Mine, Met: q.Met}

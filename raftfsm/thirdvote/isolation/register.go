@@ -248,11 +248,11 @@ func (r *Register) Apart() error {
 	own := r.cell.peek()
 	switch {
 	case own.Standing == rules.GivenUp:
-		return futago.Errorf(futago.CodeConflict, "the network between the managers was cut, both went on, and the history of manager %s was kept: "+
+		return futago.Errorf(futago.CodeConflict, "the network between the managers was cut, both continued, and the history of manager %s was kept: "+
 			"what this one recorded since %s is in its own database alone", r.o.Self.Peer(), r.cell.since().Format(time.RFC3339)).
-			WithAction("keep this data directory, and join again with an empty one; docs/third-vote.md tells how to keep this side in place of the other one")
+			WithAction("keep this data directory, and join again with an empty one; docs/third-vote.md tells how to keep this side instead of the other one")
 	case !rules.MayMix(r.o.switches, own):
-		return futago.Errorf(futago.CodeUnavailable, "this manager went on alone, and has not met the other one since")
+		return futago.Errorf(futago.CodeUnavailable, "this manager continued alone, and has not met the other one since")
 	default:
 		return nil
 	}

@@ -35,7 +35,7 @@ type Network struct {
 // *futago.Error.
 func (n *Network) Check(ctx context.Context) error {
 	if len(n.Targets) == 0 {
-		return futago.Errorf(futago.CodeInvalid, "health.targets is empty, and this manager may go on alone only while it reaches them").
+		return futago.Errorf(futago.CodeInvalid, "health.targets is empty, and this manager may continue alone only while it reaches them").
 			WithAction("name the router and the name servers of this host there, in futago.toml")
 	}
 	err := icmp.Probe{Address: netip.AddrFrom4([4]byte{127, 0, 0, 1})}.Look(ctx)

@@ -64,7 +64,7 @@ func (h Holders) text() string {
 // MarshalText implements [encoding.TextMarshaler]: "a", "b" or "a,b".
 func (h Holders) MarshalText() ([]byte, error) {
 	if !h.Valid() {
-		return nil, fmt.Errorf("holders: %d is no set of managers", uint8(h))
+		return nil, fmt.Errorf("holders: %d is not a set of managers", uint8(h))
 	}
 	return []byte(h.text()), nil
 }

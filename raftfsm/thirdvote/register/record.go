@@ -96,7 +96,7 @@ func (r Record) ValidateContent() error {
 	case !r.Holders.Valid():
 		return fmt.Errorf("record: holders %d", uint8(r.Holders))
 	case r.VotedFor != "" && HolderOf(r.VotedFor) == 0:
-		return fmt.Errorf("record: vote for %q, which is no manager", r.VotedFor)
+		return fmt.Errorf("record: vote for %q, which is not a manager", r.VotedFor)
 	case r.VotedFor != "" && r.Term == 0:
 		return errors.New("record: a vote in term 0")
 	}

@@ -76,7 +76,7 @@ func (r *Register) explain(err error) error {
 	case statusBadNetworkName:
 		return wrap(futago.CodeNotFound, "check the name, and that the share is exported", "%s has no share %s", host, r.address.Share)
 	case statusDiskFull, statusQuotaExceeded:
-		return wrap(futago.CodeStorageFull, "free some room there, or raise the user's quota", "share %s on %s is full", r.address.Share, host)
+		return wrap(futago.CodeStorageFull, "free some space there, or raise the user's quota", "share %s on %s is full", r.address.Share, host)
 	case statusSharingViolation:
 		return wrap(futago.CodeUnavailable, "keep backups and virus scanners out of this directory", "another program holds a file in %s", r.address)
 	}

@@ -168,9 +168,9 @@ func (s *Server) fail(w http.ResponseWriter, op, name string, cur *record, err e
 	case errors.Is(err, errVersion):
 		s.refuse(w, op, outInvalid, problem(http.StatusBadRequest, futago.CodeInvalid, err.Error(), ""))
 	case errors.Is(err, atomicfile.ErrUnsettled):
-		s.log.Error("record is not certainly on the disk", slog.String("cluster", name), slog.Any("error", err))
+		s.log.Error("record is possibly not flushed to disk", slog.String("cluster", name), slog.Any("error", err))
 		s.refuse(w, op, outUnknown, problem(http.StatusInternalServerError, futago.CodeUnknown,
-			"the record of cluster "+name+" is not certainly on the disk", "look at the disk of the witness"))
+			"the record of cluster "+name+" is possibly not flushed to disk", "check the disk of the witness"))
 	case futago.CodeOf(err) == futago.CodeCorrupt:
 		s.log.Error("record cannot be served", slog.String("cluster", name), slog.Any("error", err))
 		s.refuse(w, op, outCorrupt, problem(http.StatusInternalServerError, futago.CodeCorrupt, err.Error(),
@@ -178,7 +178,7 @@ func (s *Server) fail(w http.ResponseWriter, op, name string, cur *record, err e
 	case diskFull(err):
 		s.log.Error("disk is full", slog.String("cluster", name), slog.Any("error", err))
 		s.refuse(w, op, outFull, problem(http.StatusInsufficientStorage, futago.CodeStorageFull,
-			"the witness has no room to write", "free some space on its file system"))
+			"the witness has no space to write", "free some space on its file system"))
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		s.refuse(w, op, outAbandoned, problem(http.StatusServiceUnavailable, futago.CodeUnavailable, err.Error(), ""))
 	default:

@@ -115,7 +115,7 @@ func validURL(s string) *futago.Error {
 	u, err := url.Parse(s)
 	if err != nil || u.Scheme != "https" || u.Hostname() == "" || u.User != nil ||
 		(u.Path != "" && u.Path != "/") || u.RawQuery != "" || u.Fragment != "" {
-		return futago.Errorf(futago.CodeInvalid, "%.200q is no address of a witness", s).WithAction("write https://host:port")
+		return futago.Errorf(futago.CodeInvalid, "%.200q is not a valid address of a witness", s).WithAction("write https://host:port")
 	}
 	return nil
 }
@@ -132,7 +132,7 @@ func DecodePin(pin string) ([sha256.Size]byte, error) {
 	body, ok := strings.CutPrefix(pin, pinPrefix)
 	b, err := base64.StdEncoding.Strict().DecodeString(body)
 	if !ok || err != nil || len(b) != len(sum) {
-		return sum, futago.Errorf(futago.CodeInvalid, "%.80q is no certificate pin", pin)
+		return sum, futago.Errorf(futago.CodeInvalid, "%.80q is not a valid certificate pin", pin)
 	}
 	copy(sum[:], b)
 	return sum, nil

@@ -166,7 +166,7 @@ func diskError(err error, dir string) error {
 		return err
 	}
 	if diskFull(err) {
-		return futago.Errorf(futago.CodeStorageFull, "no room in %s", dir).
+		return futago.Errorf(futago.CodeStorageFull, "no space in %s", dir).
 			WithAction("free some space on its file system").Wrap(err)
 	}
 	return futago.Errorf(futago.CodeInternal, "cannot use data directory %s", dir).Wrap(err)

@@ -38,7 +38,7 @@ func wrap(path string, err error) error {
 	case primary == codeCorrupt || primary == codeNotADB:
 		return Corrupt(path, "database %s is damaged", path).Wrap(err)
 	case primary == codeFull || se.Code() == ioErrShmSize:
-		return futago.Errorf(futago.CodeStorageFull, "no room for database %s", path).
+		return futago.Errorf(futago.CodeStorageFull, "no space for database %s", path).
 			WithAction("free space on the file system of %s", filepath.Dir(path)).Wrap(err)
 	case primary == codeIOErr:
 		return futago.Errorf(futago.CodeInternal, "database %s cannot be read or written", path).
