@@ -34,7 +34,8 @@ var (
 )
 
 const (
-	soakDisk = 256 << 20
+	// soakDisk leaves space for the log, for the WAL during a backup and for the reserves.
+	soakDisk = 512 << 20
 	// soakRate, in bytes of traps per second, is five times the disk in 30 minutes.
 	soakRate = 5 * soakDisk / 1800
 )
@@ -53,6 +54,7 @@ type soak struct {
 func TestSoak(t *testing.T) {
 	tier.Lab(t)
 	s := &soak{files: map[string]int64{}, site: newSite(t, &options{agents: *soakAgents, configure: smallDisk(t)})}
+	s.must(s.cli("retention", "set", s.file("policy.yaml", "{name: default, events: {max_mib: 32}, runs: {max_mib: 16}}")))
 	s.startMonitor()
 	ctx, cancel := context.WithTimeout(t.Context(), *soakLength)
 	defer cancel()
@@ -102,7 +104,7 @@ func smallDisk(t *testing.T) func(*config.Config) {
 			t.Fatalf("mount a small disk, which needs root: %v", err)
 		}
 		t.Cleanup(func() { _ = syscall.Unmount(dir, syscall.MNT_DETACH) })
-		c.MinFree, c.Log.Keep, c.Spool.MaxBytes = soakDisk/32, soakDisk/32, soakDisk/8
+		c.MinFree, c.Log.Keep, c.Spool.MaxBytes = soakDisk/16, soakDisk/64, soakDisk/8
 	}
 }
 
