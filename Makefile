@@ -106,6 +106,10 @@ alerts-test: build ## 1,000 alerts under faults: SEEDS=n FIRST=seed JOBS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestAlertsUnderFaults -v \
 		-parallel $(or $(JOBS),2) -alertseeds $(or $(SEEDS),20) -first $(or $(FIRST),1)
 
+.PHONY: bench-winrm
+bench-winrm: deps ## CPU time of a command on simulated Windows hosts, beside pywinrm: HOSTS=200
+	$(GO) test ./manager -count=1 -v -run TestWinRMCost -winrmhosts $(or $(HOSTS),200)
+
 .PHONY: bench-checks
 bench-checks: deps build ## 100,000 checks a minute beside Zabbix (install zabbix-server-pgsql), about three minutes
 	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
