@@ -78,7 +78,9 @@ func (s *Server) Start(tb testing.TB) futago.Node {
 	s.applyDefaults()
 	s.HTTP = httptest.NewUnstartedServer(s)
 	s.HTTP.Config.ErrorLog = log.New(io.Discard, "", 0)
-	s.HTTP.Config.ConnContext = func(ctx context.Context, _ net.Conn) context.Context { return context.WithValue(ctx, peerKey{}, &peer{}) }
+	s.HTTP.Config.ConnContext = func(ctx context.Context, _ net.Conn) context.Context {
+		return context.WithValue(ctx, peerKey{}, &peer{})
+	}
 	if s.TLS {
 		s.HTTP.StartTLS()
 	} else {
