@@ -67,6 +67,10 @@ test-lab: deps build ## all other tests, as root: namespaces, real servers, virt
 compat: ## compare the Go API, REST API and command line with the first release
 	integration/compat.sh
 
+.PHONY: test-openapi
+test-openapi: build ## lint the OpenAPI document and drive the demo with a generated client; needs npm
+	integration/openapi.sh
+
 check: fmt vet lint race ## format, vet, lint, race tests with the architecture test
 
 fmt: $(LINT)

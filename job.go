@@ -287,6 +287,8 @@ type JobApproval struct {
 	Question string `json:"question"`
 	// Users are those who may answer, everybody who may operate jobs when there are none.
 	Users []string `json:"users,omitempty"`
+	// Binding also keeps everybody but Users from skipping or bypassing it.
+	Binding bool `json:"binding,omitempty" since:"2"`
 }
 
 // JobStart runs another unit, or a job in it, as a session of its own, and ends as that does.

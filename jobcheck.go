@@ -149,6 +149,8 @@ func (c *jobCheck) kind(j *Job) error {
 		return Errorf(CodeInvalid, "the timeout of lb must be positive and shorter than start_within").WithAction("raise start_within, which defaults to 10m")
 	case j.Approval != nil && j.Approval.Question == "":
 		return missing("the question")
+	case j.Approval != nil && j.Approval.Binding && len(j.Approval.Users) == 0:
+		return Errorf(CodeInvalid, "a binding approval needs users")
 	case j.Start != nil && !j.Start.Unit.Valid():
 		return missing("the unit to start")
 	case j.Jobs != nil && len(j.Jobs) == 0:

@@ -68,7 +68,7 @@ func (a *API) agentOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		list, err := a.o.Backend.Agents(ctx)
+		list, err := a.backend(ctx).Agents(ctx)
 		return &body[[]futago.AgentStatus]{list}, err
 	})
 	change(a, api, huma.Operation{

@@ -24,7 +24,7 @@ func (a *API) alertOperations(api huma.API) {
 		if err := a.verify(ctx, c); err != nil {
 			return nil, err
 		}
-		return optional[alertBackend](a)
+		return limited[alertBackend](ctx, a)
 	}
 	type listInput struct {
 		Consistent
@@ -71,7 +71,7 @@ func (a *API) alertOperations(api huma.API) {
 		OperationID: "operate-alerts", Method: http.MethodPost, Path: path + "/operations", Tags: tags, Summary: "Acknowledge, comment on, silence or resolve alerts",
 		Description: "Alerts that have resolved meanwhile are skipped.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *body[alert.Operation]) (*nothing, error) {
-		return nil, form{b: a.o.Backend, actor: who}.OperateAlerts(ctx, in.Body)
+		return nil, form{b: a.backend(ctx), actor: who}.OperateAlerts(ctx, in.Body)
 	})
 }
 

@@ -41,6 +41,7 @@ type API struct {
 
 	admission admission
 	writers   *semaphore.Weighted // see maxWriters
+	roles     roleCache
 }
 
 // New makes the API.
@@ -68,7 +69,7 @@ func (a *API) Close() error {
 func (a *API) Held() *park.Lot { return a.held }
 
 // Handler serves the API and the console to everybody, with authentication.
-func (a *API) Handler() http.Handler { return a.handler(a.authenticate, a.auth.authenticate) }
+func (a *API) Handler() http.Handler { return a.handler(a.authenticate, a.identify) }
 
 // LocalHandler serves this host's own socket: who may open it may do anything.
 func (a *API) LocalHandler() http.Handler {
@@ -87,7 +88,7 @@ func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*ht
 	}
 	a.agentRoutes(r)
 	r.Group(func(r chi.Router) {
-		r.Use(authenticate)
+		r.Use(a.audit, authenticate)
 		r.With(a.viewer).Method(http.MethodGet, "/metrics", promhttp.HandlerFor(
 			prometheus.Gatherers{a.o.Gatherer, a.metrics.registry},
 			promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: 4, Timeout: requestTimeout}))
@@ -114,6 +115,7 @@ func (a *API) operations(api huma.API) {
 	a.alertOperations(api)
 	a.calendarOperations(api)
 	a.userOperations(api)
+	a.auditOperation(api)
 	a.tokenOperations(api)
 	a.thirdVoteOperations(api)
 	a.historyOperations(api)

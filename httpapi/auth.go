@@ -11,14 +11,17 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/account"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/quiet"
 )
 
 // caller is who makes a request.
 type caller struct {
-	name  string
-	role  futago.Role
-	local bool
-	uri   string // of the request
+	name   string
+	role   futago.Role
+	local  bool
+	custom *roleView // nil for a built-in role
+	uri    string    // of the request
 	// check tells whether the credentials still hold, for streams that outlive
 	// them. Nil for the local operator.
 	check func(context.Context) error
@@ -32,7 +35,7 @@ func callerOf(ctx context.Context) caller {
 }
 
 func withCaller(r *http.Request, c caller) *http.Request {
-	c.uri = r.URL.RequestURI()
+	c.uri, draftOf(r.Context()).Who = r.URL.RequestURI(), c.name
 	return r.WithContext(context.WithValue(r.Context(), callerKey{}, c))
 }
 
@@ -55,7 +58,7 @@ func (a *API) authenticate(next http.Handler) http.Handler {
 			writeProblem(w, r, a.problem(r.Context(), futago.Errorf(futago.CodeForbidden, "the request comes from another site").Wrap(err)))
 			return
 		}
-		c, err := a.auth.authenticate(r)
+		c, err := a.identify(r)
 		if err != nil {
 			a.metrics.refused.WithLabelValues(credentialKind(r)).Inc()
 			writeProblem(w, r, a.problem(r.Context(), err))
@@ -103,8 +106,10 @@ func credentialKind(r *http.Request) string {
 
 // authenticator checks tokens, passwords and session cookies.
 type authenticator struct {
-	o        Options
-	throttle *throttle
+	o           Options
+	throttle    *throttle
+	directories directoryCache
+	quiet       *quiet.Log
 	// known are passwords that were right, by their keyed hash, so that a client
 	// which sends one with each request does not cost 64 MiB of hashing each time.
 	mu    sync.Mutex
@@ -120,7 +125,10 @@ const (
 )
 
 func newAuthenticator(o Options) *authenticator {
-	return &authenticator{o: o, throttle: newThrottle(o.Now), known: map[[32]byte]time.Time{}}
+	return &authenticator{
+		o: o, throttle: newThrottle(o.Now), known: map[[32]byte]time.Time{},
+		directories: directoryCache{throttle: newThrottle(o.Now), lookups: make(chan struct{}, maxLookups)}, quiet: quiet.New(o.Now),
+	}
 }
 
 func (a *authenticator) authenticate(r *http.Request) (caller, error) {
@@ -184,6 +192,12 @@ func (a *authenticator) user(ctx context.Context, name string) (futago.User, err
 func (a *authenticator) unchanged(u futago.User) func(context.Context) error {
 	return func(ctx context.Context) error {
 		now, err := a.user(ctx, u.Name)
+		if u.PasswordHash == directoryHash {
+			now, err = a.directoryUser(ctx, u.Name, nil)
+		}
+		if err == nil && now.PasswordHash == u.PasswordHash && now.Role != u.Role {
+			return futago.Errorf(futago.CodeUnauthorized, "the user's role was changed").WithAction("connect again")
+		}
 		if err == nil && now.PasswordHash != u.PasswordHash {
 			return futago.Errorf(futago.CodeUnauthorized, "the password was changed or the user removed").WithAction("sign in again")
 		}
@@ -194,6 +208,7 @@ func (a *authenticator) unchanged(u futago.User) func(context.Context) error {
 func (a *authenticator) basic(r *http.Request, name, password string) (caller, error) {
 	u, err := a.password(r, name, password)
 	if err != nil {
+		draftOf(r.Context()).Outcome = access.Refused
 		return caller{}, err
 	}
 	return caller{name: u.Name, role: u.Role, check: a.unchanged(u)}, nil
@@ -211,6 +226,15 @@ func (a *authenticator) password(r *http.Request, name, password string) (futago
 		writeFramed(mac, s)
 	}
 	sum := [32]byte(mac.Sum(nil))
+	// An unknown name is not recorded, because it may be a mistyped password.
+	draft := draftOf(r.Context())
+	if draft.Who = u.Name; u.Name == "" {
+		if d, _, err := a.directoryOf(r.Context(), name); err != nil {
+			return u, err
+		} else if d != nil {
+			return a.directoryPassword(r, name, password, sum)
+		}
+	}
 	if a.recall(sum) {
 		return u, nil
 	}
@@ -226,6 +250,7 @@ func (a *authenticator) password(r *http.Request, name, password string) (futago
 		return futago.User{}, err
 	}
 	a.remember(sum)
+	draft.Outcome = access.SignedIn
 	return u, nil
 }
 

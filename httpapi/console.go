@@ -5,17 +5,53 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"net/http"
+	"strings"
 
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/console"
+	"github.com/futago/futago/internal/private"
 )
 
 // mountConsole adds the console for those whom who knows.
 func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)) {
-	console.Mount(r.With(withPageSlot), console.Options{
-		Backend: a.o.Backend, SignIn: a.auth.signIn, SignOut: a.auth.signOut,
+	byRole := func(next http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if strings.HasPrefix(r.URL.Path, "/static/") || r.Method == http.MethodPost && strings.HasPrefix(r.URL.Path, "/sign-") {
+				next.ServeHTTP(w, r)
+				return
+			}
+			c, err := who(r)
+			pages, ctx := next, r.Context()
+			if err == nil {
+				draftOf(ctx).Who = c.name
+				c, err = c.permit(r.Method + ":" + chi.RouteContext(ctx).RoutePattern())
+			}
+			if c.custom != nil {
+				pages, ctx = c.custom.console(), context.WithValue(ctx, chi.RouteCtxKey, nil)
+			}
+			pages.ServeHTTP(w, r.WithContext(context.WithValue(ctx, visitorKey{}, visitor{c, err})))
+		})
+	}
+	a.mountPages(r.With(a.audit, byRole), a.o.Backend)
+}
+
+// visitor is the result of authenticating and authorising a console request.
+type visitor struct {
+	caller caller
+	err    error
+}
+
+type visitorKey struct{}
+
+func (a *API) mountPages(r chi.Router, b Backend) {
+	who := func(r *http.Request) (caller, error) {
+		v, _ := r.Context().Value(visitorKey{}).(visitor)
+		return v.caller, v.err
+	}
+	o := console.Options{
+		Backend: b, SignIn: a.auth.signIn, SignOut: a.auth.signOut,
 		Caller: func(r *http.Request) (console.Caller, error) {
 			c, err := who(r)
 			if err == nil {
@@ -38,7 +74,9 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 		},
 		Stream: a.openStream, Closing: a.closing,
 		Logger: a.o.Logger, Version: a.o.Version, Now: a.o.Now,
-	})
+	}
+	console.Mount(r.With(withPageSlot), o)
+	r.Get("/audit", private.Of[http.HandlerFunc](o))
 }
 
 // form is a form that a caller has sent. It makes one change.
@@ -61,6 +99,10 @@ func (a *API) formOf(r *http.Request, c caller, key string) (console.Changes, er
 		writeFramed(mac, s)
 	}
 	f := form{b: a.o.Backend, caller: c, actor: Actor{Name: c.name, Local: c.local}}
+	if c.custom != nil {
+		f.b = c.custom
+	}
+	draftOf(r.Context()).Detail = formDetail(r.PostForm)
 	copy(f.actor.Proposal[:], mac.Sum(nil))
 	return f, nil
 }

@@ -233,8 +233,8 @@ func TestSearchAndPages(t *testing.T) {
 	if !q.From.Equal(at.Add(-15*time.Minute)) || q.Source.String() != "192.0.2.0/24" || q.Host != "sw1" || q.Facilities[0] != "WEB" || *q.MaxSeverity != futago.SeverityError {
 		t.Errorf("query %+v", q)
 	}
-	wantContains(t, s.page(t, "/?source=here"), "is no address</bdi>; write it like", ">FULL</div>")
-	wantContains(t, s.page(t, "/?to=whenever"), "is no time</bdi>; write it like")
+	wantContains(t, s.page(t, "/?source=here"), "is not a valid address</bdi>; write it like", ">FULL</div>")
+	wantContains(t, s.page(t, "/?to=whenever"), "is not a valid time</bdi>; write it like")
 	s.fake.events = nil
 	wantContains(t, s.page(t, "/?text=x"), "No events match.")
 	wantContains(t, s.page(t, "/"), "No events.")

@@ -17,14 +17,14 @@ type defineBackend interface {
 // defineOperations sets several job units, triggers or groups in one request.
 func (a *API) defineOperations(api huma.API) {
 	defineMany(a, api, "unit", jobsPath, futago.RoleOperator, func(ctx context.Context, who Actor, u futago.JobUnit) (string, []string, error) {
-		warnings, err := a.o.Backend.PutJobUnit(ctx, who, u)
+		warnings, err := a.backend(ctx).PutJobUnit(ctx, who, u)
 		return string(u.ID), warnings, err
 	})
 	defineMany(a, api, "trigger", triggersPath, futago.RoleOperator, func(ctx context.Context, who Actor, t futago.Trigger) (string, []string, error) {
-		return t.Name, nil, a.o.Backend.PutTrigger(ctx, who, t)
+		return t.Name, nil, a.backend(ctx).PutTrigger(ctx, who, t)
 	})
 	defineMany(a, api, "group", groupsPath, futago.RoleAdmin, func(ctx context.Context, who Actor, g futago.Group) (string, []string, error) {
-		return g.Name, nil, a.o.Backend.PutGroup(ctx, who, g)
+		return g.Name, nil, a.backend(ctx).PutGroup(ctx, who, g)
 	})
 }
 

@@ -28,6 +28,9 @@ func complete(doc *huma.OpenAPI) {
 		}
 		ok.Headers[name] = &huma.Param{Schema: text(description)}
 	}
+	// An event that apply creates is no member's.
+	member := doc.Components.Schemas.Map()["InternalField"].Properties["member"]
+	member.Enum = append(member.Enum, "")
 	for path, item := range doc.Paths {
 		for _, op := range []*huma.Operation{item.Post, item.Put, item.Delete} {
 			if op != nil && op.RequestBody != nil {

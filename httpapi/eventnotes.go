@@ -35,7 +35,7 @@ func (a *API) noteOperations(api huma.API) {
 		}
 		var events []futago.Event
 		for _, id := range in.IDs {
-			if e, err := a.o.Backend.Event(ctx, id); err == nil {
+			if e, err := a.backend(ctx).Event(ctx, id); err == nil {
 				events = append(events, e)
 			} else if futago.CodeOf(err) != futago.CodeNotFound {
 				return nil, err
@@ -48,7 +48,7 @@ func (a *API) noteOperations(api huma.API) {
 		OperationID: "note-events", Method: http.MethodPost, Path: path, Tags: tags, Summary: "Confirm or comment on events",
 		Description: "Up to 200 events, all or none.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *body[eventnote.Operation]) (*nothing, error) {
-		return nil, form{b: a.o.Backend, actor: who}.NoteEvents(ctx, in.Body)
+		return nil, form{b: a.backend(ctx), actor: who}.NoteEvents(ctx, in.Body)
 	})
 }
 

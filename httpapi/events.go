@@ -82,7 +82,7 @@ func (a *API) eventOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		page, err := a.o.Backend.Events(ctx, q)
+		page, err := a.backend(ctx).Events(ctx, q)
 		page.Events = community.Events(callerOf(ctx).role, page.Events)
 		if page.Events == nil {
 			page.Events = []futago.Event{}
@@ -102,7 +102,7 @@ func (a *API) eventOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		e, err := a.o.Backend.Event(ctx, in.ID)
+		e, err := a.backend(ctx).Event(ctx, in.ID)
 		return &body[futago.Event]{community.Event(callerOf(ctx).role, e)}, err
 	})
 	a.streamOperation(api)

@@ -39,7 +39,7 @@ func (a *API) forwarded(ctx huma.Context) bool {
 	}
 	if b, ok := a.o.Backend.(forwardBackend); ok && (wantsForwarding(r) || c.local && r.Header.Get(forwardHeader) == "") {
 		if failure := b.ForwardChange(ctx.Context(), w, r, c.local); futago.CodeOf(failure) != futago.CodeIncompatible {
-			err = failure
+			err, draftOf(ctx.Context()).skip = failure, failure == nil
 		}
 	}
 	if err != nil {

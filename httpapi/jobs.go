@@ -67,7 +67,7 @@ func (a *API) jobOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		list, err := a.o.Backend.JobUnits(ctx)
+		list, err := a.backend(ctx).JobUnits(ctx)
 		return &body[[]futago.JobUnitHead]{orEmpty(list)}, err
 	})
 	get := huma.Operation{OperationID: "get-jobs", Path: jobsPath + "/{id}", Tags: tags, Summary: "A unit of jobs", Description: "As it was put."}
@@ -80,7 +80,7 @@ func (a *API) jobOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		u, err := a.o.Backend.JobUnit(ctx, in.ID)
+		u, err := a.backend(ctx).JobUnit(ctx, in.ID)
 		return &body[futago.JobUnit]{u}, err
 	})
 	change(a, api, huma.Operation{
@@ -94,14 +94,14 @@ func (a *API) jobOperations(api huma.API) {
 		if in.Body.ID != in.ID {
 			return nil, futago.Errorf(futago.CodeInvalid, "body.id: is %q, and the path says %q", in.Body.ID, in.ID).WithAction("send the same")
 		}
-		doubts, err := a.o.Backend.PutJobUnit(ctx, who, in.Body)
+		doubts, err := a.backend(ctx).PutJobUnit(ctx, who, in.Body)
 		return &body[PutUnit]{PutUnit{orEmpty(doubts)}}, err
 	})
 	change(a, api, huma.Operation{
 		OperationID: "delete-jobs", Method: http.MethodDelete, Path: jobsPath + "/{id}", Tags: tags, Summary: "Remove a unit of jobs",
 		Description: "Its sessions go on, and stay in the history.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *UnitID) (*nothing, error) {
-		return nil, a.o.Backend.DeleteJobUnit(ctx, who, in.ID)
+		return nil, a.backend(ctx).DeleteJobUnit(ctx, who, in.ID)
 	})
 	a.planOperation(api, tags)
 	a.queueOperations(api, tags)
@@ -136,14 +136,14 @@ func (a *API) planOperation(api huma.API, tags []string) {
 			}
 			given[name] = value
 		}
-		steps, err := a.o.Backend.PlanJobs(ctx, futago.JobStart{Unit: in.ID, Job: in.Job, Variables: given}, at)
+		steps, err := a.backend(ctx).PlanJobs(ctx, futago.JobStart{Unit: in.ID, Job: in.Job, Variables: given}, at)
 		return &body[[]futago.JobStep]{orEmpty(steps)}, err
 	})
 }
 
 func (a *API) queueOperations(api huma.API, tags []string) {
 	getOne(a, api, "job-queue", queuesPath+"/{name}", "jobs", futago.RoleViewer, func(ctx context.Context, in *namedRead) (futago.JobQueue, error) {
-		return findQueue(ctx, a.o.Backend, in.Name)
+		return findQueue(ctx, a.backend(ctx), in.Name)
 	})
 	read(a, api, huma.Operation{
 		OperationID: "list-job-queues", Path: queuesPath, Tags: tags, Summary: "Queues of jobs", Description: "Jobs that stand in a queue run so many at once.",
@@ -151,7 +151,7 @@ func (a *API) queueOperations(api huma.API, tags []string) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		list, err := a.o.Backend.JobQueues(ctx)
+		list, err := a.backend(ctx).JobQueues(ctx)
 		return &body[[]futago.JobQueue]{orEmpty(list)}, err
 	})
 	change(a, api, huma.Operation{
@@ -162,13 +162,13 @@ func (a *API) queueOperations(api huma.API, tags []string) {
 		Body QueuePlaces
 	},
 	) (*nothing, error) {
-		return nil, a.o.Backend.PutJobQueue(ctx, who, futago.JobQueue{Name: in.Name, Places: in.Body.Places})
+		return nil, a.backend(ctx).PutJobQueue(ctx, who, futago.JobQueue{Name: in.Name, Places: in.Body.Places})
 	})
 	change(a, api, huma.Operation{
 		OperationID: "delete-job-queue", Method: http.MethodDelete, Path: queuesPath + "/{name}", Tags: tags, Summary: "Remove a queue of jobs",
 		Description: "Not while a unit names it.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *Named) (*nothing, error) {
-		return nil, a.o.Backend.DeleteJobQueue(ctx, who, in.Name)
+		return nil, a.backend(ctx).DeleteJobQueue(ctx, who, in.Name)
 	})
 }
 

@@ -33,7 +33,7 @@ func (a *API) monitorOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		b, err := optional[monitorBackend](a)
+		b, err := limited[monitorBackend](ctx, a)
 		if err != nil {
 			return nil, err
 		}

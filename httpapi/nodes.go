@@ -191,7 +191,7 @@ func (a *API) repository(ctx context.Context, c Consistent) (*repository.Index, 
 	if err := a.verify(ctx, c); err != nil {
 		return nil, err
 	}
-	return a.o.Backend.Repository(ctx)
+	return a.backend(ctx).Repository(ctx)
 }
 
 // edit makes a change, and answers with what it did.

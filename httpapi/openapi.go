@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
 )
 
 // roleExtension tells the role that an operation needs, in the document.
@@ -183,16 +185,25 @@ func exchangeOf(ctx context.Context) huma.Context {
 func register[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, *I) (*O, error)) {
 	op.Description += " Needs the role " + string(role) + "."
 	op.Extensions = map[string]any{roleExtension: string(role)}
+	if p := permissions[op.OperationID]; access.Grantable(p.kind) {
+		op.Extensions["x-futago-permission"] = p.kind + ":" + string(p.level)
+	}
 	errorsOf(&op, http.StatusUnauthorized, http.StatusForbidden, http.StatusUnprocessableEntity,
 		http.StatusTooManyRequests, http.StatusInternalServerError, http.StatusServiceUnavailable)
 	allow := func(ctx huma.Context, next func(huma.Context)) {
-		if err := allows(callerOf(ctx.Context()), role); err != nil {
+		c, err := callerOf(ctx.Context()).permit(op.OperationID)
+		if err = cmp.Or(err, allows(c, role)); err != nil {
 			a.refuse(ctx, err)
 			return
 		}
+		if c.custom != nil {
+			ctx = huma.WithValue(ctx, callerKey{}, c)
+		} else if c.role == futago.RoleAdmin {
+			ctx = huma.WithContext(ctx, access.AsAdmin(ctx.Context()))
+		}
 		next(huma.WithValue(ctx, exchangeKey{}, ctx))
 	}
-	f = withPaging(&op, withETag(a, &op, f))
+	f = withPaging(&op, withETag(a, &op, withAudit(a, &op, f)))
 	op.Middlewares = append(huma.Middlewares{allow, a.admit}, op.Middlewares...)
 	huma.Register(api, op, func(ctx context.Context, in *I) (*O, error) {
 		ctx, cancel := bounded(ctx, op.Path)

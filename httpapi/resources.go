@@ -14,6 +14,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
@@ -39,8 +40,8 @@ func optional[T any](a *API) (T, error) {
 	return b, nil
 }
 
-func (a *API) objects() objectBackend {
-	if b, err := optional[objectBackend](a); err == nil {
+func (a *API) objects(ctx context.Context) objectBackend {
+	if b, err := limited[objectBackend](ctx, a); err == nil {
 		return b
 	}
 	return calendarBackend{a.o.Backend}
@@ -135,7 +136,12 @@ func (r kindRoutes) apply(ctx context.Context, who Actor, c resource.Change) ([]
 	if err := allows(callerOf(ctx), r.RoleFor(c.Set...)); err != nil {
 		return nil, fmt.Errorf("%s: %w", r.AdminField, err)
 	}
-	return r.a.objects().ChangeObjects(ctx, who, r.kind, c)
+	if r.kind == access.Roles && c.Remove != "" {
+		if err := r.a.checkRoleUnused(ctx, c.Remove); err != nil {
+			return nil, err
+		}
+	}
+	return r.a.objects(ctx).ChangeObjects(ctx, who, r.kind, c)
 }
 
 func (r kindRoutes) list() {
@@ -148,7 +154,7 @@ func (r kindRoutes) list() {
 		if in.Limit > 0 {
 			within.Limit = in.Limit + 1
 		}
-		list, err := r.a.objects().ListObjects(ctx, r.kind, within)
+		list, err := r.a.objects(ctx).ListObjects(ctx, r.kind, within)
 		return pageOf(r.Path(), in, list, func(o resource.Object) (string, json.RawMessage) { return o.Name, o.Value }), err
 	})
 }
@@ -163,7 +169,7 @@ func (r kindRoutes) get() {
 		if err := r.a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		o, err := r.a.objects().GetObject(ctx, r.kind, in.Name)
+		o, err := r.a.objects(ctx).GetObject(ctx, r.kind, in.Name)
 		return &objectOutput{strconv.Quote(o.Revision), o.Value}, err
 	})
 }

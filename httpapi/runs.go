@@ -118,7 +118,7 @@ func (a *API) runOperations(api huma.API) {
 			return nil, err
 		}
 		defer done()
-		o, err := a.o.Backend.OrderRuns(ctx, who, b, in.Body.Nodes)
+		o, err := a.backend(ctx).OrderRuns(ctx, who, b, in.Body.Nodes)
 		o.Batch = b.Name
 		return &created{Location: runsPath + "?batch=" + b.Name, Body: o}, err
 	})
@@ -137,7 +137,7 @@ func (a *API) runOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		p, err := a.o.Backend.Runs(ctx, futago.RunQuery{Batch: in.Batch, Facility: in.Node, State: in.State, Before: in.Before, Limit: in.Limit})
+		p, err := a.backend(ctx).Runs(ctx, futago.RunQuery{Batch: in.Batch, Facility: in.Node, State: in.State, Before: in.Before, Limit: in.Limit})
 		p.Runs = orEmpty(p.Runs)
 		return &body[futago.RunPage]{p}, err
 	})
@@ -154,7 +154,7 @@ func (a *API) runOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		r, err := a.o.Backend.Run(ctx, in.Name)
+		r, err := a.backend(ctx).Run(ctx, in.Name)
 		return &body[futago.Run]{r}, err
 	})
 	a.outputOperation(api)
@@ -166,6 +166,6 @@ func (a *API) runOperations(api huma.API) {
 		Body StopRuns
 	},
 	) (*nothing, error) {
-		return nil, a.o.Backend.StopRuns(ctx, who, in.Name, in.Body.Force)
+		return nil, a.backend(ctx).StopRuns(ctx, who, in.Name, in.Body.Force)
 	})
 }

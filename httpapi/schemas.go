@@ -148,7 +148,7 @@ func (secretSchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (roleSchema) Schema(huma.Registry) *huma.Schema {
-	return text("Each role includes those below it.", string(futago.RoleAdmin), string(futago.RoleOperator), string(futago.RoleViewer))
+	return text("admin, operator, viewer, or the name of a custom role.")
 }
 
 // Schema implements [huma.SchemaProvider].

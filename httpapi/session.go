@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
 )
 
 // Session cookies of the console. The prefix makes browsers refuse one that did
@@ -40,6 +41,9 @@ func (a *authenticator) session(ctx context.Context, value string) (caller, erro
 		return caller{}, bad
 	}
 	u, err := a.user(ctx, string(name))
+	if hmac.Equal([]byte(parts[2]), []byte(a.sign(futago.User{Name: string(name), PasswordHash: directoryHash}, end))) {
+		u, err = a.directoryUser(ctx, string(name), nil)
+	}
 	if err != nil {
 		return caller{}, err
 	}
@@ -72,9 +76,12 @@ func writeFramed(h hash.Hash, s string) {
 // signIn checks a password and sets the session cookie.
 func (a *authenticator) signIn(w http.ResponseWriter, r *http.Request, name, password string) error {
 	u, err := a.password(r, name, password)
+	draft := draftOf(r.Context())
 	if err != nil {
+		draft.Outcome = access.Refused
 		return err
 	}
+	draft.Who, draft.Outcome = u.Name, access.SignedIn
 	end := a.o.Now().Add(sessionFor)
 	http.SetCookie(w, &http.Cookie{
 		Name: cookieName, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode, MaxAge: int(sessionFor / time.Second),

@@ -47,7 +47,7 @@ func (a *API) sessionOperations(api huma.API) {
 		OperationID: "start-session", Method: http.MethodPost, Path: sessionsPath, Tags: tags, Summary: "Start a unit of jobs, or a part of it", DefaultStatus: http.StatusCreated,
 		Description: "The session keeps to the unit as it is now.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct{ Body NewSession }) (*created, error) {
-		id, err := a.o.Backend.StartSession(ctx, who, futago.JobStart(in.Body))
+		id, err := a.backend(ctx).StartSession(ctx, who, futago.JobStart(in.Body))
 		return &created{Location: sessionsPath + "/" + id, Body: StartedSession{id}}, err
 	})
 	read(a, api, huma.Operation{
@@ -64,7 +64,7 @@ func (a *API) sessionOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		p, err := a.o.Backend.Sessions(ctx, futago.SessionQuery{Unit: in.Unit, Open: in.Open, Before: in.Before, Limit: in.Limit})
+		p, err := a.backend(ctx).Sessions(ctx, futago.SessionQuery{Unit: in.Unit, Open: in.Open, Before: in.Before, Limit: in.Limit})
 		p.Sessions = orEmpty(p.Sessions)
 		return &body[futago.SessionPage]{p}, err
 	})
@@ -81,7 +81,7 @@ func (a *API) sessionOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		s, err := a.o.Backend.Session(ctx, in.ID)
+		s, err := a.backend(ctx).Session(ctx, in.ID)
 		return &body[futago.SessionDetail]{s}, err
 	})
 	change(a, api, huma.Operation{
@@ -93,7 +93,7 @@ func (a *API) sessionOperations(api huma.API) {
 	},
 	) (*nothing, error) {
 		o := in.Body
-		return nil, a.o.Backend.OperateSession(ctx, who, futago.JobOperation{
+		return nil, a.backend(ctx).OperateSession(ctx, who, futago.JobOperation{
 			Session: in.ID, Job: o.Job, Verb: o.Verb, Value: o.Value, Nodes: o.Nodes, Comment: o.Comment,
 		})
 	})

@@ -43,6 +43,9 @@ func (a *API) statusOperations(api huma.API) {
 		Description: "The caller and its role.",
 	}, futago.RoleViewer, func(ctx context.Context, _ *struct{}) (*body[Identity], error) {
 		c := callerOf(ctx)
+		if c.custom != nil {
+			c.role = c.custom.RoleName()
+		}
 		return &body[Identity]{Identity{Name: c.name, Role: c.role, Local: c.local, Member: a.o.Backend.Member()}}, nil
 	})
 	change(a, api, huma.Operation{

@@ -292,7 +292,7 @@ func (f *follower) page(ctx context.Context) (more bool, err error) {
 		return false, err
 	}
 	f.q.After = f.cursor
-	p, err := f.api.o.Backend.Events(ctx, f.q)
+	p, err := f.api.backend(ctx).Events(ctx, f.q)
 	if err != nil {
 		return false, err
 	}

@@ -105,6 +105,9 @@ func (a *API) tokenOperations(api huma.API) {
 }
 
 func (a *API) createToken(ctx context.Context, who Actor, in *struct{ Body NewToken }) (*body[CreatedToken], error) {
+	if err := a.checkRoleExists(ctx, in.Body.Role); err != nil {
+		return nil, err
+	}
 	id, secret, hash := account.NewToken()
 	if keyed(ctx) {
 		// The repetition of a request must hand out the token that the first one

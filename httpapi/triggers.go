@@ -36,7 +36,7 @@ func (a *API) triggerOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		list, err := a.o.Backend.Triggers(ctx)
+		list, err := a.backend(ctx).Triggers(ctx)
 		return &body[[]futago.TriggerStatus]{orEmpty(list)}, err
 	})
 	get := huma.Operation{OperationID: "get-trigger", Path: triggersPath + "/{name}", Tags: tags, Summary: "A trigger", Description: "As it was put."}
@@ -49,7 +49,7 @@ func (a *API) triggerOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		t, err := a.o.Backend.Trigger(ctx, in.Name)
+		t, err := a.backend(ctx).Trigger(ctx, in.Name)
 		return &body[futago.Trigger]{t}, err
 	})
 	change(a, api, huma.Operation{
@@ -63,13 +63,13 @@ func (a *API) triggerOperations(api huma.API) {
 		if in.Body.Name != in.Name {
 			return nil, futago.Errorf(futago.CodeInvalid, "body.name: is %q, and the path says %q", in.Body.Name, in.Name).WithAction("send the same")
 		}
-		return nil, a.o.Backend.PutTrigger(ctx, who, in.Body)
+		return nil, a.backend(ctx).PutTrigger(ctx, who, in.Body)
 	})
 	change(a, api, huma.Operation{
 		OperationID: "delete-trigger", Method: http.MethodDelete, Path: triggersPath + "/{name}", Tags: tags, Summary: "Remove a trigger",
 		Description: "Sessions that it has started go on.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *Named) (*nothing, error) {
-		return nil, a.o.Backend.DeleteTrigger(ctx, who, in.Name)
+		return nil, a.backend(ctx).DeleteTrigger(ctx, who, in.Name)
 	})
 	read(a, api, huma.Operation{
 		OperationID: "plan-triggers", Path: planPath, Tags: tags, Summary: "What schedules will start",
@@ -93,7 +93,7 @@ func (a *API) triggerOperations(api huma.API) {
 		if until.Sub(from) > maxPlanned {
 			return nil, futago.Errorf(futago.CodeInvalid, "query.until: a plan is for at most %d days", maxPlanned/(24*time.Hour)).WithAction("ask for less")
 		}
-		p, err := a.o.Backend.PlanTriggers(ctx, from, until)
+		p, err := a.backend(ctx).PlanTriggers(ctx, from, until)
 		p.Starts = orEmpty(p.Starts)
 		return &body[futago.TriggerPlan]{p}, err
 	})

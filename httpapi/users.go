@@ -61,6 +61,9 @@ func (a *API) userOperations(api huma.API) {
 		OperationID: "create-user", Method: http.MethodPost, Path: usersPath, Tags: tags, Summary: "Make a user", DefaultStatus: http.StatusCreated,
 		Description: "The name must be new.",
 	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct{ Body NewUser }) (*created, error) {
+		if err := a.checkRoleExists(ctx, in.Body.Role); err != nil {
+			return nil, err
+		}
 		hash, err := hashPassword(ctx, in.Body.Password)
 		if err != nil {
 			return nil, err
@@ -87,6 +90,9 @@ func (a *API) userOperations(api huma.API) {
 			return nil, futago.Errorf(futago.CodeInvalid, "body: neither role nor password is given").WithAction("send what is to change")
 		}
 		if in.Body.Role != "" {
+			if err := a.checkRoleExists(ctx, in.Body.Role); err != nil {
+				return nil, err
+			}
 			u.Role = in.Body.Role
 		}
 		if in.Body.Password != "" {

@@ -14,8 +14,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/config"
 )
 
 // remote is a plain HTTPS client of one manager.
@@ -52,7 +55,7 @@ func (r remote) open(method, path, body string, headers ...string) *http.Respons
 	for h := range slices.Chunk(append([]string{"Authorization", r.authorization, "User-Agent", "curl/8"}, headers...), 2) {
 		req.Header.Set(h[0], h[1])
 	}
-	res, err := (&http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: r.s.trust()}}).RoundTrip(req)
+	res, err := r.s.transport().RoundTrip(req)
 	r.s.must(err)
 	return res
 }
@@ -60,6 +63,9 @@ func (r remote) open(method, path, body string, headers ...string) *http.Respons
 func (r remote) status(method, path, body string, headers ...string) int {
 	res := r.open(method, path, body, headers...)
 	defer res.Body.Close()
+	if res.ContentLength >= 0 { // no stream
+		_, _ = io.Copy(io.Discard, res.Body) // keeps the connection
+	}
 	return res.StatusCode
 }
 
@@ -89,7 +95,7 @@ func (s *site) awaitRecords(at futago.MemberID) remote {
 
 func TestAutomationThroughStandby(t *testing.T) {
 	t.Parallel()
-	s := newPair(t)
+	s := newSite(t, cluster.ThirdVoteRegister).steadyPair()
 	c := s.awaitRecords(s.leader(futago.MemberA).Peer())
 	const node = `{"id":"n","platform":"linux","name":"@"}`
 	c.do(421, "PUT", "nodes/n", node, "Futago-Forward", "false")
@@ -156,4 +162,23 @@ func TestAutomationThroughStandby(t *testing.T) {
 	}
 
 	c.do(204, "POST", "switch", "")
+}
+
+var transports sync.Map // by *site
+
+func (s *site) transport() *http.Transport {
+	t, known := transports.Load(s)
+	if !known {
+		created := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: s.trust()}}
+		s.t.Cleanup(created.CloseIdleConnections)
+		t, _ = transports.LoadOrStore(s, created)
+	}
+	return t.(*http.Transport)
+}
+
+// steadyPair starts both managers with a timeout that keeps the leader on a busy host.
+func (s *site) steadyPair() *site {
+	s.change = func(_ futago.MemberID, c *config.Config) { c.Timing.Heartbeat = futago.Duration(time.Second) }
+	s.pair()
+	return s
 }

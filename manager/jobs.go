@@ -63,6 +63,9 @@ func (s service) PutJobUnit(ctx context.Context, a httpapi.Actor, u futago.JobUn
 			return nil, err
 		}
 	}
+	if err := s.checkBindingEdit(ctx, a, u.ID); err != nil {
+		return nil, err
+	}
 	if err := s.checkNames(ctx, &u); err != nil {
 		return nil, err
 	}
@@ -140,6 +143,9 @@ func (s service) DeleteJobUnit(ctx context.Context, a httpapi.Actor, id futago.J
 		return err
 	}
 	if err := s.m.catalog(ses).Unreferenced(ctx, resource.ClassJobUnit, string(id)); err != nil {
+		return err
+	}
+	if err := s.checkBindingEdit(ctx, a, id); err != nil {
 		return err
 	}
 	return s.propose(ctx, &command.DeleteJobUnit{Unit: id}, a)
@@ -254,5 +260,8 @@ func (s service) StartSession(ctx context.Context, a httpapi.Actor, start futago
 }
 
 func (s service) OperateSession(ctx context.Context, a httpapi.Actor, op futago.JobOperation) error {
+	if err := s.checkBindingOperation(ctx, a, op); err != nil {
+		return err
+	}
 	return s.propose(ctx, &command.OperateSession{Operation: op}, a)
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/diary"
+	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/transfer"
@@ -59,6 +60,7 @@ type Manager struct {
 	reigns    reigns
 	admission *cluster.Admission
 	reports   *reporter
+	trail     *access.Trail
 
 	space         spaceState
 	editing       chan struct{} // held by whoever changes the repository
@@ -141,6 +143,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 		m.link.SetAddress(id, a.Cluster)
 		m.log.Info("member joined", "joined", string(id), "cluster_address", a.Cluster)
 	})
+	m.trail = access.NewTrail(m.node.Member)
 	m.reports = newReporter(m)
 	m.tether = newTether(m, o.Control)
 	if err := m.openAgents(); err != nil {
@@ -208,12 +211,14 @@ func (m *Manager) Run(ctx context.Context) error {
 	})
 	if m.api != nil {
 		inner.Go(func() { m.agents.Run(membership) })
+		inner.Go(func() { m.writeAudit(membership) })
 		inner.Go(func() { m.tellAgents(membership) })
 		inner.Go(func() { m.transfers.Run(membership) })
 		inner.Go(func() { alerting.WatchQuorum(membership, m.taskEnv(), m.courier()) })
 		g.Go(func() error { return m.api.run(ctx) })
 	}
 	err := g.Wait()
+	m.flushAudit(membership, auditPatience)
 	leave()
 	inner.Wait()
 	if err != nil {

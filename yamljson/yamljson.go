@@ -19,6 +19,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/textfile"
 )
 
@@ -44,27 +45,42 @@ func ReadOne[T any](file []byte) (v T, err error) {
 // Read returns the documents of a file, which are separated by "---". Empty ones are left
 // out. It fails with CodeInvalid.
 func Read[T any](file []byte) (list []T, err error) {
+	if err := readList(file, reflect.ValueOf(&list).Elem()); err != nil {
+		return nil, err
+	}
+	return list, nil
+}
+
+func init() {
+	private.Provide(func(file []byte) func(list reflect.Value) error {
+		return func(list reflect.Value) error { return readList(file, list) }
+	})
+}
+
+// readList is Read into a slice whose type is known only at run time.
+func readList(file []byte, list reflect.Value) error {
 	text, err := textfile.Decode(file)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	docs, err := parse(text)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	r := reader{left: maxAliased, fields: map[reflect.Type]map[string][]int{}}
 	for _, n := range docs {
-		next := make([]T, 1)
-		into := reflect.ValueOf(&next[0])
-		if into.Elem().Kind() == reflect.Struct { // a list of objects, as -o json prints it, is several documents
-			into = reflect.ValueOf(&next)
+		next := reflect.New(list.Type()).Elem()
+		next.Set(reflect.MakeSlice(list.Type(), 1, 1))
+		into := next.Index(0)
+		if into.Kind() == reflect.Struct { // a list of objects, as -o json prints it, is several documents
+			into = next
 		}
-		if err := r.read(n, into.Elem()); err != nil {
-			return nil, err
+		if err := r.read(n, into); err != nil {
+			return err
 		}
-		list = append(list, next...)
+		list.Set(reflect.AppendSlice(list, next))
 	}
-	return list, nil
+	return nil
 }
 
 type reader struct {

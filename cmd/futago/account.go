@@ -19,6 +19,8 @@ import (
 
 type userCmd struct {
 	List     userListCmd     `cmd:"" default:"1" help:"List the users."`
+	Show     userShowCmd     `cmd:"" help:"Show one user."`
+	Set      userSetCmd      `cmd:"" help:"Change a user's role."`
 	Add      userAddCmd      `cmd:"" help:"Add a user; the password is asked for, or read from standard input."`
 	Password userPasswordCmd `cmd:"" help:"Set a user's password."`
 	Remove   userRemoveCmd   `cmd:"" help:"Remove a user."`
@@ -40,7 +42,7 @@ func (*userListCmd) Run(e *env) error {
 
 type userAddCmd struct {
 	Name string `arg:"" help:"Name of the user."`
-	Role string `help:"${enum}." enum:"admin,operator,viewer" default:"viewer"`
+	Role string `help:"admin, operator, viewer or a custom role." default:"viewer"`
 }
 
 // Help shows examples.
@@ -128,6 +130,7 @@ func (c *userRemoveCmd) Run(e *env) error {
 
 type tokenCmd struct {
 	List   tokenListCmd   `cmd:"" default:"1" help:"List the API tokens."`
+	Show   tokenShowCmd   `cmd:"" help:"Show one API token, without its secret."`
 	Create tokenCreateCmd `cmd:"" help:"Create an API token; it is shown once."`
 	Remove tokenRemoveCmd `cmd:"" help:"Remove an API token."`
 	Join   tokenJoinCmd   `cmd:"" help:"Create a one-time token for futago join on another host."`
@@ -154,7 +157,7 @@ func (*tokenListCmd) Run(e *env) error {
 
 type tokenCreateCmd struct {
 	Name    string        `arg:"" help:"What it is for."`
-	Role    string        `help:"${enum}." enum:"admin,operator,viewer" default:"viewer"`
+	Role    string        `help:"admin, operator, viewer or a custom role." default:"viewer"`
 	Expires time.Duration `help:"Validity period; 0 never expires." default:"0"`
 }
 

@@ -15,10 +15,6 @@ import (
 	"github.com/futago/futago/version"
 )
 
-const description = `Two managers that lose no trap: monitoring whose managers back each other up.
-
-` + program.ExitCodes
-
 // globals are the flags of every command that talks to a manager.
 type globals struct {
 	program.Globals
@@ -39,47 +35,47 @@ func (g *globals) settle() {
 type cli struct {
 	globals
 
-	Init       initCmd        `cmd:"" help:"Make the first manager of a new cluster."`
-	Join       joinCmd        `cmd:"" help:"Make this host a member, with a token from a manager."`
-	Controller controllerCmd  `cmd:"" help:"Run this host: trap receivers, floating addresses, and the manager process."`
-	Manager    managerCmd     `cmd:"" hidden:"" help:"The manager process; started by the controller."`
-	Witness    witnessCmd     `cmd:"" help:"Run or manage a witness: the third vote of many clusters."`
-	Agent      agentcmd.Agent `cmd:"" help:"Run what the managers order on this host."`
-	Demo       demoCmd        `cmd:"" help:"Two managers, a witness and sample traps on loopback."`
+	Init       initCmd       `cmd:"" help:"Make the first manager of a new cluster."`
+	Join       joinCmd       `cmd:"" help:"Make this host a member, with a token from a manager."`
+	Controller controllerCmd `cmd:"" help:"Run this host: trap receivers, floating addresses, and the manager process."`
+	Manager    managerCmd    `cmd:"" hidden:"" help:"The manager process; started by the controller."`
+	Witness    witnessCmd    `cmd:"" help:"Run or manage a witness: the third vote of many clusters."`
+	Agent      agentNoun     `cmd:"" help:"Run this host's agent, or manage the cluster's agents."`
+	Demo       demoCmd       `cmd:"" help:"Two managers, a witness and sample traps on loopback."`
 
 	Status statusCmd `cmd:"" help:"What the cluster can still survive, and what to do."`
 	WhatIf whatIfCmd `cmd:"" help:"What each next fault would do now, the worst first."`
 	Why    whyCmd    `cmd:"" help:"Who took over, when and why, and how long each step took."`
-	Events eventsCmd `cmd:"" help:"List, search and follow events."`
-	Event  eventCmd  `cmd:"" help:"Show one event with its receipts."`
+	Events eventsCmd `cmd:"" hidden:"" help:"List, search and follow events."`
+	Event  eventNoun `cmd:"" help:"Search, follow and confirm events."`
 
 	Monitor monitorsCmd `cmd:"" aliases:"monitors" set:"kind=monitor" help:"Check nodes and services at an interval."`
 	alertingCmds
 	ruleCmds
 
-	Nodes      nodesCmd      `cmd:"" help:"List the nodes."`
-	Node       nodeCmd       `cmd:"" help:"Show, add, change or remove a node."`
-	Scopes     scopesCmd     `cmd:"" help:"List the scopes."`
-	Scope      scopeCmd      `cmd:"" help:"Show, add, change or remove a scope."`
+	Nodes      nodesCmd      `cmd:"" hidden:"" help:"List the nodes."`
+	Node       nodeNoun      `cmd:"" help:"Manage nodes."`
+	Scopes     scopesCmd     `cmd:"" hidden:"" help:"List the scopes."`
+	Scope      scopeNoun     `cmd:"" help:"Manage scopes, which group nodes."`
 	Repository repositoryCmd `cmd:"" help:"Export and import nodes and scopes, and have agents' hosts registered."`
 
 	Run      runCmd      `cmd:"" help:"Run a command on nodes, and print what it writes."`
 	Runs     runsCmd     `cmd:"" help:"List, show and stop commands on nodes."`
 	Winrm    winrmCmd    `cmd:"" help:"Check, query and configure a Windows node without an agent."`
-	Jobs     jobsCmd     `cmd:"" help:"Define jobs, plan them and run them."`
-	Sessions sessionsCmd `cmd:"" help:"List the sessions of jobs, the newest first."`
-	Session  sessionCmd  `cmd:"" help:"Show a session of jobs, and operate it."`
-	Triggers triggersCmd `cmd:"" help:"List what starts sessions by itself: schedules, events, files."`
-	Trigger  triggerCmd  `cmd:"" help:"Show and change triggers, and see what they will start."`
-	Groups   groupsCmd   `cmd:"" help:"Failover groups: addresses, mounts, services and scripts that run on one manager's host at a time."`
+	Job      jobsCmd     `cmd:"" aliases:"jobs" help:"Define jobs, plan them and run them."`
+	Sessions sessionsCmd `cmd:"" hidden:"" help:"List the sessions of jobs, the newest first."`
+	Session  sessionNoun `cmd:"" help:"List, show and operate job sessions."`
+	Triggers triggersCmd `cmd:"" hidden:"" help:"List what starts sessions by itself: schedules, events, files."`
+	Trigger  triggerNoun `cmd:"" help:"Start jobs on a schedule, an event or a file."`
+	Group    groupsCmd   `cmd:"" aliases:"groups" help:"Failover groups: addresses, mounts, services and scripts that run on one manager's host at a time."`
 	Settings settingsCmd `cmd:"" help:"Show and change the settings of trap intake."`
 	User     userCmd     `cmd:"" help:"Manage users."`
 	Token    tokenCmd    `cmd:"" help:"Manage API tokens, and let members and agents in."`
-	Agents   agentsCmd   `cmd:"" help:"The hosts that run jobs and monitors, and what is wrong with them."`
+	Agents   agentsCmd   `cmd:"" hidden:"" help:"The hosts that run jobs and monitors, and what is wrong with them."`
 	Switch   switchCmd   `cmd:"" help:"Hand leadership to the other manager."`
 
 	Tzdata    tzdataCmd    `cmd:"" help:"Show and update the time zone rules of schedules."`
-	Calendars calendarsCmd `cmd:"" help:"List the calendars, and whether they operate now."`
+	Calendars calendarsCmd `cmd:"" hidden:"" help:"List the calendars, and whether they operate now."`
 	Calendar  calendarCmd  `cmd:"" set:"kind=calendar" help:"Show and change calendars: business days, holidays, hours."`
 
 	Drill       drillCmd       `cmd:"" help:"Practise a failover on the running cluster, and measure it."`
@@ -93,12 +89,18 @@ type cli struct {
 	Verify      verifyCmd      `cmd:"" help:"Check the log and the database of a stopped member, entry by entry and row by row."`
 
 	retentionCmds
+	accessCmds
+
+	Export exportCmd `cmd:"" help:"Write the whole configuration to a directory."`
+	Apply  applyCmd  `cmd:"" help:"Make the configuration match a directory, and print the diff."`
 
 	Sambamon monitorCmd `cmd:"" passthrough:"" help:"Watch a share of a file server, and end when it has failed."`
 	Nfsmon   monitorCmd `cmd:"" passthrough:"" help:"Watch an exported directory of an NFS server, and end when it has failed."`
 
-	Completion completionCmd    `cmd:"" help:"Print a completion script for your shell."`
-	Version    kong.VersionFlag `help:"Print the version."`
+	HelpCommand    helpCmd          `cmd:"" name:"help" help:"Show the help of a command."`
+	VersionCommand versionCmd       `cmd:"" name:"version" help:"Print the version."`
+	Completion     completionCmd    `cmd:"" help:"Print a completion script for your shell."`
+	Version        kong.VersionFlag `help:"Print the version."`
 }
 
 // vars are the defaults that stand in the help.

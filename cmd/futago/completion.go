@@ -64,8 +64,12 @@ func (t *completions) collect(n *kong.Node, path string) {
 	t.paths = append(t.paths, p)
 	for _, ch := range n.Children {
 		if ch.Type == kong.CommandNode {
-			t.paths[at].words = append(t.paths[at].words, ch.Name)
-			t.collect(ch, strings.TrimSpace(path+" "+ch.Name))
+			if !ch.Hidden {
+				t.paths[at].words = append(t.paths[at].words, ch.Name)
+			}
+			for _, name := range append([]string{ch.Name}, ch.Aliases...) {
+				t.collect(ch, strings.TrimSpace(path+" "+name))
+			}
 		}
 	}
 	for _, arg := range n.Positional {

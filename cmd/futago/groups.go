@@ -25,7 +25,7 @@ type groupsCmd struct {
 	Clear  groupsClearCmd  `cmd:"" help:"Clear a group's failures, so that every host is eligible again."`
 	Set    groupsSetCmd    `cmd:"" help:"Create groups, or replace their definitions, from files in YAML or JSON."`
 	Export groupsExportCmd `cmd:"" help:"Print group definitions in the format that set accepts."`
-	Delete groupsDeleteCmd `cmd:"" help:"Remove a group. It must be stopped."`
+	Remove groupsDeleteCmd `cmd:"" aliases:"delete" help:"Remove a group. It must be stopped."`
 	Allow  groupsAllowCmd  `cmd:"" help:"Allow a host to run groups again."`
 	Bar    groupsBarCmd    `cmd:"" help:"Bar a host from running groups, and move them to the other host."`
 

@@ -34,10 +34,11 @@ type env struct {
 // run executes one command line and returns the exit code.
 func run(ctx context.Context, args []string, out, errw io.Writer) int {
 	var c cli
-	l := program.Line{Args: args, Out: out, Err: errw, Grammar: &c, Description: description, Vars: vars()}
+	l := program.Line{Args: args, Out: out, Err: errw, Grammar: &c, Overview: overview, Vars: vars()}
 	return program.Run(ctx, l, func(k *kong.Context) error {
 		c.settle()
 		e := &env{ctx: ctx, out: out, err: errw, global: &c.globals}
+		defer showElapsed(e, program.Path(k.Selected()))()
 		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals})
 		// Exit code 5 promises that nothing was changed.
 		if code := futago.CodeOf(err); (code == futago.CodeUnavailable || code == futago.CodeNotLeader) && slices.ContainsFunc(e.cutOff, (*atomic.Bool).Load) {
@@ -55,7 +56,7 @@ func ofCommand(k *kong.Context, err error) error {
 	}
 	e.Message = strings.TrimPrefix(strings.TrimPrefix(e.Message, "body."), "query.")
 	if strings.Contains(e.Action, "/openapi.yaml") {
-		e.Action = "see " + k.Selected().FullPath() + " --help"
+		e.Action = "see " + program.Path(k.Selected()) + " --help"
 	}
 	return err
 }

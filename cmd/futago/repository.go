@@ -165,8 +165,8 @@ func short(s string) string {
 }
 
 type rulesCmd struct {
-	Show  rulesShowCmd  `cmd:"" default:"1" help:"Show the rules."`
-	Apply rulesApplyCmd `cmd:"" help:"Replace them by those of a file."`
+	Show rulesShowCmd  `cmd:"" default:"1" help:"Show the rules."`
+	Set  rulesApplyCmd `cmd:"" aliases:"apply" help:"Replace them by those of a file."`
 }
 
 type rulesShowCmd struct{}

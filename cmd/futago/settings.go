@@ -14,8 +14,8 @@ import (
 const settingsPath = "/api/v1/settings/intake"
 
 type settingsCmd struct {
-	Show  settingsShowCmd  `cmd:"" default:"1" help:"Show the settings of trap intake."`
-	Apply settingsApplyCmd `cmd:"" help:"Replace them by a JSON document (a file, or - for standard input)."`
+	Show settingsShowCmd  `cmd:"" default:"1" help:"Show the settings of trap intake."`
+	Set  settingsApplyCmd `cmd:"" aliases:"apply" help:"Replace them by a JSON document (a file, or - for standard input)."`
 }
 
 type settingsShowCmd struct{}

@@ -10,6 +10,10 @@ import (
 // write executes a template into memory first, so that an error in it is not
 // sent as half a page with status 200.
 func (c *console) write(w http.ResponseWriter, status int, t *template.Template, name string, data any) {
+	if p, ok := data.(page); ok && name == "layout.html" {
+		role, links := c.header(p.Caller)
+		data = framedPage{p, role, links}
+	}
 	var buf bytes.Buffer
 	if err := t.ExecuteTemplate(&buf, name, data); err != nil {
 		c.log.Error("template failed", "template", name, "err", err)

@@ -38,7 +38,6 @@ var funcs = template.FuncMap{
 	"group":    group,
 	"lines":    lines,
 
-	"nav":       func() []navItem { return nav },
 	"dict":      dict,
 	"plus":      func(a, b int) int { return a + b },
 	"less":      func(a, b int) int { return a - b },

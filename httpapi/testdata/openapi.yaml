@@ -7,6 +7,209 @@ components:
             $ref: "#/components/schemas/Problem"
       description: What went wrong, and what to do.
   schemas:
+    AccessCertificate:
+      additionalProperties: false
+      properties:
+        chain:
+          description: The site's own certificate, then its intermediates, as PEM.
+          type: string
+        dns_names:
+          description: Names for which the cluster's CA issues a certificate.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        key:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+        name:
+          type: string
+      required:
+        - name
+      type: object
+    AccessChange:
+      properties:
+        after: {}
+        before: {}
+        object:
+          type: string
+        truncated:
+          description: Both sides were left out for their size.
+          type: boolean
+      required:
+        - object
+      type: object
+    AccessDirectory:
+      additionalProperties: false
+      properties:
+        base_dn:
+          description: Where users are searched.
+          type: string
+        bind_dn:
+          description: The account that searches.
+          type: string
+        bind_password:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+        ca:
+          description: "PEM. Default: the system's CAs."
+          type: string
+        group_filter:
+          description: Matches a group that has {dn} or {user} as a member.
+          type: string
+        groups:
+          description: The first group that has the user decides the role.
+          items:
+            $ref: "#/components/schemas/AccessGroupRole"
+          type:
+            - array
+            - "null"
+        name:
+          description: Its users are called USER@NAME.
+          type: string
+        urls:
+          description: "1 to 3 replicas: ldaps://HOST, or ldap://HOST for StartTLS."
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        user_attribute:
+          description: Default uid; sAMAccountName for Active Directory.
+          type: string
+        user_filter:
+          description: A further condition on users.
+          type: string
+      required:
+        - name
+        - urls
+        - bind_dn
+        - bind_password
+        - base_dn
+        - groups
+      type: object
+    AccessEntry:
+      properties:
+        at:
+          format: date-time
+          type: string
+        changes:
+          items:
+            $ref: "#/components/schemas/AccessChange"
+          type:
+            - array
+            - "null"
+        detail:
+          description: An operation's arguments.
+          type: string
+        from:
+          description: The client's address, or local.
+          type: string
+        id:
+          format: int64
+          minimum: 0
+          type: integer
+        member:
+          description: The manager that handled it.
+          enum:
+            - a
+            - b
+            - w
+          type: string
+        outcome:
+          enum:
+            - done
+            - unknown
+            - failed
+            - refused
+            - signed-in
+            - omitted
+          type: string
+        request:
+          description: Method and path.
+          type: string
+        status:
+          format: int64
+          type: integer
+        who:
+          type: string
+      required:
+        - id
+        - at
+        - member
+        - outcome
+      type: object
+    AccessGroupRole:
+      additionalProperties: false
+      properties:
+        dn:
+          type: string
+        role:
+          description: admin, operator, viewer, or the name of a custom role.
+          type: string
+      required:
+        - dn
+        - role
+      type: object
+    AccessPage:
+      properties:
+        entries:
+          items:
+            $ref: "#/components/schemas/AccessEntry"
+          type:
+            - array
+            - "null"
+        next:
+          description: The cursor of the next page. A search may return it with an empty page.
+          format: int64
+          minimum: 0
+          type: integer
+      required:
+        - entries
+      type: object
+    AccessRole:
+      additionalProperties: false
+      properties:
+        description:
+          type: string
+        name:
+          type: string
+        permissions:
+          additionalProperties:
+            type: string
+          description: read, operate or write, by kind of object.
+          type: object
+        run_as:
+          description: Commands must name one of these OS users.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        scopes:
+          description: Only these nodes and scopes.
+          items:
+            description: Id of a node or a scope.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        units:
+          description: Only these job units; * and ? are wildcards.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - name
+        - permissions
+      type: object
     AddressStatus:
       properties:
         address:
@@ -2124,11 +2327,7 @@ components:
           description: User, or token and its name.
           type: string
         role:
-          description: Each role includes those below it.
-          enum:
-            - admin
-            - operator
-            - viewer
+          description: admin, operator, viewer, or the name of a custom role.
           type: string
       required:
         - name
@@ -2201,6 +2400,7 @@ components:
             - a
             - b
             - w
+            - ""
           type: string
         topic:
           type: string
@@ -2297,6 +2497,8 @@ components:
     JobApproval:
       additionalProperties: false
       properties:
+        binding:
+          type: boolean
         question:
           type: string
         users:
@@ -4031,11 +4233,7 @@ components:
           x-pattern-description: printable
           type: string
         role:
-          description: Each role includes those below it.
-          enum:
-            - admin
-            - operator
-            - viewer
+          description: admin, operator, viewer, or the name of a custom role.
           type: string
       required:
         - name
@@ -4057,11 +4255,7 @@ components:
           type: string
           writeOnly: true
         role:
-          description: Each role includes those below it.
-          enum:
-            - admin
-            - operator
-            - viewer
+          description: admin, operator, viewer, or the name of a custom role.
           type: string
       required:
         - name
@@ -6298,11 +6492,7 @@ components:
         name:
           type: string
         role:
-          description: Each role includes those below it.
-          enum:
-            - admin
-            - operator
-            - viewer
+          description: admin, operator, viewer, or the name of a custom role.
           type: string
       required:
         - id
@@ -6613,11 +6803,7 @@ components:
           type: string
           writeOnly: true
         role:
-          description: Each role includes those below it.
-          enum:
-            - admin
-            - operator
-            - viewer
+          description: admin, operator, viewer, or the name of a custom role.
           type: string
       type: object
     UserView:
@@ -6629,11 +6815,7 @@ components:
         name:
           type: string
         role:
-          description: Each role includes those below it.
-          enum:
-            - admin
-            - operator
-            - viewer
+          description: admin, operator, viewer, or the name of a custom role.
           type: string
       required:
         - name
@@ -6831,6 +7013,7 @@ paths:
       summary: Let agents enrol
       tags:
         - agents
+      x-futago-permission: agents:write
       x-futago-role: operator
   /api/v1/agents:
     get:
@@ -6893,6 +7076,7 @@ paths:
       summary: Agents
       tags:
         - agents
+      x-futago-permission: agents:read
       x-futago-role: viewer
   /api/v1/agents/{id}:
     delete:
@@ -6940,6 +7124,7 @@ paths:
       summary: Remove an agent
       tags:
         - agents
+      x-futago-permission: agents:write
       x-futago-role: operator
   /api/v1/alerts:
     get:
@@ -7029,6 +7214,7 @@ paths:
       summary: List alerts
       tags:
         - events
+      x-futago-permission: alerts:read
       x-futago-role: viewer
   /api/v1/alerts/operations:
     post:
@@ -7084,6 +7270,7 @@ paths:
       summary: Acknowledge, comment on, silence or resolve alerts
       tags:
         - events
+      x-futago-permission: alerts:operate
       x-futago-role: operator
   /api/v1/alerts/{id}:
     get:
@@ -7134,7 +7321,95 @@ paths:
       summary: Get one alert
       tags:
         - events
+      x-futago-permission: alerts:read
       x-futago-role: viewer
+  /api/v1/audit:
+    get:
+      description: Changes, sign-ins and refused requests, newest first. Needs the role admin.
+      operationId: list-audit
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: A user, or "token NAME".
+          explode: false
+          in: query
+          name: who
+          schema:
+            description: A user, or "token NAME".
+            maxLength: 200
+            type: string
+        - description: Part of a path, such as nodes/web1.
+          explode: false
+          in: query
+          name: object
+          schema:
+            description: Part of a path, such as nodes/web1.
+            maxLength: 200
+            type: string
+        - explode: false
+          in: query
+          name: outcome
+          schema:
+            enum:
+              - done
+              - unknown
+              - failed
+              - refused
+              - signed-in
+              - omitted
+            type: string
+        - description: The previous page's next.
+          explode: false
+          in: query
+          name: before
+          schema:
+            description: The previous page's next.
+            format: int64
+            minimum: 0
+            type: integer
+        - explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            format: int64
+            maximum: 1000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccessPage"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List the audit trail
+      tags:
+        - accounts
+      x-futago-role: admin
   /api/v1/backup:
     get:
       description: "A gzip-compressed tar archive, written while this manager's database is read at one moment; intake goes on. It is whole only if it ends with SHA256SUMS (futago backup --verify). When it has to be given up midway, the connection breaks off, or, for clients that send TE: trailers, the trailer Futago-Problem says why. Needs the role admin."
@@ -7255,6 +7530,7 @@ paths:
       summary: Calendars
       tags:
         - settings
+      x-futago-permission: calendars:read
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Needs the role operator.
@@ -7328,6 +7604,7 @@ paths:
       summary: Create or replace several calendars
       tags:
         - settings
+      x-futago-permission: calendars:write
       x-futago-role: operator
   /api/v1/calendars/{name}:
     delete:
@@ -7392,6 +7669,7 @@ paths:
       summary: Remove one calendar
       tags:
         - settings
+      x-futago-permission: calendars:write
       x-futago-role: operator
     get:
       description: As it was set, with secrets masked. Needs the role viewer.
@@ -7447,6 +7725,7 @@ paths:
       summary: Get one calendar
       tags:
         - settings
+      x-futago-permission: calendars:read
       x-futago-role: viewer
     put:
       description: Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". The calendars that it names must exist. Needs the role operator.
@@ -7539,6 +7818,7 @@ paths:
       summary: Create or replace one calendar
       tags:
         - settings
+      x-futago-permission: calendars:write
       x-futago-role: operator
   /api/v1/calendars/{name}/days:
     get:
@@ -7606,7 +7886,362 @@ paths:
       summary: The days of a month in a calendar
       tags:
         - settings
+      x-futago-permission: calendars:read
       x-futago-role: viewer
+  /api/v1/certificates:
+    get:
+      description: Sorted by name. Needs the role viewer.
+      operationId: list-certificates
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/AccessCertificate"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List certificates
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Needs the role admin.
+      operationId: set-certificates
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/AccessCertificate"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several certificates
+      tags:
+        - settings
+      x-futago-role: admin
+  /api/v1/certificates/{name}:
+    delete:
+      description: Refused while another object refers to it. Needs the role admin.
+      operationId: delete-certificate
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one certificate
+      tags:
+        - settings
+      x-futago-role: admin
+    get:
+      description: As it was set, with secrets masked. Needs the role viewer.
+      operationId: get-certificate
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccessCertificate"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one certificate
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: Serves the console and API under further DNS names, with the site's certificate or one from the cluster's CA. Needs the role admin.
+      operationId: put-certificate
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/AccessCertificate"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccessCertificate"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one certificate
+      tags:
+        - settings
+      x-futago-role: admin
   /api/v1/channels:
     get:
       description: Sorted by name. Needs the role viewer.
@@ -7676,6 +8311,7 @@ paths:
       summary: List channels
       tags:
         - settings
+      x-futago-permission: channels:read
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Needs the role operator.
@@ -7749,6 +8385,7 @@ paths:
       summary: Create or replace several channels
       tags:
         - settings
+      x-futago-permission: channels:write
       x-futago-role: operator
   /api/v1/channels/{name}:
     delete:
@@ -7813,6 +8450,7 @@ paths:
       summary: Remove one channel
       tags:
         - settings
+      x-futago-permission: channels:write
       x-futago-role: operator
     get:
       description: As it was set, with secrets masked. Needs the role viewer.
@@ -7868,6 +8506,7 @@ paths:
       summary: Get one channel
       tags:
         - settings
+      x-futago-permission: channels:read
       x-futago-role: viewer
     put:
       description: A channel is a destination of notifications. Only admins may set a command. Needs the role operator.
@@ -7960,6 +8599,7 @@ paths:
       summary: Create or replace one channel
       tags:
         - settings
+      x-futago-permission: channels:write
       x-futago-role: operator
   /api/v1/channels/{name}/test:
     post:
@@ -8009,6 +8649,7 @@ paths:
       summary: Send a test message
       tags:
         - events
+      x-futago-permission: channels:operate
       x-futago-role: operator
   /api/v1/dependencies:
     get:
@@ -8079,6 +8720,7 @@ paths:
       summary: List dependencies
       tags:
         - settings
+      x-futago-permission: dependencies:read
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Needs the role operator.
@@ -8152,6 +8794,7 @@ paths:
       summary: Create or replace several dependencies
       tags:
         - settings
+      x-futago-permission: dependencies:write
       x-futago-role: operator
   /api/v1/dependencies/{name}:
     delete:
@@ -8216,6 +8859,7 @@ paths:
       summary: Remove one dependency
       tags:
         - settings
+      x-futago-permission: dependencies:write
       x-futago-role: operator
     get:
       description: As it was set, with secrets masked. Needs the role viewer.
@@ -8271,6 +8915,7 @@ paths:
       summary: Get one dependency
       tags:
         - settings
+      x-futago-permission: dependencies:read
       x-futago-role: viewer
     put:
       description: A dependency withholds the notifications of nodes while all their parents are down. Needs the role operator.
@@ -8363,6 +9008,7 @@ paths:
       summary: Create or replace one dependency
       tags:
         - settings
+      x-futago-permission: dependencies:write
       x-futago-role: operator
   /api/v1/diag:
     get:
@@ -8445,6 +9091,360 @@ paths:
       summary: What the hosts' processes logged
       tags:
         - status
+      x-futago-role: admin
+  /api/v1/directories:
+    get:
+      description: Sorted by name. Needs the role viewer.
+      operationId: list-directories
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/AccessDirectory"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List directories
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Needs the role admin.
+      operationId: set-directories
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/AccessDirectory"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several directories
+      tags:
+        - settings
+      x-futago-role: admin
+  /api/v1/directories/{name}:
+    delete:
+      description: Refused while another object refers to it. Needs the role admin.
+      operationId: delete-directory
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one directory
+      tags:
+        - settings
+      x-futago-role: admin
+    get:
+      description: As it was set, with secrets masked. Needs the role viewer.
+      operationId: get-directory
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccessDirectory"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one directory
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: An LDAP or Active Directory service whose users may sign in. Needs the role admin.
+      operationId: put-directory
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/AccessDirectory"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccessDirectory"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one directory
+      tags:
+        - settings
       x-futago-role: admin
   /api/v1/drill:
     post:
@@ -8563,6 +9563,7 @@ paths:
       summary: Get the confirmations, comments and MIB names of events
       tags:
         - events
+      x-futago-permission: events:read
       x-futago-role: viewer
     post:
       description: Up to 200 events, all or none. Needs the role operator.
@@ -8617,6 +9618,7 @@ paths:
       summary: Confirm or comment on events
       tags:
         - events
+      x-futago-permission: events:operate
       x-futago-role: operator
   /api/v1/events:
     get:
@@ -8786,6 +9788,7 @@ paths:
       summary: List and search events
       tags:
         - events
+      x-futago-permission: events:read
       x-futago-role: viewer
   /api/v1/events/stream:
     get:
@@ -8950,6 +9953,7 @@ paths:
       summary: Follow events as they are recorded
       tags:
         - events
+      x-futago-permission: events:read
       x-futago-role: viewer
   /api/v1/events/{id}:
     get:
@@ -9000,6 +10004,7 @@ paths:
       summary: One event
       tags:
         - events
+      x-futago-permission: events:read
       x-futago-role: viewer
   /api/v1/group-hosts:
     get:
@@ -9062,6 +10067,7 @@ paths:
       summary: The hosts that may run groups
       tags:
         - groups
+      x-futago-permission: groups:read
       x-futago-role: viewer
   /api/v1/group-hosts/{host}:
     put:
@@ -9125,6 +10131,7 @@ paths:
       summary: Allow a host to run groups, or bar it
       tags:
         - groups
+      x-futago-permission: groups:operate
       x-futago-role: operator
   /api/v1/groups:
     get:
@@ -9187,6 +10194,7 @@ paths:
       summary: Failover groups
       tags:
         - groups
+      x-futago-permission: groups:read
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Needs the role admin.
@@ -9374,6 +10382,7 @@ paths:
       summary: The definition of a group
       tags:
         - groups
+      x-futago-permission: groups:read
       x-futago-role: viewer
     put:
       description: A new group starts by itself unless it is manual. A group that runs goes on, and its host applies what has changed. The revision is as with units of jobs. It takes an admin, for the managers' hosts run as root what the group says. Needs the role admin.
@@ -9511,6 +10520,7 @@ paths:
       summary: Start, stop or move a group, or clear its failures
       tags:
         - groups
+      x-futago-permission: groups:operate
       x-futago-role: operator
   /api/v1/job-queues:
     get:
@@ -9573,6 +10583,7 @@ paths:
       summary: Queues of jobs
       tags:
         - jobs
+      x-futago-permission: job-queues:read
       x-futago-role: viewer
   /api/v1/job-queues/{name}:
     delete:
@@ -9634,6 +10645,7 @@ paths:
       summary: Remove a queue of jobs
       tags:
         - jobs
+      x-futago-permission: job-queues:write
       x-futago-role: operator
     get:
       description: As in the list. Needs the role viewer.
@@ -9689,6 +10701,7 @@ paths:
       summary: Get one job-queue
       tags:
         - jobs
+      x-futago-permission: job-queues:read
       x-futago-role: viewer
     put:
       description: What runs already goes on. Needs the role operator.
@@ -9763,6 +10776,7 @@ paths:
       summary: Make a queue of jobs, or change its places
       tags:
         - jobs
+      x-futago-permission: job-queues:write
       x-futago-role: operator
   /api/v1/jobs:
     get:
@@ -9825,6 +10839,7 @@ paths:
       summary: Units of jobs
       tags:
         - jobs
+      x-futago-permission: jobs:read
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Needs the role operator.
@@ -9896,6 +10911,7 @@ paths:
       summary: Create or replace several units
       tags:
         - jobs
+      x-futago-permission: jobs:write
       x-futago-role: operator
   /api/v1/jobs/{id}:
     delete:
@@ -9958,6 +10974,7 @@ paths:
       summary: Remove a unit of jobs
       tags:
         - jobs
+      x-futago-permission: jobs:write
       x-futago-role: operator
     get:
       description: As it was put. Needs the role viewer.
@@ -10014,6 +11031,7 @@ paths:
       summary: A unit of jobs
       tags:
         - jobs
+      x-futago-permission: jobs:read
       x-futago-role: viewer
     put:
       description: Sessions under way keep to the unit as it was. Send the revision that you have read, and the change is refused when there is another one; without it, any is replaced. Needs the role operator.
@@ -10093,6 +11111,7 @@ paths:
       summary: Make a unit of jobs, or replace it
       tags:
         - jobs
+      x-futago-permission: jobs:write
       x-futago-role: operator
   /api/v1/jobs/{id}/plan:
     get:
@@ -10177,6 +11196,7 @@ paths:
       summary: What a session would do
       tags:
         - jobs
+      x-futago-permission: jobs:read
       x-futago-role: viewer
   /api/v1/join-tokens:
     post:
@@ -10411,6 +11431,7 @@ paths:
       summary: Compile and store MIB files
       tags:
         - events
+      x-futago-permission: mibs:write
       x-futago-role: operator
   /api/v1/mibs:
     get:
@@ -10481,6 +11502,7 @@ paths:
       summary: List mibs
       tags:
         - settings
+      x-futago-permission: mibs:read
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Needs the role operator.
@@ -10554,6 +11576,7 @@ paths:
       summary: Create or replace several mibs
       tags:
         - settings
+      x-futago-permission: mibs:write
       x-futago-role: operator
   /api/v1/mibs/{name}:
     delete:
@@ -10618,6 +11641,7 @@ paths:
       summary: Remove one mib
       tags:
         - settings
+      x-futago-permission: mibs:write
       x-futago-role: operator
     get:
       description: As it was set, with secrets masked. Needs the role viewer.
@@ -10673,6 +11697,7 @@ paths:
       summary: Get one mib
       tags:
         - settings
+      x-futago-permission: mibs:read
       x-futago-role: viewer
     put:
       description: A compiled MIB module names SNMP traps and their bindings. Needs the role operator.
@@ -10765,6 +11790,7 @@ paths:
       summary: Create or replace one mib
       tags:
         - settings
+      x-futago-permission: mibs:write
       x-futago-role: operator
   /api/v1/milestones/{entry}:
     get:
@@ -10889,6 +11915,7 @@ paths:
       summary: List the latest results of monitors
       tags:
         - events
+      x-futago-permission: monitors:read
       x-futago-role: viewer
   /api/v1/monitor-tests:
     post:
@@ -10952,6 +11979,7 @@ paths:
       summary: Run a monitor once
       tags:
         - events
+      x-futago-permission: monitors:write
       x-futago-role: operator
   /api/v1/monitors:
     get:
@@ -11022,6 +12050,7 @@ paths:
       summary: List monitors
       tags:
         - settings
+      x-futago-permission: monitors:read
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Needs the role operator.
@@ -11095,6 +12124,7 @@ paths:
       summary: Create or replace several monitors
       tags:
         - settings
+      x-futago-permission: monitors:write
       x-futago-role: operator
   /api/v1/monitors/{name}:
     delete:
@@ -11159,6 +12189,7 @@ paths:
       summary: Remove one monitor
       tags:
         - settings
+      x-futago-permission: monitors:write
       x-futago-role: operator
     get:
       description: As it was set, with secrets masked. Needs the role viewer.
@@ -11214,6 +12245,7 @@ paths:
       summary: Get one monitor
       tags:
         - settings
+      x-futago-permission: monitors:read
       x-futago-role: viewer
     put:
       description: A monitor runs one check at an interval on a node or on each node of a scope. Needs the role operator.
@@ -11306,6 +12338,7 @@ paths:
       summary: Create or replace one monitor
       tags:
         - settings
+      x-futago-permission: monitors:write
       x-futago-role: operator
   /api/v1/nodes:
     get:
@@ -11376,6 +12409,7 @@ paths:
       summary: Nodes
       tags:
         - repository
+      x-futago-permission: nodes:read
       x-futago-role: viewer
   /api/v1/nodes/{id}:
     delete:
@@ -11435,6 +12469,7 @@ paths:
       summary: Remove a node
       tags:
         - repository
+      x-futago-permission: nodes:write
       x-futago-role: operator
     get:
       description: Secrets are shown as ********. Needs the role viewer.
@@ -11488,6 +12523,7 @@ paths:
       summary: One node
       tags:
         - repository
+      x-futago-permission: nodes:read
       x-futago-role: viewer
     put:
       description: Secrets that come back masked stay as they are. Needs the role operator.
@@ -11564,6 +12600,7 @@ paths:
       summary: Make a node or replace it
       tags:
         - repository
+      x-futago-permission: nodes:write
       x-futago-role: operator
   /api/v1/purge:
     post:
@@ -11806,6 +12843,7 @@ paths:
       summary: Export nodes and scopes
       tags:
         - repository
+      x-futago-permission: nodes:read
       x-futago-role: viewer
     put:
       description: What is in it is put in place of what has the same id; the rest stays, unless prune is set. All of it happens, or nothing. With a revision that is not the present one the answer is 409; without one, it does not matter. Secrets that come back masked stay as they are. Needs the role operator.
@@ -11898,6 +12936,7 @@ paths:
       summary: Import nodes and scopes
       tags:
         - repository
+      x-futago-permission: nodes:write
       x-futago-role: operator
   /api/v1/retention-policies:
     get:
@@ -12253,6 +13292,360 @@ paths:
       tags:
         - settings
       x-futago-role: admin
+  /api/v1/roles:
+    get:
+      description: Sorted by name. Needs the role viewer.
+      operationId: list-roles
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/AccessRole"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List roles
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Needs the role admin.
+      operationId: set-roles
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/AccessRole"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several roles
+      tags:
+        - settings
+      x-futago-role: admin
+  /api/v1/roles/{name}:
+    delete:
+      description: Refused while another object refers to it. Needs the role admin.
+      operationId: delete-role
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one role
+      tags:
+        - settings
+      x-futago-role: admin
+    get:
+      description: As it was set, with secrets masked. Needs the role viewer.
+      operationId: get-role
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccessRole"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one role
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: A custom role grants permissions by kind of object, within scopes and job units. Needs the role admin.
+      operationId: put-role
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/AccessRole"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccessRole"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one role
+      tags:
+        - settings
+      x-futago-role: admin
   /api/v1/routes:
     get:
       description: Sorted by name. Needs the role viewer.
@@ -12322,6 +13715,7 @@ paths:
       summary: List routes
       tags:
         - settings
+      x-futago-permission: routes:read
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Needs the role operator.
@@ -12395,6 +13789,7 @@ paths:
       summary: Create or replace several routes
       tags:
         - settings
+      x-futago-permission: routes:write
       x-futago-role: operator
   /api/v1/routes/{name}:
     delete:
@@ -12459,6 +13854,7 @@ paths:
       summary: Remove one route
       tags:
         - settings
+      x-futago-permission: routes:write
       x-futago-role: operator
     get:
       description: As it was set, with secrets masked. Needs the role viewer.
@@ -12514,6 +13910,7 @@ paths:
       summary: Get one route
       tags:
         - settings
+      x-futago-permission: routes:read
       x-futago-role: viewer
     put:
       description: A route sends the alerts that it selects to channels. Needs the role operator.
@@ -12606,6 +14003,7 @@ paths:
       summary: Create or replace one route
       tags:
         - settings
+      x-futago-permission: routes:write
       x-futago-role: operator
   /api/v1/rule-tests:
     post:
@@ -12735,6 +14133,7 @@ paths:
       summary: List rules
       tags:
         - settings
+      x-futago-permission: rules:read
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Needs the role operator.
@@ -12808,6 +14207,7 @@ paths:
       summary: Create or replace several rules
       tags:
         - settings
+      x-futago-permission: rules:write
       x-futago-role: operator
   /api/v1/rules/{name}:
     delete:
@@ -12872,6 +14272,7 @@ paths:
       summary: Remove one rule
       tags:
         - settings
+      x-futago-permission: rules:write
       x-futago-role: operator
     get:
       description: As it was set, with secrets masked. Needs the role viewer.
@@ -12927,6 +14328,7 @@ paths:
       summary: Get one rule
       tags:
         - settings
+      x-futago-permission: rules:read
       x-futago-role: viewer
     put:
       description: An event rule raises and clears alerts from syslog messages, traps and log lines. Needs the role operator.
@@ -13019,6 +14421,7 @@ paths:
       summary: Create or replace one rule
       tags:
         - settings
+      x-futago-permission: rules:write
       x-futago-role: operator
   /api/v1/runs:
     get:
@@ -13112,6 +14515,7 @@ paths:
       summary: Commands that ran on nodes, or will
       tags:
         - runs
+      x-futago-permission: runs:read
       x-futago-role: viewer
     post:
       description: Each node runs it once at the most, when its agent asks. Everybody who may read here can read the command, its environment and its output. Needs the role operator.
@@ -13174,6 +14578,7 @@ paths:
       summary: Run a command on nodes
       tags:
         - runs
+      x-futago-permission: runs:operate
       x-futago-role: operator
   /api/v1/runs/{name}:
     get:
@@ -13223,6 +14628,7 @@ paths:
       summary: One run with its output
       tags:
         - runs
+      x-futago-permission: runs:read
       x-futago-role: viewer
   /api/v1/runs/{name}/output:
     get:
@@ -13279,6 +14685,7 @@ paths:
       summary: Follow a run's output as it is written
       tags:
         - runs
+      x-futago-permission: runs:read
       x-futago-role: viewer
   /api/v1/runs/{name}/stop:
     post:
@@ -13340,6 +14747,7 @@ paths:
       summary: Stop a run, or a batch of them
       tags:
         - runs
+      x-futago-permission: runs:operate
       x-futago-role: operator
   /api/v1/scopes:
     get:
@@ -13402,6 +14810,7 @@ paths:
       summary: Scopes
       tags:
         - repository
+      x-futago-permission: nodes:read
       x-futago-role: viewer
   /api/v1/scopes/{id}:
     delete:
@@ -13461,6 +14870,7 @@ paths:
       summary: Remove a scope
       tags:
         - repository
+      x-futago-permission: nodes:write
       x-futago-role: operator
     get:
       description: With its own members, as it can be sent back. Needs the role viewer.
@@ -13514,6 +14924,7 @@ paths:
       summary: One scope
       tags:
         - repository
+      x-futago-permission: nodes:read
       x-futago-role: viewer
     put:
       description: Its nodes are its own members, without those of the scopes below it. Needs the role operator.
@@ -13590,6 +15001,7 @@ paths:
       summary: Make a scope or replace it
       tags:
         - repository
+      x-futago-permission: nodes:write
       x-futago-role: operator
   /api/v1/sessions:
     get:
@@ -13667,6 +15079,7 @@ paths:
       summary: Sessions of jobs
       tags:
         - jobs
+      x-futago-permission: jobs:read
       x-futago-role: viewer
     post:
       description: The session keeps to the unit as it is now. Needs the role operator.
@@ -13729,6 +15142,7 @@ paths:
       summary: Start a unit of jobs, or a part of it
       tags:
         - jobs
+      x-futago-permission: jobs:operate
       x-futago-role: operator
   /api/v1/sessions/{id}:
     get:
@@ -13778,6 +15192,7 @@ paths:
       summary: A session with all its jobs
       tags:
         - jobs
+      x-futago-permission: jobs:read
       x-futago-role: viewer
   /api/v1/sessions/{id}/operate:
     post:
@@ -13839,6 +15254,7 @@ paths:
       summary: Start, hold, stop or end a job of a session, and more
       tags:
         - jobs
+      x-futago-permission: jobs:operate
       x-futago-role: operator
   /api/v1/settings/intake:
     get:
@@ -13885,6 +15301,7 @@ paths:
       summary: Settings of trap intake
       tags:
         - settings
+      x-futago-permission: settings:read
       x-futago-role: viewer
     put:
       description: "The revision is that of the settings which the change was made from: when others changed them since, the answer is 409. Secrets that come back masked stay as they are. Needs the role operator."
@@ -13955,6 +15372,7 @@ paths:
       summary: Replace the settings of trap intake
       tags:
         - settings
+      x-futago-permission: settings:write
       x-futago-role: operator
   /api/v1/settings/registration:
     get:
@@ -14001,6 +15419,7 @@ paths:
       summary: Rules of registration
       tags:
         - settings
+      x-futago-permission: settings:read
       x-futago-role: viewer
     put:
       description: "The revision is that of the rules which the change was made from: when others changed them since, the answer is 409. Needs the role operator."
@@ -14071,6 +15490,7 @@ paths:
       summary: Replace the rules of registration
       tags:
         - settings
+      x-futago-permission: settings:write
       x-futago-role: operator
   /api/v1/silences:
     get:
@@ -14141,6 +15561,7 @@ paths:
       summary: List silences
       tags:
         - settings
+      x-futago-permission: silences:read
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Needs the role operator.
@@ -14214,6 +15635,7 @@ paths:
       summary: Create or replace several silences
       tags:
         - settings
+      x-futago-permission: silences:write
       x-futago-role: operator
   /api/v1/silences/{name}:
     delete:
@@ -14278,6 +15700,7 @@ paths:
       summary: Remove one silence
       tags:
         - settings
+      x-futago-permission: silences:write
       x-futago-role: operator
     get:
       description: As it was set, with secrets masked. Needs the role viewer.
@@ -14333,6 +15756,7 @@ paths:
       summary: Get one silence
       tags:
         - settings
+      x-futago-permission: silences:read
       x-futago-role: viewer
     put:
       description: A silence withholds notifications for a period, or whenever a calendar operates. Needs the role operator.
@@ -14425,6 +15849,7 @@ paths:
       summary: Create or replace one silence
       tags:
         - settings
+      x-futago-permission: silences:write
       x-futago-role: operator
   /api/v1/status:
     get:
@@ -14454,6 +15879,7 @@ paths:
       summary: What the cluster can still survive
       tags:
         - status
+      x-futago-permission: status:read
       x-futago-role: viewer
   /api/v1/switch:
     post:
@@ -14560,6 +15986,7 @@ paths:
       summary: Who took over, when and why
       tags:
         - cluster
+      x-futago-permission: status:read
       x-futago-role: viewer
   /api/v1/switches/{term}:
     get:
@@ -14610,6 +16037,7 @@ paths:
       summary: The switch of one term
       tags:
         - cluster
+      x-futago-permission: status:read
       x-futago-role: viewer
   /api/v1/third-vote:
     put:
@@ -14954,6 +16382,7 @@ paths:
       summary: What schedules will start
       tags:
         - jobs
+      x-futago-permission: triggers:read
       x-futago-role: viewer
   /api/v1/triggers:
     get:
@@ -15016,6 +16445,7 @@ paths:
       summary: What starts sessions by itself
       tags:
         - jobs
+      x-futago-permission: triggers:read
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Needs the role operator.
@@ -15087,6 +16517,7 @@ paths:
       summary: Create or replace several triggers
       tags:
         - jobs
+      x-futago-permission: triggers:write
       x-futago-role: operator
   /api/v1/triggers/{name}:
     delete:
@@ -15148,6 +16579,7 @@ paths:
       summary: Remove a trigger
       tags:
         - jobs
+      x-futago-permission: triggers:write
       x-futago-role: operator
     get:
       description: As it was put. Needs the role viewer.
@@ -15203,6 +16635,7 @@ paths:
       summary: A trigger
       tags:
         - jobs
+      x-futago-permission: triggers:read
       x-futago-role: viewer
     put:
       description: It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist. The revision is as with units of jobs. Needs the role operator.
@@ -15277,6 +16710,7 @@ paths:
       summary: Make a trigger, or replace it
       tags:
         - jobs
+      x-futago-permission: triggers:write
       x-futago-role: operator
   /api/v1/tzdata-releases:
     get:
@@ -15974,6 +17408,7 @@ paths:
       summary: What each next fault would do now
       tags:
         - status
+      x-futago-permission: status:read
       x-futago-role: viewer
   /api/v1/whoami:
     get:

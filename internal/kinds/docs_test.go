@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
@@ -40,6 +41,9 @@ func examples[T any](t *testing.T, d *resource.Declaration[T]) {
 func TestExamples(t *testing.T) {
 	examples(t, notify.Channels)
 	examples(t, alert.Routes)
+	examples(t, access.Roles)
+	examples(t, access.Directories)
+	examples(t, access.Certificates)
 	examples(t, alert.Silences)
 	examples(t, alert.Dependencies)
 }

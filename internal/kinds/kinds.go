@@ -2,6 +2,7 @@
 package kinds
 
 import (
+	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/mib"
@@ -14,6 +15,9 @@ import (
 
 // All is in dependency order: a kind follows those that it refers to.
 var All = []resource.Kind{
+	access.Roles,
+	access.Directories,
+	access.Certificates,
 	tzdata.Releases,
 	retention.Policies,
 	Calendars,

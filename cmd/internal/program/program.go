@@ -81,6 +81,8 @@ type Line struct {
 	Grammar     any
 	Description string
 	Vars        kong.Vars // in the help
+	// Overview replaces the top-level help unless it is nil.
+	Overview func(root *kong.Node) string
 }
 
 // Main runs a program until it ends or a signal does; a second one ends the process at
@@ -99,7 +101,7 @@ func Run(ctx context.Context, l Line, command func(*kong.Context) error) int {
 	p, err := kong.New(l.Grammar, kong.Name("futago"), kong.Description(l.Description), l.Vars,
 		kong.Writers(l.Out, l.Err), kong.Exit(func(n int) { printed = n }),
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(decodeDuration)),
-		kong.ConfigureHelp(kong.HelpOptions{Compact: true}))
+		kong.Help(l.help), kong.ConfigureHelp(kong.HelpOptions{Compact: true}))
 	if err != nil {
 		fmt.Fprintln(l.Err, "futago:", err)
 		return ExitFailed
@@ -139,7 +141,7 @@ func (t Told) Unwrap() error { return t.error }
 // helpFor names the help of the command that a wrong command line was about.
 func helpFor(err error) string {
 	if e, ok := errors.AsType[*kong.ParseError](err); ok && e.Context.Selected() != nil {
-		return e.Context.Selected().FullPath() + " --help"
+		return Path(e.Context.Selected()) + " --help"
 	}
 	return "futago --help"
 }

@@ -82,6 +82,9 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 		if time.Since(checked) >= statusInterval {
 			checked = time.Now()
 			w.cluster(b.Status(ctx), checked)
+			if err := w.certificates(ctx); err != nil {
+				return err
+			}
 		}
 		if err := errors.Join(w.sessions(ctx), w.jobReports(ctx), w.failovers(ctx)); err != nil {
 			return err

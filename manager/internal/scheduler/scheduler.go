@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/jobtext"
 	"github.com/futago/futago/internal/private"
@@ -119,6 +120,9 @@ func (s *Scheduler) Prepare(ctx context.Context, replica *task.Replica, id comma
 	}
 	nodes, err := replica.Repository(ctx)
 	if err != nil {
+		return none, err
+	}
+	if err := access.CheckStart(&u, start.Job, trigger); err != nil {
 		return none, err
 	}
 	if err := CheckSize(nodes, &u, start.Job); err != nil {

@@ -1,0 +1,75 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/access"
+)
+
+type auditCmd struct {
+	List auditListCmd `cmd:"" default:"withargs" help:"List entries, newest first."`
+	Show auditShowCmd `cmd:"" help:"Show one entry with a diff of its changes."`
+}
+
+type auditListCmd struct {
+	Who     string `help:"A user, or \"token NAME\"."`
+	Object  string `help:"Part of a path, such as nodes/web1."`
+	Outcome string `help:"done, unknown, failed, refused, signed-in or omitted."`
+	Before  uint64 `help:"Older than the entry with this ID."`
+	Limit   int    `short:"n" default:"50" help:"Number of entries, up to 1000."`
+}
+
+func (c auditListCmd) fetch(e *env, cl *client.Client, out *access.Page) error {
+	for out.Entries, out.Next = []access.Entry{}, c.Before; ; {
+		var page access.Page
+		err := cl.Get(e.ctx, access.AuditPath, url.Values{
+			"who": {c.Who}, "object": {c.Object}, "outcome": {c.Outcome}, "before": {fmt.Sprint(out.Next)}, "limit": {fmt.Sprint(c.Limit - len(out.Entries))},
+		}, &page)
+		if out.Entries, out.Next = append(out.Entries, page.Entries...), page.Next; err != nil || out.Next == 0 || len(out.Entries) >= c.Limit {
+			return err
+		}
+	}
+}
+
+// Run prints a table.
+func (c *auditListCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *access.Page) error { return c.fetch(e, cl, out) }, func(t *tabwriter.Writer, p access.Page) {
+		row(t, "ID", "TIME", "WHO", "FROM", "OUTCOME", "REQUEST")
+		for _, v := range p.Entries {
+			row(t, v.ID, v.At.Local().Format(time.DateTime), printable(cmp.Or(v.Who, "-")), v.From, v.Outcome, printable(cmp.Or(v.Request, v.Detail)))
+		}
+	})
+}
+
+type auditShowCmd struct {
+	ID uint64 `arg:"" help:"ID of the entry."`
+}
+
+// Run prints the entry.
+func (c *auditShowCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *access.Entry) error {
+		var p access.Page
+		if err := (auditListCmd{Before: c.ID + 1, Limit: 1}).fetch(e, cl, &p); err != nil {
+			return err
+		}
+		if len(p.Entries) == 0 || p.Entries[0].ID != c.ID {
+			return futago.Errorf(futago.CodeNotFound, "audit entry %d does not exist", c.ID)
+		}
+		*out = p.Entries[0]
+		return nil
+	}, func(t *tabwriter.Writer, v access.Entry) {
+		rowsOf(t, "Time", v.At.Local().Format(time.DateTime), "Who", v.Who, "From", v.From, "Manager", string(v.Member), "Request", v.Request, "Outcome", v.Outcome, "Arguments", v.Detail)
+		for _, change := range v.Changes {
+			if row(t, "\n"+printable(change.Object)); change.Truncated {
+				row(t, "too large to record")
+			}
+			writeDiff(t, change.Before, change.After)
+		}
+	})
+}

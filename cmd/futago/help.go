@@ -1,0 +1,82 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/version"
+)
+
+// helpGroups arranges the top-level commands by task.
+var helpGroups = [][2]string{
+	{"Set up", "demo init join controller witness agent"},
+	{"Configure", "node scope repository settings retention export apply"},
+	{"Monitor", "monitor event rule mib probe"},
+	{"Notify", "alert route channel silence dependency"},
+	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},
+	{"Fail over", "group lb sambamon nfsmon"},
+	{"Access", "user token role directory certificate audit"},
+	{"Operate", "status why what-if switch maintenance drill backup purge"},
+	{"Repair", "diag recover restore verify seize replay"},
+	{"Other", "completion version help"},
+}
+
+// grouped returns the visible commands of each help group. Unlisted ones join the last.
+func grouped(root *kong.Node) [][]*kong.Node {
+	rest := slices.DeleteFunc(slices.Clone(root.Children), func(n *kong.Node) bool { return n.Hidden })
+	groups := make([][]*kong.Node, len(helpGroups))
+	for g := range groups {
+		for name := range strings.FieldsSeq(helpGroups[g][1]) {
+			if i := slices.IndexFunc(rest, func(n *kong.Node) bool { return n.Name == name }); i >= 0 {
+				groups[g] = append(groups[g], rest[i])
+				rest = slices.Delete(rest, i, i+1)
+			}
+		}
+	}
+	groups[len(groups)-1] = append(groups[len(groups)-1], rest...)
+	return groups
+}
+
+// overview is the top-level help. It fits a terminal of 80 by 24.
+func overview(root *kong.Node) string {
+	var b strings.Builder
+	b.WriteString("Usage: futago COMMAND [flags]\n       futago NOUN list|show|set|remove [flags]\n\n")
+	for g, commands := range grouped(root) {
+		var names []string
+		for _, n := range commands {
+			names = append(names, n.Name)
+		}
+		fmt.Fprintf(&b, "  %-11s%s\n", helpGroups[g][0], strings.Join(names, ", "))
+	}
+	return b.String() + `
+Run "futago help COMMAND" for details and all flags. -o json prints JSON.
+Away from a manager's host, pass --api HOST:PORT, --ca FILE and --api-token.
+
+` + program.ExitCodes + "\n"
+}
+
+type helpCmd struct {
+	Command []string `arg:"" optional:"" help:"A command, such as: node set."`
+}
+
+// Run prints a command's help.
+func (c *helpCmd) Run(k *kong.Kong) error {
+	traced, err := kong.Trace(k, c.Command)
+	if err != nil || traced.Error != nil {
+		return futago.Errorf(futago.CodeInvalid, "%q is not a command", strings.Join(c.Command, " ")).WithAction("see futago help")
+	}
+	return traced.PrintUsage(false)
+}
+
+type versionCmd struct{}
+
+// Run prints the version.
+func (*versionCmd) Run(e *env) error {
+	return e.print(map[string]string{"version": version.String()}, func(t *tabwriter.Writer) { row(t, version.String()) })
+}

@@ -1,0 +1,60 @@
+package main
+
+import (
+	"slices"
+	"text/tabwriter"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/cmd/internal/agentcmd"
+	"github.com/futago/futago/yamljson"
+)
+
+// These nouns combine commands that also exist under a hidden plural.
+type (
+	nodeNoun struct {
+		List nodesCmd `cmd:"" help:"List nodes."`
+		nodeCmd
+	}
+	scopeNoun struct {
+		List scopesCmd `cmd:"" help:"List scopes."`
+		scopeCmd
+	}
+	sessionNoun struct {
+		List sessionsCmd `cmd:"" help:"List job sessions, newest first."`
+		sessionCmd
+	}
+	triggerNoun struct {
+		List triggersCmd `cmd:"" help:"List triggers."`
+		triggerCmd
+	}
+	eventNoun struct {
+		List eventsCmd `cmd:"" help:"List, search and follow events."`
+		Show eventCmd  `cmd:"" default:"withargs" help:"Show one event with its receipts."`
+	}
+	agentNoun struct {
+		List   agentsListCmd   `cmd:"" help:"List the cluster's agents, their nodes and their problems."`
+		Show   agentShowCmd    `cmd:"" help:"Show one agent as the managers see it."`
+		Remove agentsRemoveCmd `cmd:"" help:"Revoke an agent's access immediately."`
+		agentcmd.Agent
+	}
+)
+
+type agentShowCmd struct{ agentsRemoveCmd }
+
+// Run shows the agent.
+func (c *agentShowCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *futago.AgentStatus) error {
+		all, err := cl.Agents(e.ctx)
+		if err != nil {
+			return err
+		}
+		id, err := c.find(all)
+		if err == nil {
+			*out = all[slices.IndexFunc(all, func(a futago.AgentStatus) bool { return a.ID == id })]
+		}
+		return err
+	}, func(t *tabwriter.Writer, a futago.AgentStatus) {
+		_ = yamljson.Write(t, []futago.AgentStatus{a}) // Flush reports write errors
+	})
+}

@@ -1,0 +1,39 @@
+package program
+
+import (
+	"io"
+	"slices"
+
+	"github.com/alecthomas/kong"
+)
+
+// help prints the help of the command that was typed, without aliases.
+func (l Line) help(options kong.HelpOptions, k *kong.Context) error {
+	// A noun's help lists all its subcommands, even if it has a default one.
+	if n := k.Selected(); n != nil && n.Parent.DefaultCmd == n && !slices.Contains(l.Args, n.Name) {
+		shown := *k
+		shown.Path = slices.DeleteFunc(slices.Clone(k.Path), func(p *kong.Path) bool { return p.Command == n })
+		k = &shown
+	}
+	if k.Selected() == nil && l.Overview != nil {
+		_, err := io.WriteString(l.Out, l.Overview(k.Model.Node))
+		return err
+	}
+	hideAliases(k.Model.Node)
+	return kong.DefaultHelpPrinter(options, k)
+}
+
+func hideAliases(n *kong.Node) {
+	n.Aliases = nil
+	for _, child := range n.Children {
+		hideAliases(child)
+	}
+}
+
+// Path returns a command as it is typed.
+func Path(n *kong.Node) string {
+	if n.Parent == nil {
+		return n.Name
+	}
+	return Path(n.Parent) + " " + n.Name
+}

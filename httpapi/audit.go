@@ -1,0 +1,106 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/go-chi/chi/v5/middleware"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
+)
+
+type auditBackend interface {
+	Audit(e access.Entry)
+	AuditTrail(ctx context.Context, q access.Query) (access.Page, error)
+}
+
+// auditDraft is the entry of a request in progress.
+type auditDraft struct {
+	access.Entry
+	// skip marks a dry run, or a request that the leader records.
+	skip bool
+}
+
+type auditKey struct{}
+
+func draftOf(ctx context.Context) *auditDraft {
+	if d, ok := ctx.Value(auditKey{}).(*auditDraft); ok {
+		return d
+	}
+	return &auditDraft{}
+}
+
+// audit records the changes, sign-ins and refusals of the API and console.
+func (a *API) audit(next http.Handler) http.Handler {
+	b, ok := a.o.Backend.(auditBackend)
+	if !ok {
+		return next
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		d := &auditDraft{}
+		defer func() {
+			if ww, ok := w.(middleware.WrapResponseWriter); ok {
+				d.Status = ww.Status()
+			}
+			if d.Outcome = d.outcome(r); d.Outcome != "" {
+				host, _, _ := net.SplitHostPort(r.RemoteAddr)
+				d.At, d.From, d.Request = a.o.Now().UTC(), cmp.Or(host, "local"), r.Method+" "+r.URL.Path
+				b.Audit(d.Entry)
+			}
+		}()
+		next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), auditKey{}, d)))
+	})
+}
+
+// outcome is empty for a request that is not recorded.
+func (d *auditDraft) outcome(r *http.Request) string {
+	reads := r.Method == http.MethodGet || r.Method == http.MethodHead
+	download := r.URL.Path == "/api/v1/backup" || r.URL.Path == "/api/v1/diag"
+	switch {
+	case d.skip || d.Status == http.StatusMisdirectedRequest:
+		return ""
+	case d.Outcome == access.Refused || d.Status == http.StatusUnauthorized || d.Status == http.StatusForbidden || d.Status == http.StatusTooManyRequests:
+		return access.Refused
+	case d.Who == "" || reads && !download || r.URL.Path == "/sign-in":
+		return d.Outcome
+	case d.Status == 0 || d.Status == http.StatusGatewayTimeout:
+		return access.Unknown
+	case d.Status >= http.StatusBadRequest:
+		return access.Failed
+	}
+	return access.Done
+}
+
+// formDetail returns the fields of a console form that cannot hold a secret.
+func formDetail(form url.Values) string {
+	kept := url.Values{}
+	for name := range strings.FieldsSeq("verb job value alert event for host") {
+		kept[name] = form[name]
+	}
+	return kept.Encode()
+}
+
+func (a *API) auditOperation(api huma.API) {
+	type input struct {
+		Consistent
+		access.Query
+	}
+	op := huma.Operation{
+		OperationID: "list-audit", Path: access.AuditPath, Tags: []string{"accounts"}, Summary: "List the audit trail",
+		Description: "Changes, sign-ins and refused requests, newest first.",
+	}
+	read(a, api, op, futago.RoleAdmin, func(ctx context.Context, in *input) (*body[access.Page], error) {
+		b, err := optional[auditBackend](a)
+		if err = cmp.Or(a.verify(ctx, in.Consistent), err); err != nil {
+			return nil, err
+		}
+		page, err := b.AuditTrail(ctx, in.Query)
+		return &body[access.Page]{page}, err
+	})
+}

@@ -1,0 +1,82 @@
+package httpapi
+
+import (
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/kinds"
+)
+
+// permission is what a custom role needs for a route. An empty kind needs nothing.
+type permission struct {
+	kind  string
+	level access.Level
+}
+
+// permissions has the routes that custom roles can use, by operation ID or, for the
+// console, by METHOD:pattern. All others are denied. A route that a limited role can be
+// granted must read and write through [API.backend].
+var permissions = func() map[string]permission {
+	all := map[string]permission{}
+	grant := func(kind string, level access.Level, routes string) {
+		for route := range strings.FieldsSeq(routes) {
+			all[route] = permission{kind, level}
+		}
+	}
+	for _, k := range kinds.All {
+		i := k.Describe()
+		grant(i.Plural, access.Read, "list-"+i.Plural+" get-"+i.Name)
+		grant(i.Plural, access.Write, "set-"+i.Plural+" put-"+i.Name+" delete-"+i.Name)
+	}
+	grant("", access.Read, "whoami GET:/ GET:/live GET:/part/alarm GET:/part/status GET:/sign-in")
+	grant("status", access.Read, "status what-if list-switches get-switch")
+	grant("events", access.Read, "list-events get-event follow-events list-event-notes GET:/events GET:/events/{id} GET:/part/events")
+	grant("events", access.Operate, "note-events POST:/events")
+	grant("alerts", access.Read, "list-alerts get-alert GET:/alerts GET:/alerts/{id}")
+	grant("alerts", access.Operate, "operate-alerts POST:/alerts")
+	grant("nodes", access.Read, "list-nodes get-node list-scopes get-scope get-repository GET:/nodes GET:/nodes/{id}")
+	grant("nodes", access.Write, "put-node delete-node put-scope delete-scope put-repository")
+	grant("agents", access.Read, "list-agents GET:/agents")
+	grant("agents", access.Write, "delete-agent create-agent-token")
+	grant("runs", access.Read, "list-runs get-run follow-run GET:/runs/{name}")
+	grant("runs", access.Operate, "order-runs stop-runs")
+	grant("jobs", access.Read, "list-jobs get-jobs plan-jobs list-sessions get-session GET:/jobs GET:/jobs/{id} GET:/sessions GET:/sessions/{id} GET:/sessions/{id}/jobs/{job}")
+	grant("jobs", access.Operate, "start-session operate-session POST:/jobs/{id} POST:/sessions/{id}")
+	grant("jobs", access.Write, "put-jobs delete-jobs set-units")
+	grant("job-queues", access.Read, "list-job-queues get-job-queue")
+	grant("job-queues", access.Write, "put-job-queue delete-job-queue")
+	grant("triggers", access.Read, "list-triggers get-trigger plan-triggers")
+	grant("triggers", access.Write, "put-trigger delete-trigger set-triggers")
+	grant("groups", access.Read, "list-groups get-group list-group-hosts GET:/groups GET:/groups/{name}")
+	grant("groups", access.Operate, "operate-group put-group-host POST:/groups/{name}")
+	grant("settings", access.Read, "get-intake-settings get-registration")
+	grant("settings", access.Write, "put-intake-settings put-registration")
+	grant("calendars", access.Read, "list-calendar-days GET:/calendars GET:/calendars/{name}")
+	grant("monitors", access.Read, "list-monitor-status")
+	grant("monitors", access.Write, "test-monitor")
+	grant("channels", access.Operate, "test-channel")
+	grant("mibs", access.Write, "upload-mibs")
+	return all
+}()
+
+// permit gives a caller with a custom role the built-in role that it has on one route.
+// Without that, its role allows nothing.
+func (c caller) permit(route string) (caller, error) {
+	if c.custom == nil {
+		return c, nil
+	}
+	role := c.custom.role
+	p, listed := permissions[route]
+	switch {
+	case !listed:
+		return c, role.Deny("use %s, which needs a built-in role", route)
+	case p.kind != "" && !role.Grants(p.kind, p.level):
+		return c, role.Deny("%s %s", p.level, p.kind)
+	case role.Grants(p.kind, access.Operate), route == "GET:/" && role.Grants("alerts", access.Operate):
+		c.role = futago.RoleOperator
+	default:
+		c.role = futago.RoleViewer
+	}
+	return c, nil
+}

@@ -1,0 +1,142 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/community"
+	"github.com/futago/futago/internal/eventnote"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+)
+
+func (v *roleView) Events(ctx context.Context, q futago.EventQuery) (futago.EventPage, error) {
+	none := futago.EventPage{Complete: true}
+	r, err := v.reach(ctx)
+	if err != nil || !v.reads("events") {
+		return none, err
+	}
+	if !r.SeesCluster() {
+		if q.Facilities = r.Narrow(q.Facilities); len(q.Facilities) == 0 {
+			return none, nil
+		}
+	}
+	page, err := v.fullBackend.Events(ctx, q)
+	page.Events = community.Events(futago.RoleViewer, page.Events)
+	return page, err
+}
+
+func (v *roleView) Event(ctx context.Context, id uint64) (futago.Event, error) {
+	r, err := v.reach(ctx)
+	if err != nil {
+		return futago.Event{}, err
+	}
+	e, err := v.fullBackend.Event(ctx, id)
+	if err == nil && (!v.reads("events") || !r.SeesCluster() && !slices.ContainsFunc(e.Facilities, r.Covers)) {
+		return futago.Event{}, r.Deny("access event %d", id)
+	}
+	return community.Event(futago.RoleViewer, e), err
+}
+
+func (v *roleView) NoteEvents(ctx context.Context, a Actor, op eventnote.Operation) error {
+	if err := op.Validate(); err != nil {
+		return err
+	}
+	for _, id := range op.IDs {
+		if _, err := v.Event(ctx, id); err != nil {
+			return err
+		}
+	}
+	return v.fullBackend.NoteEvents(ctx, a, op)
+}
+
+func seesAlert(r access.Reach, a alert.Alert) bool {
+	id := futago.FacilityID(a.Node)
+	if _, registered := r.Index.Node(id); !registered {
+		id = futago.ScopeUnregistered
+	}
+	return r.SeesCluster() || a.Node != "" && r.Covers(id)
+}
+
+func (v *roleView) Alerts(ctx context.Context, q alert.Query) (page alert.Page, err error) {
+	r, err := v.reach(ctx)
+	if err != nil || !v.reads("alerts") {
+		return page, err
+	}
+	list, err := fillPage(&q.Cursor, func() ([]alert.Alert, uint64, error) {
+		p, err := v.fullBackend.Alerts(ctx, q)
+		page.Scopes = append(page.Scopes, access.Filter(p.Scopes, func(s alert.ScopeStatus) bool { return r.Covers(s.Scope) })...)
+		return p.Alerts, p.Next, err
+	}, func(a alert.Alert) bool { return seesAlert(r, a) })
+	page.Alerts, page.Next = list, q.Cursor
+	return page, err
+}
+
+func (v *roleView) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
+	r, err := v.reach(ctx)
+	if err != nil {
+		return alert.Alert{}, err
+	}
+	a, err := v.fullBackend.Alert(ctx, id)
+	if err == nil && !seesAlert(r, a) {
+		return alert.Alert{}, r.Deny("access alert %d", id)
+	}
+	return a, err
+}
+
+func (v *roleView) OperateAlerts(ctx context.Context, a Actor, op alert.Operation) error {
+	if err := op.Validate(); err != nil {
+		return err
+	}
+	for _, id := range op.IDs {
+		if _, err := v.Alert(ctx, id); err != nil {
+			return err
+		}
+	}
+	return v.fullBackend.OperateAlerts(ctx, a, op)
+}
+
+func (v *roleView) MonitorStatus(ctx context.Context, q monitoring.Query) (monitoring.Page, error) {
+	r, err := v.reach(ctx)
+	if err != nil {
+		return monitoring.Page{}, err
+	}
+	list, err := fillPage(&q.After, func() ([]monitoring.Status, string, error) {
+		p, err := v.fullBackend.MonitorStatus(ctx, q)
+		return p.Statuses, p.Next, err
+	}, func(s monitoring.Status) bool { return r.Covers(s.Node) })
+	return monitoring.Page{Statuses: list, Next: q.After}, err
+}
+
+// seesObject hides the monitors that check none of the role's nodes.
+func seesObject(r access.Reach, k resource.Kind, o resource.Object) bool {
+	var m struct{ On futago.FacilityID }
+	return k != monitoring.Monitors || json.Unmarshal(o.Value, &m) == nil && (r.Covers(m.On) || slices.ContainsFunc(r.Index.Nodes(m.On), r.Covers))
+}
+
+// ListObjects ignores the limit; the caller cuts the page.
+func (v *roleView) ListObjects(ctx context.Context, k resource.Kind, within record.Range) ([]resource.Object, error) {
+	r, err := v.reach(ctx)
+	if err != nil {
+		return nil, err
+	}
+	all, err := v.fullBackend.ListObjects(ctx, k, record.Range{After: within.After})
+	return access.Filter(all, func(o resource.Object) bool { return seesObject(r, k, o) }), err
+}
+
+func (v *roleView) GetObject(ctx context.Context, k resource.Kind, name string) (resource.Object, error) {
+	r, err := v.reach(ctx)
+	if err != nil {
+		return resource.Object{}, err
+	}
+	o, err := v.fullBackend.GetObject(ctx, k, name)
+	if err == nil && !seesObject(r, k, o) {
+		return resource.Object{}, r.Deny("access %s %q", k.Describe().Name, name)
+	}
+	return o, err
+}

@@ -1,0 +1,175 @@
+package access
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/repository"
+)
+
+// AuditPath is the REST path of the audit trail.
+const AuditPath = "/api/v1/audit"
+
+// Outcomes of a request.
+const (
+	Done     = "done"
+	Unknown  = "unknown"
+	Failed   = "failed"
+	Refused  = "refused"
+	SignedIn = "signed-in"
+	// Omitted marks an entry that only counts others.
+	Omitted = "omitted"
+)
+
+// Entry is one request in the audit trail. It contains no secrets.
+type Entry struct {
+	ID      uint64          `json:"id"`
+	At      time.Time       `json:"at"`
+	Member  futago.MemberID `json:"member" doc:"The manager that handled it."`
+	Who     string          `json:"who,omitempty"`
+	From    string          `json:"from,omitempty" doc:"The client's address, or local."`
+	Request string          `json:"request,omitempty" doc:"Method and path."`
+	Outcome string          `json:"outcome" enum:"done,unknown,failed,refused,signed-in,omitted"`
+	Status  int             `json:"status,omitempty"`
+	Detail  string          `json:"detail,omitempty" doc:"An operation's arguments."`
+	Changes []Change        `json:"changes,omitempty"`
+}
+
+// Change is an object before and after a request. An absent side did not exist.
+type Change struct {
+	Object    string          `json:"object"`
+	Before    json.RawMessage `json:"before,omitempty"`
+	After     json.RawMessage `json:"after,omitempty"`
+	Truncated bool            `json:"truncated,omitempty" doc:"Both sides were left out for their size."`
+}
+
+// Changes and attempts expire separately, so that refused requests cannot push out changes.
+const (
+	classChanges  record.Class[Entry] = "audit change"
+	classAttempts record.Class[Entry] = "audit attempt"
+)
+
+func (e *Entry) class() record.Class[Entry] {
+	if e.Outcome == Done || e.Outcome == Unknown {
+		return classChanges
+	}
+	return classAttempts
+}
+
+func docName(id uint64) string { return fmt.Sprintf("%016x", id) }
+
+// Query selects entries.
+type Query struct {
+	Who     string `query:"who" maxLength:"200" doc:"A user, or \"token NAME\"."`
+	Object  string `query:"object" maxLength:"200" doc:"Part of a path, such as nodes/web1."`
+	Outcome string `query:"outcome" enum:"done,unknown,failed,refused,signed-in,omitted"`
+	Before  uint64 `query:"before" doc:"The previous page's next."`
+	Limit   int    `query:"limit" minimum:"1" maximum:"1000" default:"100"`
+}
+
+func (q Query) selects(e *Entry) bool {
+	return cmp.Or(q.Who, e.Who) == e.Who && cmp.Or(q.Outcome, e.Outcome) == e.Outcome && (strings.Contains(e.Request, q.Object) ||
+		slices.ContainsFunc(e.Changes, func(c Change) bool { return strings.Contains(c.Object, q.Object) }))
+}
+
+// Page lists entries, newest first.
+type Page struct {
+	Entries []Entry `json:"entries"`
+	Next    uint64  `json:"next,omitempty" doc:"The cursor of the next page. A search may return it with an empty page."`
+}
+
+// Limits of one page.
+const (
+	scanStep     = 64
+	maxScanBytes = 16 << 20
+)
+
+// List returns a page of the audit trail.
+func List(ctx context.Context, r record.Reader, q Query) (Page, error) {
+	page := Page{Entries: []Entry{}, Next: q.Before}
+	for scanned := 0; scanned < maxScanBytes; {
+		within := record.Range{Descending: true, Limit: scanStep}
+		if page.Next > 0 {
+			within.Before = docName(page.Next)
+		}
+		changes, err := classChanges.Scan(ctx, r, within)
+		attempts, failure := classAttempts.Scan(ctx, r, within)
+		all := append(changes, attempts...)
+		if err = cmp.Or(err, failure); err != nil || len(all) == 0 {
+			return Page{Entries: page.Entries}, err
+		}
+		slices.SortFunc(all, func(a, b Entry) int { return cmp.Compare(b.ID, a.ID) })
+		for _, e := range all[:min(len(all), scanStep)] {
+			if len(page.Entries) == cmp.Or(q.Limit, 100) {
+				return page, nil
+			}
+			if page.Next, scanned = e.ID, scanned+e.size(); q.selects(&e) {
+				page.Entries = append(page.Entries, e)
+			}
+		}
+	}
+	return page, nil
+}
+
+// Limits of one entry.
+const (
+	maxRequest     = 300
+	maxDetail      = 4 << 10
+	maxChangeBytes = 256 << 10
+)
+
+// size estimates the length of the JSON.
+func (e *Entry) size() int {
+	n := 200 + len(e.Request) + len(e.Detail)
+	for _, c := range e.Changes {
+		n += 40 + len(c.Object) + len(c.Before) + len(c.After)
+	}
+	return n
+}
+
+func (e *Entry) truncate() {
+	cut := func(s string, n int) string {
+		if len(s) > n {
+			return strings.ToValidUTF8(s[:n], "") + "…"
+		}
+		return s
+	}
+	if n := len(e.Changes); n > record.MaxWrites {
+		e.Changes, e.Detail = slices.Clone(e.Changes[:record.MaxWrites]), fmt.Sprintf("the first of %d changes", n)
+	}
+	e.Request, e.Detail = cut(e.Request, maxRequest), cut(e.Detail, maxDetail)
+	left := maxChangeBytes
+	for i, c := range e.Changes {
+		if n := len(c.Before) + len(c.After); n <= left {
+			left -= n
+		} else {
+			e.Changes[i] = Change{Object: c.Object, Truncated: true}
+		}
+	}
+}
+
+// ImportChange lists the fields of a node or scope that differ.
+func ImportChange(d repository.Difference) Change {
+	c := Change{Object: "nodes/" + string(d.ID)}
+	if d.Scope {
+		c.Object = "scopes/" + string(d.ID)
+	}
+	before, after := map[string]string{}, map[string]string{}
+	for _, f := range d.Fields {
+		before[f.Field], after[f.Field] = f.Old, f.New
+	}
+	if d.Effect != repository.Added {
+		c.Before, _ = json.Marshal(before) // strings always encode
+	}
+	if d.Effect != repository.Removed {
+		c.After, _ = json.Marshal(after)
+	}
+	return c
+}

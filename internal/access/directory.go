@@ -1,0 +1,211 @@
+package access
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/go-ldap/ldap/v3"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource"
+)
+
+// Directory is an LDAP or Active Directory service whose users may sign in.
+type Directory struct {
+	Name          string          `json:"name" doc:"Its users are called USER@NAME."`
+	URLs          []string        `json:"urls" doc:"1 to 3 replicas: ldaps://HOST, or ldap://HOST for StartTLS."`
+	CA            string          `json:"ca,omitempty" doc:"PEM. Default: the system's CAs."`
+	BindDN        string          `json:"bind_dn" doc:"The account that searches."`
+	BindPassword  resource.Secret `json:"bind_password"`
+	BaseDN        string          `json:"base_dn" doc:"Where users are searched."`
+	UserAttribute string          `json:"user_attribute,omitempty" doc:"Default uid; sAMAccountName for Active Directory."`
+	UserFilter    string          `json:"user_filter,omitempty" doc:"A further condition on users."`
+	GroupFilter   string          `json:"group_filter,omitempty" doc:"Matches a group that has {dn} or {user} as a member."`
+	Groups        []GroupRole     `json:"groups" doc:"The first group that has the user decides the role."`
+}
+
+// GroupRole gives a role to the members of a directory group.
+type GroupRole struct {
+	DN   string      `json:"dn"`
+	Role futago.Role `json:"role"`
+}
+
+// Directories declares the kind.
+var Directories = &resource.Declaration[Directory]{
+	Info: resource.Info{
+		Name: "directory", Plural: "directories", Class: "directory", Write: futago.RoleAdmin, Limit: 10,
+		Doc: "An LDAP or Active Directory service whose users may sign in.",
+		Example: "name: corp\nurls: [ldaps://ldap.example.com]\nbind_dn: cn=futago,dc=example,dc=com\nbind_password: secret\nbase_dn: dc=example,dc=com\n" +
+			"groups:\n- {dn: \"cn=ops,dc=example,dc=com\", role: operator}",
+	},
+	Validate: (*Directory).validate,
+	References: func(d *Directory) (refs []resource.Ref) {
+		for _, g := range d.Groups {
+			if !BuiltIn(g.Role) {
+				refs = append(refs, resource.Ref{Field: "groups", Class: Roles.Class, Name: string(g.Role)})
+			}
+		}
+		return refs
+	},
+	Columns: []string{"servers", "base DN"},
+	Row:     func(d *Directory) []string { return []string{strings.Join(d.URLs, " "), d.BaseDN} },
+}
+
+// serverTimeout bounds the whole exchange with one server.
+const serverTimeout = 4 * time.Second
+
+var defaultPorts = map[string]string{"ldap": ldap.DefaultLdapPort, "ldaps": ldap.DefaultLdapsPort}
+
+func (d *Directory) validate() error {
+	switch {
+	case strings.Contains(d.Name, "@"):
+		return errors.New("name: must not contain @")
+	case len(d.URLs) < 1 || len(d.URLs) > 3:
+		return errors.New("urls: list 1 to 3 servers")
+	case len(d.Groups) < 1 || len(d.Groups) > maxListed:
+		return fmt.Errorf("groups: list 1 to %d groups", maxListed)
+	case d.BindDN == "" || d.BindPassword == "" || d.BaseDN == "":
+		return errors.New("bind_dn, bind_password and base_dn are required")
+	case d.CA != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(d.CA)):
+		return errors.New("ca: contains no PEM certificate")
+	case d.groupFilter("a", "a") == d.groupFilter("b", "b"):
+		return errors.New("group_filter: must contain {dn} or {user}")
+	}
+	for i, s := range d.URLs {
+		if u, err := url.Parse(s); err != nil || defaultPorts[u.Scheme] == "" || u.Hostname() == "" || u.User != nil {
+			return fmt.Errorf("urls[%d]: use ldaps://HOST[:PORT] or ldap://HOST[:PORT]", i)
+		}
+	}
+	for i, g := range d.Groups {
+		if _, err := ldap.ParseDN(g.DN); err != nil || g.DN == "" || g.Role == "" {
+			return fmt.Errorf("groups[%d]: needs a valid dn and a role", i)
+		}
+	}
+	for field, filter := range map[string]string{"user_filter": d.userFilter("u"), "group_filter": d.groupFilter("u", "u")} {
+		if _, err := ldap.CompileFilter(filter); err != nil {
+			return fmt.Errorf("%s: %w", field, err)
+		}
+	}
+	return nil
+}
+
+func (d *Directory) userFilter(user string) string {
+	return fmt.Sprintf("(&(%s=%s)%s)", cmp.Or(d.UserAttribute, "uid"), ldap.EscapeFilter(user), d.UserFilter)
+}
+
+func (d *Directory) groupFilter(user, dn string) string {
+	return strings.NewReplacer("{user}", ldap.EscapeFilter(user), "{dn}", ldap.EscapeFilter(dn)).
+		Replace(cmp.Or(d.GroupFilter, "(|(member={dn})(uniqueMember={dn})(memberUid={user}))"))
+}
+
+// ErrCredentials does not reveal whether the user exists.
+var ErrCredentials error = futago.Errorf(futago.CodeUnauthorized, "wrong user or password")
+
+// FindDirectory splits USER@DIRECTORY. The suffix is optional if there is only one directory.
+func FindDirectory(all []Directory, name string) (d *Directory, user string) {
+	user, suffix, qualified := strings.Cut(strings.ToLower(name), "@")
+	i := slices.IndexFunc(all, func(d Directory) bool { return strings.EqualFold(d.Name, suffix) || !qualified && len(all) == 1 })
+	// Directories ignore some characters when they compare, which would give one user many names.
+	if i < 0 || !futago.FacilityID(user).Valid() {
+		return nil, ""
+	}
+	return &all[i], user
+}
+
+// RoleOf returns a user's role, after verifying the password unless that is nil.
+// If only the password is wrong, the role accompanies the error. BindPassword must be in plain text.
+func (d *Directory) RoleOf(ctx context.Context, user string, password *string) (futago.Role, error) {
+	if password != nil && *password == "" { // servers treat it as an anonymous bind
+		return "", ErrCredentials
+	}
+	var failures []error
+	for _, server := range d.URLs {
+		role, err := d.ask(ctx, server, user, password)
+		if err == nil || futago.CodeOf(err) == futago.CodeUnauthorized {
+			return role, err
+		}
+		failures = append(failures, fmt.Errorf("%s: %w", server, err))
+	}
+	return "", errors.Join(failures...)
+}
+
+func (d *Directory) ask(ctx context.Context, server, user string, password *string) (futago.Role, error) {
+	ctx, cancel := context.WithTimeout(ctx, serverTimeout)
+	defer cancel()
+	c, err := d.connect(ctx, server)
+	if err != nil {
+		return "", err
+	}
+	defer c.Close()
+	if err := c.Bind(d.BindDN, string(d.BindPassword)); err != nil {
+		return "", fmt.Errorf("bind as %s: %w", d.BindDN, err)
+	}
+	search := func(base string, scope int, filter string) (*ldap.SearchResult, error) {
+		return c.Search(&ldap.SearchRequest{BaseDN: base, Scope: scope, SizeLimit: 2, Filter: filter, Attributes: []string{"1.1"}})
+	}
+	found, err := search(d.BaseDN, ldap.ScopeWholeSubtree, d.userFilter(user))
+	if err != nil {
+		return "", err
+	} else if len(found.Entries) != 1 {
+		return "", ErrCredentials
+	}
+	dn := found.Entries[0].DN
+	for _, g := range d.Groups {
+		group, err := search(g.DN, ldap.ScopeBaseObject, d.groupFilter(user, dn))
+		if ldap.IsErrorWithCode(err, ldap.LDAPResultNoSuchObject) || err == nil && len(group.Entries) == 0 {
+			continue
+		}
+		if err == nil && password != nil {
+			err = c.Bind(dn, *password)
+		}
+		if ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidCredentials) {
+			err = ErrCredentials
+		}
+		return g.Role, err
+	}
+	return "", ErrCredentials
+}
+
+// connect returns an encrypted connection that fails once ctx is done.
+func (d *Directory) connect(ctx context.Context, server string) (*ldap.Conn, error) {
+	u, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+	trust := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: u.Hostname()}
+	if d.CA != "" {
+		trust.RootCAs = x509.NewCertPool()
+		trust.RootCAs.AppendCertsFromPEM([]byte(d.CA))
+	}
+	tcp, err := new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), defaultPorts[u.Scheme])))
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(ctx, func() { _ = tcp.Close() })
+	conn, implicit := tcp, u.Scheme == "ldaps"
+	if implicit {
+		secure := tls.Client(tcp, trust)
+		if err := secure.HandshakeContext(ctx); err != nil {
+			return nil, err
+		}
+		conn = secure
+	}
+	c := ldap.NewConn(conn, implicit)
+	c.SetTimeout(serverTimeout)
+	if c.Start(); !implicit {
+		if err := c.StartTLS(trust); err != nil {
+			_ = c.Close()
+			return nil, err
+		}
+	}
+	return c, nil
+}

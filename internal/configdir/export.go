@@ -1,0 +1,68 @@
+package configdir
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/yamljson"
+)
+
+// inventory is a repository without its revision.
+type inventory struct {
+	Nodes  []futago.Node  `json:"nodes"`
+	Scopes []futago.Scope `json:"scopes"`
+}
+
+// Export replaces the configuration files in dir, after it has read everything, and returns their names.
+func Export(ctx context.Context, c *client.Client, dir string) ([]string, error) {
+	var r inventory
+	if err := c.Get(ctx, repositoryRoute, nil, &r); err != nil {
+		return nil, err
+	}
+	files := map[string]*bytes.Buffer{repositoryFile: {}}
+	if err := yamljson.Write(files[repositoryFile], []inventory{r}); err != nil {
+		return nil, err
+	}
+	for _, s := range sections() {
+		files[s.file()] = &bytes.Buffer{}
+		if err := s.export(ctx, c, files[s.file()]); err != nil {
+			return nil, fmt.Errorf("%s: %w", s.name(), err)
+		}
+	}
+	if err := os.MkdirAll(dir, 0o750); err != nil {
+		return nil, err
+	}
+	for name, content := range files {
+		if err := atomicfile.Write(filepath.Join(dir, name), bytes.TrimPrefix(content.Bytes(), []byte("revision: 0\n")), 0o640); err != nil {
+			return nil, err
+		}
+	}
+	return slices.Sorted(maps.Keys(files)), nil
+}
+
+func (s section) export(ctx context.Context, c *client.Client, to *bytes.Buffer) error {
+	stored, err := s.fetch(ctx, c)
+	if err == nil && s.method == singleton {
+		stored[0].doc, err = s.edit(stored[0].doc, masker{}.mask)
+	}
+	if err != nil || len(stored) == 0 {
+		return err
+	}
+	return yamljson.Write(to, docsOf(stored))
+}
+
+func docsOf(objects []object) (docs []json.RawMessage) {
+	for _, o := range objects {
+		docs = append(docs, o.doc)
+	}
+	return docs
+}

@@ -1,0 +1,150 @@
+// Package configdir exports a cluster's configuration as YAML files and applies such files,
+// through the REST API.
+package configdir
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"maps"
+	"net/url"
+	"path"
+	"reflect"
+	"regexp"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// method is how the API writes the objects of a section.
+type method int
+
+const (
+	declared   method = iota // POST of a list; the reply has each object's effect
+	definition               // POST of a list
+	queue                    // PUT of each
+	singleton                // PUT with the revision
+)
+
+// section is one file with all objects of a kind.
+type section struct {
+	route  string
+	object reflect.Type
+	method method
+}
+
+func (s section) name() string { return path.Base(s.route) }
+func (s section) file() string { return s.name() + ".yaml" }
+
+func (s section) pathOf(name string) string { return path.Join(s.route, url.PathEscape(name)) }
+
+const (
+	repositoryRoute, repositoryFile = "/api/v1/repository", "repository.yaml"
+	jobsRoute                       = "/api/v1/jobs"
+)
+
+// sections is in dependency order. Nodes and scopes precede them all.
+func sections() (all []section) {
+	for _, k := range kinds.All {
+		if all = append(all, section{k.Describe().Path(), k.Type(), declared}); k == monitoring.Monitors {
+			all = append(all,
+				section{"/api/v1/job-queues", reflect.TypeFor[futago.JobQueue](), queue},
+				section{client.GroupsPath, reflect.TypeFor[futago.Group](), definition},
+				section{jobsRoute, reflect.TypeFor[futago.JobUnit](), definition})
+		}
+	}
+	return append(all,
+		section{client.TriggersPath, reflect.TypeFor[futago.Trigger](), definition},
+		section{"/api/v1/settings/intake", reflect.TypeFor[futago.IntakeSettings](), singleton},
+		section{"/api/v1/settings/registration", reflect.TypeFor[futago.Registration](), singleton})
+}
+
+// object is a document in canonical form, without its revision.
+type object struct {
+	name     string
+	revision uint64
+	doc      json.RawMessage
+}
+
+// edit decodes a document into the section's type, and encodes it again after f.
+func (s section) edit(doc json.RawMessage, f func(reflect.Value)) (json.RawMessage, error) {
+	v := reflect.New(s.object)
+	if err := json.Unmarshal(doc, v.Interface()); err != nil {
+		return nil, err
+	}
+	f(v.Elem())
+	return json.Marshal(v.Interface())
+}
+
+func (s section) canonical(doc json.RawMessage) (o object, err error) {
+	var head struct{ ID, Name string }
+	if err := json.Unmarshal(doc, &head); err != nil {
+		return o, err
+	}
+	o.name = cmp.Or(head.ID, head.Name)
+	o.doc, err = s.edit(doc, func(v reflect.Value) {
+		if r := v.FieldByName("Revision"); s.method != declared && r.IsValid() {
+			o.revision = r.Uint()
+			r.SetZero()
+		}
+		fillDefaults(v)
+	})
+	return o, err
+}
+
+// fillDefaults adds what the manager adds, so that a file without it compares equal.
+func fillDefaults(v reflect.Value) {
+	switch v := v.Addr().Interface().(type) {
+	case *futago.Registration:
+		v.Rules = append([]futago.RegistrationRule{}, v.Rules...)
+	case *futago.IntakeSettings:
+		rules := map[futago.Kind]futago.DedupRule{}
+		for k := futago.KindSyslog; k <= futago.KindCustomTrap; k++ {
+			rules[k] = futago.DefaultDedupRule()
+		}
+		maps.Copy(rules, v.Dedup)
+		v.Dedup = rules
+	}
+}
+
+// alertSilence matches the silences of "futago alert silence", which are not configuration.
+var alertSilence = regexp.MustCompile(`^alert-\d+$`)
+
+// fetch returns the stored objects, with masked secrets.
+func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, err error) {
+	docs := make([]json.RawMessage, 1)
+	if s.method == singleton {
+		err = c.Get(ctx, s.route, nil, &docs[0])
+	} else {
+		err = c.Get(ctx, s.route, nil, &docs)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, doc := range docs {
+		var head struct {
+			ID, Name string
+			BuiltIn  bool `json:"built_in"`
+		}
+		if err := json.Unmarshal(doc, &head); err != nil {
+			return nil, err
+		}
+		if head.BuiltIn || s.route == alert.Silences.Path() && alertSilence.MatchString(head.Name) {
+			continue
+		}
+		if s.method == definition || s.route == kinds.Calendars.Path() { // their lists show status
+			if err := c.Get(ctx, s.pathOf(cmp.Or(head.ID, head.Name)), nil, &doc); err != nil {
+				return nil, err
+			}
+		}
+		o, err := s.canonical(doc)
+		if err != nil {
+			return nil, err
+		}
+		stored = append(stored, o)
+	}
+	return stored, nil
+}

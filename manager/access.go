@@ -1,0 +1,69 @@
+package manager
+
+import (
+	"context"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/resource"
+)
+
+// SessionUnit returns the definition that a job session started with.
+func (s service) SessionUnit(ctx context.Context, id string) (futago.JobUnit, error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return futago.JobUnit{}, err
+	}
+	v, err := ses.store.Session(ctx, id)
+	return v.Start.Unit, err
+}
+
+// Directory returns the directory of a user name, or nil, with its password in plain text.
+func (s service) Directory(ctx context.Context, name string) (*access.Directory, string, error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return nil, "", err
+	}
+	all, err := access.Directories.All(ctx, ses.replica.Records())
+	d, user := access.FindDirectory(all, name)
+	if d != nil {
+		err = resource.Open(d, s.m.dir.Keys())
+	}
+	return d, user, err
+}
+
+// checkBindingEdit keeps an operator from editing a binding approval away.
+func (s service) checkBindingEdit(ctx context.Context, a httpapi.Actor, id futago.JobID) error {
+	if access.IsAdmin(ctx) {
+		return nil
+	}
+	u, err := s.sealedUnit(ctx, id)
+	if futago.CodeOf(err) == futago.CodeNotFound {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	return access.CheckApprover(&u, a.Name, "change this job unit, besides admins")
+}
+
+func (s service) checkBindingOperation(ctx context.Context, a httpapi.Actor, op futago.JobOperation) error {
+	ses, err := s.m.session()
+	if err != nil {
+		return err
+	}
+	v, err := ses.store.Session(ctx, op.Session)
+	// A standby or a new leader may not have applied the start yet.
+	for tries := 10; futago.CodeOf(err) == futago.CodeNotFound && tries > 0; tries-- {
+		if ses.raft.Acting() {
+			tries = 0
+		} else {
+			sleep(ctx, changePause)
+		}
+		v, err = ses.store.Session(ctx, op.Session)
+	}
+	if err != nil {
+		return err
+	}
+	return access.CheckOperation(&v.Start, v.Jobs, op, a.Name)
+}

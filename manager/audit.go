@@ -1,0 +1,54 @@
+package manager
+
+import (
+	"context"
+	"time"
+
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/clusterversion"
+)
+
+const (
+	// auditPause lets a burst of requests share one log entry.
+	auditPause = 50 * time.Millisecond
+	// auditPatience bounds a flush that a reader or a shutdown waits for.
+	auditPatience = 500 * time.Millisecond
+)
+
+func (s service) Audit(e access.Entry) { s.m.trail.Add(e) }
+
+func (s service) AuditTrail(ctx context.Context, q access.Query) (access.Page, error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return access.Page{}, err
+	}
+	s.m.flushAudit(ctx, auditPatience)
+	return access.List(ctx, ses.replica.Records(), q)
+}
+
+// flushAudit leaves the entries queued if the log cannot take them now.
+func (m *Manager) flushAudit(ctx context.Context, timeout time.Duration) {
+	ses, err := m.session()
+	if err != nil || (service{m}).ClusterVersion() < clusterversion.V2 {
+		return
+	}
+	if _, known := ses.raft.Leader(); !known {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	if err := m.trail.Flush(ctx, m.taskEnv().RecordLog(ses.replica), m.now()); err != nil {
+		m.log.Debug("audit entries stay queued", "err", err)
+	}
+}
+
+func (m *Manager) writeAudit(ctx context.Context) {
+	for ; ctx.Err() == nil; sleep(ctx, auditPause) {
+		m.flushAudit(ctx, proposeTimeout)
+		select {
+		case <-m.trail.Wake():
+		case <-time.After(time.Second):
+		case <-ctx.Done():
+		}
+	}
+}

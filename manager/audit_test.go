@@ -1,0 +1,50 @@
+package manager_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+)
+
+func TestAuditTrail(t *testing.T) {
+	admin := newAdmin(t)
+	s := admin.s
+	standby := s.withToken(admin.at.Peer(), "admin")
+	anonymous, viewer := remote{s: s, at: standby.at}, s.withToken(standby.at, "viewer")
+	standby.do(200, "PUT", "nodes/n", `{"id":"n","platform":"linux","ssh":{"user":"u","password":"hush1"}}`)
+	standby.do(200, "PUT", "nodes/n", `{"id":"n","platform":"windows","name":"<script>"}`)
+	admin.do(200, "PUT", "repository", `{"nodes":[{"id":"m","platform":"linux","ssh":{"user":"u","password":"hush2"}}]}`, "Content-Type", "application/json")
+	admin.do(200, "POST", "jobs", `[{"id":"u","variables":[{"name":"V","type":"secret","ask":"v","value":"hush3"}],"jobs":[{"id":"j","approval":{"question":"q"}}]}]`)
+	admin.do(201, "POST", "sessions", `{"unit":"u","variables":{"V":"hush4"}}`)
+	admin.do(201, "POST", "runs", `{"nodes":["n"],"command":"uptime","env":{"A":"hush5"}}`)
+	admin.do(200, "PUT", "settings/intake", `{"revision":0,"dedup":{},"communities":["hush6"]}`)
+	admin.do(200, "PUT", "calendars/dry?dry_run=true", `{"name":"dry","time_zone":"UTC","rules":[]}`)
+	admin.do(200, "PUT", "calendars/c", `{"name":"c","time_zone":"UTC","rules":[]}`)
+	admin.do(204, "DELETE", "calendars/c", "")
+	standby.do(201, "POST", "users", `{"name":"alice","role":"viewer","password":"hush hush hush"}`)
+	viewer.do(403, "GET", "/audit", "")
+	anonymous.do(401, "POST", "/sign-in", "name=hush7&password=x", "Content-Type", formType)
+	anonymous.do(401, "POST", "/sign-in", "name=alice&password=hush8", "Content-Type", formType)
+	anonymous.do(303, "POST", "/sign-in", "name=alice&password=hush+hush+hush", "Content-Type", formType)
+
+	for _, c := range []remote{admin, standby} {
+		c.await("audit", "users/alice")
+		got := strings.ReplaceAll(c.await("audit", "signed-in"), `"at":`, "\n")
+		for pattern, want := range map[string]int{
+			`"who":"token admin","from":"127[^"]*","request":"PUT /api/v1/nodes/n","outcome":"done"`: 2,
+
+			`"before":.*"linux".*"after":.*"windows"`: 1, `"nodes/m","after"`: 1, `"jobs/u","after"`: 1, `"calendars/c","before"`: 1, `uptime`: 1,
+			`"token viewer".*"refused"`: 1, `"alice".*"refused"`: 1, `sign-in.*"refused"`: 2, `"alice".*"signed-in"`: 1,
+			`hush|argon|fgt_|calendars/dry|` + futago.SealedPrefix: 0,
+		} {
+			if n := len(regexp.MustCompile(pattern).FindAllString(got, -1)); n != want {
+				t.Errorf("%s matches %d times, want %d, in %s", pattern, n, want, got)
+			}
+		}
+	}
+	if page := admin.await("/audit?object=nodes/n", "windows"); strings.Contains(page, "<script>") || strings.Contains(page, "alice") {
+		t.Errorf("got %s", page)
+	}
+}

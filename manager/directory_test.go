@@ -1,0 +1,108 @@
+package manager_test
+
+import (
+	"encoding/base64"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/tier"
+)
+
+const slapdConfig = `include /etc/ldap/schema/core.schema
+include /etc/ldap/schema/cosine.schema
+modulepath /usr/lib/ldap
+moduleload back_mdb
+TLSCertificateFile cert.pem
+TLSCertificateKeyFile key.pem
+allow bind_anon_dn
+database mdb
+suffix o=test
+directory .
+`
+
+// slapd serves on ports 3389 and 3636 of the witness's address. Each password is "pw-USER".
+func (s *site) slapd() (ca string, stop func()) {
+	dir, host := s.t.TempDir(), s.hosts[futago.MemberW]
+	entries := []string{"dn: o=test\nobjectClass: organization\no: test"}
+	for user := range strings.FieldsSeq("search alice bob carol") {
+		entries = append(entries, fmt.Sprintf("dn: uid=%s,o=test\nobjectClass: account\nobjectClass: simpleSecurityObject\nuid: %[1]s\nuserPassword: pw-%[1]s", user))
+	}
+	entries = append(entries, "dn: cn=ops,o=test\nobjectClass: groupOfNames\ncn: ops\nmember: uid=alice,o=test",
+		"dn: cn=staff,o=test\nobjectClass: groupOfNames\ncn: staff\nmember: uid=alice,o=test\nmember: uid=bob,o=test\n")
+	ca, key := s.selfSigned(time.Hour, host)
+	for name, text := range map[string]string{"slapd.conf": slapdConfig, "cert.pem": ca, "key.pem": key, "data.ldif": strings.Join(entries, "\n\n")} {
+		s.must(os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
+	}
+	command := func(args ...string) *exec.Cmd {
+		cmd := exec.CommandContext(s.t.Context(), "/usr/sbin/slapd", append(args, "-f", "slapd.conf")...)
+		cmd.Dir, cmd.Stderr = dir, s.t.Output()
+		return cmd
+	}
+	s.must(command("-T", "add", "-l", "data.ldif").Run())
+	server := command("-d", "0", "-h", "ldap://"+host+":3389 ldaps://"+host+":3636")
+	s.must(server.Start())
+	stop = sync.OnceFunc(func() { _, _ = server.Process.Kill(), server.Wait() })
+	s.t.Cleanup(stop)
+	return ca, stop
+}
+
+func TestDirectorySignIn(t *testing.T) {
+	tier.Lab(t)
+	if _, err := os.Stat("/usr/sbin/slapd"); err != nil {
+		t.Skip("needs the Debian package slapd")
+	}
+	t.Parallel()
+	s := newSite(t, cluster.ThirdVoteRegister)
+	var ahead atomic.Int64
+	s.now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+	ca, stop := s.slapd()
+	s.steadyPair()
+	admin := s.awaitRecords(s.leader(futago.MemberA).Peer())
+	as := func(credentials string) remote {
+		return remote{s, admin.at, "Basic " + base64.StdEncoding.EncodeToString([]byte(credentials))}
+	}
+	configure := func(server, ca, opsRole string) {
+		admin.do(200, "PUT", "directories/corp", strings.ReplaceAll(fmt.Sprintf(`{"name":"corp","urls":["ldaps://HOST:1",%q],`, server), "HOST", s.hosts[futago.MemberW])+
+			fmt.Sprintf(`"ca":%q,"bind_dn":"uid=search,o=test","bind_password":"pw-search","base_dn":"o=test",
+			"groups":[{"dn":"cn=gone,o=test","role":"admin"},{"dn":"cn=ops,o=test","role":%q},{"dn":"cn=staff,o=test","role":"staff"}]}`, ca, opsRole))
+	}
+	admin.do(200, "PUT", "roles/staff", `{"name":"staff","permissions":{"nodes":"read"}}`)
+	admin.do(201, "POST", "users", `{"name":"local","role":"admin","password":"a long password"}`)
+	for _, server := range []string{"ldap://HOST:3389", "ldaps://HOST:3636"} {
+		configure(server, "", "operator")
+		as("alice:pw-alice").do(503, "GET", "whoami", "") // the server is not trusted
+		configure(server, ca, "operator")
+		s.eventually("a sign-in", func() error {
+			if got := as("alice:pw-alice").status("GET", "whoami", ""); got != 200 {
+				return fmt.Errorf("status %d", got)
+			}
+			return nil
+		})
+		as("ALICE:pw-alice").await("whoami", `"name":"alice@corp","role":"operator"`)
+		as("bob@corp:pw-bob").await("whoami", `"role":"staff"`)
+	}
+	for _, wrong := range []string{"alice:x", "alice:", "ali*:pw-alice", "carol:pw-carol"} {
+		as(wrong).do(401, "GET", "whoami", "")
+	}
+	admin.await("audit?outcome=refused&who=alice@corp", "401")
+
+	_, h := remote{s: s, at: admin.at}.do(303, "POST", "/sign-in", "name=alice&password=pw-alice", "Content-Type", formType)
+	browser, cookie := remote{s: s, at: admin.at.Peer()}, strings.Split(h.Get("Set-Cookie"), ";")[0]
+	browser.do(204, "PUT", "job-queues/q", `{"places":1}`, "Cookie", cookie)
+	configure("ldaps://HOST:3636", ca, "viewer")
+	browser.do(403, "PUT", "job-queues/q", `{"places":1}`, "Cookie", cookie)
+
+	stop()
+	ahead.Store(int64(2 * time.Minute))
+	browser.do(503, "GET", "whoami", "", "Cookie", cookie)
+	as("local:a long password").do(200, "GET", "users", "")
+}

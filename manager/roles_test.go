@@ -1,0 +1,240 @@
+package manager_test
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/cluster"
+)
+
+const formType = "application/x-www-form-urlencoded"
+
+// newAdmin starts a pair and returns an admin at its leader.
+func newAdmin(t *testing.T) remote {
+	t.Parallel()
+	s := newSite(t, cluster.ThirdVoteRegister).steadyPair()
+	return s.awaitRecords(s.leader(futago.MemberA))
+}
+
+func (r remote) withRole(name, fields string) remote {
+	r.s.t.Helper()
+	r.do(200, "PUT", "roles/"+name, fmt.Sprintf(`{"name":%q,%s}`, name, fields))
+	return r.s.withToken(r.at, name)
+}
+
+func (r remote) start(unit string) string {
+	var started struct{ ID string }
+	reply, _ := r.do(201, "POST", "sessions", `{"unit":"`+unit+`"}`)
+	r.s.must(json.Unmarshal([]byte(reply), &started))
+	return "sessions/" + started.ID
+}
+
+func (r remote) await(path, text string) (reply string) {
+	r.s.t.Helper()
+	r.s.eventually(text+" in "+path, func() error {
+		if reply, _ = r.do(200, "GET", path, ""); !strings.Contains(reply, text) {
+			return fmt.Errorf("got %.1000s", reply)
+		}
+		return nil
+	})
+	return reply
+}
+
+// TestEveryRouteForCustomRoles takes the routes from the OpenAPI document, so it covers new ones.
+func TestEveryRouteForCustomRoles(t *testing.T) {
+	admin := newAdmin(t)
+	var doc struct {
+		Paths map[string]map[string]struct {
+			Role       string `json:"x-futago-role"`
+			Permission string `json:"x-futago-permission"`
+		}
+	}
+	text, _ := admin.do(200, "GET", "/openapi.json", "")
+	admin.s.must(json.Unmarshal([]byte(text), &doc))
+	levels, roles := []string{"read", "operate", "write"}, map[string]remote{"": admin.withRole("nothing", `"permissions":{}`)}
+	for _, methods := range doc.Paths {
+		for _, op := range methods {
+			if kind, level, ok := strings.Cut(op.Permission, ":"); ok && roles[op.Permission].s == nil {
+				roles[op.Permission] = admin.withRole(kind+"-"+level, fmt.Sprintf(`"permissions":{%q:%q}`, kind, level))
+			}
+		}
+	}
+	for route, methods := range doc.Paths {
+		// The unknown parameter makes a permitted request fail without effect.
+		path := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(route, "9") + "?unknown=1"
+		for method, op := range methods {
+			needKind, needLevel, _ := strings.Cut(op.Permission, ":")
+			for has, c := range roles {
+				want := 403
+				if kind, level, _ := strings.Cut(has, ":"); route == "/api/v1/whoami" ||
+					has != "" && op.Role != "admin" && kind == needKind && (method == "get" || level != "read") && slices.Index(levels, level) >= slices.Index(levels, needLevel) {
+					want = 422
+				}
+				if got := c.status(strings.ToUpper(method), path, ""); got != want {
+					t.Errorf("%s %s with %q: got %d, want %d", method, route, has, got, want)
+				}
+			}
+		}
+	}
+	for page := range strings.FieldsSeq("/metrics /audit /alerts /events /part/events /agents /nodes /sessions /jobs /runs/x /calendars /groups") {
+		roles[""].do(403, "GET", page, "")
+	}
+	roles[""].do(200, "GET", "/", "")
+	roles["groups:operate"].do(403, "POST", "groups/"+futago.ManagersGroup+"/operations", `{"verb":"move"}`)
+	admin.do(409, "DELETE", "roles/nothing", "")
+	admin.do(422, "POST", "tokens", `{"name":"t","role":"missing"}`)
+	for _, fields := range []string{
+		`{"users":"write"}`, `{"jobs":"all"}`, `{"groups":"write"}`, `{"monitors":"write"},"run_as":["a"]`,
+		`{"nodes":"write"},"scopes":["ALL"]`, `{"jobs":"read"},"scopes":["ALL"]`, `{},"scopes":[]`,
+	} {
+		admin.do(422, "PUT", "roles/x", `{"name":"x","permissions":`+fields+`}`)
+	}
+}
+
+func TestLimitedRole(t *testing.T) {
+	admin := newAdmin(t)
+	s := admin.s
+	const ownJob = `"on":"mine1","run":{"command":"true","user":"deploy"}`
+	unit := func(id, job string) string { return `{"id":"` + id + `","jobs":[{"id":"j",` + job + `}]}` }
+	trap := func(team string) {
+		s.sendAs(team+"1", "from "+team, admin.at)
+		s.recorded(admin.at, "from "+team)
+	}
+	admin.do(200, "PUT", "rules/r", `{"name":"r","priority":"critical","event":{"pattern":"from"}}`)
+	sessions := map[string]string{}
+	for _, team := range []string{"mine", "foreign"} {
+		put := func(want int, path, body string) {
+			admin.do(want, "PUT", strings.ReplaceAll(path, "mine", team), strings.ReplaceAll(body, "mine", team))
+		}
+		put(200, "nodes/mine1", `{"id":"mine1","platform":"linux","host_names":["mine1"]}`)
+		put(200, "scopes/mine", `{"id":"mine","nodes":["mine1"]}`)
+		put(200, "jobs/mine", unit("mine", ownJob))
+		put(204, "triggers/mine", `{"name":"mine","start":{"unit":"mine"},"schedule":{"cron":"0 0 1 1 *"}}`)
+		put(200, "monitors/mine", `{"name":"mine","on":"mine","cpu":{}}`)
+		sessions[team] = admin.start(team)
+		trap(team)
+	}
+	admin.do(200, "PUT", "jobs/other", unit("other", strings.Replace(ownJob, "true", "foreign", 1)))
+	admin.start("other") // on the role's node
+	admin.do(200, "PUT", "jobs/mine-root", unit("mine-root", `"on":"mine1","run":{"command":"true"}`))
+	c := admin.withRole("team", `"scopes":["mine"],"units":["mine*"],"run_as":["deploy"],"permissions":{"events":"operate","alerts":"operate",
+		"nodes":"read","agents":"read","monitors":"read","runs":"operate","jobs":"write","triggers":"write"}`)
+
+	for list := range strings.FieldsSeq(`events events?text=from events?facility=ALL alerts nodes scopes repository repository?format=csv monitors monitors?limit=1 monitor-status
+		runs runs?limit=2 jobs sessions sessions?limit=2 triggers trigger-plan?from=2099-12-31T12:00:00Z / /alerts /events /nodes /jobs /sessions`) {
+		admin.await(list, "foreign")
+		if got := c.await(list, "mine"); strings.Contains(got, "foreign") {
+			t.Errorf("%s shows too much: %s", list, got)
+		}
+	}
+	for _, path := range []string{"events?facility=foreign1", "/nodes/mine1", "/jobs/mine", "/" + sessions["mine"], "/agents", "/part/status"} {
+		if got, _ := c.do(200, "GET", path, ""); strings.Contains(got, "foreign") {
+			t.Errorf("%s shows too much: %s", path, got)
+		}
+	}
+	stream := c.open("GET", "events/stream", "")
+	defer stream.Body.Close()
+	s.sendAs("foreign1", "first", admin.at)
+	s.recorded(admin.at, "first")
+	s.sendAs("mine1", "second", admin.at)
+	lines := bufio.NewScanner(stream.Body)
+	for lines.Scan() && !strings.HasPrefix(lines.Text(), "data:") {
+	}
+	if !strings.Contains(lines.Text(), `"second"`) {
+		t.Errorf("the stream sent %s", lines.Text())
+	}
+
+	first := func(path, field string) string {
+		return regexp.MustCompile(`"` + field + `":"?([^",]+)`).FindStringSubmatch(admin.await(path, field))[1]
+	}
+	for team, allowed := range map[string]bool{"mine": true, "foreign": false} {
+		fill := strings.NewReplacer("TEAM", team, "SESSION", sessions[team], "EVENT", first("events?facility="+team, "id"),
+			"ALERT", first("alerts?name=r&on="+team, "id"), "RUN", url.PathEscape(first(sessions[team], "run")))
+		for line := range strings.Lines(fill.Replace(`GET events/EVENT
+			GET /events/EVENT
+			GET event-notes?id=EVENT
+			POST event-notes {"action":"confirm","ids":[EVENT]}
+			GET alerts/ALERT
+			POST alerts/operations {"action":"acknowledge","ids":[ALERT]}
+			POST /alerts verb=comment&comment=c&alert=ALERT&key=01234567890123456789
+			GET nodes/TEAM1
+			GET scopes/TEAM
+			GET monitors/TEAM
+			GET runs/RUN
+			GET runs/RUN/output
+			GET jobs/TEAM
+			GET jobs/TEAM/plan
+			GET SESSION
+			POST SESSION/operate {"verb":"hold"}
+			POST /SESSION verb=release&key=01234567890123456789
+			POST runs/RUN/stop {}
+			POST sessions {"unit":"TEAM"}
+			POST runs {"nodes":["TEAM"],"command":"true","user":"deploy"}
+			GET triggers/TEAM
+			PUT triggers/TEAM {"name":"TEAM","start":{"unit":"mine"},"event":{"from":["mine"],"pattern":"never"}}
+			PUT triggers/t {"name":"t","start":{"unit":"TEAM"},"schedule":{"cron":"0 0 1 1 *"}}
+			POST triggers [{"name":"t","start":{"unit":"mine"},"event":{"from":["TEAM"],"pattern":"never"}}]
+			DELETE triggers/TEAM
+			POST jobs [` + unit("mine2", `"start":{"unit":"TEAM"}`) + `]
+			PUT jobs/mine2 ` + unit("mine2", strings.Replace(ownJob, "mine1", "TEAM", 1)) + `
+			PUT jobs/TEAM3 ` + unit("TEAM3", ownJob) + `
+			DELETE jobs/TEAM3`)) {
+			words, kind := append(strings.SplitN(strings.TrimSpace(line), " ", 3), ""), "application/json"
+			if words[1][0] == '/' {
+				kind = formType
+			}
+			if got := c.status(words[0], words[1], words[2], "Content-Type", kind); allowed && got >= 400 || !allowed && got != 403 && got != 404 {
+				t.Errorf("%s: got %d", words, got)
+			}
+		}
+	}
+	c.do(403, "POST", "runs", `{"nodes":["mine1"],"command":"true"}`)
+	c.do(403, "POST", "sessions", `{"unit":"mine-root"}`)
+	c.do(403, "PUT", "triggers/t", `{"name":"t","start":{"unit":"mine"},"event":{"pattern":"x"}}`)
+	for _, job := range []string{
+		strings.Replace(ownJob, "deploy", "root", 1), `"start":{"unit":"mine-root"}`, `"on":"mine1","transfer":{"from":"mine1","path":"/a","directory":"/b","user":"deploy"}`,
+	} {
+		c.do(403, "PUT", "jobs/mine2", unit("mine2", job))
+	}
+}
+
+func TestBindingApproval(t *testing.T) {
+	admin := newAdmin(t)
+	const unit = `{"id":"u","jobs":[{"id":"gate","approval":{"question":"q","users":["token approver"],"binding":true}},
+		{"id":"next","when":{"job":"gate"},"approval":{"question":"q"}}]}`
+	operator, approver := admin.s.withToken(admin.at, "operator"), admin.withRole("approver", `"permissions":{"jobs":"operate"}`)
+	operator.do(422, "PUT", "jobs/u", strings.Replace(unit, `"users":["token approver"],`, "", 1))
+	operator.do(200, "PUT", "jobs/u", unit)
+	operate := operator.start("u") + "/operate"
+	for _, c := range []remote{operator, admin} {
+		for _, op := range []string{
+			`"approve","job":"gate"`, `"skip","job":"gate"`, `"end","job":"gate","value":0`, `"stop","job":"gate"`, `"start","job":"next"`, `"stop","value":0`,
+		} {
+			c.do(403, "POST", operate, `{"verb":`+op+`}`)
+		}
+		c.do(403, "POST", "sessions", `{"unit":"u","job":"next"}`)
+	}
+	operator.do(403, "PUT", "jobs/u", strings.Replace(unit, "true", "false", 1))
+	operator.do(403, "DELETE", "jobs/u", "")
+	operator.do(204, "POST", operator.start("u")+"/operate", `{"verb":"stop"}`)
+	approver.do(204, "POST", operate, `{"verb":"approve","job":"gate"}`)
+	operator.do(204, "POST", operate, `{"verb":"stop","job":"next"}`)
+	admin.do(204, "DELETE", "jobs/u", "")
+}
+
+// sendAs sends a syslog message that names a host.
+func (s *site) sendAs(host, text string, to futago.MemberID) {
+	c, err := new(net.Dialer).DialContext(s.t.Context(), "udp", net.JoinHostPort(s.hosts[to], syslogPort))
+	s.must(err)
+	defer c.Close()
+	_, err = fmt.Fprintf(c, "<30>Nov 22 03:04:05 %s app: %s", host, text)
+	s.must(err)
+}
