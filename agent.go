@@ -108,8 +108,6 @@ type Topic struct {
 	Watch *WatchOrder `json:"watch,omitempty"`
 	// Monitors tells the agent to fetch its monitoring plan. It is not kept in the log.
 	Monitors bool `json:"monitors,omitempty"`
-	// RealServer tells the agent to fetch its load balancer plan. It is not kept in the log.
-	RealServer bool `json:"real_server,omitempty"`
 }
 
 // RunOrder has an agent run something once.

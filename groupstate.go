@@ -1,7 +1,6 @@
 package futago
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -115,8 +114,6 @@ type GroupReport struct {
 	// Leaving: the host is about to go down, or this process for good. It stops its groups, and
 	// they are to go to another host at once.
 	Leaving bool `json:"leaving,omitempty"`
-	// Director is the state of the host's virtual services, in an internal format.
-	Director json.RawMessage `json:"director,omitempty"`
 }
 
 // GroupOnHost is a group on its host.
@@ -171,9 +168,6 @@ type GroupOrder struct {
 	// Within is that of the grant: how long the host has to stop it when the tenure ends,
 	// whatever the definition has come to say.
 	Within Duration `json:"within,omitempty"`
-	// Pools are the scope members and drained servers of the group's virtual services, in an
-	// internal format. If it is empty, the previous ones still apply.
-	Pools json.RawMessage `json:"pools,omitempty"`
 }
 
 // GroupStatus is a group with what is known of it now.

@@ -1028,18 +1028,6 @@ components:
         - reported_by
         - now
       type: object
-    ConnectionSync:
-      additionalProperties: false
-      properties:
-        id:
-          format: int64
-          type: integer
-        interface:
-          type: string
-      required:
-        - interface
-        - id
-      type: object
     Copies:
       additionalProperties: false
       properties:
@@ -2194,14 +2182,6 @@ components:
         address:
           format: ip
           type: string
-        check:
-          $ref: "#/components/schemas/RealServerCheck"
-        fallback:
-          $ref: "#/components/schemas/RealServer"
-        firewall_mark:
-          format: int32
-          minimum: 0
-          type: integer
         forwarding:
           description: "How packets get to the real servers, the default first: by direct routing, by masquerading, or through a tunnel."
           enum:
@@ -2245,18 +2225,6 @@ components:
             - sed
             - nq
           type: string
-        scope:
-          description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
-          type: string
-        scope_port:
-          format: int64
-          type: integer
-        setup:
-          type: boolean
-        sync:
-          $ref: "#/components/schemas/ConnectionSync"
       required:
         - address
         - port
@@ -2460,8 +2428,6 @@ components:
           type:
             - array
             - "null"
-        lb:
-          $ref: "#/components/schemas/JobBalancer"
         monitor:
           $ref: "#/components/schemas/JobMonitor"
         name:
@@ -2509,21 +2475,6 @@ components:
             - "null"
       required:
         - question
-      type: object
-    JobBalancer:
-      additionalProperties: false
-      properties:
-        drain:
-          type: string
-        enable:
-          type: string
-        timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
-          examples:
-            - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          x-pattern-description: a duration like 500ms, 30s or 10m
-          type: string
       type: object
     JobCommand:
       additionalProperties: false
@@ -2913,8 +2864,6 @@ components:
           type:
             - array
             - "null"
-        lb:
-          $ref: "#/components/schemas/JobBalancer"
         monitor:
           $ref: "#/components/schemas/JobMonitor"
         name:
@@ -4936,60 +4885,6 @@ components:
           type: integer
       required:
         - address
-      type: object
-    RealServerCheck:
-      additionalProperties: false
-      properties:
-        command:
-          type: string
-        contains:
-          type: string
-        host:
-          type: string
-        interval:
-          description: "A duration: 500ms, 30s, 1h30m."
-          examples:
-            - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          x-pattern-description: a duration like 500ms, 30s or 10m
-          type: string
-        path:
-          type: string
-        port:
-          format: int64
-          type: integer
-        process:
-          type: string
-        quiesce:
-          type: boolean
-        retries:
-          format: int64
-          type: integer
-        status:
-          items:
-            format: int64
-            type: integer
-          type:
-            - array
-            - "null"
-        timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
-          examples:
-            - 30s
-          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
-          x-pattern-description: a duration like 500ms, 30s or 10m
-          type: string
-        type:
-          enum:
-            - tcp
-            - http
-            - https
-            - dns
-            - ping
-            - command
-          type: string
-      required:
-        - type
       type: object
     Receipt:
       properties:
