@@ -9,7 +9,7 @@ declare -A need=(
 	[mkfs.ext4]=e2fsprogs [mkfs.btrfs]=btrfs-progs [smbd]=samba [qemu-system-x86_64]=qemu-system-x86
 	[chromium]=chromium [keepalived]=keepalived [systemd-analyze]=systemd [systemd-nspawn]=systemd-container
 	[prometheus-alertmanager]=prometheus-alertmanager [aiosmtpd]=python3-aiosmtpd
-	[ssh]=openssh-client
+	[ssh]=openssh-client [sshd]=openssh-server [krb5kdc]=krb5-kdc [kadmind]=krb5-admin-server [slapd]=slapd
 	[rpcbind]=rpcbind [ganesha.nfsd]=nfs-ganesha [shellcheck]=shellcheck [monit]=monit
 	[snmpd]=snmpd [dnsmasq]=dnsmasq-base [logrotate]=logrotate [mariadbd]=mariadb-server-core [mariadb]=mariadb-client-core
 )
@@ -19,6 +19,8 @@ for tool in "${!need[@]}"; do
 done
 compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
 [ -x /usr/lib/nagios/plugins/check_dummy ] || missing+=(monitoring-plugins-basic)
+[ -d /usr/lib/python3/dist-packages/winrm ] || missing+=(python3-winrm)
+[ -d /usr/lib/python3/dist-packages/gssapi ] || missing+=(python3-gssapi)
 # rsyslog's TLS is a package of its own.
 [ -e /usr/lib/x86_64-linux-gnu/rsyslog/lmnsd_gtls.so ] || compgen -G '/usr/lib/*/rsyslog/lmnsd_gtls.so' >/dev/null || missing+=(rsyslog-gnutls)
 # So is what nfs-ganesha exports.
