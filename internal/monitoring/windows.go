@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"unicode/utf8"
 )
 
 // WindowsService checks over WinRM that a service is running.
@@ -46,7 +47,8 @@ type EventLog struct {
 
 var (
 	eventLevels = []string{"critical", "error", "warning", "information"} // Windows numbers them from 1
-	logName     = regexp.MustCompile(`^[\pL\d][\pL\d ./_()-]{0,254}$`)
+	// A counted repetition of \pL would compile to megabytes in every agent.
+	logName = regexp.MustCompile(`^[\pL\d][\pL\d ./_()-]*$`)
 )
 
 // Selects applies Level and IDs. Level 0, which audit records have, counts as information.
@@ -55,6 +57,7 @@ func (l *EventLog) Selects(level, id int) bool {
 }
 
 func (l *EventLog) validate() error {
-	return cmp.Or(require(logName.MatchString(l.Name), "name: must name an event log, such as System"), oneOf("level", l.Level, eventLevels...),
+	named := logName.MatchString(l.Name) && utf8.RuneCountInString(l.Name) <= 255
+	return cmp.Or(require(named, "name: must name an event log, such as System"), oneOf("level", l.Level, eventLevels...),
 		l.Match.validate("match"), l.Ignore.validate("ignore"))
 }
