@@ -135,7 +135,7 @@ func isTable(t reflect.Type) bool {
 	return t.Kind() == reflect.Struct && !t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
 }
 
-//go:embed testdata/configuration.txt
+//go:embed testdata/configuration.keys
 var keyDescriptions string
 
 func describeKey(t *testing.T, key string) string {
@@ -145,6 +145,6 @@ func describeKey(t *testing.T, key string) string {
 			return strings.TrimSpace(text)
 		}
 	}
-	t.Errorf("describe %s in testdata/configuration.txt", key)
+	t.Errorf("describe %s in testdata/configuration.keys", key)
 	return ""
 }
