@@ -16,8 +16,9 @@ logs=build/test/$tier quick=build/test/quick report=build/test/testreport
 export PATH=$PATH:/usr/sbin:/sbin
 # Slow packages start first, so that none runs alone at the end.
 [ $# -gt 0 ] || set -- ./manager ./raftfsm/thirdvote/model ./cmd/futago ./groups/template ./groups/host ./raftfsm/thirdvote ./httpapi ./...
-# These use the whole machine, so the lab tier runs them one at a time.
-alone='^[^ ]*/(integration|integration/bench|integration/failover|integration/internal/upgrade|packaging) '
+# These use the whole machine, so the lab tier runs them one at a time. A mount namespace
+# that another package creates would keep the disks of groups/resource in use.
+alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failover|integration/internal/upgrade|packaging) '
 
 # run LOG ARG... runs go test. A hung test times out, and is named, before CI stops this script.
 run() {

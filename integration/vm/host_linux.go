@@ -83,6 +83,7 @@ func Run(t *testing.T, o Options) {
 	ctx, cancel := context.WithTimeout(t.Context(), cmp.Or(o.Limit, defaultLimit))
 	defer cancel()
 	line := append([]string{"console=ttyS0", "loglevel=3", "panic=-1", "rdinit=/init"}, o.Env...)
+	line = append(line, tier.GuestEnv()...)
 	line = append(line, "--", "-test.v", "-test.run="+o.Run)
 	out, err := exec.CommandContext(ctx, qemu, "-accel", "tcg,thread=multi", "-cpu", "max", "-smp", "2", "-m", "2048",
 		"-display", "none", "-monitor", "none", "-serial", "stdio", "-no-reboot",

@@ -31,5 +31,18 @@ func Quick() bool { return os.Getenv("FUTAGO_TEST_TIER") == "quick" }
 // missed deadlines. A test's child process inherits the variable but not the flag.
 func willRerun() bool {
 	v := flag.Lookup("test.v")
-	return os.Getenv("FUTAGO_TEST_RERUN") == "yes" && v != nil && v.Value.String() == "test2json"
+	if v == nil {
+		return false
+	}
+	rerun, verbose := os.Getenv("FUTAGO_TEST_RERUN"), v.Value.String()
+	return rerun == "yes" && verbose == "test2json" || rerun == "guest" && verbose == "true"
+}
+
+// GuestEnv is the environment for tests that run with -test.v in a virtual machine.
+// The caller logs their output, so that the runner sees their missed deadlines.
+func GuestEnv() []string {
+	if willRerun() {
+		return []string{"FUTAGO_TEST_RERUN=guest"}
+	}
+	return nil
 }

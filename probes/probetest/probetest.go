@@ -49,7 +49,7 @@ func Silent(c net.Conn) { _, _ = io.Copy(io.Discard, c) }
 // Garbage answers as no file server does.
 func Garbage(c net.Conn) { _, _ = io.WriteString(c, "SSH-2.0-OpenSSH_9.2p1\r\n"); Silent(c) }
 
-// Slow answers, a byte in a second.
+// Slow answers one byte every 1.5 s.
 func Slow(c net.Conn) {
 	gone := make(chan struct{})
 	go func() { defer close(gone); Silent(c) }()
@@ -60,7 +60,7 @@ func Slow(c net.Conn) {
 		select {
 		case <-gone:
 			return
-		case <-time.After(time.Second):
+		case <-time.After(1500 * time.Millisecond): // a 4-byte header must not complete within a 3 s timeout
 		}
 	}
 	_ = c.Close()

@@ -46,6 +46,7 @@ func TestReport_RerunsOnlyDeadlines(t *testing.T) {
 		"TestLateOnce": {true, 0}, "TestLateAlways": {true, 1},
 		"TestFault": {false, 1}, "TestFaultThenLate": {false, 1}, "TestLateThenFault": {false, 1},
 		"TestViolation": {false, 1}, "TestStrict": {false, 1},
+		"TestGuestLateOnce": {true, 0}, "TestGuestLateAlways": {true, 1}, "TestGuestFault": {false, 1},
 	} {
 		r, rerun := goTest(test+"$", "FUTAGO_TEST_RERUN=yes"), &results{}
 		pattern := planned(r.planReruns)

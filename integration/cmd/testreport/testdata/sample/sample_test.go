@@ -4,6 +4,7 @@ package sample
 import (
 	"errors"
 	"os"
+	"os/exec"
 	"testing"
 
 	"github.com/futago/futago/internal/tier"
@@ -39,3 +40,20 @@ func TestLateThenFault(t *testing.T) {
 func TestViolation(t *testing.T) { tier.Expired(t, "trap", tier.Violation(errors.New("doubled"))) }
 
 func TestStrict(t *testing.T) { tier.Strict(t, func() { tier.Missedf(t, "lost") }) }
+
+// guest runs a test in a child process, as a virtual machine does.
+func guest(t *testing.T, test string) {
+	cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+test+"$")
+	cmd.Env = tier.GuestEnv()
+	if cmd.Env == nil {
+		cmd.Env = []string{}
+	}
+	out, err := cmd.CombinedOutput()
+	if t.Logf("%s", out); err != nil {
+		t.Fail()
+	}
+}
+
+func TestGuestLateOnce(t *testing.T)   { guest(t, "TestLateOnce") }
+func TestGuestLateAlways(t *testing.T) { guest(t, "TestLateAlways") }
+func TestGuestFault(t *testing.T)      { guest(t, "TestLateThenFault") }
