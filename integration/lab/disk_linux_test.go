@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
@@ -118,6 +119,23 @@ func TestCloseWhileHanging(t *testing.T) {
 	}
 	until(t, "the process hangs", func() bool { return waiting(d) == 1 })
 	if err := l.Close(); err != nil {
+		t.Error(err)
+	}
+}
+
+// A mount namespace that was created meanwhile holds a copy of the disk's mount.
+func TestCloseWithCopiedMount(t *testing.T) {
+	l, _ := faulty(t)
+	holder := exec.CommandContext(t.Context(), "sleep", "600")
+	holder.SysProcAttr = &unix.SysProcAttr{Unshareflags: unix.CLONE_NEWNS}
+	if err := holder.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = holder.Process.Kill(); _ = holder.Wait() }()
+	closed := make(chan error, 1)
+	go func() { closed <- l.Close() }()
+	until(t, "the lab closes", func() bool { return len(closed) > 0 })
+	if err := <-closed; err != nil {
 		t.Error(err)
 	}
 }

@@ -45,11 +45,7 @@ func serveDisk(backing, path string, in io.Reader, out io.Writer) error {
 	if err != nil {
 		return reply.Encode(diskReply{Error: err.Error()})
 	}
-	served := make(chan struct{})
-	go func() {
-		defer close(served)
-		server.Serve()
-	}()
+	go server.Serve()
 	if err := server.WaitMount(); err != nil {
 		return reply.Encode(diskReply{Error: err.Error()})
 	}
@@ -67,14 +63,11 @@ func serveDisk(backing, path string, in io.Reader, out io.Writer) error {
 		}
 	}
 	g.set(DiskFault{})
-	if err := server.Unmount(); err != nil {
-		// Somebody has a file open. Detach: who is left gets errors when this process ends.
-		if err := unix.Unmount(path, unix.MNT_DETACH); err != nil && !errors.Is(err, unix.EINVAL) {
-			return fmt.Errorf("unmount %s: %w", path, err)
-		}
-		return nil
+	// Detach without waiting for the last user: an open file, or a copy of the mount in
+	// another namespace, can stay indefinitely. It gets errors when this process exits.
+	if err := unix.Unmount(path, unix.MNT_DETACH); err != nil && !errors.Is(err, unix.EINVAL) {
+		return fmt.Errorf("unmount %s: %w", path, err)
 	}
-	<-served
 	return nil
 }
 
