@@ -51,6 +51,7 @@ type joinResponse struct {
 	CACert      []byte                        `json:"ca_cert"`
 	CAKey       []byte                        `json:"ca_key,omitempty"`
 	SealKey     []byte                        `json:"seal_key"`
+	RotatedKeys []byte                        `json:"rotated_keys,omitempty"`
 	Cert        []byte                        `json:"cert"`
 }
 
@@ -249,7 +250,7 @@ func (a *Admission) sign(m futago.MemberID, addr Addresses, req joinRequest) (re
 	}
 	resp = joinResponse{
 		ClusterID: n.ClusterID, ClusterName: n.ClusterName, ThirdVote: n.ThirdVote, Members: maps.Clone(n.Members),
-		CACert: k.caCert.Raw, SealKey: k.sealKey[:], Cert: cert, Generation: n.Generation,
+		CACert: k.caCert.Raw, SealKey: k.sealKey[:], RotatedKeys: k.ring.Encode(), Cert: cert, Generation: n.Generation,
 	}
 	resp.Members[m] = addr
 	if m != futago.MemberW {

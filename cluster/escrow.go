@@ -19,6 +19,8 @@ type Escrow struct {
 	CACert  []byte `json:"ca_cert"` // DER
 	CAKey   []byte `json:"ca_key"`  // PKCS #8
 	SealKey []byte `json:"seal_key"`
+	// RotatedKeys have replaced SealKey for sealing; nil before the first rotation.
+	RotatedKeys []byte `json:"rotated_keys,omitempty"`
 	// Register leads to that of the third vote, see Node.Invitation; "" for none.
 	Register string `json:"register,omitempty"`
 }
@@ -35,7 +37,7 @@ func (d *Dir) Escrow() (*Escrow, error) {
 		return nil, err
 	}
 	reg, err := k.Open(d.Node().Invitation)
-	return &Escrow{CACert: k.caCert.Raw, CAKey: der, SealKey: k.sealKey[:], Register: reg}, err
+	return &Escrow{CACert: k.caCert.Raw, CAKey: der, SealKey: k.sealKey[:], RotatedKeys: k.ring.Encode(), Register: reg}, err
 }
 
 // keys are those of the earlier cluster, still without a member's certificate.
@@ -46,6 +48,9 @@ func (e *Escrow) keys() (k *Keys, err error) {
 	}
 	if err == nil && (!fits(k.caKey, k.caCert) || copy(k.sealKey[:], e.SealKey) != len(k.sealKey)) {
 		err = errors.New("they do not belong together")
+	}
+	if err == nil {
+		err = k.ring.Merge(e.RotatedKeys)
 	}
 	if err != nil {
 		return nil, futago.Errorf(futago.CodeCorrupt, "the earlier cluster's keys are damaged").Wrap(err)

@@ -80,6 +80,9 @@ func join(ctx context.Context, d *Dir, t joinToken, o JoinOptions) error {
 	if copy(keys.sealKey[:], resp.SealKey) != len(keys.sealKey) {
 		return futago.Errorf(futago.CodeInternal, "%s sent no seal key", t.API)
 	}
+	if err := keys.ring.Merge(resp.RotatedKeys); err != nil {
+		return err
+	}
 	if err := keys.setMember(resp.Cert, key); err != nil {
 		return err
 	}

@@ -2,8 +2,6 @@ package cluster
 
 import (
 	"crypto"
-	"crypto/aes"
-	"crypto/cipher"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/hkdf"
@@ -12,7 +10,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"encoding/base64"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -30,6 +27,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/keyring"
 )
 
 // Keys are a member's certificates and keys. Both managers hold the CA's key,
@@ -40,6 +38,7 @@ type Keys struct {
 	cert    tls.Certificate
 	leaf    *x509.Certificate
 	sealKey [32]byte
+	ring    keyring.Ring // the keys that have replaced sealKey for sealing
 
 	mu    sync.Mutex // guards joins
 	joins map[futago.MemberID]uint64
@@ -280,44 +279,18 @@ func (k *Keys) Derive(purpose string) (out [32]byte) {
 }
 
 // Seal encrypts a secret (AES-256-GCM) so that it may stand in the log.
-func (k *Keys) Seal(plain string) (futago.Secret, error) {
-	gcm, err := k.gcm()
-	if err != nil {
-		return "", err
-	}
-	nonce := make([]byte, gcm.NonceSize())
-	_, _ = rand.Read(nonce)
-	out := gcm.Seal(nonce, nonce, []byte(plain), nil)
-	return futago.Secret(futago.SealedPrefix + base64.RawStdEncoding.EncodeToString(out)), nil
-}
+func (k *Keys) Seal(plain string) (futago.Secret, error) { return sealWith(k.currentKey(), plain) }
 
 // Open decrypts a sealed secret; text that is not sealed is returned as it is.
 func (k *Keys) Open(s futago.Secret) (string, error) {
 	if !s.Sealed() {
 		return s.Reveal(), nil
 	}
-	gcm, err := k.gcm()
-	if err != nil {
-		return "", err
+	if plain, err := openWith(s, append(k.ring.All(), k.sealKey[:])...); err == nil {
+		return plain, nil
 	}
-	b, err := base64.RawStdEncoding.DecodeString(strings.TrimPrefix(s.Reveal(), futago.SealedPrefix))
-	if err != nil || len(b) < gcm.NonceSize() {
-		return "", futago.Errorf(futago.CodeCorrupt, "a sealed secret is damaged").WithAction("set it again").Wrap(err)
-	}
-	plain, err := gcm.Open(nil, b[:gcm.NonceSize()], b[gcm.NonceSize():], nil)
-	if err != nil {
-		return "", futago.Errorf(futago.CodeCorrupt, "a sealed secret does not open with this cluster's key").
-			WithAction("set it again").Wrap(err)
-	}
-	return string(plain), nil
-}
-
-func (k *Keys) gcm() (cipher.AEAD, error) {
-	block, err := aes.NewCipher(k.sealKey[:])
-	if err != nil {
-		return nil, err
-	}
-	return cipher.NewGCM(block)
+	k.ring.Reload() // a controller learns of a rotation from its manager's file
+	return openWith(s, append(k.ring.All(), k.sealKey[:])...)
 }
 
 // File names below pki/.
@@ -363,7 +336,11 @@ func (k *Keys) write(dir string) error {
 			return err
 		}
 	}
-	return nil
+	// An interrupted init or join may have left another cluster's keys.
+	if err := os.Remove(pkiPath(dir, ringFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return k.ring.Attach(pkiPath(dir, ringFile))
 }
 
 func loadKeys(dir string) (k *Keys, err error) {
@@ -395,6 +372,9 @@ func loadKeys(dir string) (k *Keys, err error) {
 		return nil, damaged(dir, sealFile, errors.New("wrong length"))
 	}
 	copy(k.sealKey[:], seal)
+	if err := k.ring.Attach(pkiPath(dir, ringFile)); err != nil {
+		return nil, damaged(dir, ringFile, err)
+	}
 	keyDER, err := readPEM(dir, keyFile)
 	if err != nil {
 		return nil, err

@@ -299,7 +299,7 @@ func (d *Dir) AddMember(m futago.MemberID, a Addresses) (bool, error) {
 // writeNode seals the invitation, so that node.json holds no secret in the clear.
 func writeNode(dir string, n Node, k *Keys) error {
 	if n.Invitation != "" && !n.Invitation.Sealed() {
-		s, err := k.Seal(n.Invitation.Reveal())
+		s, err := k.sealLocal(n.Invitation.Reveal())
 		if err != nil {
 			return err
 		}

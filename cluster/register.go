@@ -12,7 +12,7 @@ func (d *Dir) SetRegister(text string, generation uint64) error {
 	if n.ThirdVote != ThirdVoteRegister {
 		return futago.Errorf(futago.CodeInvalid, "the third vote of cluster %s is not a register", n.ClusterName)
 	}
-	sealed, err := d.keys.Seal(text)
+	sealed, err := d.keys.sealLocal(text)
 	if err != nil {
 		return err
 	}

@@ -26,6 +26,7 @@ func (s service) Backup(ctx context.Context, passphrase string, begin func(ctx c
 			WithAction("wait for it, or ask the other manager")
 	}
 	defer s.m.backingUp.Unlock()
+	rotated := s.m.keyring().Digest()
 	keys, err := s.m.sealKeys(ctx, passphrase)
 	if err != nil {
 		return err
@@ -37,6 +38,9 @@ func (s service) Backup(ctx context.Context, passphrase string, begin func(ctx c
 	defer done()
 	var w *backup.Writer
 	err = ses.store.Stream(ctx, func(im store.Image) (io.Writer, error) {
+		if keys != nil && rotated != s.m.keyring().Digest() {
+			return nil, futago.Errorf(futago.CodeConflict, "the key that seals secrets was rotated while the backup started").WithAction("try again")
+		}
 		m := s.m.manifest(ses, im)
 		s.m.log.Info("backup begins", "entry", m.Entry, "bytes", m.DatabaseBytes, "with_keys", keys != nil)
 		w, err = backup.NewWriter(begin(ctx, m.FileName()), m, keys)

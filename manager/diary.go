@@ -67,6 +67,7 @@ func (m *Manager) handlePeers() {
 		_ = m.writeOwnDiag(w, sinceOf(r))
 	})
 	m.link.Handle("POST "+peerAddresses, m.serveAddresses)
+	m.link.Handle("POST "+peerKeys, m.serveKeys)
 	m.link.Handle("POST "+peerJoinToken, m.answerJoinToken)
 	m.link.Handle("GET "+peerAgents, m.answerAgents)
 	m.link.Handle("GET "+peerMonitorStatus, m.serveMonitorStatus)

@@ -36,6 +36,8 @@ type local struct {
 	Reached map[string]bool `json:"reached,omitempty"`
 	// Outdated explains which committed entry it lacks.
 	Outdated string `json:"outdated,omitempty"`
+	// Keyring is the digest of its rotated keys.
+	Keyring string `json:"keyring,omitempty"`
 }
 
 // answer is a member's Hello, taken apart.
@@ -173,6 +175,11 @@ func (m *Manager) followMembers(ctx context.Context) {
 			m.learn(a.local.Members)
 			if err := m.announce(ctx, id, a.local.Members[m.node.Member]); err != nil {
 				m.log.Warn("cannot announce this member's new addresses", "to", string(id), "err", err)
+			}
+			if a.local.Keyring != m.keyring().Digest() { // one of the two was reverted, or joined during a rotation
+				if err := m.exchangeKeys(ctx, id); err != nil {
+					m.log.Warn("cannot exchange rotated keys", "with", string(id), "err", err)
+				}
 			}
 		}
 		checker.check(ctx, answers)

@@ -21,7 +21,7 @@ func (m *Manager) localStatus() local {
 	m.mu.Lock()
 	state, reason, s, reached := m.state, m.reason, m.current, m.reached
 	m.mu.Unlock()
-	l := local{Members: m.dir.Node().Members, Gave: m.given(), Reached: reached, LocalStatus: futago.LocalStatus{
+	l := local{Members: m.dir.Node().Members, Gave: m.given(), Reached: reached, Keyring: m.keyring().Digest(), LocalStatus: futago.LocalStatus{
 		Version: version.String(), Supports: clusterversion.Supported, StartedAt: m.startedAt, State: state,
 		DatabaseBytes: m.databaseBytes(), Queues: []futago.QueueStatus{m.reports.status()},
 	}}
