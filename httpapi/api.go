@@ -116,6 +116,7 @@ func (a *API) operations(api huma.API) {
 	a.calendarOperations(api)
 	a.userOperations(api)
 	a.auditOperation(api)
+	a.secretKeyOperations(api)
 	a.tokenOperations(api)
 	a.thirdVoteOperations(api)
 	a.historyOperations(api)

@@ -2992,6 +2992,18 @@ components:
         - token
         - expires_at
       type: object
+    KeyringSecretKey:
+      properties:
+        generation:
+          description: 0 is the key that the cluster was created with.
+          format: int64
+          type: integer
+        rotated_at:
+          format: date-time
+          type: string
+      required:
+        - generation
+      type: object
     LocalStatus:
       properties:
         database_bytes:
@@ -14898,6 +14910,80 @@ paths:
         - repository
       x-futago-permission: nodes:write
       x-futago-role: operator
+  /api/v1/secret-key:
+    get:
+      description: " Needs the role admin."
+      operationId: get-secret-key
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/KeyringSecretKey"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Describe the key that seals secrets
+      tags:
+        - cluster
+      x-futago-role: admin
+  /api/v1/secret-key/rotate:
+    post:
+      description: Needs every member. Seals the configuration's secrets with the new key, which changes the revisions of their objects. Needs the role admin.
+      operationId: rotate-secret-key
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/KeyringSecretKey"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Rotate the key that seals secrets
+      tags:
+        - cluster
+      x-futago-role: admin
   /api/v1/sessions:
     get:
       description: The newest first. When next is set, it is the cursor of the next page. Needs the role viewer.
