@@ -35,6 +35,7 @@ func (g *globals) settle() {
 type cli struct {
 	globals
 
+	Setup      setupCmd      `cmd:"" help:"Set up this host as a manager or witness and start it, by dialogue or unattended."`
 	Init       initCmd       `cmd:"" help:"Make the first manager of a new cluster."`
 	Join       joinCmd       `cmd:"" help:"Make this host a member, with a token from a manager."`
 	Controller controllerCmd `cmd:"" help:"Run this host: trap receivers, floating addresses, and the manager process."`

@@ -12,7 +12,7 @@ import (
 )
 
 // slowCommands can be silent for long. Backups, restores, runs and drills report their own progress.
-var slowCommands = regexp.MustCompile(`^futago (apply|export|verify|replay|purge|diag|join|switch|maintenance|repository|mib|monitor test|rule test|channel test|group (start|stop|move))( |$)`)
+var slowCommands = regexp.MustCompile(`^futago (apply|export|verify|replay|purge|key rotate|diag|join|switch|maintenance|repository|mib|monitor test|rule test|channel test|group (start|stop|move))( |$)`)
 
 const eraseLine = "\r\x1b[K"
 

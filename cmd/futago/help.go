@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,13 +16,13 @@ import (
 
 // helpGroups arranges the top-level commands by task.
 var helpGroups = [][2]string{
-	{"Set up", "demo init join controller witness agent"},
+	{"Set up", "demo setup init join controller witness agent"},
 	{"Configure", "node scope repository settings retention export apply"},
 	{"Monitor", "monitor event rule mib probe"},
 	{"Notify", "alert route channel silence dependency"},
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},
 	{"Fail over", "group lb sambamon nfsmon"},
-	{"Access", "user token role directory certificate audit"},
+	{"Access", "user token role directory certificate key audit"},
 	{"Operate", "status why what-if switch maintenance drill backup purge"},
 	{"Repair", "diag recover restore verify seize replay"},
 	{"Other", "completion version help"},
@@ -63,13 +64,18 @@ Away from a manager's host, pass --api HOST:PORT, --ca FILE and --api-token.
 
 type helpCmd struct {
 	Command []string `arg:"" optional:"" help:"A command, such as: node set."`
+	Man     bool     `help:"Print a man page."`
 }
 
 // Run prints a command's help.
-func (c *helpCmd) Run(k *kong.Kong) error {
+func (c *helpCmd) Run(e *env, k *kong.Kong) error {
 	traced, err := kong.Trace(k, c.Command)
 	if err != nil || traced.Error != nil {
 		return futago.Errorf(futago.CodeInvalid, "%q is not a command", strings.Join(c.Command, " ")).WithAction("see futago help")
+	}
+	if c.Man {
+		_, err := fmt.Fprint(e.out, manPage(cmp.Or(traced.Selected(), k.Model.Node)))
+		return err
 	}
 	return traced.PrintUsage(false)
 }

@@ -142,6 +142,7 @@ func (c *initCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
+	warnDynamicAddress(e, c.Cluster)
 	kind := cluster.ThirdVoteManager
 	var register string
 	if c.Isolation {
@@ -252,6 +253,7 @@ func (c *joinCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
+	warnDynamicAddress(e, c.Cluster)
 	d, err := cluster.Join(e.ctx, cluster.JoinOptions{
 		Dir: cfg.DataDir, Token: c.Token, Addresses: c.addresses(cfg), Now: time.Now(),
 	})

@@ -1,0 +1,42 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/keyring"
+)
+
+type keyCmd struct {
+	Show   keyShowCmd   `cmd:"" default:"1" help:"Show when the key was last rotated."`
+	Rotate keyRotateCmd `cmd:"" help:"Create a new key and seal the configuration's secrets with it. Needs every member."`
+}
+
+type keyShowCmd struct{}
+
+// Run describes the key.
+func (*keyShowCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *keyring.SecretKey) error {
+		return cl.Get(e.ctx, keyring.Path, nil, out)
+	}, showKey)
+}
+
+type keyRotateCmd struct{}
+
+// Run rotates the key.
+func (*keyRotateCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *keyring.SecretKey) error {
+		return cl.Do(e.ctx, http.MethodPost, keyring.RotatePath, newKey(), nil, out)
+	}, showKey)
+}
+
+func showKey(t *tabwriter.Writer, k keyring.SecretKey) {
+	if k.Generation == 0 {
+		row(t, "Secrets are sealed with the cluster's original key.")
+		return
+	}
+	row(t, fmt.Sprintf("Secrets are sealed with key %d, created %s.", k.Generation, k.RotatedAt.Local().Format(time.DateTime)))
+}

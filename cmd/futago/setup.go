@@ -1,0 +1,321 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"net/http"
+	"net/netip"
+	"os"
+	"os/exec"
+	"os/user"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/account"
+	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/config"
+)
+
+const (
+	modeCreate, modeJoin, modeWitness = "create", "join", "witness"
+	// startTimeout limits the wait for a service, and tokenValidity that for another member.
+	startTimeout, tokenValidity = 3 * time.Minute, time.Hour
+	// bannerFile is shown before the login prompt. Only the VM image has it.
+	bannerFile = "/etc/issue.d/futago.issue"
+)
+
+type setupCmd struct {
+	Mode string `arg:"" optional:"" enum:"ask,create,join,witness" default:"ask" help:"create a cluster, join one, or be a witness. ask starts the dialogue."`
+	hostNetwork
+
+	Floating []netip.Prefix `help:"Floating addresses; give both managers the same." placeholder:"CIDR"`
+	Targets  []string       `help:"Addresses that always respond, such as the router; --isolation needs them on both managers." placeholder:"IP"`
+	Profile  string         `help:"Timing profile: fast, standard or vm. Default: the configured one."`
+
+	Name              string `help:"create, witness: name of the cluster."`
+	Witness           string `help:"create: the third vote is this witness or share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote"`
+	Third             bool   `help:"create: the third vote is a third member. Waits until another member has joined." xor:"vote"`
+	Isolation         bool   `help:"create: use only two hosts. NOT SAFE if the network between them fails." xor:"vote"`
+	Admin             string `help:"create: name of the first admin." default:"admin"`
+	AdminPasswordFile string `help:"create: file with the admin's password; - reads standard input." placeholder:"FILE"`
+	registerFlags
+
+	Token string `help:"join: token from futago token join." placeholder:"fgj1.…"`
+
+	password string
+}
+
+// Help shows examples.
+func (*setupCmd) Help() string {
+	return "Run it as root on a host with systemd. It writes " + defaultConfig + " and enables the service.\n\n" + examples(
+		"futago setup",
+		"futago setup witness --name plant1",
+		"futago setup create --name plant1 --witness fgw1.… --floating 192.0.2.10/24 --admin-password-file pw",
+		"futago setup join --token fgj1.… --floating 192.0.2.10/24",
+	)
+}
+
+// Run sets up the host.
+func (c *setupCmd) Run(e *env) error {
+	if _, err := os.Stat("/run/systemd/system"); err != nil || os.Geteuid() != 0 {
+		return futago.Errorf(futago.CodeInvalid, "futago setup needs root and systemd").WithAction("run it as root, or use futago init or futago join")
+	}
+	cfg, err := config.Load(defaultConfig)
+	if errors.Is(err, fs.ErrNotExist) {
+		cfg, err = config.Default(), nil
+	}
+	if err != nil {
+		return err
+	}
+	if hasStarted(cfg) {
+		return futago.Errorf(futago.CodeConflict, "this host is already a member of a cluster").WithAction("see futago status")
+	}
+	e.global.API, e.global.Dir = nil, cfg.DataDir
+	if c.Mode == "ask" {
+		return c.dialogue(e, cfg)
+	}
+	if c.AdminPasswordFile != "" {
+		text, err := readFile(c.AdminPasswordFile)
+		if err != nil {
+			return err
+		}
+		line, _, _ := strings.Cut(string(text), "\n")
+		c.password = strings.TrimSuffix(line, "\r")
+	}
+	if err := cmp.Or(c.check(e.ctx), c.configure(&cfg)); err != nil {
+		return err
+	}
+	if err := c.apply(e.ctx); err != nil {
+		return err
+	}
+	return c.start(e, cfg)
+}
+
+func hasStarted(cfg config.Config) bool {
+	_, err := os.Stat(filepath.Join(cfg.DataDir, "raft.db"))
+	return err == nil
+}
+
+// check rejects incomplete flags before anything is changed.
+func (c *setupCmd) check(ctx context.Context) error {
+	missing := func(flags string) error {
+		return futago.Errorf(futago.CodeInvalid, "futago setup %s needs %s", c.Mode, flags)
+	}
+	vote := c.Witness != "" || c.Third || c.Isolation
+	switch {
+	case c.Mode != modeCreate && (vote || c.password != ""), c.Mode != modeJoin && c.Token != "":
+		return futago.Errorf(futago.CodeInvalid, "a flag does not apply to futago setup %s", c.Mode).WithAction("see futago setup --help")
+	case c.Mode == modeJoin && c.Token == "":
+		return missing("--token")
+	case c.Mode != modeJoin && c.Name == "":
+		return missing("--name")
+	case c.Mode != modeCreate:
+		return nil
+	case !vote:
+		return missing("--witness, --third or --isolation")
+	case c.password == "":
+		return missing("--admin-password-file")
+	}
+	_, err := account.HashPassword(ctx, c.password)
+	return cmp.Or(checkName(c.Admin), err)
+}
+
+func checkName(name string) error {
+	if !futago.FacilityID(name).Valid() {
+		return futago.Errorf(futago.CodeInvalid, "%q is not a valid name", name).WithAction("use 1 to 64 letters, digits and . _ @ -, a letter or digit first")
+	}
+	return nil
+}
+
+func (c *setupCmd) configure(cfg *config.Config) error {
+	if c.Floating != nil {
+		cfg.Floating.Addresses = c.Floating
+	}
+	if c.Targets != nil {
+		cfg.Health.Targets = c.Targets
+	}
+	cfg.Timing.Profile = cmp.Or(config.Profile(c.Profile), cfg.Timing.Profile)
+	return cfg.Validate()
+}
+
+// saveConfig keeps a copy of a file with comments, because encoding drops them.
+func saveConfig(cfg config.Config) error {
+	text, err := toml.Marshal(cfg)
+	if err != nil {
+		return err
+	}
+	if old, _ := os.ReadFile(defaultConfig); bytes.ContainsRune(old, '#') { // a missing file has none
+		if err := writeSystemFile(defaultConfig+".orig", string(old)); err != nil {
+			return err
+		}
+	}
+	return writeSystemFile(defaultConfig, string(text))
+}
+
+func writeSystemFile(path, text string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	return atomicfile.Write(path, []byte(text), 0o644)
+}
+
+// start creates the member or witness on a host whose network is ready.
+func (c *setupCmd) start(e *env, cfg config.Config) error {
+	address, err := c.published()
+	if err != nil {
+		return err
+	}
+	if c.Mode == modeWitness {
+		return c.startWitness(e, address)
+	}
+	for _, f := range cfg.Floating.Addresses {
+		if f.Addr() == address {
+			return futago.Errorf(futago.CodeInvalid, "the floating address %s is this host's own", address).WithAction("choose an unused address")
+		}
+	}
+	if err := saveConfig(cfg); err != nil {
+		return err
+	}
+	_, port, _ := net.SplitHostPort(cfg.ClusterListen) // validated
+	at := placement{Config: defaultConfig, Cluster: net.JoinHostPort(address.String(), port)}
+	quiet := &env{ctx: e.ctx, out: io.Discard, err: e.err, global: e.global} // their next steps are done here
+	if c.Mode == modeCreate {
+		err = (&initCmd{at, c.registerFlags, c.Name, c.Witness, c.Third, c.Isolation}).Run(quiet)
+	} else {
+		err = (&joinCmd{at, c.Token}).Run(quiet)
+	}
+	if err == nil {
+		err = system(e.ctx, "systemctl", "enable", "--now", "futago", "futago-groups")
+	}
+	if err == nil && c.Mode == modeCreate {
+		err = c.addAdmin(e)
+	}
+	if err != nil {
+		return err
+	}
+	return announce(e, cfg, address)
+}
+
+func (c *setupCmd) addAdmin(e *env) error {
+	post := func(path, key string, in, out any) func() error {
+		return func() error {
+			cl, err := e.client()
+			if err != nil {
+				return err
+			}
+			defer cl.Close()
+			return cl.Do(e.ctx, http.MethodPost, path, key, in, out)
+		}
+	}
+	timeout := startTimeout
+	if c.Third { // one of three members cannot commit
+		for _, member := range []string{"b", "w"} {
+			var issued joinTokenReply
+			if err := retry(e.ctx, timeout, post(joinTokensPath, "", joinTokenRequest{member, futago.Duration(tokenValidity)}, &issued)); err != nil {
+				return err
+			}
+			fmt.Fprintf(e.out, "Token for member %s: %s\n", member, issued.Token)
+		}
+		fmt.Fprintln(e.out, "Waiting for one of them to join.")
+		timeout = tokenValidity
+	}
+	if err := retry(e.ctx, timeout, post("/api/v1/users", newKey(), userRequest{c.Admin, "admin", c.password}, nil)); err != nil {
+		return fmt.Errorf("the manager runs, but has no admin yet (futago user add %s --role admin): %w", c.Admin, err)
+	}
+	return nil
+}
+
+// announce prints where to sign in, and keeps that on the image's login screen.
+func announce(e *env, cfg config.Config, address netip.Addr) error {
+	d, err := cluster.OpenShared(cfg.DataDir)
+	if err != nil {
+		return err
+	}
+	n := d.Node()
+	text := fmt.Sprintf("This host is Futago member %s.\n", n.Member)
+	if host, port, err := net.SplitHostPort(n.Members[n.Member].API); err == nil && n.Member != futago.MemberW {
+		if len(cfg.Floating.Addresses) > 0 {
+			host = cfg.Floating.Addresses[0].Addr().String()
+		}
+		text += fmt.Sprintf("Console:     https://%s/\nFingerprint: %s\n", net.JoinHostPort(host, port), d.Keys().Pin())
+	}
+	fmt.Fprint(e.out, text)
+	if n.Founder && n.ThirdVote == cluster.ThirdVoteRegister {
+		fmt.Fprintf(e.out, "Next: run futago setup on the second host, and join %s.\n", address)
+	}
+	return setBanner(text + dynamicAddressWarning(e.ctx, address.String()))
+}
+
+func setBanner(text string) error {
+	if _, err := os.Stat(bannerFile); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return writeSystemFile(bannerFile, text+"\n")
+}
+
+func (c *setupCmd) startWitness(e *env, address netip.Addr) error {
+	if err := system(e.ctx, "systemctl", "enable", "--now", "futago-witness"); err != nil {
+		return err
+	}
+	listen := netip.AddrPortFrom(address, 7702).String()
+	err := retry(e.ctx, startTimeout, func() error { // it creates its identity before it listens
+		conn, err := new(net.Dialer).DialContext(e.ctx, "tcp", listen)
+		if err != nil {
+			return futago.Errorf(futago.CodeUnavailable, "the witness does not listen").WithAction("see journalctl -u futago-witness").Wrap(err)
+		}
+		return conn.Close()
+	})
+	if err != nil {
+		return err
+	}
+	owner, err := user.Lookup("futago-witness")
+	if err != nil {
+		return err
+	}
+	uid, errUID := strconv.ParseUint(owner.Uid, 10, 32)
+	gid, errGID := strconv.ParseUint(owner.Gid, 10, 32)
+	if err := cmp.Or(errUID, errGID); err != nil {
+		return err
+	}
+	warnDynamicAddress(e, listen)
+	invite := exec.CommandContext(e.ctx, "futago", "witness", "invite", "--cluster="+c.Name, "--url=https://"+listen)
+	invite.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}
+	invite.Dir, invite.Stdout, invite.Stderr = "/", e.out, e.err
+	fmt.Fprintln(e.err, "The witness runs. Give this invitation to the first manager:")
+	if err := invite.Run(); err != nil {
+		return fmt.Errorf("futago witness invite: %w", err)
+	}
+	return setBanner("This host is a Futago witness at https://" + listen + "\n")
+}
+
+func system(ctx context.Context, name string, args ...string) error {
+	if out, err := exec.CommandContext(ctx, name, args...).CombinedOutput(); err != nil {
+		return fmt.Errorf("%s %s: %w: %s", name, strings.Join(args, " "), err, bytes.TrimSpace(out))
+	}
+	return nil
+}
+
+// retry repeats f while it reports that something is not ready.
+func retry(ctx context.Context, timeout time.Duration, f func() error) error {
+	for deadline := time.Now().Add(timeout); ; time.Sleep(250 * time.Millisecond) {
+		err := f()
+		code := futago.CodeOf(err)
+		waiting := code == futago.CodeUnavailable || code == futago.CodeUnknown || code == futago.CodeNotLeader
+		if !waiting || ctx.Err() != nil || time.Now().After(deadline) {
+			return err
+		}
+	}
+}

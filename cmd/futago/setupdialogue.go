@@ -1,0 +1,235 @@
+package main
+
+import (
+	"bufio"
+	"cmp"
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+	"slices"
+	"strings"
+
+	"golang.org/x/term"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/account"
+	"github.com/futago/futago/config"
+	"github.com/futago/futago/raftfsm/thirdvote/registers"
+)
+
+// prompter asks questions. After the input has ended, it skips them and keeps the error.
+type prompter struct {
+	e   *env
+	in  *bufio.Scanner // limits a line to 64 KiB
+	err error
+}
+
+func (p *prompter) line(prompt string, secret bool) (text string) {
+	if p.err != nil {
+		return ""
+	}
+	var ok bool
+	if secret && term.IsTerminal(int(os.Stdin.Fd())) {
+		var err error
+		text, err = ask(p.e, prompt)
+		ok = err == nil && p.e.ctx.Err() == nil
+	} else {
+		fmt.Fprint(p.e.err, prompt)
+		scanned := make(chan bool, 1)
+		go func() { scanned <- p.in.Scan() }()
+		select {
+		case ok = <-scanned:
+			text = p.in.Text()
+		case <-p.e.ctx.Done():
+		}
+	}
+	if !ok {
+		p.err = futago.Errorf(futago.CodeInvalid, "the setup was cancelled").WithAction("run futago setup to start again")
+	}
+	return text
+}
+
+// ask repeats a question until accept takes the answer. An empty answer selects the default.
+func (p *prompter) ask(question, def string, accept func(string) error) {
+	if def != "" {
+		question += " [" + def + "]"
+	}
+	for {
+		answer := cmp.Or(strings.TrimSpace(p.line(question+": ", false)), def)
+		if p.err != nil {
+			return
+		}
+		err := accept(answer)
+		if err == nil {
+			return
+		}
+		fmt.Fprintln(p.e.err, printable(err.Error()))
+	}
+}
+
+func (p *prompter) choose(question, def string, options ...string) (choice string) {
+	p.ask(question+" ("+strings.Join(options, ", ")+")", def, func(s string) error {
+		if choice = strings.ToLower(s); !slices.Contains(options, choice) {
+			return errors.New("type one of: " + strings.Join(options, ", "))
+		}
+		return nil
+	})
+	return choice
+}
+
+// askList asks for values that spaces or commas separate, or for "none". check sees them in list.
+func askList[T any](p *prompter, question string, list *[]T, parse func(string) (T, error), check func() error) {
+	p.ask(question, cmp.Or(strings.Trim(fmt.Sprint(*list), "[]"), "none"), func(answer string) error {
+		*list = []T{}
+		for word := range strings.FieldsSeq(strings.ReplaceAll(answer, ",", " ")) {
+			if v, err := parse(word); err == nil && word != "none" {
+				*list = append(*list, v)
+			} else if word != "none" {
+				return fmt.Errorf("%q is not valid here", word)
+			}
+		}
+		return check()
+	})
+}
+
+func verbatim(s string) (string, error) { return s, nil }
+
+// dialogue asks for what the flags would give. After a failure, the answers become the defaults.
+func (c *setupCmd) dialogue(e *env, cfg config.Config) error {
+	if err := cmp.Or(c.validate(), c.configure(&cfg)); err != nil {
+		return err
+	}
+	c.Mode, c.Floating, c.Targets = modeCreate, cfg.Floating.Addresses, cfg.Health.Targets
+	p := &prompter{e: e, in: bufio.NewScanner(os.Stdin)}
+	fmt.Fprintln(e.err, "Futago setup. Enter accepts the value in brackets, and Ctrl-C cancels.")
+	for {
+		err := c.attempt(p, cfg)
+		if err == nil || p.err != nil || hasStarted(cfg) {
+			return cmp.Or(p.err, err)
+		}
+		fmt.Fprintf(e.err, "\nThe setup failed: %s\n\n", printable(err.Error()))
+	}
+}
+
+func (c *setupCmd) attempt(p *prompter, cfg config.Config) error {
+	if c.askNetwork(p); p.err != nil {
+		return p.err
+	}
+	if err := c.apply(p.e.ctx); err != nil {
+		return err
+	}
+	valid := func() error { return c.configure(&cfg) }
+	c.Mode = p.choose("Create a cluster, join one, or be a witness", c.Mode, modeCreate, modeJoin, modeWitness)
+	if c.Mode == modeJoin {
+		if err := c.askJoin(p); err != nil {
+			return err
+		}
+	} else {
+		p.ask("Cluster name", c.Name, func(s string) error { c.Name = s; return checkName(s) })
+	}
+	if c.Mode == modeCreate {
+		c.askAdmin(p)
+		c.askThirdVote(p)
+	}
+	if c.Mode != modeWitness {
+		askList(p, "Floating addresses, the same on both managers (192.0.2.10/24)", &c.Floating, netip.ParsePrefix, valid)
+		if c.Isolation || c.Mode == modeJoin {
+			askList(p, "With isolation: addresses that always respond, such as the router", &c.Targets, verbatim, valid)
+		}
+	}
+	if p.err != nil {
+		return p.err
+	}
+	return c.start(p.e, cfg)
+}
+
+func (c *setupCmd) askNetwork(p *prompter) {
+	h := &c.hostNetwork
+	*h = hostNetwork{HostName: h.HostName, Interface: h.Interface, DNS: h.DNS, NTP: h.NTP}
+	dns := h.DNS
+	h.DNS = nil
+	current, _ := os.Hostname() // only a default
+	p.ask("Host name", cmp.Or(h.HostName, current), func(s string) error {
+		if h.HostName = s; s == current {
+			h.HostName = ""
+		}
+		return h.validate()
+	})
+	if l, err := h.link(); err == nil {
+		h.Interface = l.Attrs().Name
+	}
+	var has []hostAddress
+	p.ask("Network interface", h.Interface, func(s string) error {
+		h.Interface = s
+		l, err := h.link()
+		if err == nil {
+			has = addressesOf(l)
+		}
+		return err
+	})
+	def := ""
+	if len(has) > 0 {
+		fmt.Fprintf(p.e.err, "It has the address %s.\n%s", has[0], dynamicAddressWarning(p.e.ctx, has[0].Addr().String()))
+		def = "keep"
+	}
+	p.ask("Static address (192.0.2.11/24)", def, func(s string) (err error) {
+		if h.Static, err = netip.ParsePrefix(s); err != nil && (s != "keep" || def == "") {
+			return fmt.Errorf("%q is not a valid CIDR address", s)
+		}
+		return h.validate()
+	})
+	if h.Static.IsValid() {
+		def = "none"
+		if r, ok := defaultRoute(); ok {
+			if gateway, _ := netip.AddrFromSlice(r.Gw); h.Static.Contains(gateway.Unmap()) {
+				def = r.Gw.String()
+			}
+		}
+		p.ask("Gateway", def, func(s string) (err error) {
+			if h.Gateway, err = netip.ParseAddr(s); err != nil && s != "none" {
+				return fmt.Errorf("%q is not a valid IP address", s)
+			}
+			return h.validate()
+		})
+		h.DNS = dns
+		askList(p, "Name servers", &h.DNS, netip.ParseAddr, h.validate)
+	}
+	askList(p, "Time servers to use instead of the system's", &h.NTP, verbatim, h.validate)
+}
+
+func (c *setupCmd) askAdmin(p *prompter) {
+	p.ask("Admin's name", c.Admin, func(s string) error { c.Admin = s; return checkName(s) })
+	for {
+		c.password = p.line("Admin's password: ", true)
+		_, err := account.HashPassword(p.e.ctx, c.password)
+		if err == nil && p.line("Again: ", true) != c.password {
+			err = errors.New("the passwords differ")
+		}
+		if err == nil || p.err != nil {
+			return
+		}
+		fmt.Fprintln(p.e.err, err)
+	}
+}
+
+func (c *setupCmd) askThirdVote(p *prompter) {
+	if p.err != nil {
+		return
+	}
+	fmt.Fprint(p.e.err, `The third vote decides which manager continues when they lose contact.
+  witness    a small service on a third host
+  share      a directory on an SMB file server
+  member     a third host like this one
+  isolation  no third host; a network partition can cause split brain
+`)
+	vote := p.choose("Third vote", "witness", "witness", "share", "member", "isolation")
+	c.Witness, c.Third, c.Isolation = "", vote == "member", vote == "isolation"
+	if question := map[string]string{"witness": "The witness's invitation (fgw1...)", "share": "Directory (smb://USER@HOST/SHARE/DIR)"}[vote]; question != "" {
+		p.ask(question, "", func(s string) error {
+			c.Witness = s
+			_, err := registers.Parse(s)
+			return err
+		})
+	}
+}

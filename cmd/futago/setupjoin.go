@@ -1,0 +1,134 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/cluster/enrol"
+)
+
+const (
+	joinTokensPath = "/api/v1/join-tokens" //nolint:gosec // a path, not a credential
+	// contactTimeout limits a request to the first manager.
+	contactTimeout = 30 * time.Second
+)
+
+type joinTokenRequest struct {
+	Member string          `json:"member"`
+	Valid  futago.Duration `json:"valid"`
+}
+
+type joinTokenReply struct {
+	Token  string `json:"token"`
+	Detail string `json:"detail"` // of a problem
+}
+
+// askJoin gets a join token. A token is too long to type at a console, so an admin can sign in instead.
+func (c *setupCmd) askJoin(p *prompter) error {
+	var address, pin string
+	p.ask("Address of the first manager, or a join token", "", func(s string) (err error) {
+		if c.Token = ""; strings.HasPrefix(s, "fgj1.") {
+			c.Token = s
+			return nil
+		}
+		if s == "" {
+			return errors.New("an address or token is required")
+		}
+		address = s
+		if _, _, err := net.SplitHostPort(s); err != nil {
+			address = net.JoinHostPort(s, "7700")
+		}
+		pin, err = fingerprintAt(p.e.ctx, address)
+		return err
+	})
+	if p.err != nil || c.Token != "" {
+		return p.err
+	}
+	fmt.Fprintln(p.e.err, "Fingerprint:", pin)
+	if p.choose("Does the first manager's console show the same", "", "yes", "no") != "yes" {
+		return errors.New("the fingerprint was not confirmed")
+	}
+	p.ask("Admin's name", c.Admin, func(s string) error { c.Admin = s; return checkName(s) })
+	password := p.line("Admin's password: ", true)
+	if p.err != nil {
+		return p.err
+	}
+	manager := signedIn{address, pin, c.Admin, password}
+	var st futago.ClusterStatus
+	if err := manager.do(p.e.ctx, http.MethodGet, "/api/v1/status", nil, &st); err != nil {
+		return err
+	}
+	// A token replaces its member, so a mistyped address must not evict another cluster's standby.
+	if b := memberOf(st, futago.MemberB); b.Reachable {
+		return fmt.Errorf("cluster %q already has a running manager b; to replace a member, use a token from futago token join", st.ClusterName)
+	}
+	body, err := json.Marshal(joinTokenRequest{string(futago.MemberB), futago.Duration(tokenValidity)})
+	if err != nil {
+		return err
+	}
+	var issued joinTokenReply
+	err = manager.do(p.e.ctx, http.MethodPost, joinTokensPath, body, &issued)
+	c.Token = issued.Token
+	return err
+}
+
+func memberOf(st futago.ClusterStatus, id futago.MemberID) futago.MemberStatus {
+	for _, m := range st.Members {
+		if m.Member == id {
+			return m
+		}
+	}
+	return futago.MemberStatus{}
+}
+
+// fingerprintAt returns the pin of the CA that a manager presents. It sends no data.
+func fingerprintAt(ctx context.Context, address string) (pin string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, contactTimeout)
+	defer cancel()
+	unverified := enrol.PinnedTLS("")
+	unverified.VerifyConnection = func(s tls.ConnectionState) error {
+		pin = enrol.Pin(s.PeerCertificates[len(s.PeerCertificates)-1])
+		return nil
+	}
+	conn, err := (&tls.Dialer{Config: unverified}).DialContext(ctx, "tcp", address)
+	if err != nil {
+		return "", fmt.Errorf("no manager answers at %s: %w", address, err)
+	}
+	return pin, conn.Close()
+}
+
+// signedIn sends requests with a password to a manager whose CA is pinned.
+type signedIn struct{ address, pin, user, password string }
+
+func (s signedIn) do(ctx context.Context, method, path string, body []byte, out any) error {
+	ctx, cancel := context.WithTimeout(ctx, contactTimeout)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, method, "https://"+s.address+path, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	req.SetBasicAuth(s.user, s.password)
+	req.Header.Set("Content-Type", "application/json")
+	res, err := (&http.Transport{TLSClientConfig: enrol.PinnedTLS(s.pin), DisableKeepAlives: true}).RoundTrip(req)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	reply := json.NewDecoder(io.LimitReader(res.Body, 8<<20))
+	if res.StatusCode >= http.StatusMultipleChoices {
+		var problem joinTokenReply
+		_ = reply.Decode(&problem) // the status remains
+		return fmt.Errorf("%s answered %s: %s", s.address, res.Status, problem.Detail)
+	}
+	return reply.Decode(out)
+}
