@@ -1,23 +1,54 @@
-# Two managers and their witness, each in a virtual machine with Debian. `make lab` builds what they
-# run, starts them, and makes a cluster of them; see docs/install.md.
-network = "192.168.56" # also in packaging/lab.sh; VirtualBox allows this one without being asked
+# `vagrant up` starts two managers and forms a cluster of them. `make lab` adds a third machine
+# as the witness. See docs/install.md.
+require "shellwords"
+
+network = "192.168.56" # VirtualBox allows this one by default
+own_box = ENV.fetch("FUTAGO_BOX", File.join(__dir__, "build", "futago.box"))
+machines = { "a" => 10, "b" => 11 }
+if ENV["FUTAGO_LAB_WITNESS"] == "vm" || Dir.glob(".vagrant/machines/witness/*/id", base: __dir__).any?
+  machines = { "witness" => 5 }.merge(machines)
+end
+lab = ["bash", File.join(__dir__, "packaging", "lab.sh")]
+ENV["VAGRANT_NO_PARALLEL"] = "yes" # the cluster is formed after the last machine has started
 
 Vagrant.configure("2") do |config|
   config.vm.box = "debian/bookworm64"
+  config.vm.box_check_update = false
+  config.vm.boot_timeout = 900
   config.vm.synced_folder ".", "/vagrant", disabled: true
-  %w[virtualbox libvirt].each do |provider|
-    config.vm.provider provider do |machine|
-      machine.cpus = 1
-      machine.memory = 1024
+
+  config.vm.provider "virtualbox" do |machine|
+    machine.cpus = 1
+    machine.memory = 1024
+  end
+  config.vm.provider "libvirt" do |machine, override|
+    machine.cpus = 1
+    machine.memory = 1024
+    # /dev/kvm can exist where it cannot run a guest.
+    if RUBY_PLATFORM.include?("x86_64") && %w[kvm_intel kvm_amd].none? { |m| File.exist?("/sys/module/#{m}") }
+      machine.driver = "qemu"
+      machine.cpu_mode = "custom"
+      machine.cpu_model = "qemu64"
+    end
+    if File.exist?(own_box)
+      override.vm.box = "futago-#{File.mtime(own_box).to_i}" # Vagrant caches boxes by name
+      override.vm.box_url = "file://#{own_box}"
     end
   end
-  { "witness" => 5, "a" => 10, "b" => 11 }.each do |name, last|
+
+  machines.each do |name, last|
     config.vm.define name do |host|
       host.vm.hostname = "futago-#{name}"
       host.vm.network "private_network", ip: "#{network}.#{last}"
-      host.vm.provision "file", source: "bin/futago", destination: "/tmp/futago/bin/futago"
-      host.vm.provision "file", source: "packaging", destination: "/tmp/futago/packaging"
-      host.vm.provision "shell", inline: "bash /tmp/futago/packaging/install.sh install && rm -r /tmp/futago"
+      host.trigger.after :destroy do |trigger|
+        trigger.run = { inline: Shellwords.join(lab + ["--clean"]) }
+      end
+      next unless name == "b"
+
+      host.trigger.after :up, :reload, :provision do |trigger|
+        trigger.name = "Futago cluster"
+        trigger.run = { inline: Shellwords.join(lab + [network, machines.key?("witness") ? "vm" : ENV.fetch("FUTAGO_LAB_WITNESS", "host")]) }
+      end
     end
   end
 end

@@ -2,6 +2,7 @@ package packaging
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"io/fs"
 	"os"
@@ -9,7 +10,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -103,14 +103,7 @@ type container struct {
 // newContainer has files by their path, and starts units with the system.
 func newContainer(t *testing.T, files map[string]string, units ...string) *container {
 	t.Helper()
-	tier.Lab(t)
-	nspawn, err := exec.LookPath("systemd-nspawn")
-	if err != nil {
-		t.Skipf("%v; integration/deps.sh installs it", err)
-	}
-	if os.Geteuid() != 0 {
-		t.Skip("only root may start containers")
-	}
+	needContainers(t)
 	binary := rig.Binary(t)
 	dir := t.TempDir()
 	root, usr := filepath.Join(dir, "root"), filepath.Join(dir, "installed/usr")
@@ -129,7 +122,7 @@ func newContainer(t *testing.T, files map[string]string, units ...string) *conta
 		write(t, filepath.Join(root, name), text)
 	}
 	wants := filepath.Join(root, "etc/systemd/system/multi-user.target.wants")
-	err = errors.Join(os.MkdirAll(wants, 0o755), os.Mkdir(filepath.Join(root, "usr"), 0o755),
+	err := errors.Join(os.MkdirAll(wants, 0o755), os.Mkdir(filepath.Join(root, "usr"), 0o755),
 		os.Symlink("/usr/lib/systemd/system/multi-user.target", filepath.Join(root, "etc/systemd/system/default.target")))
 	for _, unit := range units {
 		err = errors.Join(err, os.Symlink(unit, filepath.Join(wants, filepath.Base(unit))))
@@ -140,8 +133,25 @@ func newContainer(t *testing.T, files map[string]string, units ...string) *conta
 	if err != nil {
 		t.Fatal(err)
 	}
-	machine := "futago-" + filepath.Base(dir) + "-" + strconv.Itoa(os.Getpid())
-	start := []string{nspawn, "--register=no", "--boot", "--machine", machine, "--directory", root, "--overlay=/usr:" + usr + ":/usr"}
+	return containerAt(t, root, "--overlay=/usr:"+usr+":/usr")
+}
+
+func needContainers(t *testing.T) {
+	t.Helper()
+	tier.Lab(t)
+	if _, err := exec.LookPath("systemd-nspawn"); err != nil {
+		t.Skipf("%v; integration/deps.sh installs it", err)
+	}
+	if os.Geteuid() != 0 {
+		t.Skip("only root may start containers")
+	}
+}
+
+// containerAt prepares to boot the system in root.
+func containerAt(t *testing.T, root string, args ...string) *container {
+	t.Helper()
+	machine := "futago-" + strings.ToLower(rand.Text()[:10])
+	start := append([]string{"systemd-nspawn", "--register=no", "--boot", "--machine", machine, "--directory", root}, args...)
 	if _, err := os.Stat("/run/systemd/system"); err != nil {
 		// Nobody here gives it a unit, and so a control group of its own.
 		start = append([]string{"bash", "-c", `

@@ -3,6 +3,7 @@
 #   packaging/image.sh [FILE]
 # FILE is build/futago.qcow2 when not given, BINARY is bin/futago. Packages come from where Debian has
 # them, or from MIRROR, which stays in the image: a file with apt's sources.
+# DEB is a package of Futago to install instead of BINARY. BASE is a tar file that keeps the Debian system between builds.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 image=${1:-build/futago.qcow2}
@@ -48,13 +49,24 @@ for part in sound drivers/{gpu,media,infiniband,staging,bluetooth,net/wireless};
 	exclude+=("--dpkgopt=path-exclude=/lib/modules/*/kernel/$part/*")
 done
 apt-config dump --format '%F "%v";%n' Acquire >"$work/apt.conf" # this host's way to packages, as a proxy
-INITRD=No mmdebstrap --quiet --variant=apt --aptopt="$work/apt.conf" "${exclude[@]}" \
-	--include=linux-image-amd64,grub-cloud-amd64,systemd-sysv,systemd-resolved,systemd-timesyncd,dbus,libpam-systemd,openssh-server,ca-certificates,e2fsprogs,iproute2,iputils-ping,less,nano,zstd \
-	bookworm "$root" ${MIRROR:+"$MIRROR"}
+base=${BASE:-$work/base.tar}
+if [ ! -e "$base" ]; then
+	INITRD=No mmdebstrap --quiet --variant=apt --aptopt="$work/apt.conf" "${exclude[@]}" \
+		--include=linux-image-amd64,grub-cloud-amd64,systemd-sysv,systemd-resolved,systemd-timesyncd,dbus,libpam-systemd,openssh-server,ca-certificates,e2fsprogs,iproute2,iputils-ping,less,nano,zstd,sudo,cloud-init,bash-completion \
+		bookworm "$work/new.tar" ${MIRROR:+"$MIRROR"}
+	mv "$work/new.tar" "$base"
+fi
+tar --extract --numeric-owner --xattrs --xattrs-include='*' --file "$base" -C "$root"
 rm "$root/etc/apt/apt.conf.d/99mmdebstrap"
 
-DESTDIR=$root packaging/install.sh install
-systemd-sysusers --root="$(realpath "$root")"
+if [ -z "${DEB:-}" ]; then
+	TARGETS=amd64 PACKAGES=futago FUTAGO_BIN=${BINARY:-bin/futago} packaging/dist.sh "$work/dist" >/dev/null
+	DEB=$(echo "$work"/dist/*.deb)
+fi
+for dir in dev proc sys; do mount --rbind "/$dir" "$root/$dir"; done
+cp "$DEB" "$root/tmp/futago.deb"
+chroot "$root" dpkg --install /tmp/futago.deb >/dev/null
+rm "$root/tmp/futago.deb"
 
 put() { # a file, from standard input
 	mkdir -p "$(dirname "$root/$1")"
@@ -73,18 +85,24 @@ DHCP=yes
 # Floating addresses are not this service's, and stay when it starts anew.
 KeepConfiguration=static
 E
+put etc/systemd/network/10-cloud-init-eth0.network.d/futago.conf <<<$'[Network]\nKeepConfiguration=static'
+put etc/cloud/cloud.cfg.d/99_futago.cfg <packaging/image/cloud.cfg
+put etc/futago/futago.toml <<<$'[timing]\nprofile = "vm"'
 put etc/issue.d/futago.issue <<'E'
-Futago on \4{eth0}. To make this host a manager, log in as root:
-  futago init    on the first manager
-  futago join    on the second; see https://github.com/futago/futago/blob/main/docs/image.md
+Futago on \4{eth0}. To set up this host, log in as root and run: futago setup
 
 E
+install -D -m 755 packaging/image/console.sh "$root/usr/lib/futago/console"
+put var/lib/futago-unowned </dev/null
+for getty in getty serial-getty; do
+	put "etc/systemd/system/$getty@.service.d/futago.conf" <<<$'[Service]\nExecStart=\nExecStart=-/usr/lib/futago/console'
+done
 # At the first boot, nothing is enabled but what is enabled here.
 put etc/systemd/system-preset/00-futago.preset <<<'disable *'
 put etc/systemd/system/systemd-firstboot.service.d/futago.conf <<E
 [Service]
 ExecStart=
-ExecStart=systemd-firstboot --force --prompt-root-password
+ExecStart=systemd-firstboot --force
 E
 put etc/systemd/system/ssh.service.d/futago.conf <<E
 [Service]
@@ -92,12 +110,14 @@ ExecStartPre=
 ExecStartPre=ssh-keygen -A
 ExecStartPre=sshd -t
 E
-# What finds the disk, and the keyboard for the first password, in the usual virtual machines.
+# Drivers for the disk, the cloud-init seed and the keyboard of the usual virtual machines.
 put etc/initramfs-tools/conf.d/futago <<<MODULES=list
 put usr/share/initramfs-tools/modules.d/futago <<E
 ext4
 crc32c_generic
 sd_mod
+sr_mod
+isofs
 virtio_pci
 virtio_blk
 virtio_scsi
@@ -126,7 +146,6 @@ E
 systemctl --root="$root" --quiet enable systemd-networkd systemd-resolved systemd-timesyncd
 ln -sf ../run/systemd/resolve/stub-resolv.conf "$root/etc/resolv.conf"
 
-for dir in dev proc sys; do mount --rbind "/$dir" "$root/$dir"; done
 chroot "$root" update-initramfs -c -k all
 chroot "$root" grub-install --target=i386-pc "$loop"
 chroot "$root" update-grub
@@ -148,5 +167,7 @@ rm -f "$root"/etc/ssh/ssh_host_*
 put etc/machine-id <<<uninitialized
 fstrim "$root"
 umount "$root"
-qemu-img convert -c -O qcow2 -o compression_type=zstd "$disk" "$image"
+qemu-img convert -c -O qcow2 -o compression_type=zstd "$disk" "$work/image"
+qemu-img resize -q "$work/image" 20G
+mv "$work/image" "$image"
 ls -sh "$image"

@@ -1,0 +1,71 @@
+#!/usr/bin/env bash
+# Builds the packages, the Windows agent and their checksums, on Linux:
+#   packaging/dist.sh [DIR]
+# DIR defaults to build/dist. TARGETS selects from "amd64 arm64 windows", and PACKAGES from
+# "futago futago-agent". FUTAGO_BIN and FUTAGO_AGENT_BIN replace the builds for this host's architecture.
+set -euo pipefail
+umask 022
+cd "$(dirname "$0")/.."
+source=$PWD
+out=$(realpath -m "${1:-build/dist}")
+host=$(${GO:-go} env GOHOSTARCH)
+SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
+# The commit's time orders the builds of one version number.
+number=$(sed -n 's/^const Number = "\(.*\)"$/\1/p' version/version.go)
+PACKAGE_VERSION=${PACKAGE_VERSION:-$number+$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M%S)}
+export SOURCE_DATE_EPOCH PACKAGE_VERSION
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+mkdir "$work/out"
+
+# binary PACKAGE ARCH builds a package's program and prints its path.
+binary() {
+	local given=FUTAGO_BIN bin=build/bin/$2 target=build built=build/bin/$2/futago
+	if [ "$1" = futago-agent ]; then given=FUTAGO_AGENT_BIN bin=bin target=bin/futago-linux-$2 built=bin/futago-linux-$2; fi
+	if [ "$2" = "$host" ] && [ -n "${!given:-}" ]; then
+		built=${!given}
+	else
+		GOOS=linux GOARCH=$2 make -s "$target" BIN="$bin" >&2 || return
+	fi
+	realpath "$built"
+}
+
+# put PATH writes standard input to a file of the staged package.
+put() { install -D -m 644 /dev/stdin "$stage/root/usr/$1"; }
+
+make -s bin/nfpm
+futago=$(binary futago "$host")
+for target in ${TARGETS:-amd64 arm64 windows}; do
+	if [ "$target" = windows ]; then
+		make -s bin/futago-windows-amd64.exe
+		cp bin/futago-windows-amd64.exe "$work/out/futago-agent_${PACKAGE_VERSION}_windows_amd64.exe"
+		continue
+	fi
+	for package in ${PACKAGES:-futago futago-agent}; do
+		stage=$work/$package-$target
+		program=$(binary "$package" "$target")
+		if [ "$package" = futago ]; then
+			DESTDIR=$stage/root PREFIX=/usr BINARY=$program packaging/install.sh install
+			"$futago" help --man | gzip -9n | put share/man/man1/futago.1.gz
+			"$futago" completion bash | put share/bash-completion/completions/futago
+			"$futago" completion fish | put share/fish/vendor_completions.d/futago.fish
+		else
+			install -D -m 755 "$program" "$stage/root/usr/bin/futago"
+			put lib/systemd/system/futago-agent.service <packaging/futago-agent.service
+			# The commands that manage a cluster's agents are only in the full program.
+			"$futago" help --man agent | awk '/^\.S[HS]/ { skip = /futago agent (list|show|remove)/ } !skip' | gzip -9n | put share/man/man1/futago.1.gz
+		fi
+		for step in preinstall postinstall preremove postremove; do
+			sed "s/@PACKAGE@/$package/; s/@STEP@/$step/" packaging/package/scripts.sh >"$stage/$step"
+		done
+		find "$stage/root" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
+		for format in deb rpm; do
+			(cd "$stage" && PACKAGE_ARCH=$target "$source/bin/nfpm" package --config "$source/packaging/package/$package.yaml" --packager $format --target "$work/out" >&2)
+		done
+	done
+done
+(cd "$work/out" && sha256sum -- futago* >SHA256SUMS)
+mkdir -p "$out"
+rm -f "$out"/futago[-_]*.{deb,rpm,exe}
+mv "$work"/out/* "$out"
+ls -1sh "$out"
