@@ -38,11 +38,27 @@ install: $(BIN)/futago ## on this host or into DESTDIR, below PREFIX (/usr/local
 uninstall: ## leaves data, configuration and users
 	packaging/install.sh uninstall
 
-image: $(BIN)/futago ## build/futago.qcow2, a virtual machine's disk with Debian and Futago; see docs/image.md
-	packaging/image.sh
+.PHONY: dist box test-appliance
+dist: ## build/dist: deb and rpm for amd64 and arm64, the Windows agent, checksums
+	packaging/dist.sh
 
-image-test: deps build ## builds an image and makes a manager of a machine that starts from it, some ten minutes
-	FUTAGO_TEST_IMAGE=yes FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./packaging -count=1 -run TestImage -v -timeout 15m
+bin/nfpm:
+	env -u GOOS -u GOARCH GOBIN=$(CURDIR)/bin $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.0
+
+image: $(BIN)/futago ## build/futago.qcow2 and .ova, a virtual machine with Debian and Futago; see docs/image.md
+	packaging/image.sh
+	packaging/ova.sh build/futago.qcow2 build/futago.ova
+
+box: $(BIN)/futago ## build/futago.box, which the Vagrantfile then uses with libvirt
+	packaging/image.sh
+	packaging/box.sh build/futago.qcow2 build/futago.box
+
+test-appliance: deps build ## clusters of two images under QEMU and Vagrant, as root: RUN=TestAppliance or TestVagrantUp
+	packaging/image.sh
+	packaging/test-appliance.sh $(RUN)
+
+image-test: ## test-appliance without Vagrant
+	$(MAKE) test-appliance RUN=TestAppliance
 
 # An installation by root takes what an ordinary user has built.
 $(BIN)/futago:
@@ -51,9 +67,8 @@ $(BIN)/futago:
 demo: build ## two managers, a witness and sample traps on loopback
 	$(BIN)/futago demo
 
-lab: build ## a cluster of three virtual machines, with Vagrant
-	vagrant up
-	packaging/lab.sh
+lab: ## two managers and a witness in three virtual machines; vagrant up alone starts two
+	FUTAGO_LAB_WITNESS=vm vagrant up
 
 deps: ## the Debian packages that the lab tier uses
 	@integration/deps.sh

@@ -12,6 +12,7 @@ declare -A need=(
 	[ssh]=openssh-client [sshd]=openssh-server [krb5kdc]=krb5-kdc [kadmind]=krb5-admin-server [slapd]=slapd
 	[rpcbind]=rpcbind [ganesha.nfsd]=nfs-ganesha [shellcheck]=shellcheck [monit]=monit
 	[snmpd]=snmpd [dnsmasq]=dnsmasq-base [logrotate]=logrotate [mariadbd]=mariadb-server-core [mariadb]=mariadb-client-core
+	[mmdebstrap]=mmdebstrap [rpm]=rpm [groff]=groff-base [vagrant]=vagrant
 )
 missing=()
 for tool in "${!need[@]}"; do
@@ -21,6 +22,7 @@ compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql
 [ -x /usr/lib/nagios/plugins/check_dummy ] || missing+=(monitoring-plugins-basic)
 [ -d /usr/lib/python3/dist-packages/winrm ] || missing+=(python3-winrm)
 [ -d /usr/lib/python3/dist-packages/gssapi ] || missing+=(python3-gssapi)
+compgen -G '/usr/share/rubygems-integration/all/gems/vagrant-libvirt-*' >/dev/null || missing+=(vagrant-libvirt)
 # rsyslog's TLS is a package of its own.
 [ -e /usr/lib/x86_64-linux-gnu/rsyslog/lmnsd_gtls.so ] || compgen -G '/usr/lib/*/rsyslog/lmnsd_gtls.so' >/dev/null || missing+=(rsyslog-gnutls)
 # So is what nfs-ganesha exports.
@@ -73,4 +75,14 @@ fi
 syslog_ng=$(dirname "$0")/../build/syslog-ng
 if ! [ -x "$syslog_ng/usr/sbin/syslog-ng" ]; then
 	unpack syslog-ng-core "$syslog_ng" || echo "$0: no syslog-ng; its tests will fail" >&2
+fi
+
+# The packages are built with nfpm, and installed in a clean Debian system.
+cd "$(dirname "$0")/.."
+make -s bin/nfpm
+if [ ! -e build/debian.tar ]; then
+	mkdir -p build
+	apt-config dump --format '%F "%v";%n' Acquire >build/apt.conf # this host's proxy, if any
+	$sudo mmdebstrap --quiet --variant=essential --aptopt=build/apt.conf --include=systemd,make,iproute2 bookworm build/debian.new.tar &&
+		mv build/debian.new.tar build/debian.tar || echo "$0: no clean Debian system; the test of the packages will say so" >&2
 fi
