@@ -70,6 +70,7 @@ type GroupResource struct {
 	Exec    *GroupExec    `json:"exec,omitempty"`
 	Unit    *GroupUnit    `json:"unit,omitempty"`
 	Mount   *GroupMount   `json:"mount,omitempty"`
+	VM      *GroupVM      `json:"vm,omitzero" since:"2"`
 	// VirtualService needs an address where clients reach it, which is a resource of its own.
 	VirtualService *GroupVirtualService `json:"virtual_service,omitempty"`
 
@@ -111,6 +112,12 @@ type GroupExec struct {
 // else it would run on both hosts.
 type GroupUnit struct {
 	Unit string `json:"unit"`
+}
+
+// GroupVM is a libvirt domain. It must be defined on both hosts, without autostart.
+type GroupVM struct {
+	Domain string `json:"domain"`
+	URI    string `json:"uri,omitempty"` // default qemu:///system
 }
 
 // GroupMount is a file system. It is unmounted on the one host before the other mounts it;
@@ -211,6 +218,8 @@ type GroupMonitor struct {
 	Interface *MonitorInterface `json:"interface,omitempty"`
 	Disk      *MonitorDisk      `json:"disk,omitempty"`
 	Command   *MonitorCommand   `json:"command,omitempty"`
+
+	GuestProbe *MonitorGuestProbe `json:"guest_probe,omitzero" since:"2"`
 
 	// Always has it look also while the group does not run on this host. What it finds then
 	// keeps the group from being started here. It needs a monitor without Target.
@@ -319,6 +328,16 @@ type MonitorInterface struct {
 type MonitorDisk struct {
 	Directory string `json:"directory"`
 	MinFree   uint64 `json:"min_free,omitempty"`
+}
+
+// MonitorGuestProbe fails when a guest on this host panics, stops or stops answering, when a
+// process of one of the probes is missing, or when one of them reports an error.
+type MonitorGuestProbe struct {
+	// Guests are nodes. At least one must run on the host, and all that do are checked.
+	Guests []string `json:"guests"`
+	Probes []string `json:"probes,omitempty"`
+	// BootTimeout is how long a guest may take to start its processes: 1s to 1h, default 3m.
+	BootTimeout Duration `json:"boot_timeout,omitempty"`
 }
 
 // MonitorCommand fails when a command line for /bin/sh ends with another status than 0.

@@ -96,8 +96,8 @@ func (g *Group) checkResource(i int) error {
 			return Errorf(CodeInvalid, "after: %q is no other resource of the group", name).WithAction("name resources of this group, each once")
 		}
 	}
-	if err := exactlyOne(r.Address != nil, r.Exec != nil, r.Unit != nil, r.Mount != nil, r.VirtualService != nil); err != nil {
-		return err.WithAction("give it one of address, exec, unit, mount and virtual_service")
+	if err := exactlyOne(r.Address != nil, r.Exec != nil, r.Unit != nil, r.Mount != nil, r.VM != nil, r.VirtualService != nil); err != nil {
+		return err.WithAction("give it one of address, exec, unit, mount, vm and virtual_service")
 	}
 	var err error
 	switch {
@@ -106,6 +106,8 @@ func (g *Group) checkResource(i int) error {
 	case r.Exec != nil:
 		e := r.Exec
 		err = cmp.Or(commandLine("exec.start", e.Start), bounded("exec.stop", e.Stop), oneLine("exec.user", e.User), optionalPath("exec.log", e.Log))
+	case r.VM != nil:
+		err = cmp.Or(required("vm.domain", r.VM.Domain), oneLine("vm.uri", r.VM.URI))
 	case r.Unit != nil:
 		if _, kind, ok := strings.Cut(r.Unit.Unit, "."); !ok || kind == "" || strings.ContainsAny(r.Unit.Unit, "/* \t") || strings.HasPrefix(r.Unit.Unit, "-") {
 			return Errorf(CodeInvalid, "unit.unit: %q is no unit of systemd", r.Unit.Unit).WithAction("write its whole name, like smbd.service")
@@ -228,9 +230,9 @@ func (g *Group) checkMonitor(i int) error {
 	case m.Always && m.Process != nil && m.Process.Resource != "":
 		return Errorf(CodeInvalid, "always: resource %q does not run on the other host", m.Process.Resource).WithAction("leave it out, or name a program of the host")
 	}
-	err := exactlyOne(m.Resource != nil, m.Process != nil, m.Samba != nil, m.NFS != nil, m.TCP != nil, m.HTTP != nil, m.Ping != nil, m.Interface != nil, m.Disk != nil, m.Command != nil)
+	err := exactlyOne(m.Resource != nil, m.Process != nil, m.Samba != nil, m.NFS != nil, m.TCP != nil, m.HTTP != nil, m.Ping != nil, m.Interface != nil, m.Disk != nil, m.Command != nil, m.GuestProbe != nil)
 	if err != nil {
-		return err.WithAction("give it one of resource, process, samba, nfs, tcp, http, ping, interface, disk and command")
+		return err.WithAction("give it one of resource, process, samba, nfs, tcp, http, ping, interface, disk, command and guest_probe")
 	}
 	moves := DefaultMonitorMoves
 	if m.Moves != nil {
@@ -255,6 +257,8 @@ func (m *GroupMonitor) looksAt(g *Group) error {
 		}
 	case m.Process != nil:
 		return m.Process.validate(g)
+	case m.GuestProbe != nil:
+		return m.GuestProbe.validate()
 	case m.Samba != nil:
 		s := m.Samba
 		return cmp.Or(required("samba.share", s.Share), server("samba.server", s.Server), oneLine("samba.user", s.User), optionalPath("samba.password_file", s.PasswordFile))
@@ -299,6 +303,18 @@ func (p *MonitorProcess) validate(g *Group) error {
 		return Errorf(CodeInvalid, "process.resource: %q is no resource with a process", p.Resource).WithAction("name a unit, or an exec with async")
 	}
 	return nil
+}
+
+func (p *MonitorGuestProbe) validate() error {
+	if len(p.Guests) == 0 || len(p.Guests) > 32 || len(p.Probes) > 32 {
+		return Errorf(CodeInvalid, "guest_probe: there are %d guests and %d probes", len(p.Guests), len(p.Probes)).WithAction("name 1 to 32 guests and at most 32 probes")
+	}
+	for _, name := range slices.Concat(p.Guests, p.Probes) {
+		if !validName(name) {
+			return badName("guest_probe", name)
+		}
+	}
+	return span("guest_probe.boot_timeout", p.BootTimeout, time.Second, time.Hour)
 }
 
 // validName reports whether a group, resource or monitor can have the name.

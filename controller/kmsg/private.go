@@ -1,0 +1,17 @@
+package kmsg
+
+import "github.com/futago/futago/internal/private"
+
+func init() { private.Provide(eventOf) }
+
+// eventOf classifies one record of /dev/kmsg. A message without a class keeps its line, and
+// one from user space is empty.
+func eventOf(raw []byte) Event {
+	r, ok := parse(string(raw))
+	if !ok || !r.kernel {
+		return Event{}
+	}
+	e, _ := classify(r.line)
+	e.Line = r.line
+	return e
+}
