@@ -76,7 +76,7 @@ type Env struct {
 }
 
 // kinds make a resource from its definition, or nil when it is of another kind.
-var kinds = []func(Env, *futago.GroupResource) Resource{newAddress, newExec, newUnit, newMount, newVirtualService}
+var kinds = []func(Env, *futago.GroupResource) Resource{newAddress, newExec, newUnit, newMount, newVM, newVirtualService}
 
 // New returns the resource that is defined. It starts nothing.
 func New(e Env, def futago.GroupResource) (Resource, error) {

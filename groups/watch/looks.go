@@ -29,6 +29,8 @@ func (m *Monitors) look(o *Options, d *futago.GroupMonitor) (func(context.Contex
 		}, nil
 	case d.Process != nil:
 		return m.watchProcess(o, d).look, nil
+	case d.GuestProbe != nil:
+		return m.watchGuest(d), nil
 	case d.Samba != nil:
 		return lookSamba(*d.Samba)
 	case d.NFS != nil:

@@ -42,6 +42,8 @@ type Monitors struct {
 	checker   *health.Checker
 	processes []*process
 	links     []string // monitors that events of links concern
+
+	starts []func(context.Context) // called before the first check
 }
 
 // New returns monitors that do nothing before Run. An error is that of a definition that
@@ -104,6 +106,9 @@ func (m *Monitors) Run(ctx context.Context) {
 				m.log.Warn("link notifications are unavailable; polling instead", "err", err)
 			}
 		})
+	}
+	for _, start := range m.starts {
+		start(ctx)
 	}
 	m.checker.Run(ctx)
 }
