@@ -84,6 +84,7 @@ func Run(ctx context.Context, o Options) error {
 	a.monitors = monitors.New(o.Config.DataDir, a.up, a.warn)
 	var monitoring sync.WaitGroup
 	monitoring.Go(func() { a.monitors.Run(ctx) })
+	monitoring.Go(func() { a.serveGuests(ctx) })
 	polls.Run(ctx, polls.Options{Agent: a, Managers: a.up, Hold: a.cfg.Hold.D(), Interval: a.cfg.Interval.D(), Awake: a.awake.C()})
 	monitoring.Wait()
 	a.files.Wait()

@@ -110,6 +110,7 @@ func (a *API) operations(api huma.API) {
 	a.settingsOperations(api)
 	a.resourceOperations(api)
 	a.monitorOperations(api)
+	a.guestOperations(api)
 	a.winrmOperations(api)
 	a.purgeOperation(api)
 	a.alertOperations(api)

@@ -77,6 +77,7 @@ func (a *API) mountPages(r chi.Router, b Backend) {
 	}
 	console.Mount(r.With(withPageSlot), o)
 	r.Get("/audit", private.Of[http.HandlerFunc](o))
+	r.Method(http.MethodGet, "/guests", private.Of[http.Handler](o))
 }
 
 // form is a form that a caller has sent. It makes one change.

@@ -6,6 +6,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/coordinator"
+	"github.com/futago/futago/manager/internal/guests"
 	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/remote"
 	"github.com/futago/futago/manager/internal/rules"
@@ -49,6 +50,7 @@ type leadership struct {
 	cancel   context.CancelFunc
 	alerts   *alerting.Engine
 	monitors *monitors.Engine
+	guests   *guests.Registry
 	remote   *remote.Runner
 	triggers *triggerrunner.Runner
 	groups   *coordinator.Coordinator // nil on a third member
@@ -61,6 +63,7 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 	l := &leadership{cancel: cancel, triggers: triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)}
 	l.alerts = alerting.New(m.taskEnv(), m.courier())
 	l.monitors = m.newMonitors(ctx, l.alerts)
+	l.guests = guests.New(ctx, m.taskEnv(), l.alerts)
 	l.remote = m.newRemote()
 	third := m.node.Member == futago.MemberW
 	if !third {

@@ -1843,6 +1843,8 @@ components:
             - shutdown
             - reboot
           type: string
+        guest_probe:
+          $ref: "#/components/schemas/MonitorGuestProbe"
         http:
           $ref: "#/components/schemas/MonitorHTTP"
         interface:
@@ -2031,6 +2033,8 @@ components:
           $ref: "#/components/schemas/GroupUnit"
         virtual_service:
           $ref: "#/components/schemas/GroupVirtualService"
+        vm:
+          $ref: "#/components/schemas/GroupVM"
       required:
         - name
       type: object
@@ -2176,6 +2180,16 @@ components:
       required:
         - unit
       type: object
+    GroupVM:
+      additionalProperties: false
+      properties:
+        domain:
+          type: string
+        uri:
+          type: string
+      required:
+        - domain
+      type: object
     GroupVirtualService:
       additionalProperties: false
       properties:
@@ -2250,6 +2264,215 @@ components:
           type: string
       required:
         - verb
+      type: object
+    GuestBPF:
+      additionalProperties: false
+      properties:
+        object:
+          description: The ELF file in base64.
+          type: string
+      required:
+        - object
+      type: object
+    GuestGuest:
+      additionalProperties: false
+      properties:
+        hypervisor:
+          description: The node or scope whose agents may host the guest. The managers' hosts always may.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        name:
+          description: The guest's node.
+          type: string
+        probes:
+          items:
+            $ref: "#/components/schemas/GuestProbe"
+          type:
+            - array
+            - "null"
+      required:
+        - name
+      type: object
+    GuestKprobe:
+      additionalProperties: false
+      properties:
+        args:
+          description: NAME=FETCHARG[:TYPE], in the syntax of kprobe_events.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        filter:
+          description: A trace event filter, evaluated in the kernel.
+          type: string
+        return:
+          description: Probe the return instead of the entry.
+          type: boolean
+        symbol:
+          type: string
+      required:
+        - symbol
+      type: object
+    GuestModule:
+      additionalProperties: false
+      properties:
+        object:
+          description: The uncompressed .ko file in base64.
+          type: string
+        parameters:
+          description: NAME=VALUE.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - object
+      type: object
+    GuestNetwork:
+      additionalProperties: false
+      properties:
+        retransmits:
+          description: "One record for this many retransmissions. Default: 100."
+          format: int64
+          type: integer
+      type: object
+    GuestNoOptions:
+      additionalProperties: false
+      type: object
+    GuestProbe:
+      additionalProperties: false
+      properties:
+        bpf:
+          $ref: "#/components/schemas/GuestBPF"
+        disk:
+          $ref: "#/components/schemas/GuestNoOptions"
+          description: I/O and file system errors.
+        kernel:
+          $ref: "#/components/schemas/GuestNoOptions"
+          description: Oopses, hung tasks, lockups and hardware errors.
+        kprobe:
+          $ref: "#/components/schemas/GuestKprobe"
+        memory:
+          $ref: "#/components/schemas/GuestNoOptions"
+          description: OOM kills.
+        module:
+          $ref: "#/components/schemas/GuestModule"
+        name:
+          type: string
+        network:
+          $ref: "#/components/schemas/GuestNetwork"
+        process:
+          $ref: "#/components/schemas/GuestProcess"
+        severity:
+          description: "Of the records of a kprobe, tracepoint, BPF object or module. Default: info."
+          type: string
+        tracepoint:
+          $ref: "#/components/schemas/GuestTracepoint"
+      required:
+        - name
+      type: object
+    GuestProbeStatus:
+      properties:
+        error:
+          type: string
+        missing:
+          description: The names of a process probe that no process has.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        name:
+          type: string
+        revision:
+          type: string
+        state:
+          enum:
+            - loaded
+            - pending
+            - failed
+          type: string
+        target:
+          type: string
+        type:
+          type: string
+      required:
+        - name
+        - revision
+        - state
+      type: object
+    GuestProcess:
+      additionalProperties: false
+      properties:
+        names:
+          description: "Process names as in ps -o comm. Default: any process that crashes or gets SIGKILL."
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      type: object
+    GuestStatus:
+      properties:
+        channel:
+          type: string
+        guest:
+          type: string
+        host:
+          description: The manager or agent on its hypervisor.
+          type: string
+        kernel:
+          type: string
+        kernel_path:
+          description: Exits reach the host without the guest's user space.
+          type: boolean
+        lost:
+          description: Records that were dropped or malformed.
+          format: int64
+          minimum: 0
+          type: integer
+        probes:
+          items:
+            $ref: "#/components/schemas/GuestProbeStatus"
+          type:
+            - array
+            - "null"
+        records:
+          description: Received since the host connected.
+          format: int64
+          minimum: 0
+          type: integer
+        revision:
+          description: Of the probes that the host wants loaded.
+          type: string
+        state:
+          enum:
+            - running
+            - silent
+            - panicked
+            - absent
+          type: string
+      required:
+        - guest
+        - state
+        - kernel_path
+        - records
+        - lost
+      type: object
+    GuestTracepoint:
+      additionalProperties: false
+      properties:
+        event:
+          description: SYSTEM:EVENT, such as sched:sched_process_exec.
+          type: string
+        filter:
+          description: A trace event filter, evaluated in the kernel.
+          type: string
+      required:
+        - event
       type: object
     HostStatus:
       properties:
@@ -3262,6 +3485,31 @@ components:
           type: integer
       required:
         - directory
+      type: object
+    MonitorGuestProbe:
+      additionalProperties: false
+      properties:
+        boot_timeout:
+          description: "A duration: 500ms, 30s, 1h30m."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        guests:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        probes:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - guests
       type: object
     MonitorHTTP:
       additionalProperties: false
@@ -10429,6 +10677,546 @@ paths:
         - groups
       x-futago-permission: groups:operate
       x-futago-role: operator
+  /api/v1/guest-status:
+    get:
+      description: The leader keeps it in memory; a standby asks it. Needs the role viewer.
+      operationId: list-guest-status
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Only this guest.
+          explode: false
+          in: query
+          name: guest
+          schema:
+            description: Only this guest.
+            maxLength: 64
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/GuestStatus"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List guests and the state of their probes
+      tags:
+        - settings
+      x-futago-role: viewer
+  /api/v1/guests:
+    get:
+      description: Sorted by name. Needs the role viewer.
+      operationId: list-guests
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/GuestGuest"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List guests
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Needs the role admin.
+      operationId: set-guests
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/GuestGuest"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several guests
+      tags:
+        - settings
+      x-futago-role: admin
+  /api/v1/guests/{name}:
+    delete:
+      description: Refused while another object refers to it. Needs the role admin.
+      operationId: delete-guest
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one guest
+      tags:
+        - settings
+      x-futago-role: admin
+    get:
+      description: As it was set, with secrets masked. Needs the role viewer.
+      operationId: get-guest
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/GuestGuest"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one guest
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: The probes that a virtual machine's host keeps loaded in it. The name is that of the machine's node. Needs the role admin.
+      operationId: put-guest
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/GuestGuest"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/GuestGuest"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one guest
+      tags:
+        - settings
+      x-futago-role: admin
+  /api/v1/guests/{name}/probes/{probe}:
+    delete:
+      description: Succeeds if the guest has no such probe. Needs the role admin.
+      operationId: unload-probe
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - in: path
+          name: probe
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one probe of a guest
+      tags:
+        - settings
+      x-futago-role: admin
+    put:
+      description: Creates the guest if necessary. Its host then loads the probe, and the guest status shows the result. Needs the role admin.
+      operationId: load-probe
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - in: path
+          name: probe
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+        - description: Also set the guest's hypervisor.
+          explode: false
+          in: query
+          name: hypervisor
+          schema:
+            description: Also set the guest's hypervisor.
+            maxLength: 64
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/GuestProbe"
+        required: true
+      responses:
+        "204":
+          description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Add or replace one probe of a guest
+      tags:
+        - settings
+      x-futago-role: admin
   /api/v1/job-queues:
     get:
       description: Jobs that stand in a queue run so many at once. Needs the role viewer.

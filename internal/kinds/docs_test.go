@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/yamljson"
@@ -46,4 +47,5 @@ func TestExamples(t *testing.T) {
 	examples(t, access.Certificates)
 	examples(t, alert.Silences)
 	examples(t, alert.Dependencies)
+	examples(t, kinds.Guests)
 }

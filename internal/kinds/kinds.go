@@ -28,6 +28,7 @@ var All = []resource.Kind{
 	alert.Dependencies,
 	mib.Modules,
 	eventrule.Rules,
+	Guests,
 }
 
 // Of returns the declaration of the kind whose objects are of type T.

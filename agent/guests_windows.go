@@ -1,0 +1,6 @@
+package agent
+
+import "context"
+
+// serveGuests does nothing, because guest probes need a Linux host.
+func (*agent) serveGuests(context.Context) {}

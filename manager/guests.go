@@ -1,0 +1,105 @@
+package manager
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/url"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/guest"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/manager/internal/guests"
+)
+
+func (m *Manager) handleGuests() {
+	m.link.Handle("GET "+guest.MemberPath, m.serveGuestStatus)
+	m.link.Handle("POST "+guest.MemberPath, m.serveGuestReport)
+}
+
+func (m *Manager) reportGuests(ctx context.Context, h guests.Host, r guest.Report) (guest.Reply, error) {
+	l := m.leadership.Load()
+	if l == nil {
+		return guest.Reply{}, m.notLeading()
+	}
+	var space local
+	if len(r.Events) > 0 {
+		m.describeSpace(&space)
+	}
+	return l.guests.Report(ctx, h, r, space.IntakePaused)
+}
+
+// GuestReport takes the report of an agent on a hypervisor.
+func (s service) GuestReport(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error) {
+	nodes, _, err := private.Of[monitoring.Agents](s.m.agents).Served(a)
+	if err != nil {
+		return guest.Reply{}, s.ofLeader(err)
+	}
+	if len(nodes) == 0 {
+		return guest.Reply{}, futago.Errorf(futago.CodeUnavailable, "the agent serves no node, so it cannot host guests").WithAction("see futago agents")
+	}
+	return s.m.reportGuests(ctx, guests.Host{ID: a.ID, Name: "agent " + a.Name, Nodes: nodes}, r)
+}
+
+// serveGuestReport takes the report of a manager's host.
+func (m *Manager) serveGuestReport(w http.ResponseWriter, r *http.Request) {
+	var in guest.Report
+	var out struct {
+		guest.Reply
+		Error *link.Error `json:"error,omitempty"`
+	}
+	id, err := m.dir.Keys().VerifyMember(m.node.ClusterID, r.TLS.PeerCertificates)
+	if err == nil && (id.Peer() == "" || json.NewDecoder(http.MaxBytesReader(w, r.Body, guest.MaxReportBytes)).Decode(&in) != nil) {
+		err = futago.Errorf(futago.CodeInvalid, "member %s sent no valid report of guests", id)
+	}
+	if err == nil {
+		out.Reply, err = m.reportGuests(r.Context(), guests.Host{ID: string(id), Name: "manager " + string(id), Manager: true}, in)
+	}
+	out.Error = link.ErrorOf(err)
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(out) // the host repeats its report after a broken reply
+}
+
+type guestStatusReply struct {
+	Guests []guest.Status `json:"guests"`
+	Error  *link.Error    `json:"error,omitempty"`
+}
+
+// GuestStatus asks the leader if this manager is the standby.
+func (s service) GuestStatus(ctx context.Context, name string) ([]guest.Status, error) {
+	if l := s.m.leadership.Load(); l != nil {
+		return l.guests.Status(ctx, name)
+	}
+	leader, _ := s.Leader()
+	if leader == "" || leader == s.m.node.Member {
+		return nil, s.m.notLeading()
+	}
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
+	defer cancel()
+	body, err := s.m.link.Fetch(ctx, leader, guest.MemberPath+"?guest="+url.QueryEscape(name))
+	if err != nil {
+		return nil, err
+	}
+	defer body.Close()
+	var reply guestStatusReply
+	if err := json.NewDecoder(io.LimitReader(body, 64<<20)).Decode(&reply); err != nil {
+		return nil, futago.Errorf(futago.CodeUnavailable, "manager %s did not return the status of guests", leader).Wrap(err)
+	}
+	return reply.Guests, reply.Error.Err()
+}
+
+func (m *Manager) serveGuestStatus(w http.ResponseWriter, r *http.Request) {
+	var reply guestStatusReply
+	var err error
+	if l := m.leadership.Load(); l != nil {
+		reply.Guests, err = l.guests.Status(r.Context(), r.URL.Query().Get("guest"))
+	} else {
+		err = m.notLeading()
+	}
+	reply.Error = link.ErrorOf(err)
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(reply) // the standby reports a broken reply
+}
