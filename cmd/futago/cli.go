@@ -53,6 +53,7 @@ type cli struct {
 	Monitor monitorsCmd `cmd:"" aliases:"monitors" set:"kind=monitor" help:"Check nodes and services at an interval."`
 	alertingCmds
 	ruleCmds
+	guestCmds
 
 	Nodes      nodesCmd      `cmd:"" hidden:"" help:"List the nodes."`
 	Node       nodeNoun      `cmd:"" help:"Manage nodes."`

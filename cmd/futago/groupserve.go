@@ -76,7 +76,9 @@ func (c *groupsServeCmd) Run(e *env) error {
 		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 		return cmd
 	}
-	return host.Serve(e.ctx, o, n)
+	ctx, stop := listenToGuests(e.ctx, o.Dir, w.members, o.Logger)
+	defer stop()
+	return host.Serve(ctx, o, n)
 }
 
 // groupOptions are those that the service and its guard have in common.
