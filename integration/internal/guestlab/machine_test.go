@@ -1,0 +1,190 @@
+package guestlab
+
+import (
+	"bufio"
+	"context"
+	"flag"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago/integration/internal/vmimage"
+	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/integration/vm"
+	"github.com/futago/futago/internal/guest/qemu"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/tier"
+)
+
+// patience is for anything that a guest does, on a loaded machine without KVM.
+const patience = 3 * time.Minute
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func run(t testing.TB, name string, args ...string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), name, args...)
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s %v: %v\n%s", name, args, err, out)
+	}
+	return string(out)
+}
+
+// shortDir keeps socket paths within their limit.
+func shortDir(t testing.TB) string {
+	dir, err := os.MkdirTemp("", "guest") //nolint:usetesting // TempDir includes the test's name
+	must(t, err)
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	return dir
+}
+
+func guestBinary(t testing.TB) string {
+	tier.Lab(t)
+	bin := filepath.Join(t.TempDir(), "futago-guest")
+	run(t, "go", "build", "-ldflags=-s -w", "-o", bin, "github.com/futago/futago/cmd/futago-guest")
+	return bin
+}
+
+var withGuests = flag.Bool("guests", false, "run the tests that start virtual machines")
+
+func buildImage(t testing.TB) vmimage.Image {
+	if tier.Lab(t); !*withGuests {
+		t.Skip("make test-guests runs it")
+	}
+	image, err := private.Of[vmimage.Builder](vm.Options{
+		Files:   map[string]string{"/futago-guest": guestBinary(t)},
+		Modules: []string{"virtio_pci", "virtio_console", "virtio_net", "virtio_blk", "pvpanic_pci", "pvpanic_mmio", "dummy"},
+	})(t.Context(), t.TempDir())
+	must(t, err)
+	return image
+}
+
+func bootLine(name string) string {
+	return qemu.BootParameters + " console=ttyS0 rdinit=/init panic=0 GUEST=" + name
+}
+
+// machine is a running guest.
+type machine struct {
+	t       testing.TB
+	process *lab.Process
+	socket  string
+	conn    net.Conn
+	replies *bufio.Reader
+}
+
+// boot starts a guest with the product's own flags. A panic leaves QEMU running.
+func boot(t testing.TB, host *lab.Host, image vmimage.Image, dir, name, channel string, extra ...string) *machine {
+	must(t, os.MkdirAll(dir, 0o755))
+	devices, err := qemu.Dir(dir).Flags(name, channel)
+	must(t, err)
+	m := &machine{t: t, socket: filepath.Join(shortDir(t), "test")}
+	m.process, err = host.Start(context.WithoutCancel(t.Context()), lab.Proc{Name: name, Path: "qemu-system-x86_64", Args: slices.Concat([]string{
+		"-accel", "tcg", "-m", "320", "-nodefaults", "-display", "none", "-serial", "stdio", "-action", "panic=none",
+		"-kernel", image.Kernel, "-initrd", image.Initrd, "-append", bootLine(name),
+	}, devices, []string{
+		"-chardev", "socket,id=test,server=on,wait=off,path=" + m.socket, "-device", "virtserialport,chardev=test,name=test",
+	}, extra)})
+	must(t, err)
+	t.Cleanup(func() {
+		if log := m.process.Log(); t.Failed() {
+			t.Logf("console of %s:\n%s", name, log[max(0, len(log)-6000):])
+		}
+	})
+	return m
+}
+
+// send starts a command; see inside.run.
+func (m *machine) send(command string) {
+	m.t.Helper()
+	if m.conn == nil {
+		await(m.t, "the guest's socket", func() (err error) {
+			m.conn, err = new(net.Dialer).DialContext(m.t.Context(), "unix", m.socket)
+			return err
+		})
+		m.t.Cleanup(func() { m.conn.Close() })
+		m.replies = bufio.NewReader(m.conn)
+	}
+	_, err := fmt.Fprintln(m.conn, command)
+	must(m.t, err)
+}
+
+func (m *machine) reply() string {
+	m.t.Helper()
+	must(m.t, m.conn.SetReadDeadline(time.Now().Add(patience)))
+	line, err := m.replies.ReadString('\n')
+	if err != nil {
+		tier.Missedf(m.t, "the guest did not reply: %v\n%s", err, m.process.Log())
+	}
+	out, err := strconv.Unquote(strings.TrimSpace(line))
+	if err != nil || strings.HasPrefix(out, "error: ") {
+		m.t.Fatal("the guest replied", line)
+	}
+	return out
+}
+
+func (m *machine) do(command string) string {
+	m.t.Helper()
+	m.send(command)
+	return m.reply()
+}
+
+func await(t testing.TB, what string, f func() error) {
+	t.Helper()
+	for start := time.Now(); ; time.Sleep(20 * time.Millisecond) {
+		if err := f(); err == nil {
+			return
+		} else if time.Since(start) > patience {
+			tier.Missedf(t, "%s: %v", what, err)
+		}
+	}
+}
+
+// site is a cluster that the tests operate through the CLI.
+type site struct{ *rig.Rig }
+
+func (s site) try(args ...string) (string, error) {
+	return s.Run("a", append(args, "--dir", s.Path("a"))...)
+}
+
+func (s site) futago(args ...string) string {
+	s.TB.Helper()
+	out, err := s.try(args...)
+	must(s.TB, err)
+	return out
+}
+
+func (s site) set(kind, yaml string) {
+	s.TB.Helper()
+	file := s.Scratch(kind + ".yaml")
+	must(s.TB, write(file, yaml))
+	s.futago(kind, "set", file)
+}
+
+// shows waits until the output of a command matches.
+func (s site) shows(pattern string, args ...string) (out string) {
+	s.TB.Helper()
+	await(s.TB, fmt.Sprint(args, " showing ", pattern), func() (err error) {
+		if out, err = s.try(args...); err == nil && !regexp.MustCompile(pattern).MatchString(out) {
+			time.Sleep(200 * time.Millisecond) // each try is a process
+			return fmt.Errorf("got\n%s", out)
+		}
+		return err
+	})
+	return out
+}

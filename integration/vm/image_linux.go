@@ -1,0 +1,26 @@
+package vm
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+
+	"github.com/futago/futago/integration/internal/vmimage"
+	"github.com/futago/futago/internal/private"
+)
+
+func init() { private.Provide(func(o Options) vmimage.Builder { return o.build }) }
+
+// build uses Files and Modules.
+func (o Options) build(ctx context.Context, dir string) (vmimage.Image, error) {
+	k, err := findKernel()
+	if err != nil {
+		return vmimage.Image{}, errors.Join(err, errors.New("integration/deps.sh unpacks it"))
+	}
+	image := vmimage.Image{Kernel: k.image, Initrd: filepath.Join(dir, "initrd")}
+	init, err := static(ctx, dir)
+	if err != nil {
+		return image, err
+	}
+	return image, k.pack(image.Initrd, init, o.Files, o.Modules)
+}
