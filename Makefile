@@ -172,6 +172,21 @@ bench-groups: deps build ## how long faults interrupt a file server in a failove
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -run 'TestGroups_(Samba|Hosts|NFS|PortMapper|Moves)$$' -count=1 -parallel 1 -timeout 0 -v -grouprounds $(or $(ROUNDS),5) \
 		-groupout $(CURDIR)/build/bench -groupdoc $(CURDIR)/docs/benchmarks.md
 
+.PHONY: guest demo-guest bench-guest test-guests
+GUESTLAB := FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/guestlab -count=1 -timeout 20m -v -guests
+
+guest: ## bin/futago-guest, which runs the probes inside a virtual machine
+	$(GO) build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN)/futago-guest ./cmd/futago-guest
+
+demo-guest: deps build ## two virtual machines fail over when a probe sees their web server die, as root
+	$(GUESTLAB) -run TestEvaluation
+
+bench-guest: deps ## detection time, overhead and throughput of guest probes, as root
+	$(GUESTLAB) -run '^$$' -bench . -benchtime 1x
+
+test-guests: deps build ## guest probes under QEMU and libvirt, as root; docs/guests.md lists the packages
+	$(GUESTLAB)
+
 fuzz: ## each fuzz target for FUZZTIME (default 20s)
 	integration/fuzz.sh $(or $(FUZZTIME),20s)
 
