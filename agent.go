@@ -50,6 +50,8 @@ type AgentPoll struct {
 	Watching string `json:"watching,omitempty"`
 	// Monitoring is the revision of the agent's monitoring plan, "" for none.
 	Monitoring string `json:"monitoring,omitempty"`
+	// RealServer is the revision of the agent's load balancer plan, "" for none.
+	RealServer string `json:"real_server,omitempty"`
 	// Hold is how long the answer may wait for something to do, 0 for not at all. The
 	// next poll comes that much, and Interval, later at most.
 	Hold     Duration `json:"hold,omitempty"`
@@ -108,6 +110,8 @@ type Topic struct {
 	Watch *WatchOrder `json:"watch,omitempty"`
 	// Monitors tells the agent to fetch its monitoring plan. It is not kept in the log.
 	Monitors bool `json:"monitors,omitempty"`
+	// RealServer tells the agent to fetch its load balancer plan. It is not kept in the log.
+	RealServer bool `json:"real_server,omitempty"`
 }
 
 // RunOrder has an agent run something once.

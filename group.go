@@ -123,8 +123,7 @@ type GroupMount struct {
 }
 
 // GroupVirtualService is a service in the kernel's IPVS table (Linux Virtual Server): the host
-// of the group is its director, and hands connections to real servers. Nobody looks whether
-// these are well.
+// of the group is its director, and hands connections to real servers.
 type GroupVirtualService struct {
 	// Address and Port are where clients connect.
 	Address netip.Addr `json:"address"`
@@ -138,6 +137,45 @@ type GroupVirtualService struct {
 	// seconds from 1s to [MaxPersistence], 0 for each connection to go where it may.
 	PersistenceTimeout Duration     `json:"persistence_timeout,omitempty"`
 	RealServers        []RealServer `json:"real_servers"`
+
+	// FirewallMark selects packets by their mark instead of Address, Port and Protocol.
+	FirewallMark uint32 `json:"firewall_mark,omitzero" since:"2"`
+	// Scope adds its nodes as real servers. ScopePort is their port with [ForwardNAT].
+	Scope     FacilityID `json:"scope,omitzero" since:"2"`
+	ScopePort int        `json:"scope_port,omitzero" since:"2"`
+	// Check is the health check of each real server.
+	Check realServerCheck `json:"check,omitzero" since:"2"`
+	// Fallback receives new connections while no real server does. It is not checked.
+	Fallback *RealServer `json:"fallback,omitzero" since:"2"`
+	// Setup has the real servers' agents configure their hosts for the forwarding method.
+	Setup bool `json:"setup,omitzero" since:"2"`
+	// Sync replicates connections to the other director.
+	Sync connectionSync `json:"sync,omitzero" since:"2"`
+}
+
+type realServerCheck struct {
+	Type     string   `json:"type" enum:"tcp,http,https,dns,ping,command"`
+	Port     int      `json:"port,omitempty"`     // default: the server's
+	Interval Duration `json:"interval,omitempty"` // default: 1s
+	Timeout  Duration `json:"timeout,omitempty"`  // default: Interval
+	Retries  int      `json:"retries,omitempty"`
+	// Quiesce gives an unhealthy server weight 0 instead of removing it.
+	Quiesce bool `json:"quiesce,omitempty"`
+	// Process names a program whose exit the server's agent reports, which triggers a check.
+	Process string `json:"process,omitempty"`
+
+	// Host is the Host header of an HTTP request, or the name in a DNS query.
+	Host     string `json:"host,omitempty"`
+	Path     string `json:"path,omitempty"`
+	Status   []int  `json:"status,omitempty"`
+	Contains string `json:"contains,omitempty"`
+	Command  string `json:"command,omitempty"`
+}
+
+type connectionSync struct {
+	Interface string `json:"interface"`
+	// ID separates pairs of directors in one network: 1 to 255.
+	ID int `json:"id"`
 }
 
 // RealServer serves connections to a virtual service.
@@ -158,12 +196,14 @@ func (v *GroupVirtualService) Defaults() GroupVirtualService {
 	d.Scheduler = cmp.Or(v.Scheduler, VirtualSchedulers[0])
 	d.Forwarding = cmp.Or(v.Forwarding, VirtualForwardings[0])
 	d.RealServers = slices.Clone(v.RealServers)
-	for i := range d.RealServers {
-		s := &d.RealServers[i]
-		s.Port = cmp.Or(s.Port, v.Port)
-		if s.Weight == nil {
-			s.Weight = new(1)
-		}
+	complete := func(s RealServer) RealServer {
+		return RealServer{Address: s.Address, Port: cmp.Or(s.Port, v.Port), Weight: cmp.Or(s.Weight, new(1))}
+	}
+	for i, s := range d.RealServers {
+		d.RealServers[i] = complete(s)
+	}
+	if v.Fallback != nil {
+		d.Fallback = new(complete(*v.Fallback))
 	}
 	return d
 }

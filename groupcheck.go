@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"net/url"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -112,7 +113,7 @@ func (g *Group) checkResource(i int) error {
 		}
 		err = oneLine("unit.unit", r.Unit.Unit)
 	case r.VirtualService != nil:
-		err = r.VirtualService.validate()
+		err = cmp.Or(r.VirtualService.validate(), g.checkSync(i))
 	default:
 		m := r.Mount
 		err = cmp.Or(required("mount.device", m.Device), wholePath("mount.path", m.Path), oneLine("mount.type", m.Type), oneLine("mount.options", m.Options))
@@ -138,29 +139,105 @@ func floats(ip netip.Addr) bool {
 func (v *GroupVirtualService) validate() error {
 	d := v.Defaults()
 	switch {
-	case !floats(d.Address):
+	case !floats(d.Address) && (d.FirewallMark == 0 || d.Setup || !d.Address.IsUnspecified()): // a mark only needs the family
 		return Errorf(CodeInvalid, "virtual_service.address: %s cannot go from host to host", d.Address).WithAction("write the floating address that clients use, like 192.0.2.20")
-	case len(d.RealServers) == 0 || len(d.RealServers) > MaxRealServers:
+	case len(d.RealServers) == 0 && d.Scope == "" || len(d.RealServers) > MaxRealServers:
 		return Errorf(CodeInvalid, "virtual_service.real_servers: there are %d", len(d.RealServers)).WithAction("name 1 to %d", MaxRealServers)
 	case d.PersistenceTimeout%Duration(time.Second) != 0:
 		return Errorf(CodeInvalid, "virtual_service.persistence_timeout: %s is no whole number of seconds", d.PersistenceTimeout.D()).WithAction("write it like 5m or 90s")
 	}
 	err := cmp.Or(
-		port("virtual_service.port", d.Port), span("virtual_service.persistence_timeout", d.PersistenceTimeout, time.Second, MaxPersistence.D()),
+		d.checkSelector(), span("virtual_service.persistence_timeout", d.PersistenceTimeout, time.Second, MaxPersistence.D()),
 		among("virtual_service.protocol", d.Protocol, VirtualProtocols[:]), among("virtual_service.scheduler", d.Scheduler, VirtualSchedulers[:]),
 		among("virtual_service.forwarding", d.Forwarding, VirtualForwardings[:]),
 	)
 	for i := range d.RealServers {
 		if err == nil {
-			err = d.checkRealServer(i)
+			err = d.checkRealServer(i, fmt.Sprintf("virtual_service.real_servers[%d].", i))
 		}
 	}
-	return err
+	if err == nil && d.Fallback != nil {
+		all := d
+		all.RealServers = append(all.RealServers, *d.Fallback)
+		err = all.checkRealServer(len(d.RealServers), "virtual_service.fallback.")
+	}
+	return cmp.Or(err, d.checkScope(), d.Check.validate(&d), d.Sync.validate())
+}
+
+func (v *GroupVirtualService) checkSelector() error {
+	switch {
+	case v.FirewallMark == 0:
+		return port("virtual_service.port", v.Port)
+	case v.Port != 0:
+		return Errorf(CodeInvalid, "virtual_service.port: a service with a firewall mark has no port").WithAction("match ports in the rule that sets the mark")
+	}
+	return nil
+}
+
+func (v *GroupVirtualService) checkScope() error {
+	switch {
+	case v.Scope != "" && !v.Scope.Valid():
+		return badName("virtual_service.scope", string(v.Scope))
+	case v.ScopePort != 0 && (v.Scope == "" || v.Forwarding != ForwardNAT):
+		return Errorf(CodeInvalid, "virtual_service.scope_port: requires scope and forwarding: nat").WithAction("leave it out")
+	}
+	return within("virtual_service.scope_port", v.ScopePort, 65535)
+}
+
+func (c realServerCheck) validate(v *GroupVirtualService) error {
+	if reflect.ValueOf(c).IsZero() {
+		return nil
+	}
+	const field = "virtual_service.check."
+	refuse := func(wrong bool, message string) error {
+		if !wrong {
+			return nil
+		}
+		return Errorf(CodeInvalid, "%s%s", field, message)
+	}
+	web, portless := c.Type == "http" || c.Type == "https", c.Type == "ping" || c.Type == "command"
+	unknownPort := v.Scope != "" && cmp.Or(v.ScopePort, v.Port) == 0 || slices.ContainsFunc(v.RealServers, func(s RealServer) bool { return s.Port == 0 })
+	_, badPath := url.ParseRequestURI(c.Path)
+	return cmp.Or(
+		among(field+"type", c.Type, []string{"tcp", "http", "https", "dns", "ping", "command"}),
+		within(field+"port", c.Port, 65535), within(field+"retries", c.Retries, 10_000),
+		span(field+"interval", c.Interval, 100*time.Millisecond, 24*time.Hour), span(field+"timeout", c.Timeout, 100*time.Millisecond, time.Hour),
+		oneLine(field+"process", c.Process), oneLine(field+"host", c.Host), oneLine(field+"path", c.Path),
+		bounded(field+"contains", c.Contains), bounded(field+"command", c.Command),
+		refuse(unknownPort && !portless && c.Port == 0, "port: is required with a firewall mark"),
+		refuse(!web && (c.Path != "" || c.Contains != "" || len(c.Status) > 0), "type: path, status and contains require http or https"),
+		refuse(!web && (c.Type == "dns") != (c.Host != ""), "host: is required for dns, optional for http and https, and invalid otherwise"),
+		refuse(strings.ContainsAny(c.Host, " /"), "host: must be a host name"),
+		refuse((c.Type == "command") != (strings.TrimSpace(c.Command) != ""), "command: is required for type command, and invalid otherwise"),
+		refuse(c.Path != "" && (badPath != nil || c.Path[0] != '/'), "path: must be a URL path that starts with /"),
+		refuse(len(c.Status) > 500 || slices.ContainsFunc(c.Status, func(s int) bool { return s < 100 || s > 599 }), "status: must list codes from 100 to 599"),
+	)
+}
+
+// checkSync rejects a second sync setting, because a kernel has only one.
+func (g *Group) checkSync(i int) error {
+	own := g.Resources[i].VirtualService.Sync
+	for _, r := range g.Resources[:i] {
+		if v := r.VirtualService; v != nil && own.ID != 0 && v.Sync.ID != 0 && v.Sync != own {
+			return Errorf(CodeInvalid, "virtual_service.sync: differs from that of resource %q", r.Name).WithAction("use the same interface and id for all services")
+		}
+	}
+	return nil
+}
+
+func (s connectionSync) validate() error {
+	switch {
+	case s == connectionSync{}:
+		return nil
+	case s.ID < 1 || s.ID > 255:
+		return Errorf(CodeInvalid, "virtual_service.sync.id: %d is out of range", s.ID).WithAction("use a number from 1 to 255 that no other directors in the network use")
+	}
+	return cmp.Or(required("virtual_service.sync.interface", s.Interface), interfaceName("virtual_service.sync.interface", s.Interface))
 }
 
 // checkRealServer is for a service with its defaults.
-func (v *GroupVirtualService) checkRealServer(i int) error {
-	s, field := &v.RealServers[i], fmt.Sprintf("virtual_service.real_servers[%d].", i)
+func (v *GroupVirtualService) checkRealServer(i int, field string) error {
+	s := &v.RealServers[i]
 	switch ip := s.Address; {
 	case !ip.IsValid() || ip.IsUnspecified() || ip.IsMulticast() || ip.Is4In6() || ip.Zone() != "":
 		return Errorf(CodeInvalid, "%saddress: %s is no address of a server", field, ip).WithAction("write it like 192.0.2.31")
@@ -173,6 +250,8 @@ func (v *GroupVirtualService) checkRealServer(i int) error {
 			WithAction("leave it out, or use forwarding: nat")
 	case slices.ContainsFunc(v.RealServers[:i], func(o RealServer) bool { return o.Address == ip && o.Port == s.Port }):
 		return Errorf(CodeInvalid, "%saddress: %s stands twice", field, netip.AddrPortFrom(ip, uint16(s.Port))).WithAction("name each server once, with a weight")
+	case v.FirewallMark != 0 && s.Port == 0: // packets keep their port
+		return within(field+"weight", *s.Weight, MaxRealServerWeight)
 	}
 	return cmp.Or(port(field+"port", s.Port), within(field+"weight", *s.Weight, MaxRealServerWeight))
 }

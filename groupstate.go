@@ -1,6 +1,7 @@
 package futago
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -114,6 +115,8 @@ type GroupReport struct {
 	// Leaving: the host is about to go down, or this process for good. It stops its groups, and
 	// they are to go to another host at once.
 	Leaving bool `json:"leaving,omitempty"`
+	// Director is the state of the host's virtual services, in an internal format.
+	Director json.RawMessage `json:"director,omitempty"`
 }
 
 // GroupOnHost is a group on its host.
@@ -156,6 +159,9 @@ type GroupOrders struct {
 	// is that of the host's state, for [GroupReport.Done].
 	Final GroupFinal `json:"final,omitempty"`
 	Step  uint64     `json:"step,omitempty"`
+	// Pools are the scope members and drained servers of virtual services, in an internal
+	// format. They do not affect Revision.
+	Pools json.RawMessage `json:"pools,omitempty"`
 }
 
 // GroupOrder is for one group of a host. What a host runs without an order is to be stopped.

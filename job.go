@@ -49,6 +49,7 @@ type Job struct {
 	Transfer *JobTransfer `json:"transfer,omitempty"`
 	HTTP     *JobHTTP     `json:"http,omitempty"`
 	Monitor  *JobMonitor  `json:"monitor,omitempty"`
+	Balancer jobBalancer  `json:"lb,omitzero" since:"2"`
 	Approval *JobApproval `json:"approval,omitempty"`
 	Start    *JobStart    `json:"start,omitempty"`
 	Jobs     []Job        `json:"jobs,omitempty"`
@@ -269,6 +270,17 @@ type JobHTTP struct {
 type JobMonitor struct {
 	Name string `json:"name"`
 }
+
+// jobBalancer drains or enables the job's node as a real server, and waits for the effect.
+type jobBalancer struct {
+	// Either Drain or Enable names the virtual services: GROUP or GROUP/RESOURCE.
+	Drain   string   `json:"drain,omitempty"`
+	Enable  string   `json:"enable,omitempty"`
+	Timeout Duration `json:"timeout,omitempty"` // default: half of the job's StartWithin
+}
+
+// IsZero reports whether the job is of another kind.
+func (b jobBalancer) IsZero() bool { return b == jobBalancer{} }
 
 // JobApproval asks a person. Its end value is 0 when approved and 1 when denied.
 type JobApproval struct {

@@ -108,7 +108,7 @@ func (c *jobCheck) net(j *Job, siblings []Job) error {
 func (c *jobCheck) kind(j *Job) error {
 	kinds := 0
 	for _, set := range [...]bool{
-		j.Run != nil, j.File != nil, j.Transfer != nil, j.HTTP != nil, j.Monitor != nil, j.Approval != nil, j.Start != nil, j.Jobs != nil,
+		j.Run != nil, j.File != nil, j.Transfer != nil, j.HTTP != nil, j.Monitor != nil, !j.Balancer.IsZero(), j.Approval != nil, j.Start != nil, j.Jobs != nil,
 	} {
 		if set {
 			kinds++
@@ -118,7 +118,7 @@ func (c *jobCheck) kind(j *Job) error {
 	switch {
 	case kinds != 1:
 		return Errorf(CodeInvalid, "it says %d things to do", kinds).
-			WithAction("give it one of run, file, transfer, http, monitor, approval, start and jobs")
+			WithAction("give it one of run, file, transfer, http, monitor, lb, approval, start and jobs")
 	case j.Run != nil && j.Run.Command == "" && j.Run.Script == "":
 		return missing("the command")
 	case j.Run != nil && len(j.Run.Script) > MaxJobScript:
@@ -143,6 +143,10 @@ func (c *jobCheck) kind(j *Job) error {
 		return Errorf(CodeInvalid, "%q is no URL", j.HTTP.URL).WithAction("begin it with http:// or https://")
 	case j.Monitor != nil && j.Monitor.Name == "":
 		return missing("the monitor's name")
+	case !j.Balancer.IsZero() && (j.Balancer.Drain == "") == (j.Balancer.Enable == ""):
+		return Errorf(CodeInvalid, "lb needs either drain or enable").WithAction("write it like lb: {drain: GROUP}")
+	case j.Balancer.Timeout != 0 && (j.Balancer.Timeout < 0 || j.Balancer.Timeout >= cmp.Or(j.StartWithin, DefaultJobStart)):
+		return Errorf(CodeInvalid, "the timeout of lb must be positive and shorter than start_within").WithAction("raise start_within, which defaults to 10m")
 	case j.Approval != nil && j.Approval.Question == "":
 		return missing("the question")
 	case j.Approval != nil && j.Approval.Binding && len(j.Approval.Users) == 0:
@@ -200,7 +204,7 @@ func (c *jobCheck) times(j *Job) error {
 
 // OnNodes reports whether the job runs on nodes by itself.
 func (j *Job) OnNodes() bool {
-	return j.Run != nil || j.File != nil || j.Transfer != nil || j.HTTP != nil || j.Monitor != nil
+	return j.Run != nil || j.File != nil || j.Transfer != nil || j.HTTP != nil || j.Monitor != nil || !j.Balancer.IsZero()
 }
 
 // course checks what happens over time and in the end.

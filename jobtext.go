@@ -127,6 +127,9 @@ func (j *Job) MapTexts(f func(text string, shell bool) string) Job {
 		plain(&r.URL)
 		plain(&r.Body)
 		r.Headers, c.HTTP = values(r.Headers), &r
+	case !j.Balancer.IsZero():
+		plain(&c.Balancer.Drain)
+		plain(&c.Balancer.Enable)
 	case j.Approval != nil:
 		r := *j.Approval
 		plain(&r.Question)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/lb"
 	"github.com/futago/futago/internal/runoutput"
 )
 
@@ -85,6 +86,9 @@ func (s *session) newOrder(i int, node *futago.Node) (*Order, error) {
 	case def.Monitor != nil && s.runsMonitors():
 		o.Run = &futago.RunOrder{KeepOutput: futago.DefaultKeptOutput}
 		o.Run.Task, err = json.Marshal(map[string]*futago.JobMonitor{"monitor": def.Monitor})
+	case !def.Balancer.IsZero():
+		o.Run = &futago.RunOrder{KeepOutput: futago.DefaultKeptOutput}
+		o.Run.Task, err = lb.TaskOf(&def)
 	case def.Monitor != nil:
 		o.Monitor = def.Monitor
 	default:

@@ -176,6 +176,10 @@ func (s *session) describe(i int, node *futago.Node) string {
 		return cmp.Or(def.HTTP.Method, "GET") + " " + def.HTTP.URL
 	case def.Monitor != nil:
 		return "monitor " + def.Monitor.Name
+	case def.Balancer.Drain != "":
+		return "drain in " + def.Balancer.Drain
+	case def.Balancer.Enable != "":
+		return "enable in " + def.Balancer.Enable
 	default:
 		return strings.TrimSpace(fmt.Sprintf("session of %s %s", def.Start.Unit, def.Start.Job))
 	}

@@ -245,6 +245,7 @@ func (g *group) adopt() error {
 			return err
 		}
 		m.r = r
+		g.h.attach(g.name, def.Name, r)
 		all = append(all, m)
 	}
 	g.members, g.def, g.grant, g.event = all, o.Group, o.Grant, o.Event

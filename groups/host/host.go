@@ -92,6 +92,7 @@ type Host struct {
 	journal  journal
 	instance string
 	guard    guardian
+	director directorState
 
 	judged  atomic.Int64  // when the tenure was last looked at
 	told    chan struct{} // the leader has something to hear
@@ -123,6 +124,7 @@ func New(o Options) (*Host, error) {
 	h.judged.Store(int64(control.Now()))
 	h.again = newRepeats(h.log)
 	h.guard = guardian{dir: o.Dir, command: o.Guard, log: h.again}
+	h.loadPools()
 	if err := h.resume(); err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
@@ -184,6 +186,7 @@ func (h *Host) Run(ctx context.Context) error {
 	h.workers.Go(func() { h.keepTenure(ctx) })
 	h.workers.Go(func() { h.lookForStrays(ctx) })
 	if h.o.Leader != nil {
+		h.workers.Go(func() { h.keepSync(ctx) })
 		h.talk(ctx)
 	}
 	<-ctx.Done()

@@ -89,6 +89,7 @@ func (h *Host) report() (r futago.GroupReport, held bool) {
 		r.Groups = append(r.Groups, on)
 	}
 	slices.SortFunc(r.Groups, func(a, b futago.GroupOnHost) int { return cmp.Compare(a.Group, b.Group) })
+	r.Director = h.directorReport()
 	now := h.now()
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -143,6 +144,7 @@ const statusName = "status.json"
 func (h *Host) writeStatus() error {
 	return h.journal.write(statusName, func() any {
 		r, _ := h.report()
+		r.Director = nil // its counters would be stale
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		return Status{GroupReport: r, HeardAt: h.heard, Problem: h.err}

@@ -134,6 +134,7 @@ func (h *Host) answered(sent control.Instant, o futago.GroupOrders) {
 		known = append(known, g)
 	}
 	h.mu.Unlock()
+	h.takePools(&o)
 	live := false
 	for i := range o.Groups {
 		h.group(o.Groups[i].Group.Name).set(&o.Groups[i])

@@ -19,6 +19,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/groups/internal/pool"
+	"github.com/futago/futago/internal/lb"
 )
 
 // virtualService is a service in the kernel's IPVS table, with its real servers. The table does
@@ -27,8 +29,21 @@ type virtualService struct {
 	env Env
 	commands
 
-	mu  sync.Mutex // guards def, and is held while the table is changed
-	def virtual
+	// orders returns the leader's part of the pool, and report announces a change of status.
+	orders func() lb.Pool
+	report func()
+
+	queued  atomic.Bool // a refresh is waiting for mu
+	reading atomic.Pointer[lb.Table]
+
+	mu       sync.Mutex // guards the rest, and is held while the table is changed
+	def      virtual
+	pool     *pool.Pool  // nil while the service is stopped
+	planned  []lb.Server // by the pool
+	applied  virtual     // def with the real servers that belong in the table now
+	revision string      // of the orders that the table reflects
+	failure  error       // of the last attempt to change the table
+	retry    *time.Timer // of the next attempt
 }
 
 // virtual is the definition of a virtual service, with its defaults.
@@ -38,7 +53,8 @@ func newVirtualService(e Env, def *futago.GroupResource) Resource {
 	if def.VirtualService == nil {
 		return nil
 	}
-	return &virtualService{env: e, def: virtual(def.VirtualService.Defaults())}
+	d := virtual(def.VirtualService.Defaults())
+	return &virtualService{env: e, def: d, applied: d, orders: func() lb.Pool { return lb.Pool{} }, report: func() {}}
 }
 
 // Find implements [Resource]. It puts right what differs, so that connections go on.
@@ -46,14 +62,22 @@ func (v *virtualService) Find(ctx context.Context) bool {
 	return v.owner() == v.env.key() && v.Start(ctx) == nil
 }
 
-// Start implements [Resource].
+// Start implements [Resource]. It waits briefly for the first health checks, so that the
+// floating address does not come up in front of an empty table.
 func (v *virtualService) Start(ctx context.Context) error {
 	if err := v.load(ctx); err != nil {
 		return err
 	}
 	v.mu.Lock()
-	defer v.mu.Unlock()
-	return v.put(&v.def)
+	if v.pool == nil {
+		v.pool = pool.New(pool.Options{Group: v.env.Group, Resource: v.env.Resource, Changed: v.Refresh, Logger: v.env.Logger})
+	}
+	p, err := v.pool, v.put(&v.def) //nolint:contextcheck // checks outlive the start
+	v.mu.Unlock()
+	if err == nil && p.AwaitChecks(ctx) {
+		v.refresh() //nolint:contextcheck // as above
+	}
+	return err
 }
 
 // errOther is for a definition that only a start can bring about.
@@ -67,13 +91,14 @@ func (v *virtualService) Change(_ context.Context, def futago.GroupResource) err
 	to := virtual(def.VirtualService.Defaults())
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if to.name() != v.def.name() {
+	if to.name() != v.def.name() || v.pool == nil {
 		return errOther
 	}
-	if err := v.put(&to); err != nil {
+	if err := v.put(&to); err != nil { //nolint:contextcheck // checks outlive the change
 		return err
 	}
 	v.def = to
+	v.report()
 	return nil
 }
 
@@ -81,6 +106,10 @@ func (v *virtualService) Change(_ context.Context, def futago.GroupResource) err
 func (v *virtualService) Stop(context.Context) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	if v.pool != nil {
+		v.pool.Close()
+		v.pool = nil
+	}
 	if v.owner() != v.env.key() {
 		return nil
 	}
@@ -107,6 +136,9 @@ func (v *virtualService) State() State {
 		return State{}
 	}
 	defer v.mu.Unlock()
+	if v.failure != nil {
+		return State{Problem: v.failure.Error()}
+	}
 	t, err := openTable()
 	if err != nil {
 		return State{Problem: err.Error()}
@@ -124,7 +156,7 @@ func (v *virtualService) State() State {
 	if err != nil {
 		return State{Problem: refusal(&v.def, err).Error()}
 	}
-	return State{Problem: v.def.difference(have, servers)}
+	return State{Problem: v.applied.difference(have, servers)}
 }
 
 // put makes the table have the service as it is defined. What is there of it already is changed
@@ -150,7 +182,12 @@ func (v *virtualService) put(def *virtual) error {
 	if err == nil {
 		have, err = t.GetDestinations(s)
 	}
-	add, alter, remove := changes(have, def.servers())
+	if err != nil {
+		return refusal(def, err)
+	}
+	orders := v.orders()
+	want := v.plan(def, orders, have)
+	add, alter, remove := changes(have, want.servers())
 	for _, step := range []struct {
 		servers []*ipvs.Destination
 		do      func(*ipvs.Service, *ipvs.Destination) error
@@ -164,6 +201,7 @@ func (v *virtualService) put(def *virtual) error {
 	if err != nil {
 		return refusal(def, err)
 	}
+	v.applied, v.revision, v.failure = want, orders.Revision, nil
 	return nil
 }
 
@@ -204,16 +242,23 @@ func (v *virtualService) owner() string {
 
 // name tells services apart, as the kernel does.
 func (d *virtual) name() string {
+	if d.FirewallMark != 0 {
+		return fmt.Sprintf("mark+%d+%d", d.Address.BitLen(), d.FirewallMark)
+	}
 	return fmt.Sprintf("%s+%s+%d", d.Protocol, d.Address, d.Port)
 }
 
 // String is the service for people.
-func (d *virtual) String() string {
-	return fmt.Sprintf("%s %s", d.Protocol, netip.AddrPortFrom(d.Address, uint16(d.Port)))
-}
+func (d *virtual) String() string { return lb.Selector((*futago.GroupVirtualService)(d)) }
 
 // option is the service in the words of ipvsadm.
 func (d *virtual) option() string {
+	if d.FirewallMark != 0 && d.Address.Is6() {
+		return fmt.Sprintf("--fwmark-service %d --ipv6", d.FirewallMark)
+	}
+	if d.FirewallMark != 0 {
+		return fmt.Sprintf("--fwmark-service %d", d.FirewallMark)
+	}
 	return fmt.Sprintf("--%s-service %s", d.Protocol, netip.AddrPortFrom(d.Address, uint16(d.Port)))
 }
 
@@ -222,12 +267,14 @@ func (d *virtual) option() string {
 const (
 	persistent = 1
 	hashed     = 2
+	// shFallback (IP_VS_SVC_F_SCHED_SH_FALLBACK) has sh skip servers with weight 0.
+	shFallback = 8
 )
 
 // service is how the table has a service with its defaults.
 func (d *virtual) service() *ipvs.Service {
 	s := &ipvs.Service{
-		Address: d.Address.AsSlice(), Port: uint16(d.Port), Protocol: unix.IPPROTO_TCP, SchedName: string(d.Scheduler),
+		Address: d.Address.AsSlice(), Port: uint16(d.Port), Protocol: unix.IPPROTO_TCP, SchedName: string(d.Scheduler), FWMark: d.FirewallMark,
 		AddressFamily: unix.AF_INET, Netmask: 1<<32 - 1, // each client for itself
 	}
 	if d.Protocol == "udp" {
@@ -238,6 +285,9 @@ func (d *virtual) service() *ipvs.Service {
 	}
 	if d.PersistenceTimeout != 0 {
 		s.Flags, s.Timeout = persistent, uint32(d.PersistenceTimeout.D()/time.Second)
+	}
+	if d.Scheduler == "sh" {
+		s.Flags |= shFallback
 	}
 	return s
 }
