@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/agent/internal/monitors"
+	"github.com/futago/futago/agent/internal/realserver"
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/agent/runs"
@@ -45,6 +46,7 @@ type agent struct {
 	awake *awake
 
 	monitors *monitors.Monitors
+	server   *realserver.Host
 
 	status Status
 }
@@ -84,6 +86,8 @@ func Run(ctx context.Context, o Options) error {
 	a.monitors = monitors.New(o.Config.DataDir, a.up, a.warn)
 	var monitoring sync.WaitGroup
 	monitoring.Go(func() { a.monitors.Run(ctx) })
+	a.server = realserver.New(o.Config.DataDir, a.up, a.warn)
+	monitoring.Go(func() { a.server.Run(ctx) })
 	polls.Run(ctx, polls.Options{Agent: a, Managers: a.up, Hold: a.cfg.Hold.D(), Interval: a.cfg.Interval.D(), Awake: a.awake.C()})
 	monitoring.Wait()
 	a.files.Wait()
@@ -132,7 +136,7 @@ func (a *agent) Say(ctx context.Context, changed func()) futago.AgentPoll {
 	})
 	p := introduce(a.cfg, &a.status, h)
 	p.AwakePort, p.Runs, p.Watching = a.awake.port(), a.runs.Names(), a.files.Revision()
-	p.Monitoring = a.monitors.Revision()
+	p.Monitoring, p.RealServer = a.monitors.Revision(), a.server.Revision()
 	return p
 }
 

@@ -37,6 +37,7 @@ func (a *agent) take(was host, in *polls.Answer) polls.Taken {
 	}
 	news = a.runs.Take(o) || news
 	news = a.monitors.Take(o) || news
+	news = a.server.Take(o) || news
 	if news = a.files.Take(o) || news; news {
 		return polls.New
 	}

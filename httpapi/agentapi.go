@@ -42,6 +42,7 @@ func (a *API) agentRoutes(r chi.Router) {
 		a.reply(w, r, nil, a.o.Backend.AgentOutput(r.Context(), who, in))
 	}))
 	a.agentMonitorRoutes(r)
+	a.realServerRoutes(r)
 	r.Put("/agent/v1/files/{run}/{part}", a.leading(a.file(a.putFile)))
 	r.Get("/agent/v1/files/{run}/{part}", a.leading(a.file(a.getFile)))
 }

@@ -132,6 +132,7 @@ func (a *API) operations(api huma.API) {
 	a.sessionOperations(api)
 	a.triggerOperations(api)
 	a.groupOperations(api)
+	a.balancerOperations(api)
 	a.agentOperations(api)
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/console"
+	"github.com/futago/futago/httpapi/internal/lbpage"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -77,6 +78,7 @@ func (a *API) mountPages(r chi.Router, b Backend) {
 	}
 	console.Mount(r.With(withPageSlot), o)
 	r.Get("/audit", private.Of[http.HandlerFunc](o))
+	r.With(withPageSlot).Get("/lb", private.Of[lbpage.New](o)(a.virtualServices))
 }
 
 // form is a form that a caller has sent. It makes one change.

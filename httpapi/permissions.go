@@ -50,6 +50,8 @@ var permissions = func() map[string]permission {
 	grant("triggers", access.Write, "put-trigger delete-trigger set-triggers")
 	grant("groups", access.Read, "list-groups get-group list-group-hosts GET:/groups GET:/groups/{name}")
 	grant("groups", access.Operate, "operate-group put-group-host POST:/groups/{name}")
+	grant("groups", access.Read, "list-virtual-services GET:/lb")
+	grant("groups", access.Operate, "diagnose-virtual-services operate-real-server")
 	grant("settings", access.Read, "get-intake-settings get-registration")
 	grant("settings", access.Write, "put-intake-settings put-registration")
 	grant("calendars", access.Read, "list-calendar-days GET:/calendars GET:/calendars/{name}")

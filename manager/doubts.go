@@ -30,7 +30,7 @@ func (s service) doubts(ctx context.Context, u *futago.JobUnit) (list []string) 
 	jobs := map[futago.FacilityID][]string{}
 	needsAgent := map[futago.FacilityID]bool{}
 	eachPlace(&u.Job, func(job *futago.Job, at futago.FacilityID) {
-		needsAgent[at] = needsAgent[at] || job.Monitor == nil
+		needsAgent[at] = needsAgent[at] || job.Monitor == nil && job.Balancer.IsZero()
 		if jobs[at] == nil {
 			places = append(places, at)
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/manager/internal/alerting"
+	"github.com/futago/futago/manager/internal/balancer"
 	"github.com/futago/futago/manager/internal/coordinator"
 	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/remote"
@@ -33,7 +34,8 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: l.triggers.Run, onThirdMember: true},
 		{run: l.groups.Run},
 		{run: l.monitors.Run},
-		{run: l.monitors.RunJobs},
+		{run: l.balancer.Run},
+		{run: task.Jobs{Env: m.taskEnv(), Kinds: []func(*futago.RunOrder) task.Job{l.monitors.Job, l.balancer.Job}}.Run},
 		{run: l.remote.Run},
 		{run: l.alerts.Run},
 		{run: rules.Runner{Env: m.taskEnv(), Sink: l.alerts}.Run},
@@ -50,6 +52,7 @@ type leadership struct {
 	alerts   *alerting.Engine
 	monitors *monitors.Engine
 	remote   *remote.Runner
+	balancer *balancer.Balancer
 	triggers *triggerrunner.Runner
 	groups   *coordinator.Coordinator // nil on a third member
 }
@@ -62,11 +65,12 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 	l.alerts = alerting.New(m.taskEnv(), m.courier())
 	l.monitors = m.newMonitors(ctx, l.alerts)
 	l.remote = m.newRemote()
+	l.balancer = m.newBalancer(l.alerts)
 	third := m.node.Member == futago.MemberW
 	if !third {
 		timers := m.cfg.Timing.Timers()
 		l.groups = coordinator.New(m.taskEnv(), coordinator.Options{
-			Term: term, TermEnded: ctx.Done(), Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading,
+			Term: term, TermEnded: ctx.Done(), Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading, Balancer: l.balancer,
 			Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths },
 		})
 	}

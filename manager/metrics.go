@@ -5,6 +5,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"github.com/futago/futago/manager/internal/alerting"
+	"github.com/futago/futago/manager/internal/balancer"
 )
 
 // collector turns this member's own status into metrics: one source for the
@@ -54,6 +55,7 @@ func (m *Manager) registerMetrics() error {
 	for _, c := range []prometheus.Collector{
 		m.alertGauge("alerts_open", "Open alerts, on the leader.", func(e *alerting.Engine) int64 { return e.Open.Load() }),
 		m.alertGauge("outbox_messages", "Queued notifications, on the leader.", func(e *alerting.Engine) int64 { return e.Queued.Load() }),
+		balancer.Collector(m.balancerStatus),
 		collector{m}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	} {
 		if err := m.registry.Register(c); err != nil {

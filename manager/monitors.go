@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/lb"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
@@ -129,7 +130,7 @@ func (s service) MonitorReport(ctx context.Context, a futago.Agent, r monitoring
 	return e.Report(ctx, a, r)
 }
 
-// withoutMonitorJobs removes the runs that the leader performs from an agent's orders.
-func withoutMonitorJobs(topics []futago.Topic) []futago.Topic {
-	return slices.DeleteFunc(topics, func(t futago.Topic) bool { return monitoring.OrderedMonitor(t.Run) != "" })
+// withoutLeaderJobs removes the runs that the leader performs from an agent's orders.
+func withoutLeaderJobs(topics []futago.Topic) []futago.Topic {
+	return slices.DeleteFunc(topics, func(t futago.Topic) bool { return monitoring.OrderedMonitor(t.Run) != "" || lb.StepOf(t.Run) != nil })
 }

@@ -63,7 +63,7 @@ func (o orders) Topics(ctx context.Context, nodes []futago.FacilityID) ([]futago
 	if err != nil {
 		return nil, err
 	}
-	return o.deliverAll(ctx, withoutMonitorJobs(topics))
+	return o.deliverAll(ctx, withoutLeaderJobs(topics))
 }
 
 func (o orders) StartRun(ctx context.Context, a futago.Agent, s futago.RunStart) (futago.RunGrant, error) {

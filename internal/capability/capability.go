@@ -3,6 +3,7 @@
 package capability
 
 import (
+	"runtime"
 	"slices"
 
 	"github.com/futago/futago"
@@ -14,8 +15,16 @@ const Jobs = "jobs"
 // Monitors covers monitoring plans and the checks in them.
 const Monitors = "monitors"
 
+// RealServer covers load balancer plans. Only Linux agents have it.
+const RealServer = "real-server"
+
 // Own returns the capabilities of this build's agent.
-func Own() []string { return []string{Jobs, Monitors} }
+func Own() []string {
+	if runtime.GOOS == "linux" {
+		return []string{Jobs, Monitors, RealServer}
+	}
+	return []string{Jobs, Monitors}
+}
 
 // Of returns the capabilities of a polling agent. The first release reports none.
 func Of(p *futago.AgentPoll) []string {

@@ -196,6 +196,7 @@ func (v *visit) orders() (o futago.AgentOrders, left time.Duration, err error) {
 	now := time.Now()
 	o.Topics = append(o.Topics, l.followed(o.Facilities)...)
 	o.Topics = append(o.Topics, l.planTopics(s)...)
+	o.Topics = append(o.Topics, l.realServerTopics(s)...)
 	if len(o.Facilities) > 0 {
 		// One that serves nothing now keeps what it knows of its files.
 		if w, known := l.o.Runs.Watches(o.Facilities); known && w.Revision != s.poll.Watching {

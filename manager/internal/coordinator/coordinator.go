@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
+	"github.com/futago/futago/manager/internal/balancer"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/command"
@@ -28,6 +29,8 @@ type Options struct {
 	Paths func() []futago.PathStatus
 	// NotLeader returns the error for a report that outlasts the term.
 	NotLeader func() error
+	// Balancer receives the tables in reports, and supplies the pools in orders.
+	Balancer *balancer.Balancer
 }
 
 // Coordinator serves one leadership term, so no in-memory state carries over to the next.
@@ -120,6 +123,10 @@ func (c *Coordinator) load(ctx context.Context, replica *task.Replica) error {
 	if err != nil {
 		return err
 	}
+	// The pools must be at least as new as the orders, or a service could start with a drained server.
+	if err := c.opts.Balancer.Refresh(ctx, replica); err != nil {
+		return err
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.world.Groups, c.world.States, c.world.Hosts = list, states, hosts
@@ -182,7 +189,7 @@ func (c *Coordinator) Report(ctx context.Context, replica *task.Replica, r futag
 	case c.reported <- struct{}{}:
 	default: // a wake-up is already pending
 	}
-	c.awaitOrders(ctx, r)
+	c.awaitOrders(ctx, r, c.opts.Balancer.Hear(r))
 	// Verify leadership after the wait: another manager may have been elected during it.
 	if err := replica.Raft.VerifyRead(ctx); err != nil {
 		return o, err
@@ -193,12 +200,14 @@ func (c *Coordinator) Report(ctx context.Context, replica *task.Replica, r futag
 	case <-c.opts.TermEnded:
 		return o, c.opts.NotLeader()
 	default:
-		return c.world.Orders(r.Host), nil
+		o = c.world.Orders(r.Host)
+		o.Pools = c.opts.Balancer.Pools()
+		return o, nil
 	}
 }
 
-// awaitOrders waits until the host has new orders or the poll times out.
-func (c *Coordinator) awaitOrders(ctx context.Context, r futago.GroupReport) {
+// awaitOrders waits until the host has new orders or pools, or the poll times out.
+func (c *Coordinator) awaitOrders(ctx context.Context, r futago.GroupReport, newPools <-chan struct{}) {
 	timeout := time.NewTimer(c.opts.PollTimeout)
 	defer timeout.Stop()
 	for {
@@ -210,6 +219,8 @@ func (c *Coordinator) awaitOrders(ctx context.Context, r futago.GroupReport) {
 		}
 		select {
 		case <-changed:
+		case <-newPools:
+			return
 		case <-timeout.C:
 			return
 		case <-ctx.Done():

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/lb"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
@@ -157,7 +158,7 @@ func (d *dispatcher) scan(ctx context.Context) error {
 		}
 		for _, t := range topics {
 			switch {
-			case t.Run == nil || monitoring.OrderedMonitor(t.Run) != "" || d.load[id] >= maxRunsOnNode:
+			case t.Run == nil || monitoring.OrderedMonitor(t.Run) != "" || lb.StepOf(t.Run) != nil || d.load[id] >= maxRunsOnNode:
 			case len(d.running) >= maxRuns:
 				d.pending[id] = true
 			default:
