@@ -69,6 +69,7 @@ type cli struct {
 	Triggers triggersCmd `cmd:"" hidden:"" help:"List what starts sessions by itself: schedules, events, files."`
 	Trigger  triggerNoun `cmd:"" help:"Start jobs on a schedule, an event or a file."`
 	Group    groupsCmd   `cmd:"" aliases:"groups" help:"Failover groups: addresses, mounts, services and scripts that run on one manager's host at a time."`
+	LB       lbCmd       `cmd:"" name:"lb" help:"Show, drain, diagnose and import load-balanced services."`
 	Settings settingsCmd `cmd:"" help:"Show and change the settings of trap intake."`
 	User     userCmd     `cmd:"" help:"Manage users."`
 	Token    tokenCmd    `cmd:"" help:"Manage API tokens, and let members and agents in."`

@@ -1,0 +1,210 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/lb/convert"
+	"github.com/futago/futago/yamljson"
+)
+
+type lbCmd struct {
+	Status lbStatusCmd `cmd:"" default:"withargs" aliases:"list" help:"Show virtual services and their real servers."`
+	Drain  lbDrainCmd  `cmd:"" help:"Send no new connections to a real server, and wait until its active ones have closed."`
+	Enable lbEnableCmd `cmd:"" help:"End a drain, and wait until the server is healthy."`
+	Check  lbCheckCmd  `cmd:"" help:"Explain why traffic does not flow. Exits with 1 if a step failed."`
+	Import lbImportCmd `cmd:"" help:"Print a group converted from ipvsadm-save -n or keepalived.conf, and list what was not converted."`
+}
+
+// Help says where services are defined.
+func (*lbCmd) Help() string {
+	return "A virtual service is a resource of a failover group.\n\n" + examples(
+		"futago lb import /etc/keepalived/keepalived.conf --name web >web.yaml", "futago group set web.yaml",
+		"futago lb status --rate", "futago lb drain web web1", "futago lb enable web web1")
+}
+
+type lbStatusCmd struct {
+	Service string `arg:"" optional:"" help:"GROUP or GROUP/RESOURCE."`
+	Rate    bool   `xor:"columns" help:"Show connections, packets and bytes per second."`
+	Stats   bool   `xor:"columns" help:"Show their totals."`
+}
+
+func virtualServices(ctx context.Context, cl *client.Client, pattern string, out *[]lb.Service) error {
+	return cl.Get(ctx, lb.StatusPath, url.Values{"service": {pattern}}, out)
+}
+
+// Run prints the table.
+func (c *lbStatusCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *[]lb.Service) error { return virtualServices(e.ctx, cl, c.Service, out) }, c.print)
+}
+
+func (c *lbStatusCmd) print(t *tabwriter.Writer, list []lb.Service) {
+	if len(list) == 0 {
+		row(t, "There are no virtual services. See futago help lb.")
+	}
+	for i := range list {
+		v := &list[i]
+		if i > 0 {
+			row(t)
+		}
+		row(t, serviceTitle(v))
+		switch {
+		case c.Rate:
+			row(t, "  SERVER", "NODE", "CPS", "INPPS", "OUTPPS", "INBPS", "OUTBPS", "STATE")
+		case c.Stats:
+			row(t, "  SERVER", "NODE", "CONNS", "INPKTS", "OUTPKTS", "INBYTES", "OUTBYTES", "STATE")
+		default:
+			row(t, "  SERVER", "NODE", "FORWARD", "WEIGHT", "ACTIVECONN", "INACTCONN", "STATE")
+		}
+		for _, s := range v.Servers {
+			c.printServer(t, v, s)
+		}
+		for _, w := range v.Warnings {
+			row(t, "  Warning: "+printable(w))
+		}
+	}
+}
+
+func serviceTitle(v *lb.Service) string {
+	title := fmt.Sprintf("%s: %s %s", v.Name, v.Selector, v.Scheduler)
+	if v.PersistenceTimeout != 0 {
+		title += fmt.Sprintf(" persistent %d", v.PersistenceTimeout.D()/time.Second)
+	}
+	switch {
+	case v.Director != "":
+		return title + ", on host " + string(v.Director)
+	case v.Stopped:
+		return title + ", stopped"
+	}
+	return title + ", not running"
+}
+
+func (c *lbStatusCmd) printServer(t *tabwriter.Writer, v *lb.Service, s lb.Server) {
+	state, weight, traffic := string(s.State), "-", s.Total
+	if s.Drain != nil {
+		state += " (" + s.Drain.By + ")"
+	}
+	if s.Detail != "" {
+		state += ": " + s.Detail
+	}
+	if s.InTable {
+		weight = fmt.Sprint(s.Weight)
+	}
+	if c.Rate {
+		traffic = s.Rate
+	}
+	if address, node := "  "+s.Address.String(), cmp.Or(s.Node, "-"); c.Rate || c.Stats {
+		row(t, address, node, traffic.Connections, traffic.PacketsIn, traffic.PacketsOut, traffic.BytesIn, traffic.BytesOut, printable(state))
+	} else {
+		row(t, address, node, v.Forward(), weight, s.Active, s.Inactive, printable(state))
+	}
+}
+
+type lbOperation struct {
+	Service string        `arg:"" help:"GROUP or GROUP/RESOURCE."`
+	Server  string        `arg:"" help:"A node, an address, or ADDRESS:PORT."`
+	Timeout time.Duration `default:"5m" help:"Exit with 1 after this long. The change stays in effect. 0 does not wait."`
+}
+
+type (
+	lbDrainCmd  struct{ lbOperation }
+	lbEnableCmd struct{ lbOperation }
+)
+
+// Run drains the server.
+func (c *lbDrainCmd) Run(e *env) error { return c.run(e, lb.VerbDrain) }
+
+// Run enables the server.
+func (c *lbEnableCmd) Run(e *env) error { return c.run(e, lb.VerbEnable) }
+
+func (c *lbOperation) run(e *env, verb lb.Verb) error {
+	if c.Timeout < 0 {
+		return futago.Errorf(futago.CodeInvalid, "--timeout: %s is negative", c.Timeout)
+	}
+	op := lb.Operation{Verb: verb, Service: c.Service, Server: c.Server}
+	return call(e, func(cl *client.Client, out *[]lb.Service) error {
+		if err := cl.Do(e.ctx, http.MethodPost, lb.OperationPath, newKey(), op, nil); err != nil {
+			return err
+		}
+		for end := time.Now().Add(c.Timeout); ; {
+			*out = nil // decoding would keep fields of the previous response
+			if err := virtualServices(e.ctx, cl, c.Service, out); err != nil {
+				return err
+			}
+			pending := op.Pending(*out)
+			if pending == "" || c.Timeout == 0 {
+				return nil
+			}
+			if time.Now().After(end) {
+				return futago.Errorf(futago.CodeConflict, "timed out after %s: %s", c.Timeout, printable(pending)).WithAction("the change stays in effect; see futago lb status")
+			}
+			select {
+			case <-time.After(200 * time.Millisecond):
+			case <-e.ctx.Done():
+				return e.ctx.Err()
+			}
+		}
+	}, new(lbStatusCmd).print)
+}
+
+type lbCheckCmd struct {
+	Service string `arg:"" optional:"" help:"GROUP or GROUP/RESOURCE."`
+}
+
+// Run prints the findings.
+func (c *lbCheckCmd) Run(e *env) error {
+	failed := false
+	err := call(e, func(cl *client.Client, out *[]lb.Finding) error {
+		err := cl.Get(e.ctx, lb.CheckPath, url.Values{"service": {c.Service}}, out)
+		failed = slices.ContainsFunc(*out, func(f lb.Finding) bool { return f.Level == lb.Failed })
+		return err
+	}, func(t *tabwriter.Writer, list []lb.Finding) {
+		if len(list) == 0 {
+			row(t, "There are no virtual services. See futago help lb.")
+			return
+		}
+		row(t, "SERVICE", "SUBJECT", "RESULT", "FINDING")
+		for _, f := range list {
+			row(t, f.Service, f.Subject, f.Level, printable(f.Message))
+		}
+	})
+	if err == nil && failed {
+		return futago.Errorf(futago.CodeConflict, "at least one step failed")
+	}
+	return err
+}
+
+type lbImportCmd struct {
+	File string `arg:"" help:"- is standard input."`
+	Name string `default:"lb" help:"The name of the group."`
+}
+
+// Run prints the group, and the notes on standard error. It needs no manager and stores nothing.
+func (c *lbImportCmd) Run(e *env) error {
+	file, err := readFile(c.File)
+	if err != nil {
+		return err
+	}
+	result, err := convert.Convert(file, c.Name)
+	if err != nil || e.global.Output != "json" {
+		for _, n := range result.Notes {
+			fmt.Fprintln(e.err, printable(n.String()))
+		}
+	}
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s: %w", c.File, err)
+	case e.global.Output == "json":
+		return e.print(result, nil)
+	}
+	return yamljson.Write(e.out, []futago.Group{result.Group})
+}

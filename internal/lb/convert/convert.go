@@ -1,0 +1,166 @@
+// Package convert turns the output of ipvsadm-save, or a keepalived.conf, into a failover group.
+package convert
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/textfile"
+)
+
+// maxLines bounds the input.
+const maxLines = 50_000
+
+// Result is a valid group, and what it lacks of the input.
+type Result struct {
+	Group futago.Group `json:"group"`
+	Notes []Note       `json:"not_converted"`
+}
+
+// Note is something that was not converted, or not exactly. Line is 0 for the file as a whole.
+type Note struct {
+	Line    int    `json:"line,omitempty"`
+	Message string `json:"message"`
+}
+
+func (n Note) String() string {
+	if n.Line == 0 {
+		return n.Message
+	}
+	return fmt.Sprintf("line %d: %s", n.Line, n.Message)
+}
+
+type converter struct {
+	Result
+	noted map[Note]bool
+}
+
+var ipvsadmRule = regexp.MustCompile(`(?m)^\s*(ipvsadm\s+)?(-A|--add-service)\s`)
+
+// Convert detects the format. With an error, the result still has the notes.
+func Convert(file []byte, group string) (Result, error) {
+	text, err := textfile.Decode(file)
+	if err != nil {
+		return Result{}, err
+	}
+	lines := strings.Split(text, "\n")
+	if len(lines) > maxLines {
+		return Result{}, futago.Errorf(futago.CodeInvalid, "the file has more than %d lines", maxLines).WithAction("split it")
+	}
+	c := &converter{Result{futago.Group{Name: group}, []Note{}}, map[Note]bool{}}
+	if ipvsadmRule.MatchString(text) {
+		c.ipvsadm(lines)
+	} else if err := c.keepalived(lines); err != nil {
+		return Result{}, err
+	}
+	slices.SortStableFunc(c.Notes, func(a, b Note) int { return cmp.Compare(a.Line, b.Line) })
+	if !slices.ContainsFunc(c.Group.Resources, func(r futago.GroupResource) bool { return r.VirtualService != nil }) {
+		return c.Result, futago.Errorf(futago.CodeInvalid, "no virtual service could be converted").WithAction("pass the output of ipvsadm-save -n, or a keepalived.conf")
+	}
+	c.noteGaps()
+	return c.Result, c.Group.Validate()
+}
+
+func (c *converter) note(line int, format string, args ...any) {
+	if n := (Note{line, lb.Clip(fmt.Sprintf(format, args...))}); !c.noted[n] {
+		c.noted[n], c.Notes = true, append(c.Notes, n)
+	}
+}
+
+// add appends a resource if it is valid and new.
+func (c *converter) add(line int, r futago.GroupResource) {
+	r.Name = strings.NewReplacer(" ", "-", ":", "-", "[", "", "]", "").Replace(r.Name)
+	alone := futago.Group{Name: "import", Resources: []futago.GroupResource{{Name: r.Name, Address: r.Address, VirtualService: r.VirtualService}}}
+	switch err := alone.Validate(); {
+	case err != nil:
+		c.note(line, "left out: %v", err)
+	case slices.ContainsFunc(c.Group.Resources, func(have futago.GroupResource) bool { return have.Name == r.Name }):
+		c.note(line, "left out: %s is defined twice", r.Name)
+	case len(c.Group.Resources) == futago.MaxGroupResources:
+		c.note(line, "left out: a group has at most %d resources", futago.MaxGroupResources)
+	default:
+		c.Group.Resources = append(c.Group.Resources, r)
+	}
+}
+
+// realServer is a real server with its origin.
+type realServer struct {
+	futago.RealServer
+	line       int
+	forwarding futago.VirtualForwarding
+}
+
+// addService completes a service with its real servers. The first one sets the forwarding method.
+func (c *converter) addService(line int, v futago.GroupVirtualService, servers []realServer) {
+	if v.Scheduler != "" && !slices.Contains(futago.VirtualSchedulers[:], v.Scheduler) {
+		c.note(line, "scheduler %s is not supported; using %s", v.Scheduler, futago.VirtualSchedulers[0])
+		v.Scheduler = ""
+	}
+	for _, s := range servers {
+		if v.Forwarding = cmp.Or(v.Forwarding, s.forwarding); s.forwarding != v.Forwarding {
+			c.note(s.line, "left out: real server %s uses %s, and a service has one forwarding method (%s)", s.Address, s.forwarding, v.Forwarding)
+			continue
+		}
+		v.RealServers = append(v.RealServers, normalise(&v, s.RealServer))
+	}
+	if v.Fallback != nil {
+		v.Fallback = new(normalise(&v, *v.Fallback))
+	}
+	if v.FirewallMark != 0 {
+		v.Protocol = ""
+	}
+	c.add(line, futago.GroupResource{Name: lb.Selector(new(v.Defaults())), VirtualService: &v})
+}
+
+// normalise drops default values, and the ports that the kernel ignores without NAT.
+func normalise(v *futago.GroupVirtualService, s futago.RealServer) futago.RealServer {
+	if v.Forwarding != futago.ForwardNAT || s.Port == v.Port {
+		s.Port = 0
+	}
+	if s.Weight != nil && *s.Weight == 1 {
+		s.Weight = nil
+	}
+	return s
+}
+
+// noteGaps lists what the operator must add.
+func (c *converter) noteGaps() {
+	for _, r := range c.Group.Resources {
+		v := r.VirtualService
+		if v == nil {
+			continue
+		}
+		if v.FirewallMark != 0 {
+			c.note(0, "%s: both hosts need the firewall rule that sets the mark", r.Name)
+		} else if !slices.ContainsFunc(c.Group.Resources, func(a futago.GroupResource) bool { return a.Address != nil && a.Address.Address.Addr() == v.Address }) {
+			c.note(0, "%s is not a floating address yet; add an address resource", v.Address)
+		}
+		if v.Check.Type == "" {
+			c.note(0, "%s has no health check; add one", r.Name)
+		}
+	}
+}
+
+// anyAddress returns the unspecified address of a family.
+func anyAddress(v6 bool) netip.Addr {
+	if v6 {
+		return netip.IPv6Unspecified()
+	}
+	return netip.IPv4Unspecified()
+}
+
+// number parses a decimal number of at most 32 bits.
+func number(s string) (int, bool) {
+	n, err := strconv.ParseUint(s, 10, 32)
+	return int(n), err == nil
+}
+
+// defaultPersistence is that of both ipvsadm and keepalived, in seconds.
+const defaultPersistence = 360
