@@ -1,0 +1,176 @@
+package convert
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/yamljson"
+)
+
+const saved = `-A -t 192.0.2.20:80 -s wrr -p 300 -M 255.255.255.0
+-a -t 192.0.2.20:80 -r 192.0.2.31:80 -g -w 2
+-a -t 192.0.2.20:80 -r 192.0.2.32:80 -g -w 0 -x 100
+-a -t 192.0.2.20:80 -r 192.0.2.33:80 -m -w 1
+-A -u [2001:db8::20]:53 -s mh
+-a -u [2001:db8::20]:53 -r [2001:db8::31]:5353 -m -w 1
+-A -f 7 -6 -s sh -b sh-fallback
+-a -f 7 -6 -r [2001:db8::31]:0 -i -w 1 --tun-type ipip
+-A -t www:http -s rr
+-A -t 192.0.2.21:80 -s rr
+`
+
+const conf = `! a comment
+global_defs {
+  router_id lb1
+  lvs_sync_daemon eth1 VI_1 id 9
+}
+vrrp_instance VI_1 {
+  state MASTER
+  interface eth0
+  authentication { auth_pass secret }
+  virtual_ipaddress {
+    192.0.2.20/24 dev eth2 label eth2:1
+  }
+}
+virtual_server 192.0.2.20 80
+{
+  delay_loop 2.5
+  lb_algo rr # another
+  persistence_timeout
+  quorum 2
+  sorry_server 192.0.2.99 8080
+  virtualhost www
+  real_server 192.0.2.31 8080 {
+    weight 2
+    inhibit_on_failure
+    HTTP_GET {
+      url {
+        path "/health#1"
+        status_code 200-201 204
+        digest 00
+      }
+      nb_get_retry 3
+    }
+  }
+  real_server 192.0.2.32 80 {
+    TCP_CHECK { connect_timeout 3 }
+  }
+}
+virtual_server_group marks {
+  fwmark 3
+  192.0.2.1-9 80
+}
+virtual_server group marks {
+  lvs_method DR
+  real_server 192.0.2.31 443 { TCP_CHECK {} }
+}
+include more.conf
+`
+
+func render(t testing.TB, g futago.Group) string {
+	t.Helper()
+	var b bytes.Buffer
+	if err := yamljson.Write(&b, []futago.Group{g}); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func TestConvert(t *testing.T) {
+	for _, tt := range []struct {
+		file, resources string
+		notes           []string
+	}{
+		{saved, `
+- {name: tcp-192.0.2.20-80, virtual_service: {address: 192.0.2.20, port: 80, protocol: tcp, scheduler: wrr, forwarding: dr, persistence_timeout: 5m,
+    real_servers: [{address: 192.0.2.31, weight: 2}, {address: 192.0.2.32, weight: 0}]}}
+- {name: udp-2001-db8--20-53, virtual_service: {address: "2001:db8::20", port: 53, protocol: udp, forwarding: nat, real_servers: [{address: "2001:db8::31", port: 5353}]}}
+- {name: fwmark-7-IPv6, virtual_service: {address: "::", firewall_mark: 7, scheduler: sh, forwarding: tun, real_servers: [{address: "2001:db8::31"}]}}
+`, []string{
+			"line 1: option -M 255.255.255.0", "line 3: option -x 100", "line 4: left out", "line 5: scheduler mh", "line 9: left out", "line 10: left out",
+			"192.0.2.20 is not a floating", "tcp-192.0.2.20-80 has no health", "2001:db8::20 is not", "udp-2001-db8--20-53 has no", "fwmark-7-IPv6: both hosts", "fwmark-7-IPv6 has no",
+		}},
+		{conf, `
+- {name: tcp-192.0.2.20-80, virtual_service: {address: 192.0.2.20, port: 80, scheduler: rr, forwarding: nat, persistence_timeout: 6m,
+    real_servers: [{address: 192.0.2.31, port: 8080, weight: 2}, {address: 192.0.2.32}], fallback: {address: 192.0.2.99, port: 8080}, sync: {interface: eth1, id: 9},
+    check: {type: http, interval: 2500ms, timeout: 5s, retries: 3, quiesce: true, host: www, path: "/health#1", status: [200, 201, 204]}}}
+- {name: fwmark-3, virtual_service: {address: 0.0.0.0, firewall_mark: 3, forwarding: dr, real_servers: [{address: 192.0.2.31}], sync: {interface: eth1, id: 9},
+    check: {type: tcp, port: 443, interval: 1m, timeout: 5s, retries: 1}}}
+- {name: ip-192.0.2.20, after: [tcp-192.0.2.20-80, fwmark-3], address: {address: 192.0.2.20/24, interface: eth2}}
+`, []string{
+			"line 3: router_id lb1 is not", "line 9: authentication is not", "line 11: address option label", "line 19: quorum 2 is not",
+			"line 29: digest 00 is not", "line 34: a service has one health check", "line 40: 192.0.2.1-9 80 is not", "line 46: include more.conf is not", "fwmark-3: both hosts",
+		}},
+	} {
+		want, err := yamljson.ReadOne[futago.Group]([]byte("name: web\nresources:" + tt.resources))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, file := range []string{tt.file, "\ufeff" + strings.ReplaceAll(tt.file, "\n", "\r\n")} {
+			got, err := Convert([]byte(file), "web")
+			if err != nil {
+				t.Fatal(err, got.Notes)
+			}
+			if diff := cmp.Diff(render(t, want), render(t, got.Group)); diff != "" {
+				t.Errorf("the group (-want +got):\n%s", diff)
+			}
+			for i, n := range got.Notes {
+				if len(got.Notes) != len(tt.notes) || !strings.HasPrefix(n.String(), tt.notes[i]) {
+					t.Fatalf("the notes are %q, want %q", got.Notes, tt.notes)
+				}
+			}
+			if len(got.Notes) == 0 {
+				t.Error("there are no notes")
+			}
+		}
+	}
+}
+
+func TestConvert_BadInput(t *testing.T) {
+	for file, want := range map[string]string{
+		"":                               "no virtual service",
+		"virtual_server 192.0.2.1 80 {":  "line 1: this block is not closed",
+		"a\n}":                           "line 2: } closes no block",
+		"{":                              "follows no keyword",
+		strings.Repeat("a {", 99):        "nested too deeply",
+		strings.Repeat("\n", maxLines+1): "more than 50000 lines",
+	} {
+		if _, err := Convert([]byte(file), "web"); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%.30q: %v, want %q", file, err, want)
+		}
+	}
+}
+
+// Whatever is converted reads back as the same valid group. Keepalived's own samples are seeds
+// where they are installed.
+func FuzzConvert(f *testing.F) {
+	f.Add([]byte(saved))
+	f.Add([]byte(conf))
+	samples, _ := filepath.Glob("/usr/share/doc/keepalived/samples/keepalived.conf.*")
+	for _, name := range samples {
+		if file, err := os.ReadFile(name); err == nil {
+			f.Add(file)
+		}
+	}
+	f.Fuzz(func(t *testing.T, file []byte) {
+		r, err := Convert(file, "web")
+		if err != nil {
+			if futago.CodeOf(err) != futago.CodeInvalid {
+				t.Fatal(err)
+			}
+			return
+		}
+		text := render(t, r.Group)
+		again, err := yamljson.ReadOne[futago.Group]([]byte(text))
+		if err != nil || again.Validate() != nil || render(t, again) != text {
+			t.Fatalf("it does not read back: %v\n%s", err, text)
+		}
+	})
+}
