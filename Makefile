@@ -129,6 +129,10 @@ alerts-test: build ## 1,000 alerts under faults: SEEDS=n FIRST=seed JOBS=n
 bench-winrm: deps ## CPU time of a command on simulated Windows hosts, beside pywinrm: HOSTS=200
 	$(GO) test ./manager -count=1 -v -run TestWinRMCost -winrmhosts $(or $(HOSTS),200)
 
+.PHONY: bench-lb
+bench-lb: deps build ## how long a killed real server stays in the IPVS table, beside keepalived: ROUNDS=30
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -run TestRemovalTime -rounds $(or $(ROUNDS),30)
+
 .PHONY: bench-checks
 bench-checks: deps build ## 100,000 checks a minute beside Zabbix (install zabbix-server-pgsql), about three minutes
 	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
