@@ -1028,6 +1028,18 @@ components:
         - reported_by
         - now
       type: object
+    ConnectionSync:
+      additionalProperties: false
+      properties:
+        id:
+          format: int64
+          type: integer
+        interface:
+          type: string
+      required:
+        - interface
+        - id
+      type: object
     Copies:
       additionalProperties: false
       properties:
@@ -2182,6 +2194,14 @@ components:
         address:
           format: ip
           type: string
+        check:
+          $ref: "#/components/schemas/RealServerCheck"
+        fallback:
+          $ref: "#/components/schemas/RealServer"
+        firewall_mark:
+          format: int32
+          minimum: 0
+          type: integer
         forwarding:
           description: "How packets get to the real servers, the default first: by direct routing, by masquerading, or through a tunnel."
           enum:
@@ -2225,6 +2245,18 @@ components:
             - sed
             - nq
           type: string
+        scope:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        scope_port:
+          format: int64
+          type: integer
+        setup:
+          type: boolean
+        sync:
+          $ref: "#/components/schemas/ConnectionSync"
       required:
         - address
         - port
@@ -2428,6 +2460,8 @@ components:
           type:
             - array
             - "null"
+        lb:
+          $ref: "#/components/schemas/JobBalancer"
         monitor:
           $ref: "#/components/schemas/JobMonitor"
         name:
@@ -2475,6 +2509,21 @@ components:
             - "null"
       required:
         - question
+      type: object
+    JobBalancer:
+      additionalProperties: false
+      properties:
+        drain:
+          type: string
+        enable:
+          type: string
+        timeout:
+          description: "A duration: 500ms, 30s, 1h30m."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
       type: object
     JobCommand:
       additionalProperties: false
@@ -2864,6 +2913,8 @@ components:
           type:
             - array
             - "null"
+        lb:
+          $ref: "#/components/schemas/JobBalancer"
         monitor:
           $ref: "#/components/schemas/JobMonitor"
         name:
@@ -3003,6 +3054,212 @@ components:
           type: string
       required:
         - generation
+      type: object
+    LbDrain:
+      properties:
+        at:
+          format: date-time
+          type: string
+        by:
+          type: string
+      required:
+        - by
+        - at
+      type: object
+    LbFinding:
+      properties:
+        level:
+          enum:
+            - ok
+            - warning
+            - failed
+          type: string
+        message:
+          type: string
+        service:
+          type: string
+        subject:
+          description: The director or a real server.
+          type: string
+      required:
+        - level
+        - message
+      type: object
+    LbOperation:
+      additionalProperties: false
+      properties:
+        server:
+          description: A node, an address, or an address with its port.
+          maxLength: 64
+          minLength: 1
+          type: string
+        service:
+          description: GROUP or GROUP/RESOURCE.
+          maxLength: 129
+          minLength: 1
+          type: string
+        verb:
+          enum:
+            - drain
+            - enable
+          type: string
+      required:
+        - verb
+        - service
+        - server
+      type: object
+    LbServer:
+      properties:
+        active_connections:
+          format: int64
+          type: integer
+        address:
+          type: string
+        detail:
+          description: Why its health check fails.
+          type: string
+        drain:
+          $ref: "#/components/schemas/LbDrain"
+        in_table:
+          type: boolean
+        inactive_connections:
+          format: int64
+          type: integer
+        node:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        rate:
+          $ref: "#/components/schemas/LbTraffic"
+          description: Per second, as the kernel estimates it.
+        state:
+          enum:
+            - healthy
+            - unchecked
+            - checking
+            - unhealthy
+            - draining
+            - drained
+            - leaving
+            - fallback
+            - standby
+            - unknown
+          type: string
+        total:
+          $ref: "#/components/schemas/LbTraffic"
+        weight:
+          format: int64
+          type: integer
+      required:
+        - address
+        - state
+        - in_table
+        - weight
+        - active_connections
+        - inactive_connections
+      type: object
+    LbService:
+      properties:
+        current:
+          description: The director has applied all drains and scope changes.
+          type: boolean
+        director:
+          description: The host that reports the service.
+          enum:
+            - a
+            - b
+            - w
+          type: string
+        forwarding:
+          description: "How packets get to the real servers, the default first: by direct routing, by masquerading, or through a tunnel."
+          enum:
+            - dr
+            - nat
+            - tun
+          type: string
+        name:
+          description: GROUP/RESOURCE.
+          type: string
+        persistence_timeout:
+          description: "A duration: 500ms, 30s, 1h30m."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        rate:
+          $ref: "#/components/schemas/LbTraffic"
+        scheduler:
+          description: How the real server of a new connection is chosen, as in ipvsadm(8), the default first.
+          enum:
+            - wlc
+            - lc
+            - wrr
+            - rr
+            - lblc
+            - lblcr
+            - dh
+            - sh
+            - sed
+            - nq
+          type: string
+        selector:
+          description: Such as tcp 192.0.2.20:80 or fwmark 7.
+          type: string
+        servers:
+          items:
+            $ref: "#/components/schemas/LbServer"
+          type:
+            - array
+            - "null"
+        stopped:
+          description: Its group is stopped.
+          type: boolean
+        total:
+          $ref: "#/components/schemas/LbTraffic"
+        warnings:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - name
+        - selector
+        - scheduler
+        - forwarding
+        - current
+        - servers
+      type: object
+    LbTraffic:
+      properties:
+        bytes_in:
+          format: int64
+          minimum: 0
+          type: integer
+        bytes_out:
+          format: int64
+          minimum: 0
+          type: integer
+        connections:
+          format: int64
+          minimum: 0
+          type: integer
+        packets_in:
+          format: int64
+          minimum: 0
+          type: integer
+        packets_out:
+          format: int64
+          minimum: 0
+          type: integer
+      required:
+        - connections
+        - packets_in
+        - packets_out
+        - bytes_in
+        - bytes_out
       type: object
     LocalStatus:
       properties:
@@ -4897,6 +5154,60 @@ components:
           type: integer
       required:
         - address
+      type: object
+    RealServerCheck:
+      additionalProperties: false
+      properties:
+        command:
+          type: string
+        contains:
+          type: string
+        host:
+          type: string
+        interval:
+          description: "A duration: 500ms, 30s, 1h30m."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        path:
+          type: string
+        port:
+          format: int64
+          type: integer
+        process:
+          type: string
+        quiesce:
+          type: boolean
+        retries:
+          format: int64
+          type: integer
+        status:
+          items:
+            format: int64
+            type: integer
+          type:
+            - array
+            - "null"
+        timeout:
+          description: "A duration: 500ms, 30s, 1h30m."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        type:
+          enum:
+            - tcp
+            - http
+            - https
+            - dns
+            - ping
+            - command
+          type: string
+      required:
+        - type
       type: object
     Receipt:
       properties:
@@ -17361,6 +17672,174 @@ paths:
       tags:
         - accounts
       x-futago-role: admin
+  /api/v1/virtual-services:
+    get:
+      description: Directors report states, connections and rates to the leader; a standby asks it. Needs the role viewer.
+      operationId: list-virtual-services
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: GROUP or GROUP/RESOURCE. The default is all services.
+          explode: false
+          in: query
+          name: service
+          schema:
+            description: GROUP or GROUP/RESOURCE. The default is all services.
+            maxLength: 129
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/LbService"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List virtual services with their real servers
+      tags:
+        - groups
+      x-futago-permission: groups:read
+      x-futago-role: viewer
+  /api/v1/virtual-services/diagnosis:
+    get:
+      description: The agents of the real servers inspect their hosts. The request waits up to 6 s for them. Needs the role operator.
+      operationId: diagnose-virtual-services
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: GROUP or GROUP/RESOURCE. The default is all services.
+          explode: false
+          in: query
+          name: service
+          schema:
+            description: GROUP or GROUP/RESOURCE. The default is all services.
+            maxLength: 129
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/LbFinding"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Explain why traffic does not flow
+      tags:
+        - groups
+      x-futago-permission: groups:operate
+      x-futago-role: operator
+  /api/v1/virtual-services/operations:
+    post:
+      description: The response comes once the change is committed. The server's state shows when it has taken effect. Needs the role operator.
+      operationId: operate-real-server
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/LbOperation"
+        required: true
+      responses:
+        "204":
+          description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Drain or enable a real server
+      tags:
+        - groups
+      x-futago-permission: groups:operate
+      x-futago-role: operator
   /api/v1/what-if:
     get:
       description: One outcome for each part that can fail, the worst first, and after each those of a second fault. It asks the members, within about a second. Needs the role viewer.
