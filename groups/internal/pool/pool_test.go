@@ -3,6 +3,7 @@ package pool
 import (
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -12,6 +13,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"golang.org/x/net/dns/dnsmessage"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/lb"
@@ -125,6 +128,48 @@ func TestCommandCheck(t *testing.T) {
 	}
 	newDirector(t, `real_servers: [{address: 127.0.0.1}, {address: 127.0.0.2}],
   check: {type: command, port: 81, timeout: 1m, command: 'test -e %s/$FUTAGO_SERVER-$FUTAGO_SERVER_PORT'}`, dir).await("unhealthy:- healthy:1")
+}
+
+func TestProtocols(t *testing.T) {
+	secure := httptest.NewTLSServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer secure.Close()
+	plain, _ := web(t)
+	names, err := new(net.ListenConfig).ListenPacket(t.Context(), "udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer names.Close()
+	go answerWWW(names)
+	port := func(a net.Addr) uint16 { return netip.MustParseAddrPort(a.String()).Port() }
+	for _, tt := range []struct {
+		port        uint16
+		check, want string
+	}{
+		{plain.Port(), "tcp", "healthy:3"},
+		{port(secure.Listener.Addr()), "https", "healthy:3"},
+		{plain.Port(), "https", "unhealthy:-"},
+		{port(names.LocalAddr()), "dns, host: www", "healthy:3"},
+		{port(names.LocalAddr()), "dns, host: other", "unhealthy:-"},
+	} {
+		newDirector(t, oneServer+"check: {timeout: 1m, type: %s}", tt.port, tt.check).await(tt.want)
+	}
+}
+
+// answerWWW is a name server that knows only the name www.
+func answerWWW(conn net.PacketConn) {
+	for b := make([]byte, 512); ; {
+		var m dnsmessage.Message
+		n, from, err := conn.ReadFrom(b)
+		if err != nil || m.Unpack(b[:n]) != nil {
+			return
+		}
+		if q := m.Questions[0]; q.Name.String() == "www." {
+			m.Answers = []dnsmessage.Resource{{Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class}, Body: &dnsmessage.AResource{}}}
+		}
+		m.Response = true
+		reply, _ := m.Pack()
+		_, _ = conn.WriteTo(reply, from)
+	}
 }
 
 // With hourly checks, only an exit or the end of a drain can reveal a failure.
