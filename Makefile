@@ -129,7 +129,10 @@ alerts-test: build ## 1,000 alerts under faults: SEEDS=n FIRST=seed JOBS=n
 bench-winrm: deps ## CPU time of a command on simulated Windows hosts, beside pywinrm: HOSTS=200
 	$(GO) test ./manager -count=1 -v -run TestWinRMCost -winrmhosts $(or $(HOSTS),200)
 
-.PHONY: bench-lb
+.PHONY: lb-test bench-lb
+lb-test: deps build ## the load balancer with a whole cluster in a virtual machine
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -timeout 15m -run TestLoadBalancer -cluster
+
 bench-lb: deps build ## how long a killed real server stays in the IPVS table, beside keepalived: ROUNDS=30
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -run TestRemovalTime -rounds $(or $(ROUNDS),30)
 

@@ -15,7 +15,7 @@ export GORACE="log_path=$work/race" CGO_ENABLED=1
 # SQLite is C made into Go, with locks of its own. The detector would take most of its time there.
 plain=(-gcflags=modernc.org/sqlite/lib=-race=false -gcflags=modernc.org/libc/...=-race=false)
 whole='^(TestTrapsUnderFaults|TestFault_LeaderDies|TestClients_EachToBothManagers|TestClients_CustomTrapAnswers|TestAgents_SharedAddress|TestGroups_NoHostCan|TestOperator_TwoHistories|TestDrill|TestThirdMember_LeaderDies|TestShare_AwayThenStandbyDies)$'
-machines='^(TestVirtualService|TestLoadBalancer|TestReset|TestNFS_Moves)$'
+machines='^(TestVirtualService|TestReset|TestNFS_Moves)$'
 late=0
 run() {
 	local left=$((limit > SECONDS ? limit - SECONDS : 1))
