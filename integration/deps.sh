@@ -10,6 +10,7 @@ declare -A need=(
 	[chromium]=chromium [keepalived]=keepalived [systemd-analyze]=systemd [systemd-nspawn]=systemd-container
 	[prometheus-alertmanager]=prometheus-alertmanager [aiosmtpd]=python3-aiosmtpd
 	[ssh]=openssh-client [sshd]=openssh-server [krb5kdc]=krb5-kdc [kadmind]=krb5-admin-server [slapd]=slapd
+	[prometheus]=prometheus [promtool]=prometheus [victoria-metrics]=victoria-metrics [clickhouse-server]=clickhouse-server
 	[rpcbind]=rpcbind [ganesha.nfsd]=nfs-ganesha [shellcheck]=shellcheck [monit]=monit
 	[snmpd]=snmpd [dnsmasq]=dnsmasq-base [logrotate]=logrotate [mariadbd]=mariadb-server-core [mariadb]=mariadb-client-core
 	[mmdebstrap]=mmdebstrap [rpm]=rpm [groff]=groff-base [vagrant]=vagrant
