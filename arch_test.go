@@ -61,12 +61,14 @@ var rules = []struct {
 
 // owners are the packages that alone may import a library.
 var owners = map[string][]string{
-	"github.com/cloudsoda/go-smb2":    {module + "/raftfsm/thirdvote/smbregister", module + "/probes/samba"},
-	"github.com/moby/ipvs":            {module + "/groups/resource"},
-	"github.com/jackc/pgx/v5":         {module + "/probes/sql"},
-	"github.com/go-sql-driver/mysql":  {module + "/probes/sql"},
-	"github.com/microsoft/go-mssqldb": {module + "/probes/sql"},
-	"go.yaml.in/yaml/v3":              {module + "/yamljson"},
+	"github.com/cloudsoda/go-smb2":                   {module + "/raftfsm/thirdvote/smbregister", module + "/probes/samba"},
+	"github.com/moby/ipvs":                           {module + "/groups/resource"},
+	"github.com/jackc/pgx/v5":                        {module + "/probes/sql"},
+	"github.com/go-sql-driver/mysql":                 {module + "/probes/sql"},
+	"github.com/microsoft/go-mssqldb":                {module + "/probes/sql"},
+	"github.com/prometheus/prometheus/promql":        {module + "/internal/timeseries"},
+	"github.com/prometheus/prometheus/tsdb/chunkenc": {module + "/internal/timeseries"},
+	"go.yaml.in/yaml/v3":                             {module + "/yamljson"},
 }
 
 // exceptions within a denied prefix.

@@ -36,6 +36,7 @@ func newAdmission() admission {
 	}
 	class("event searches", 4, "list-events")
 	class("job session reads", 2, "get-session")
+	class("metric queries", 4, promQLRoute)
 	class("imports", 2, "put-repository", "put-jobs", "replay")
 	class("exports", 2, "get-repository")
 	class("plans", 2, "plan-jobs", "plan-triggers")
@@ -75,8 +76,9 @@ func (a *API) admit(ctx huma.Context, next func(huma.Context)) {
 
 // pageOperations names the operation whose class an expensive console page shares.
 var pageOperations = map[string]string{
-	"/events": "list-events", "/part/events": "list-events",
-	"/sessions/{id}": "get-session", "/sessions/{id}/jobs/{job}": "get-session", "/jobs/{id}": "plan-jobs",
+	"/events": "list-events", "/part/events": "list-events", "/part/histogram": "list-events", "/events.csv": "list-events",
+	"/nodes/{id}/graphs": promQLRoute,
+	"/sessions/{id}":     "get-session", "/sessions/{id}/jobs/{job}": "get-session", "/jobs/{id}": "plan-jobs",
 }
 
 // pageSlot is the slot that a console request holds, if any.

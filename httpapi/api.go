@@ -92,6 +92,7 @@ func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*ht
 		r.With(a.viewer).Method(http.MethodGet, "/metrics", promhttp.HandlerFor(
 			prometheus.Gatherers{a.o.Gatherer, a.metrics.registry},
 			promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: 4, Timeout: requestTimeout}))
+		a.prometheusRoutes(r)
 		a.operations(humachi.New(r, humaConfig()))
 	})
 	a.mountConsole(r, who)

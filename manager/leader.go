@@ -6,6 +6,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/coordinator"
+	"github.com/futago/futago/manager/internal/forwarding"
+	"github.com/futago/futago/manager/internal/history"
 	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/remote"
 	"github.com/futago/futago/manager/internal/rules"
@@ -34,6 +36,9 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: l.groups.Run},
 		{run: l.monitors.Run},
 		{run: l.monitors.RunJobs},
+		{run: l.samples.Run},
+		{run: m.compactor(l.samples).Run},
+		{run: forwarding.Runner{Env: m.taskEnv(), Keys: m.dir.Keys(), Alerts: l.alerts}.Run},
 		{run: l.remote.Run},
 		{run: l.alerts.Run},
 		{run: rules.Runner{Env: m.taskEnv(), Sink: l.alerts}.Run},
@@ -49,6 +54,7 @@ type leadership struct {
 	cancel   context.CancelFunc
 	alerts   *alerting.Engine
 	monitors *monitors.Engine
+	samples  *history.Recorder
 	remote   *remote.Runner
 	triggers *triggerrunner.Runner
 	groups   *coordinator.Coordinator // nil on a third member
@@ -60,7 +66,8 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &leadership{cancel: cancel, triggers: triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)}
 	l.alerts = alerting.New(m.taskEnv(), m.courier())
-	l.monitors = m.newMonitors(ctx, l.alerts)
+	l.samples = history.NewRecorder(ctx, m.taskEnv(), l.alerts, history.Counter(m.registry))
+	l.monitors = m.newMonitors(ctx, l.alerts, l.samples)
 	l.remote = m.newRemote()
 	third := m.node.Member == futago.MemberW
 	if !third {

@@ -22,10 +22,10 @@ import (
 // peerMonitorStatus is where the standby reads the leader's latest results.
 const peerMonitorStatus = "/peer/v1/monitor-status"
 
-func (m *Manager) newMonitors(term context.Context, alerts alert.Sink) *monitors.Engine {
+func (m *Manager) newMonitors(term context.Context, alerts alert.Sink, history monitoring.History) *monitors.Engine {
 	return monitors.New(term, m.taskEnv(), monitors.Options{
 		Keys: m.dir.Keys(), Alerts: alerts, Agents: private.Of[monitoring.Agents](m.agents), Metrics: monitors.NewMetrics(m.registry),
-		Memory: m.room.setMonitors,
+		Memory: m.room.setMonitors, History: history,
 	})
 }
 

@@ -146,6 +146,7 @@ func (m *Manager) gateIntake(s *session) {
 	private.Of[reserve.PauseIntake](s.raft)(l.IntakePaused)
 	if lead := m.leadership.Load(); lead != nil {
 		lead.monitors.PauseLogs(l.IntakePaused)
+		lead.samples.Pause(l.IntakePaused)
 	}
 }
 

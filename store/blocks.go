@@ -24,8 +24,8 @@ const (
 	blockBytes  = 256 << 10
 )
 
-func createBlocks(ctx context.Context, c *litedb.Conn) error {
-	if err := c.Script(blocksSchema); err != nil {
+func createTables(ctx context.Context, c *litedb.Conn, schema string) error {
+	if err := c.Script(schema); err != nil {
 		return err
 	}
 	sum, err := schemaSum(ctx, c)

@@ -32,6 +32,8 @@ func digestTable(ctx context.Context, c *litedb.Conn, d *digester, table string)
 		return eventsFrom(0).each(ctx, c, func(e *EventRow) error { d.event(e); return nil })
 	case "event_blocks":
 		return nil // hashed with events, by content
+	case "series", "sample_batches", "sample_blocks", "sample_chunks":
+		return digestSamples(ctx, c, d, table)
 	case "docs":
 		return c.Query(ctx, func(r litedb.Row) error { return d.doc(c, r.Text(3), r) }, "SELECT name, doc, sum, class FROM docs ORDER BY class, name")
 	case "switches":

@@ -22,7 +22,7 @@ func (tx *Tx) raiseFormat(encoded []byte) error {
 		return err
 	}
 	if v >= clusterversion.V2 {
-		if err := createBlocks(context.Background(), tx.c); err != nil {
+		if err := createTables(context.Background(), tx.c, blocksSchema+samplesSchema); err != nil {
 			return err
 		}
 	}

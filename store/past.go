@@ -121,7 +121,12 @@ func (p *Past) Excerpt(ctx context.Context, path string, first uint64) (err erro
 	for _, name := range names {
 		where := ""
 		switch name {
-		case "meta", "events", "event_blocks":
+		case "meta", "events", "event_blocks", "sample_batches", "sample_blocks", "sample_chunks":
+			continue
+		case "series": // an excerpt has no samples, but later entries may write some
+			if err := createTables(ctx, c, samplesSchema); err != nil {
+				return err
+			}
 			continue
 		case "unpaired":
 			if err := (backlog{c}).Create(); err != nil { //nolint:contextcheck // a bounded write

@@ -22,6 +22,9 @@ func (h history) Used(ctx context.Context) (int64, error) {
 
 func (h history) Sizes(ctx context.Context) (sizes retention.Sizes, err error) {
 	err = h.s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		if sizes.NonEvents, err = chunkPages(ctx, c); err != nil {
+			return err
+		}
 		return c.Query(ctx, func(r litedb.Row) error {
 			sizes.NonEvents += r.Int(1)
 			switch r.Text(0) {
@@ -30,7 +33,7 @@ func (h history) Sizes(ctx context.Context) (sizes retention.Sizes, err error) {
 			}
 			return nil
 		}, `SELECT s.tbl_name, d.pgsize FROM sqlite_schema AS s CROSS JOIN dbstat AS d
-			WHERE s.tbl_name NOT IN ('events', 'event_blocks') AND d.name = s.name`)
+			WHERE s.tbl_name NOT IN ('events', 'event_blocks', 'sample_chunks') AND d.name = s.name`)
 	})
 	return sizes, err
 }

@@ -8,13 +8,15 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/destination"
 	"github.com/futago/futago/internal/retention"
 )
 
 // retentionCmds are the commands that delete history.
 type retentionCmds struct {
-	Retention kindCmd[retention.HistoryPolicy] `cmd:"" set:"kind=retention policy" help:"How long the history is kept, and how large it may grow."`
-	Purge     purgeCmd                         `cmd:"" help:"Delete old events now, also on a cluster that has stopped for lack of space."`
+	Destination kindCmd[destination.Destination] `cmd:"" aliases:"destinations" set:"kind=destination" help:"External stores that receive a copy of the samples or events."`
+	Retention   kindCmd[retention.HistoryPolicy] `cmd:"" set:"kind=retention policy" help:"How long the history is kept, and how large it may grow."`
+	Purge       purgeCmd                         `cmd:"" help:"Delete old events now, also on a cluster that has stopped for lack of space."`
 }
 
 type purgeCmd struct {

@@ -1120,6 +1120,93 @@ components:
         - pair_within
         - fold
       type: object
+    DestinationClickHouse:
+      additionalProperties: false
+      properties:
+        headers:
+          additionalProperties:
+            description: Shown as ********; sent back like that, it stays as it is.
+            format: password
+            type: string
+          type: object
+        password:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+        table:
+          description: TABLE or DATABASE.TABLE. Default futago_events.
+          type: string
+        url:
+          type: string
+        user:
+          type: string
+      required:
+        - url
+      type: object
+    DestinationDestination:
+      additionalProperties: false
+      properties:
+        backfill:
+          description: A new destination of events starts with the oldest stored one.
+          type: boolean
+        ca:
+          description: PEM certificates to trust instead of the system's.
+          type: string
+        clickhouse:
+          $ref: "#/components/schemas/DestinationClickHouse"
+          description: Events, by ClickHouse's HTTP interface.
+        description:
+          type: string
+        insecure:
+          description: Accept any certificate.
+          type: boolean
+        name:
+          type: string
+        remote_write:
+          $ref: "#/components/schemas/DestinationRemoteWrite"
+          description: Samples, by Prometheus remote write 1.0.
+        syslog:
+          $ref: "#/components/schemas/DestinationSyslogReceiver"
+          description: Events, as RFC 5424 messages over TCP.
+      required:
+        - name
+      type: object
+    DestinationRemoteWrite:
+      additionalProperties: false
+      properties:
+        headers:
+          additionalProperties:
+            description: Shown as ********; sent back like that, it stays as it is.
+            format: password
+            type: string
+          type: object
+        labels:
+          additionalProperties:
+            type: string
+          description: Added to every series.
+          type: object
+        password:
+          description: Shown as ********; sent back like that, it stays as it is.
+          format: password
+          type: string
+        url:
+          type: string
+        user:
+          type: string
+      required:
+        - url
+      type: object
+    DestinationSyslogReceiver:
+      additionalProperties: false
+      properties:
+        address:
+          description: host:port
+          type: string
+        tls:
+          type: boolean
+      required:
+        - address
+      type: object
     Difference:
       properties:
         effect:
@@ -3610,6 +3697,8 @@ components:
           $ref: "#/components/schemas/MonitoringProcess"
         prometheus:
           $ref: "#/components/schemas/MonitoringPrometheus"
+        promql:
+          $ref: "#/components/schemas/MonitoringPromQL"
         samba:
           $ref: "#/components/schemas/MonitoringSamba"
         snmp:
@@ -3716,6 +3805,18 @@ components:
           type: string
         user:
           type: string
+      type: object
+    MonitoringPromQL:
+      additionalProperties: false
+      properties:
+        all_nodes:
+          description: The query sees the series of all nodes, not only those of the monitor's node.
+          type: boolean
+        query:
+          description: Without thresholds, each series of the result is a failure.
+          type: string
+      required:
+        - query
       type: object
     MonitoringPrometheus:
       additionalProperties: false
@@ -5316,12 +5417,34 @@ components:
           type: string
         events:
           $ref: "#/components/schemas/RetentionEventLimits"
+        metrics:
+          $ref: "#/components/schemas/RetentionMetricLimits"
         name:
           type: string
         runs:
           $ref: "#/components/schemas/RetentionRunLimits"
       required:
         - name
+      type: object
+    RetentionMetricLimits:
+      additionalProperties: false
+      properties:
+        days:
+          description: Of samples. Default 35.
+          format: int64
+          type: integer
+        max_mib:
+          description: "Above this size the oldest samples are deleted. Default: a tenth of the space that was free at the first sample."
+          format: int64
+          type: integer
+        max_series:
+          description: Series with samples today or yesterday. Default 200000.
+          format: int64
+          type: integer
+        summary_days:
+          description: Of hourly summaries. Default 400.
+          format: int64
+          type: integer
       type: object
     RetentionPurgeRequest:
       additionalProperties: false
@@ -8917,6 +9040,360 @@ paths:
         - settings
       x-futago-permission: dependencies:write
       x-futago-role: operator
+  /api/v1/destinations:
+    get:
+      description: Sorted by name. Needs the role viewer.
+      operationId: list-destinations
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/DestinationDestination"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List destinations
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Needs the role admin.
+      operationId: set-destinations
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/DestinationDestination"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several destinations
+      tags:
+        - settings
+      x-futago-role: admin
+  /api/v1/destinations/{name}:
+    delete:
+      description: Refused while another object refers to it. Needs the role admin.
+      operationId: delete-destination
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one destination
+      tags:
+        - settings
+      x-futago-role: admin
+    get:
+      description: As it was set, with secrets masked. Needs the role viewer.
+      operationId: get-destination
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DestinationDestination"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one destination
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: A destination is an external store that receives a copy of all samples or of all events. Needs the role admin.
+      operationId: put-destination
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+        - description: Validate without changing anything.
+          explode: false
+          in: query
+          name: dry_run
+          schema:
+            description: Validate without changing anything.
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DestinationDestination"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DestinationDestination"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one destination
+      tags:
+        - settings
+      x-futago-role: admin
   /api/v1/diag:
     get:
       description: "A gzip-compressed tar archive: status, merged time line, and of each member's host the configuration, metrics, goroutines and facts of kernel, disks and network. It holds no secret. Needs the role admin."

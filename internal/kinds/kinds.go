@@ -4,6 +4,7 @@ package kinds
 import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/destination"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
@@ -28,6 +29,7 @@ var All = []resource.Kind{
 	alert.Dependencies,
 	mib.Modules,
 	eventrule.Rules,
+	destination.Destinations,
 }
 
 // Of returns the declaration of the kind whose objects are of type T.

@@ -18,6 +18,7 @@ type Check struct {
 	Samba      *Samba      `json:"samba,omitempty"`
 	NFS        *NFS        `json:"nfs,omitempty"`
 	Prometheus *Prometheus `json:"prometheus,omitempty"`
+	PromQL     *PromQL     `json:"promql,omitempty"`
 	Agent      *NoOptions  `json:"agent,omitempty"`
 
 	WindowsService  *WindowsService  `json:"windows_service,omitempty"`
@@ -70,6 +71,7 @@ func (c *Check) types() (list []Type) {
 	add(c.Samba != nil, "samba", "latency_ms")
 	add(c.NFS != nil, "nfs", "latency_ms")
 	add(c.Prometheus != nil, "prometheus", "value")
+	add(c.PromQL != nil, "promql", "value")
 	add(c.Agent != nil, "agent", "connected")
 	add(c.WindowsService != nil, "windows_service", "running")
 	if c.WindowsResource != nil {

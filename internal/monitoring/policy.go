@@ -60,7 +60,8 @@ func (p *Policy) selects(key string) bool {
 	return (p.include == nil || p.include.MatchString(key)) && (p.exclude == nil || !p.exclude.MatchString(key))
 }
 
-func (p *Policy) thresholds(key string) Thresholds {
+// ThresholdsOf returns an item's thresholds after overrides.
+func (p *Policy) ThresholdsOf(key string) Thresholds {
 	if len(p.overrides) == 0 {
 		return p.Thresholds
 	}
@@ -95,7 +96,7 @@ func (v *Verdict) Measurements() string {
 // judge also returns the metrics that exceed their thresholds.
 func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []string) {
 	v = Verdict{Key: item.Key, Priority: alert.OK, Message: item.Message, Values: item.Values}
-	thresholds := p.thresholds(item.Key)
+	thresholds := p.ThresholdsOf(item.Key)
 	switch o := item.Outcome; {
 	case o == NoData || o == Pending:
 		v.Priority, v.NoData, v.Message = alert.Unknown, true, cmp.Or(v.Message, "waiting for the next sample")

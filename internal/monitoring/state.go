@@ -40,7 +40,7 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	i := s.item(a.Key)
 	i.last = Verdict{Key: a.Key, Priority: a.Priority, NoData: a.NoData, Message: a.Message}
 	i.priority, i.noData, i.used = a.Priority, a.NoData, true
-	for metric := range p.thresholds(a.Key) {
+	for metric := range p.ThresholdsOf(a.Key) {
 		if strings.Contains(a.Message, metric+" is ") || a.NoData && a.Priority != alert.Unknown {
 			i.exceeded = append(i.exceeded, metric)
 		}

@@ -45,13 +45,3 @@ type Page struct {
 	Statuses []Status `json:"statuses"`
 	Next     string   `json:"next,omitempty"`
 }
-
-// Sample is one numeric result, as metric history needs it.
-type Sample struct {
-	Monitor string
-	Node    futago.FacilityID
-	Key     string
-	Value
-	// At is the scheduled time. An agent's samples arrive late after an outage.
-	At time.Time
-}

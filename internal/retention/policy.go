@@ -3,6 +3,7 @@
 package retention
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -32,11 +33,12 @@ const Day = 24 * time.Hour
 
 // HistoryPolicy limits the history. Its zero value keeps all events.
 type HistoryPolicy struct {
-	Name    string      `json:"name"`
-	Events  EventLimits `json:"events,omitzero"`
-	Alerts  AlertLimits `json:"alerts,omitzero"`
-	Runs    RunLimits   `json:"runs,omitzero"`
-	Archive string      `json:"archive,omitempty" doc:"Directory on the managers that receives events, alerts and messages before they are deleted."`
+	Name    string       `json:"name"`
+	Events  EventLimits  `json:"events,omitzero"`
+	Alerts  AlertLimits  `json:"alerts,omitzero"`
+	Runs    RunLimits    `json:"runs,omitzero"`
+	Metrics MetricLimits `json:"metrics,omitzero"`
+	Archive string       `json:"archive,omitempty" doc:"Directory on the managers that receives events, alerts and messages before they are deleted."`
 }
 
 // EventLimits limit events.
@@ -67,6 +69,19 @@ type AlertLimits struct {
 // RunLimits limit runs and job sessions, in addition to the hosts' runs.keep.
 type RunLimits struct {
 	MaxMiB int64 `json:"max_mib,omitempty" doc:"0 means no limit."`
+}
+
+// MetricLimits limit the metric history. Their defaults also apply without a policy.
+type MetricLimits struct {
+	Days        int64 `json:"days,omitempty" doc:"Of samples. Default 35."`
+	SummaryDays int64 `json:"summary_days,omitempty" doc:"Of hourly summaries. Default 400."`
+	MaxMiB      int64 `json:"max_mib,omitempty" doc:"Above this size the oldest samples are deleted. Default: a tenth of the space that was free at the first sample."`
+	MaxSeries   int64 `json:"max_series,omitempty" doc:"Series with samples today or yesterday. Default 200000."`
+}
+
+// WithDefaults fills in all limits except MaxMiB.
+func (l MetricLimits) WithDefaults() MetricLimits {
+	return MetricLimits{cmp.Or(l.Days, 35), cmp.Or(l.SummaryDays, DefaultDays), l.MaxMiB, cmp.Or(l.MaxSeries, 200_000)}
 }
 
 // Policies is the declared kind.
@@ -120,6 +135,10 @@ func (p *HistoryPolicy) validate() error {
 		{"alerts.days", p.Alerts.Days, maxDays},
 		{"alerts.max_count", p.Alerts.MaxCount, 100 * DefaultAlertCount},
 		{"runs.max_mib", p.Runs.MaxMiB, maxMiB},
+		{"metrics.days", p.Metrics.Days, maxDays},
+		{"metrics.summary_days", p.Metrics.SummaryDays, maxDays},
+		{"metrics.max_mib", p.Metrics.MaxMiB, maxMiB},
+		{"metrics.max_series", p.Metrics.MaxSeries, 1_000_000},
 	}
 	for i, r := range p.Events.Rules {
 		if err := r.Validate(); err != nil {

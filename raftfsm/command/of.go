@@ -27,6 +27,7 @@ func init() {
 	declare[entry.RaiseVersion]()
 	declare[entry.WriteRecords]()
 	declare[entry.Expire]()
+	declare[entry.WriteSamples]()
 }
 
 func declare[P entry.Payload]() {

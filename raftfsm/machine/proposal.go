@@ -20,7 +20,7 @@ func selfEvident(p command.Proposal) bool {
 	switch p := p.(type) {
 	case entry.Of[entry.WriteRecords]:
 		return p.Content().Sequence != record.Configuration
-	case *command.StartRun, *command.EndRun, *command.AdvanceJobs, *command.PassEvents, entry.Of[entry.Expire]:
+	case *command.StartRun, *command.EndRun, *command.AdvanceJobs, *command.PassEvents, entry.Of[entry.Expire], entry.Of[entry.WriteSamples]:
 		return true
 	default:
 		return false
@@ -75,6 +75,8 @@ func (t *transaction) perform(e *Entry, p command.Proposal, res *Result) (refuse
 		return t.writeRecords(meta, record.Batch(p.Content()))
 	case entry.Of[entry.Expire]:
 		return t.expire(p.Content())
+	case entry.Of[entry.WriteSamples]:
+		return t.writeSamples(meta, p.Content())
 	case *command.PutIntakeSettings:
 		return t.putSettings(p)
 	case *command.PutUser:

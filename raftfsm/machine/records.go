@@ -11,14 +11,18 @@ import (
 	"github.com/futago/futago/raftfsm/command"
 )
 
-// writeRecords applies a batch if its sequence is still at the step that the writer read.
-func (t *transaction) writeRecords(meta *command.Meta, b record.Batch) (refused *futago.Error, err error) {
-	tx := private.Of[record.Tx](t.tx)
-	var at record.Position
-	stored, err := tx.Get(string(record.Positions), b.Sequence)
+func (t *transaction) position(sequence string) (at record.Position, err error) {
+	stored, err := private.Of[record.Tx](t.tx).Get(string(record.Positions), sequence)
 	if err == nil && stored != nil {
 		err = json.Unmarshal(stored, &at)
 	}
+	return at, err
+}
+
+// writeRecords applies a batch if its sequence is still at the step that the writer read.
+func (t *transaction) writeRecords(meta *command.Meta, b record.Batch) (refused *futago.Error, err error) {
+	tx := private.Of[record.Tx](t.tx)
+	at, err := t.position(b.Sequence)
 	if err != nil || at.Proposal == meta.ID.String() {
 		return nil, err
 	}

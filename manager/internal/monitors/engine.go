@@ -34,8 +34,8 @@ type Options struct {
 	Metrics *Metrics
 	// Memory is told how many bytes the monitors need, including garbage.
 	Memory func(bytes int)
-	// Samples, if set, receives every numeric result. It must not block.
-	Samples func(monitoring.Sample)
+	// History, if set, receives every numeric result.
+	History monitoring.History
 }
 
 // Engine belongs to one leadership term.
@@ -46,7 +46,8 @@ type Engine struct {
 	term      context.Context
 	config    atomic.Pointer[config]
 	wake      chan struct{}
-	items     int // as of the last sweep
+	queries   chan struct{} // one element for each PromQL check in progress
+	items     int           // as of the last sweep
 	inFlight  atomic.Int64
 	pauseLogs atomic.Bool
 	requests  requests
@@ -61,7 +62,7 @@ type Engine struct {
 
 // New creates the engine of a leadership term.
 func New(term context.Context, env task.Env, o Options) *Engine {
-	return &Engine{env: env, o: o, term: term, wake: make(chan struct{}, 1)}
+	return &Engine{env: env, o: o, term: term, wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries)}
 }
 
 // Run works until ctx is done.

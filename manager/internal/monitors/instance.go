@@ -95,6 +95,9 @@ func (e *Engine) checker(in *instance) monitoring.Checker {
 	if check.Agent != nil {
 		return e.agentChecker(in.node)
 	}
+	if check.PromQL != nil {
+		return e.promQLChecker(check.PromQL, in)
+	}
 	if check.EventLog != nil {
 		return e.eventLogChecker(in)
 	}

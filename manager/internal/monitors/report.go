@@ -17,8 +17,8 @@ const cursors record.Class[monitoring.Position] = "monitor cursor"
 const maxPath = 1024
 
 // Report evaluates an agent's results and turns its log records into events. Events are
-// committed with the agent's cursor, so a repeated report adds none. A report that changes
-// nothing writes nothing.
+// committed with the agent's cursor, so a repeated report adds none. It returns once its samples
+// are committed too; the history ignores repeated ones.
 func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report) error {
 	malformed := func(entry monitoring.Entry) bool {
 		return len(entry.Stream) > 64 || !futago.FacilityID(entry.Monitor).Valid()
@@ -62,11 +62,17 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 		case entry.Request != "":
 			e.requests.answer(&entry)
 		case in != nil && in.assignment != nil && in.assignment.Revision == entry.Revision:
+			if err := e.awaitHistory(ctx, monitoring.History.Throttle); err != nil {
+				return err
+			}
 			changed = e.observe(in, entry.At, entry.Result.Bounded()) || changed
 		}
 	}
 	if foreign > 0 {
 		e.env.Log.Warn("dropped monitoring entries for nodes that the agent does not serve", "agent", a.Name, "entries", foreign)
+	}
+	if err := e.awaitHistory(ctx, monitoring.History.Commit); err != nil {
+		return err
 	}
 	if !changed && len(b.Events) == 0 {
 		return nil
@@ -81,6 +87,13 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 		return futago.Errorf(futago.CodeUnavailable, "the report may not have been committed").Wrap(err).WithAction("retry")
 	}
 	return nil
+}
+
+func (e *Engine) awaitHistory(ctx context.Context, wait func(monitoring.History, context.Context) error) error {
+	if e.o.History == nil {
+		return nil
+	}
+	return wait(e.o.History, ctx)
 }
 
 func lineEvent(entry *monitoring.Entry) record.Event {

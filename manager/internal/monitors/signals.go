@@ -29,10 +29,10 @@ const (
 func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (changed bool) {
 	r = in.policy.Select(r)
 	e.o.Metrics.results.Inc()
-	if e.o.Samples != nil {
+	if e.o.History != nil && in.definition != agentConnection {
 		for _, item := range r {
 			for _, v := range item.Values {
-				e.o.Samples(monitoring.Sample{Monitor: in.monitor, Node: in.node, Key: item.Key, Value: v, At: at})
+				e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: in.policy.Kind.Name, Node: in.node, Key: item.Key, Value: in.policy.Kind.Rounded(v), At: at})
 			}
 		}
 	}

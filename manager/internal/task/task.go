@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/timeseries"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
@@ -31,6 +32,7 @@ type Replica struct {
 	Store   *store.Store
 	Machine *machine.Machine
 	Raft    *raftfsm.Node
+	Metrics *timeseries.DB
 	// Closed is closed when the manager stops using the replica.
 	Closed <-chan struct{}
 	// Repository returns the nodes and scopes as of the last commit.

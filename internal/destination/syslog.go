@@ -1,0 +1,73 @@
+package destination
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/trapview"
+)
+
+const facilityLocal0 = 16
+
+// headerField returns printable ASCII without spaces, as RFC 5424 requires, or "-".
+func headerField(text string, limit int) string {
+	text = strings.Map(func(r rune) rune {
+		if r <= ' ' || r > '~' {
+			return '_'
+		}
+		return r
+	}, text)
+	return cmp.Or(text[:min(len(text), limit)], "-")
+}
+
+// syslogMessage has the event's ID as MSGID, by which a receiver can remove duplicates.
+func syslogMessage(e *futago.Event) string {
+	t := &e.Trap
+	host := cmp.Or(t.Host, sourceOf(t))
+	if len(e.Facilities) > 0 {
+		host = string(e.Facilities[0])
+	}
+	return fmt.Sprintf("<%d>1 %s %s futago-%s - %d - %s", facilityLocal0*8+int(t.Severity),
+		e.At.UTC().Format("2006-01-02T15:04:05.000000Z"), headerField(host, 255), t.Kind, e.ID, trapview.Line(t))
+}
+
+// sendSyslog uses one connection for each call. Syslog has no acknowledgement, but a server
+// closes in order only after it has read everything; otherwise TCP resets the connection.
+func (c *Client) sendSyslog(ctx context.Context, events []futago.Event) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	var conn net.Conn
+	if c.d.Syslog.TLS {
+		conn, err = (&tls.Dialer{Config: c.d.Config("")}).DialContext(ctx, "tcp", c.d.Syslog.Address)
+	} else {
+		conn, err = new(net.Dialer).DialContext(ctx, "tcp", c.d.Syslog.Address)
+	}
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
+	w := bufio.NewWriter(conn)
+	for i := range events {
+		message := syslogMessage(&events[i])
+		fmt.Fprint(w, len(message), " ", message) // octet counting, RFC 6587; Flush reports errors
+	}
+	if err = w.Flush(); err != nil {
+		return err
+	}
+	if half, ok := conn.(interface{ CloseWrite() error }); ok {
+		err = half.CloseWrite()
+	}
+	if err == nil {
+		_, err = io.Copy(io.Discard, conn)
+	}
+	return err
+}

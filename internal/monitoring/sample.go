@@ -1,0 +1,49 @@
+package monitoring
+
+import (
+	"context"
+	"math"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+)
+
+// Sample is one numeric result, as metric history needs it.
+type Sample struct {
+	Monitor string
+	Type    string // of the check
+	Node    futago.FacilityID
+	Key     string
+	Value
+	// At is the scheduled time. An agent's samples arrive late after an outage.
+	At time.Time
+}
+
+// History stores samples.
+type History interface {
+	// Add must not block.
+	Add(s Sample)
+	// Throttle waits until there is space for more samples, and Commit until those added are stored.
+	Throttle(ctx context.Context) error
+	Commit(ctx context.Context) error
+}
+
+// Rounded removes the digits of a built-in measurement that are only noise, which would
+// take most of its storage. Values that a target reports stay exact.
+func (t Type) Rounded(v Value) Value {
+	switch {
+	case len(t.Metrics) == 0 || v.Metric == "value" || math.Abs(v.Value) > 1e15:
+	case strings.HasSuffix(v.Metric, "_bps"):
+		v.Value = math.Round(v.Value)
+	default:
+		v.Value = math.Round(v.Value*100) / 100
+	}
+	return v
+}
+
+// PromQL evaluates an expression on the metric history.
+type PromQL struct {
+	Query    string `json:"query" doc:"Without thresholds, each series of the result is a failure."`
+	AllNodes bool   `json:"all_nodes,omitempty" doc:"The query sees the series of all nodes, not only those of the monitor's node."`
+}

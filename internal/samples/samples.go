@@ -1,0 +1,124 @@
+// Package samples declares how metric history is stored. New samples are appended as
+// numbered batches. The leader later rewrites them as a block, which has one chunk for each
+// series, and rewrites a day of blocks as a block of hourly summaries. Apply only copies
+// bytes; package timeseries knows their encoding.
+package samples
+
+import (
+	"context"
+
+	"github.com/futago/futago"
+)
+
+// Limits of one [Change]. They bound the time that apply takes.
+const (
+	MaxRows  = 2000    // written or deleted in each table
+	MaxBytes = 4 << 20 // of the batch and the chunks
+)
+
+// Identity is what a series measures.
+type Identity struct {
+	Node    futago.FacilityID `json:"node"`
+	Monitor string            `json:"monitor"`
+	// Type is that of the check, such as cpu.
+	Type   string `json:"type"`
+	Metric string `json:"metric"`
+	Key    string `json:"key,omitempty"`
+}
+
+// Series is a stored series. IDs are not reused.
+type Series struct {
+	ID uint32 `json:"id"`
+	Identity
+	// Name is the metric name in PromQL.
+	Name string `json:"name"`
+	// Day is when its latest sample arrived, in days since 1970.
+	Day int64 `json:"day"`
+}
+
+// Batch holds samples in the order of their arrival. Numbers are consecutive from 1.
+type Batch struct {
+	Number uint64 `json:"number"`
+	Data   []byte `json:"data"`
+}
+
+// Block describes a set of chunks. Times are milliseconds since 1970, both included.
+type Block struct {
+	ID      uint32 `json:"id"`
+	Summary bool   `json:"summary,omitempty"`
+	// Ready is false while the block is being written or deleted.
+	Ready bool  `json:"ready,omitempty"`
+	First int64 `json:"first"`
+	Last  int64 `json:"last"`
+	// Through is the last batch whose samples it covers.
+	Through uint64 `json:"through"`
+	Bytes   int64  `json:"bytes"`
+}
+
+// Chunk is the part of one series in one block.
+type Chunk struct {
+	Block  uint32 `json:"block"`
+	Series uint32 `json:"series"`
+	Data   []byte `json:"data"`
+}
+
+// Change is what one log entry does to the history.
+type Change struct {
+	Series []Series `json:"series,omitempty"`
+	Batch  Batch    `json:"batch,omitzero"`
+	Block  Block    `json:"block,omitzero"`
+	Chunks []Chunk  `json:"chunks,omitempty"`
+
+	// DropBatches deletes the oldest batches up to this number, and DropBlock the first
+	// chunks of a block, or the block once it is empty. Repeat them until nothing is left.
+	DropBatches uint64 `json:"drop_batches,omitempty"`
+	DropBlock   uint32 `json:"drop_block,omitempty"`
+	// DropSeries deletes those of these series whose Day is before DropBefore.
+	DropSeries []uint32 `json:"drop_series,omitempty"`
+	DropBefore int64    `json:"drop_before,omitempty"`
+}
+
+// Check refuses a change that is over the limits.
+func (c *Change) Check() error {
+	size := len(c.Batch.Data)
+	for _, chunk := range c.Chunks {
+		size += len(chunk.Data)
+	}
+	if max(len(c.Series), len(c.Chunks), len(c.DropSeries)) > MaxRows || size > MaxBytes {
+		return futago.Errorf(futago.CodeInvalid, "a change of the metric history exceeds %d rows or %d bytes", MaxRows, MaxBytes)
+	}
+	return nil
+}
+
+// Tx is the store's transaction as apply uses it.
+type Tx func(*Change) error
+
+// Filter selects series. Zero fields select all.
+type Filter struct {
+	ID            uint32
+	Node          futago.FacilityID
+	Monitor, Name string
+	// Since is the lowest Day.
+	Since int64
+}
+
+// Backlog describes the stored batches. It is zero if there are none.
+type Backlog struct {
+	First, Last uint64
+	Bytes       int64
+}
+
+// Reader reads the local replica. Visitors must not call it.
+type Reader interface {
+	// Series visits series in no particular order.
+	Series(ctx context.Context, f Filter, visit func(Series) error) error
+	// Find returns the ID of a series, or 0.
+	Find(ctx context.Context, name string, of Identity) (uint32, error)
+	// Batches returns the batches after a number, until they have about this many bytes.
+	Batches(ctx context.Context, after uint64, bytes int) ([]Batch, error)
+	Backlog(ctx context.Context) (Backlog, error)
+	// Blocks returns all blocks in the order of their IDs.
+	Blocks(ctx context.Context) ([]Block, error)
+	// Chunks visits the chunks of one series in the order of the blocks given.
+	Chunks(ctx context.Context, blocks []uint32, series uint32, visit func(data []byte) error) error
+}

@@ -1,0 +1,116 @@
+// Package forwarding sends the history to destinations, at least once. Each has a cursor in
+// the log that advances only after the destination has taken the data.
+package forwarding
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/destination"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+const (
+	configInterval = 100 * time.Millisecond
+	sequence       = "destinations"
+)
+
+// Runner is the leader task.
+type Runner struct {
+	Env    task.Env
+	Keys   resource.Keys
+	Alerts alert.Sink
+}
+
+// Run works until ctx is done.
+func (r Runner) Run(ctx context.Context) { r.Env.Loop(ctx, "destinations", r.serve) }
+
+// serve runs one sender for each destination, until a destination changes.
+func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
+	if !replica.AwaitRecords(ctx) {
+		return nil
+	}
+	if err := replica.Raft.VerifyRead(ctx); err != nil {
+		return err
+	}
+	stamp := replica.ConfigStamp()
+	docs, err := replica.Records().Scan(ctx, destination.Destinations.Class, record.Range{})
+	if err != nil {
+		return err
+	}
+	senders, err := r.open(ctx, replica, docs)
+	if err != nil {
+		return err
+	}
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	for _, s := range senders {
+		running.Go(func() { s.run(ctx) })
+	}
+	for {
+		select {
+		case <-time.After(configInterval):
+		case <-replica.Closed:
+			return nil
+		case <-ctx.Done():
+			return nil
+		}
+		if now := replica.ConfigStamp(); now != stamp {
+			stamp = now
+			current, err := replica.Records().Scan(ctx, destination.Destinations.Class, record.Range{})
+			if err != nil || !slices.EqualFunc(docs, current, func(a, b record.Doc) bool { return slices.Equal(a.Value, b.Value) }) {
+				return err
+			}
+		}
+	}
+}
+
+// open creates the cursors of new destinations, and deletes those of removed ones.
+func (r Runner) open(ctx context.Context, replica *task.Replica, docs []record.Doc) (senders []*sender, err error) {
+	log := r.Env.RecordLog(replica)
+	b, err1 := record.Begin(ctx, log, sequence)
+	cursors, err2 := log.Scan(ctx, string(destination.Cursors), record.Range{})
+	if err := errors.Join(err1, err2); err != nil {
+		return nil, err
+	}
+	for _, c := range cursors {
+		if !slices.ContainsFunc(docs, func(d record.Doc) bool { return d.Name == c.Name }) {
+			destination.Cursors.Delete(&b, c.Name)
+			if err := r.Alerts.Submit(ctx, failure(c.Name, alert.OK, "the destination was removed")); err != nil {
+				return nil, err
+			}
+		}
+	}
+	committing := new(sync.Mutex)
+	for _, doc := range docs {
+		s := &sender{Runner: r, replica: replica, committing: committing}
+		if err := json.Unmarshal(doc.Value, &s.to); err != nil {
+			return nil, err
+		}
+		if err := s.loadCursor(ctx, &b); err != nil {
+			return nil, err
+		}
+		senders = append(senders, s)
+	}
+	if len(b.Writes) > 0 {
+		err = log.Write(ctx, b)
+	}
+	return senders, err
+}
+
+func signal(name, key string, p alert.Priority, message string, expire time.Duration) alert.Input {
+	return alert.Input{Signals: []alert.Signal{{Subject: alert.Subject{Source: alert.FromSystem, Name: name, Key: key}, Priority: p, Message: message, Expire: expire}}}
+}
+
+func failure(name string, p alert.Priority, message string) alert.Input {
+	return signal("destination-failed", name, p, message, 0)
+}

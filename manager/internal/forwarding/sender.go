@@ -1,0 +1,166 @@
+package forwarding
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/community"
+	"github.com/futago/futago/internal/destination"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+const (
+	pollInterval = time.Second
+	maxBackoff   = 30 * time.Second
+	// alertAfter consecutive failures raise an alert.
+	alertAfter = 3
+	lossAlert  = time.Hour
+
+	batchBytes     = 256 << 10
+	requestSamples = 5000
+)
+
+// sender serves one destination.
+type sender struct {
+	Runner
+	replica    *task.Replica
+	committing *sync.Mutex // all cursors share one sequence
+	to         destination.Destination
+	cursor     destination.Cursor
+	client     *destination.Client
+	encoder    timeseries.RemoteWriter
+	lostAt     time.Time
+}
+
+// loadCursor adds a new cursor to the batch if there is none for this type of data.
+func (s *sender) loadCursor(ctx context.Context, b *record.Batch) (err error) {
+	found, ofSamples := false, s.to.RemoteWrite != nil
+	if s.cursor, found, err = destination.Cursors.Get(ctx, s.replica.Records(), s.to.Name); err != nil || found && s.cursor.Samples == ofSamples {
+		return err
+	}
+	s.cursor = destination.Cursor{Samples: ofSamples}
+	if ofSamples {
+		var head timeseries.Head
+		head, _, err = s.replica.Metrics.State(ctx)
+		s.cursor.Last = head.Through
+	} else if !s.to.Backfill {
+		s.cursor.Last, err = s.replica.Store.NewestEvent(ctx)
+	}
+	return errors.Join(err, destination.Cursors.Put(b, s.to.Name, s.cursor))
+}
+
+func (s *sender) run(ctx context.Context) {
+	broken := resource.Open(&s.to, s.Keys)
+	s.client = destination.NewClient(&s.to)
+	defer s.client.Close()
+	failures, healthy := 0, false // an earlier leader may have left an alert open
+	for ctx.Err() == nil {
+		before, more, err := s.cursor, false, broken
+		if err == nil {
+			more, err = s.step(ctx)
+		}
+		switch {
+		case ctx.Err() != nil:
+		case err != nil:
+			if failures, healthy = failures+1, false; failures >= alertAfter {
+				s.submit(ctx, failure(s.to.Name, alert.Warning, err.Error()))
+			}
+			task.Sleep(ctx, min(pollInterval<<min(failures-1, 8), maxBackoff))
+		case !healthy && s.cursor != before:
+			failures, healthy = 0, s.submit(ctx, failure(s.to.Name, alert.OK, "the destination receives data again"))
+		case !more:
+			task.Sleep(ctx, pollInterval)
+		}
+	}
+}
+
+func (s *sender) submit(ctx context.Context, in alert.Input) bool {
+	err := s.Alerts.Submit(ctx, in)
+	if err != nil && ctx.Err() == nil {
+		s.Env.Log.Warn("the state of a destination cannot be recorded", "destination", s.to.Name, "err", err)
+	}
+	return err == nil
+}
+
+func (s *sender) lost(ctx context.Context, message string) {
+	if time.Since(s.lostAt) > time.Minute && s.submit(ctx, signal("destination-gap", s.to.Name, alert.Warning, message, lossAlert)) {
+		s.lostAt = time.Now()
+	}
+}
+
+// step sends one page and commits the cursor.
+func (s *sender) step(ctx context.Context) (more bool, err error) {
+	send, next := s.sendEvents, s.cursor
+	if s.cursor.Samples {
+		send = s.sendSamples
+	}
+	if next.Last, more, err = send(ctx); err != nil || next == s.cursor {
+		return false, err
+	}
+	s.committing.Lock()
+	defer s.committing.Unlock()
+	log := s.Env.RecordLog(s.replica)
+	b, err := record.Begin(ctx, log, sequence)
+	if err = errors.Join(err, destination.Cursors.Put(&b, s.to.Name, next)); err == nil {
+		err = log.Write(ctx, b)
+	}
+	if err == nil {
+		s.cursor = next
+	}
+	return more, err
+}
+
+func (s *sender) sendSamples(ctx context.Context) (last uint64, more bool, err error) {
+	last = s.cursor.Last
+	batches, err := s.replica.Metrics.Batches(ctx, last, batchBytes)
+	if err != nil {
+		return 0, false, err
+	}
+	if len(batches) > 0 && batches[0].Number > last+1 {
+		s.lost(ctx, fmt.Sprintf("%d batches of samples were deleted before they could be sent; raise metrics.max_mib in the retention policy", batches[0].Number-last-1))
+	}
+	var list []timeseries.Sample
+	size := 0
+	for _, b := range batches {
+		if list, err = timeseries.DecodeBatch(list, b.Data); err != nil {
+			return 0, false, err
+		}
+		last, size = b.Number, size+len(b.Data)
+	}
+	s.encoder.Reader, s.encoder.Labels = s.replica.Metrics, s.to.RemoteWrite.Labels
+	for part := range slices.Chunk(list, requestSamples) {
+		body, err := s.encoder.Encode(ctx, part)
+		if err == nil {
+			err = s.client.SendSamples(ctx, body)
+		}
+		if errors.Is(err, destination.ErrRejected) {
+			s.lost(ctx, err.Error())
+		} else if err != nil {
+			return 0, false, err
+		}
+	}
+	return last, size >= batchBytes, nil
+}
+
+// sendEvents hides SNMP communities, as for a viewer.
+func (s *sender) sendEvents(ctx context.Context) (last uint64, more bool, err error) {
+	page, err1 := s.replica.Store.Events(ctx, futago.EventQuery{Ascending: true, After: s.cursor.Last, Limit: futago.MaxPage})
+	nodes, err2 := s.replica.Repository(ctx)
+	if err := errors.Join(err1, err2); err != nil || len(page.Events) == 0 {
+		return s.cursor.Last, false, err
+	}
+	events := community.Events(futago.RoleViewer, page.Events)
+	for i := range events {
+		events[i].Facilities = nodes.Trap(&events[i].Trap)
+	}
+	return events[len(events)-1].ID, page.Next != 0, s.client.SendEvents(ctx, events)
+}

@@ -1,0 +1,113 @@
+package history
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/samples"
+	"github.com/futago/futago/internal/timeseries"
+)
+
+// expire deletes sealed batches, and at most a few blocks, so that a corrected policy applies soon.
+func (w *compaction) expire(ctx context.Context, limits retention.MetricLimits) error {
+	backlog, err := w.dropBatches(ctx, limits.MaxMiB<<20/2)
+	for i := 0; err == nil && i < summaryBlocks; i++ {
+		head, blocks, failure := w.log.State(ctx)
+		b, found := expiredBlock(blocks, limits, backlog, w.Env.Now().UnixMilli())
+		switch {
+		case failure != nil:
+			return failure
+		case !found:
+			return w.pruneSeries(ctx, head, blocks)
+		case b.Ready && !b.Summary && b.Through > w.doc.Summarised && !w.Recorder.paused.Load():
+			err = w.summarise(ctx, 1)
+		default:
+			err = w.dropBlock(ctx, b)
+		}
+	}
+	return err
+}
+
+// dropBatches keeps batches for destinations that lag, within a quota. It returns the bytes that are left.
+func (w *compaction) dropBatches(ctx context.Context, quota int64) (int64, error) {
+	for {
+		backlog, err1 := w.log.Backlog(ctx)
+		through, err2 := w.Forwarded(ctx, w.log.Records)
+		if excess := backlog.Bytes - quota; excess > 0 {
+			through = max(through, backlog.First+(backlog.Last-backlog.First)*uint64(excess)/uint64(backlog.Bytes))
+		}
+		through = min(through, w.doc.Sealed)
+		if err := errors.Join(err1, err2); err != nil || backlog.First == 0 || backlog.First > through {
+			return backlog.Bytes, err
+		}
+		if err := w.write(ctx, samples.Change{DropBatches: through}); err != nil {
+			return 0, err
+		}
+	}
+}
+
+// expiredBlock picks the next block to delete. Over the size limit, summaries keep a quarter of it.
+func expiredBlock(blocks []samples.Block, limits retention.MetricLimits, backlog, now int64) (samples.Block, bool) {
+	var raw, summaries int64
+	for _, b := range blocks {
+		days := limits.Days
+		if b.Summary {
+			days, summaries = max(limits.SummaryDays, days), summaries+b.Bytes
+		} else {
+			raw += b.Bytes
+		}
+		if !b.Ready || b.Last < now-days*timeseries.Day {
+			return b, true
+		}
+	}
+	limit := limits.MaxMiB << 20
+	summary := summaries > limit/4 || raw == 0
+	if i := slices.IndexFunc(blocks, func(b samples.Block) bool { return b.Summary == summary }); i >= 0 && raw+summaries+backlog > limit {
+		return blocks[i], true
+	}
+	return samples.Block{}, false
+}
+
+func (w *compaction) dropBlock(ctx context.Context, b samples.Block) error {
+	b.Ready = false
+	for {
+		if err := w.write(ctx, samples.Change{Block: b, DropBlock: b.ID}); err != nil {
+			return err
+		}
+		_, blocks, err := w.log.State(ctx)
+		if err != nil || !slices.Contains(blocks, b) {
+			return err
+		}
+	}
+}
+
+// pruneSeries deletes the series that ended before the oldest stored sample.
+func (w *compaction) pruneSeries(ctx context.Context, head timeseries.Head, blocks []samples.Block) error {
+	oldest := w.Env.Now().UnixMilli()
+	if head.Samples > 0 {
+		oldest = min(oldest, head.First)
+	}
+	for _, b := range blocks {
+		oldest = min(oldest, b.First)
+	}
+	before := oldest/timeseries.Day - 1
+	if before == w.prunedDay {
+		return nil
+	}
+	var ended []uint32
+	err := w.log.Series(ctx, samples.Filter{}, func(s samples.Series) error {
+		if s.Day < before {
+			ended = append(ended, s.ID)
+		}
+		return nil
+	})
+	for part := range slices.Chunk(ended, samples.MaxRows) {
+		if err == nil {
+			err = w.write(ctx, samples.Change{DropSeries: part, DropBefore: before})
+		}
+	}
+	w.prunedDay = before
+	return err
+}

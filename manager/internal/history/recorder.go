@@ -1,0 +1,170 @@
+package history
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+const (
+	maxQueued = 200_000
+	// Samples are committed at flushInterval, or after minInterval if an agent waits.
+	flushInterval = time.Second
+	minInterval   = 50 * time.Millisecond
+	// maxStall is how long agents wait for a recorder that commits nothing. Their results
+	// must still be evaluated when the history fails.
+	maxStall = 5 * time.Second
+
+	alertInterval = time.Minute
+)
+
+// Recorder writes samples to the log during one leadership term.
+type Recorder struct {
+	env     task.Env
+	alerts  alert.Sink
+	counter *prometheus.CounterVec
+	ended   <-chan struct{}
+	wake    chan struct{}
+	paused  atomic.Bool
+
+	mu             sync.Mutex // guards the rest
+	queue          []monitoring.Sample
+	added, handled uint64
+	progressAt     time.Time
+	progress       chan struct{} // closed when handled rises
+}
+
+// NewRecorder creates the recorder of the leadership term that ends with term.
+func NewRecorder(term context.Context, env task.Env, alerts alert.Sink, counter *prometheus.CounterVec) *Recorder {
+	return &Recorder{env: env, alerts: alerts, counter: counter, ended: term.Done(), wake: make(chan struct{}, 1), progress: make(chan struct{})}
+}
+
+// Pause drops samples, because the disks are nearly full.
+func (r *Recorder) Pause(paused bool) { r.paused.Store(paused) }
+
+// Add queues a sample. It never blocks.
+func (r *Recorder) Add(s monitoring.Sample) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch pending := r.added - r.handled; {
+	case r.paused.Load():
+		r.counter.WithLabelValues(withoutSpace).Inc()
+		return
+	case pending >= maxQueued:
+		r.counter.WithLabelValues(overloaded).Inc()
+		return
+	case pending == 0:
+		r.progressAt = time.Now()
+	case pending == batchSamples:
+		r.notify()
+	}
+	r.queue, r.added = append(r.queue, s), r.added+1
+}
+
+func (r *Recorder) notify() {
+	select {
+	case r.wake <- struct{}{}:
+	default:
+	}
+}
+
+// Throttle waits until the queue is at most half full.
+func (r *Recorder) Throttle(ctx context.Context) error {
+	return r.await(ctx, func() bool { return r.added-r.handled <= maxQueued/2 })
+}
+
+// Commit waits until the samples that are queued now are committed.
+func (r *Recorder) Commit(ctx context.Context) error {
+	r.mu.Lock()
+	added := r.added
+	r.mu.Unlock()
+	return r.await(ctx, func() bool { return r.handled >= added })
+}
+
+func (r *Recorder) await(ctx context.Context, done func() bool) error {
+	for {
+		r.mu.Lock()
+		ok, progress, left := done(), r.progress, maxStall-time.Since(r.progressAt)
+		r.mu.Unlock()
+		if ok || left <= 0 {
+			return nil
+		}
+		r.notify()
+		select {
+		case <-progress:
+		case <-time.After(left):
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-r.ended:
+			return futago.Errorf(futago.CodeUnavailable, "this manager is no longer the leader").WithAction("retry")
+		}
+	}
+}
+
+// Run works until ctx is done.
+func (r *Recorder) Run(ctx context.Context) { r.env.Loop(ctx, "metric history", r.serve) }
+
+func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
+	if !replica.AwaitRecords(ctx) {
+		return nil
+	}
+	if err := replica.Raft.VerifyRead(ctx); err != nil {
+		return err
+	}
+	a, err := newAppender(ctx, logOf(r.env, replica), r.counter)
+	for alerted := (time.Time{}); err == nil; {
+		start := time.Now()
+		if err = r.flush(ctx, a); err == nil && !r.paused.Load() {
+			err = a.appendTraps(ctx, replica, r.env.Now())
+		}
+		if a.refused != "" && time.Since(alerted) > alertInterval {
+			err = errors.Join(err, r.alerts.Submit(ctx, alert.Input{Signals: []alert.Signal{{
+				Subject: alert.Subject{Source: alert.FromSystem, Name: "too-many-series"}, Priority: alert.Warning, Expire: 10 * alertInterval,
+				Message: fmt.Sprintf("new series are not stored, such as %s; raise metrics.max_series in the retention policy", a.refused),
+			}}}))
+			a.refused, alerted = "", start
+		}
+		select {
+		case <-time.After(flushInterval - time.Since(start)):
+		case <-r.wake:
+			task.Sleep(ctx, minInterval-time.Since(start))
+		case <-replica.Closed:
+			return nil
+		case <-ctx.Done():
+			return nil
+		}
+	}
+	return err
+}
+
+// flush commits what is queued now. After an error it is queued again; readers ignore duplicates.
+func (r *Recorder) flush(ctx context.Context, a *appender) error {
+	r.mu.Lock()
+	list := r.queue
+	r.queue = make([]monitoring.Sample, 0, min(len(list), batchSamples))
+	r.mu.Unlock()
+	for len(list) > 0 {
+		n, err := a.append(ctx, list, r.env.Now())
+		r.mu.Lock()
+		if err != nil {
+			r.queue = slices.Concat(list, r.queue)
+			r.mu.Unlock()
+			return err
+		}
+		close(r.progress)
+		list, r.handled, r.progress, r.progressAt = list[n:], r.handled+uint64(n), make(chan struct{}), time.Now()
+		r.mu.Unlock()
+	}
+	return nil
+}

@@ -1,0 +1,177 @@
+package store
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/samples"
+	"github.com/futago/futago/store/internal/litedb"
+)
+
+func init() {
+	private.Provide(func(s *Store) samples.Reader { return sampleReader{s} })
+}
+
+type sampleReader struct{ s *Store }
+
+// hasSamples is false until the cluster version has created the tables.
+func hasSamples(ctx context.Context, c *litedb.Conn) (bool, error) {
+	return c.One(ctx, func(litedb.Row) error { return nil }, "SELECT 1 FROM sqlite_schema WHERE name = 'sample_chunks'")
+}
+
+// read does nothing in a database without the tables.
+func (r sampleReader) read(ctx context.Context, f func(context.Context, *litedb.Conn) error) error {
+	return r.s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		if ok, err := hasSamples(ctx, c); err != nil || !ok {
+			return err
+		}
+		return f(ctx, c)
+	})
+}
+
+func damagedSamples(c *litedb.Conn, table string, id int64) error {
+	return litedb.Corrupt(c.Path(), "row %d of table %s in %s fails its checksum", id, table, c.Path())
+}
+
+func parseSeries(c *litedb.Conn, r litedb.Row) (samples.Series, error) {
+	s := samples.Series{
+		ID: uint32(r.Int(0)), Name: r.Text(6), Day: r.Int(7),
+		Identity: samples.Identity{Node: futago.FacilityID(r.Text(1)), Monitor: r.Text(2), Type: r.Text(3), Metric: r.Text(4), Key: r.Text(5)},
+	}
+	if seriesSum(&s) != r.Int(8) {
+		return s, damagedSamples(c, "series", r.Int(0))
+	}
+	return s, nil
+}
+
+func parseSampleBlock(c *litedb.Conn, r litedb.Row) (samples.Block, error) {
+	b := samples.Block{
+		ID: uint32(r.Int(0)), Summary: r.Int(1) != 0, Ready: r.Int(2) != 0, First: r.Int(3), Last: r.Int(4), Through: uint64(r.Int(5)), Bytes: r.Int(6),
+	}
+	if sampleBlockSum(&b) != r.Int(7) {
+		return b, damagedSamples(c, "sample_blocks", r.Int(0))
+	}
+	return b, nil
+}
+
+func checkBlob(c *litedb.Conn, table string, r litedb.Row) error {
+	if blobSum(r.Int(0), r.Bytes(2)) != r.Int(1) {
+		return damagedSamples(c, table, r.Int(0))
+	}
+	return nil
+}
+
+func (r sampleReader) Series(ctx context.Context, f samples.Filter, visit func(samples.Series) error) error {
+	sql := "SELECT * FROM series WHERE day >= ?1 AND ?5 IN ('', monitor)"
+	if f.ID != 0 {
+		sql += " AND id = ?2"
+	}
+	if f.Node != "" {
+		sql += " AND node = ?3"
+	}
+	if f.Name != "" {
+		sql += " AND name = ?4"
+	}
+	return r.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		return c.Query(ctx, func(row litedb.Row) error {
+			s, err := parseSeries(c, row)
+			if err != nil {
+				return err
+			}
+			return visit(s)
+		}, sql, f.Since, int64(f.ID), string(f.Node), f.Name, f.Monitor)
+	})
+}
+
+func (r sampleReader) Find(ctx context.Context, name string, of samples.Identity) (uint32, error) {
+	id, err := history(r).number(ctx, "SELECT id FROM series WHERE node = ? AND name = ? AND monitor = ? AND key = ? AND type = ? AND metric = ?",
+		string(of.Node), name, of.Monitor, of.Key, of.Type, of.Metric)
+	return uint32(id), err
+}
+
+func (r sampleReader) Batches(ctx context.Context, after uint64, bytes int) (list []samples.Batch, err error) {
+	err = r.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		return c.Query(ctx, func(row litedb.Row) error {
+			list = append(list, samples.Batch{Number: uint64(row.Int(0)), Data: row.Bytes(2)})
+			if err := checkBlob(c, "sample_batches", row); err != nil {
+				return err
+			}
+			if bytes -= len(row.Bytes(2)); bytes <= 0 {
+				return litedb.ErrStop
+			}
+			return nil
+		}, "SELECT * FROM sample_batches WHERE id > ? ORDER BY id", after)
+	})
+	return list, err
+}
+
+func (r sampleReader) Backlog(ctx context.Context) (b samples.Backlog, err error) {
+	err = r.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		return c.Query(ctx, func(row litedb.Row) error {
+			b = samples.Backlog{First: uint64(row.Int(0)), Last: uint64(row.Int(1)), Bytes: row.Int(2)}
+			return nil
+		}, "SELECT min(id), max(id), sum(length(data) + 16) FROM sample_batches")
+	})
+	return b, err
+}
+
+func (r sampleReader) Blocks(ctx context.Context) (list []samples.Block, err error) {
+	err = r.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		return c.Query(ctx, func(row litedb.Row) error {
+			b, err := parseSampleBlock(c, row)
+			list = append(list, b)
+			return err
+		}, "SELECT * FROM sample_blocks ORDER BY id")
+	})
+	return list, err
+}
+
+func (r sampleReader) Chunks(ctx context.Context, blocks []uint32, series uint32, visit func([]byte) error) error {
+	if len(blocks) == 0 {
+		return nil
+	}
+	list, _ := json.Marshal(blocks) // numbers always encode
+	return r.s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		return c.Query(ctx, func(row litedb.Row) error {
+			if err := checkBlob(c, "sample_chunks", row); err != nil {
+				return err
+			}
+			return visit(row.Bytes(2))
+		}, "SELECT c.* FROM json_each(?) AS b CROSS JOIN sample_chunks AS c ON c.id = (b.value << 32 | ?)", string(list), int64(series))
+	})
+}
+
+// digestSamples verifies and hashes a table of the metric history. The log carries encoded
+// samples, so no member compresses anything and all have the same bytes.
+func digestSamples(ctx context.Context, c *litedb.Conn, d *digester, table string) error {
+	return c.Query(ctx, func(r litedb.Row) (err error) {
+		switch table {
+		case "series":
+			_, err = parseSeries(c, r)
+		case "sample_blocks":
+			_, err = parseSampleBlock(c, r)
+		default:
+			err = checkBlob(c, table, r)
+		}
+		for i := range r { // each column is one of the three
+			d.num(uint64(r.Int(i)))
+			d.section(r.Text(i))
+			d.bytes(r.Bytes(i))
+		}
+		return err
+	}, "SELECT * FROM "+table+" ORDER BY id")
+}
+
+// chunkPages estimates the size of table sample_chunks from the fill of its first pages,
+// because measuring it would read all of it.
+func chunkPages(ctx context.Context, c *litedb.Conn) (bytes int64, err error) {
+	if ok, err := hasSamples(ctx, c); err != nil || !ok {
+		return 0, err
+	}
+	_, err = c.One(ctx, func(r litedb.Row) error { bytes = r.Int(0); return nil }, `
+		SELECT CAST(max(total(pgsize), total(pgsize) / total(payload + 9 * ncell) * (SELECT total(bytes) FROM sample_blocks)) AS INTEGER)
+		FROM (SELECT pgsize, payload, ncell FROM dbstat WHERE name = 'sample_chunks' LIMIT 4096)`)
+	return bytes, err
+}

@@ -1,0 +1,133 @@
+package store
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
+
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/samples"
+	"github.com/futago/futago/store/internal/litedb"
+)
+
+// Chunks are keyed by block and then series, so they are appended in order, fill their
+// pages, and are deleted as one range.
+const samplesSchema = `CREATE TABLE IF NOT EXISTS series (
+  id INTEGER PRIMARY KEY, node TEXT NOT NULL, monitor TEXT NOT NULL, type TEXT NOT NULL, metric TEXT NOT NULL, key TEXT NOT NULL,
+  name TEXT NOT NULL, day INTEGER NOT NULL, sum INTEGER NOT NULL
+);
+CREATE INDEX IF NOT EXISTS series_by_node ON series (node, name, monitor, key);
+CREATE INDEX IF NOT EXISTS series_by_name ON series (name);
+CREATE TABLE IF NOT EXISTS sample_batches (id INTEGER PRIMARY KEY, sum INTEGER NOT NULL, data BLOB NOT NULL);
+CREATE TABLE IF NOT EXISTS sample_blocks (
+  id INTEGER PRIMARY KEY, summary INTEGER NOT NULL, ready INTEGER NOT NULL, first INTEGER NOT NULL, last INTEGER NOT NULL,
+  through INTEGER NOT NULL, bytes INTEGER NOT NULL, sum INTEGER NOT NULL
+);
+CREATE TABLE IF NOT EXISTS sample_chunks (
+  id INTEGER PRIMARY KEY, -- block << 32 | series
+  sum INTEGER NOT NULL, data BLOB NOT NULL
+);`
+
+func init() {
+	private.Provide(func(tx *Tx) samples.Tx { return sampleTx{tx.c}.apply })
+}
+
+type sampleTx struct{ c *litedb.Conn }
+
+func chunkID(block, series uint32) int64 { return int64(block)<<32 | int64(series) }
+
+// blobSum is signed, so that SQLite stores it in four bytes.
+func blobSum(id int64, data []byte) int64 {
+	return int64(int32(crc32.Update(crc32.Checksum(binary.LittleEndian.AppendUint64(nil, uint64(id)), castagnoli), castagnoli, data)))
+}
+
+func seriesSum(s *samples.Series) int64 {
+	b := binary.AppendVarint(make([]byte, 0, 128), s.Day)
+	for _, text := range [...]string{string(s.Node), s.Monitor, s.Type, s.Metric, s.Key, s.Name} {
+		b = append(append(b, text...), 0)
+	}
+	return blobSum(int64(s.ID), b)
+}
+
+func sampleBlockSum(b *samples.Block) int64 {
+	return blobSum(int64(b.ID), fmt.Append(nil, b.Summary, b.Ready, b.First, b.Last, b.Through, b.Bytes))
+}
+
+func sqlBool(v bool) int {
+	if v {
+		return 1
+	}
+	return 0
+}
+
+func (t sampleTx) apply(c *samples.Change) error {
+	for i := range c.Series {
+		s := &c.Series[i]
+		if _, err := t.c.Exec("INSERT INTO series VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET day = excluded.day, sum = excluded.sum",
+			int64(s.ID), string(s.Node), s.Monitor, s.Type, s.Metric, s.Key, s.Name, s.Day, seriesSum(s)); err != nil {
+			return err
+		}
+	}
+	if err := t.putBlob("sample_batches", int64(c.Batch.Number), c.Batch.Data); err != nil {
+		return err
+	}
+	if b := &c.Block; b.ID != 0 {
+		if _, err := t.c.Exec("INSERT OR REPLACE INTO sample_blocks VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+			int64(b.ID), sqlBool(b.Summary), sqlBool(b.Ready), b.First, b.Last, b.Through, b.Bytes, sampleBlockSum(b)); err != nil {
+			return err
+		}
+	}
+	for _, chunk := range c.Chunks {
+		if err := t.putBlob("sample_chunks", chunkID(chunk.Block, chunk.Series), chunk.Data); err != nil {
+			return err
+		}
+	}
+	return t.drop(c)
+}
+
+func (t sampleTx) putBlob(table string, id int64, data []byte) error {
+	if len(data) == 0 {
+		return nil
+	}
+	_, err := t.c.Exec("INSERT OR REPLACE INTO "+table+" VALUES (?, ?, ?)", id, blobSum(id, data), data)
+	return err
+}
+
+func (t sampleTx) drop(c *samples.Change) error {
+	for _, id := range c.DropSeries {
+		if _, err := t.c.Exec("DELETE FROM series WHERE id = ? AND day < ?", int64(id), c.DropBefore); err != nil {
+			return err
+		}
+	}
+	if c.DropBatches > 0 {
+		if _, err := t.dropBlobs("sample_batches", 0, int64(c.DropBatches)); err != nil {
+			return err
+		}
+	}
+	if c.DropBlock == 0 {
+		return nil
+	}
+	more, err := t.dropBlobs("sample_chunks", chunkID(c.DropBlock, 0), chunkID(c.DropBlock, 1<<32-1))
+	if err == nil && !more {
+		_, err = t.c.Exec("DELETE FROM sample_blocks WHERE id = ?", int64(c.DropBlock))
+	}
+	return err
+}
+
+// dropBlobs deletes the first rows of a range, within the limits of one change.
+func (t sampleTx) dropBlobs(table string, first, last int64) (more bool, err error) {
+	var rows, bytes int64
+	err = t.c.Query(context.Background(), func(r litedb.Row) error {
+		if more = rows == samples.MaxRows || bytes >= samples.MaxBytes; more {
+			last = r.Int(0) - 1
+			return litedb.ErrStop
+		}
+		rows, bytes = rows+1, bytes+r.Int(1)
+		return nil
+	}, "SELECT id, length(data) FROM "+table+" WHERE id BETWEEN ? AND ? ORDER BY id", first, last)
+	if err == nil {
+		_, err = t.c.Exec("DELETE FROM "+table+" WHERE id BETWEEN ? AND ?", first, last)
+	}
+	return more, err
+}
