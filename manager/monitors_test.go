@@ -114,7 +114,7 @@ func (s *site) enrolMonitored(t *testing.T, at futago.MemberID) (_ config.Agent,
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() {
-			done <- agent.Run(ctx, agent.Options{Config: cfg, Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
+			done <- agent.Run(ctx, agent.Options{Config: cfg, Shim: testShim, Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
 		}()
 		stop = sync.OnceFunc(func() {
 			cancel()

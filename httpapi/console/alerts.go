@@ -32,6 +32,7 @@ type alertsBody struct {
 	alert.Page
 	Query      alert.Query
 	Redundancy futago.Redundancy
+	Activity   activity
 	More       string // link to the next page
 }
 
@@ -66,6 +67,7 @@ func (c *console) alertsPage(w http.ResponseWriter, r *http.Request, who Caller)
 		b.More = "/alerts?" + form.Encode()
 	}
 	b.Scopes, b.Redundancy = b.Scopes[:min(len(b.Scopes), maxTiles)], c.statusOf(r).Redundancy
+	b.Activity, _ = c.recent.get(r.Context()) // alerts are shown without it
 	return c.show(w, r, "alerts", page{Title: "Alerts", Nav: "/", Caller: who, Body: b})
 }
 

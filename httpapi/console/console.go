@@ -99,12 +99,14 @@ type console struct {
 	status *shared[futago.ClusterStatus]
 	open   *shared[openSessions]
 	agents *shared[*roster]
+
+	recent *shared[activity]
 }
 
 // pageNames are the templates that fill the layout.
 var pageNames = []string{
 	"live", "event", "sign-in", "problem", "agents", "nodes", "node", "sessions", "session", "job", "run", "units", "unit", "calendars", "calendar",
-	"groups", "group", "alerts", "alert",
+	"groups", "group", "alerts", "alert", "config",
 }
 
 // Mount adds the console's routes. It panics when a built-in template is wrong,
@@ -116,6 +118,7 @@ func Mount(r chi.Router, o Options) {
 		open:   &shared[openSessions]{ask: lookAtOpen(o.Backend), now: o.Now, version: o.Backend.RunChanges},
 		agents: &shared[*roster]{ask: callRoll(o.Backend), now: o.Now, rest: 10},
 	}
+	c.recent = &shared[activity]{ask: c.activity, now: o.Now, rest: 10}
 	for _, name := range pageNames {
 		t := template.New("").Funcs(funcs)
 		for _, file := range []string{"layout", "parts", "work", name} {
@@ -125,7 +128,7 @@ func Mount(r chi.Router, o Options) {
 	}
 	r.Group(func(r chi.Router) {
 		r.Use(http.NewCrossOriginProtection().Handler)
-		for _, name := range []string{"console.js", "console.css", "icon.svg"} {
+		for _, name := range []string{"console.js", "console.css", "icon.svg", "graphs.js", "uplot.js", "uplot.css", "form.js", "config.js", "ja.js"} {
 			r.Get("/static/"+name, func(w http.ResponseWriter, r *http.Request) {
 				// A new version of the program brings new files under the same names.
 				w.Header().Set("Cache-Control", "no-cache")
@@ -144,12 +147,16 @@ func Mount(r chi.Router, o Options) {
 		r.Get("/events/{id}", c.member(c.event))
 		r.Get("/part/status", c.member(c.statusPart))
 		r.Get("/part/events", c.member(c.eventsPart))
+		r.Get("/part/histogram", c.member(c.histogramPart))
+		r.Get("/events.csv", c.member(c.eventsCSV))
 		r.Get("/part/alarm", c.member(c.alarmPart))
 		r.Get("/live", c.member(c.changes))
 
+		r.Get("/config", c.member(c.configPage))
 		r.Get("/agents", c.member(c.agentsPage))
 		r.Get("/nodes", c.member(c.nodesPage))
 		r.Get("/nodes/{id}", c.member(c.nodePage))
+		r.Get("/nodes/{id}/graphs", c.member(c.nodeGraphs))
 		r.Get("/sessions", c.member(c.sessionsPage))
 		r.Get("/sessions/{id}", c.member(c.sessionPage))
 		r.Post("/sessions/{id}", c.member(c.operate))
@@ -203,6 +210,7 @@ type handler func(w http.ResponseWriter, r *http.Request, who Caller) error
 // member admits callers who may read; others are sent to sign in.
 func (c *console) member(h handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
+		chooseLanguage(w, r)
 		who, err := c.o.Caller(r)
 		if err == nil && !who.Role.Allows(futago.RoleViewer) {
 			err = futago.Errorf(futago.CodeForbidden, "%s may not read", who.Name).WithAction("ask an admin for the role viewer")

@@ -129,6 +129,8 @@ type nodeBody struct {
 	NoAgents *futago.Error
 	Runs     []runBody
 	Events   []eventRow
+	Monitors *monitorsBody
+	Monitor  string // whose graphs are shown; all if empty
 }
 
 // access is a way to a node, without its secrets.
@@ -176,7 +178,10 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	if !ok {
 		return futago.Errorf(futago.CodeNotFound, "there is no node %q", id).WithAction("search for it in the list")
 	}
-	b := nodeBody{Node: n, Access: accessOf(&n)}
+	b := nodeBody{Node: n, Access: accessOf(&n), Monitor: r.URL.Query().Get("monitor")}
+	if part := r.Header.Get(partHeader); part == "" || part == "monitors" {
+		b.Monitors = c.monitorsOf(r.Context(), id)
+	}
 	b.Scopes = slices.DeleteFunc(slices.Clone(x.ScopesOf(id)), repository.BuiltIn)
 	if agents, err := c.agents.get(r.Context()); err != nil {
 		b.NoAgents = asError(err)

@@ -14,6 +14,9 @@ func (c *console) write(w http.ResponseWriter, status int, t *template.Template,
 		role, links := c.header(p.Caller)
 		data = framedPage{p, role, links}
 	}
+	if w.Header().Get(languageHeader) == "ja" {
+		t = japanese().templates(t)
+	}
 	var buf bytes.Buffer
 	if err := t.ExecuteTemplate(&buf, name, data); err != nil {
 		c.log.Error("template failed", "template", name, "err", err)

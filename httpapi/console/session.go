@@ -105,6 +105,7 @@ type sessionBody struct {
 	Whole *jobRow
 	Tally tally
 	Asks  []*jobRow // jobs that wait for a person
+	sessionDrawing
 }
 
 func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller) error {
@@ -126,6 +127,9 @@ func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller
 		j.Shut = b.Tally.All > manyJobs && (j.State == futago.JobWaiting || j.Is.Look == "good" || j.Is.Look == "dim")
 	}
 	slices.SortStableFunc(b.Asks, func(a, b *jobRow) int { return cmp.Compare(len(b.Lost), len(a.Lost)) })
+	if b.sessionDrawing, err = c.drawSession(r.Context(), &b); err != nil {
+		return err
+	}
 	return c.show(w, r, "session", page{Title: string(s.Unit) + " " + s.ID, Nav: "/sessions", Caller: who, Body: b})
 }
 

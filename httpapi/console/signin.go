@@ -29,6 +29,7 @@ func (c *console) toSignIn(w http.ResponseWriter, r *http.Request) {
 }
 
 func (c *console) signInPage(w http.ResponseWriter, r *http.Request) {
+	chooseLanguage(w, r)
 	if _, err := c.o.Caller(r); err == nil {
 		http.Redirect(w, r, local(r.URL.Query().Get("next")), http.StatusSeeOther)
 		return
@@ -47,6 +48,7 @@ func local(next string) string {
 }
 
 func (c *console) signIn(w http.ResponseWriter, r *http.Request) {
+	chooseLanguage(w, r)
 	if err := readForm(w, r, maxForm); err != nil {
 		c.problem(w, r, Caller{}, err)
 		return

@@ -38,6 +38,7 @@ var funcs = template.FuncMap{
 	"group":    group,
 	"lines":    lines,
 
+	"t":         func(text string) string { return text }, // see japaneseText
 	"dict":      dict,
 	"plus":      func(a, b int) int { return a + b },
 	"less":      func(a, b int) int { return a - b },
@@ -63,6 +64,7 @@ var nav = []navItem{
 	{"/agents", "Agents"},
 	{"/calendars", "Calendars"},
 	{"/groups", "Groups"},
+	{"/config", "Configure"},
 }
 
 // dict gives a template more than one value.

@@ -1,4 +1,7 @@
 "use strict";
+// t translates a text if ja.js is loaded, and puts a value in the place of {}.
+const t = (text, value) => (window.translations?.[text] ?? text).replace("{}", () => value);
+
 // Renews the parts of a page when the manager says that something has changed.
 // All HTML comes from the manager, escaped there.
 (() => {
@@ -18,7 +21,12 @@
     }
   }
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  if (zone) $("zone").textContent = `times in ${zone}`;
+  if (zone) $("zone").textContent = t("times in {}", zone);
+  $("language").hidden = false;
+  $("language").onclick = () => {
+    document.cookie = `futago-language=${$("language").lang}; path=/; max-age=31536000; samesite=lax; secure`;
+    location.reload();
+  };
   localTimes(document);
   // A form that comes back from the browser's memory was used already.
   addEventListener("pageshow", (e) => { if (e.persisted) location.reload(); });
@@ -38,9 +46,9 @@
     const button = $("pause");
     if (button) {
       button.hidden = false;
-      button.textContent = paused ? "Go on" : "Pause";
+      button.textContent = t(paused ? "Go on" : "Pause");
       button.setAttribute("aria-pressed", paused);
-      $("live-mark").textContent = paused ? "paused" : "live";
+      $("live-mark").textContent = t(paused ? "paused" : "live");
     }
     const state = document.querySelector(".state");
     if (state) {

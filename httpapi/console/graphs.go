@@ -1,0 +1,236 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"math"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/samples"
+	"github.com/futago/futago/internal/timeseries"
+)
+
+// monitorReader is an optional part of Backend.
+type monitorReader interface {
+	MetricHistory(ctx context.Context) (timeseries.Source, error)
+	MonitorStatus(ctx context.Context, q monitoring.Query) (monitoring.Page, error)
+	GetObject(ctx context.Context, k resource.Kind, name string) (resource.Object, error)
+}
+
+// Limits of a node's page.
+const (
+	maxCharts   = 24
+	maxLines    = 12 // of one chart
+	maxMonitors = 200
+	maxItems    = 8 // shown of one monitor
+	maxMarkers  = 200
+	maxSpan     = 10 * 366 * 24 * time.Hour
+	statusLimit = 2 * time.Second
+	graphLimit  = 20 * time.Second
+)
+
+// monitorsBody is the latest results of a node's monitors.
+type monitorsBody struct {
+	Rows    []monitorRow
+	More    bool
+	Problem *futago.Error
+}
+
+type monitorRow struct {
+	monitoring.Status
+	Omitted int // items
+}
+
+// monitorsOf returns nil if the reader may not see monitors.
+func (c *console) monitorsOf(ctx context.Context, node futago.FacilityID) *monitorsBody {
+	reader, ok := c.o.Backend.(monitorReader)
+	if !ok {
+		return nil
+	}
+	if _, err := reader.MetricHistory(ctx); err != nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, statusLimit)
+	defer cancel()
+	page, err := reader.MonitorStatus(ctx, monitoring.Query{On: string(node), Limit: maxMonitors})
+	b := &monitorsBody{More: page.Next != ""}
+	if err != nil {
+		b.Problem = asError(err)
+	}
+	for _, s := range page.Statuses {
+		slices.SortStableFunc(s.Items, func(a, b monitoring.Verdict) int { return cmp.Compare(b.Priority.Rank(), a.Priority.Rank()) })
+		omitted := max(len(s.Items)-maxItems, 0)
+		s.Items = s.Items[:len(s.Items)-omitted]
+		b.Rows = append(b.Rows, monitorRow{s, omitted})
+	}
+	return b
+}
+
+// graphs is what graphs.js draws. Times are seconds since 1970.
+type graphs struct {
+	From    int64    `json:"from"`
+	To      int64    `json:"to"`
+	Period  int64    `json:"period"`
+	Charts  []*chart `json:"charts"`
+	Omitted int      `json:"omitted"` // series
+	Alerts  []marker `json:"alerts"`
+}
+
+// chart is one metric of one monitor.
+type chart struct {
+	Monitor   string               `json:"monitor"`
+	Metric    string               `json:"metric"`
+	Every     float64              `json:"every"`
+	Threshold monitoring.Threshold `json:"threshold"`
+	Lines     []*graphLine         `json:"lines"`
+}
+
+type graphLine struct {
+	Key string `json:"key"`
+	// Points are time, mean, minimum and maximum.
+	Points [][4]float64 `json:"points"`
+}
+
+type marker struct {
+	ID       uint64         `json:"id"`
+	Monitor  string         `json:"monitor"`
+	Priority alert.Priority `json:"priority"`
+	From     int64          `json:"from"`
+	To       int64          `json:"to"`
+}
+
+// spanOf reads from and to, or else a range that ends now.
+func spanOf(v url.Values, now time.Time) (from, to time.Time, err error) {
+	if v.Has("from") {
+		a, err1 := strconv.ParseUint(v.Get("from"), 10, 33)
+		b, err2 := strconv.ParseUint(v.Get("to"), 10, 33)
+		from, to, err = time.Unix(int64(a), 0), time.Unix(int64(b), 0), errors.Join(err1, err2)
+	} else {
+		var d time.Duration
+		d, err = time.ParseDuration(cmp.Or(v.Get("range"), "1h"))
+		from, to = now.Add(-d), now
+	}
+	if err != nil || !from.Before(to) || to.Sub(from) > maxSpan {
+		return from, to, futago.Errorf(futago.CodeInvalid, "the time range is not valid").WithAction("use range=6h, or from and to in seconds since 1970")
+	}
+	return from, to, nil
+}
+
+// arrange groups sorted series into charts, and returns the series of all lines in their order.
+func (g *graphs) arrange(all []samples.Series, monitor string) (shown []samples.Series, lines []*graphLine) {
+	var last *chart
+	for _, s := range all {
+		if monitor != "" && s.Monitor != monitor {
+			continue
+		}
+		same := last != nil && last.Monitor == s.Monitor && last.Metric == s.Metric
+		if same && len(last.Lines) == maxLines || !same && len(g.Charts) == maxCharts {
+			g.Omitted++
+			continue
+		}
+		if !same {
+			last = &chart{Monitor: s.Monitor, Metric: s.Metric}
+			g.Charts = append(g.Charts, last)
+		}
+		l := &graphLine{Key: s.Key, Points: [][4]float64{}}
+		last.Lines, shown, lines = append(last.Lines, l), append(shown, s), append(lines, l)
+	}
+	return shown, lines
+}
+
+// describe adds what the monitor's definition says, if it still exists.
+func (ch *chart) describe(ctx context.Context, reader monitorReader, source timeseries.Source, node futago.FacilityID) {
+	var m monitoring.Monitor
+	if o, err := reader.GetObject(ctx, monitoring.Monitors, ch.Monitor); err != nil || json.Unmarshal(o.Value, &m) != nil {
+		return
+	}
+	policy, _ := monitoring.NewPolicy(&m).ForNode(source.Nodes, node)
+	key := ""
+	if len(ch.Lines) == 1 {
+		key = ch.Lines[0].Key
+	}
+	ch.Every, ch.Threshold = m.Interval().Seconds(), policy.ThresholdsOf(key)[ch.Metric]
+}
+
+func (c *console) markers(ctx context.Context, node futago.FacilityID, g *graphs) error {
+	reader, ok := c.o.Backend.(alertReader)
+	for _, resolved := range []bool{false, true} {
+		if !ok || len(g.Charts) == 0 {
+			break
+		}
+		page, err := reader.Alerts(ctx, alert.Query{On: string(node), Resolved: resolved, Limit: maxMarkers})
+		if err != nil {
+			return err
+		}
+		for _, a := range page.Alerts {
+			m := marker{a.ID, a.Name, a.LastProblem().Priority, a.Since.Unix(), g.To}
+			if resolved {
+				m.To = a.ChangedAt.Unix()
+			}
+			if a.Source == alert.FromMonitor && m.From <= g.To && m.To >= g.From {
+				g.Alerts = append(g.Alerts, m)
+			}
+		}
+	}
+	return nil
+}
+
+func (c *console) nodeGraphs(w http.ResponseWriter, r *http.Request, _ Caller) error {
+	reader, ok := c.o.Backend.(monitorReader)
+	if !ok {
+		return futago.Errorf(futago.CodeNotFound, "this server has no metric history")
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), graphLimit)
+	defer cancel()
+	node := futago.FacilityID(chi.URLParam(r, "id"))
+	from, to, err1 := spanOf(r.URL.Query(), c.o.Now())
+	source, err2 := reader.MetricHistory(ctx)
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	all, err := source.SeriesOf(ctx, node, from)
+	if err != nil {
+		return err
+	}
+	g := graphs{From: from.Unix(), To: to.Unix(), Charts: []*chart{}, Alerts: []marker{}}
+	shown, lines := g.arrange(all, r.URL.Query().Get("monitor"))
+	summaries, period, err := source.Graph(ctx, shown, from, to)
+	if err = cmp.Or(err, c.markers(ctx, node, &g)); err != nil {
+		return err
+	}
+	g.Period = period / 1000
+	for i, list := range summaries {
+		for _, s := range list {
+			mean := s.Sum / s.Count
+			if math.IsInf(mean, 0) || math.IsNaN(mean) { // the sum has overflowed
+				mean = s.Max
+			}
+			lines[i].Points = append(lines[i].Points, [4]float64{float64(s.T / 1000), mean, s.Min, s.Max})
+		}
+	}
+	for _, ch := range g.Charts {
+		ch.describe(ctx, reader, source, node)
+	}
+	return writeJSON(w, g)
+}
+
+func writeJSON[T any](w http.ResponseWriter, v T) error {
+	body, err := json.Marshal(v)
+	if err == nil {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write(body) // the reader may be gone
+	}
+	return err
+}

@@ -1,0 +1,68 @@
+package console
+
+import (
+	"context"
+	"time"
+
+	"github.com/futago/futago"
+)
+
+const (
+	ratePeriod    = 5 * time.Minute
+	overviewLimit = time.Second
+)
+
+// activity is the tiles about events and jobs on the first page. Each is nil if it is not known.
+type activity struct {
+	Events *eventRate
+	Jobs   *recentJobs
+}
+
+type eventRate struct{ PerMinute uint64 }
+
+// recentJobs counts the open sessions and those of the last 24 hours, among the newest page of sessions.
+type recentJobs struct{ Open, Well, Failed int }
+
+func (c *console) activity(ctx context.Context) (a activity, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, overviewLimit)
+	defer cancel()
+	role, limited := c.o.Backend.(customRole)
+	if !limited { // IDs count the events of all nodes
+		a.Events = c.eventRate(ctx)
+	}
+	if !limited || role.Shows("/sessions") {
+		a.Jobs = c.recentJobs(ctx)
+	}
+	return a, nil
+}
+
+func (c *console) eventRate(ctx context.Context) *eventRate {
+	first, err1 := c.o.Backend.Events(ctx, futago.EventQuery{From: c.o.Now().Add(-ratePeriod), Ascending: true, Limit: 1})
+	last, err2 := c.o.Backend.Events(ctx, futago.EventQuery{Limit: 1})
+	switch {
+	case err1 != nil || err2 != nil || !first.Complete:
+		return nil
+	case len(first.Events) == 0 || len(last.Events) == 0:
+		return &eventRate{}
+	}
+	return &eventRate{(last.Events[0].ID-first.Events[0].ID)/uint64(ratePeriod.Minutes()) + 1}
+}
+
+func (c *console) recentJobs(ctx context.Context) *recentJobs {
+	page, err1 := c.o.Backend.Sessions(ctx, futago.SessionQuery{Limit: futago.MaxPage})
+	open, err2 := c.open.get(ctx)
+	if err1 != nil || err2 != nil {
+		return nil
+	}
+	jobs, since := &recentJobs{Open: len(open.list)}, c.o.Now().Add(-24*time.Hour)
+	for i := range page.Sessions {
+		switch whole := &page.Sessions[i].Whole; {
+		case whole.State != futago.JobEnded || whole.EndedAt.Before(since):
+		case whole.Status == futago.JobNormal:
+			jobs.Well++
+		default:
+			jobs.Failed++
+		}
+	}
+	return jobs
+}

@@ -1,0 +1,189 @@
+package manager_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/agent/shim"
+	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/browsertest"
+	"github.com/futago/futago/internal/monitoring/monitoringtest"
+)
+
+const shimVariable = "FUTAGO_TEST_SHIM"
+
+// testShim starts this test binary again, to hold a command of an agent.
+func testShim(dir string) *exec.Cmd {
+	self, _ := os.Executable() // otherwise the start fails
+	cmd := exec.CommandContext(context.Background(), self)
+	cmd.Env = append(os.Environ(), shimVariable+"="+dir)
+	return cmd
+}
+
+func init() {
+	if dir := os.Getenv(shimVariable); dir != "" {
+		if shim.Hold(dir, os.Stdout, nil) != nil {
+			os.Exit(1)
+		}
+		os.Exit(0)
+	}
+}
+
+// TestConsoleShift does an operator's work in a browser. The API only provides the user,
+// the agent and the repair job.
+func TestConsoleShift(t *testing.T) {
+	b, smtp := browsertest.New(t), monitoringtest.NewPeer(t)
+	smtp.Serve("", "env PYTHONUNBUFFERED=1 aiosmtpd -n -l 127.0.0.1:$PORT")
+	mail := func() string { return smtp.Run("cat env.log") }
+	broken := filepath.Join(t.TempDir(), "broken")
+	shop := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if _, err := os.Stat(broken); err == nil {
+			w.WriteHeader(http.StatusBadGateway)
+		}
+	}))
+	t.Cleanup(shop.Close)
+	s := newSite(t, cluster.ThirdVoteRegister).steadyPair()
+	admin := s.awaitRecords(s.leader(futago.MemberA))
+	at := admin.at
+	_, start := s.enrolMonitored(t, at)
+	start()
+	admin.do(201, "POST", "users", `{"name":"mai","role":"admin","password":"correct horse battery"}`)
+	admin.do(200, "POST", "jobs", fmt.Sprintf(`[{"id":"repair","jobs":[
+		{"id":"fix","on":"n1","run":{"script":"rm %s"}}, {"id":"log","on":"n1","run":{"script":"true"}},
+		{"id":"report","on":"n1","when":{"all":[{"job":"fix"},{"job":"log"}]},"run":{"script":"true"}}]}]`, broken))
+
+	base := "https://" + s.addresses(at.Peer()).API // forms also work on the standby
+	b.Open(base + "/nodes")
+	b.Fill("[name=name]", "mai")
+	b.Fill("[name=password]", "correct horse battery")
+	b.Click(".sign-in button", "")
+	save := func(what string) {
+		t.Helper()
+		b.Click("#save", "")
+		b.See("#outcome", "Saved "+what)
+		s.awaitEqual()
+	}
+	addSection := func(name string) {
+		t.Helper()
+		b.Fill(`[aria-label="Section to add to the form"]`, name)
+		b.Click(".edit > fieldset > .field button", "Add section")
+	}
+
+	b.Click("a", "New node")
+	b.Fill("[name=id]", "web1")
+	b.Fill("[name=platform]", "linux")
+	save("node web1")
+
+	b.Open(base + "/config?kind=monitors&on=n1")
+	b.Click("#apply", "")
+	b.See("#outcome", "Added 4 monitors")
+	b.Click("#new", "")
+	b.Fill("[name=name]", "shop")
+	b.Fill("[name=on]", "web1")
+	b.Fill("[name=every]", "1ms")
+	addSection("http")
+	b.Fill("[name=url]", shop.URL)
+	b.Click(`[aria-label="Add to thresholds"]`, "")
+	b.Fill("[aria-label=thresholds] [name=key]", "status")
+	b.Fill("[aria-label=thresholds] [name=critical]", "499")
+	b.Click("#save", "")
+	b.See(".field:has(> [name=every][aria-invalid]) .warn", "between 1s and 24h")
+	b.Inspect("form")
+	b.Fill("[name=every]", "1s")
+	b.Click("#test", "")
+	b.See("#outcome", "status=200")
+	save("monitor shop")
+	b.Inspect("monitors")
+
+	b.Open(base + "/config?kind=channels&new")
+	b.Fill("[name=name]", "ops")
+	addSection("mail")
+	b.Fill("[name=servers]", fmt.Sprint("127.0.0.1:", smtp.Port))
+	b.Fill("[name=from]", "futago@example.com")
+	b.Fill("[name=to]", "ops@example.com")
+	save("channel ops")
+	b.Open(base + "/config?kind=routes&new")
+	b.Fill("[name=name]", "all")
+	b.Fill("[name=channels]", "ops")
+	b.Fill("[name=group_wait]", "0s")
+	save("route all")
+
+	// Saving an unedited form changes nothing.
+	for path, page := range map[string]string{"monitors/linux-disk-n1": "monitors&name=linux-disk-n1", "channels/ops": "channels&name=ops", "nodes/web1": "nodes&name=web1"} {
+		before, _ := admin.do(200, "GET", path, "")
+		b.Open(base + "/config?kind=" + page)
+		save("")
+		if after, _ := admin.do(200, "GET", path, ""); after != before {
+			t.Errorf("%s became %s", before, after)
+		}
+	}
+	for kind := range strings.FieldsSeq("calendars certificates dependencies destinations directories retention-policies roles rules scopes silences triggers users") {
+		b.Open(base + "/config?new&kind=" + kind)
+		b.See("#save", "Save")
+	}
+
+	s.must(os.WriteFile(broken, nil, 0o600))
+	monitoringtest.Await(t, "(?s)Subject:.*shop", mail)
+
+	s.mustStop(at)
+	at = at.Peer()
+	s.awaitReply(at, "/monitor-status?monitor=shop", `"at":`)
+	b.Open(base + "/alerts?name=shop")
+	b.Click("input[name=alert]", "")
+	b.Inspect("alerts")
+	b.Click("#alert-form button", "Acknowledge")
+	b.See("#alerts", "mai")
+
+	b.Open(base + "/jobs/repair")
+	b.Click("button", "Start now")
+	b.Until("document.querySelectorAll('a.box.good').length === 3 && document.querySelectorAll('.drawing path').length === 2")
+	b.Inspect("session")
+	s.awaitReply(at, "/alerts?resolved=true", `"shop"`)
+
+	b.Open(base + "/nodes/web1?range=3m")
+	b.See("#monitors .is", "ok")
+	b.See("#graphs figcaption a", "alert")
+	b.Until("document.querySelectorAll('#graphs canvas').length === 2")
+	b.Inspect("node")
+	var corner struct{ X, Y float64 }
+	s.must(json.Unmarshal([]byte(b.Eval("document.querySelector('.u-over').getBoundingClientRect().toJSON()")), &corner))
+	for i, kind := range []string{"Moved", "Pressed", "Moved", "Released"} {
+		b.Call("Input.dispatchMouseEvent", fmt.Sprintf(`{"type":"mouse%s","x":%v,"y":%v,"button":"left","clickCount":1}`, kind, corner.X+float64(100+i/2*100), corner.Y+30))
+	}
+	b.Until("(q => q.has('from') && q.get('to') - q.get('from') < 90)(new URLSearchParams(location.search))")
+
+	s.send("=disk 12 (sda) failed", at)
+	event := s.recorded(at, "=disk 12 (sda) failed")
+	b.Open(base + "/events")
+	b.See("#histogram", "Choose a bar")
+	b.Inspect("events")
+	if file := b.Eval("fetch('/events.csv?text=sda').then(r => r.text())"); !strings.HasSuffix(file, `,1,app: =disk 12 (sda) failed\r\n"`) || strings.Count(file, `\n`) != 2 {
+		t.Errorf("CSV: %s", file)
+	}
+	b.Click("#histogram a", "")
+	b.Until("location.search.includes('to=') && document.querySelectorAll('table.events tbody tr').length > 0")
+	b.Open(fmt.Sprint(base, "/events/", event.ID))
+	b.Click("a", "Create a rule")
+	b.Click("#test", "")
+	b.See("#outcome", "1 of the newest")
+
+	b.Click("#language", "日本語")
+	b.See("#save", "保存")
+	for page, text := range map[string]string{
+		"/": "正常 1", "/events": "棒を選ぶ", fmt.Sprint("/events/", event.ID): "受信時刻", "/sessions": "正常終了", "/jobs/repair": "今すぐ開始", "/nodes": "ノードを追加",
+		"/nodes/n1": "ドラッグ", "/agents": "担当ノード", "/calendars": "カレンダーがありません", "/groups": "グループ", "/config": "テンプレート", "/audit": "監査証跡",
+	} {
+		b.Open(base + page)
+		b.See("html[lang=ja] main", text)
+		b.Inspect("ja" + strings.ReplaceAll(page, "/", "-"))
+	}
+}
