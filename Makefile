@@ -82,6 +82,11 @@ test-lab: deps build ## all other tests, as root: namespaces, real servers, virt
 compat: ## compare the Go API, REST API and command line with the first release
 	integration/compat.sh
 
+.PHONY: test-console
+test-console: deps ## a shift in Chromium with axe-core (needs npm); screenshots go to build/console
+	npm install --silent --no-save --prefix build/console axe-core@4
+	FUTAGO_AXE=$(CURDIR)/build/console/node_modules/axe-core/axe.min.js FUTAGO_SCREENSHOTS=$(CURDIR)/build/console $(GO) test ./manager -count=1 -run TestConsoleShift
+
 .PHONY: test-openapi
 test-openapi: build ## lint the OpenAPI document and drive the demo with a generated client; needs npm
 	integration/openapi.sh
@@ -132,7 +137,14 @@ bench-winrm: deps ## CPU time of a command on simulated Windows hosts, beside py
 .PHONY: bench-checks
 bench-checks: deps build ## 100,000 checks a minute beside Zabbix (install zabbix-server-pgsql), about three minutes
 	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
-	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench . -benchtime 1x
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench Checks -benchtime 1x
+
+.PHONY: bench-metrics
+bench-metrics: deps build ## storage of samples beside Prometheus and Zabbix (install zabbix-server-pgsql), about six minutes
+	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
+	$(GO) test ./manager/internal/history -run '^$$' -bench Month
+	$(GO) test ./agent/internal/hostchecks -run '^$$' -bench StoredSize -benchtime 1x
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench Samples -benchtime 1x
 
 bench-alerts: deps build ## the time from a trap to its webhook, then event rules and checks
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -run '^$$' -bench AlertLatency -benchtime 1x

@@ -1,2 +1,3 @@
-// Package checkbench measures 100,000 checks a minute beside Zabbix: make bench-checks.
+// Package checkbench measures checks and stored samples beside Zabbix and Prometheus:
+// make bench-checks and make bench-metrics.
 package checkbench

@@ -31,8 +31,12 @@ func write(b *testing.B, p *monitoringtest.Peer, name, text string) {
 	must(b, os.WriteFile(filepath.Join(p.Dir, name), []byte(text), 0o755))
 }
 
-// benchFutago counts the whole cluster: two controllers, two managers and the witness.
-func benchFutago(b *testing.B, t *target) float64 {
+func socketOf(p *monitoringtest.Peer, member string) string {
+	return filepath.Join(p.Dir, member, manager.SocketName)
+}
+
+// startCluster returns the processes of a cluster: two controllers with their managers, and the witness.
+func startCluster(b *testing.B, nodes int) (*monitoringtest.Peer, map[string]int) {
 	p := monitoringtest.NewPeer(b)
 	program, err := os.ReadFile(os.Getenv("FUTAGO_BIN"))
 	must(b, err)
@@ -53,18 +57,25 @@ func benchFutago(b *testing.B, t *target) float64 {
 	trees["standby"] = p.Serve("", "./futago controller --config b.toml")
 	until(`"FULL"`, "./futago status -o json --dir a")
 
-	var repository, monitors strings.Builder
+	var repository strings.Builder
 	for n := range nodes {
 		fmt.Fprintf(&repository, "- {id: n%d, platform: linux, addresses: [127.0.0.1]}\n", n)
 	}
+	write(b, p, "nodes.yaml", "nodes:\n"+repository.String())
+	p.Run("./futago repository import nodes.yaml --dir a")
+	return p, trees
+}
+
+func benchFutago(b *testing.B, t *target) float64 {
+	p, trees := startCluster(b, nodes)
+	var monitors strings.Builder
 	for _, port := range t.ports {
 		fmt.Fprintf(&monitors, "---\n{name: p%d, on: linux, tcp: {port: %[1]d}, thresholds: {latency_ms: {warning: 2000}}}\n", port)
 	}
-	write(b, p, "nodes.yaml", "nodes:\n"+repository.String())
 	write(b, p, "monitors.yaml", monitors.String())
-	p.Run("./futago repository import nodes.yaml --dir a && ./futago monitor set monitors.yaml --dir a")
+	p.Run("./futago monitor set monitors.yaml --dir a")
 	perCheck := t.measure(b, trees)
-	lateness, megabytes := leaderMetrics(b, filepath.Join(p.Dir, "a", manager.SocketName))
+	lateness, megabytes := leaderMetrics(b, socketOf(p, "a"), 0.95*nodes*ports)
 	b.ReportMetric(lateness*1000, "p99-late-ms")
 	if b.ReportMetric(megabytes, "leader-MB"); lateness > 1 || megabytes >= 500 {
 		b.Errorf("p99 lateness is %g s and the leader uses %.0f MB; the targets are 1 s and 500 MB", lateness, megabytes)
@@ -73,7 +84,7 @@ func benchFutago(b *testing.B, t *target) float64 {
 }
 
 // leaderMetrics returns the upper bound of the 99th percentile's bucket, and the resident memory.
-func leaderMetrics(b *testing.B, socket string) (lateness, megabytes float64) {
+func leaderMetrics(b *testing.B, socket string, leastChecks uint64) (lateness, megabytes float64) {
 	c := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "unix", socket)
 	}}}
@@ -86,7 +97,7 @@ func leaderMetrics(b *testing.B, socket string) (lateness, megabytes float64) {
 	families, err := parser.TextToMetricFamilies(res.Body)
 	must(b, err)
 	h, lateness := families["futago_monitor_lateness_seconds"].Metric[0].Histogram, math.Inf(1)
-	if h.GetSampleCount() < 0.95*nodes*ports {
+	if h.GetSampleCount() < leastChecks {
 		b.Errorf("manager a ran only %d checks; it may have lost the leadership", h.GetSampleCount())
 	}
 	for _, bucket := range h.Bucket {

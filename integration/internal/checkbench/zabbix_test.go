@@ -21,7 +21,6 @@ CacheUpdateFrequency=3600
 HistoryIndexCacheSize=32M
 TrendCacheSize=32M
 ValueCacheSize=128M
-StartTrappers=0
 StartDiscoverers=0
 `
 
@@ -41,19 +40,24 @@ VACUUM ANALYZE;
 CHECKPOINT;
 `
 
-// benchZabbix measures Zabbix's second minute: in the first it fills its value cache from the database.
-func benchZabbix(b *testing.B, t *target) float64 {
-	p := monitoringtest.NewPeer(b)
+func startZabbix(b *testing.B, p *monitoringtest.Peer, items, trappers string) map[string]int {
 	trees := map[string]int{"postgres": p.PostgreSQL("unused")}
-	write(b, p, "items.sql", fmt.Sprintf(zabbixItems, nodes, strings.ReplaceAll(fmt.Sprint(t.ports), " ", ",")))
-	write(b, p, "zabbix.conf", fmt.Sprintf(zabbixConfig, p.Dir, p.Port))
+	write(b, p, "items.sql", items)
+	write(b, p, "zabbix.conf", fmt.Sprintf(zabbixConfig, p.Dir, p.Port)+trappers)
 	p.Run("(cd /usr/share/zabbix-server-pgsql && zcat schema.sql.gz images.sql.gz data.sql.gz) | cat - items.sql | " +
 		"PGOPTIONS='-c synchronous_commit=off -c session_replication_role=replica' psql -q -v ON_ERROR_STOP=1")
 	trees["server"] = p.Serve(`started \[poller`, "zabbix_server -f -c zabbix.conf")
+	b.Log(p.Run("zabbix_server -V | head -1; postgres -V"))
+	return trees
+}
+
+// benchZabbix measures Zabbix's second minute: in the first it fills its value cache from the database.
+func benchZabbix(b *testing.B, t *target) float64 {
+	p := monitoringtest.NewPeer(b)
+	trees := startZabbix(b, p, fmt.Sprintf(zabbixItems, nodes, strings.ReplaceAll(fmt.Sprint(t.ports), " ", ",")), "StartTrappers=0\n")
 	perCheck := t.measure(b, trees)
 	if got := p.Run("psql -Atc 'SELECT count(DISTINCT itemid) FROM history WHERE value > 0'"); got != fmt.Sprintln(nodes*ports) {
 		b.Errorf("only %s items have succeeded", got)
 	}
-	b.Log(p.Run("zabbix_server -V | head -1; postgres -V"))
 	return perCheck
 }
