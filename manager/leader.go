@@ -7,7 +7,9 @@ import (
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/balancer"
 	"github.com/futago/futago/manager/internal/coordinator"
+	"github.com/futago/futago/manager/internal/forwarding"
 	"github.com/futago/futago/manager/internal/guests"
+	"github.com/futago/futago/manager/internal/history"
 	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/remote"
 	"github.com/futago/futago/manager/internal/rules"
@@ -37,6 +39,9 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: l.monitors.Run},
 		{run: l.balancer.Run},
 		{run: task.Jobs{Env: m.taskEnv(), Kinds: []func(*futago.RunOrder) task.Job{l.monitors.Job, l.balancer.Job}}.Run},
+		{run: l.samples.Run},
+		{run: m.compactor(l.samples).Run},
+		{run: forwarding.Runner{Env: m.taskEnv(), Keys: m.dir.Keys(), Alerts: l.alerts}.Run},
 		{run: l.remote.Run},
 		{run: l.alerts.Run},
 		{run: rules.Runner{Env: m.taskEnv(), Sink: l.alerts}.Run},
@@ -53,6 +58,7 @@ type leadership struct {
 	alerts   *alerting.Engine
 	monitors *monitors.Engine
 	guests   *guests.Registry
+	samples  *history.Recorder
 	remote   *remote.Runner
 	balancer *balancer.Balancer
 	triggers *triggerrunner.Runner
@@ -67,6 +73,8 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 	l.alerts = alerting.New(m.taskEnv(), m.courier())
 	l.monitors = m.newMonitors(ctx, l.alerts)
 	l.guests = guests.New(ctx, m.taskEnv(), l.alerts)
+	l.samples = history.NewRecorder(ctx, m.taskEnv(), l.alerts, history.Counter(m.registry))
+	l.monitors = m.newMonitors(ctx, l.alerts, l.samples)
 	l.remote = m.newRemote()
 	l.balancer = m.newBalancer(l.alerts)
 	third := m.node.Member == futago.MemberW

@@ -4,6 +4,7 @@ package kinds
 import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/destination"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
@@ -29,6 +30,7 @@ var All = []resource.Kind{
 	mib.Modules,
 	eventrule.Rules,
 	Guests,
+	destination.Destinations,
 }
 
 // Of returns the declaration of the kind whose objects are of type T.
