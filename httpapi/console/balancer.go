@@ -9,7 +9,6 @@ import (
 )
 
 func init() {
-	nav = append(nav, navItem{"/lb", "Load balancer"})
 	private.Provide(func(o Options) lbpage.New {
 		return func(services lbpage.Source) http.HandlerFunc { return balancerHandler(o, services) }
 	})

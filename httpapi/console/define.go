@@ -51,6 +51,10 @@ func whatOf(j *futago.Job) string {
 		return cmp.Or(j.HTTP.Method, http.MethodGet) + " " + j.HTTP.URL
 	case j.Monitor != nil:
 		return "checks monitor " + j.Monitor.Name
+	case j.Balancer.Drain != "":
+		return "drains " + j.Balancer.Drain
+	case j.Balancer.Enable != "":
+		return "enables " + j.Balancer.Enable
 	case j.Approval != nil:
 		return "asks: " + j.Approval.Question
 	case j.Start != nil:

@@ -64,6 +64,8 @@ var nav = []navItem{
 	{"/agents", "Agents"},
 	{"/calendars", "Calendars"},
 	{"/groups", "Groups"},
+	{"/lb", "Load balancer"},
+	{"/guests", "Guests"},
 	{"/config", "Configure"},
 }
 
