@@ -5,8 +5,8 @@
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 case ${1-} in
-quick) limit=${TEST_LIMIT:-1200} ;;
-lab) limit=${TEST_LIMIT:-2400} ;;
+quick) limit=${TEST_LIMIT:-1500} ;;
+lab) limit=${TEST_LIMIT:-3300} ;;
 '') integration/test.sh quick && exec integration/test.sh lab || exit ;;
 *) echo "usage: $0 quick|lab [PACKAGE...]" >&2 && exit 2 ;;
 esac

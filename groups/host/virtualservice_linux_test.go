@@ -33,9 +33,10 @@ var (
 // looks after them, ends no connection.
 func TestVirtualService(t *testing.T) {
 	if !vm.Inside() {
-		vm.Run(t, vm.Options{Limit: 4 * time.Minute, Run: "^TestVirtualService$", Modules: []string{"ip_vs_rr", "ipip"}})
+		vm.Run(t, vm.Options{Limit: 4 * time.Minute, Run: "^TestVirtualService$", Modules: []string{"ip_vs_rr", "ip_vs_sh", "ipip"}, Programs: []string{"ipvsadm"}})
 		return
 	}
+	t.Run("checks, drains and sync", checksDrainsAndSync)
 	l := lab.New(t, lab.Config{Hosts: []string{"a", "b", "c", "d", "r1", "r2"}, Second: []string{"a", "b", "r1", "r2"}})
 	for _, name := range []string{"r1", "r2"} {
 		realServer(t, l.Host(name))

@@ -13,11 +13,11 @@ import (
 func TestDefinition(t *testing.T) {
 	const static = "port: 80, real_servers: [{address: 192.0.2.1}], "
 	for fields, want := range map[string]string{
-		"port: 80, scope: web":                                     "",
-		"firewall_mark: 1, scope: web, check: {type: ping}":        "",
-		static + "fallback: {address: 192.0.2.2}":                  "",
-		static + "setup: true":                                     "",
-		static + "sync: {interface: eth1, id: 1}":                  "",
+		"port: 80, scope: web":                                       "",
+		"firewall_mark: 1, scope: web, check: {type: ping}":          "",
+		static + "fallback: {address: 192.0.2.2}":                    "",
+		static + "setup: true":                                       "",
+		static + "sync: {interface: eth1, id: 1}":                    "",
 		static + "check: {type: https, path: '/a?b', status: [200]}": "",
 		"port: 80":                  "real_servers",
 		static + "firewall_mark: 1": "has no port",

@@ -22,7 +22,7 @@ type rule struct {
 
 func parseRule(line string) rule {
 	r, option := rule{values: map[string]string{}}, ""
-	for _, word := range strings.Fields(strings.TrimPrefix(line, "ipvsadm")) {
+	for word := range strings.FieldsSeq(strings.TrimPrefix(line, "ipvsadm")) {
 		if strings.HasPrefix(word, "-") {
 			option = cmp.Or(longOptions[word], word)
 			r.order, r.values[option] = append(r.order, option), ""

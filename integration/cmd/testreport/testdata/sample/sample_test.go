@@ -43,7 +43,7 @@ func TestStrict(t *testing.T) { tier.Strict(t, func() { tier.Missedf(t, "lost") 
 
 // guest runs a test in a child process, as a virtual machine does.
 func guest(t *testing.T, test string) {
-	cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^"+test+"$")
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run=^"+test+"$")
 	cmd.Env = tier.GuestEnv()
 	if cmd.Env == nil {
 		cmd.Env = []string{}
