@@ -118,6 +118,9 @@ func TestDiagnose(t *testing.T) {
 		{"databases differ", func(f *Facts) {
 			f.Status.Redundancy, f.Status.Equality.State, f.Status.Findings = futago.RedundancyNoSpare, "different", []string{"the two databases differ"}
 		}, Different, []Action{Rest, SetAside, Join, Resume}, "databases differ"},
+		{"databases differ, only for a moment so far", func(f *Facts) {
+			f.Status.Redundancy, f.Status.Equality.State, f.Steady = futago.RedundancyNoSpare, "different", false
+		}, Different, nil, "databases differ"},
 		{"databases differ, on the leader", func(f *Facts) {
 			f.Status.Redundancy, f.Status.Equality.State, f.Status.Leader = futago.RedundancyNoSpare, "different", futago.MemberB
 		}, Different, nil, "on the host of manager a"},
