@@ -106,7 +106,7 @@ func (c *probeListCmd) Run(e *env) error {
 
 type probeLoadCmd struct {
 	Guest      string        `arg:"" help:"The guest's node."`
-	Type       string        `arg:"" enum:"process,memory,disk,network,kernel,kprobe,kretprobe,tracepoint,bpf,module" help:"${enum}."`
+	Type       string        `arg:"" enum:"process,memory,disk,network,kernel,kprobe,kretprobe,tracepoint,bpf,module" help:"One of process, memory, disk, network, kernel, kprobe, kretprobe, tracepoint, bpf or module."`
 	Args       []string      `arg:"" optional:"" help:"Process names; a symbol and its arguments; a tracepoint; a file and a module's parameters."`
 	Name       string        `help:"The probe's name. Default: the first argument, or the type."`
 	Filter     string        `help:"A trace event filter for a kprobe or tracepoint."`
