@@ -106,25 +106,6 @@ func TestAlertsUnderFaults(t *testing.T) {
 	}
 }
 
-// awaitTakeover requires that the standby delivers while the leader is cut off. The exception
-// is a leader that had just left a slow standby behind: then no manager may lead until it returns.
-func awaitTakeover(f *fleet, leader string, delivered func() bool) {
-	f.require(time.Minute, "delivery by the standby", func() error {
-		if delivered() {
-			return nil
-		}
-		st, err := f.Status(peer(leader))
-		if err != nil {
-			return err
-		}
-		if st.ThirdVote.Holders == leader {
-			f.t.Logf("manager %s was the only holder when it was cut off", leader)
-			return nil
-		}
-		return fmt.Errorf("%s: %q", st.Redundancy, st.Findings)
-	})
-}
-
 func alertsUnderFaults(t *testing.T, random *rand.Rand) {
 	const alerts, acknowledged, escalated, escalateAfter = 1000, 1000, 1001, 10 * time.Second
 	f := newFleet(t, rig.Options{}, "e1")
@@ -163,12 +144,11 @@ func alertsUnderFaults(t *testing.T, random *rand.Rand) {
 			sendPort(f.Rig, round*200+i%200, []string{"down", "up"}[i/200], "a", "b")
 			time.Sleep(2 * time.Millisecond)
 		}
+		await("ops", round*200+199, 2)
 		if cut {
-			awaitTakeover(f, leader, func() bool { return len(p.told("ops")[fmt.Sprint(round*200+199)]) >= 2 })
 			f.must(f.Lab.Heal(leader, peer(leader)))
 			f.must(f.Lab.Heal(leader, "w"))
 		}
-		await("ops", round*200+199, 2)
 	}
 	f.AwaitFull(time.Minute)
 	await("boss", escalated, 1)
