@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/peer"
 	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/runstate"
 )
 
 // StartFunc starts a manager process that holds the given end of the control link.
@@ -144,14 +145,14 @@ func (m *child) hangs(hang time.Duration, led bool) bool {
 }
 
 // restartCost is about how long a new process needs to lead, in hang timeouts.
-const restartCost = 5
+const restartCost = runstate.Grace
 
 // slow reports whether a silent leader is only short of CPU time. Sparing it delays no
 // failover: Raft elects the standby, and the lease expires, regardless. The caller holds mu.
 func (m *child) slow(now control.Instant, hang time.Duration, led bool) bool {
 	m.watch.SetLimit(restartCost * hang)
 	_, expired := m.watch.Hung(now)
-	return !led && !expired && runnable(m.status.PID)
+	return !led && !expired && runstate.Runnable(m.status.PID)
 }
 
 // ending is how a process ended.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/runstate"
 )
 
 // tether is this manager's end of the link to the controller that started it. It
@@ -132,8 +134,18 @@ func (t *tether) beat(ctx context.Context) error {
 func (t *tether) hung() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	_, hung := t.watch.Hung(control.Now())
-	return hung
+	return controllerHangs(t.watch, t.m.cfg.Timing.Timers().Hang, control.Now(), os.Getppid())
+}
+
+// controllerHangs gives more time to a controller that is only waiting for a CPU.
+func controllerHangs(w *supervise.Watch, hang time.Duration, now control.Instant, pid int) bool {
+	w.SetLimit(hang)
+	if _, silent := w.Hung(now); !silent {
+		return false
+	}
+	w.SetLimit(runstate.Grace * hang)
+	_, expired := w.Hung(now)
+	return expired || !runstate.Runnable(pid)
 }
 
 // now makes the next pulse go out at once.

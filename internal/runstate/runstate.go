@@ -1,4 +1,5 @@
-package controller
+// Package runstate tells a process that is short of CPU time from one that hangs.
+package runstate
 
 import (
 	"bytes"
@@ -7,9 +8,13 @@ import (
 	"path/filepath"
 )
 
-// runnable reports whether a thread of the process is running or waiting for a CPU. No
+// Grace is how many hang timeouts a runnable process may miss. A new process needs about
+// as long to take over.
+const Grace = 5
+
+// Runnable reports whether a thread of the process is running or waiting for a CPU. No
 // thread of a stopped, frozen or deadlocked process is.
-func runnable(pid int) bool {
+func Runnable(pid int) bool {
 	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid)) // the pattern is valid
 	for _, file := range threads {
 		stat, err := os.ReadFile(file)
