@@ -48,7 +48,7 @@ func main() {
 	flag.StringVar(&o.dir, "dir", "build/bench/data", "where clusters are made; removed at the end")
 	flag.StringVar(&o.out, "out", "build/bench", "where results go, as JSON")
 	flag.StringVar(&o.doc, "doc", "", "document whose tables are written, such as docs/benchmarks.md")
-	flag.StringVar(&o.suites, "suites", "traps,writes,peer,history", "what to measure; agents is another one")
+	flag.StringVar(&o.suites, "suites", "traps,writes,etcd,peer,idle,history", "what to measure; agents is another one")
 	flag.StringVar(&o.loads, "loads", "", "loads of suites traps and agents, by name; all when empty")
 	flag.StringVar(&o.profile, "profile", "", "run the managers inside this program and write their profiles into this directory")
 	flag.Float64Var(&o.rate, "rate", 0, "traps per second, in place of each load's own")
@@ -130,6 +130,8 @@ func run(ctx context.Context, o *options) error {
 			r, err := runPeer(ctx, o)
 			return errors.Join(err, saveAny(ctx, o, "peer", r, err == nil))
 		}},
+		{"etcd", suiteEtcd},
+		{"idle", suiteIdle},
 		{"history", suiteHistory},
 		{"agents", suiteAgents},
 		{"rules", suiteRules},
@@ -141,6 +143,9 @@ func run(ctx context.Context, o *options) error {
 		if err := s.run(ctx, o); err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", s.name, err))
 		}
+	}
+	if o.loads != "" { // part of a table must not replace all of it
+		o.doc = ""
 	}
 	if o.doc != "" && among("agents", o.suites) {
 		errs = append(errs, renderAgents(o))

@@ -38,13 +38,13 @@ func save[T any](ctx context.Context, o *options, name string, results T) error 
 // render writes the tables of all results that are there into the document.
 func render(o *options) error {
 	var b bytes.Buffer
-	for _, f := range []func(*bytes.Buffer, *options) error{renderTraps, renderWrites, renderHistory, renderPeer} {
+	for _, f := range []func(*bytes.Buffer, *options) error{renderTraps, renderWrites, renderEtcd, renderHistory, renderPeer, renderIdle} {
 		if err := f(&b, o); err != nil {
 			return err
 		}
 	}
 	if fi, err := os.Stat(o.bin); err == nil {
-		fmt.Fprintf(&b, "Size of the one static binary: %.1f MB (goal: under 40 MB).\n", float64(fi.Size())/1e6)
+		fmt.Fprintf(&b, "### Binary size\n\n%.1f MB (budget: 60 MB).\n", float64(fi.Size())/1e6)
 	}
 	return report.Replace(o.doc, "make bench", b.String())
 }

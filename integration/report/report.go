@@ -60,7 +60,7 @@ func (s *Suite[T]) Heading(title string) string {
 }
 
 // Replace puts text into a document, between the line "<!-- tables: written by
-// COMMAND -->" and the next "<!-- end of tables -->".
+// COMMAND -->" and the next "<!-- end of tables -->". Sections that the text does not have stay.
 func Replace(document, command, text string) error {
 	begin, end := "<!-- tables: written by "+command+" -->", "<!-- end of tables -->"
 	doc, err := os.ReadFile(document)
@@ -68,11 +68,11 @@ func Replace(document, command, text string) error {
 		return err
 	}
 	head, rest, ok1 := strings.Cut(string(doc), begin)
-	_, tail, ok2 := strings.Cut(rest, end)
+	old, tail, ok2 := strings.Cut(rest, end)
 	if !ok1 || !ok2 {
 		return fmt.Errorf("%s has no place for the tables of %s", document, command)
 	}
-	return atomicfile.Write(document, []byte(head+begin+"\n\n"+text+"\n"+end+tail), 0o644)
+	return atomicfile.Write(document, []byte(head+begin+"\n\n"+keepSections(old, text)+"\n"+end+tail), 0o644)
 }
 
 // Times summarises durations, in milliseconds.
