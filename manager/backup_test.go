@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/backup"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/manager"
 )
 
@@ -82,6 +83,7 @@ func (s *site) messages(id futago.MemberID) map[string]int {
 // TestManager_Restore loses both hosts after a backup that was made under load,
 // and goes on from it. One of the old managers comes back in between.
 func TestManager_Restore(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newPair(t)
 	user := map[string]string{"name": "mai", "role": "admin", "password": passphrase}
@@ -189,6 +191,7 @@ func TestManager_Restore(t *testing.T) {
 
 // TestRestore_Refuses leaves no member behind whatever is wrong.
 func TestRestore_Refuses(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newSite(t, cluster.ThirdVoteRegister)
 	s.start(futago.MemberA)

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestManager_Switches(t *testing.T) {
@@ -75,6 +76,7 @@ func (s *site) maintain(at, id futago.MemberID, until time.Time, force bool) err
 // TestManager_Maintenance works on the leader's host: it hands over, is not
 // missed, leads while the other one is away, and hands over again.
 func TestManager_Maintenance(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newSite(t, cluster.ThirdVoteRegister)
 	// A leader that takes the other one for dead on a busy machine would be the

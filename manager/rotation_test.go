@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/tier"
 )
 
 func (s *site) keys(id futago.MemberID) *cluster.Keys {
@@ -29,6 +30,7 @@ func (s *site) storedSecrets(id futago.MemberID) []string {
 }
 
 func TestRotateSecretKey(t *testing.T) {
+	tier.Lab(t)
 	admin := newAdmin(t)
 	s, leader, standby := admin.s, admin.at, admin.at.Peer()
 	admin.do(200, "PUT", "nodes/db1", `{"id":"db1","platform":"linux"}`)

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/integration/simagent"
+	"github.com/futago/futago/internal/tier"
 )
 
 // carrier is the agent of db1 and web1, and does the transfers that are ordered there as a
@@ -117,6 +118,7 @@ func (s *site) kept(at futago.MemberID, run string) (names []string) {
 
 // TestTransfers_OverASwitch has the managers change between send and receive, in each way.
 func TestTransfers_OverASwitch(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newPair(t)
 	leader := s.leader(futago.MemberA)

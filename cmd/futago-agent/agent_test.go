@@ -107,6 +107,7 @@ func TestOutput(t *testing.T) {
 // A disk that does not take the whole output in time costs nothing of the end of it, and one
 // that never does holds nobody up.
 func TestOutput_SlowFile(t *testing.T) {
+	tier.Lab(t)
 	s := newSite(t)
 	h := newHost(t, s, "")
 	h.start()

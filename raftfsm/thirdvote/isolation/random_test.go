@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
@@ -20,6 +21,7 @@ var seeds = flag.Int("seeds", 40, "random schedules")
 // Managers and hosts die and come back, one host at a time is cut off from everything:
 // what both managers saw is the history of one register.
 func TestRegister_Random_OneRegister(t *testing.T) {
+	tier.Lab(t)
 	ambiguous := 0
 	for seed := range *seeds {
 		var h *registertest.History
