@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"math"
 	"net/netip"
+	"os"
 	"sync"
 	"time"
 
@@ -30,6 +31,8 @@ const (
 	// defaultPatience is how long to wait for the kernel's answers, which are there
 	// as soon as a change is made, if they come at all.
 	defaultPatience = time.Second
+	// installTries covers a busy host, where a change itself can outlast the wait for its reply.
+	installTries = 5
 )
 
 // ErrLate is that of [Holder.Take] when the right to the addresses has ended, or nearly so.
@@ -72,7 +75,12 @@ func newGate(table string, addrs []netip.Addr, now func() control.Instant, log *
 	if err != nil {
 		return nil, gateError(err)
 	}
-	if err := g.install(0); err != nil {
+	for range installTries {
+		if err = g.install(0); !errors.Is(err, os.ErrDeadlineExceeded) {
+			break
+		}
+	}
+	if err != nil {
 		return nil, errors.Join(gateError(err), g.conn.CloseLasting())
 	}
 	return g, nil
@@ -228,10 +236,11 @@ func (g *gate) tell(until control.Instant) error {
 		if errors.Is(err, unix.ENOENT) { // somebody flushed the whole ruleset
 			err = g.install(left)
 		}
-		if err != nil {
+		timedOut := errors.Is(err, os.ErrDeadlineExceeded) // the change may have been made, late
+		if err != nil && !timedOut {
 			return err
 		}
-		if g.now().Sub(start) > spare {
+		if timedOut || g.now().Sub(start) > spare {
 			continue
 		}
 		g.turn = 1 - g.turn
