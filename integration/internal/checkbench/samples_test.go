@@ -76,7 +76,7 @@ func storedRate(b *testing.B, trees map[string]int, count func(from, to time.Tim
 }
 
 func countQuery(p *monitoringtest.Peer, curl, metric string, to time.Time) string {
-	return p.Run(fmt.Sprintf(`curl -s %s/api/v1/query -d time=%d -d 'query=sum(count_over_time(%s[%v]))' | sed 's/.*,"\([0-9]*\)"\].*/\1/'`,
+	return p.Run(fmt.Sprintf(`curl -s %s/api/v1/query -d time=%d -d 'query=sum(count_over_time(%s[%v]))' | tr -d '\n' | sed 's/.*,"\([0-9]*\)"\].*/\1/'`,
 		curl, to.Unix(), metric, sampleWindow))
 }
 
@@ -119,7 +119,8 @@ CHECKPOINT;
 
 // samplesOfZabbix counts the rows that are inserted within the window, because Zabbix queues values in memory.
 func samplesOfZabbix(b *testing.B) float64 {
-	p, port := monitoringtest.NewPeer(b), monitoringtest.NewPeer(b).Port
+	const port = 20051 // Zabbix refuses ports above 32767, where ephemeral ones are
+	p := monitoringtest.NewPeer(b)
 	trees := startZabbix(b, p, fmt.Sprintf(trapperItems, sampleNodes, sampleSeries), fmt.Sprintf("StartTrappers=5\nListenPort=%d\n", port))
 	var senders sync.WaitGroup
 	defer senders.Wait()
