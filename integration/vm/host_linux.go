@@ -44,6 +44,9 @@ type Options struct {
 	Resets bool
 }
 
+// emulatedCPU omits features that are slow to emulate, such as AVX and fast string moves.
+const emulatedCPU = "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+aes,+pclmulqdq,+rdrand"
+
 // resetting is what the kernel says when a process resets it at once.
 const resetting = "sysrq: Resetting"
 
@@ -82,10 +85,10 @@ func Run(t *testing.T, o Options) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), cmp.Or(o.Limit, defaultLimit))
 	defer cancel()
-	line := append([]string{"console=ttyS0", "loglevel=3", "panic=-1", "rdinit=/init"}, o.Env...)
+	line := append([]string{"console=ttyS0", "loglevel=3", "panic=-1", "rdinit=/init", "tsc=reliable", "mitigations=off"}, o.Env...)
 	line = append(line, tier.GuestEnv()...)
 	line = append(line, "--", "-test.v", "-test.run="+o.Run)
-	out, err := exec.CommandContext(ctx, qemu, "-accel", "tcg,thread=multi", "-cpu", "max", "-smp", "2", "-m", "2048",
+	out, err := exec.CommandContext(ctx, qemu, "-accel", "tcg,thread=multi", "-cpu", emulatedCPU, "-smp", "2", "-m", "2048",
 		"-display", "none", "-monitor", "none", "-serial", "stdio", "-no-reboot",
 		"-kernel", k.image, "-initrd", initrd, "-append", strings.Join(line, " ")).CombinedOutput()
 	said, want := string(out), marker+"<nil>"

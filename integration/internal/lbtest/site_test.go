@@ -110,13 +110,15 @@ func newSite(t *testing.T) *site {
 		s.startServer(name)
 	}
 	s.scope("r1", "r2")
-	s.step("the cluster runs")
+	clock, _ := os.ReadFile("/sys/devices/system/clocksource/clocksource0/current_clocksource")
+	s.step("the cluster runs, with clock source " + strings.TrimSpace(string(clock)))
 	return s
 }
 
 func (s *site) step(what string) {
 	s.t.Helper()
-	s.t.Logf("%5.1f s: %s", time.Since(s.began).Seconds(), what)
+	load, _ := os.ReadFile("/proc/loadavg")
+	s.t.Logf("%5.1f s, load %.4s: %s", time.Since(s.began).Seconds(), load, what)
 }
 
 func (s *site) must(err error) {
@@ -206,7 +208,7 @@ func (s *site) shows(what string, text func() string, parts ...string) {
 		got := text()
 		for _, p := range parts {
 			if part, absent := strings.CutPrefix(p, "!"); strings.Contains(got, part) == absent {
-				time.Sleep(200 * time.Millisecond) // each try may start a program
+				time.Sleep(time.Second) // a try is expensive under emulation
 				return fmt.Errorf("want %q in:\n%s", p, got)
 			}
 		}
