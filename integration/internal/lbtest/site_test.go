@@ -67,7 +67,7 @@ func outside(t *testing.T, env []string, programs ...string) bool {
 	if vm.Inside() {
 		return false
 	}
-	modules := []string{"ipip", "ip6_tunnel"}
+	modules := []string{"ipip", "ip6_tunnel", "nft_meta_bridge"}
 	for _, s := range futago.VirtualSchedulers {
 		modules = append(modules, "ip_vs_"+string(s))
 	}
