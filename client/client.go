@@ -265,7 +265,7 @@ func (c *Client) once(ctx context.Context, method, base, path string, body conte
 	if err := json.NewDecoder(bytes.NewReader(reply)).Decode(out); err != nil {
 		return &problemError{Problem{
 			Status: res.StatusCode, Code: futago.CodeIncompatible, Detail: fmt.Sprintf("the answer to %s %s is not understood: %v", method, path, err),
-			Action: "use the futago of the manager's version",
+			Action: "use the same Futago version as the manager",
 		}}
 	}
 	return nil

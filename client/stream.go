@@ -17,7 +17,7 @@ const streamPause = 500 * time.Millisecond
 // stopError ends a stream for good: by the caller's function, or well when err is nil.
 type stopError struct{ err error }
 
-func (s *stopError) Error() string { return "the stream is over" }
+func (s *stopError) Error() string { return "the stream has ended" }
 
 // persist reads a stream at one manager after another, until it ends for good or ctx does,
 // which is no error. It goes on where the managers have a failure that passes.

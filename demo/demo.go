@@ -202,7 +202,7 @@ More to try:
   curl -s --cacert %[6]s/a/pki/ca.crt -u %[3]s:%[4]s 'https://%[2]s:7700/api/v1/events?limit=3'
   %[5]s run SHOP --dir %[6]s/a -- uptime
   %[5]s jobs run shop --wait --dir %[6]s/a    # a job net; its definition is %[6]s/shop.yaml
-  kill -9 $(cat %[6]s/manager-a.pid)     # the other one goes on, jobs too; a comes back after %[7]s
+  kill -9 $(cat %[6]s/manager-a.pid)     # the other one takes over, jobs too; a comes back after %[7]s
 
 Logs are in %[6]s. Ctrl-C ends everything.
 `, d.hostA, d.hostB, d.user, d.secret, d.exe, d.o.Dir, d.o.Restart, portSyslog, portSNMP, portCustom)

@@ -31,11 +31,11 @@ func (d *demo) checkPorts(ctx context.Context) error {
 	}
 	for _, w := range want {
 		if err := tryPort(ctx, w.network, net.JoinHostPort(w.host, w.port)); err != nil {
-			e := futago.Errorf(futago.CodeConflict, "the demonstration cannot have %s port %s of %s", strings.ToUpper(w.network), w.port, w.host).Wrap(err)
+			e := futago.Errorf(futago.CodeConflict, "the demonstration cannot listen on %s port %s of %s", strings.ToUpper(w.network), w.port, w.host).Wrap(err)
 			if errors.Is(err, syscall.EADDRINUSE) {
-				return e.WithAction("if another demonstration runs, end it first, or take other addresses (--net 127.1.2); else see who holds the port: ss -lntup | grep %s", w.port)
+				return e.WithAction("if another demonstration is running, stop it first, or use other addresses (--net 127.1.2); otherwise see what holds the port: ss -lntup | grep %s", w.port)
 			}
-			return e.WithAction("it needs the addresses %s, %s and %s, which Linux has by itself", d.hostA, d.hostB, d.hostW)
+			return e.WithAction("it needs the addresses %s, %s and %s, which Linux provides by default", d.hostA, d.hostB, d.hostW)
 		}
 	}
 	return nil

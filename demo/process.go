@@ -57,9 +57,9 @@ func (d *demo) supervise(ctx context.Context, name string, args ...string) {
 				return nil
 			}
 			if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.Exited() && time.Since(started) < startLimit {
-				return fmt.Errorf("%s ended at its start (%w): %s", name, err, lastLine(log))
+				return fmt.Errorf("%s exited during startup (%w): %s", name, err, lastLine(log))
 			}
-			fmt.Fprintf(d.o.Out, "%s %s has ended (%v); it starts again in %s. Watch the console and futago status meanwhile.\n",
+			fmt.Fprintf(d.o.Out, "%s %s exited (%v); it restarts in %s. Watch the console and futago status meanwhile.\n",
 				time.Now().Format(time.TimeOnly), name, err, d.o.Restart)
 			select {
 			case <-ctx.Done():

@@ -15,5 +15,5 @@ jobs:
     run: {command: "test -s {{FILE}}; rm {{FILE}}"}    # waits for dump, whose output it needs
   - id: open
     on: SHOP                                           # both nodes
-    when: {job: check, ended: any}                     # whatever became of it
+    when: {job: check, ended: any}                     # regardless of its result
     run: {command: 'echo $FUTAGO_FACILITY is open'}

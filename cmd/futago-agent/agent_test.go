@@ -358,7 +358,7 @@ func TestCheck(t *testing.T) {
 	s.offset = time.Hour
 	s.mu.Unlock()
 	out := h.futago("agent", "check", "--config", h.config)
-	for _, want := range []string{"ok      facilities: [N]", "FAILED  clock: this host's clock is 1h0m0s behind", "ok      agent: it does not run"} {
+	for _, want := range []string{"ok      facilities: [N]", "FAILED  clock: this host's clock is 1h0m0s behind", "ok      agent: not running"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in:\n%s", want, out)
 		}
@@ -390,7 +390,7 @@ func TestCheck_Broken(t *testing.T) {
 	}{
 		{"nobody.invalid:7700", 0, []string{"FAILED  resolve nobody.invalid", "this host's DNS"}},
 		{hostPort(t), 0, []string{"FAILED  TCP", "firewalls"}},
-		{plain.Listener.Addr().String(), 0, []string{"FAILED  TLS", "does not speak TLS as a manager does"}},
+		{plain.Listener.Addr().String(), 0, []string{"FAILED  TLS", "did not complete a manager's TLS handshake"}},
 		{other.address(), 0, []string{"FAILED  TLS", "is not the cluster"}},
 		{s.leader.address(), 2 * 365 * 24 * time.Hour, []string{"FAILED  authenticate", "certificate expired"}},
 		{standby.address(), 0, []string{"it is the standby", "ok      authenticate " + s.leader.address(), "ok      facilities"}},

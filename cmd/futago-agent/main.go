@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago/version"
 )
 
-const description = `The agent alone, for hosts that the Futago managers run jobs on.
+const description = `Standalone agent for hosts on which the Futago managers run jobs.
 
 ` + program.ExitCodes
 

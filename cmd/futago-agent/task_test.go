@@ -69,7 +69,7 @@ func TestTask(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	s.order(futago.RunOrder{Run: "newer", Task: json.RawMessage(`{"file":{"path":"/x","color":"red"}}`)})
-	if r := s.result("newer"); r.End != futago.RunNotStarted || !strings.Contains(r.Detail, `does not know such a job`) || !strings.Contains(r.Detail, "color") {
+	if r := s.result("newer"); r.End != futago.RunNotStarted || !strings.Contains(r.Detail, `does not support this kind of job`) || !strings.Contains(r.Detail, "color") {
 		t.Errorf("%+v", r)
 	}
 }
@@ -183,7 +183,7 @@ func TestTask_Transfer(t *testing.T) {
 	} else {
 		r := fetch("full", small)
 		left, err := os.ReadDir(small)
-		if r.ExitCode != -1 || !strings.Contains(r.Detail, "no space on this host") || !strings.Contains(r.Detail, "free some there") || len(left) > 0 || err != nil {
+		if r.ExitCode != -1 || !strings.Contains(r.Detail, "no space on this host") || !strings.Contains(r.Detail, "free up space") || len(left) > 0 || err != nil {
 			t.Errorf("%+v, %v, %v", r, left, err)
 		}
 		if err := syscall.Unmount(small, syscall.MNT_DETACH); err != nil {

@@ -112,7 +112,7 @@ func ask(e *env, prompt string) (string, error) {
 func askAgain(e *env, first string) error {
 	second, err := ask(e, "Again: ")
 	if err == nil && second != first {
-		err = futago.Errorf(futago.CodeInvalid, "the two differ").WithAction("run the command again")
+		err = futago.Errorf(futago.CodeInvalid, "the passwords do not match").WithAction("run the command again")
 	}
 	return err
 }
@@ -156,7 +156,7 @@ func (*tokenListCmd) Run(e *env) error {
 }
 
 type tokenCreateCmd struct {
-	Name    string        `arg:"" help:"What it is for."`
+	Name    string        `arg:"" help:"Name that describes the token's purpose."`
 	Role    string        `help:"admin, operator, viewer or a custom role." default:"viewer"`
 	Expires time.Duration `help:"Validity period; 0 never expires." default:"0"`
 }

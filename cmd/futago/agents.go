@@ -50,7 +50,7 @@ func dash(s string) string {
 }
 
 type agentsRemoveCmd struct {
-	Agent string `arg:"" help:"Its name, or its id where names are not unique (futago agents -o json)."`
+	Agent string `arg:"" help:"Agent name, or its ID if the name is not unique (futago agents -o json)."`
 }
 
 // Run removes the agent.
@@ -82,12 +82,12 @@ func (c *agentsRemoveCmd) find(all []futago.AgentStatus) (id string, err error) 
 	}
 	switch len(ids) {
 	case 0:
-		return "", futago.Errorf(futago.CodeNotFound, "there is no agent %q", c.Agent).WithAction("see futago agents")
+		return "", futago.Errorf(futago.CodeNotFound, "agent %q does not exist", c.Agent).WithAction("see futago agents")
 	case 1:
 		return ids[0], nil
 	}
-	return "", futago.Errorf(futago.CodeInvalid, "there are %d agents %q", len(ids), c.Agent).
-		WithAction("name one by its id: %s; futago agents -o json tells them apart", strings.Join(ids, ", "))
+	return "", futago.Errorf(futago.CodeInvalid, "%d agents are named %q", len(ids), c.Agent).
+		WithAction("specify one by its ID: %s; see futago agents -o json", strings.Join(ids, ", "))
 }
 
 type tokenAgentCmd struct {

@@ -29,7 +29,7 @@ func (e *env) client() (*client.Client, error) {
 	if len(g.API) == 0 {
 		socket := filepath.Join(g.Dir, manager.SocketName)
 		if _, err := os.Stat(socket); err != nil {
-			return nil, futago.Errorf(futago.CodeUnavailable, "no manager runs here: %v", err).
+			return nil, futago.Errorf(futago.CodeUnavailable, "no manager is running on this host: %v", err).
 				WithAction("start it (futago controller), give its directory with --dir, or name a manager with --api host:7700")
 		}
 		cfg.Socket = socket

@@ -113,7 +113,7 @@ func (a *audience) attend(runs []futago.SessionRun, prefix func(futago.SessionRu
 		if !a.late[name] {
 			a.late[name] = true
 			_, node := futago.CutRunName(name)
-			a.paper.note("%sit waits for the agent of node %s; see futago agents", l.prefix, node)
+			a.paper.note("%swaiting for the agent of node %s; see futago agents", l.prefix, node)
 		}
 		if time.Since(l.idle) > slowStart { // others have had their turn
 			delete(a.live, name)

@@ -20,7 +20,7 @@ import (
 
 // passphraseFlag names the file with the passphrase of a backup's keys.
 type passphraseFlag struct {
-	PassphraseFile string `help:"File with the passphrase that seals the cluster's keys; without it, it is asked for at a terminal." type:"existingfile" placeholder:"FILE"`
+	PassphraseFile string `help:"File with the passphrase that encrypts the cluster's keys; a terminal prompts for it if omitted." type:"existingfile" placeholder:"FILE"`
 }
 
 // read returns the passphrase, "" when there is none.
@@ -32,7 +32,7 @@ func (f passphraseFlag) read(e *env, prompt string) (string, error) {
 		}
 		p := strings.TrimSpace(string(b))
 		if p == "" || strings.ContainsAny(p, "\r\n") {
-			return "", futago.Errorf(futago.CodeInvalid, "%s does not hold one line", f.PassphraseFile)
+			return "", futago.Errorf(futago.CodeInvalid, "%s must contain exactly one line", f.PassphraseFile)
 		}
 		return p, nil
 	}
@@ -65,7 +65,7 @@ func (c *backupCmd) Run(e *env) error {
 		return c.verify(e)
 	}
 	if _, err := os.Lstat(c.File); c.File != "-" && err == nil && !c.Replace {
-		return futago.Errorf(futago.CodeConflict, "%s exists already", c.File).WithAction("choose another name, or give --replace")
+		return futago.Errorf(futago.CodeConflict, "%s already exists", c.File).WithAction("choose another name, or give --replace")
 	}
 	passphrase, err := c.read(e, "Passphrase for the cluster's keys (empty: leave them out): ")
 	if err == nil && passphrase != "" && c.PassphraseFile == "" {
@@ -109,7 +109,7 @@ func (c *backupCmd) Run(e *env) error {
 // noRoom says in plain words that the disk is full.
 func noRoom(err error, file string) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
-		return futago.Errorf(futago.CodeStorageFull, "no space for %s", file).WithAction("free space there, or choose another place; nothing was left behind").Wrap(err)
+		return futago.Errorf(futago.CodeStorageFull, "no space for %s", file).WithAction("free up space or choose another location; no partial file was left").Wrap(err)
 	}
 	return err
 }
@@ -144,7 +144,7 @@ func openBackup(e *env, path string) (*os.File, *backup.Reader, error) {
 }
 
 func showBackup(t *tabwriter.Writer, m backup.Manifest) {
-	row(t, "Backup of", fmt.Sprintf("cluster %s, whole", m.ClusterName))
+	row(t, "Backup of", fmt.Sprintf("cluster %s, complete", m.ClusterName))
 	row(t, "Made", fmt.Sprintf("%s by manager %s, version %s", m.MadeAt.Local().Format(time.DateTime), m.MadeBy, m.Version))
 	row(t, "Up to", fmt.Sprintf("entry %d, hash %.16s", m.Entry, m.Hash))
 	if m.Oldest != nil && m.Newest != nil {

@@ -35,18 +35,18 @@ func (g *globals) settle() {
 type cli struct {
 	globals
 
-	Setup      setupCmd      `cmd:"" help:"Set up this host as a manager or witness and start it, by dialogue or unattended."`
-	Init       initCmd       `cmd:"" help:"Make the first manager of a new cluster."`
-	Join       joinCmd       `cmd:"" help:"Make this host a member, with a token from a manager."`
+	Setup      setupCmd      `cmd:"" help:"Set up this host as a manager or witness and start it, interactively or unattended."`
+	Init       initCmd       `cmd:"" help:"Create the first manager of a new cluster."`
+	Join       joinCmd       `cmd:"" help:"Join this host to a cluster, with a token from a manager."`
 	Controller controllerCmd `cmd:"" help:"Run this host: trap receivers, floating addresses, and the manager process."`
 	Manager    managerCmd    `cmd:"" hidden:"" help:"The manager process; started by the controller."`
 	Witness    witnessCmd    `cmd:"" help:"Run or manage a witness: the third vote of many clusters."`
 	Agent      agentNoun     `cmd:"" help:"Run this host's agent, or manage the cluster's agents."`
-	Demo       demoCmd       `cmd:"" help:"Two managers, a witness and sample traps on loopback."`
+	Demo       demoCmd       `cmd:"" help:"Run two managers, a witness and sample traps on loopback."`
 
-	Status statusCmd `cmd:"" help:"What the cluster can still survive, and what to do."`
-	WhatIf whatIfCmd `cmd:"" help:"What each next fault would do now, the worst first."`
-	Why    whyCmd    `cmd:"" help:"Who took over, when and why, and how long each step took."`
+	Status statusCmd `cmd:"" help:"Show the cluster's redundancy, its problems and what to do."`
+	WhatIf whatIfCmd `cmd:"" help:"Predict the effect of each possible fault, worst first."`
+	Why    whyCmd    `cmd:"" help:"Show the failover history with causes and timings."`
 	Events eventsCmd `cmd:"" hidden:"" help:"List, search and follow events."`
 	Event  eventNoun `cmd:"" help:"Search, follow and confirm events."`
 
@@ -59,36 +59,36 @@ type cli struct {
 	Node       nodeNoun      `cmd:"" help:"Manage nodes."`
 	Scopes     scopesCmd     `cmd:"" hidden:"" help:"List the scopes."`
 	Scope      scopeNoun     `cmd:"" help:"Manage scopes, which group nodes."`
-	Repository repositoryCmd `cmd:"" help:"Export and import nodes and scopes, and have agents' hosts registered."`
+	Repository repositoryCmd `cmd:"" help:"Export and import nodes and scopes, and register agent hosts automatically."`
 
-	Run      runCmd      `cmd:"" help:"Run a command on nodes, and print what it writes."`
+	Run      runCmd      `cmd:"" help:"Run a command on nodes, and print its output."`
 	Runs     runsCmd     `cmd:"" help:"List, show and stop commands on nodes."`
 	Winrm    winrmCmd    `cmd:"" help:"Check, query and configure a Windows node without an agent."`
 	Job      jobsCmd     `cmd:"" aliases:"jobs" help:"Define jobs, plan them and run them."`
-	Sessions sessionsCmd `cmd:"" hidden:"" help:"List the sessions of jobs, the newest first."`
+	Sessions sessionsCmd `cmd:"" hidden:"" help:"List job sessions, newest first."`
 	Session  sessionNoun `cmd:"" help:"List, show and operate job sessions."`
-	Triggers triggersCmd `cmd:"" hidden:"" help:"List what starts sessions by itself: schedules, events, files."`
+	Triggers triggersCmd `cmd:"" hidden:"" help:"List triggers: schedules, events and files that start sessions."`
 	Trigger  triggerNoun `cmd:"" help:"Start jobs on a schedule, an event or a file."`
 	Group    groupsCmd   `cmd:"" aliases:"groups" help:"Failover groups: addresses, mounts, services and scripts that run on one manager's host at a time."`
 	LB       lbCmd       `cmd:"" name:"lb" help:"Show, drain, diagnose and import load-balanced services."`
 	Settings settingsCmd `cmd:"" help:"Show and change the settings of trap intake."`
 	User     userCmd     `cmd:"" help:"Manage users."`
-	Token    tokenCmd    `cmd:"" help:"Manage API tokens, and let members and agents in."`
-	Agents   agentsCmd   `cmd:"" hidden:"" help:"The hosts that run jobs and monitors, and what is wrong with them."`
-	Switch   switchCmd   `cmd:"" help:"Hand leadership to the other manager."`
+	Token    tokenCmd    `cmd:"" help:"Manage API tokens, join tokens and agent enrolment tokens."`
+	Agents   agentsCmd   `cmd:"" hidden:"" help:"List agents and their problems."`
+	Switch   switchCmd   `cmd:"" help:"Transfer leadership to the other manager."`
 
 	Tzdata    tzdataCmd    `cmd:"" help:"Show and update the time zone rules of schedules."`
-	Calendars calendarsCmd `cmd:"" hidden:"" help:"List the calendars, and whether they operate now."`
+	Calendars calendarsCmd `cmd:"" hidden:"" help:"List the calendars, and whether each is in its operating hours."`
 	Calendar  calendarCmd  `cmd:"" set:"kind=calendar" help:"Show and change calendars: business days, holidays, hours."`
 
 	Drill       drillCmd       `cmd:"" help:"Practise a failover on the running cluster, and measure it."`
-	Recover     recoverCmd     `cmd:"" help:"Mend this host, whatever is wrong with it."`
+	Recover     recoverCmd     `cmd:"" help:"Diagnose and repair this host."`
 	Maintenance maintenanceCmd `cmd:"" help:"Work on one manager's host without alarms."`
-	Backup      backupCmd      `cmd:"" help:"Make a backup of the history and the settings, or check one."`
-	Restore     restoreCmd     `cmd:"" help:"Make the first manager of a cluster that goes on from a backup."`
-	Seize       seizeCmd       `cmd:"" help:"Let a stopped manager go on alone, by your word, where the third vote cannot."`
-	Replay      replayCmd      `cmd:"" help:"Bring in what a manager recorded alone before the cluster went on without it."`
-	Diag        diagCmd        `cmd:"" help:"What happened on both hosts: an archive for those who help, or a time line."`
+	Backup      backupCmd      `cmd:"" help:"Back up the history and the settings, or verify a backup."`
+	Restore     restoreCmd     `cmd:"" help:"Create the first manager of a cluster from a backup."`
+	Seize       seizeCmd       `cmd:"" help:"Force a stopped manager to continue alone when the third vote cannot allow it."`
+	Replay      replayCmd      `cmd:"" help:"Import events from a manager whose history was abandoned."`
+	Diag        diagCmd        `cmd:"" help:"Collect a support bundle from both hosts, or print a timeline of their logs."`
 	Verify      verifyCmd      `cmd:"" help:"Check the log and the database of a stopped member, entry by entry and row by row."`
 
 	retentionCmds
@@ -97,8 +97,8 @@ type cli struct {
 	Export exportCmd `cmd:"" help:"Write the whole configuration to a directory."`
 	Apply  applyCmd  `cmd:"" help:"Make the configuration match a directory, and print the diff."`
 
-	Sambamon monitorCmd `cmd:"" passthrough:"" help:"Watch a share of a file server, and end when it has failed."`
-	Nfsmon   monitorCmd `cmd:"" passthrough:"" help:"Watch an exported directory of an NFS server, and end when it has failed."`
+	Sambamon monitorCmd `cmd:"" passthrough:"" help:"Monitor a Samba share, and exit when it fails."`
+	Nfsmon   monitorCmd `cmd:"" passthrough:"" help:"Monitor an NFS export, and exit when it fails."`
 
 	HelpCommand    helpCmd          `cmd:"" name:"help" help:"Show the help of a command."`
 	VersionCommand versionCmd       `cmd:"" name:"version" help:"Print the version."`

@@ -23,7 +23,7 @@ type diagCmd struct {
 	File     string `arg:"" optional:"" help:"Path of the support bundle; the default is a timestamped name in this directory." placeholder:"FILE"`
 	Timeline bool   `help:"Print the merged timeline of both hosts instead."`
 	Since    string `help:"How far back: a time, or a duration; the default is 24h, and 1h for the timeline."`
-	Config   string `help:"Configuration file, for a host whose manager does not run." default:"${config}" type:"path"`
+	Config   string `help:"Configuration file, for a host whose manager is not running." default:"${config}" type:"path"`
 }
 
 // Help shows examples.
@@ -117,7 +117,7 @@ func (c *diagCmd) archive(e *env, since time.Time) error {
 
 func (c *diagCmd) archiveAlone(e *env, since time.Time) error {
 	if _, err := os.Stat(e.global.Dir); err != nil {
-		return futago.Errorf(futago.CodeNotFound, "there is no data directory %s", e.global.Dir).WithAction("name it with --dir").Wrap(err)
+		return futago.Errorf(futago.CodeNotFound, "data directory %s does not exist", e.global.Dir).WithAction("name it with --dir").Wrap(err)
 	}
 	return c.write(e, func(w io.Writer) error {
 		a := diag.New(w, time.Now())

@@ -16,7 +16,7 @@ import (
 
 type drillCmd struct {
 	Kind  string `arg:"" optional:"" enum:"planned,process,freeze" default:"planned" help:"Fault to inject: a switchover (planned), a killed manager (process) or a frozen manager (freeze)."`
-	Back  bool   `help:"Hand the leadership back afterwards."`
+	Back  bool   `help:"Transfer leadership back afterwards."`
 	Force bool   `help:"Run even if redundancy is not FULL; the service may stop."`
 }
 
@@ -46,7 +46,7 @@ func (c *drillCmd) Run(e *env) error {
 	if err := e.print(r, func(t *tabwriter.Writer) { showDrill(t, r) }); err != nil || r.Pass() {
 		return err
 	}
-	return futago.Errorf(futago.CodeInternal, "the drill has failed").WithAction("see futago why, futago diag --timeline, and docs/drill.md")
+	return futago.Errorf(futago.CodeInternal, "the drill failed").WithAction("see futago why, futago diag --timeline, and docs/drill.md")
 }
 
 // drillLife bounds the life of a drill's own token.

@@ -22,10 +22,10 @@ type eventsCmd struct {
 	Kind     []string `help:"syslog, snmptrap, customtrap, internal."`
 	Severity string   `help:"At least this severe (emerg … debug)."`
 	Source   string   `help:"From this address or prefix."`
-	Host     string   `help:"Whose message names this host."`
+	Host     string   `help:"Only events whose message names this host."`
 	Facility []string `help:"From this node, or from the nodes of this scope; UNREGISTERED for no known node." placeholder:"ID"`
-	Limit    int      `short:"n" default:"50" help:"How many."`
-	Before   uint64   `help:"Older than the event with this id: the next page."`
+	Limit    int      `short:"n" default:"50" help:"Maximum number of events."`
+	Before   uint64   `help:"Only events older than this ID, for the next page."`
 	Follow   bool     `short:"f" help:"Print events as they are recorded, until interrupted."`
 	noteFlags
 }

@@ -67,7 +67,7 @@ func (*groupsListCmd) Run(e *env) error {
 		}
 		for _, h := range l.Hosts {
 			if h.Barred {
-				fmt.Fprintf(t, "Host %s runs no groups since %s: %s. futago groups allow %[1]s ends that.\n", h.Host, h.Since.Local().Format(time.DateTime), printable(h.Why))
+				fmt.Fprintf(t, "Host %s is barred from running groups since %s: %s. To undo: futago groups allow %[1]s\n", h.Host, h.Since.Local().Format(time.DateTime), printable(h.Why))
 			}
 		}
 	})
@@ -107,7 +107,7 @@ func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
 		state += " on " + string(s.Host)
 	}
 	if s.To != "" {
-		state += ", to go to " + string(s.To)
+		state += ", moving to " + string(s.To)
 	}
 	row(t, "State", state)
 	row(t, "Since", since(s.Since)+": "+printable(s.Why))
@@ -136,7 +136,7 @@ func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
 
 type groupsWhyCmd struct {
 	groupArg
-	Limit int `short:"n" default:"20" help:"How many steps."`
+	Limit int `short:"n" default:"20" help:"Maximum number of state transitions."`
 }
 
 // groupStep is a step of a group as people read it.
@@ -175,7 +175,7 @@ func (c *groupsWhyCmd) Run(e *env) error {
 		}
 	}, func(t *tabwriter.Writer, steps []groupStep) {
 		if len(steps) == 0 {
-			row(t, "Nothing is recorded of a group "+c.Name+".")
+			row(t, "No history is recorded for group "+c.Name+".")
 		}
 		for _, s := range steps {
 			row(t, s.At.Local().Format(time.DateTime), printable(s.What))
@@ -325,7 +325,7 @@ func (c *groupsSetCmd) Run(e *env) error {
 		all = append(all, list...)
 	}
 	if len(all) == 0 {
-		return futago.Errorf(futago.CodeInvalid, "there is no group in %s", strings.Join(c.Files, ", ")).WithAction("see futago groups set --help")
+		return futago.Errorf(futago.CodeInvalid, "no group is defined in %s", strings.Join(c.Files, ", ")).WithAction("see futago groups set --help")
 	}
 	return call(e, func(cl *client.Client, _ *struct{}) error {
 		_, err := define(e, cl, c.dryRunFlag, client.GroupsPath, all[0].Name, all)
@@ -415,5 +415,5 @@ type groupsBarCmd struct {
 
 // Run bars the host.
 func (c *groupsBarCmd) Run(e *env) error {
-	return c.say(e, futago.GroupHostWord{Barred: true, Why: c.Why}, "is barred from running groups; those there go to the other one, if that can run them")
+	return c.say(e, futago.GroupHostWord{Barred: true, Why: c.Why}, "is barred from running groups; its groups move to the other host if that can run them")
 }

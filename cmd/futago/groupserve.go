@@ -22,7 +22,7 @@ import (
 
 // groupsOnHost are the commands about the groups of this host, which need no manager.
 type groupsOnHost struct {
-	Host  groupsHostCmd  `cmd:"" help:"Show what runs on this host, also when no manager answers."`
+	Host  groupsHostCmd  `cmd:"" help:"Show what runs on this host, even if no manager answers."`
 	Serve groupsServeCmd `cmd:"" help:"Run the groups of this host, as the managers order."`
 	Guard groupsGuardCmd `cmd:"" hidden:"" help:"Stop the groups if their main process fails to."`
 }
@@ -60,7 +60,7 @@ func (c *groupsServeCmd) Run(e *env) error {
 		ctx, cancel := context.WithTimeout(ctx, reportPatience)
 		defer cancel()
 		if err := local.Report(ctx, cfg.DataDir, futago.GroupTopic, s, message); err != nil {
-			o.Logger.Warn("an event cannot be reported", "event", message, "err", err)
+			o.Logger.Warn("cannot report an event", "event", message, "err", err)
 		}
 	}
 	o.Guard = func() *exec.Cmd {

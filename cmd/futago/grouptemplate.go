@@ -13,11 +13,11 @@ type groupsTemplateCmd struct {
 
 	Name      string `help:"Name of the group." placeholder:"NAME"`
 	Address   string `help:"Floating address in CIDR notation, such as 192.0.2.20/24." placeholder:"ADDRESS/N"`
-	Directory string `help:"What is served." placeholder:"PATH"`
-	Device    string `help:"Disk with that directory, which both hosts reach; none if both have it mounted." placeholder:"DEVICE"`
+	Directory string `help:"Directory to serve." placeholder:"PATH"`
+	Device    string `help:"Shared disk that holds the directory; omit it if both hosts already mount it." placeholder:"DEVICE"`
 	Share     string `help:"Name of the share." placeholder:"NAME"`
 	User      string `help:"Account on both hosts that monitors the share." placeholder:"USER"`
-	Network   string `help:"Who may mount it by NFS; default is the address's network." placeholder:"ADDRESS/N"`
+	Network   string `help:"Clients allowed to mount it by NFS; the default is the address's network." placeholder:"ADDRESS/N"`
 }
 
 // Help shows an example.

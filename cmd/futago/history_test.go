@@ -154,8 +154,8 @@ host of manager a     continues on b       1.0s, 2.0s at the most  nothing  brin
 link between a and b  continues on a or b  1.0s, 2.0s at the most  nothing  fix the network between them
 disk of manager b     continues on a       0.2s, 0.5s at the most  nothing  a new disk, then futago token join --member b
 host of manager b     continues on a       0.2s, 0.5s at the most  nothing  bring the host back
-process of manager b  continues on a       0.2s, 0.5s at the most  nothing  nothing: it is started again
-process of manager a  continues on b       0.2s, 0.3s at the most  nothing  nothing: it is started again
+process of manager b  continues on a       0.2s, 0.5s at the most  nothing  nothing: it restarts automatically
+process of manager a  continues on b       0.2s, 0.3s at the most  nothing  nothing: it restarts automatically
 third vote            continues on a       none                    nothing  bring back the third vote
 
 If a second part fails before the first one is repaired:
@@ -170,7 +170,7 @@ third vote            nothing      manager a, manager b, link  nothing
 	p.fates = map[futago.MemberID][]futago.GroupFate{"a": {{Group: "files", To: "b"}, {Group: "db", Why: "no other can run it"}, {Group: "web", To: "b"}}}
 	var out strings.Builder
 	if run(t.Context(), []string{"what-if", "--dir", dir}, &out, &out); !strings.Contains(out.String(), `
-IF THIS FAILS NOW     GROUP       WHAT BECOMES OF IT
+IF THIS FAILS NOW     GROUP       WHAT HAPPENS TO IT
 host of manager a     files, web  to b
 host of manager a     db          stops: no other can run it
 link between a and b  files, web  to b, if b leads then

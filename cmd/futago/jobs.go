@@ -94,7 +94,7 @@ func (c *jobsSetCmd) Run(e *env) error {
 		units = append(units, list...)
 	}
 	if len(units) == 0 {
-		return futago.Errorf(futago.CodeInvalid, "there is no unit in %s", strings.Join(c.Files, ", "))
+		return futago.Errorf(futago.CodeInvalid, "no job unit is defined in %s", strings.Join(c.Files, ", "))
 	}
 	cl, err := e.client()
 	if err != nil {
@@ -112,7 +112,7 @@ func (c *jobsSetCmd) Run(e *env) error {
 		fmt.Fprintf(e.err, "Warning: %s\n", printable(w))
 	}
 	if len(warnings) > 0 {
-		fmt.Fprintln(e.err, "These jobs will not run there as it is; see futago nodes and futago agents.")
+		fmt.Fprintln(e.err, "These jobs cannot run in the current configuration; see futago nodes and futago agents.")
 	}
 	return nil
 }
@@ -151,7 +151,7 @@ type startArgs struct {
 
 type jobsPlanCmd struct {
 	startArgs
-	At string `help:"When it would start; default is now." placeholder:"TIME"`
+	At string `help:"Start time to assume; the default is now." placeholder:"TIME"`
 }
 
 // Run shows the steps.
@@ -203,7 +203,7 @@ type jobsRunCmd struct {
 // Help shows examples.
 func (*jobsRunCmd) Help() string {
 	return examples("futago jobs run nightly --set DAY=2027-01-31", "futago jobs run nightly dump --set DAY=2027-01-31 --wait") +
-		"\n\nExit codes with --wait: 0 it ended as normal, 1 it did not."
+		"\n\nExit codes with --wait: 0 if the session ended as normal, otherwise 1."
 }
 
 // Run starts the session and prints its id.
@@ -265,7 +265,7 @@ func (c *jobsQueueCmd) Run(e *env) error {
 		return call(e, func(cl *client.Client, _ *struct{}) error {
 			return cl.Do(e.ctx, http.MethodPut, path, newKey(), httpapi.QueuePlaces{Places: *c.Places}, nil)
 		}, func(t *tabwriter.Writer, _ struct{}) {
-			row(t, fmt.Sprintf("Queue %s has %d places.", c.Name, *c.Places))
+			row(t, fmt.Sprintf("Queue %s has %d slots.", c.Name, *c.Places))
 		})
 	}
 }

@@ -12,7 +12,7 @@ import (
 type sessionLogCmd struct {
 	Session string            `arg:"" help:"ID of the session, or of a unit for its newest one."`
 	Job     futago.JobID      `arg:"" optional:"" help:"One of its jobs, or a net; default is all."`
-	Node    futago.FacilityID `help:"On this node alone."`
+	Node    futago.FacilityID `help:"Only on this node."`
 	Follow  bool              `short:"f" help:"Follow the output until the jobs end."`
 }
 
@@ -50,14 +50,14 @@ func (c *sessionLogCmd) Run(e *env) error {
 		}
 		a.finish(&run, c.prefix(top, r))
 		if run.Result == nil {
-			a.paper.note("%s: %s%s", logName(r), outcome(run), map[bool]string{false: "; -f shows what it writes"}[run.State.Over()])
+			a.paper.note("%s: %s%s", logName(r), outcome(run), map[bool]string{false: "; -f follows its output"}[run.State.Over()])
 			said = true
 			continue
 		}
 		said = said || run.Result.Stdout.Size+run.Result.Stderr.Size > 0
 	}
 	if !said {
-		a.paper.note("Nothing was written. %s", standing(top))
+		a.paper.note("No output. %s", standing(top))
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func findSession(e *env, cl *client.Client, id string) (s futago.SessionDetail, 
 	case perr != nil:
 		return s, perr
 	case len(p.Sessions) == 0:
-		return s, futago.Errorf(futago.CodeNotFound, "there is no session %q, and none of a unit of that name", id).WithAction("see futago sessions")
+		return s, futago.Errorf(futago.CodeNotFound, "no session or job unit with sessions is named %q", id).WithAction("see futago sessions")
 	}
 	return cl.Session(e.ctx, p.Sessions[0].ID)
 }

@@ -42,7 +42,7 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals})
 		// Exit code 5 promises that nothing was changed.
 		if code := futago.CodeOf(err); (code == futago.CodeUnavailable || code == futago.CodeNotLeader) && slices.ContainsFunc(e.cutOff, (*atomic.Bool).Load) {
-			err = futago.Errorf(futago.CodeUnknown, "the command took effect in part").Wrap(err)
+			err = futago.Errorf(futago.CodeUnknown, "the command partially took effect").Wrap(err)
 		}
 		return ofCommand(k, err)
 	})

@@ -66,7 +66,7 @@ type maintenanceOnCmd struct {
 	whose
 	For    time.Duration `help:"When maintenance ends automatically." default:"2h"`
 	Reason string        `help:"Reason to show in the status."`
-	Force  bool          `help:"Even if the service would stop without that manager."`
+	Force  bool          `help:"Proceed even if the service would stop without that manager."`
 }
 
 // Run begins it, and says whether the host can be worked on.

@@ -58,7 +58,7 @@ func (p *placement) config(e *env) (config.Config, error) {
 	}
 	if err != nil {
 		return cfg, futago.Errorf(futago.CodeInvalid, "the configuration %s cannot be written", p.Config).
-			WithAction("run this as root, or choose a place of your own (--config, --dir)").Wrap(err)
+			WithAction("run this as root, or choose a writable location (--config, --dir)").Wrap(err)
 	}
 	return cfg, nil
 }
@@ -170,7 +170,7 @@ func (c *initCmd) Run(e *env) error {
 		}
 	}
 	dir := dirFlag(cfg)
-	fmt.Fprintf(e.out, `Manager a of cluster %q is made in %s (configuration: %s).
+	fmt.Fprintf(e.out, `Manager a of cluster %q was created in %s (configuration: %s).
 
 Next:
   futago controller%s
@@ -306,7 +306,7 @@ func (c *managerCmd) Run(e *env) error {
 		return err
 	}
 	if link == nil {
-		return futago.Errorf(futago.CodeInvalid, "a manager is started by its controller").WithAction("run futago controller --config %s", c.Config)
+		return futago.Errorf(futago.CodeInvalid, "a manager must be started by its controller").WithAction("run futago controller --config %s", c.Config)
 	}
 	cfg, err := loadConfig(e, c.Config)
 	if err != nil {
@@ -321,7 +321,7 @@ func (c *managerCmd) Run(e *env) error {
 		return err
 	}
 	if err := m.CatchCrash(); err != nil {
-		e.global.logger().Warn("a crash would not be recorded", "err", err)
+		e.global.logger().Warn("crash reports cannot be recorded", "err", err)
 	}
 	return errors.Join(m.Run(e.ctx), m.Close())
 }

@@ -85,13 +85,13 @@ func (c *nodeShowCmd) Run(e *env) error {
 		row(t, "Addresses", spaced(n.Addresses))
 		row(t, "Scopes", spaced(*n.Scopes))
 		if n.Unmanaged {
-			row(t, "Unmanaged", "no job runs there, nothing is monitored")
+			row(t, "Unmanaged", "excluded from jobs and monitoring")
 		}
 		slots := "any number"
 		if n.JobSlots > 0 {
 			slots = strconv.Itoa(n.JobSlots)
 		}
-		row(t, "Jobs", fmt.Sprintf("priority %d, at once %s", n.JobPriority, slots))
+		row(t, "Jobs", fmt.Sprintf("priority %d, concurrent jobs %s", n.JobPriority, slots))
 		if n.SNMP != nil {
 			row(t, "SNMP", "version "+cmp.Or(n.SNMP.Version, "2c"))
 		}
@@ -112,8 +112,8 @@ func (c *nodeShowCmd) Run(e *env) error {
 
 type nodeSetCmd struct {
 	ID          string            `arg:"" help:"Id of the node."`
-	Name        *string           `help:"What people call it."`
-	Description *string           `help:"What it is."`
+	Name        *string           `help:"Display name."`
+	Description *string           `help:"Description."`
 	Platform    string            `help:"${enum}; a new node defaults to other." enum:"linux,windows,network,other," default:"" placeholder:"PLATFORM"`
 	Host        []string          `help:"Host names, the primary one first; replaces the list." placeholder:"NAME"`
 	Address     []string          `help:"Addresses; replaces the list."`

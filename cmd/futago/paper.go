@@ -62,7 +62,7 @@ func (p *pen) write(part futago.OutputPart) {
 		p.close(part.Stream)
 		why := "before the rest are not kept"
 		if began {
-			why = "are left out: they came too fast"
+			why = "are omitted: the output was too fast"
 		}
 		fmt.Fprintf(p.paper.err, "%s[%s %s]\n", p.prefix, size(gap), why)
 	}

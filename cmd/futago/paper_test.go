@@ -63,9 +63,9 @@ func TestPen_Gaps(t *testing.T) {
 n: [5B before the rest are not kept]
 n: x
 n: on
-n: [1.9KiB are left out: they came too fast]
+n: [1.9KiB are omitted: the output was too fast]
 n: e
-n: [998B are left out: they came too fast]
+n: [998B are omitted: the output was too fast]
 `
 	if d := cmp.Diff(want, "\n"+out.String()); d != "" {
 		t.Error(d)

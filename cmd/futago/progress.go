@@ -42,7 +42,7 @@ func await(e *env, cl *client.Client, id string) error {
 	for pause := runPause; ; pause = min(pause*5/4, runPauseMax) {
 		s, err := cl.Session(e.ctx, id)
 		if e.ctx.Err() != nil {
-			fmt.Fprintf(e.err, "\nSession %[1]s continues without you. See futago session %[1]s, or end it with futago session stop %[1]s\n", id)
+			fmt.Fprintf(e.err, "\nSession %[1]s continues in the background. See futago session %[1]s, or end it with futago session stop %[1]s\n", id)
 			return e.ctx.Err()
 		}
 		switch code := futago.CodeOf(err); {

@@ -58,7 +58,7 @@ func missing(open []futago.JobVariable) error {
 		list = append(list, fmt.Sprintf("%s (%s)", open[i].Name, question(&open[i])))
 		flags = append(flags, "--set "+open[i].Name+"=…")
 	}
-	return futago.Errorf(futago.CodeInvalid, "the unit asks for %s", strings.Join(list, ", ")).
+	return futago.Errorf(futago.CodeInvalid, "the unit requires a value for %s", strings.Join(list, ", ")).
 		WithAction("answer with %s, or run this at a terminal", strings.Join(flags, " "))
 }
 
@@ -99,7 +99,7 @@ func answer(ctx context.Context, in *bufio.Reader, out io.Writer, v *futago.JobV
 		case line == "" && v.Value != nil:
 			return "", nil
 		case line == "":
-			fmt.Fprintln(out, "It has no default: an answer is needed.")
+			fmt.Fprintln(out, "It has no default: a value is required.")
 			continue
 		}
 		if err = v.Accepts(line); err == nil {
@@ -137,7 +137,7 @@ func readLine(ctx context.Context, in *bufio.Reader, hidden bool) (string, error
 		return "", ctx.Err()
 	case r := <-c:
 		if r.err != nil {
-			return "", futago.Errorf(futago.CodeInvalid, "there is no answer, and nothing was started")
+			return "", futago.Errorf(futago.CodeInvalid, "no value was entered; nothing was started")
 		}
 		return r.line, nil
 	}

@@ -30,7 +30,7 @@ type recoverCmd struct {
 	Witness string        `help:"Replace a lost register with a witness invitation or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
 	Lost    bool          `help:"Confirm that unreachable members are permanently lost, and continue without them."`
 	DryRun  bool          `help:"Show the diagnosis and the plan without changing anything."`
-	Yes     bool          `help:"Do not ask."`
+	Yes     bool          `help:"Do not ask for confirmation."`
 	Wait    time.Duration `help:"How long to wait for automatic recovery." default:"10m"`
 }
 
@@ -106,13 +106,13 @@ func (c *recoverCmd) show(e *env, p recovery.Plan) {
 	}
 	fmt.Fprintln(e.out, printable(p.Found))
 	if len(p.Steps) > 0 {
-		fmt.Fprintln(e.out, "To be done:")
+		fmt.Fprintln(e.out, "Plan:")
 	}
 	for i, s := range p.Steps {
 		fmt.Fprintf(e.out, "  %d. %s\n", i+1, s.Text)
 	}
 	if p.Loss != "" {
-		fmt.Fprintf(e.out, "Lost by that: %s.\n", p.Loss)
+		fmt.Fprintf(e.out, "Data loss: %s.\n", p.Loss)
 	}
 	if p.Person != "" {
 		fmt.Fprintln(e.out, printable(p.Person))
@@ -128,7 +128,7 @@ func (c *recoverCmd) confirm(e *env, p recovery.Plan, name string) error {
 	if c.Yes {
 		return nil
 	}
-	want, question := "y", "\nGo on? [y/N] "
+	want, question := "y", "\nContinue? [y/N] "
 	if p.Vouch {
 		want, question = name, "Name of the cluster, to continue: "
 	}

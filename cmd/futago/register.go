@@ -65,11 +65,11 @@ func (p *registerFlags) acceptSplitBrain(e *env, cluster func() (string, error))
 	if err != nil {
 		return err
 	}
-	fmt.Fprint(e.err, `Without a third place the two managers keep the record of the third vote themselves, and each goes on alone when it does not see the other one.
-If only the network between them fails, BOTH go on, and when it is mended one of the two histories is given up, with every alarm that it alone recorded.
-A witness on any third machine, or a directory on a share, costs little and makes this impossible (docs/third-vote.md).
+	fmt.Fprint(e.err, `Without a third location the two managers keep the record of the third vote themselves, and each continues alone when it cannot reach the other.
+If only the network between them fails, BOTH continue. When it is repaired, one of the two histories is abandoned, with every alarm that only it recorded.
+A witness on any third machine, or a directory on a share, costs little and prevents this (docs/third-vote.md).
 
-Name of the cluster, to go on all the same: `)
+Name of the cluster, to continue anyway: `)
 	if line, _ := bufio.NewReader(os.Stdin).ReadString('\n'); strings.TrimSpace(line) != name {
 		return futago.Errorf(futago.CodeInvalid, "nothing was changed").WithAction("type the cluster's name (%s), or pass --accept-split-brain", name)
 	}
@@ -106,9 +106,9 @@ func (c *witnessMoveCmd) Run(e *env) error {
 		return cl.Do(e.ctx, http.MethodPut, "/api/v1/third-vote", newKey(), in, nil)
 	}, func(t *tabwriter.Writer, _ struct{}) {
 		if choice.Kind() == registers.KindIsolation {
-			row(t, "Both managers keep the record of the third vote themselves now. The old register may go.")
+			row(t, "Both managers keep the record of the third vote themselves now. The old register can be removed.")
 			return
 		}
-		row(t, "Both managers use the register at "+choice.Address()+" now. The old one may go.")
+		row(t, "Both managers use the register at "+choice.Address()+" now. The old one can be removed.")
 	})
 }

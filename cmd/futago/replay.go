@@ -60,7 +60,7 @@ func (c *replayCmd) Run(e *env) error {
 		case len(r.Files) > 0:
 			fmt.Fprintf(t, "\nReport: %s\n        %s\n", r.Files[1], r.Files[0])
 		case r.Replay.Ended:
-			fmt.Fprintf(t, "\nThis was imported already, on %s.\n", r.Replay.At.Local().Format(time.DateTime))
+			fmt.Fprintf(t, "\nThis history was already imported on %s.\n", r.Replay.At.Local().Format(time.DateTime))
 		}
 	})
 }

@@ -25,7 +25,7 @@ const (
 type repositoryCmd struct {
 	Export repositoryExportCmd `cmd:"" help:"Write all nodes and scopes as YAML, or the nodes as a table."`
 	Import repositoryImportCmd `cmd:"" help:"Import nodes and scopes from a file."`
-	Rules  rulesCmd            `cmd:"" help:"Rules by which agents' hosts become nodes."`
+	Rules  rulesCmd            `cmd:"" help:"Manage the rules that register agent hosts as nodes."`
 }
 
 type repositoryExportCmd struct {
@@ -133,7 +133,7 @@ func change(e *env, request func(*client.Client, *httpapi.Imported) error) error
 		case len(done.Differences) == 0:
 			fmt.Fprintln(t, "Nothing differs.")
 		case done.DryRun:
-			fmt.Fprintf(t, "To be added %d, changed %d, removed %d. Nothing was done yet.\n", count[repository.Added], count[repository.Changed], count[repository.Removed])
+			fmt.Fprintf(t, "To be added %d, changed %d, removed %d. Nothing was changed.\n", count[repository.Added], count[repository.Changed], count[repository.Removed])
 		}
 	})
 }
@@ -166,7 +166,7 @@ func short(s string) string {
 
 type rulesCmd struct {
 	Show rulesShowCmd  `cmd:"" default:"1" help:"Show the rules."`
-	Set  rulesApplyCmd `cmd:"" aliases:"apply" help:"Replace them by those of a file."`
+	Set  rulesApplyCmd `cmd:"" aliases:"apply" help:"Replace the rules with those in a file."`
 }
 
 type rulesShowCmd struct{}
@@ -191,9 +191,9 @@ func (*rulesApplyCmd) Help() string {
 	return "An agent's host that matches no node is registered by the first matching rule:\n\n" +
 		"  revision: 0              as futago repository rules shows it\n" +
 		"  rules:\n" +
-		"  - subnet: 192.0.2.0/24   where it has an address\n" +
-		"    host_name: web*        what it is called; without, any name\n" +
-		"    id: web-{nnn}          web-001, web-002, …; without, {host}\n" +
+		"  - subnet: 192.0.2.0/24   network of one of its addresses\n" +
+		"    host_name: web*        host name pattern; default: any\n" +
+		"    id: web-{nnn}          web-001, web-002, …; default: {host}\n" +
 		"    scopes: [WEB]"
 }
 

@@ -16,7 +16,7 @@ import (
 )
 
 type restoreCmd struct {
-	File string `arg:"" help:"A backup that futago backup made." type:"existingfile" placeholder:"FILE"`
+	File string `arg:"" help:"Backup file from futago backup." type:"existingfile" placeholder:"FILE"`
 	placement
 	passphraseFlag
 	registerFlags
@@ -25,7 +25,7 @@ type restoreCmd struct {
 	NewKeys   bool   `help:"Generate new keys instead of using the backup's."`
 	DryRun    bool   `help:"Read and check everything, and change nothing."`
 	Unchecked bool   `help:"Skip row checks, to restore a damaged backup as a last resort."`
-	Yes       bool   `help:"Do not ask."`
+	Yes       bool   `help:"Do not ask for confirmation."`
 }
 
 // Help says when, and shows the steps.
@@ -84,7 +84,7 @@ func (c *restoreCmd) Run(e *env) error {
 		return err
 	}
 	dir := dirFlag(cfg)
-	fmt.Fprintf(e.out, `Manager a of cluster %q is made in %s, with the history up to entry %d.
+	fmt.Fprintf(e.out, `Manager a of cluster %q was created in %s, with the history up to entry %d.
 
 Next:
   futago controller%s
@@ -127,10 +127,10 @@ func (c *restoreCmd) confirm(e *env, m backup.Manifest) error {
 		return err
 	}
 	fmt.Fprintf(e.err, `
-What cluster %q recorded after that is lost with its hosts. You vouch for this: none of its managers
-runs, and none will be started again with its old data directory.
+Everything that cluster %q recorded after that is lost with its hosts. You confirm that none of its managers
+is running, and that none will be restarted with its old data directory.
 
-Name of the cluster, to go on: `, m.ClusterName)
+Name of the cluster, to continue: `, m.ClusterName)
 	if line, _ := bufio.NewReader(os.Stdin).ReadString('\n'); strings.TrimSpace(line) != m.ClusterName {
 		return futago.Errorf(futago.CodeInvalid, "nothing was changed")
 	}

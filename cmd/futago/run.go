@@ -29,9 +29,9 @@ type runCmd struct {
 	Command []string          `arg:"" optional:"" help:"Shell command, after --."`
 	Script  string            `help:"Copy this script to the nodes and run it; a command, if given, is its interpreter." placeholder:"FILE"`
 	User    string            `help:"User to run as; the default is the agent's."`
-	Login   bool              `help:"In that user's login shell."`
-	In      string            `help:"Directory where it starts." placeholder:"DIRECTORY"`
-	Env     map[string]string `help:"Variables of its environment." placeholder:"NAME=VALUE"`
+	Login   bool              `help:"Run in that user's login shell."`
+	In      string            `help:"Working directory." placeholder:"DIRECTORY"`
+	Env     map[string]string `help:"Environment variables." placeholder:"NAME=VALUE"`
 	Within  time.Duration     `help:"Skip nodes whose agents have not fetched the command by then." default:"5m"`
 	Timeout time.Duration     `xor:"wait" help:"Stop the command on all nodes after this long."`
 	Detach  bool              `short:"d" xor:"wait" help:"Print the name of the batch, and do not wait."`
@@ -98,7 +98,7 @@ func (c *runCmd) Run(e *env) error {
 		return err
 	}
 	if u := ordered.Unmanaged; len(u) > 0 {
-		fmt.Fprintf(e.err, "Left out: %s. Nothing runs on a node that is not managed (futago node set %s --no-unmanaged).\n", nodes(u), u[0])
+		fmt.Fprintf(e.err, "Skipped: %s. Nothing runs on an unmanaged node (futago node set %s --no-unmanaged).\n", nodes(u), u[0])
 	}
 	if c.Detach {
 		return e.print(ordered, func(t *tabwriter.Writer) { row(t, ordered.Batch) })
@@ -124,7 +124,7 @@ func order(ctx context.Context, cl *client.Client, path string, in, out any) err
 		case code != futago.CodeUnknown && code != futago.CodeUnavailable || !doubt:
 			return err
 		case time.Now().After(end):
-			return futago.Errorf(futago.CodeUnknown, "it is unknown whether this was ordered").
+			return futago.Errorf(futago.CodeUnknown, "it is unknown whether the command was accepted").
 				WithAction("see futago runs and futago sessions before you repeat it").Wrap(err)
 		}
 	}
@@ -312,13 +312,13 @@ func (w *waiter) name() string {
 func (w *waiter) leave() error {
 	ctx := context.WithoutCancel(w.ctx)
 	if term.IsTerminal(int(os.Stdin.Fd())) {
-		fmt.Fprintf(w.err, "\nStop it on the nodes that have not ended it? [y/N] ")
+		fmt.Fprintf(w.err, "\nStop it on the nodes where it is still running? [y/N] ")
 		answer, err := bufio.NewReader(os.Stdin).ReadString('\n')
 		if err == nil && strings.HasPrefix(strings.ToLower(answer), "y") {
 			if err := stopRuns(ctx, w.client, w.name(), false); err != nil {
 				return err
 			}
-			fmt.Fprintf(w.err, "The stop is ordered. See futago runs show %s\n", w.name())
+			fmt.Fprintf(w.err, "Stop requested. See futago runs show %s\n", w.name())
 			return w.ctx.Err()
 		}
 	}
@@ -327,7 +327,7 @@ func (w *waiter) leave() error {
 }
 
 func (w *waiter) goesOn() {
-	fmt.Fprintf(w.err, "It continues without you. See futago runs show -f %[1]s, or end it with futago runs stop %[1]s\n", w.name())
+	fmt.Fprintf(w.err, "It continues in the background. See futago runs show -f %[1]s, or end it with futago runs stop %[1]s\n", w.name())
 }
 
 // summary sums the runs up for the exit code, the worst first: what nobody knows, what

@@ -138,7 +138,7 @@ func TestRun(t *testing.T) {
 	}
 	prints(program.ExitFailed, "no\nbad: exit 3 after 1.2s\nfutago: it failed on 1 of 1 nodes\n", "bad", "--", "x")
 	prints(0, "the end\n[4.9KiB before the rest are not kept]\n", "cut", "--", "x")
-	prints(0, "one\ttwo\nthree\nLeft out: idle. Nothing runs on a node that is not managed (futago node set idle --no-unmanaged).\n", "well", "idle", "--", "x")
+	prints(0, "one\ttwo\nthree\nSkipped: idle. Nothing runs on an unmanaged node (futago node set idle --no-unmanaged).\n", "well", "idle", "--", "x")
 	prints(0, "␛]0;owned␇␛[2J\ufffd\ufffd\n\ufffd31m\n", "evil", "--", "x")
 	prints(program.ExitFailed, `
 well: one	two
@@ -146,13 +146,13 @@ well: three
 well: exit 0 after 1.2s
 bad: no
 bad: exit 3 after 1.2s
-off: did not run: no agent asked for it in time
+off: did not run: no agent fetched it in time
 futago: it failed on 1 of 3 nodes
 `, "well", "bad", "off", "--", "x")
-	prints(program.ExitUnavailable, "off: did not run: no agent asked for it in time\nfutago: 1 of 1 nodes did not run it\n", "off", "--", "x")
+	prints(program.ExitUnavailable, "off: did not run: no agent fetched it in time\nfutago: 1 of 1 nodes did not run it\n", "off", "--", "x")
 	prints(program.ExitUnknown, `
 lost: may or may not have run: the agent was restarted
-gone: may or may not have run: given up by mai
+gone: may or may not have run: abandoned by mai
 bad: no
 bad: exit 3 after 1.2s
 futago: 2 of 3 nodes may or may not have run it; check there before you repeat it
@@ -199,7 +199,7 @@ func TestRun_Live(t *testing.T) {
 	slices.Sort(lines)
 	var want []string
 	for _, n := range []string{"n1: ", "n2: "} {
-		want = append(want, n+"[2.0KiB are left out: they came too fast]", n+"exit 0 after 1.2s", n+"o", n+"one", n+"the end", n+"tw")
+		want = append(want, n+"[2.0KiB are omitted: the output was too fast]", n+"exit 0 after 1.2s", n+"o", n+"one", n+"the end", n+"tw")
 	}
 	if d := cmp.Diff(want, lines); d != "" {
 		t.Error(d)
@@ -283,7 +283,7 @@ stdout: three
 		t.Errorf("%d, %s%s", code, out.String(), errw.String())
 	}
 	futagoPrints(t, program.ExitNotFound, "futago: run \"k3f9:x\" does not exist\n", "runs", "show", "k3f9:x", "--dir", dir)
-	futagoPrints(t, 0, "The stop of k3f9 is ordered.\n", "runs", "stop", "k3f9", "--dir", dir)
+	futagoPrints(t, 0, "A stop of k3f9 was requested.\n", "runs", "stop", "k3f9", "--dir", dir)
 	if len(f.stopped) != 1 {
 		t.Errorf("stopped %v", f.stopped)
 	}

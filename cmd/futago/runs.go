@@ -16,16 +16,16 @@ import (
 
 type runsCmd struct {
 	List runsListCmd `cmd:"" default:"withargs" help:"List commands on nodes, the newest first."`
-	Show runsShowCmd `cmd:"" help:"Show one with its output."`
-	Stop runsStopCmd `cmd:"" help:"Stop one, or all of a batch."`
+	Show runsShowCmd `cmd:"" help:"Show a run with its output."`
+	Stop runsStopCmd `cmd:"" help:"Stop a run, or all runs of a batch."`
 }
 
 type runsListCmd struct {
 	Batch  string `help:"Only runs of this batch."`
 	Node   string `help:"On this node."`
 	State  string `help:"${enum}" enum:"ordered,granted,ended,expired,refused,stopped,indeterminate," default:"" placeholder:"STATE"`
-	Limit  int    `short:"n" default:"50" help:"How many."`
-	Before uint64 `help:"Older than the one with this number: the next page."`
+	Limit  int    `short:"n" default:"50" help:"Maximum number of runs."`
+	Before uint64 `help:"Only runs older than this number, for the next page."`
 }
 
 // Help shows examples.
@@ -91,12 +91,12 @@ func outcome(r futago.Run) string {
 	case futago.RunStateOrdered:
 		text = "waits for the agent, until " + r.Batch.StartBefore.Local().Format(time.DateTime)
 	case futago.RunStateGranted:
-		text = "runs since " + r.GrantedAt.Local().Format(time.DateTime)
+		text = "running since " + r.GrantedAt.Local().Format(time.DateTime)
 		if by != "" {
-			text += ", to be stopped" + by
+			text += ", stop requested" + by
 		}
 	case futago.RunStateExpired:
-		text = "did not run: no agent asked for it in time"
+		text = "did not run: no agent fetched it in time"
 	case futago.RunStateRefused:
 		text = "did not run" + detail
 	case futago.RunStateStopped:
@@ -104,7 +104,7 @@ func outcome(r futago.Run) string {
 	case futago.RunStateIndeterminate:
 		text = "may or may not have run" + detail
 		if r.Result == nil {
-			text += ": given up" + by
+			text += ": abandoned" + by
 		}
 	case futago.RunStateEnded:
 		text = fmt.Sprintf("exit %d", r.Result.ExitCode)
@@ -211,7 +211,7 @@ type runsStopCmd struct {
 // Run orders the stop.
 func (c *runsStopCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, _ *struct{}) error { return stopRuns(e.ctx, cl, c.Name, c.Force) },
-		func(t *tabwriter.Writer, _ struct{}) { row(t, "The stop of "+printable(c.Name)+" is ordered.") })
+		func(t *tabwriter.Writer, _ struct{}) { row(t, "A stop of "+printable(c.Name)+" was requested.") })
 }
 
 func stopRuns(ctx context.Context, c *client.Client, name string, force bool) error {

@@ -57,11 +57,11 @@ func (c *scopeShowCmd) Run(e *env) error {
 
 type scopeSetCmd struct {
 	ID          string   `arg:"" help:"Id of the scope."`
-	Name        *string  `help:"What people call it."`
-	Description *string  `help:"What it is for."`
-	Parent      *string  `help:"The scope above it; \"\" for none."`
-	Add         []string `help:"Nodes to take in." placeholder:"NODE"`
-	Drop        []string `help:"Nodes to leave out." placeholder:"NODE"`
+	Name        *string  `help:"Display name."`
+	Description *string  `help:"Description."`
+	Parent      *string  `help:"Parent scope; \"\" for none."`
+	Add         []string `help:"Nodes to add." placeholder:"NODE"`
+	Drop        []string `help:"Nodes to remove from the scope." placeholder:"NODE"`
 }
 
 // Help shows examples.

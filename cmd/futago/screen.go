@@ -14,9 +14,9 @@ import (
 // survives says what each redundancy word means.
 var survives = map[futago.Redundancy]string{
 	futago.RedundancyFull:        "any one part may fail",
-	futago.RedundancySurvivesOne: "one manager may fail, the one that catches up",
-	futago.RedundancyNoSpare:     "it works, and the next failure stops it",
-	futago.RedundancyStoppedSafe: "nothing is written until a part comes back; traps are kept",
+	futago.RedundancySurvivesOne: "only the manager that is catching up may fail",
+	futago.RedundancyNoSpare:     "the service is running, and the next failure stops it",
+	futago.RedundancyStoppedSafe: "writes are suspended until a member returns; traps are spooled",
 }
 
 // showStatus writes the screen that an operator looks at first: how redundant the
@@ -136,7 +136,7 @@ func promise(s futago.ClusterStatus) string {
 	if p == nil {
 		return ""
 	}
-	text := fmt.Sprintf("without service at most %s when planned, %s when a manager dies, %s when its host does",
+	text := fmt.Sprintf("downtime at most %s for a switchover, %s if a manager fails, %s if its host fails",
 		p.Planned.D(), p.Process.D(), p.Host.D())
 	if w := s.LastSwitch; w != nil && w.Cause != futago.CauseStarted {
 		text += fmt.Sprintf("; the last switch took %s", w.Total().D().Round(time.Millisecond))

@@ -14,13 +14,13 @@ import (
 type seizeCmd struct {
 	registerFlags
 	Follow  bool   `help:"Accept the record that the other manager has seized."`
-	Witness string `help:"Another register takes the old one's place: an invitation, a directory on a share, or isolation:." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
-	Yes     bool   `help:"Do not ask."`
+	Witness string `help:"Replace the register with an invitation, a directory on a share, or isolation:." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
+	Yes     bool   `help:"Do not ask for confirmation."`
 }
 
 // Help says when.
 func (*seizeCmd) Help() string {
-	return "The last resort where the record of the third vote is lost, or the only manager that it names: see docs/third-vote.md. " +
+	return "Last resort if the record of the third vote, or the only manager that it names, is lost: see docs/third-vote.md. " +
 		"Stop both managers first.\n\n" + examples("futago seize", "futago seize --follow   # on the other manager, afterwards")
 }
 
@@ -52,7 +52,7 @@ func (c *seizeCmd) Run(e *env) error {
 	}
 	rec, err := repair.Seize(e.ctx, d, another)
 	if err == nil {
-		fmt.Fprintf(e.out, "The record says now: %s.\nStart this manager. If the other one has its data still, run futago seize --follow there "+
+		fmt.Fprintf(e.out, "The record is now: %s.\nStart this manager. If the other one still has its data, run futago seize --follow there "+
 			"before you start it;\notherwise rejoin it (futago token join --member %s).\n", rec, n.Member.Peer())
 	}
 	return err
@@ -60,11 +60,11 @@ func (c *seizeCmd) Run(e *env) error {
 
 func (c *seizeCmd) warning() string {
 	if c.Follow {
-		return `Manager %s of cluster %q will take the record as it is. Right if manager %s has just run futago seize.
+		return `Manager %s of cluster %q will accept the current record. Do this only if manager %s has just run futago seize.
 `
 	}
-	return `Manager %s of cluster %q becomes the only one that may go on. It lacks WHATEVER manager %s
-acknowledged while it worked alone: only that one's data directory has it, so keep it (futago replay).
-You vouch for this: that manager does not run, anywhere, and the record that it knows never comes back.
+	return `Manager %s of cluster %q becomes the only one that may continue. It lacks EVERYTHING that manager %s
+acknowledged while it worked alone: only that manager's data directory has it, so keep it (futago replay).
+You confirm that the other manager is not running anywhere, and that the record it knows will never be restored.
 `
 }

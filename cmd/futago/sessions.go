@@ -19,10 +19,10 @@ import (
 )
 
 type sessionsCmd struct {
-	Unit   futago.JobID `help:"Of this unit."`
-	Open   bool         `help:"That have not ended."`
-	Limit  int          `short:"n" default:"50" help:"How many."`
-	Before uint64       `help:"Older than the one with this number: the next page."`
+	Unit   futago.JobID `help:"Only sessions of this unit."`
+	Open   bool         `help:"Only sessions that have not ended."`
+	Limit  int          `short:"n" default:"50" help:"Maximum number of sessions."`
+	Before uint64       `help:"Only sessions older than this number, for the next page."`
 }
 
 // Help shows examples.
@@ -198,7 +198,7 @@ func (c *sessionStartCmd) Run(e *env, k *kong.Context) error {
 
 type sessionStopCmd struct {
 	sessionVerbCmd
-	Value int `default:"-1" help:"What it ends with."`
+	Value int `default:"-1" help:"End value to record."`
 }
 
 // Run stops the job.

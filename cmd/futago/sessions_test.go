@@ -137,7 +137,7 @@ func TestJobsRun_Missing(t *testing.T) {
 		{Name: "DAY", Ask: "Which day", Type: futago.JobTypeDate}, {Name: "HOW", Ask: "How", Choices: []string{"fast", "well"}}, {Name: "MODE", Ask: "Which mode", Value: &normal},
 	}
 	futagoPrints(t, program.ExitUsage, `
-futago: the unit asks for DAY (Which day: a date like 2027-01-31), HOW (How: fast, well); answer with --set DAY=… --set HOW=…, or run this at a terminal
+futago: the unit requires a value for DAY (Which day: a date like 2027-01-31), HOW (How: fast, well); answer with --set DAY=… --set HOW=…, or run this at a terminal
 `, "jobs", "run", "shop", "--dir", serve(t, s))
 }
 
@@ -159,7 +159,7 @@ func TestAnswer(t *testing.T) {
 		t.Error(d)
 	}
 	want := `Which␛ day: a date like 2027-01-31
-DAY = It has no default: an answer is needed.
+DAY = It has no default: a value is required.
 Which␛ day: a date like 2027-01-31
 DAY = "x" is no date; write numbers like "42" and dates like "2027-01-31"
 Which␛ day: a date like 2027-01-31

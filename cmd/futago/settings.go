@@ -15,7 +15,7 @@ const settingsPath = "/api/v1/settings/intake"
 
 type settingsCmd struct {
 	Show settingsShowCmd  `cmd:"" default:"1" help:"Show the settings of trap intake."`
-	Set  settingsApplyCmd `cmd:"" aliases:"apply" help:"Replace them by a JSON document (a file, or - for standard input)."`
+	Set  settingsApplyCmd `cmd:"" aliases:"apply" help:"Replace the settings with a JSON document (a file, or - for standard input)."`
 }
 
 type settingsShowCmd struct{}

@@ -53,8 +53,8 @@ func (*statusCmd) hostAlone(e *env, err error) error {
 		return err
 	}
 	perr := e.print(a, func(t *tabwriter.Writer) { showHost(t, a) })
-	return errors.Join(perr, futago.Errorf(futago.CodeUnavailable, "the manager process of this host does not answer").
-		WithAction("see above why; futago recover finds out what to do, and the other manager has its own futago status"))
+	return errors.Join(perr, futago.Errorf(futago.CodeUnavailable, "the manager process on this host is not responding").
+		WithAction("see the cause above; run futago recover here, or futago status on the other manager"))
 }
 
 // announced reports whether all that is missing is a manager in maintenance.
@@ -102,6 +102,6 @@ func (*switchCmd) Run(e *env) error {
 	return call(e, func(c *client.Client, out *struct{}) error {
 		return c.Do(e.ctx, http.MethodPost, "/api/v1/switch", newKey(), nil, nil)
 	}, func(t *tabwriter.Writer, _ struct{}) {
-		row(t, "Leadership was handed over; see futago status.")
+		row(t, "Leadership was transferred; see futago status.")
 	})
 }

@@ -133,7 +133,7 @@ func (c *triggerSetCmd) Run(e *env) error {
 		all = append(all, list...)
 	}
 	if len(all) == 0 {
-		return futago.Errorf(futago.CodeInvalid, "there is no trigger in these files").WithAction("see futago trigger set --help")
+		return futago.Errorf(futago.CodeInvalid, "no trigger is defined in these files").WithAction("see futago trigger set --help")
 	}
 	return call(e, func(cl *client.Client, _ *struct{}) error {
 		_, err := define(e, cl, c.dryRunFlag, client.TriggersPath, all[0].Name, all)

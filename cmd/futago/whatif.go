@@ -59,7 +59,7 @@ func showFates(t *tabwriter.Writer, outcomes []futago.Outcome) {
 		return
 	}
 	fmt.Fprintln(t, "\nFailover groups that do not stay where they are:")
-	row(t, "IF THIS FAILS NOW", "GROUP", "WHAT BECOMES OF IT")
+	row(t, "IF THIS FAILS NOW", "GROUP", "WHAT HAPPENS TO IT")
 	for _, o := range outcomes {
 		for i, f := range o.Groups {
 			same := func(g futago.GroupFate) bool { return g.String() == f.String() }

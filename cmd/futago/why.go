@@ -9,7 +9,7 @@ import (
 )
 
 type whyCmd struct {
-	Limit int    `short:"n" default:"10" help:"How many."`
+	Limit int    `short:"n" default:"10" help:"Maximum number of entries."`
 	Term  uint64 `help:"Only the switch of this term."`
 }
 

@@ -45,7 +45,7 @@ type Agent struct {
 	Enrol   enrolCmd   `cmd:"" help:"Enrol this host as an agent, with a token from a manager."`
 	Install installCmd `cmd:"" help:"Run the agent as a service, now and whenever the host starts."`
 	Run     runCmd     `cmd:"" help:"Run the agent; the service does this."`
-	Status  statusCmd  `cmd:"" help:"What the agent on this host serves and runs."`
+	Status  statusCmd  `cmd:"" help:"Show the nodes and runs of the agent on this host."`
 	Check   checkCmd   `cmd:"" help:"Check this agent's enrolment and its connection to each manager."`
 	Exec    execCmd    `cmd:"" hidden:"" help:"Supervise one command; started by the agent."`
 }
@@ -119,7 +119,7 @@ func writeConfig(path string, cfg config.Agent) error {
 	}
 	if err != nil {
 		return futago.Errorf(futago.CodeInvalid, "the configuration %s cannot be written", path).
-			WithAction("run this as root, or choose a place of your own (--config)").Wrap(err)
+			WithAction("run this as root, or choose a writable location (--config)").Wrap(err)
 	}
 	return nil
 }
@@ -262,7 +262,7 @@ func (c *statusCmd) Run(e *Env) error {
 
 func state(r *journal.Run) string {
 	if _, ended, _ := r.End(); ended {
-		return "result under way"
+		return "reporting result"
 	}
 	if _, claimed, _ := r.Holder(); claimed {
 		return "running"
@@ -275,12 +275,12 @@ func (s *statusOutput) print(w io.Writer) {
 	defer t.Flush()
 	line := func(name, format string, args ...any) { fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(format, args...)) }
 	if !s.Running {
-		line("Agent", "does not run; start it with futago agent install, or see its log")
+		line("Agent", "not running; start it with futago agent install, or see its log")
 	} else {
-		line("Agent", "%s runs since %s, version %s", s.Name, when(s.StartedAt), s.Version)
+		line("Agent", "%s running since %s, version %s", s.Name, when(s.StartedAt), s.Version)
 	}
 	if s.Manager != "" {
-		line("Manager", "%s since %s, last heard at %s", s.Manager, when(s.Since), when(s.PolledAt))
+		line("Manager", "%s since %s, last contact at %s", s.Manager, when(s.Since), when(s.PolledAt))
 	}
 	if s.Error != "" {
 		line("Error", "%s", s.Error)

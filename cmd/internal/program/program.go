@@ -22,7 +22,7 @@ import (
 // Globals are the flags of every command.
 type Globals struct {
 	Output   string `help:"How results are printed: ${enum}." short:"o" enum:"table,json" default:"table"`
-	LogLevel string `help:"Of the daemons: ${enum}." enum:"debug,info,warn,error" default:"info" env:"FUTAGO_LOG_LEVEL"`
+	LogLevel string `help:"Log level of the daemons: ${enum}." enum:"debug,info,warn,error" default:"info" env:"FUTAGO_LOG_LEVEL"`
 	LogJSON  bool   `help:"Daemons log JSON lines instead of text."`
 }
 
