@@ -88,7 +88,7 @@ func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 	// dead process's.
 	path := m.dir.Path(SocketName)
 	if len(path) > maxSocketPath {
-		return nil, futago.Errorf(futago.CodeInvalid, "data_dir makes the name of the local socket longer than %d bytes: %s", maxSocketPath, path).
+		return nil, futago.Errorf(futago.CodeInvalid, "data_dir makes the path of the local socket longer than %d bytes: %s", maxSocketPath, path).
 			WithAction("choose a shorter data_dir")
 	}
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {

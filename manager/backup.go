@@ -22,7 +22,7 @@ func (s service) Backup(ctx context.Context, passphrase string, begin func(ctx c
 		return err
 	}
 	if !s.m.backingUp.TryLock() {
-		return futago.Errorf(futago.CodeConflict, "manager %s is making a backup already", s.m.node.Member).
+		return futago.Errorf(futago.CodeConflict, "a backup is already in progress on manager %s", s.m.node.Member).
 			WithAction("wait for it, or ask the other manager")
 	}
 	defer s.m.backingUp.Unlock()
@@ -42,7 +42,7 @@ func (s service) Backup(ctx context.Context, passphrase string, begin func(ctx c
 			return nil, futago.Errorf(futago.CodeConflict, "the key that seals secrets was rotated while the backup started").WithAction("try again")
 		}
 		m := s.m.manifest(ses, im)
-		s.m.log.Info("backup begins", "entry", m.Entry, "bytes", m.DatabaseBytes, "with_keys", keys != nil)
+		s.m.log.Info("backup started", "entry", m.Entry, "bytes", m.DatabaseBytes, "with_keys", keys != nil)
 		w, err = backup.NewWriter(begin(ctx, m.FileName()), m, keys)
 		return w, err
 	})
@@ -53,7 +53,7 @@ func (s service) Backup(ctx context.Context, passphrase string, begin func(ctx c
 		err = context.Cause(ctx)
 	}
 	if err != nil {
-		s.m.log.Warn("backup given up", "err", err)
+		s.m.log.Warn("backup aborted", "err", err)
 		return err
 	}
 	s.m.log.Info("backup written")

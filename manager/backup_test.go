@@ -205,14 +205,14 @@ func TestRestore_Refuses(t *testing.T) {
 		want   futago.Code
 		words  string
 	}{
-		"a member is there": {file, nil, futago.CodeConflict, "holds a member already"},
+		"a member is there": {file, nil, futago.CodeConflict, "already holds a member"},
 		"wrong passphrase": {file, func(o *manager.RestoreOptions) {
 			o.Config.DataDir, o.Passphrase = s.dir("x"), "something else"
 		}, futago.CodeUnauthorized, "passphrase is wrong"},
 		"no keys in it": {bare, func(o *manager.RestoreOptions) { o.Config.DataDir = s.dir("x") }, futago.CodeInvalid, "holds no keys"},
 		"cut short": {file[:len(file)-100], func(o *manager.RestoreOptions) {
 			o.Config.DataDir, o.ThirdVote = s.dir("x"), cluster.ThirdVoteManager
-		}, futago.CodeCorrupt, "cut short"},
+		}, futago.CodeCorrupt, "truncated or damaged"},
 		"no way to the register": {bare, func(o *manager.RestoreOptions) {
 			o.Config.DataDir, o.Passphrase = s.dir("x"), ""
 		}, futago.CodeInvalid, "name it with --witness"},
@@ -221,7 +221,7 @@ func TestRestore_Refuses(t *testing.T) {
 		}, futago.CodeConflict, "a manager of the cluster runs at " + s.addresses(futago.MemberA).Cluster},
 		"another cluster's record": {file, func(o *manager.RestoreOptions) {
 			o.Config.DataDir, o.Register = s.dir("x"), other.invitation
-		}, futago.CodeConflict, "is of another cluster"},
+		}, futago.CodeConflict, "belongs to another cluster"},
 		"no space": {file, func(o *manager.RestoreOptions) {
 			o.Config.DataDir, o.Config.MinFree = s.dir("x"), 1<<60
 		}, futago.CodeStorageFull, "are needed"},

@@ -106,7 +106,7 @@ func TestManager_Diag(t *testing.T) {
 	for name, word := range map[string]string{
 		"status.json": `"redundancy"`, "timeline.txt": " a manager    INFO  acting as leader",
 		"a/config.toml": "syslog", "a/settings.json": `"ops"`, "a/node.json": `"cluster_id"`, "a/goroutines.txt": "goroutine profile", "a/metrics.txt": "futago_applied_index",
-		"a/diary.jsonl": "manager starts", "b/diary.jsonl": "manager starts", "a/kernel.txt": "Linux", "b/disks.txt": "raft.db", "b/member.json": `"running"`,
+		"a/diary.jsonl": "manager starting", "b/diary.jsonl": "manager starting", "a/kernel.txt": "Linux", "b/disks.txt": "raft.db", "b/member.json": `"running"`,
 	} {
 		if !strings.Contains(all[name], word) {
 			t.Errorf("%s lacks %q: %.2000s", name, word, all[name])
@@ -138,7 +138,7 @@ func TestManager_Diag(t *testing.T) {
 		starts := map[futago.MemberID]int{}
 		for _, p := range r.Parts {
 			for _, rec := range p.Records {
-				if rec.Message == "manager starts" {
+				if rec.Message == "manager starting" {
 					starts[p.Member]++
 				}
 			}

@@ -29,7 +29,7 @@ const fetchTimeout = 10 * time.Second
 func (m *Manager) openDiary() {
 	d, err := diary.Open(m.dir.Path(), "manager", diary.DefaultLimit)
 	if err != nil {
-		m.log.Warn("no diary is kept", "err", err)
+		m.log.Warn("cannot open the process log", "err", err)
 		return
 	}
 	m.diary = d

@@ -14,11 +14,11 @@ import (
 func (s service) doubts(ctx context.Context, u *futago.JobUnit) (list []string) {
 	x, err := s.Repository(ctx)
 	if err != nil {
-		return []string{"it is not known whether its nodes are there: " + err.Error()}
+		return []string{"cannot check whether its nodes exist: " + err.Error()}
 	}
 	agents, err := s.Agents(ctx)
 	if err != nil {
-		list = append(list, "it is not known which nodes have an agent: "+err.Error())
+		list = append(list, "cannot check which nodes have an agent: "+err.Error())
 	}
 	served := map[futago.FacilityID]bool{}
 	for i := range agents {

@@ -21,7 +21,7 @@ func (s service) Drill(ctx context.Context, a httpapi.Actor, kind futago.DrillKi
 	m := s.m
 	if !m.acting() {
 		id, api := s.Leader()
-		e := futago.Errorf(futago.CodeNotLeader, "manager %s does not lead, and a drill targets the leader", m.node.Member).
+		e := futago.Errorf(futago.CodeNotLeader, "manager %s is not the leader, and a drill targets the leader", m.node.Member).
 			WithAction("ask manager %s at %s", id, api)
 		e.Leader = id
 		return d, e
@@ -77,7 +77,7 @@ func (s service) mayDrill(ctx context.Context, force bool) error {
 	// So long, no failing check of a host leads to the next switch.
 	if ago := s.m.now().Sub(list[0].At); ago < governor.FirstHold {
 		return futago.Errorf(futago.CodeConflict, "the last switch was %s ago", ago.Round(time.Second)).
-			WithAction("wait until %s are over", governor.FirstHold)
+			WithAction("wait until %s have passed", governor.FirstHold)
 	}
 	return nil
 }

@@ -67,11 +67,11 @@ func (s service) EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enr
 		return futago.Enrolled{}, err
 	}
 	if len(e.HostNames) > maxHostNames {
-		return futago.Enrolled{}, futago.Errorf(futago.CodeInvalid, "host_names: a host may have %d", maxHostNames)
+		return futago.Enrolled{}, futago.Errorf(futago.CodeInvalid, "host_names: a host may have at most %d", maxHostNames)
 	}
 	for _, name := range append([]string{e.Name}, e.HostNames...) {
 		if name == "" || len(name) > maxAgentName || strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) }) {
-			return futago.Enrolled{}, futago.Errorf(futago.CodeInvalid, "name: an agent needs one, of at most %d printable bytes, and so do hosts", maxAgentName)
+			return futago.Enrolled{}, futago.Errorf(futago.CodeInvalid, "name: is required; agent and host names must be at most %d printable bytes", maxAgentName)
 		}
 	}
 	return s.certify(ctx, key, &token, futago.Agent{

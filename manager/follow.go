@@ -186,7 +186,7 @@ func (m *Manager) followAt(ctx context.Context, ses *session, leader futago.Memb
 	for d := json.NewDecoder(body); ; {
 		var n peerNews
 		if err := d.Decode(&n); err != nil {
-			return futago.Errorf(futago.CodeUnavailable, "manager %s does not lead any more, or does not answer", leader).WithAction("follow the run again").Wrap(err)
+			return futago.Errorf(futago.CodeUnavailable, "manager %s is no longer the leader, or does not answer", leader).WithAction("follow the run again").Wrap(err)
 		}
 		if n.Error != nil {
 			return n.Error.Err()

@@ -21,9 +21,9 @@ func TestManager_AnotherCluster(t *testing.T) {
 	other := newSite(t, cluster.ThirdVoteManager)
 	other.hosts[futago.MemberA] = s.hosts[futago.MemberA]
 	r := other.start(futago.MemberA)
-	s.awaitWord(futago.MemberB, futago.RedundancyNoSpare, "manager a does not answer", "is not of this cluster")
+	s.awaitWord(futago.MemberB, futago.RedundancyNoSpare, "manager a does not answer", "does not belong to this cluster")
 	for name, log := range map[string]*logBuffer{"b": s.running[futago.MemberB].log, "the other cluster's a": r.log} {
-		want := map[bool]string{true: "is not of this cluster", false: "member link refused"}[name == "b"]
+		want := map[bool]string{true: "does not belong to this cluster", false: "member link refused"}[name == "b"]
 		s.require(name+" writes it down", func() error {
 			if !strings.Contains(log.String(), want) {
 				return fmt.Errorf("no %q in the log", want)

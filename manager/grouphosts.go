@@ -52,7 +52,7 @@ func (m *Manager) answerGroupReports(w http.ResponseWriter, _ *http.Request) {
 
 // notLeading names the leader, if there is one.
 func (m *Manager) notLeading() error {
-	return cmp.Or[error](service{m}.leads(), futago.Errorf(futago.CodeUnavailable, "manager %s does not act as leader now", m.node.Member))
+	return cmp.Or[error](service{m}.leads(), futago.Errorf(futago.CodeUnavailable, "manager %s is not the acting leader", m.node.Member))
 }
 
 // answerGroupHost answers a host that runs groups.

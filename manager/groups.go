@@ -48,7 +48,7 @@ func (s service) definedGroups(ctx context.Context) (list []futago.GroupStatus, 
 		}
 		heard.Fill(&st)
 		if unheard != nil {
-			st.Problem = "what its hosts say is not known: " + unheard.Error()
+			st.Problem = "the status of its hosts is unknown: " + unheard.Error()
 		}
 		list = append(list, st)
 	}
@@ -61,7 +61,7 @@ func (s service) Group(ctx context.Context, name string) (g futago.Group, err er
 		return g, err
 	}
 	if g, err = ses.store.Group(ctx, name); isOwn(name, err) {
-		err = futago.Errorf(futago.CodeNotFound, "group %q is the managers' own and has no definition", name).WithAction("see futago groups show %s, and [floating] in futago.toml", name)
+		err = futago.Errorf(futago.CodeNotFound, "group %q is built in and has no definition", name).WithAction("see futago groups show %s, and [floating] in futago.toml", name)
 	}
 	return g, err
 }
@@ -143,11 +143,11 @@ func (s service) OperateGroupHost(ctx context.Context, a httpapi.Actor, id futag
 		}
 		h := list[i]
 		if !h.Barred && !w.Barred {
-			return nil, futago.Errorf(futago.CodeConflict, "host %s may run groups already", id)
+			return nil, futago.Errorf(futago.CodeConflict, "host %s is already allowed to run groups", id)
 		}
-		report := a.Name + " lets it run groups again"
+		report := a.Name + " allowed it to run groups again"
 		if w.Barred {
-			report = a.Name + " lets it run no groups"
+			report = a.Name + " barred it from running groups"
 			if w.Why != "" {
 				report += ": " + w.Why
 			}
@@ -195,7 +195,7 @@ func (m *Manager) placeGroups(ctx context.Context, st *futago.ClusterStatus) {
 	}
 	list, err := service{m}.definedGroups(ctx)
 	if err != nil {
-		m.log.Debug("no groups for the status", "err", err)
+		m.log.Debug("cannot read the groups for the status", "err", err)
 	}
 	for i := range list {
 		g := &list[i]
@@ -203,7 +203,7 @@ func (m *Manager) placeGroups(ctx context.Context, st *futago.ClusterStatus) {
 	}
 	hosts, err := ses.groupHosts(ctx)
 	if err != nil {
-		m.log.Debug("no hosts of groups for the status", "err", err)
+		m.log.Debug("cannot read the group hosts for the status", "err", err)
 	}
 	for _, h := range hosts {
 		if h.Barred {

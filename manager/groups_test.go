@@ -172,7 +172,7 @@ func TestGroups_HostSilent(t *testing.T) {
 	if d := time.Since(begun); d < 4*time.Second || now.Grant != first.Grant+1 || now.Event != futago.GroupFailover {
 		t.Errorf("after %s: %+v", d, now)
 	}
-	s.recorded(futago.MemberA, "group files: host a is silent (it answers otherwise: check futago-groups there); it goes to b")
+	s.recorded(futago.MemberA, "group files: host a is silent (the host is reachable: check futago-groups there); it moves to b")
 	standby := s.leader(futago.MemberA).Peer()
 	if on, _, err := s.manager(standby).GroupReports(t.Context()); err != nil || len(on) != 2 {
 		t.Errorf("the standby knows %+v, %v", on, err)
@@ -246,12 +246,12 @@ func TestGroups_Own(t *testing.T) {
 	first("true running " + string(leader))
 	s.must(word(futago.GroupVerbStart, ""))
 	refused("start elsewhere", word(futago.GroupVerbStart, leader.Peer()), futago.CodeConflict, "futago groups move managers")
-	refused("stop", word(futago.GroupVerbStop, ""), futago.CodeInvalid, "take [floating] out of futago.toml")
+	refused("stop", word(futago.GroupVerbStop, ""), futago.CodeInvalid, "remove [floating] from futago.toml")
 	refused("clear", word(futago.GroupVerbClear, ""), futago.CodeConflict, "futago status")
-	refused("move nowhere", word(futago.GroupVerbMove, leader), futago.CodeConflict, "leads already")
+	refused("move nowhere", word(futago.GroupVerbMove, leader), futago.CodeConflict, "is already the leader")
 	refused("delete", do(http.MethodDelete, path, nil), futago.CodeInvalid, "cannot be deleted")
 	refused("read", do(http.MethodGet, path, nil), futago.CodeNotFound, "has no definition")
-	refused("put", do(http.MethodPut, path, futago.Group{Name: futago.ManagersGroup}), futago.CodeInvalid, "is the managers' own group")
+	refused("put", do(http.MethodPut, path, futago.Group{Name: futago.ManagersGroup}), futago.CodeInvalid, "is reserved for the managers' built-in group")
 	s.must(s.maintain(leader, leader.Peer(), time.Now().Add(time.Hour), false))
 	refused("move in maintenance", word(futago.GroupVerbMove, ""), futago.CodeConflict, "futago maintenance off")
 	s.must(s.maintain(leader, leader.Peer(), time.Time{}, false))

@@ -18,7 +18,7 @@ func (m *Manager) serveHalted(ctx context.Context, s *session, p *applyfault.Pan
 	s.halted.Store(p)
 	m.setStopped(futago.CodeInternal, haltedError(p))
 	if err := s.raft.Close(); err != nil { //nolint:contextcheck // closing has its own timeout
-		m.log.Warn("closing Raft", "err", err)
+		m.log.Warn("cannot close Raft", "err", err)
 	}
 	m.absent(ctx, func(ctx context.Context) {
 		for ctx.Err() == nil && !m.adoptSkip(ctx, p.Entry) {

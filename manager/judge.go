@@ -64,7 +64,7 @@ func (j *judgement) members() (managers int, behind bool) {
 			}
 			if ms.Lag > caughtUp {
 				behind = true
-				j.find("%s is %d entries behind and catches up", name(ms.Member), ms.Lag)
+				j.find("%s is %d entries behind and catching up", name(ms.Member), ms.Lag)
 			}
 		case third:
 			// Reported as the third vote.
@@ -76,7 +76,7 @@ func (j *judgement) members() (managers int, behind bool) {
 		case ms.Address == "":
 			j.find("manager %s has not joined yet: issue a token (futago token join --member %[1]s) and run futago join on its host", ms.Member)
 		case j.hostAnswers(ms.Member):
-			j.find("manager %s does not answer, but its host does: its controller starts it again, or says there why not (futago status) (%s)", ms.Member, ms.Problem)
+			j.find("manager %s does not answer, but its host does: its controller restarts it, or reports there why it cannot (futago status) (%s)", ms.Member, ms.Problem)
 		default:
 			j.find("manager %s does not answer: check its host and the network between (%s)", ms.Member, ms.Problem)
 		}
@@ -129,7 +129,7 @@ func (j *judgement) holders(managers int) bool {
 		j.find("only manager %s is recorded as holding everything, so manager %s may not continue without it: start manager %[1]s; "+
 			"if its disk is permanently lost, see docs/third-vote.md (futago seize)", v.Holders, j.st.ReportedBy)
 	case managers == 2:
-		j.find("only manager %s is recorded as holding everything; the other one is being taken back", v.Holders)
+		j.find("only manager %s is recorded as holding everything; the other one is being readmitted", v.Holders)
 	}
 	return short
 }
@@ -142,7 +142,7 @@ func (j *judgement) groups() {
 		}
 	}
 	for _, h := range j.st.BarredHosts {
-		j.find("host %s is barred from running groups: %s; futago groups allow %[1]s ends that", h.Host, h.Why)
+		j.find("host %s is barred from running groups: %s; to undo, run futago groups allow %[1]s", h.Host, h.Why)
 	}
 }
 
@@ -156,12 +156,12 @@ func (j *judgement) small() {
 			j.find("manager %s lost %d traps since its start because its spool or its disk was full", ms.Member, n)
 		}
 		if off := ms.ClockOffset.D(); off.Abs() > clockTolerance {
-			j.find("the clock of %s is %s off against manager %s: set both by NTP, because copies are matched by time of arrival",
+			j.find("the clock of %s is %s off from manager %s: synchronise both with NTP, because copies are matched by arrival time",
 				name(ms.Member), off.Round(100*time.Millisecond), j.st.ReportedBy)
 		}
 	}
 	if j.st.ThirdVote.Kind == futago.ThirdVoteIsolation {
-		j.find("this cluster has no third vote in a third place (isolation): if only the network between the managers fails, both continue, " +
+		j.find("this cluster has no third vote in a third location (isolation): if only the network between the managers fails, both continue, " +
 			"and one of two histories is abandoned; futago witness move changes that")
 	}
 }

@@ -13,11 +13,11 @@ const wantFiles = 4096
 func (m *Manager) checkLimits() {
 	var l unix.Rlimit
 	if err := unix.Getrlimit(unix.RLIMIT_NOFILE, &l); err != nil {
-		m.log.Warn("read the limit of open files", "err", err)
+		m.log.Warn("cannot read the open file limit", "err", err)
 		return
 	}
 	if l.Cur < wantFiles {
-		m.log.Warn("the limit of open files is low: syslog over TCP may be refused in a storm",
+		m.log.Warn("the open file limit is low: syslog over TCP may be refused under heavy load",
 			"limit", l.Cur, "wanted", wantFiles, "action", "set LimitNOFILE= in the unit, or ulimit -Hn")
 	}
 }

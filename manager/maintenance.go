@@ -27,7 +27,7 @@ func (m *Manager) maintenance(ctx context.Context) (active []futago.Maintenance)
 	}
 	all, err := s.store.Maintenance(ctx)
 	if err != nil {
-		m.log.Warn("read the maintenance", "err", err)
+		m.log.Warn("cannot read the maintenance state", "err", err)
 	}
 	for _, w := range all {
 		if w.Active(m.now()) {
@@ -90,7 +90,7 @@ func (s service) PutMaintenance(ctx context.Context, a httpapi.Actor, w futago.M
 	now := s.m.now()
 	if !w.Active(now) || w.Until.Sub(now) > maintenanceMost {
 		return w, futago.Errorf(futago.CodeInvalid, "maintenance until %s: that is not within the next 30 days", w.Until.Format(time.RFC3339)).
-			WithAction("give a time when the work is certainly done, and end it when it is")
+			WithAction("give a time by which the work will be done; maintenance can be ended early")
 	}
 	if !force {
 		if err := s.dispensable(ctx, w.Member); err != nil {

@@ -130,7 +130,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	}
 	m.openDiary()
 	m.log = m.log.With("member", string(m.node.Member))
-	m.log.Info("manager starts", "version", version.String(), "pid", os.Getpid())
+	m.log.Info("manager starting", "version", version.String(), "pid", os.Getpid())
 	m.settings.Store(&futago.IntakeSettings{})
 	if m.link, err = raftfsm.Listen(ctx, o.Config.ClusterListen, m.node, m.dir.Keys(), m.log); err != nil {
 		return nil, err
@@ -222,9 +222,9 @@ func (m *Manager) Run(ctx context.Context) error {
 	leave()
 	inner.Wait()
 	if err != nil {
-		m.log.Error("manager ends", "err", err)
+		m.log.Error("manager exiting", "err", err)
 	} else {
-		m.log.Info("manager ends")
+		m.log.Info("manager exiting")
 	}
 	return err
 }

@@ -117,7 +117,7 @@ func TestManager_ReplacedDirectory(t *testing.T) {
 	s.must(os.Rename(s.dir(futago.MemberB), s.dir(futago.MemberB)+".new"))
 	s.must(os.Rename(s.dir(futago.MemberB)+".old", s.dir(futago.MemberB)))
 	s.start(futago.MemberB)
-	s.awaitWord(futago.MemberB, futago.RedundancyStoppedSafe, "it refuses this member's certificate")
+	s.awaitWord(futago.MemberB, futago.RedundancyStoppedSafe, "it rejects this member's certificate")
 	s.awaitWord(futago.MemberA, futago.RedundancyNoSpare, "another has joined in its place")
 	if log := s.running[futago.MemberA].log.String(); !strings.Contains(log, "this directory of member b was retired") {
 		t.Errorf("a's log does not say whom it refuses: %s", log)

@@ -113,7 +113,7 @@ func (m *Manager) checkOnly(ctx context.Context) error {
 	if err := json.Unmarshal(h.Local, &l); err != nil || l.StartedAt.Equal(m.startedAt) {
 		return nil //nolint:nilerr // it is this process, or one that does not say
 	}
-	return futago.Errorf(futago.CodeConflict, "member %s runs already at %s: this data directory is a copy of that one's",
+	return futago.Errorf(futago.CodeConflict, "member %s is already running at %s: this data directory is a copy of its directory",
 		m.node.Member, m.dir.Node().Members[m.node.Member].Cluster).
 		WithAction("never start a copy: remove it, and join this host with a token of its own (futago token join)")
 }
@@ -130,7 +130,7 @@ func problem(err error) string {
 		return "no answer within " + askTimeout.String()
 	}
 	if refusedBy(err) {
-		return "it refuses this member's certificate: one of the two is of another cluster, or was given up when another host joined in its place"
+		return "it rejects this member's certificate: one of the two belongs to another cluster, or was retired when another host replaced it"
 	}
 	if u, ok := errors.AsType[*url.Error](err); ok {
 		err = u.Err // the URL is nominal
@@ -194,7 +194,7 @@ func (m *Manager) learn(members map[futago.MemberID]cluster.Addresses) {
 		}
 		news, err := m.dir.AddMember(id, a)
 		if err != nil {
-			m.log.Error("write down a member's addresses", "of", string(id), "err", err)
+			m.log.Error("cannot save a member's addresses", "of", string(id), "err", err)
 			continue
 		}
 		if news {

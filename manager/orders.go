@@ -94,7 +94,7 @@ func (o orders) Granted(ctx context.Context, a futago.Agent, run string) (bool, 
 
 func (o orders) EndRun(ctx context.Context, a futago.Agent, r futago.RunResult) error {
 	if r.Facility == "" {
-		return futago.Errorf(futago.CodeInvalid, "a result of run %q is of no node", r.Run)
+		return futago.Errorf(futago.CodeInvalid, "the result of run %q names no node", r.Run)
 	}
 	r.Detail, r.Signal = r.Detail[:min(len(r.Detail), maxDetail)], r.Signal[:min(len(r.Signal), maxSignal)]
 	for _, out := range []*futago.Output{&r.Stdout, &r.Stderr} {

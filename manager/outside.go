@@ -85,7 +85,7 @@ func (m *Manager) answerJoinToken(w http.ResponseWriter, r *http.Request) {
 		a.Token, err = service{m}.IssueJoinToken(r.Context(), id, tokenLife)
 	}
 	a.Error = link.ErrorOf(err)
-	m.log.Info("a host asks for a join token for its own member", "asks", string(id), "err", err)
+	m.log.Info("a host requested a join token for its own member", "asks", string(id), "err", err)
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(a) // the asker sees a broken answer
 }

@@ -94,7 +94,7 @@ func managersProblem(st *futago.ClusterStatus, g *futago.GroupStatus) string {
 		case holders == 0:
 			all = append(all, "no host has "+r.Name+why)
 		case holders > 1:
-			all = append(all, "both hosts say that they have "+r.Name+why)
+			all = append(all, "both hosts report that they have "+r.Name+why)
 		case why != "":
 			all = append(all, r.Name+why)
 		}
@@ -109,7 +109,7 @@ func (s service) ownGroup(ctx context.Context, a httpapi.Actor, w futago.GroupWo
 	case w.Host != "" && w.Host.Peer() == "":
 		return futago.Errorf(futago.CodeInvalid, "member %q has no floating addresses", w.Host).WithAction("name a or b")
 	case w.Verb == futago.GroupVerbMove && w.Host != "" && w.Host == leader:
-		return futago.Errorf(futago.CodeConflict, "manager %s leads already", leader)
+		return futago.Errorf(futago.CodeConflict, "manager %s is already the leader", leader)
 	case w.Verb == futago.GroupVerbMove:
 		return s.SwitchLeader(ctx, a)
 	case w.Verb == futago.GroupVerbStart && leader == "":
@@ -119,7 +119,7 @@ func (s service) ownGroup(ctx context.Context, a httpapi.Actor, w futago.GroupWo
 	case w.Verb == futago.GroupVerbStart:
 		return nil
 	case w.Verb == futago.GroupVerbClear:
-		return futago.Errorf(futago.CodeConflict, "no failures of group %q are kept", futago.ManagersGroup).WithAction("see futago status for what is wrong now")
+		return futago.Errorf(futago.CodeConflict, "no failures are recorded for group %q", futago.ManagersGroup).WithAction("see futago status for what is wrong now")
 	default:
 		return errBuiltIn("stopped")
 	}
@@ -127,6 +127,6 @@ func (s service) ownGroup(ctx context.Context, a httpapi.Actor, w futago.GroupWo
 
 // errBuiltIn refuses what cannot be done with the managers' own group.
 func errBuiltIn(what string) error {
-	return futago.Errorf(futago.CodeInvalid, "group %q is the managers' own and cannot be %s", futago.ManagersGroup, what).
-		WithAction("to do without its floating addresses, take [floating] out of futago.toml on both hosts")
+	return futago.Errorf(futago.CodeInvalid, "group %q is built in and cannot be %s", futago.ManagersGroup, what).
+		WithAction("to disable its floating addresses, remove [floating] from futago.toml on both hosts")
 }

@@ -46,7 +46,7 @@ func TestManagersGroup(t *testing.T) {
 		{"both say that they have them", func(st *futago.ClusterStatus) {
 			on(st, 0, true, "")
 			on(st, 1, true, "")
-		}, futago.GroupRunning, "a", "both hosts say that they have 192.0.2.10", "a running running running, b running running running"},
+		}, futago.GroupRunning, "a", "both hosts report that they have 192.0.2.10", "a running running running, b running running running"},
 		{"the last leader has them still", func(st *futago.ClusterStatus) {
 			on(st, 0, true, "")
 			st.Leader = ""

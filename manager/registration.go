@@ -85,7 +85,7 @@ func (s service) register(ctx context.Context, rules []futago.RegistrationRule, 
 		r := e.Registrar(rules)
 		for _, p := range polls {
 			if id, err := r.Add(p); err != nil {
-				s.m.log.Info("a host was not registered", "host", p.HostNames, "node", string(id), "err", err)
+				s.m.log.Info("cannot register a host", "host", p.HostNames, "node", string(id), "err", err)
 			}
 		}
 		return nil

@@ -150,7 +150,7 @@ func (m *Manager) abandoned(ctx context.Context, lives <-chan struct{}) {
 		case <-ctx.Done():
 			return
 		case <-lives:
-			m.log.Info("the controller lives again")
+			m.log.Info("controller heartbeat resumed")
 			return
 		case <-time.After(pause):
 		}

@@ -61,7 +61,7 @@ func (s service) ChangeRepository(ctx context.Context, a httpapi.Actor, edit fun
 	case s.m.editing <- struct{}{}:
 		defer func() { <-s.m.editing }()
 	case <-ctx.Done():
-		return nil, futago.Errorf(futago.CodeUnavailable, "other changes of the repository are under way").WithAction("try again in a moment")
+		return nil, futago.Errorf(futago.CodeUnavailable, "other changes to the repository are in progress").WithAction("try again in a moment")
 	}
 	for try := byte(0); ; try++ {
 		changed := s.m.changed()

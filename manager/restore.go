@@ -184,7 +184,7 @@ func (o *RestoreOptions) fill(ctx context.Context, d *cluster.Dir) (err error) {
 	if !o.Unchecked {
 		if err := store.Check(ctx, path); err != nil {
 			return futago.Errorf(futago.CodeCorrupt, "the database was damaged when the backup was made").
-				WithAction("restore another backup; if there is none, --unchecked takes this one as it is").Wrap(err)
+				WithAction("restore another backup; if there is none, --unchecked restores this one without checks").Wrap(err)
 		}
 	}
 	return o.register(func(r register.Register, old raftfsm.Predecessor) error {

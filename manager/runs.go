@@ -54,7 +54,7 @@ func managed(x *repository.Index, targets []futago.FacilityID) (nodes, unmanaged
 	if len(nodes) == 0 {
 		advice := "name at least one, or a scope that has some"
 		if len(unmanaged) > 0 {
-			advice = fmt.Sprintf("futago node set %s --no-unmanaged has one managed", unmanaged[0])
+			advice = fmt.Sprintf("to manage it, run futago node set %s --no-unmanaged", unmanaged[0])
 		}
 		return nil, nil, futago.Errorf(futago.CodeInvalid, "there are no managed nodes in %v", targets).WithAction("%s", advice)
 	}
@@ -123,7 +123,7 @@ func (m *Manager) tidyRuns(ctx context.Context) {
 		pause = tidyInterval
 		switch more, err := m.tidySome(ctx); {
 		case err != nil && ctx.Err() == nil:
-			m.log.Warn("runs are not tidied", "err", err)
+			m.log.Warn("cannot prune old runs", "err", err)
 		case more:
 			pause = tidyPause
 		}

@@ -76,7 +76,7 @@ func (m *Manager) openForJobs(text string, inJSON bool) string {
 		plain, err := m.dir.Keys().Open(futago.Secret(strings.Trim(found, "{}")))
 		plain, ours := strings.CutPrefix(plain, ofJobs)
 		if err != nil || !ours {
-			m.log.Warn("a secret of a job cannot be opened", "err", err)
+			m.log.Warn("cannot decrypt a job's secret", "err", err)
 			return found
 		}
 		if inJSON {

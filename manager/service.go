@@ -43,7 +43,7 @@ func (s service) Ready(context.Context) error {
 	case !ok:
 		return futago.Errorf(futago.CodeUnavailable, "there is no leader").WithAction("see futago status for what is missing")
 	case leader == s.m.node.Member && !ses.raft.Acting():
-		return futago.Errorf(futago.CodeUnavailable, "elected, and not past the barrier yet")
+		return futago.Errorf(futago.CodeUnavailable, "elected, but the barrier entry is not committed yet")
 	}
 	return nil
 }
@@ -356,7 +356,7 @@ func (s service) MoveRegister(ctx context.Context, a httpapi.Actor, register, pa
 		return err
 	}
 	if choice.NeedsPassword() && password == "" {
-		return futago.Errorf(futago.CodeInvalid, "body.password: the share's user needs one")
+		return futago.Errorf(futago.CodeInvalid, "body.password: is required for the share's user")
 	}
 	ses, err := s.m.session()
 	if err != nil {
@@ -364,7 +364,7 @@ func (s service) MoveRegister(ctx context.Context, a httpapi.Actor, register, pa
 	}
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
-	s.m.log.Info("the third vote is to move", "by", a.Name, "to", choice.Address())
+	s.m.log.Info("moving the third vote", "by", a.Name, "to", choice.Address())
 	return ses.raft.MoveRegister(ctx, choice.WithPassword(password).Encode())
 }
 

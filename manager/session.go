@@ -120,13 +120,13 @@ func (m *Manager) voteEvent(e thirdvote.Event) {
 	severity, what := futago.SeverityNotice, ""
 	switch e.Kind {
 	case thirdvote.EventSolo:
-		severity, what = futago.SeverityWarning, "continues alone: the other manager does not take entries"
+		severity, what = futago.SeverityWarning, "continues alone: the other manager is not accepting entries"
 	case thirdvote.EventReadmitted:
-		what = "has taken the other manager back: both hold everything"
+		what = "readmitted the other manager: both have the complete log"
 	case thirdvote.EventMoved:
 		what = "uses another register for the third vote: " + m.registerName()
 	case thirdvote.EventWentBack:
-		severity, what = futago.SeverityCritical, "refuses the third vote's record, which went back: "+string(e.Reason)
+		severity, what = futago.SeverityCritical, "rejects the third vote's record, which was rolled back: "+string(e.Reason)
 	case thirdvote.EventReplaced:
 		severity, what = futago.SeverityCritical, "was replaced: the third vote names another data directory for it"
 	default:
@@ -170,7 +170,7 @@ func (m *Manager) runSessions(ctx context.Context) {
 		err := m.runSession(ctx)
 		if ctx.Err() != nil {
 			if err != nil {
-				m.log.Warn("the member ended with an error", "err", err)
+				m.log.Warn("the member stopped with an error", "err", err)
 			}
 			return
 		}
@@ -192,7 +192,7 @@ func (m *Manager) runSessions(ctx context.Context) {
 				m.log.Error("this member has stopped and needs an operator; traps are still received into the spool", "err", err)
 				<-ctx.Done()
 			default:
-				m.log.Error("this member has stopped and tries again", "err", err, "in", pause)
+				m.log.Error("this member has stopped and will retry", "err", err, "in", pause)
 				sleep(ctx, pause)
 				pause = min(2*pause, restartMax)
 			}
@@ -214,7 +214,7 @@ func (m *Manager) absent(ctx context.Context, wait func(context.Context)) {
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		if err := raftfsm.Absent(serving, m.link, m.hello); err != nil {
-			m.log.Warn("answering on the member link", "err", err)
+			m.log.Warn("cannot serve the member link", "err", err)
 		}
 	})
 	wait(ctx)
@@ -246,7 +246,7 @@ func (m *Manager) runSession(ctx context.Context) error {
 		m.setSession(nil)
 		close(s.over)
 		if err := s.close(); err != nil {
-			m.log.Warn("closing the session", "err", err)
+			m.log.Warn("cannot close the replica", "err", err)
 		}
 	}()
 	process := ctx

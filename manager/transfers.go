@@ -90,10 +90,10 @@ func (s service) AgentFile(ctx context.Context, a futago.Agent, run, part string
 	peer := s.m.node.Member.Peer()
 	switch code := futago.CodeOf(err); {
 	case code == futago.CodeNotFound:
-		err = futago.Errorf(code, "the managers do not have the files of run %s any more", t.Sender).WithAction("start the transfer as a whole again")
+		err = futago.Errorf(code, "the managers no longer have the files of run %s", t.Sender).WithAction("restart the whole transfer")
 	case code == futago.CodeUnavailable && s.m.alone(ses):
-		err = futago.Errorf(futago.CodeNotFound, "if anybody has the files of run %s, it is manager %s, which is away", t.Sender, peer).
-			WithAction("start that manager, or the transfer as a whole, again")
+		err = futago.Errorf(futago.CodeNotFound, "the files of run %s can only be on manager %s, which is unreachable", t.Sender, peer).
+			WithAction("start that manager, or restart the whole transfer")
 	}
 	if err != nil {
 		return nil, 0, err

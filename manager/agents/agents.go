@@ -167,7 +167,7 @@ func (l *List) End() {
 }
 
 // ErrNotLeading is the answer to agents that came to the wrong manager.
-var ErrNotLeading = futago.Errorf(futago.CodeUnavailable, "this manager does not lead").WithAction("ask the other manager")
+var ErrNotLeading = futago.Errorf(futago.CodeUnavailable, "this manager is not the leader").WithAction("ask the other manager")
 
 // session is an agent since it came to this manager.
 type session struct {

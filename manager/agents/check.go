@@ -117,7 +117,7 @@ func checkPart(p *futago.OutputPart) error {
 		return futago.Errorf(futago.CodeInvalid, "stream: %.40q is neither stdout nor stderr", p.Stream)
 	}
 	if p.Offset+uint64(len(p.Data)) < p.Offset {
-		return futago.Errorf(futago.CodeInvalid, "offset: no stream is that long")
+		return futago.Errorf(futago.CodeInvalid, "offset: beyond the maximum stream length")
 	}
 	return first(checkRun(p.Run), few("data", len(p.Data), maxPart))
 }

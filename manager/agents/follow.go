@@ -215,7 +215,7 @@ func (r *reader) pass(ctx context.Context, p futago.OutputPart) error {
 	case <-r.done:
 	case <-slow.C:
 		select {
-		case r.over <- futago.Errorf(futago.CodeUnavailable, "the output comes faster than it is read").WithAction("follow it again from where it stopped"):
+		case r.over <- futago.Errorf(futago.CodeUnavailable, "output is produced faster than it is read").WithAction("follow it again from where it stopped"):
 		default:
 		}
 	case <-ctx.Done():

@@ -23,9 +23,9 @@ type parked struct {
 
 // Errors of polls that are ended by the next one.
 var (
-	errReplaced = futago.Errorf(futago.CodeConflict, "a newer poll of this agent has come")
-	errAnother  = futago.Errorf(futago.CodeConflict, "another process of this agent has come")
-	errClosing  = futago.Errorf(futago.CodeUnavailable, "this manager is shut down").WithAction("ask the other manager")
+	errReplaced = futago.Errorf(futago.CodeConflict, "superseded by a newer poll from this agent")
+	errAnother  = futago.Errorf(futago.CodeConflict, "superseded by another process of this agent")
+	errClosing  = futago.Errorf(futago.CodeUnavailable, "this manager is shutting down").WithAction("ask the other manager")
 )
 
 // replaced is why a poll is ended by a newer one.

@@ -56,24 +56,24 @@ func (l *List) look(ctx context.Context) {
 	gone, back, count := l.changes()
 	l.tellWays()
 	if len(back) > 0 {
-		l.o.Report("agents-back", futago.SeverityNotice, "agents are back: "+some(back))
+		l.o.Report("agents-back", futago.SeverityNotice, "agents reconnected: "+some(back))
 	}
 	if len(gone) == 0 && !count {
 		return
 	}
 	enrolled, err := l.o.Enrolled(ctx)
 	if err != nil {
-		l.log.Warn("read the enrolled agents", "err", err)
+		l.log.Warn("cannot read the enrolled agents", "err", err)
 		return
 	}
 	if gone = l.forget(enrolled, gone); len(gone) > 0 {
-		l.o.Report("agents-missed", futago.SeverityWarning, "agents come no more: "+some(gone)+"; see futago agents")
+		l.o.Report("agents-missed", futago.SeverityWarning, "agents stopped polling: "+some(gone)+"; see futago agents")
 	}
 	if !count {
 		return
 	}
 	if never, began := l.never(enrolled); len(never) > 0 {
-		l.o.Report("agents-missed", futago.SeverityWarning, fmt.Sprintf("agents have not connected since this manager leads (%s): %s; see futago agents",
+		l.o.Report("agents-missed", futago.SeverityWarning, fmt.Sprintf("agents have not connected since this manager became leader (%s): %s; see futago agents",
 			began.Format(time.TimeOnly), some(never)))
 	}
 }
@@ -195,7 +195,7 @@ func (l *List) status(a futago.Agent) futago.AgentStatus {
 	st := futago.AgentStatus{Agent: a}
 	s := l.all[a.ID]
 	if s == nil {
-		st.Problem = "it has not connected since this manager leads (" + l.began.UTC().Format(time.DateTime) + " UTC)"
+		st.Problem = "it has not connected since this manager became leader (" + l.began.UTC().Format(time.DateTime) + " UTC)"
 		return st
 	}
 	p := &s.poll
@@ -203,7 +203,7 @@ func (l *List) status(a futago.Agent) futago.AgentStatus {
 	st.HostNames, st.Addresses, st.Version, st.Platform, st.StartedAt = p.HostNames, p.Addresses, p.Version, p.Platform, p.StartedAt
 	st.Serves, st.Capabilities = s.serves, capability.Of(p)
 	if s.missed {
-		st.Since, st.Problem = s.last.UTC(), "it comes no more"
+		st.Since, st.Problem = s.last.UTC(), "it stopped polling"
 		if s.left != "" {
 			st.Problem += ": " + s.left
 		}

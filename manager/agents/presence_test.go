@@ -29,26 +29,26 @@ func TestLook(t *testing.T) {
 		wantReports(t, w)
 		time.Sleep(time.Second)
 		l.look(t.Context())
-		wantReports(t, w, "agents come no more: hosta", "have not connected since this manager leads (00:00:01): hostc")
+		wantReports(t, w, "agents stopped polling: hosta", "have not connected since this manager became leader (00:00:01): hostc")
 		st := l.Status(w.enrolled)
 		if st[0].Connected || len(st[0].Serves) != 0 || !st[1].Connected || st[2].Connected || !st[2].Since.IsZero() {
 			t.Errorf("%+v", st)
 		}
-		want(t, st[0].Problem, "comes no more")
-		want(t, st[2].Problem, "has not connected since this manager leads (2000-01-01 00:00:01 UTC)")
+		want(t, st[0].Problem, "stopped polling")
+		want(t, st[2].Problem, "has not connected since this manager became leader (2000-01-01 00:00:01 UTC)")
 		l.look(t.Context())
 		wantReports(t, w) // each of them once
 		a.must()
 		never.must()
 		l.look(t.Context())
-		wantReports(t, w, "agents are back: hosta")
+		wantReports(t, w, "agents reconnected: hosta")
 		// One that was removed is not missed.
 		w.mu.Lock()
 		w.enrolled = slices.DeleteFunc(w.enrolled, func(x futago.Agent) bool { return x.ID == a.ID })
 		w.mu.Unlock()
 		time.Sleep(71 * time.Second)
 		l.look(t.Context())
-		wantReports(t, w, "agents come no more: hostb, hostc")
+		wantReports(t, w, "agents stopped polling: hostb, hostc")
 		if l.Connected() != 0 || l.all[a.ID] != nil {
 			t.Error("a removed agent is still known")
 		}
@@ -157,13 +157,13 @@ func TestLeave(t *testing.T) {
 		synctest.Wait()
 		time.Sleep(11 * time.Second)
 		l.look(t.Context())
-		wantReports(t, w, "agents come no more: hosta;")
+		wantReports(t, w, "agents stopped polling: hosta;")
 		time.Sleep(30 * time.Second)
 		l.look(t.Context())
-		wantReports(t, w, "agents come no more: hostb;")
+		wantReports(t, w, "agents stopped polling: hostb;")
 		st := l.Status(w.enrolled)
-		want(t, st[0].Problem, "comes no more: its host does not answer")
-		want(t, st[1].Problem, "comes no more: its connection was closed")
+		want(t, st[0].Problem, "stopped polling: its host does not answer")
+		want(t, st[1].Problem, "stopped polling: its connection was closed")
 		if o, took := a.must(); took != 0 || !slices.Equal(numbers(o), []string{"1"}) {
 			t.Errorf("after %s: %+v", took, o)
 		}

@@ -34,16 +34,16 @@ func (l *List) mayServe(a futago.Agent, p futago.AgentPoll) (nodes []futago.Faci
 		}
 	}
 	nodes, problem = l.o.Index.Agent(p)
-	may, advice := a.Facilities, "its token was made for others"
+	may, advice := a.Facilities, "its token was issued for other nodes"
 	switch {
 	case len(may) > 0 && len(nodes) == 0 && len(p.Facilities) == 0:
-		return nil, join(problem, "its token was made for "+some(may)+": name them in the agent's configuration, and it serves them whatever its host is called")
+		return nil, join(problem, "its token was issued for "+some(may)+": name them in the agent's configuration, and it serves them whatever its host is called")
 	case len(may) > 0:
 	case len(p.Facilities) > 0:
 		named := p.Facilities
 		p.Facilities = nil
 		may, _ = l.o.Index.Agent(p)
-		p.Facilities, advice = named, "they do not fit the names and addresses of its host"
+		p.Facilities, advice = named, "they do not match the names and addresses of its host"
 	default:
 		return nodes, problem
 	}

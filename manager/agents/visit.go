@@ -132,7 +132,7 @@ func (v *visit) depart() {
 }
 
 // errLeft ends a poll that nobody waits for.
-var errLeft = futago.Errorf(futago.CodeUnavailable, "the agent has left")
+var errLeft = futago.Errorf(futago.CodeUnavailable, "the agent disconnected")
 
 // How a poll ends whose agent leaves.
 const (

@@ -22,7 +22,7 @@ const wakePause = time.Second
 func (l *List) News(nodes ...futago.FacilityID) {
 	for _, to := range l.alert(nodes) {
 		if err := knock(to); err != nil {
-			l.log.Debug("wake an agent", "at", to, "err", err) // it polls in time
+			l.log.Debug("cannot wake an agent", "at", to, "err", err) // it polls in time
 		}
 	}
 }

@@ -166,7 +166,7 @@ func (s *Store) fill(path, part string, size int64, r io.Reader) error {
 			return err
 		}
 		if n != size || part != List && hex.EncodeToString(sum.Sum(nil)) != part {
-			return futago.Errorf(futago.CodeUnavailable, "a part of a file has come damaged").WithAction("send it again")
+			return futago.Errorf(futago.CodeUnavailable, "a file part failed its checksum").WithAction("send it again")
 		}
 		return nil
 	})

@@ -202,7 +202,7 @@ func (o Options) outcome(f futago.Fault, steps []step) futago.Outcome {
 func repair(f futago.Fault, w world) string {
 	switch f.Part {
 	case futago.PartProcess:
-		return "nothing: it is started again"
+		return "nothing: it restarts automatically"
 	case futago.PartHost:
 		return "bring the host back"
 	case futago.PartDisk:

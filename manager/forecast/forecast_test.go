@@ -150,10 +150,10 @@ func TestOf_Healthy(t *testing.T) {
 		"disk of manager a: continues on b; pause 1.2s, 2.0s at the most; lost nothing; to do: a new disk, then futago token join --member a",
 		"host of manager a: continues on b; pause 1.2s, 2.0s at the most; lost nothing; to do: bring the host back",
 		"link between a and b: continues on a or b; pause 1.2s, 2.0s at the most; lost nothing; to do: fix the network between them",
-		"process of manager a: continues on b; pause 0.3s; lost nothing; to do: nothing: it is started again",
+		"process of manager a: continues on b; pause 0.3s; lost nothing; to do: nothing: it restarts automatically",
 		"disk of manager b: continues on a; pause 0.2s, 0.5s at the most; lost nothing; to do: a new disk, then futago token join --member b",
 		"host of manager b: continues on a; pause 0.2s, 0.5s at the most; lost nothing; to do: bring the host back",
-		"process of manager b: continues on a; pause 0.2s, 0.5s at the most; lost nothing; to do: nothing: it is started again",
+		"process of manager b: continues on a; pause 0.2s, 0.5s at the most; lost nothing; to do: nothing: it restarts automatically",
 		"third vote: continues on a; pause none; lost nothing; to do: bring back the third vote",
 	}
 	if d := cmp.Diff(want, got); d != "" {

@@ -65,9 +65,9 @@ func (f *Facts) behind() Plan {
 	if f.Status.Leader == f.Member {
 		m = member(f.Status, f.Member.Peer())
 	}
-	p := Plan{Pattern: Behind, Found: fmt.Sprintf("Manager %s was away, and is taken back.", m.Member), Passes: true}
+	p := Plan{Pattern: Behind, Found: fmt.Sprintf("Manager %s was offline, and is being readmitted.", m.Member), Passes: true}
 	if m.Lag > 0 {
-		p.Found = fmt.Sprintf("Manager %s was away, and catches up: it has %d of %d entries.", m.Member, m.Applied, m.Applied+m.Lag)
+		p.Found = fmt.Sprintf("Manager %s was offline, and is catching up: it has %d of %d entries.", m.Member, m.Applied, m.Applied+m.Lag)
 	}
 	return p
 }
@@ -93,7 +93,7 @@ func absence(m futago.MemberStatus) string {
 	case !m.Reachable:
 		return fmt.Sprintf("does not answer (%s)", m.Problem)
 	default:
-		return fmt.Sprintf("takes no part (%s)", m.Local.Detail)
+		return fmt.Sprintf("does not take part (%s)", m.Local.Detail)
 	}
 }
 
@@ -103,7 +103,7 @@ func (f *Facts) stopped(other futago.MemberStatus) Plan {
 	p := Plan{Pattern: NoLeader, Found: "There is no leader, and so nothing is written; traps are kept. " + sentence(strings.Join(f.Status.Findings[min(1, len(f.Status.Findings)):], "; "))}
 	switch {
 	case takesPart(other), v.State == VoteFine && strings.Contains(v.Holders, string(f.Member)):
-		p.Found, p.Person = "The managers elect a leader.", "See futago status on both hosts for what keeps them from it."
+		p.Found, p.Person = "The managers are electing a leader.", "See futago status on both hosts for what prevents the election."
 		return p
 	case !v.Register:
 		p.Person = "Bring back any one of the two members that are missing: run futago recover on its host."
@@ -137,9 +137,9 @@ func (f *Facts) seize(p Plan) Plan {
 	}
 	p.Loss = fmt.Sprintf("all that manager %s acknowledged after entry %d", f.Member.Peer(), member(f.Status, f.Member).Applied)
 	if !f.Newest.IsZero() {
-		p.Loss += fmt.Sprintf("; the newest event here is of %s", f.Newest.UTC().Format(time.RFC3339))
+		p.Loss += fmt.Sprintf("; the newest event here is from %s", f.Newest.UTC().Format(time.RFC3339))
 	}
-	p.Loss += "; if its disk turns up again, futago replay imports that"
+	p.Loss += "; if its disk is recovered, futago replay imports that"
 	return p
 }
 
@@ -152,19 +152,19 @@ func (f *Facts) vote() Plan {
 			Person: "Run futago recover on its host. If that host is lost, run futago token join --member w here, and futago recover with the token on a new one.",
 		}
 	}
-	move := []Step{{MoveVote, "have both managers use the new register, while they work"}}
+	move := []Step{{MoveVote, "move both managers to the new register, without downtime"}}
 	switch {
 	case v.Isolation && !f.Register:
 		return Plan{
 			Pattern: VoteUnheard, Found: fmt.Sprintf("The managers' own record of the third vote does not count (%s).", f.Status.ThirdVote.Problem),
-			Passes: true, Person: "If that does not pass, use a register in a third place: " + newRegister(""),
+			Passes: true, Person: "If that persists, use a register in a third location: " + newRegister(""),
 		}
 	case f.Register:
-		return Plan{Pattern: VoteUnheard, Found: fmt.Sprintf("The third vote is missing: %s is of no use any more.", where), Steps: move, Loss: nothing}
+		return Plan{Pattern: VoteUnheard, Found: fmt.Sprintf("The third vote is missing: %s is no longer usable.", where), Steps: move, Loss: nothing}
 	case v.State == VoteLost:
 		return Plan{
 			Pattern: VoteGone, Found: fmt.Sprintf("The third vote is missing: the record in %s is gone, or an older one was put in its place.", where),
-			Steps: []Step{{RenewVote, "recreate the record, while both managers work"}}, Loss: nothing + ": both managers have everything",
+			Steps: []Step{{RenewVote, "recreate the record, without downtime"}}, Loss: nothing + ": both managers have everything",
 		}
 	case v.State == VoteFine:
 		return Plan{Pattern: VoteUnheard, Found: "The third vote answers again.", Passes: true}

@@ -34,7 +34,7 @@ func Diagnose(f Facts) Plan {
 		return f.notRunning()
 	case f.Process.State == futago.ProcessGivenUp:
 		return Plan{
-			Pattern: GivenUp, Found: fmt.Sprintf("The manager process of %s ended too often, and was given up: %s.", f.Member, f.Process.LastExit),
+			Pattern: GivenUp, Found: fmt.Sprintf("The manager process of %s exited too often and is no longer restarted: %s.", f.Member, f.Process.LastExit),
 			Steps: f.starts(), Loss: nothing,
 		}
 	case f.Process.State == futago.ProcessResting:
@@ -58,9 +58,9 @@ func (f *Facts) manager() Plan {
 				Passes: true, Person: "Fix the error in its log (futago diag --timeline).",
 			})
 		}
-		return Plan{Pattern: Starting, Found: "The manager process starts.", Passes: true}
+		return Plan{Pattern: Starting, Found: "The manager process is starting.", Passes: true}
 	case starting:
-		return Plan{Pattern: Starting, Found: "The manager opens its database.", Passes: true}
+		return Plan{Pattern: Starting, Found: "The manager is opening its database.", Passes: true}
 	case string(futago.CodeCorrupt), string(futago.CodeConflict): // the latter is a history that was given up
 		if strings.Contains(f.Detail, finding.TwoHistories) {
 			return f.twoHistories()
@@ -85,7 +85,7 @@ func (f *Facts) unlessPasses(p Plan) Plan {
 }
 
 func (f *Facts) notRunning() Plan {
-	p := Plan{Pattern: NotRunning, Found: "No controller runs on this host, and so no manager.", Steps: f.starts(), Loss: nothing}
+	p := Plan{Pattern: NotRunning, Found: "No controller is running on this host, so no manager is either.", Steps: f.starts(), Loss: nothing}
 	if p.Steps == nil {
 		p.Loss, p.Person, p.Passes = "", "Start it: "+f.Start, true
 	}
@@ -96,7 +96,7 @@ func (f *Facts) notRunning() Plan {
 func (f *Facts) starts() []Step {
 	switch {
 	case f.Controller:
-		return []Step{{Resume, "start the manager process again"}}
+		return []Step{{Resume, "restart the manager process"}}
 	case f.Service:
 		return []Step{{Start, f.Start}}
 	default:
@@ -126,7 +126,7 @@ func (f *Facts) askForToken() string {
 func (f *Facts) replaced() Plan {
 	p := Plan{Pattern: Replaced, Found: fmt.Sprintf("This directory of member %s was retired: another host has joined in its place, or the cluster was restored from a backup.", f.Member)}
 	if !f.Token {
-		p.Person = "Stop this host, and keep its directory only as a copy. If it shall be the member again, stop the other one. " + f.askForToken()
+		p.Person = "Stop this host, and keep its directory only as a copy. To make it the member again, stop the other one. " + f.askForToken()
 		p.Token = true
 		return p
 	}
@@ -141,13 +141,13 @@ func (f *Facts) anew(why string) Plan {
 	o := f.Other
 	switch {
 	case o.Answers && !o.Leads:
-		p.Person = fmt.Sprintf("Manager %s does not lead now, so that some of what is here may be nowhere else: leave it as it is, and run futago recover on the host of manager %[1]s first.", o.Member)
+		p.Person = fmt.Sprintf("Manager %s is not the leader, so some data may exist only here: leave this directory unchanged, and run futago recover on the host of manager %[1]s first.", o.Member)
 	case o.Answers || f.Token: // who issued the token has looked
 		return f.rejoin(p, true)
 	case o.Problem == finding.NoAddress:
 		p.Person, p.Token = fmt.Sprintf("The address of manager %s is unknown here. Pass it with --peer HOST:7701, or use a token. %s", o.Member, f.askForToken()), true
 	case o.Member != "" && o.Problem != "":
-		p.Person = fmt.Sprintf("Manager %s does not answer (%s), and what is here may be nowhere else: leave it as it is, and bring that host back first.", o.Member, o.Problem)
+		p.Person = fmt.Sprintf("Manager %s does not answer (%s), so some data may exist only here: leave this directory unchanged, and bring that host back first.", o.Member, o.Problem)
 	default:
 		p.Person, p.Token = f.askForToken(), true
 	}

@@ -98,8 +98,8 @@ func TestDiagnose(t *testing.T) {
 		}, Damaged, nil, "futago token join --member b"},
 		{"damaged", corrupt, Damaged, []Action{Rest, SetAside, Join, Resume}, "manager a leads, and has all 9000 entries"},
 		{"damaged, with traps", corrupt, Damaged, []Action{Rest, SetAside, Join, Resume}, "the traps that wait on this host (12)"},
-		{"damaged, the other does not lead", func(f *Facts) { corrupt(f); f.Other.Leads = false }, Damaged, nil, "may be nowhere else"},
-		{"damaged, the other is away", func(f *Facts) { corrupt(f); f.Other = Other{Member: "a", Problem: "refused"} }, Damaged, nil, "may be nowhere else"},
+		{"damaged, the other does not lead", func(f *Facts) { corrupt(f); f.Other.Leads = false }, Damaged, nil, "may exist only here"},
+		{"damaged, the other is away", func(f *Facts) { corrupt(f); f.Other = Other{Member: "a", Problem: "refused"} }, Damaged, nil, "may exist only here"},
 		{"damaged, no space for another", func(f *Facts) { corrupt(f); f.Room = 100 }, Damaged, nil, "has 0 MiB free"},
 
 		{"newer layout", func(f *Facts) { f.Directory = DirectoryNewer }, Newer, nil, "newer"},
@@ -111,10 +111,10 @@ func TestDiagnose(t *testing.T) {
 		{"long absence", func(f *Facts) {
 			f.Status.Redundancy, f.Status.Members[1].Applied, f.Status.Members[1].Lag = futago.RedundancySurvivesOne, 1000, 8000
 		}, Behind, nil, "1000 of 9000 entries"},
-		{"being taken back", func(f *Facts) { f.Status.Redundancy = futago.RedundancySurvivesOne }, Behind, nil, "Manager b was away, and is taken back"},
+		{"being taken back", func(f *Facts) { f.Status.Redundancy = futago.RedundancySurvivesOne }, Behind, nil, "Manager b was offline, and is being readmitted"},
 		{"taking the other one back", func(f *Facts) {
 			f.Status.Redundancy, f.Status.Leader = futago.RedundancySurvivesOne, futago.MemberB
-		}, Behind, nil, "Manager a was away"},
+		}, Behind, nil, "Manager a was offline"},
 		{"databases differ", func(f *Facts) {
 			f.Status.Redundancy, f.Status.Equality.State, f.Status.Findings = futago.RedundancyNoSpare, "different", []string{"the two databases differ"}
 		}, Different, []Action{Rest, SetAside, Join, Resume}, "databases differ"},
@@ -132,9 +132,9 @@ func TestDiagnose(t *testing.T) {
 		{"the only holder", func(f *Facts) { otherGone(f); f.Vote.Holders = "b" }, Alone, nil, "on this disk only"},
 		{"announced", func(f *Facts) { otherGone(f); f.Status.Maintenance = []futago.Maintenance{{Member: "a", By: "mai"}} }, Announced, nil, "by mai"},
 
-		{"both were down", func(f *Facts) { stopped(f); f.Vote.Holders = "a,b" }, NoLeader, nil, "elect a leader"},
+		{"both were down", func(f *Facts) { stopped(f); f.Vote.Holders = "a,b" }, NoLeader, nil, "are electing a leader"},
 		{"no holder", func(f *Facts) { stopped(f); f.Vote.Holders = "a" }, NotAHolder, nil, "Bring the host of manager a back"},
-		{"no holder, the other is lost", func(f *Facts) { stopped(f); f.Vote.Holders, f.Lost = "a", true }, NotAHolder, []Action{Rest, Seize, Resume}, "after entry 9000; the newest event here is of 2026-11-22T03:00:00Z"},
+		{"no holder, the other is lost", func(f *Facts) { stopped(f); f.Vote.Holders, f.Lost = "a", true }, NotAHolder, []Action{Rest, Seize, Resume}, "after entry 9000; the newest event here is from 2026-11-22T03:00:00Z"},
 		{"two are missing", func(f *Facts) { stopped(f); voteless(f, VoteSilent) }, NoLeader, nil, "one of the two is enough"},
 		{"two are lost", func(f *Facts) { stopped(f); voteless(f, VoteSilent); f.Lost = true }, NoLeader, nil, "--lost --witness"},
 		{"two are lost, new register", func(f *Facts) { stopped(f); voteless(f, VoteSilent); f.Lost, f.Register = true, true }, NoLeader, []Action{Rest, Seize, Resume}, ""},

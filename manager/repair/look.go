@@ -89,7 +89,7 @@ func (h *host) identify() (recovery.Directory, error) {
 	}
 	for _, name := range []string{"pki", "raft.db", "state.db"} {
 		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
-			return recovery.DirectoryDamaged, futago.Errorf(futago.CodeCorrupt, "%s holds %s of a member, and not node.json, which says who it is", dir, name)
+			return recovery.DirectoryDamaged, futago.Errorf(futago.CodeCorrupt, "%s holds %s of a member, but not node.json, which identifies it", dir, name)
 		}
 	}
 	return recovery.DirectoryEmpty, nil

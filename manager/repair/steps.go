@@ -55,7 +55,7 @@ func (h *host) do(ctx context.Context, a recovery.Action) error {
 	case recovery.MoveVote:
 		return h.moveVote(ctx, httpapi.RegisterRequest{Register: h.o.Register, Password: h.o.Password})
 	default:
-		return futago.Errorf(futago.CodeInternal, "there is no step %q", a)
+		return futago.Errorf(futago.CodeInternal, "unknown repair step %q", a)
 	}
 }
 
@@ -127,7 +127,7 @@ func (h *host) start() string {
 func (h *host) startService(ctx context.Context) error {
 	out, err := exec.CommandContext(ctx, "systemctl", "start", h.o.Service).CombinedOutput()
 	if err != nil {
-		return futago.Errorf(futago.CodeUnavailable, "systemd does not start %s: %s", h.o.Service, bytes.TrimSpace(out)).
+		return futago.Errorf(futago.CodeUnavailable, "systemd cannot start %s: %s", h.o.Service, bytes.TrimSpace(out)).
 			WithAction("see journalctl -u %s", h.o.Service).Wrap(err)
 	}
 	return nil
