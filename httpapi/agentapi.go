@@ -107,7 +107,7 @@ func (a *API) known(serve func(w http.ResponseWriter, r *http.Request, who futag
 // agent returns who shows a certificate.
 func (a *API) agent(r *http.Request) (futago.Agent, error) {
 	if r.TLS == nil {
-		return futago.Agent{}, futago.Errorf(futago.CodeUnauthorized, "agents come over HTTPS")
+		return futago.Agent{}, futago.Errorf(futago.CodeUnauthorized, "agents must connect over HTTPS")
 	}
 	return a.o.Backend.Agent(r.Context(), r.TLS.PeerCertificates)
 }
@@ -200,7 +200,7 @@ func (a *API) poll(w http.ResponseWriter, r *http.Request, who futago.Agent) {
 			})
 		})
 		if err := held.Watch(left); err != nil {
-			a.log.Warn("if this agent leaves, that is noticed late", "agent", who.Name, "err", err)
+			a.log.Warn("a disconnect of this agent will be detected late", "agent", who.Name, "err", err)
 		}
 		return
 	}

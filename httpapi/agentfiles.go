@@ -25,7 +25,7 @@ func (a *API) file(serve func(w http.ResponseWriter, r *http.Request, who futago
 			defer func() { <-a.files }()
 		default:
 			a.metrics.refused.WithLabelValues("files").Inc()
-			a.reply(w, r, nil, futago.Errorf(futago.CodeUnavailable, "%d agents bring or fetch files at this moment", maxFiles).WithAction("try again soon"))
+			a.reply(w, r, nil, futago.Errorf(futago.CodeUnavailable, "%d agents are already transferring files", maxFiles).WithAction("try again soon"))
 			return
 		}
 		rc := http.NewResponseController(w)
@@ -39,7 +39,7 @@ func (a *API) file(serve func(w http.ResponseWriter, r *http.Request, who futago
 func (a *API) putFile(w http.ResponseWriter, r *http.Request, who futago.Agent, run, part string) {
 	whole, err := strconv.ParseInt(r.URL.Query().Get("whole"), 10, 64)
 	if err != nil || r.ContentLength < 0 || r.ContentLength > futago.MaxFilePart {
-		a.reply(w, r, nil, futago.Errorf(futago.CodeInvalid, "a part of a file has at most %d bytes, and comes with the size of the whole", futago.MaxFilePart))
+		a.reply(w, r, nil, futago.Errorf(futago.CodeInvalid, "a file part must have at most %d bytes and state the total size", futago.MaxFilePart))
 		return
 	}
 	a.reply(w, r, nil, a.o.Backend.PutAgentFile(r.Context(), who, run, part, r.ContentLength, whole, r.Body))

@@ -54,16 +54,16 @@ const agentsPath = "/api/v1/agents"
 
 // NewAgentToken is the body that issues a token for agents.
 type NewAgentToken struct {
-	Agents     int                 `json:"agents,omitempty" minimum:"0" maximum:"100000" doc:"How many agents it admits, 1 when left out."`
-	Facilities []futago.FacilityID `json:"facilities,omitempty" maxItems:"100" doc:"The only nodes that they may act for. Without any, they may for those whose names and addresses fit their hosts."`
-	Valid      futago.Duration     `json:"valid,omitempty" doc:"How long the token is good for: 1m to 168h, an hour when left out."`
+	Agents     int                 `json:"agents,omitempty" minimum:"0" maximum:"100000" doc:"Number of agents that may enrol with it; the default is 1."`
+	Facilities []futago.FacilityID `json:"facilities,omitempty" maxItems:"100" doc:"Restricts the agents to these nodes. If empty, they may serve the nodes whose names and addresses match their hosts."`
+	Valid      futago.Duration     `json:"valid,omitempty" doc:"Validity period of the token: 1m to 168h; the default is 1h."`
 }
 
 func (a *API) agentOperations(api huma.API) {
 	tags := []string{"agents"}
 	read(a, api, huma.Operation{
 		OperationID: "list-agents", Path: agentsPath, Tags: tags, Summary: "Agents",
-		Description: "All enrolled agents: which nodes each serves, and what is wrong. The leader knows who comes; a standby asks it.",
+		Description: "All enrolled agents, with their nodes and problems. The leader tracks their connections; a standby asks the leader.",
 	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.AgentStatus], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
@@ -73,7 +73,7 @@ func (a *API) agentOperations(api huma.API) {
 	})
 	change(a, api, huma.Operation{
 		OperationID: "delete-agent", Method: http.MethodDelete, Path: agentsPath + "/{id}", Tags: tags, Summary: "Remove an agent",
-		Description: "Both managers refuse its certificate from then on. What it runs goes on.",
+		Description: "Both managers reject its certificate immediately. Commands already running on its host continue.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
 		ID string `path:"id" maxLength:"64"`
 	},
@@ -81,8 +81,8 @@ func (a *API) agentOperations(api huma.API) {
 		return nil, a.o.Backend.RemoveAgent(ctx, who, in.ID)
 	})
 	register(a, api, huma.Operation{
-		OperationID: "create-agent-token", Method: http.MethodPost, Path: "/api/v1/agent-tokens", Tags: tags, Summary: "Let agents enrol",
-		Description: "A token that futago agent takes, good at both managers. It cannot be called back.", DefaultStatus: http.StatusCreated,
+		OperationID: "create-agent-token", Method: http.MethodPost, Path: "/api/v1/agent-tokens", Tags: tags, Summary: "Create an agent enrolment token",
+		Description: "A token for futago agent enrol, valid at both managers. It cannot be revoked.", DefaultStatus: http.StatusCreated,
 	}, futago.RoleOperator, a.createAgentToken)
 }
 
@@ -96,7 +96,7 @@ func (a *API) createAgentToken(ctx context.Context, in *struct{ Body NewAgentTok
 	}
 	for _, f := range in.Body.Facilities {
 		if !facility.MatchString(string(f)) {
-			return nil, futago.Errorf(futago.CodeInvalid, "body.facilities: %.80q is no facility id", f).WithAction("use letters, digits and . _ @ -")
+			return nil, futago.Errorf(futago.CodeInvalid, "body.facilities: %.80q is not a valid facility ID", f).WithAction("use letters, digits and . _ @ -")
 		}
 	}
 	t := futago.AgentToken{

@@ -263,7 +263,7 @@ func TestAgentAPI(t *testing.T) {
 		{"a renewal", "1", enrol, `{"csr":"x"}`, 200, `"id":"1"`},
 		{"neither", "", enrol, `{"csr":"x"}`, 401, "unauthorized"},
 		{"a part of a file", "1", "PUT /agent/v1/files/s~copy.send~1:db1/ab?whole=7", "data", 204, ""},
-		{"one of nobody knows how much", "1", "PUT /agent/v1/files/r/ab", "data", 422, "the size of the whole"},
+		{"one of nobody knows how much", "1", "PUT /agent/v1/files/r/ab", "data", 422, "the total size"},
 		{"one that is too large", "1", "PUT /agent/v1/files/r/ab?whole=7", strings.Repeat("x", futago.MaxFilePart+1), 422, "at most 4194304 bytes"},
 		{"one from a stranger", "2", "PUT /agent/v1/files/r/ab?whole=7", "data", 401, "unauthorized"},
 		{"a part to fetch", "1", "GET /agent/v1/files/r:n/cd", "", 200, "r:n cd"},

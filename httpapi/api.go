@@ -98,7 +98,7 @@ func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*ht
 	a.mountConsole(r, who)
 	r.NotFound(func(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, r, a.problem(r.Context(), futago.Errorf(futago.CodeNotFound, "there is no %s", r.URL.Path).
-			WithAction("see /openapi.yaml for what there is")))
+			WithAction("see /openapi.yaml for the available paths")))
 	})
 	r.MethodNotAllowed(notAllowed(r))
 	return r
@@ -148,7 +148,7 @@ func notAllowed(routes chi.Routes) http.HandlerFunc {
 		}
 		writeProblem(w, r, &Problem{
 			Title: http.StatusText(http.StatusMethodNotAllowed), Status: http.StatusMethodNotAllowed, Code: futago.CodeInvalid,
-			Detail: r.URL.Path + " does not take " + r.Method, Action: "see /openapi.yaml for what it takes",
+			Detail: r.URL.Path + " does not allow " + r.Method, Action: "see /openapi.yaml for the allowed methods",
 		})
 	}
 }
@@ -170,6 +170,6 @@ func (a *API) ready(w http.ResponseWriter, r *http.Request) {
 	a.log.Debug("not ready", "err", err)
 	p := a.problem(r.Context(), err)
 	p.Status, p.Title = http.StatusServiceUnavailable, http.StatusText(http.StatusServiceUnavailable)
-	p.Detail, p.Action = "this manager does not serve its role now", "see futago status on its host"
+	p.Detail, p.Action = "this manager is not serving requests now", "see futago status on its host"
 	writeProblem(w, r, p)
 }

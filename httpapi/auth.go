@@ -55,7 +55,7 @@ func (a *API) authenticate(next http.Handler) http.Handler {
 	cross := http.NewCrossOriginProtection()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if err := cross.Check(r); err != nil {
-			writeProblem(w, r, a.problem(r.Context(), futago.Errorf(futago.CodeForbidden, "the request comes from another site").Wrap(err)))
+			writeProblem(w, r, a.problem(r.Context(), futago.Errorf(futago.CodeForbidden, "cross-site request rejected").Wrap(err)))
 			return
 		}
 		c, err := a.identify(r)
@@ -140,7 +140,7 @@ func (a *authenticator) authenticate(r *http.Request) (caller, error) {
 		if name, password, ok := r.BasicAuth(); ok {
 			return a.basic(r, name, password)
 		}
-		return caller{}, futago.Errorf(futago.CodeUnauthorized, "the Authorization header is of no known scheme").
+		return caller{}, futago.Errorf(futago.CodeUnauthorized, "the Authorization header has an unsupported scheme").
 			WithAction("send Authorization: Bearer TOKEN, or Basic with user and password")
 	}
 	if c, err := r.Cookie(cookieName); err == nil {
@@ -151,7 +151,7 @@ func (a *authenticator) authenticate(r *http.Request) (caller, error) {
 }
 
 func (a *authenticator) token(ctx context.Context, text string) (caller, error) {
-	bad := futago.Errorf(futago.CodeUnauthorized, "the token is not valid").WithAction("make one with futago token create")
+	bad := futago.Errorf(futago.CodeUnauthorized, "the token is not valid").WithAction("create one with futago token create")
 	id, hash, ok := account.SplitToken(text)
 	if !ok {
 		return caller{}, bad
@@ -196,7 +196,7 @@ func (a *authenticator) unchanged(u futago.User) func(context.Context) error {
 			now, err = a.directoryUser(ctx, u.Name, nil)
 		}
 		if err == nil && now.PasswordHash == u.PasswordHash && now.Role != u.Role {
-			return futago.Errorf(futago.CodeUnauthorized, "the user's role was changed").WithAction("connect again")
+			return futago.Errorf(futago.CodeUnauthorized, "the user's role was changed").WithAction("reconnect")
 		}
 		if err == nil && now.PasswordHash != u.PasswordHash {
 			return futago.Errorf(futago.CodeUnauthorized, "the password was changed or the user removed").WithAction("sign in again")

@@ -20,7 +20,7 @@ func (a *API) calendarOperations(api huma.API) {
 	tags := []string{"settings"}
 	read(a, api, huma.Operation{
 		OperationID: "list-calendars", Path: calendarsPath, Tags: tags, Summary: "Calendars",
-		Description: "All calendars, each with whether it operates now and when that changes.",
+		Description: "All calendars, each with whether it is in its operating hours and when that changes.",
 	}, futago.RoleViewer, func(ctx context.Context, in *pageInput) (*pageOutput[futago.CalendarState], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
@@ -35,7 +35,7 @@ func (a *API) calendarOperations(api huma.API) {
 	}
 	days := huma.Operation{
 		OperationID: "list-calendar-days", Path: calendarsPath + "/{name}/days", Tags: tags, Summary: "The days of a month in a calendar",
-		Description: "When it operates on each of them, which are business days, and what holidays there are.",
+		Description: "Operating hours, business days and holidays for each day of the month.",
 	}
 	errorsOf(&days, http.StatusNotFound)
 	read(a, api, days, futago.RoleViewer, func(ctx context.Context, in *daysInput) (*body[[]futago.CalendarDay], error) {
@@ -44,7 +44,7 @@ func (a *API) calendarOperations(api huma.API) {
 		}
 		var first futago.Date
 		if err := first.UnmarshalText([]byte(in.Month + "-01")); err != nil {
-			return nil, futago.Errorf(futago.CodeInvalid, "query.month: %q is no month after 1970-01", in.Month).WithAction("write it like 2027-01")
+			return nil, futago.Errorf(futago.CodeInvalid, "query.month: %q is not a valid month after 1970-01", in.Month).WithAction("write it like 2027-01")
 		}
 		list, err := a.o.Backend.CalendarMonth(ctx, in.Name, first)
 		return &body[[]futago.CalendarDay]{list}, err

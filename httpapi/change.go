@@ -44,7 +44,7 @@ func (b hashingBody) Read(p []byte) (int, error) {
 func change[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, Actor, *I) (*O, error)) {
 	op.Parameters = append(op.Parameters, &huma.Param{
 		Name: keyHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString, Examples: []any{"6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c"}},
-		Description: "32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.",
+		Description: "32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.",
 	})
 	errorsOf(&op, http.StatusNotFound, http.StatusConflict, http.StatusMisdirectedRequest, http.StatusGatewayTimeout, http.StatusInsufficientStorage)
 	op.Middlewares = append(huma.Middlewares{a.prepare}, op.Middlewares...)
@@ -64,8 +64,8 @@ func (a *API) prepare(ctx huma.Context, next func(huma.Context)) {
 	if key := ctx.Header(keyHeader); key != "" {
 		raw, err := hex.DecodeString(strings.ReplaceAll(key, "-", ""))
 		if err != nil || len(raw) != len(command.ID{}) {
-			a.refuse(ctx, futago.Errorf(futago.CodeInvalid, "header.%s: %q is no key", keyHeader, key).
-				WithAction("send 32 hexadecimal digits or a UUID, made at random for each change"))
+			a.refuse(ctx, futago.Errorf(futago.CodeInvalid, "header.%s: %q is not a valid key", keyHeader, key).
+				WithAction("send 32 hexadecimal digits or a UUID, generated randomly for each change"))
 			return
 		}
 		p.hash, p.compact = hmac.New(sha256.New, a.o.SessionKey[:]), hmac.New(sha256.New, a.o.SessionKey[:])

@@ -22,13 +22,13 @@ func agentOf(name string, serves ...futago.FacilityID) futago.AgentStatus {
 func TestConsole_Agents(t *testing.T) {
 	s := newServer(t)
 	away, idle, noted := agentOf("zed"), agentOf("yak"), agentOf("xen", "db1", "db2", "db3", "db4", "db5")
-	away.Connected, away.Problem = false, "it comes no more"
+	away.Connected, away.Problem = false, "it stopped polling"
 	idle.Problem = "no node is called yak.example.com"
 	noted.Problem, noted.ClockOffset = "its clock is wrong by 1m30s", futago.Duration(-90*time.Second)
 	s.fake.agents = []futago.AgentStatus{agentOf("abe", "web1"), noted, idle, away}
 	got := s.page(t, "/agents")
 	wantOrder(t, got, "<b>1</b> not connected", "<b>1</b> serves no node", "<b>1</b> with a note", "<b>1</b> well",
-		"<bdi>zed</bdi>", "it comes no more", "<bdi>yak</bdi>", "no node is called", "<bdi>xen</bdi>", " and 2 more", "−1 min 30 s", "<bdi>abe</bdi>", `href="/nodes/web1"`, "-3 ms")
+		"<bdi>zed</bdi>", "it stopped polling", "<bdi>yak</bdi>", "no node is called", "<bdi>xen</bdi>", " and 2 more", "−1 min 30 s", "<bdi>abe</bdi>", `href="/nodes/web1"`, "-3 ms")
 	for search, want := range map[string]string{"YAK.example": "yak", "192.0.2.9+web1": "abe", "clock+wrong": "xen"} {
 		got := s.page(t, "/agents?search="+search)
 		if !strings.Contains(got, "<bdi>"+want+"</bdi>") || !strings.Contains(got, "1–1 of 1") {

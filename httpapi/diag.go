@@ -13,7 +13,7 @@ import (
 
 // sinceInput is how far back to look.
 type sinceInput struct {
-	Since time.Time `query:"since" doc:"From this time on (RFC 3339), by the clock of the manager that is asked; else from an hour ago." example:"2026-11-22T03:00:00Z"`
+	Since time.Time `query:"since" doc:"Start time (RFC 3339), by the clock of the manager that is asked; the default is an hour ago." example:"2026-11-22T03:00:00Z"`
 }
 
 func (a *API) since(in *sinceInput) time.Time {
@@ -25,17 +25,17 @@ func (a *API) since(in *sinceInput) time.Time {
 
 func (a *API) diagOperations(api huma.API) {
 	read(a, api, huma.Operation{
-		OperationID: "diary", Path: "/api/v1/diary", Tags: []string{"status"}, Summary: "What the hosts' processes logged",
-		Description: "The diary of this manager's host, and those that the other members give it. Each has the times of its own clock; " +
-			"take clock_offset from them to order all.",
+		OperationID: "diary", Path: "/api/v1/diary", Tags: []string{"status"}, Summary: "Get the process logs",
+		Description: "The process log of this manager's host, and those of the other members. Each uses its own host's clock; " +
+			"subtract clock_offset to merge them in order.",
 	}, futago.RoleAdmin, func(ctx context.Context, in *sinceInput) (*body[diary.Report], error) {
 		r, err := a.o.Backend.Diary(ctx, a.since(in))
 		return &body[diary.Report]{r}, err
 	})
 	read(a, api, huma.Operation{
-		OperationID: "diag", Path: "/api/v1/diag", Tags: []string{"status"}, Summary: "An archive for those who help",
-		Description: "A gzip-compressed tar archive: status, merged time line, and of each member's host the configuration, metrics, " +
-			"goroutines and facts of kernel, disks and network. It holds no secret.",
+		OperationID: "diag", Path: "/api/v1/diag", Tags: []string{"status"}, Summary: "Download a support bundle",
+		Description: "A gzip-compressed tar archive: status, merged timeline, and for each member's host the configuration, metrics, " +
+			"goroutines and kernel, disk and network details. It contains no secrets.",
 		Responses: gzipAnswer("The archive"),
 	}, futago.RoleAdmin, func(_ context.Context, in *sinceInput) (*streamOutput, error) {
 		//nolint:contextcheck // it gets the request's own, which is not bounded in time

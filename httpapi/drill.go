@@ -12,7 +12,7 @@ import (
 // DrillRequest orders a drill.
 type DrillRequest struct {
 	Kind  futago.DrillKind `json:"kind"`
-	Force bool             `json:"force,omitempty" doc:"Also when the redundancy is not FULL."`
+	Force bool             `json:"force,omitempty" doc:"Run even if the redundancy is not FULL."`
 }
 
 func (a *API) drillOperation(api huma.API) {
@@ -21,7 +21,7 @@ func (a *API) drillOperation(api huma.API) {
 	}
 	change(a, api, huma.Operation{
 		OperationID: "drill", Method: http.MethodPost, Path: "/api/v1/drill", Tags: []string{"cluster"}, Summary: "Practise a failover",
-		Description: "The leader is struck for real, a moment after the answer, and the other manager takes over; futago drill measures that. " +
+		Description: "The fault is really injected into the leader, shortly after the response, and the other manager takes over; futago drill measures that. " +
 			"The history names who ordered it. It is refused with 409 when the redundancy is not FULL, during a maintenance, and within 10 s of the last switch.",
 	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *input) (*body[futago.Drill], error) {
 		d, err := a.o.Backend.Drill(ctx, who, in.Body.Kind, in.Body.Force)

@@ -23,9 +23,9 @@ type EventFilter struct {
 	Kind     []string  `query:"kind,explode" enum:"syslog,snmptrap,customtrap,internal" doc:"Of these kinds; repeat it for several."`
 	Severity string    `query:"severity" enum:"emerg,alert,crit,err,warning,notice,info,debug" doc:"At least this severe."`
 	Source   string    `query:"source" maxLength:"64" doc:"Sent from this address, or from the addresses of this prefix." example:"192.0.2.0/24"`
-	Host     string    `query:"host" maxLength:"255" doc:"Whose message names this host."`
+	Host     string    `query:"host" maxLength:"255" doc:"Only events whose message names this host."`
 	Facility []string  `query:"facility,explode" maxItems:"100" doc:"From this node, or from the nodes of this scope; repeat it for several. UNREGISTERED is from no known node."`
-	Text     string    `query:"text" maxLength:"1000" doc:"Words that must all occur, \"quoted phrases\", and word* for a beginning."`
+	Text     string    `query:"text" maxLength:"1000" doc:"Words that must all occur, \"quoted phrases\", and word* for a prefix."`
 }
 
 // query turns the parameters into the domain's query.
@@ -54,7 +54,7 @@ func (f EventFilter) query() (q futago.EventQuery, err error) {
 		}
 	}
 	if !q.From.IsZero() && !q.To.IsZero() && !q.From.Before(q.To) {
-		return q, futago.Errorf(futago.CodeInvalid, "query.to: is not after from").WithAction("swap them")
+		return q, futago.Errorf(futago.CodeInvalid, "query.to: must be after from").WithAction("swap them")
 	}
 	return q, nil
 }
@@ -72,7 +72,7 @@ func (a *API) eventOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "list-events", Path: eventsPath, Tags: tags, Summary: "List and search events",
 		Description: "One page. When next is set, it is the cursor of the next page: before it, or after it when the order is asc. " +
-			"When complete is false the search ran out of time, and next goes on from there.",
+			"When complete is false the search timed out, and next continues from there.",
 	}, futago.RoleViewer, func(ctx context.Context, in *listInput) (*body[futago.EventPage], error) {
 		q, err := in.query()
 		if err != nil {
@@ -91,7 +91,7 @@ func (a *API) eventOperations(api huma.API) {
 	})
 	op := huma.Operation{
 		OperationID: "get-event", Path: eventsPath + "/{id}", Tags: tags, Summary: "One event",
-		Description: "All that is known of an event, with its receipts and the bytes as they arrived (base64).",
+		Description: "The complete event, with its receipts and the raw bytes (base64).",
 	}
 	errorsOf(&op, http.StatusNotFound)
 	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *struct {

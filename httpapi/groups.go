@@ -38,7 +38,7 @@ func (a *API) groupOperations(api huma.API) {
 	tags := []string{"groups"}
 	read(a, api, huma.Operation{
 		OperationID: "list-groups", Path: groupsPath, Tags: tags, Summary: "Failover groups",
-		Description: "All groups, each with its state, what the hosts say of it, and what is wrong. The first one, " + futago.ManagersGroup + ", is built in: " +
+		Description: "All groups, each with its state, its status on each host, and its problems. The first one, " + futago.ManagersGroup + ", is built in: " +
 			"the managers' service with its floating addresses, which runs with the leader.",
 	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.GroupStatus], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
@@ -47,7 +47,7 @@ func (a *API) groupOperations(api huma.API) {
 		list, err := a.o.Backend.Groups(ctx)
 		return &body[[]futago.GroupStatus]{orEmpty(list)}, err
 	})
-	get := huma.Operation{OperationID: "get-group", Path: groupsPath + "/{name}", Tags: tags, Summary: "The definition of a group", Description: "As it was put."}
+	get := huma.Operation{OperationID: "get-group", Path: groupsPath + "/{name}", Tags: tags, Summary: "The definition of a group", Description: "The definition as it was stored."}
 	errorsOf(&get, http.StatusNotFound)
 	read(a, api, get, futago.RoleViewer, func(ctx context.Context, in *struct {
 		GroupName
@@ -61,16 +61,16 @@ func (a *API) groupOperations(api huma.API) {
 		return &body[futago.Group]{g}, err
 	})
 	change(a, api, huma.Operation{
-		OperationID: "put-group", Method: http.MethodPut, Path: groupsPath + "/{name}", Tags: tags, Summary: "Make a group, or replace its definition",
-		Description: "A new group starts by itself unless it is manual. A group that runs goes on, and its host applies what has changed. The revision is as with units of jobs. " +
-			"It takes an admin, for the managers' hosts run as root what the group says.",
+		OperationID: "put-group", Method: http.MethodPut, Path: groupsPath + "/{name}", Tags: tags, Summary: "Create a group, or replace its definition",
+		Description: "A new group starts automatically unless it is manual. A running group continues, and its host applies the changes. The revision works as for job units. " +
+			"Only an admin may do this, because the managers' hosts run the group's commands as root.",
 	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct {
 		GroupName
 		Body futago.Group
 	},
 	) (*nothing, error) {
 		if in.Body.Name != in.Name {
-			return nil, futago.Errorf(futago.CodeInvalid, "body.name: is %q, and the path says %q", in.Body.Name, in.Name).WithAction("send the same")
+			return nil, futago.Errorf(futago.CodeInvalid, "body.name: %q differs from %q in the path", in.Body.Name, in.Name).WithAction("use the same value in both")
 		}
 		return nil, a.o.Backend.PutGroup(ctx, who, in.Body)
 	})
@@ -82,8 +82,8 @@ func (a *API) groupOperations(api huma.API) {
 	})
 	change(a, api, huma.Operation{
 		OperationID: "operate-group", Method: http.MethodPost, Path: groupsPath + "/{name}/operations", Tags: tags, Summary: "Start, stop or move a group, or clear its failures",
-		Description: "The answer comes before it is done: the state tells how it goes on. 409 says that there is nothing to do. " +
-			"The managers' own group can only be moved; that hands leadership over, and needs the role " + string(futago.GroupOperator(futago.ManagersGroup)) + ".",
+		Description: "The operation is asynchronous: the group's state shows its progress. 409 means that there is nothing to do. " +
+			"The managers' built-in group can only be moved; that transfers leadership, and needs the role " + string(futago.GroupOperator(futago.ManagersGroup)) + ".",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
 		GroupName
 		Body futago.GroupWord
@@ -105,7 +105,7 @@ func (a *API) groupOperations(api huma.API) {
 	})
 	change(a, api, huma.Operation{
 		OperationID: "put-group-host", Method: http.MethodPut, Path: groupHostsPath + "/{host}", Tags: tags, Summary: "Allow a host to run groups, or bar it",
-		Description: "The groups of a host that is barred go to the other one, if that can run them.",
+		Description: "The groups of a barred host move to the other host, if that can run them.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
 		Host string `path:"host" enum:"a,b"`
 		Body futago.GroupHostWord
@@ -128,7 +128,7 @@ type (
 
 // Schema implements [huma.SchemaProvider].
 func (groupPhaseSchema) Schema(huma.Registry) *huma.Schema {
-	return text("How a group or a resource is: broken is one with which its host does no more by itself. As a whole a group can also be moving to another host, "+
+	return text("State of a group or resource: broken means that its host takes no further automatic action. A group can also be moving to another host, "+
 		"waiting for a host that can run it, and unheard, when its host is silent.",
 		string(futago.GroupStopped), string(futago.GroupStarting), string(futago.GroupRunning), string(futago.GroupStopping), string(futago.GroupBroken),
 		string(futago.GroupMoving), string(futago.GroupWaiting), string(futago.GroupUnheard))
@@ -136,24 +136,24 @@ func (groupPhaseSchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (groupEventSchema) Schema(huma.Registry) *huma.Schema {
-	return text("What a group was started for.", string(futago.GroupStart), string(futago.GroupFailover))
+	return text("Reason for which a group was started.", string(futago.GroupStart), string(futago.GroupFailover))
 }
 
 // Schema implements [huma.SchemaProvider].
 func (groupFinalSchema) Schema(huma.Registry) *huma.Schema {
-	return text("What is done when restarts and moves have not helped; left out, it is reported. All but stop are for the whole host: it runs no groups until a person allows it, and is shut down or started anew.",
+	return text("Final action when restarts and moves have not helped; by default the failure is only reported. All actions but stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted.",
 		string(futago.FinalNone), string(futago.FinalStop), string(futago.FinalLeave), string(futago.FinalShutdown), string(futago.FinalReboot))
 }
 
 // Schema implements [huma.SchemaProvider].
 func (groupVerbSchema) Schema(huma.Registry) *huma.Schema {
-	return text("What a group is to do: start on the host that is named, or on the first that can; stop; move to the host that is named, or to the other one; clear what is known of its failures, so that each host is tried again.",
+	return text("Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again.",
 		string(futago.GroupVerbStart), string(futago.GroupVerbStop), string(futago.GroupVerbMove), string(futago.GroupVerbClear))
 }
 
 // Schema implements [huma.SchemaProvider].
 func (virtualProtocolSchema) Schema(huma.Registry) *huma.Schema {
-	return text("What clients of a virtual service speak, the default first.", words(futago.VirtualProtocols[:])...)
+	return text("Protocol of a virtual service, the default first.", words(futago.VirtualProtocols[:])...)
 }
 
 // Schema implements [huma.SchemaProvider].

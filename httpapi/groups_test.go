@@ -103,7 +103,7 @@ func TestGroups(t *testing.T) {
 	wantStatus(t, s.operator(t, http.MethodPost, path+"/files/operations", move), http.StatusNoContent)
 	wantStatus(t, s.admin(t, http.MethodPost, own, move), http.StatusNoContent)
 	for what, a := range map[string]answer{
-		`the path says "home"`:      s.admin(t, http.MethodPut, path+"/home", files),
+		`from "home" in the path`:   s.admin(t, http.MethodPut, path+"/home", files),
 		"body.resources[0].addr":    s.admin(t, http.MethodPut, path+"/files", strings.Replace(files, `"address":{`, `"addr":{`, 1)),
 		"body.monitors[0].final":    s.admin(t, http.MethodPut, path+"/files", strings.Replace(files, `"stop"`, `"panic"`, 1)),
 		"body.verb":                 s.admin(t, http.MethodPost, path+"/files/operations", `{"verb":"jump"}`),

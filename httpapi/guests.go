@@ -55,7 +55,7 @@ func (a *API) guestOperations(api huma.API) {
 		Description: "Creates the guest if necessary. Its host then loads the probe, and the guest status shows the result.",
 	}, kinds.Guests.Write, func(ctx context.Context, who Actor, in *loadInput) (*nothing, error) {
 		if in.Body.Name != in.Probe {
-			return nil, futago.Errorf(futago.CodeInvalid, "body.name: is %q, and the path says %q", in.Body.Name, in.Probe).WithAction("send the same name in both")
+			return nil, futago.Errorf(futago.CodeInvalid, "body.name: %q differs from %q in the path", in.Body.Name, in.Probe).WithAction("send the same name in both")
 		}
 		return nil, a.editGuest(ctx, who, in.Name, true, func(g *guest.Guest) {
 			if in.Hypervisor != "" {

@@ -19,8 +19,8 @@ func (a *API) historyOperations(api huma.API) {
 		Consistent
 	}
 	read(a, api, huma.Operation{
-		OperationID: "list-switches", Path: switchesPath, Tags: tags, Summary: "Who took over, when and why",
-		Description: "The newest first, with the time that each step took. The newest 10,000 are kept.",
+		OperationID: "list-switches", Path: switchesPath, Tags: tags, Summary: "List the failover history",
+		Description: "Newest first, with the duration of each step. The newest 10,000 are kept.",
 	}, futago.RoleViewer, func(ctx context.Context, in *listInput) (*body[[]futago.Switch], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
@@ -48,7 +48,7 @@ func (a *API) historyOperations(api huma.API) {
 		return &body[futago.Switch]{s}, err
 	})
 	read(a, api, huma.Operation{
-		OperationID: "what-if", Path: "/api/v1/what-if", Tags: []string{"status"}, Summary: "What each next fault would do now",
+		OperationID: "what-if", Path: "/api/v1/what-if", Tags: []string{"status"}, Summary: "Predict the effect of each possible fault",
 		Description: "One outcome for each part that can fail, the worst first, and after each those of a second fault. It asks the members, within about a second.",
 	}, futago.RoleViewer, func(ctx context.Context, _ *struct{}) (*body[futago.Forecast], error) {
 		f, err := a.o.Backend.WhatIf(ctx)

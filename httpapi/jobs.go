@@ -51,18 +51,18 @@ type UnitID struct {
 
 // PutUnit answers a unit that was put.
 type PutUnit struct {
-	Doubts []string `json:"doubts" doc:"What would keep its jobs from running now, such as nodes that are not there, or that no agent serves."`
+	Doubts []string `json:"doubts" doc:"Warnings: what would prevent its jobs from running now, such as nodes that do not exist or have no agent."`
 }
 
 // QueuePlaces is the body that makes a queue.
 type QueuePlaces struct {
-	Places int `json:"places" minimum:"0" maximum:"1000000" doc:"How many of its jobs run at once, in all sessions; 0 for any number."`
+	Places int `json:"places" minimum:"0" maximum:"1000000" doc:"Number of slots: concurrent jobs across all sessions; 0 is unlimited."`
 }
 
 func (a *API) jobOperations(api huma.API) {
 	tags := []string{"jobs"}
 	read(a, api, huma.Operation{
-		OperationID: "list-jobs", Path: jobsPath, Tags: tags, Summary: "Units of jobs", Description: "All units, without their jobs.",
+		OperationID: "list-jobs", Path: jobsPath, Tags: tags, Summary: "List job units", Description: "All units, without their jobs.",
 	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.JobUnitHead], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
@@ -70,7 +70,7 @@ func (a *API) jobOperations(api huma.API) {
 		list, err := a.backend(ctx).JobUnits(ctx)
 		return &body[[]futago.JobUnitHead]{orEmpty(list)}, err
 	})
-	get := huma.Operation{OperationID: "get-jobs", Path: jobsPath + "/{id}", Tags: tags, Summary: "A unit of jobs", Description: "As it was put."}
+	get := huma.Operation{OperationID: "get-jobs", Path: jobsPath + "/{id}", Tags: tags, Summary: "Get a job unit", Description: "The definition as it was stored."}
 	errorsOf(&get, http.StatusNotFound)
 	read(a, api, get, futago.RoleViewer, func(ctx context.Context, in *struct {
 		UnitID
@@ -84,22 +84,22 @@ func (a *API) jobOperations(api huma.API) {
 		return &body[futago.JobUnit]{u}, err
 	})
 	change(a, api, huma.Operation{
-		OperationID: "put-jobs", Method: http.MethodPut, Path: jobsPath + "/{id}", Tags: tags, Summary: "Make a unit of jobs, or replace it", MaxBodyBytes: maxUnitBytes,
-		Description: "Sessions under way keep to the unit as it was. Send the revision that you have read, and the change is refused when there is another one; without it, any is replaced.",
+		OperationID: "put-jobs", Method: http.MethodPut, Path: jobsPath + "/{id}", Tags: tags, Summary: "Create or replace a job unit", MaxBodyBytes: maxUnitBytes,
+		Description: "Running sessions keep the previous definition. If the request has a revision, the change is rejected when the unit has changed since; without one, the unit is always replaced.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
 		UnitID
 		Body futago.JobUnit
 	},
 	) (*body[PutUnit], error) {
 		if in.Body.ID != in.ID {
-			return nil, futago.Errorf(futago.CodeInvalid, "body.id: is %q, and the path says %q", in.Body.ID, in.ID).WithAction("send the same")
+			return nil, futago.Errorf(futago.CodeInvalid, "body.id: %q differs from %q in the path", in.Body.ID, in.ID).WithAction("use the same value in both")
 		}
 		doubts, err := a.backend(ctx).PutJobUnit(ctx, who, in.Body)
 		return &body[PutUnit]{PutUnit{orEmpty(doubts)}}, err
 	})
 	change(a, api, huma.Operation{
-		OperationID: "delete-jobs", Method: http.MethodDelete, Path: jobsPath + "/{id}", Tags: tags, Summary: "Remove a unit of jobs",
-		Description: "Its sessions go on, and stay in the history.",
+		OperationID: "delete-jobs", Method: http.MethodDelete, Path: jobsPath + "/{id}", Tags: tags, Summary: "Remove a job unit",
+		Description: "Its sessions continue, and stay in the history.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *UnitID) (*nothing, error) {
 		return nil, a.backend(ctx).DeleteJobUnit(ctx, who, in.ID)
 	})
@@ -110,13 +110,13 @@ func (a *API) jobOperations(api huma.API) {
 func (a *API) planOperation(api huma.API, tags []string) {
 	plan := huma.Operation{
 		OperationID: "plan-jobs", Path: jobsPath + "/{id}/plan", Tags: tags, Summary: "What a session would do",
-		Description: "If all went well, every run took no time, and people did at once what is asked of them.",
+		Description: "A simulation in which every run succeeds instantly and every approval is given immediately.",
 	}
 	errorsOf(&plan, http.StatusNotFound)
 	read(a, api, plan, futago.RoleViewer, func(ctx context.Context, in *struct {
 		UnitID
-		Job futago.JobID `query:"job" doc:"A part of the unit; all of it when left out."`
-		At  time.Time    `query:"at" doc:"When it would start; now when left out."`
+		Job futago.JobID `query:"job" doc:"A job or net of the unit; the default is the whole unit."`
+		At  time.Time    `query:"at" doc:"Start time to assume; the default is now."`
 		Set []string     `query:"set,explode" doc:"Variables: NAME=VALUE."`
 		Consistent
 	},
@@ -132,7 +132,7 @@ func (a *API) planOperation(api huma.API, tags []string) {
 		for _, s := range in.Set {
 			name, value, ok := strings.Cut(s, "=")
 			if !ok {
-				return nil, futago.Errorf(futago.CodeInvalid, "query.set: %q gives no variable", s).WithAction("write NAME=VALUE")
+				return nil, futago.Errorf(futago.CodeInvalid, "query.set: %q is not NAME=VALUE", s).WithAction("write NAME=VALUE")
 			}
 			given[name] = value
 		}
@@ -146,7 +146,7 @@ func (a *API) queueOperations(api huma.API, tags []string) {
 		return findQueue(ctx, a.backend(ctx), in.Name)
 	})
 	read(a, api, huma.Operation{
-		OperationID: "list-job-queues", Path: queuesPath, Tags: tags, Summary: "Queues of jobs", Description: "Jobs that stand in a queue run so many at once.",
+		OperationID: "list-job-queues", Path: queuesPath, Tags: tags, Summary: "List job queues", Description: "A queue limits how many of its jobs run concurrently.",
 	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.JobQueue], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
@@ -155,8 +155,8 @@ func (a *API) queueOperations(api huma.API, tags []string) {
 		return &body[[]futago.JobQueue]{orEmpty(list)}, err
 	})
 	change(a, api, huma.Operation{
-		OperationID: "put-job-queue", Method: http.MethodPut, Path: queuesPath + "/{name}", Tags: tags, Summary: "Make a queue of jobs, or change its places",
-		Description: "What runs already goes on.",
+		OperationID: "put-job-queue", Method: http.MethodPut, Path: queuesPath + "/{name}", Tags: tags, Summary: "Create a job queue, or change its slots",
+		Description: "Running jobs continue.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
 		Named
 		Body QueuePlaces
@@ -165,8 +165,8 @@ func (a *API) queueOperations(api huma.API, tags []string) {
 		return nil, a.backend(ctx).PutJobQueue(ctx, who, futago.JobQueue{Name: in.Name, Places: in.Body.Places})
 	})
 	change(a, api, huma.Operation{
-		OperationID: "delete-job-queue", Method: http.MethodDelete, Path: queuesPath + "/{name}", Tags: tags, Summary: "Remove a queue of jobs",
-		Description: "Not while a unit names it.",
+		OperationID: "delete-job-queue", Method: http.MethodDelete, Path: queuesPath + "/{name}", Tags: tags, Summary: "Remove a job queue",
+		Description: "Rejected while a unit uses it.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *Named) (*nothing, error) {
 		return nil, a.backend(ctx).DeleteJobQueue(ctx, who, in.Name)
 	})

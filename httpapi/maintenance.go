@@ -12,9 +12,9 @@ import (
 
 // NewMaintenance is the body that begins or changes a maintenance.
 type NewMaintenance struct {
-	Until  time.Time `json:"until" doc:"When it ends by itself; within 30 days."`
+	Until  time.Time `json:"until" doc:"When it ends automatically; within 30 days."`
 	Reason string    `json:"reason,omitempty" maxLength:"200" pattern:"^\\P{C}*$" patternDescription:"one line"`
-	Force  bool      `json:"force,omitempty" doc:"Also when the service would stop without that manager."`
+	Force  bool      `json:"force,omitempty" doc:"Proceed even if the service would stop without that manager."`
 }
 
 func (a *API) maintenanceOperations(api huma.API) {
@@ -26,8 +26,8 @@ func (a *API) maintenanceOperations(api huma.API) {
 	}
 	change(a, api, huma.Operation{
 		OperationID: "put-maintenance", Method: http.MethodPut, Path: path, Tags: tags, Summary: "Begin a manager's maintenance, or change it",
-		Description: "That manager hands leadership over and leads only if the other one cannot; its absence is expected. " +
-			"The answer comes once the other manager leads, or after 5 s. What is in force is in the status. " +
+		Description: "That manager transfers leadership and leads only if the other one cannot; its absence is expected. " +
+			"The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. " +
 			"It is refused while the other manager is in maintenance.",
 	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *putInput) (*body[futago.Maintenance], error) {
 		m, err := a.o.Backend.PutMaintenance(ctx, who, futago.Maintenance{
@@ -37,7 +37,7 @@ func (a *API) maintenanceOperations(api huma.API) {
 	})
 	change(a, api, huma.Operation{
 		OperationID: "end-maintenance", Method: http.MethodDelete, Path: path, Tags: tags, Summary: "End a manager's maintenance",
-		Description: "Its absence is told again. It does not take leadership back.",
+		Description: "Its absence is reported again. It does not take leadership back.",
 	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct {
 		Member string `path:"member" enum:"a,b"`
 	},

@@ -26,7 +26,7 @@ func newMetrics() *metrics {
 			Name: "futago_http_requests_total", Help: "Requests answered, by method, route and status.",
 		}, []string{"method", "route", "status"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "futago_http_request_seconds", Help: "Time to answer; streams are not in it.",
+			Name: "futago_http_request_seconds", Help: "Response time, excluding streams.",
 			Buckets: []float64{.001, .005, .025, .1, .5, 1, 5, 30},
 		}, []string{"route"}),
 		streams: prometheus.NewGauge(prometheus.GaugeOpts{

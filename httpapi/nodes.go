@@ -18,7 +18,7 @@ const (
 // NodeView is a node with its place in the scopes.
 type NodeView struct {
 	futago.Node
-	Scopes *[]futago.FacilityID `json:"scopes,omitempty" doc:"Scopes that list the node; those above them have it too. In a change, leaving them out leaves them as they are."`
+	Scopes *[]futago.FacilityID `json:"scopes,omitempty" doc:"Scopes that list the node; their parents contain it too. If omitted from a change, they stay unchanged."`
 }
 
 // ScopeView is a scope without its members.
@@ -27,7 +27,7 @@ type ScopeView struct {
 	Name        string            `json:"name,omitempty"`
 	Description string            `json:"description,omitempty"`
 	Parent      futago.FacilityID `json:"parent,omitempty"`
-	BuiltIn     bool              `json:"built_in,omitempty" doc:"Its members are worked out."`
+	BuiltIn     bool              `json:"built_in,omitempty" doc:"Its members are computed."`
 	Count       int               `json:"count" doc:"Nodes in it and in the scopes below it."`
 }
 
@@ -60,7 +60,7 @@ func (a *API) nodeOperations(api huma.API) {
 		}
 		n, ok := x.Node(futago.FacilityID(in.ID))
 		if !ok {
-			return nil, futago.Errorf(futago.CodeNotFound, "there is no node %q", in.ID).WithAction("see futago nodes")
+			return nil, futago.Errorf(futago.CodeNotFound, "node %q does not exist", in.ID).WithAction("see futago nodes")
 		}
 		return &body[NodeView]{viewOfNode(x, n)}, nil
 	})
@@ -69,8 +69,8 @@ func (a *API) nodeOperations(api huma.API) {
 		Body NodeView
 	}
 	change(a, api, huma.Operation{
-		OperationID: "put-node", Method: http.MethodPut, Path: nodesPath + "/{id}", Tags: tags, Summary: "Make a node or replace it",
-		Description: "Secrets that come back masked stay as they are.",
+		OperationID: "put-node", Method: http.MethodPut, Path: nodesPath + "/{id}", Tags: tags, Summary: "Create or replace a node",
+		Description: "Secrets that are sent back masked stay unchanged.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *putInput) (*body[Imported], error) {
 		if err := sameID(in.ID, in.Body.ID); err != nil {
 			return nil, err
@@ -145,7 +145,7 @@ func (a *API) scopeOperations(api huma.API) {
 		}
 		s, ok := x.Scope(futago.FacilityID(in.ID))
 		if !ok {
-			return nil, futago.Errorf(futago.CodeNotFound, "there is no scope %q", in.ID).WithAction("see futago scopes")
+			return nil, futago.Errorf(futago.CodeNotFound, "scope %q does not exist", in.ID).WithAction("see futago scopes")
 		}
 		return &body[futago.Scope]{s}, nil
 	})
@@ -154,7 +154,7 @@ func (a *API) scopeOperations(api huma.API) {
 		Body futago.Scope
 	}
 	change(a, api, huma.Operation{
-		OperationID: "put-scope", Method: http.MethodPut, Path: scopesPath + "/{id}", Tags: tags, Summary: "Make a scope or replace it",
+		OperationID: "put-scope", Method: http.MethodPut, Path: scopesPath + "/{id}", Tags: tags, Summary: "Create or replace a scope",
 		Description: "Its nodes are its own members, without those of the scopes below it.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *putInput) (*body[Imported], error) {
 		if err := sameID(in.ID, in.Body.ID); err != nil {
@@ -180,7 +180,7 @@ func (a *API) remove(ctx context.Context, who Actor, path string, scope bool) er
 	_, isNode := x.Node(id)
 	_, isScope := x.Scope(id)
 	if isNode && scope || isScope && !scope {
-		return futago.Errorf(futago.CodeNotFound, "%s is the other one of node and scope", id).WithAction("see GET %s and GET %s", nodesPath, scopesPath)
+		return futago.Errorf(futago.CodeNotFound, "%s is a node where a scope is expected, or the reverse", id).WithAction("see GET %s and GET %s", nodesPath, scopesPath)
 	}
 	_, err = a.edit(ctx, who, func(e *repository.Edit) error { return e.Remove(id) })
 	return err
@@ -202,7 +202,7 @@ func (a *API) edit(ctx context.Context, who Actor, f func(*repository.Edit) erro
 
 func sameID(path string, id futago.FacilityID) error {
 	if futago.FacilityID(path) != id {
-		return futago.Errorf(futago.CodeInvalid, "body.id: is %q, and the path says %q", id, path).WithAction("an id cannot change: make a new one and remove the old one")
+		return futago.Errorf(futago.CodeInvalid, "body.id: %q differs from %q in the path", id, path).WithAction("an ID cannot be changed: create a new one and remove the old one")
 	}
 	return nil
 }

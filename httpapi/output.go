@@ -19,8 +19,8 @@ func (a *API) outputOperation(api huma.API) {
 	op := huma.Operation{
 		OperationID: "follow-run", Path: outputPath, Tags: []string{"runs"}, Summary: "Follow a run's output as it is written",
 		Description: "Server-sent events, whose data is JSON: a state of the run, or a part of one of its streams, with its offset there, and its bytes as base64. " +
-			"What came too fast to be kept is left out, which the offsets tell. The last event has the final state, and comes after all output. " +
-			"A stream that ends without one can be gone on with, at either manager, by the offsets of what is known. A comment comes every 15 s when nothing else does.",
+			"Output that was too fast to keep is omitted, which the offsets show. The last event has the final state, and comes after all output. " +
+			"A stream that ends without one can be resumed at either manager from the offsets received so far. An idle stream sends a comment every 15 s.",
 		Responses: map[string]*huma.Response{"200": {
 			Description: "The stream", Content: map[string]*huma.MediaType{"text/event-stream": {Schema: &huma.Schema{Type: huma.TypeString}}},
 		}},
@@ -28,8 +28,8 @@ func (a *API) outputOperation(api huma.API) {
 	errorsOf(&op, http.StatusNotFound)
 	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *struct {
 		Name   string `path:"name" maxLength:"200"`
-		Stdout uint64 `query:"stdout" doc:"How many bytes of standard output are known already."`
-		Stderr uint64 `query:"stderr" doc:"The same of standard error."`
+		Stdout uint64 `query:"stdout" doc:"Number of bytes of standard output already received."`
+		Stderr uint64 `query:"stderr" doc:"Number of bytes of standard error already received."`
 	},
 	) (*streamOutput, error) {
 		release, err := a.openStream()
@@ -86,7 +86,7 @@ func (a *API) followRun(hc huma.Context, s *sender, name string, from futago.Out
 				err = s.news(n)
 			case err = <-done:
 				if err == nil {
-					return ending{"over", "the run is over"}
+					return ending{"over", "the run has ended"}
 				}
 			case <-s.heartbeat.C:
 				if why := s.recheck(ctx); why != "" {

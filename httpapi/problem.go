@@ -25,7 +25,7 @@ type Problem struct {
 	Code   futago.Code `json:"code" doc:"What is wrong, for programs." enum:"invalid,not-found,conflict,unauthorized,forbidden,not-leader,unavailable,unknown,storage-full,corrupt,incompatible,internal"`
 	Action string      `json:"action,omitempty" doc:"What to do next."`
 	// Leader and LeaderAddress tell where a change must be sent.
-	Leader        futago.MemberID `json:"leader,omitempty" doc:"The manager that takes changes (code not-leader)."`
+	Leader        futago.MemberID `json:"leader,omitempty" doc:"The manager that accepts changes (code not-leader)."`
 	LeaderAddress string          `json:"leader_address,omitempty" doc:"Its API, host:port."`
 	Errors        []FieldError    `json:"errors,omitempty" doc:"Each wrong field (code invalid)."`
 
@@ -108,7 +108,7 @@ func (a *API) problem(ctx context.Context, err error) *Problem {
 	if code == futago.CodeInternal && ctx.Err() != nil {
 		// The client has gone, or the request took too long; nothing is broken.
 		code = futago.CodeUnavailable
-		err = futago.Errorf(code, "the request was given up after %s", requestTimeout).WithAction("try again, with a narrower search").Wrap(err)
+		err = futago.Errorf(code, "the request timed out after %s", requestTimeout).WithAction("try again, with a narrower search").Wrap(err)
 	}
 	p := &Problem{Code: code, Status: http.StatusInternalServerError}
 	if s, ok := statusOf[code]; ok {
@@ -144,7 +144,7 @@ func (a *API) problem(ctx context.Context, err error) *Problem {
 		}
 	case futago.CodeUnknown:
 		p.Action = strings.TrimPrefix(p.Action+"; ", "; ") +
-			"repeat the request with the same Idempotency-Key and body: it takes effect at most once; if you sent no key, look first whether it took effect"
+			"repeat the request with the same Idempotency-Key and body: it takes effect at most once; if you sent no key, check first whether it took effect"
 	default:
 	}
 	return p

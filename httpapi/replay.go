@@ -22,7 +22,7 @@ const (
 func (a *API) replayOperations(api huma.API) {
 	tags := []string{"cluster"}
 	op := huma.Operation{
-		OperationID: "get-milestone", Path: "/api/v1/milestones/{entry}", Tags: tags, Summary: "What an entry of the log made of the state",
+		OperationID: "get-milestone", Path: "/api/v1/milestones/{entry}", Tags: tags, Summary: "Get the state hash at a log entry",
 		Description: "The running hash is kept for changes of settings, reports, and one entry of some thousands. Two histories that have the same one are the same up to there.",
 	}
 	errorsOf(&op, http.StatusNotFound)
@@ -38,8 +38,8 @@ func (a *API) replayOperations(api huma.API) {
 		return &body[futago.Milestone]{m}, err
 	})
 	read(a, api, huma.Operation{
-		OperationID: "list-replays", Path: replaysPath, Tags: tags, Summary: "Other histories that were brought in",
-		Description: "How far each one was brought in by futago replay, and what it added.",
+		OperationID: "list-replays", Path: replaysPath, Tags: tags, Summary: "List imported histories",
+		Description: "How far futago replay has imported each one, and what it added.",
 	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.Replay], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
@@ -51,12 +51,12 @@ func (a *API) replayOperations(api huma.API) {
 		return &body[[]futago.Replay]{list}, err
 	})
 	change(a, api, huma.Operation{
-		OperationID: "replay", Method: http.MethodPost, Path: replaysPath, Tags: tags, Summary: "Bring in a step of another history",
-		Description:  "For futago replay, which finds out what only the other history has. A step that does not go on where the last one ended is refused with 409.",
+		OperationID: "replay", Method: http.MethodPost, Path: replaysPath, Tags: tags, Summary: "Import a batch from another history",
+		Description:  "Used by futago replay, which determines what only the other history has. A batch that does not continue where the last one ended is rejected with 409.",
 		MaxBodyBytes: maxReplayBytes, BodyReadTimeout: requestTimeout,
 	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct{ Body futago.ReplayBatch }) (*nothing, error) {
 		if n := len(in.Body.Events); n > maxReplayEvents {
-			return nil, futago.Errorf(futago.CodeInvalid, "body.events: %d of them", n).WithAction("send at most %d", maxReplayEvents)
+			return nil, futago.Errorf(futago.CodeInvalid, "body.events: %d events are too many", n).WithAction("send at most %d", maxReplayEvents)
 		}
 		return nil, a.o.Backend.Replay(ctx, who, in.Body)
 	})

@@ -53,14 +53,14 @@ func (a *API) repositoryOperations(api huma.API) {
 	}, futago.RoleViewer, a.export)
 	type input struct {
 		ContentType string `header:"Content-Type" doc:"application/json, application/yaml or text/csv."`
-		DryRun      bool   `query:"dry_run" doc:"Tell what would change, and change nothing."`
-		Prune       bool   `query:"prune" doc:"Remove what is not in it. Not for a table."`
+		DryRun      bool   `query:"dry_run" doc:"Report what would change, and change nothing."`
+		Prune       bool   `query:"prune" doc:"Remove nodes and scopes that are not in the body. Not for CSV."`
 		RawBody     []byte `contentType:"application/yaml"`
 	}
 	change(a, api, huma.Operation{
 		OperationID: "put-repository", Method: http.MethodPut, Path: repositoryPath, Tags: tags, Summary: "Import nodes and scopes",
-		Description: "What is in it is put in place of what has the same id; the rest stays, unless prune is set. All of it happens, or nothing. " +
-			"With a revision that is not the present one the answer is 409; without one, it does not matter. Secrets that come back masked stay as they are.",
+		Description: "Entries replace those with the same ID; the rest are kept, unless prune is set. The import is atomic. " +
+			"If the body has a revision that is not the current one, the response is 409. Secrets that are sent back masked stay unchanged.",
 		MaxBodyBytes: maxRepositoryBytes, BodyReadTimeout: requestTimeout,
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *input) (*body[Imported], error) {
 		edit, err := importer(in.ContentType, in.RawBody, in.Prune)
@@ -79,7 +79,7 @@ func (a *API) repositoryOperations(api huma.API) {
 }
 
 func (a *API) export(ctx context.Context, in *struct {
-	Format string `query:"format" enum:"json,yaml,csv" default:"json" doc:"csv has the nodes alone."`
+	Format string `query:"format" enum:"json,yaml,csv" default:"json" doc:"csv contains only the nodes."`
 	Consistent
 },
 ) (*file, error) {
@@ -108,7 +108,7 @@ func importer(contentType string, doc []byte, prune bool) (func(*repository.Edit
 	case form == formCSV:
 		return func(e *repository.Edit) error { return e.ImportCSV(bytes.NewReader(doc)) }, nil
 	case form != formJSON && form != formYAML:
-		return nil, futago.Errorf(futago.CodeInvalid, "header.Content-Type: %q is no form of a repository", contentType).
+		return nil, futago.Errorf(futago.CodeInvalid, "header.Content-Type: %q is not a supported repository format", contentType).
 			WithAction("send %s, %s or %s", formJSON, formYAML, formCSV)
 	}
 	r, err := repository.ReadYAML(bytes.NewReader(doc)) // JSON is YAML
@@ -135,8 +135,8 @@ func (a *API) foresee(ctx context.Context, edit func(*repository.Edit) error) ([
 func (a *API) registrationOperations(api huma.API) {
 	tags := []string{"settings"}
 	read(a, api, huma.Operation{
-		OperationID: "get-registration", Path: registrationPath, Tags: tags, Summary: "Rules of registration",
-		Description: "By them the hosts of agents that fit no node become nodes.",
+		OperationID: "get-registration", Path: registrationPath, Tags: tags, Summary: "Get the registration rules",
+		Description: "These rules create nodes for agent hosts that match no node.",
 	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[futago.Registration], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
@@ -148,8 +148,8 @@ func (a *API) registrationOperations(api huma.API) {
 		return &body[futago.Registration]{r}, err
 	})
 	change(a, api, huma.Operation{
-		OperationID: "put-registration", Method: http.MethodPut, Path: registrationPath, Tags: tags, Summary: "Replace the rules of registration",
-		Description: "The revision is that of the rules which the change was made from: when others changed them since, the answer is 409.",
+		OperationID: "put-registration", Method: http.MethodPut, Path: registrationPath, Tags: tags, Summary: "Replace the registration rules",
+		Description: "Send the revision that you read: if the rules have changed since, the response is 409.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct{ Body futago.Registration }) (*body[futago.Registration], error) {
 		r, err := a.o.Backend.PutRegistration(ctx, who, in.Body)
 		return &body[futago.Registration]{r}, err

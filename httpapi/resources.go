@@ -187,7 +187,7 @@ func (r kindRoutes) put() {
 		if name, err := resource.NameOf(in.Body); err != nil {
 			return nil, err
 		} else if name != in.Name {
-			return nil, futago.Errorf(futago.CodeInvalid, "body.name: is %q, and the path says %q", name, in.Name).WithAction("send the same name in both")
+			return nil, futago.Errorf(futago.CodeInvalid, "body.name: %q differs from %q in the path", name, in.Name).WithAction("send the same name in both")
 		}
 		set, err := r.apply(ctx, who,
 			resource.Change{Set: []json.RawMessage{in.Body}, IfMatch: in.IfMatch, IfNoneMatch: in.IfNoneMatch, DryRun: in.DryRun})

@@ -41,7 +41,7 @@ func (a *API) identify(r *http.Request) (caller, error) {
 	}
 	c.check = func(ctx context.Context) error {
 		if now, err := a.storedRole(ctx, name); futago.CodeOf(err) == futago.CodeNotFound || err == nil && now.Revision != o.Revision {
-			return futago.Errorf(futago.CodeUnauthorized, "role %s was changed", name).WithAction("connect again")
+			return futago.Errorf(futago.CodeUnauthorized, "role %s was changed", name).WithAction("reconnect")
 		}
 		return credentials(ctx)
 	}

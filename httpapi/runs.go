@@ -38,43 +38,43 @@ const startWithin = 5 * time.Minute
 type NewRuns struct {
 	Nodes       []futago.FacilityID `json:"nodes" minItems:"1" maxItems:"10000" doc:"Where: nodes and scopes."`
 	Command     string              `json:"command,omitempty" maxLength:"32768" doc:"A line for the shell. With a script, it is the program that gets the script's file as its last argument."`
-	Script      string              `json:"script,omitempty" maxLength:"262144" doc:"A script to bring to the nodes."`
-	User        string              `json:"user,omitempty" maxLength:"64" doc:"Who runs it; the agent's own user when left out."`
-	Login       bool                `json:"login,omitempty" doc:"In that user's login shell."`
-	Directory   string              `json:"directory,omitempty" maxLength:"4096" doc:"Where it starts."`
-	Env         map[string]string   `json:"env,omitempty" doc:"Further variables of its environment."`
-	KeepOutput  int                 `json:"keep_output,omitempty" minimum:"0" maximum:"65536" doc:"How many bytes of the end of each output stream are kept; 65536 when left out."`
-	OutputFile  string              `json:"output_file,omitempty" maxLength:"4096" doc:"A file on the node that takes all output."`
-	AppendFile  bool                `json:"append_file,omitempty" doc:"Keep what the file has."`
-	StopCommand string              `json:"stop_command,omitempty" maxLength:"32768" doc:"Ends it when it is stopped. Without one its process group gets SIGTERM, and SIGKILL after grace."`
+	Script      string              `json:"script,omitempty" maxLength:"262144" doc:"A script to copy to the nodes."`
+	User        string              `json:"user,omitempty" maxLength:"64" doc:"User to run as; the default is the agent's user."`
+	Login       bool                `json:"login,omitempty" doc:"Run in that user's login shell."`
+	Directory   string              `json:"directory,omitempty" maxLength:"4096" doc:"Working directory."`
+	Env         map[string]string   `json:"env,omitempty" doc:"Additional environment variables."`
+	KeepOutput  int                 `json:"keep_output,omitempty" minimum:"0" maximum:"65536" doc:"Number of bytes kept from the end of each output stream; the default is 65536."`
+	OutputFile  string              `json:"output_file,omitempty" maxLength:"4096" doc:"A file on the node that receives all output."`
+	AppendFile  bool                `json:"append_file,omitempty" doc:"Append to the file instead of replacing it."`
+	StopCommand string              `json:"stop_command,omitempty" maxLength:"32768" doc:"Command that stops the run. Without one its process group gets SIGTERM, and SIGKILL after grace."`
 	Grace       futago.Duration     `json:"grace,omitempty"`
-	StartWithin futago.Duration     `json:"start_within,omitempty" doc:"A node whose agent has not asked for it by then does not run it: 1s to 168h, 5m when left out."`
+	StartWithin futago.Duration     `json:"start_within,omitempty" doc:"Nodes whose agents have not fetched the command by then are skipped: 1s to 168h; the default is 5m."`
 }
 
 // OrderedRuns answers a [NewRuns].
 type OrderedRuns struct {
-	Batch string `json:"batch" doc:"The name of all of them. The run on a node is called BATCH:NODE."`
-	Runs  int    `json:"runs" doc:"How many nodes they are."`
+	Batch string `json:"batch" doc:"Name of the batch. The run on a node is called BATCH:NODE."`
+	Runs  int    `json:"runs" doc:"Number of nodes."`
 	// Unmanaged ones of a scope are left out, too, but nobody has asked for these.
-	Unmanaged []futago.FacilityID `json:"unmanaged,omitempty" doc:"Nodes that were named, and left out: they are not managed."`
+	Unmanaged []futago.FacilityID `json:"unmanaged,omitempty" doc:"Requested nodes that were skipped because they are not managed."`
 }
 
 // StopRuns is the body that stops runs.
 type StopRuns struct {
-	Force bool `json:"force,omitempty" doc:"Do not wait for agents that have not reported the end: such a run becomes indeterminate, and may go on."`
+	Force bool `json:"force,omitempty" doc:"Do not wait for agents that have not reported the end: such a run becomes indeterminate, and may still be running."`
 }
 
 // batch checks what the schema cannot say.
 func (n *NewRuns) batch(who Actor, now time.Time) (b futago.RunBatch, err error) {
 	if n.Command == "" && n.Script == "" {
-		return b, futago.Errorf(futago.CodeInvalid, "body: there is neither a command nor a script").WithAction("send one")
+		return b, futago.Errorf(futago.CodeInvalid, "body: a command or a script is required").WithAction("send one")
 	}
 	if err := futago.CheckEnv(n.Env); err != nil {
 		return b, fmt.Errorf("body.env: %w", err)
 	}
 	for _, s := range []string{n.Command, n.Script, n.User, n.Directory, n.OutputFile, n.StopCommand} {
 		if strings.Contains(s, "\x00") {
-			return b, futago.Errorf(futago.CodeInvalid, "body: there is a zero byte, which no system takes").WithAction("leave it out")
+			return b, futago.Errorf(futago.CodeInvalid, "body: contains a NUL byte").WithAction("leave it out")
 		}
 	}
 	within := n.StartWithin.D()
@@ -107,7 +107,7 @@ func (a *API) runOperations(api huma.API) {
 	}
 	change(a, api, huma.Operation{
 		OperationID: "order-runs", Method: http.MethodPost, Path: runsPath, Tags: tags, Summary: "Run a command on nodes", DefaultStatus: http.StatusCreated,
-		Description: "Each node runs it once at the most, when its agent asks. Everybody who may read here can read the command, its environment and its output.",
+		Description: "Each node runs it at most once, when its agent fetches it. Every user with read access can read the command, its environment and its output.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct{ Body NewRuns }) (*created, error) {
 		b, err := in.Body.batch(who, a.o.Now())
 		if err != nil {
@@ -123,7 +123,7 @@ func (a *API) runOperations(api huma.API) {
 		return &created{Location: runsPath + "?batch=" + b.Name, Body: o}, err
 	})
 	type listInput struct {
-		Batch  string            `query:"batch" maxLength:"200" doc:"Ordered together under this name."`
+		Batch  string            `query:"batch" maxLength:"200" doc:"Only runs of this batch."`
 		Node   futago.FacilityID `query:"node"`
 		State  futago.RunState   `query:"state"`
 		Before uint64            `query:"before" doc:"Cursor: runs with a smaller id."`
@@ -131,7 +131,7 @@ func (a *API) runOperations(api huma.API) {
 		Consistent
 	}
 	read(a, api, huma.Operation{
-		OperationID: "list-runs", Path: runsPath, Tags: tags, Summary: "Commands that ran on nodes, or will",
+		OperationID: "list-runs", Path: runsPath, Tags: tags, Summary: "List runs",
 		Description: "The newest first, without scripts and output. When next is set, it is the cursor of the next page.",
 	}, futago.RoleViewer, func(ctx context.Context, in *listInput) (*body[futago.RunPage], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
@@ -160,7 +160,7 @@ func (a *API) runOperations(api huma.API) {
 	a.outputOperation(api)
 	change(a, api, huma.Operation{
 		OperationID: "stop-runs", Method: http.MethodPost, Path: runsPath + "/{name}/stop", Tags: tags, Summary: "Stop a run, or a batch of them",
-		Description: "What has not started never will. What runs is ended by its agent, which then reports how. It is no error when nothing is left to stop.",
+		Description: "Runs that have not started are cancelled. Running ones are stopped by their agents, which report the result. It is not an error if nothing is left to stop.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
 		Name string `path:"name" maxLength:"200"`
 		Body StopRuns

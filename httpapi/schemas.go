@@ -98,7 +98,7 @@ func text(description string, values ...any) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (kindSchema) Schema(huma.Registry) *huma.Schema {
-	return text("Sort of trap.", "syslog", "snmptrap", "customtrap", "internal")
+	return text("Kind of trap.", "syslog", "snmptrap", "customtrap", "internal")
 }
 
 // Schema implements [huma.SchemaProvider].
@@ -108,12 +108,12 @@ func (severitySchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (transportSchema) Schema(huma.Registry) *huma.Schema {
-	return text("How it came in.", "udp", "tcp", "tls", "http", "https", "internal")
+	return text("Transport over which it arrived.", "udp", "tcp", "tls", "http", "https", "internal")
 }
 
 // Schema implements [huma.SchemaProvider].
 func (reasonSchema) Schema(huma.Registry) *huma.Schema {
-	return text("Why the last copy was judged as it was.", "first", "paired", "repeat", "window", "internal", "replayed")
+	return text("Deduplication result of the last copy.", "first", "paired", "repeat", "window", "internal", "replayed")
 }
 
 // Schema implements [huma.SchemaProvider].
@@ -141,7 +141,7 @@ func (dateSchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (secretSchema) Schema(huma.Registry) *huma.Schema {
-	s := text("Shown as " + futago.Masked + "; sent back like that, it stays as it is.")
+	s := text("Shown as " + futago.Masked + "; if sent back masked, it stays unchanged.")
 	s.Format = "password"
 	return s
 }
@@ -164,13 +164,13 @@ func (redundancySchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (causeSchema) Schema(huma.Registry) *huma.Schema {
-	return text("Why leadership went over.", string(futago.CausePlanned), string(futago.CauseHealth), string(futago.CauseDied), string(futago.CauseHung),
+	return text("Cause of the leadership change.", string(futago.CausePlanned), string(futago.CauseHealth), string(futago.CauseDied), string(futago.CauseHung),
 		string(futago.CauseSilent), string(futago.CauseStarted), string(futago.CauseStepped))
 }
 
 // Schema implements [huma.SchemaProvider].
 func (drillSchema) Schema(huma.Registry) *huma.Schema {
-	return text("What happens to the leader: it hands over, its manager process is killed, or that stands still until its controller notices.",
+	return text("Fault to inject into the leader: a switchover, a killed manager process, or one that is frozen until its controller detects it.",
 		string(futago.DrillPlanned), string(futago.DrillProcess), string(futago.DrillFreeze))
 }
 
@@ -181,7 +181,7 @@ func (platformSchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (effectSchema) Schema(huma.Registry) *huma.Schema {
-	return text("What became of it.", string(repository.Added), string(repository.Changed), string(repository.Removed))
+	return text("Effect of the change on it.", string(repository.Added), string(repository.Changed), string(repository.Removed))
 }
 
 // Schema implements [huma.SchemaProvider].
@@ -191,13 +191,13 @@ func (partSchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (serviceSchema) Schema(huma.Registry) *huma.Schema {
-	return text("What becomes of the service: it goes on, it pauses until a process has started again, or it stops until something is brought back.",
+	return text("Effect on the service: it continues, it pauses until a process has restarted, or it stops until a failed part is restored.",
 		string(futago.ServiceGoesOn), string(futago.ServicePauses), string(futago.ServiceStops))
 }
 
 // Schema implements [huma.SchemaProvider].
 func (lossSchema) Schema(huma.Registry) *huma.Schema {
-	return text("What nobody can bring back.", string(futago.LossNothing), string(futago.LossAlone), string(futago.LossEverything))
+	return text("Data that would be permanently lost.", string(futago.LossNothing), string(futago.LossAlone), string(futago.LossEverything))
 }
 
 // Schema implements [huma.SchemaProvider].
@@ -209,7 +209,7 @@ func (facilitySchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (runStateSchema) Schema(huma.Registry) *huma.Schema {
-	return text("How far a run has come: waiting for its agent; allowed to start; and then final, where only ended certainly ran, and indeterminate may have.", runStates...)
+	return text("State of a run: waiting for its agent, allowed to start, or final. Of the final states, only ended certainly ran, and indeterminate may have.", runStates...)
 }
 
 // Schema implements [huma.SchemaProvider].
@@ -220,32 +220,32 @@ func (runEndSchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (jobSchema) Schema(huma.Registry) *huma.Schema {
-	s := text("Id of a job, or of a unit of jobs.")
+	s := text("ID of a job or a job unit.")
 	s.Pattern, s.PatternDescription = "^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$", "letters, digits and . _ -, a letter or digit first, at most 64"
 	return s
 }
 
 // Schema implements [huma.SchemaProvider].
 func (jobStateSchema) Schema(huma.Registry) *huma.Schema {
-	return text("How far a job has come, or its run on a node: queued is one that waits for room in its queue or on the node.",
+	return text("State of a job, or of its run on a node: queued means that it waits for a slot in its queue or on the node.",
 		string(futago.JobWaiting), string(futago.JobQueued), string(futago.JobRunning), string(futago.JobEnded))
 }
 
 // Schema implements [huma.SchemaProvider].
 func (jobStatusSchema) Schema(huma.Registry) *huma.Schema {
-	return text("How good an end is; any stands in conditions alone.",
+	return text("End status; any is valid only in conditions.",
 		string(futago.JobNormal), string(futago.JobWarning), string(futago.JobAbnormal), string(futago.JobAny))
 }
 
 // Schema implements [huma.SchemaProvider].
 func (jobReasonSchema) Schema(huma.Registry) *huma.Schema {
-	return text("How a job came to its end: failed is one that could not be started, unmet one whose conditions can never be met, set one whose end a person has given.",
+	return text("Why a job ended: failed means that it could not be started, unmet that its conditions can never be met, set that an operator set its end.",
 		string(futago.JobRan), string(futago.JobFailed), string(futago.JobSkipped), string(futago.JobUnmet), string(futago.JobStopped), string(futago.JobSet))
 }
 
 // Schema implements [huma.SchemaProvider].
 func (jobVerbSchema) Schema(huma.Registry) *huma.Schema {
-	return text("What can be asked of a job.", string(futago.JobVerbStart), string(futago.JobVerbHold), string(futago.JobVerbRelease), string(futago.JobVerbSkip),
+	return text("Operation on a job.", string(futago.JobVerbStart), string(futago.JobVerbHold), string(futago.JobVerbRelease), string(futago.JobVerbSkip),
 		string(futago.JobVerbStop), string(futago.JobVerbEnd), string(futago.JobVerbApprove), string(futago.JobVerbDeny))
 }
 

@@ -14,8 +14,8 @@ const sessionsPath = "/api/v1/sessions"
 // NewSession is the body that starts a session.
 type NewSession struct {
 	Unit      futago.JobID      `json:"unit" doc:"The unit to run."`
-	Job       futago.JobID      `json:"job,omitempty" doc:"A part of it, whatever that waits for; all of it when left out."`
-	Variables map[string]string `json:"variables,omitempty" doc:"Answers to what the unit asks, by the names of the variables."`
+	Job       futago.JobID      `json:"job,omitempty" doc:"A job or net of the unit, ignoring its wait conditions; the default is the whole unit."`
+	Variables map[string]string `json:"variables,omitempty" doc:"Values of the unit's input variables, by name."`
 }
 
 // StartedSession answers a [NewSession].
@@ -25,10 +25,10 @@ type StartedSession struct {
 
 // Operation is the body that operates a job of a session.
 type Operation struct {
-	Job     futago.JobID        `json:"job,omitempty" doc:"The session itself when left out."`
+	Job     futago.JobID        `json:"job,omitempty" doc:"The default is the session itself."`
 	Verb    futago.JobVerb      `json:"verb"`
-	Value   *int                `json:"value,omitempty" doc:"What it ends with: for end, and for stop, where it is -1 when left out."`
-	Nodes   []futago.FacilityID `json:"nodes,omitempty" doc:"For start: on these alone of the nodes where it has run."`
+	Value   *int                `json:"value,omitempty" doc:"End value, for end and stop; the default for stop is -1."`
+	Nodes   []futago.FacilityID `json:"nodes,omitempty" doc:"For start: rerun only on these of its nodes."`
 	Comment string              `json:"comment,omitempty" maxLength:"1000"`
 }
 
@@ -44,18 +44,18 @@ func (a *API) sessionOperations(api huma.API) {
 		Body     StartedSession
 	}
 	change(a, api, huma.Operation{
-		OperationID: "start-session", Method: http.MethodPost, Path: sessionsPath, Tags: tags, Summary: "Start a unit of jobs, or a part of it", DefaultStatus: http.StatusCreated,
-		Description: "The session keeps to the unit as it is now.",
+		OperationID: "start-session", Method: http.MethodPost, Path: sessionsPath, Tags: tags, Summary: "Start a job unit, or a part of it", DefaultStatus: http.StatusCreated,
+		Description: "The session uses the unit's definition at its start.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct{ Body NewSession }) (*created, error) {
 		id, err := a.backend(ctx).StartSession(ctx, who, futago.JobStart(in.Body))
 		return &created{Location: sessionsPath + "/" + id, Body: StartedSession{id}}, err
 	})
 	read(a, api, huma.Operation{
-		OperationID: "list-sessions", Path: sessionsPath, Tags: tags, Summary: "Sessions of jobs",
+		OperationID: "list-sessions", Path: sessionsPath, Tags: tags, Summary: "List job sessions",
 		Description: "The newest first. When next is set, it is the cursor of the next page.",
 	}, futago.RoleViewer, func(ctx context.Context, in *struct {
-		Unit   futago.JobID `query:"unit" doc:"Of this unit."`
-		Open   bool         `query:"open" doc:"That have not ended."`
+		Unit   futago.JobID `query:"unit" doc:"Only sessions of this unit."`
+		Open   bool         `query:"open" doc:"Only sessions that have not ended."`
 		Before uint64       `query:"before" doc:"Cursor: sessions with a smaller number."`
 		Limit  int          `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Size of the page."`
 		Consistent
@@ -70,7 +70,7 @@ func (a *API) sessionOperations(api huma.API) {
 	})
 	get := huma.Operation{
 		OperationID: "get-session", Path: sessionsPath + "/{id}", Tags: tags, Summary: "A session with all its jobs",
-		Description: "As a tree, with what each job waits for. The output of a run is under /api/v1/runs, by the name that stands here.",
+		Description: "As a tree, with what each job waits for. The output of a run is under /api/v1/runs, by the name shown here.",
 	}
 	errorsOf(&get, http.StatusNotFound)
 	read(a, api, get, futago.RoleViewer, func(ctx context.Context, in *struct {
@@ -86,7 +86,7 @@ func (a *API) sessionOperations(api huma.API) {
 	})
 	change(a, api, huma.Operation{
 		OperationID: "operate-session", Method: http.MethodPost, Path: sessionsPath + "/{id}/operate", Tags: tags, Summary: "Start, hold, stop or end a job of a session, and more",
-		Description: "409 says that the job is in no state for that, and what can be done.",
+		Description: "409 means that the job's state does not allow the operation; the response says what is allowed.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
 		SessionID
 		Body Operation

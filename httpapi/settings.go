@@ -30,14 +30,14 @@ func (a *API) settingsOperations(api huma.API) {
 	}
 	change(a, api, huma.Operation{
 		OperationID: "put-intake-settings", Method: http.MethodPut, Path: settingsPath, Tags: []string{"settings"}, Summary: "Replace the settings of trap intake",
-		Description: "The revision is that of the settings which the change was made from: when others changed them since, the answer is 409. Secrets that come back masked stay as they are.",
+		Description: "Send the revision that you read: if the settings have changed since, the response is 409. Secrets that are sent back masked stay unchanged.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *input) (*body[futago.IntakeSettings], error) {
 		if err := a.checkSecrets(ctx, in.Body); err != nil {
 			return nil, err
 		}
 		s, err := a.o.Backend.PutIntakeSettings(ctx, who, in.Body)
 		if e, ok := errors.AsType[*futago.Error](err); ok && e.Code == futago.CodeConflict {
-			return nil, futago.Errorf(futago.CodeConflict, "others changed the settings since revision %d", in.Body.Revision).
+			return nil, futago.Errorf(futago.CodeConflict, "the settings have changed since revision %d", in.Body.Revision).
 				WithAction("read them again (GET %s), make your change there, and send that", settingsPath).Wrap(err)
 		}
 		return &body[futago.IntakeSettings]{masked(s)}, err

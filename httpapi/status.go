@@ -32,7 +32,7 @@ type Identity struct {
 
 func (a *API) statusOperations(api huma.API) {
 	read(a, api, huma.Operation{
-		OperationID: "status", Path: "/api/v1/status", Tags: []string{"status"}, Summary: "What the cluster can still survive",
+		OperationID: "status", Path: "/api/v1/status", Tags: []string{"status"}, Summary: "Get the cluster's status and redundancy",
 		Description: "The state of all members as this manager sees it; it asks them, within about a second.",
 	}, futago.RoleViewer, func(ctx context.Context, _ *struct{}) (*body[futago.ClusterStatus], error) {
 		s, err := a.o.Backend.Status(ctx)
@@ -49,8 +49,8 @@ func (a *API) statusOperations(api huma.API) {
 		return &body[Identity]{Identity{Name: c.name, Role: c.role, Local: c.local, Member: a.o.Backend.Member()}}, nil
 	})
 	change(a, api, huma.Operation{
-		OperationID: "switch", Method: http.MethodPost, Path: "/api/v1/switch", Tags: []string{"cluster"}, Summary: "Hand leadership over",
-		Description: "The other manager leads afterwards. It is refused when that one is not in step.",
+		OperationID: "switch", Method: http.MethodPost, Path: "/api/v1/switch", Tags: []string{"cluster"}, Summary: "Transfer leadership",
+		Description: "The other manager becomes the leader. The request is rejected if it has not caught up.",
 	}, futago.RoleAdmin, func(ctx context.Context, who Actor, _ *struct{}) (*nothing, error) {
 		return nil, a.o.Backend.SwitchLeader(ctx, who)
 	})

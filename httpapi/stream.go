@@ -52,15 +52,15 @@ func (a *API) openStream() (release func(), err error) {
 			a.metrics.streams.Dec()
 		}, nil
 	default:
-		return nil, futago.Errorf(futago.CodeUnavailable, "%d live streams are open already", maxStreams).
-			WithAction("follow the other manager, or close streams that nobody reads")
+		return nil, futago.Errorf(futago.CodeUnavailable, "%d live streams are already open", maxStreams).
+			WithAction("follow the other manager, or close unused streams")
 	}
 }
 
 type streamInput struct {
 	EventFilter
 	After       uint64 `query:"after" doc:"Cursor: begin with the event after this one. Without it, and without Last-Event-ID, the stream begins with what comes next."`
-	LastEventID string `header:"Last-Event-ID" pattern:"^[0-9]{1,20}$" patternDescription:"an event id" doc:"Cursor that browsers send when they connect again; it counts more than after."`
+	LastEventID string `header:"Last-Event-ID" pattern:"^[0-9]{1,20}$" patternDescription:"an event id" doc:"Cursor that browsers send when they reconnect; it takes precedence over after."`
 	// The rest is there so that the parameters of a list fit a stream.
 	Before uint64 `query:"before" doc:"Without effect."`
 	Order  string `query:"order" enum:"desc,asc" doc:"Without effect: a stream is in the order of the ids."`
@@ -75,8 +75,8 @@ func (a *API) streamOperation(api huma.API) {
 	op := huma.Operation{
 		OperationID: "follow-events", Path: streamPath, Tags: []string{"events"}, Summary: "Follow events as they are recorded",
 		Description: "Server-sent events: id is the cursor, data is one event as JSON. Each event is sent once, when it is recorded; " +
-			"receipts that come later are not sent. A comment comes every 15 s when nothing else does. " +
-			"When the manager ends a stream, the last comment says why; go on with Last-Event-ID or after, at either manager.",
+			"later receipts are not sent. An idle stream sends a comment every 15 s. " +
+			"When the manager ends a stream, the last comment gives the reason; resume with Last-Event-ID or after, at either manager.",
 		Responses: map[string]*huma.Response{"200": {
 			Description: "The stream", Content: map[string]*huma.MediaType{"text/event-stream": {Schema: &huma.Schema{Type: huma.TypeString}}},
 		}},
@@ -204,7 +204,7 @@ func (f *follower) follow(ctx context.Context) ending {
 func (f *follower) judge(ctx context.Context, err error) ending {
 	end := f.failed(ctx, err)
 	if end.reason == "" && f.writing > streamSlow {
-		end = ending{"slow", fmt.Sprintf("the reader took %s for one page; go on from id %d", f.writing.Round(time.Second), f.cursor)}
+		end = ending{"slow", fmt.Sprintf("the reader took %s for one page; resume from id %d", f.writing.Round(time.Second), f.cursor)}
 	}
 	return end
 }
@@ -215,7 +215,7 @@ func (s *sender) failed(ctx context.Context, err error) ending {
 	case ctx.Err() != nil:
 		return ending{"client", ""}
 	case errors.Is(err, errReader):
-		return ending{"slow", "the reader has gone or takes nothing"}
+		return ending{"slow", "the client disconnected or stopped reading"}
 	case err != nil:
 		p := s.api.problem(ctx, err)
 		return ending{"error", fmt.Sprintf("%s: %s; %s", p.Code, p.Detail, p.Action)}

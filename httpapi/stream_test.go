@@ -333,7 +333,7 @@ func TestHeartbeat(t *testing.T) {
 		revoke()
 		time.Sleep(15 * time.Second)
 		wantEnd(t, done)
-		if !strings.HasSuffix(m.text(), ": end: the token is not valid; make one with futago token create\n\n") {
+		if !strings.HasSuffix(m.text(), ": end: the token is not valid; create one with futago token create\n\n") {
 			t.Errorf("got %q", m.text())
 		}
 	})
@@ -369,7 +369,7 @@ func TestSlowReader(t *testing.T) {
 		m.set(11*time.Second, false)
 		f.add(trap(futago.KindSyslog, "too slow"))
 		wantEnd(t, done)
-		if got := m.text(); !strings.Contains(got, "too slow") || !strings.HasSuffix(got, ": end: the reader took 11s for one page; go on from id 2\n\n") {
+		if got := m.text(); !strings.Contains(got, "too slow") || !strings.HasSuffix(got, ": end: the reader took 11s for one page; resume from id 2\n\n") {
 			t.Errorf("got %q", got)
 		}
 	})

@@ -30,9 +30,9 @@ type TokenView struct {
 
 // NewToken is the body that makes an API token.
 type NewToken struct {
-	Name      string          `json:"name" minLength:"1" maxLength:"64" pattern:"^[^\\x00-\\x1f\\x7f]+$" patternDescription:"printable" doc:"What it is for."`
+	Name      string          `json:"name" minLength:"1" maxLength:"64" pattern:"^[^\\x00-\\x1f\\x7f]+$" patternDescription:"printable" doc:"Name that describes the token's purpose."`
 	Role      futago.Role     `json:"role"`
-	ExpiresIn futago.Duration `json:"expires_in,omitempty" doc:"How long it is good for; without end when left out."`
+	ExpiresIn futago.Duration `json:"expires_in,omitempty" doc:"Validity period; by default the token never expires."`
 }
 
 // CreatedToken is the answer; the token itself is shown only here.
@@ -45,7 +45,7 @@ type CreatedToken struct {
 // NewJoinToken is the body that issues a join token.
 type NewJoinToken struct {
 	Member futago.MemberID `json:"member" doc:"Which member joins."`
-	Valid  futago.Duration `json:"valid,omitempty" doc:"How long the token is good for: 1m to 168h, an hour when left out."`
+	Valid  futago.Duration `json:"valid,omitempty" doc:"Validity period of the token: 1m to 168h; the default is 1h."`
 }
 
 // JoinToken is a token that lets a member or agents in.
@@ -84,7 +84,7 @@ func (a *API) tokenOperations(api huma.API) {
 		return findToken(ctx, a.o.Backend, in.ID)
 	})
 	change(a, api, huma.Operation{
-		OperationID: "create-token", Method: http.MethodPost, Path: tokensPath, Tags: tags, Summary: "Make an API token", DefaultStatus: http.StatusCreated,
+		OperationID: "create-token", Method: http.MethodPost, Path: tokensPath, Tags: tags, Summary: "Create an API token", DefaultStatus: http.StatusCreated,
 		Description: "The token is shown once.",
 	}, futago.RoleAdmin, a.createToken)
 	change(a, api, huma.Operation{
@@ -97,8 +97,8 @@ func (a *API) tokenOperations(api huma.API) {
 		return nil, a.o.Backend.DeleteToken(ctx, who, in.ID)
 	})
 	op := huma.Operation{
-		OperationID: "create-join-token", Method: http.MethodPost, Path: "/api/v1/join-tokens", Tags: []string{"cluster"}, Summary: "Let a member join",
-		Description: "A one-time token for futago join, good at the manager that issued it, standby or not.", DefaultStatus: http.StatusCreated,
+		OperationID: "create-join-token", Method: http.MethodPost, Path: "/api/v1/join-tokens", Tags: []string{"cluster"}, Summary: "Create a join token",
+		Description: "A one-time token for futago join, valid at the manager that issued it, whether leader or standby.", DefaultStatus: http.StatusCreated,
 	}
 	errorsOf(&op, http.StatusConflict)
 	register(a, api, op, futago.RoleAdmin, a.createJoinToken)
@@ -117,7 +117,7 @@ func (a *API) createToken(ctx context.Context, who Actor, in *struct{ Body NewTo
 	t := futago.Token{ID: id, Name: in.Body.Name, Role: in.Body.Role, SecretHash: hash}
 	switch d := in.Body.ExpiresIn.D(); {
 	case d < 0:
-		return nil, futago.Errorf(futago.CodeInvalid, "body.expires_in: %s is over already", d).WithAction("use a positive duration, like 720h")
+		return nil, futago.Errorf(futago.CodeInvalid, "body.expires_in: %s is not a positive duration", d).WithAction("use a positive duration, like 720h")
 	case d > 0:
 		t.ExpiresAt = a.o.Now().Add(d).UTC().Truncate(time.Second)
 	}

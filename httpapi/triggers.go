@@ -30,8 +30,8 @@ const (
 func (a *API) triggerOperations(api huma.API) {
 	tags := []string{"jobs"}
 	read(a, api, huma.Operation{
-		OperationID: "list-triggers", Path: triggersPath, Tags: tags, Summary: "What starts sessions by itself",
-		Description: "All triggers, each with when it is due next, the last session that it started, and what keeps it from starting any.",
+		OperationID: "list-triggers", Path: triggersPath, Tags: tags, Summary: "List triggers",
+		Description: "All triggers, each with when it is due next, the last session that it started, and what prevents it from starting any.",
 	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.TriggerStatus], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
@@ -39,7 +39,7 @@ func (a *API) triggerOperations(api huma.API) {
 		list, err := a.backend(ctx).Triggers(ctx)
 		return &body[[]futago.TriggerStatus]{orEmpty(list)}, err
 	})
-	get := huma.Operation{OperationID: "get-trigger", Path: triggersPath + "/{name}", Tags: tags, Summary: "A trigger", Description: "As it was put."}
+	get := huma.Operation{OperationID: "get-trigger", Path: triggersPath + "/{name}", Tags: tags, Summary: "A trigger", Description: "The definition as it was stored."}
 	errorsOf(&get, http.StatusNotFound)
 	read(a, api, get, futago.RoleViewer, func(ctx context.Context, in *struct {
 		Named
@@ -53,30 +53,30 @@ func (a *API) triggerOperations(api huma.API) {
 		return &body[futago.Trigger]{t}, err
 	})
 	change(a, api, huma.Operation{
-		OperationID: "put-trigger", Method: http.MethodPut, Path: triggersPath + "/{name}", Tags: tags, Summary: "Make a trigger, or replace it",
-		Description: "It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist. The revision is as with units of jobs.",
+		OperationID: "put-trigger", Method: http.MethodPut, Path: triggersPath + "/{name}", Tags: tags, Summary: "Create or replace a trigger",
+		Description: "It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist. The revision works as for job units.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
 		Named
 		Body futago.Trigger
 	},
 	) (*nothing, error) {
 		if in.Body.Name != in.Name {
-			return nil, futago.Errorf(futago.CodeInvalid, "body.name: is %q, and the path says %q", in.Body.Name, in.Name).WithAction("send the same")
+			return nil, futago.Errorf(futago.CodeInvalid, "body.name: %q differs from %q in the path", in.Body.Name, in.Name).WithAction("use the same value in both")
 		}
 		return nil, a.backend(ctx).PutTrigger(ctx, who, in.Body)
 	})
 	change(a, api, huma.Operation{
 		OperationID: "delete-trigger", Method: http.MethodDelete, Path: triggersPath + "/{name}", Tags: tags, Summary: "Remove a trigger",
-		Description: "Sessions that it has started go on.",
+		Description: "Sessions that it has started continue.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *Named) (*nothing, error) {
 		return nil, a.backend(ctx).DeleteTrigger(ctx, who, in.Name)
 	})
 	read(a, api, huma.Operation{
 		OperationID: "plan-triggers", Path: planPath, Tags: tags, Summary: "What schedules will start",
-		Description: "In order. When next is set, the plan goes on from there.",
+		Description: "In time order. When next is set, the plan continues from there.",
 	}, futago.RoleViewer, func(ctx context.Context, in *struct {
-		From  time.Time `query:"from" doc:"Now when left out."`
-		Until time.Time `query:"until" doc:"Exclusive; a day after from when left out."`
+		From  time.Time `query:"from" doc:"The default is now."`
+		Until time.Time `query:"until" doc:"Exclusive; the default is a day after from."`
 		Consistent
 	},
 	) (*body[futago.TriggerPlan], error) {
@@ -91,7 +91,7 @@ func (a *API) triggerOperations(api huma.API) {
 			until = from.Add(24 * time.Hour)
 		}
 		if until.Sub(from) > maxPlanned {
-			return nil, futago.Errorf(futago.CodeInvalid, "query.until: a plan is for at most %d days", maxPlanned/(24*time.Hour)).WithAction("ask for less")
+			return nil, futago.Errorf(futago.CodeInvalid, "query.until: a plan is for at most %d days", maxPlanned/(24*time.Hour)).WithAction("request a shorter period")
 		}
 		p, err := a.backend(ctx).PlanTriggers(ctx, from, until)
 		p.Starts = orEmpty(p.Starts)

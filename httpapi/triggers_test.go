@@ -66,7 +66,7 @@ func TestTriggers(t *testing.T) {
 		t.Errorf("got %+v", list)
 	}
 	for what, a := range map[string]answer{
-		`the path says "home"`:      s.admin(t, http.MethodPut, path+"/home", close),
+		`from "home" in the path`:   s.admin(t, http.MethodPut, path+"/home", close),
 		"body.schedule.crown":       s.admin(t, http.MethodPut, path+"/close", strings.Replace(close, "cron", "crown", 1)),
 		"a plan is for at most":     s.get(t, "/api/v1/trigger-plan?until=2030-01-01T00:00:00Z"),
 		"query.from":                s.get(t, "/api/v1/trigger-plan?from=tomorrow"),

@@ -18,7 +18,7 @@ const usersPath = "/api/v1/users"
 type UserView struct {
 	Name      string      `json:"name"`
 	Role      futago.Role `json:"role"`
-	CreatedAt time.Time   `json:"created_at,omitzero" doc:"When it was made or last changed."`
+	CreatedAt time.Time   `json:"created_at,omitzero" doc:"When it was created or last changed."`
 }
 
 // NewUser is the body that makes a user.
@@ -58,7 +58,7 @@ func (a *API) userOperations(api huma.API) {
 		Body     UserView
 	}
 	change(a, api, huma.Operation{
-		OperationID: "create-user", Method: http.MethodPost, Path: usersPath, Tags: tags, Summary: "Make a user", DefaultStatus: http.StatusCreated,
+		OperationID: "create-user", Method: http.MethodPost, Path: usersPath, Tags: tags, Summary: "Create a user", DefaultStatus: http.StatusCreated,
 		Description: "The name must be new.",
 	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct{ Body NewUser }) (*created, error) {
 		if err := a.checkRoleExists(ctx, in.Body.Role); err != nil {
@@ -87,7 +87,7 @@ func (a *API) userOperations(api huma.API) {
 			return nil, err
 		}
 		if in.Body == (UserChange{}) {
-			return nil, futago.Errorf(futago.CodeInvalid, "body: neither role nor password is given").WithAction("send what is to change")
+			return nil, futago.Errorf(futago.CodeInvalid, "body: neither role nor password is given").WithAction("send the fields to change")
 		}
 		if in.Body.Role != "" {
 			if err := a.checkRoleExists(ctx, in.Body.Role); err != nil {
