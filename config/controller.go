@@ -88,7 +88,7 @@ func (c FloatingConfig) validate() error {
 		seen[a] = true
 	}
 	if (c.Take == "") != (c.Release == "") {
-		return futago.Errorf(futago.CodeInvalid, "floating.take and floating.release go together")
+		return futago.Errorf(futago.CodeInvalid, "floating.take and floating.release must be set together")
 	}
 	return nil
 }

@@ -101,13 +101,13 @@ func (t Timing) Validate() error {
 		text  string
 		why   string
 	}{
-		{v.Lease <= v.Heartbeat, "lease <= heartbeat", "else the other manager leads long before it may have the floating address"},
-		{2*v.Lease >= v.Heartbeat, "lease >= heartbeat / 2", "a leader proves itself every fifth of a heartbeat, and must not lose the address at each delay"},
+		{v.Lease <= v.Heartbeat, "lease <= heartbeat", "otherwise the other manager becomes leader long before it may take the floating address"},
+		{2*v.Lease >= v.Heartbeat, "lease >= heartbeat / 2", "a leader renews its lease every fifth of a heartbeat, and must not lose the address at each delay"},
 		{v.Hang <= v.Heartbeat, "hang <= heartbeat", "a manager that hangs must be dead before the other one may act"},
 		{4*v.Hang >= v.Heartbeat, "hang >= heartbeat / 4", "a pause that causes no election must not kill the manager"},
 	} {
 		if !rule.holds {
-			return futago.Errorf(futago.CodeInvalid, "the timers break %s: heartbeat is %s, lease %s, hang %s", rule.text, v.Heartbeat, v.Lease, v.Hang).
+			return futago.Errorf(futago.CodeInvalid, "the timers violate %s: heartbeat is %s, lease %s, hang %s", rule.text, v.Heartbeat, v.Lease, v.Hang).
 				WithAction("leave lease and hang out, or correct them: %s", rule.why)
 		}
 	}

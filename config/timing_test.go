@@ -50,7 +50,7 @@ func TestLoad_Controller(t *testing.T) {
 		"is a network":                    func(c *Config) { c.Floating.Addresses = prefixes("192.0.2.0/24") },
 		"is listed twice":                 func(c *Config) { c.Floating.Addresses = prefixes("192.0.2.1/24", "192.0.2.1/25") },
 		"not a valid address of a host":   func(c *Config) { c.Floating.Addresses = prefixes("127.0.0.1/8") },
-		"go together":                     func(c *Config) { c.Floating.Take = "/bin/true" },
+		"must be set together":            func(c *Config) { c.Floating.Take = "/bin/true" },
 		"health.disk.interval = 1ms":      func(c *Config) { c.Health.Disk.Interval = futago.Duration(time.Millisecond) },
 		"health.disk.failures = 0":        func(c *Config) { c.Health.Disk.Failures = 0 },
 		`"router" is not a valid address`: func(c *Config) { c.Health.Targets = []string{"router"} },

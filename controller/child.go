@@ -32,7 +32,7 @@ type Process interface {
 	Stop(ctx context.Context) error
 }
 
-var errNoManager = errors.New("no manager process runs")
+var errNoManager = errors.New("the manager process is not running")
 
 // child is the manager process of the moment.
 type child struct {
@@ -135,9 +135,9 @@ func (m *child) hangs(hang time.Duration, led bool) bool {
 	for _, w := range []struct {
 		watch *supervise.Watch
 		what  string
-	}{{m.writing, "the write of its log"}, {m.applying, "a change of its database"}} {
+	}{{m.writing, "a log write"}, {m.applying, "a database transaction"}} {
 		if since, hung := w.watch.Hung(now); hung {
-			m.killed = fmt.Sprintf("%s takes longer than %s: check the disk", w.what, now.Sub(since).Round(time.Second/10))
+			m.killed = fmt.Sprintf("%s has taken longer than %s: check the disk", w.what, now.Sub(since).Round(time.Second/10))
 			return true
 		}
 	}
@@ -233,7 +233,7 @@ func (c *Controller) runManager(ctx context.Context) error {
 }
 
 func (c *Controller) giveUp(why error) {
-	c.log.Error("the manager process is not started again", "err", why, "action", "fix the cause, then futago recover")
+	c.log.Error("the manager process will not be restarted", "err", why, "action", "fix the cause, then futago recover")
 	c.manager.mu.Lock()
 	defer c.manager.mu.Unlock()
 	c.manager.status.State = futago.ProcessGivenUp
@@ -264,7 +264,7 @@ func (c *Controller) runOnce(ctx context.Context) error {
 	wg.Wait()
 	// One that had not begun to heed it dies of the signal itself.
 	if e := p.Exit(); ctx.Err() != nil && e.Status != 0 && e.Signal != unix.SIGTERM {
-		return fmt.Errorf("the manager process was asked to end and %s", e)
+		return fmt.Errorf("the manager process was asked to exit and %s", e)
 	}
 	return nil
 }
@@ -333,7 +333,7 @@ func (c *Controller) buried(ctx context.Context, e supervise.Exit) {
 			c.log.Warn("cannot report this manager's failure to the other host, which will detect it by timeout", "err", err)
 		}
 	}
-	c.report("manager-ended", end.severity, fmt.Sprintf("the manager process of %s ended: %s", c.node.Member, end.how))
+	c.report("manager-ended", end.severity, fmt.Sprintf("the manager process of %s exited: %s", c.node.Member, end.how))
 }
 
 // listenTo takes in what a manager process says until its link ends.
@@ -367,7 +367,7 @@ func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn
 			a := c.answer()
 			a.ID = m.Ask.ID
 			if err := conn.Send(control.Message{Answer: &a}); err != nil {
-				c.log.Warn("the manager does not get this host's status", "err", err)
+				c.log.Warn("cannot send this host's status to the manager", "err", err)
 			}
 		}
 	}

@@ -23,8 +23,8 @@ func TestChild_Hangs(t *testing.T) {
 	timers := config.Timing{Profile: config.VM}.Timers()
 	const stall = 300 * time.Millisecond
 	for name, at := range map[string]func(*control.Pulse, control.Instant){
-		"the write of its log":     func(p *control.Pulse, i control.Instant) { p.Writing = i },
-		"a change of its database": func(p *control.Pulse, i control.Instant) { p.Applying = i },
+		"a log write":            func(p *control.Pulse, i control.Instant) { p.Writing = i },
+		"a database transaction": func(p *control.Pulse, i control.Instant) { p.Applying = i },
 	} {
 		t.Run(name, func(t *testing.T) {
 			var m child
@@ -64,7 +64,7 @@ func TestChild_Hangs(t *testing.T) {
 					tier.Missedf(t, "a write without end goes unnoticed")
 				}
 			}
-			if !strings.HasPrefix(m.killed, name+" takes longer than ") {
+			if !strings.HasPrefix(m.killed, name+" has taken longer than ") {
 				t.Errorf("killed because %s", m.killed)
 			}
 		})

@@ -186,7 +186,7 @@ func (c *Controller) openAddresses(ctx context.Context) error {
 			c.log.Warn("cannot notify the manager that this host has the floating addresses", "err", err)
 		}
 	}
-	c.reign.failed = func(err error) { c.log.Error("the floating addresses cannot be taken", "err", err) }
+	c.reign.failed = func(err error) { c.log.Error("cannot acquire the floating addresses", "err", err) }
 	return nil
 }
 
@@ -283,7 +283,7 @@ func (c *Controller) Run(ctx context.Context) (err error) {
 	if c.link != nil {
 		inner.Go(func() {
 			if err := peer.Serve(outlives, c.link, handler{c}); err != nil { //nolint:contextcheck // it ends later than ctx
-				c.log.Error("answering the other controller", "err", err)
+				c.log.Error("cannot serve the other controller", "err", err)
 			}
 		})
 		inner.Go(func() { c.followPeer(outlives) })
@@ -342,7 +342,7 @@ func (c *Controller) followPeer(ctx context.Context) {
 			case <-ctx.Done():
 			case <-t.C:
 				if err := c.dir.Refresh(); err != nil {
-					c.log.Warn("read the members' addresses", "err", err)
+					c.log.Warn("cannot read the members' addresses", "err", err)
 				}
 				for m, a := range clusterAddresses(c.dir.Node()) {
 					c.members.SetAddress(m, a)
@@ -370,7 +370,7 @@ func (c *Controller) readSettings() {
 		err = json.Unmarshal(b, s)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		c.report("intake-settings", futago.SeverityWarning, fmt.Sprintf("manager %s receives traps by default settings until its manager process runs: %v", c.node.Member, err))
+		c.report("intake-settings", futago.SeverityWarning, fmt.Sprintf("manager %s receives traps with default settings until its manager process runs: %v", c.node.Member, err))
 	}
 	c.settings.Store(s)
 	if !errors.Is(err, fs.ErrNotExist) {

@@ -11,7 +11,7 @@ import (
 // its sender.
 func (c *Controller) drill(p Process, d control.Drill) {
 	if !c.manager.last().Acting {
-		c.log.Warn("no drill: the manager does not lead", "by", d.By)
+		c.log.Warn("drill ignored: the manager is not the leader", "by", d.By)
 		return
 	}
 	strike := p.Kill

@@ -22,7 +22,7 @@ const watchdogTimeout = 30 * time.Second
 func (c *Controller) openDiary() {
 	d, err := diary.Open(c.dir.Path(), "controller", diary.DefaultLimit)
 	if err != nil {
-		c.log.Warn("no diary is kept", "err", err)
+		c.log.Warn("cannot open the process log", "err", err)
 		return
 	}
 	c.closers = append(c.closers, d.Close)
@@ -49,7 +49,7 @@ func (c *Controller) serve(ctx context.Context, n notify.Notifier) {
 	if c.dog != nil {
 		c.tasks.Go(func() {
 			if err := c.dog.Feed(ctx, c.lives); err != nil {
-				c.log.Error("the hardware watchdog is not fed any more, and will restart this host", "err", err)
+				c.log.Error("the hardware watchdog is no longer fed, and will reboot this host", "err", err)
 			}
 		})
 	}
@@ -91,5 +91,5 @@ func (c *Controller) kernelSaid(e kmsg.Event) {
 	if e.More > 0 {
 		more = fmt.Sprintf(" (and %d more like it)", e.More)
 	}
-	c.report("kernel-"+string(e.Class), severity, fmt.Sprintf("the kernel of the host of %s says: %s%s", c.node.Member, e.Line, more))
+	c.report("kernel-"+string(e.Class), severity, fmt.Sprintf("kernel message on the host of %s: %s%s", c.node.Member, e.Line, more))
 }

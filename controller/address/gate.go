@@ -38,7 +38,7 @@ const (
 // ErrLate is that of [Holder.Take] when the right to the addresses has ended, or nearly so.
 var ErrLate = futago.Errorf(futago.CodeUnavailable, "the floating address lease expired before the kernel was updated")
 
-var errShut = futago.Errorf(futago.CodeUnavailable, "the floating addresses were given up while they were taken")
+var errShut = futago.Errorf(futago.CodeUnavailable, "the floating addresses were released while they were being acquired")
 
 // gate lets the kernel answer for the floating addresses up to a deadline.
 type gate struct {
@@ -90,13 +90,13 @@ func newGate(table string, addrs []netip.Addr, now func() control.Instant, log *
 func gateError(err error) error {
 	switch {
 	case errors.Is(err, unix.EPERM):
-		return futago.Errorf(futago.CodeForbidden, "this process may not change the rules of nftables").Wrap(err).
+		return futago.Errorf(futago.CodeForbidden, "this process is not permitted to change nftables rules").Wrap(err).
 			WithAction("run the controller as root, or give it CAP_NET_ADMIN and CAP_NET_RAW")
 	case errors.Is(err, unix.EPROTONOSUPPORT), errors.Is(err, unix.EOPNOTSUPP), errors.Is(err, unix.EAFNOSUPPORT):
 		return futago.Errorf(futago.CodeIncompatible, "this kernel has no nftables for the families inet and arp").Wrap(err).
 			WithAction("load the module nf_tables, or use a kernel with CONFIG_NF_TABLES_INET and CONFIG_NF_TABLES_ARP, as distributions have")
 	}
-	return futago.Errorf(futago.CodeInternal, "the gate of the floating addresses").Wrap(err)
+	return futago.Errorf(futago.CodeInternal, "nftables filter for the floating addresses").Wrap(err)
 }
 
 // order numbers the present state for open: a shut after it wins.
@@ -211,7 +211,7 @@ func (g *gate) renewal() time.Duration {
 	if err != nil && g.err == nil {
 		g.log.Error("cannot renew the floating address lease in the kernel", "err", err)
 	} else if err == nil && g.err != nil {
-		g.log.Info("the floating address lease is renewed again")
+		g.log.Info("renewal of the floating address lease has resumed")
 	}
 	g.err = err
 	if err != nil {

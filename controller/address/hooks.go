@@ -76,12 +76,12 @@ func (h Hooks) runOne(ctx context.Context, program string, args ...string) error
 	command := strings.Join(append([]string{program}, args...), " ")
 	e := futago.Errorf(futago.CodeUnavailable, "%s failed", command).Wrap(err)
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		e = futago.Errorf(futago.CodeUnavailable, "%s did not end within %s and was killed", command, h.Timeout)
+		e = futago.Errorf(futago.CodeUnavailable, "%s did not exit within %s and was killed", command, h.Timeout)
 	}
 	if text := out.String(); text != "" {
-		return e.WithAction("it wrote: %s", text)
+		return e.WithAction("output: %s", text)
 	}
-	return e.WithAction("run it by hand; it wrote nothing")
+	return e.WithAction("run it manually; it produced no output")
 }
 
 // ending keeps the end of what a program wrote, where the reason usually stands.

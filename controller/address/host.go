@@ -123,8 +123,8 @@ func (h host) fixed(a netip.Addr) error {
 		return nil
 	}
 	l, _ := h.link(k.LinkIndex)
-	return futago.Errorf(futago.CodeConflict, "%s is configured on %s already", a, l.name).
-		WithAction("take it out of the network configuration of this host: Futago adds it when this host leads")
+	return futago.Errorf(futago.CodeConflict, "%s is already configured on %s", a, l.name).
+		WithAction("remove it from the network configuration of this host: Futago adds it when this host leads")
 }
 
 // remove takes a floating address away if the host has it.
@@ -147,8 +147,8 @@ func add(nl *netlink.Handle, l link, p netip.Prefix) error {
 	}
 	err := nl.AddrReplace(nil, a)
 	if p.Addr().Is6() && (errors.Is(err, unix.EACCES) || errors.Is(err, unix.EOPNOTSUPP)) {
-		return futago.Errorf(futago.CodeInvalid, "IPv6 is switched off on %s, which %s belongs to", l.name, p.Addr()).Wrap(err).
-			WithAction("switch it on (sysctl net.ipv6.conf.%s.disable_ipv6=0), or take the address out of floating.addresses", l.name)
+		return futago.Errorf(futago.CodeInvalid, "IPv6 is disabled on %s, which %s belongs to", l.name, p.Addr()).Wrap(err).
+			WithAction("enable it (sysctl net.ipv6.conf.%s.disable_ipv6=0), or remove the address from floating.addresses", l.name)
 	}
 	if err != nil {
 		return fmt.Errorf("add %s to %s: %w", p, l.name, err)

@@ -96,7 +96,7 @@ func (p *place) update(h host, answers bool) (lost bool) {
 		p.err = p.down()
 	case answers:
 		p.err = futago.Errorf(futago.CodeConflict, "%s was deleted from %s", p.addr(), p.link.name).
-			WithAction("find out who manages the addresses of this host beside Futago")
+			WithAction("check what else manages this host's addresses")
 	default:
 		p.err = futago.Errorf(futago.CodeUnavailable, "%s has expired on %s", p.addr(), p.link.name).Wrap(errExpired)
 	}
@@ -108,12 +108,12 @@ func (p *place) update(h host, answers bool) (lost bool) {
 var errExpired = errors.New("its lease expired")
 
 // ErrContested is in the errors that name another host which has an address.
-var ErrContested = errors.New("the address is used twice")
+var ErrContested = errors.New("duplicate address")
 
 // foreign is the error that names another holder.
 func (p *place) foreign(mac net.HardwareAddr) error {
 	return futago.Errorf(futago.CodeConflict, "another host has %s: %s answers for it on %s", p.addr(), mac, p.link.name).
-		WithAction("take the address from that host, or choose another floating address").Wrap(ErrContested)
+		WithAction("remove the address from that host, or choose another floating address").Wrap(ErrContested)
 }
 
 // problem says why this host does not have the address, or not for itself.

@@ -81,7 +81,7 @@ func (h *Holder) inspect() (host, error) {
 
 func (h *Holder) look() {
 	if _, err := h.inspect(); err != nil {
-		h.log.Warn("list the interfaces", "err", err)
+		h.log.Warn("cannot list the interfaces", "err", err)
 	}
 }
 
@@ -98,7 +98,7 @@ func (h *Holder) beat() {
 			continue
 		}
 		if err := add(h.nl, p.link, p.bound); err != nil {
-			h.log.Warn("renew a floating address", "err", err)
+			h.log.Warn("cannot renew a floating address", "err", err)
 		}
 		p.beats++
 		p.eager = max(p.eager-1, 0)
@@ -131,7 +131,7 @@ func (h *Holder) say(p *place, messages ...message) {
 			return
 		}
 		if err := p.wire.send(m); err != nil {
-			h.log.Warn("announce a floating address", "address", p.addr(), "interface", p.link.name, "err", err)
+			h.log.Warn("cannot announce a floating address", "address", p.addr(), "interface", p.link.name, "err", err)
 			return
 		}
 	}

@@ -59,7 +59,7 @@ func openWire(l link, a netip.Addr) (*wire, error) {
 	}
 	conn, err := packet.Listen(&net.Interface{Index: l.index, HardwareAddr: l.mac}, packet.Datagram, s.protocol, &packet.Config{Filter: filter})
 	if errors.Is(err, unix.EPERM) {
-		return nil, futago.Errorf(futago.CodeForbidden, "this process may not speak ARP on %s", l.name).Wrap(err).
+		return nil, futago.Errorf(futago.CodeForbidden, "this process is not permitted to send ARP on %s", l.name).Wrap(err).
 			WithAction("run the controller as root, or give it CAP_NET_ADMIN and CAP_NET_RAW")
 	}
 	if err != nil {

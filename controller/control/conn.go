@@ -20,7 +20,7 @@ const Variable = "FUTAGO_CONTROL_FD"
 const MaxMessage = 64 << 10
 
 // ErrFull says that the other end does not read: the message was not sent.
-var ErrFull = errors.New("the other end of the control link does not read")
+var ErrFull = errors.New("the other end of the control link is not reading")
 
 // Conn is one end of the link. Messages arrive whole and in order, or not at all.
 // Send is safe for concurrent use; Receive has one caller at a time.

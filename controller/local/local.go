@@ -78,7 +78,7 @@ func request(ctx context.Context, patience time.Duration, dir, method, path stri
 	}
 	res, err := (&http.Client{Transport: t}).Do(req)
 	if err != nil {
-		return futago.Errorf(futago.CodeUnavailable, "no controller runs on this host with data in %s", dir).
+		return futago.Errorf(futago.CodeUnavailable, "no controller is running on this host with data in %s", dir).
 			WithAction("start it (systemctl start futago, or futago controller)").Wrap(err)
 	}
 	defer res.Body.Close()

@@ -38,8 +38,8 @@ func (b *Backoff) Ended(started, ended control.Instant) (pause time.Duration, er
 		b.ends = append(b.ends, ended)
 		b.ends = b.ends[max(0, len(b.ends)-b.Failures):]
 		if len(b.ends) == b.Failures && ended.Sub(b.ends[0]) <= b.Window {
-			return 0, futago.Errorf(futago.CodeUnavailable, "it ended %d times within %s", b.Failures, ended.Sub(b.ends[0]).Round(time.Second)).
-				WithAction("find the reason in its log, then start it again")
+			return 0, futago.Errorf(futago.CodeUnavailable, "it exited %d times within %s", b.Failures, ended.Sub(b.ends[0]).Round(time.Second)).
+				WithAction("find the cause in its log, then restart it")
 		}
 	}
 	if ended.Sub(started) >= b.Good {

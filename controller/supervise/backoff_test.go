@@ -34,7 +34,7 @@ func TestBackoff(t *testing.T) {
 		t.Errorf("pauses in seconds: %s", d)
 	}
 	_, err := run(time.Second)
-	const want = "it ended 9 times within 1m24s; find the reason in its log, then start it again"
+	const want = "it exited 9 times within 1m24s; find the cause in its log, then restart it"
 	if err == nil || err.Error() != want {
 		t.Errorf("%v, not: %s", err, want)
 	}

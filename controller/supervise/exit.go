@@ -34,7 +34,7 @@ func (e Exit) String() string {
 	var s string
 	switch {
 	case e.OutOfMemory:
-		return "killed by the kernel because memory ran out"
+		return "killed by the kernel: out of memory"
 	case e.Signal == syscall.SIGKILL, e.Signal == syscall.SIGTERM:
 		// They come from outside: the last line has no part in it.
 		return fmt.Sprintf("killed by signal %d", int(e.Signal))
@@ -43,7 +43,7 @@ func (e Exit) String() string {
 	case e.Status < 0:
 		s = "ended"
 	default:
-		s = fmt.Sprintf("ended with status %d", e.Status)
+		s = fmt.Sprintf("exited with status %d", e.Status)
 	}
 	if e.Core {
 		s += ", core dumped"

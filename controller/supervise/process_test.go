@@ -110,10 +110,10 @@ func TestExit(t *testing.T) {
 		o    supervise.Options
 		want string
 	}{
-		"status":  {role("exit"), "ended with status 3"},
-		"line":    {role("exit", "opening the database", "no space on /var/lib/futago", ""), "ended with status 3: no space on /var/lib/futago"},
-		"panic":   {role("panic"), "ended with status 2: panic: no tape in the drive"},
-		"success": {role("delegated"), `ended with status 0: cgroup ""`},
+		"status":  {role("exit"), "exited with status 3"},
+		"line":    {role("exit", "opening the database", "no space on /var/lib/futago", ""), "exited with status 3: no space on /var/lib/futago"},
+		"panic":   {role("panic"), "exited with status 2: panic: no tape in the drive"},
+		"success": {role("delegated"), `exited with status 0: cgroup ""`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			before := control.Now()

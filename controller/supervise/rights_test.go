@@ -234,7 +234,7 @@ func TestExit_OutOfMemory(t *testing.T) {
 	dir := memoryGroup(t)
 	// The kernel prefers the one with the higher score.
 	_, out := controllerProcess(t, orders{Role: "hog", MemoryGroup: dir, OOMScore: 1000})
-	if got := line(t, out, "exit: "); got != "killed by the kernel because memory ran out" {
+	if got := line(t, out, "exit: "); got != "killed by the kernel: out of memory" {
 		t.Errorf("it was %s", got)
 	}
 	// A later death of another cause is not blamed on that.

@@ -21,7 +21,7 @@ func Keep(ctx context.Context, a netip.Addr, path string, log *slog.Logger) {
 	k := keeper{addrs: []netip.Addr{a}, path: path, log: log.With("component", "tickle", "address", a)}
 	known, err := k.read()
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		k.log.Warn("some clients will notice late that their server has moved", "err", err)
+		k.log.Warn("some clients will be slow to detect that their server has moved", "err", err)
 	}
 	k.tell(ctx, known)
 	begun, second := time.Now(), false
@@ -77,7 +77,7 @@ func (k *keeper) renew() {
 		}
 	}
 	if err != nil && !k.failed {
-		k.log.Warn("should the address move, some clients will notice late", "err", err)
+		k.log.Warn("if the address moves, some clients will be slow to reconnect", "err", err)
 	}
 	k.failed, k.written = err != nil, append([]conn{}, now...)
 }
@@ -98,6 +98,6 @@ func (k *keeper) tell(ctx context.Context, clients []conn) {
 		}
 	}
 	if err := from.close(); err != nil || len(clients) > 0 {
-		k.log.Info("the clients of the address were told that it has moved", "clients", len(clients), "unsent", unsent, "err", err)
+		k.log.Info("notified clients that the address has moved", "clients", len(clients), "unsent", unsent, "err", err)
 	}
 }

@@ -106,7 +106,7 @@ func (t *Tickler) Run(ctx context.Context) {
 // complain logs why clients cannot be known, once.
 func (t *Tickler) complain(err error) {
 	if err != nil && !t.blind {
-		t.log.Warn("should the floating addresses move, some of their clients will notice late", "err", err)
+		t.log.Warn("if the floating addresses move, some clients will be slow to reconnect", "err", err)
 	}
 	t.blind = err != nil
 }
@@ -171,7 +171,7 @@ func (t *Tickler) tell(ctx context.Context) {
 	t.held = start
 	late, err := t.requests.list() // to which this host was silent itself
 	if err != nil {
-		t.log.Info("clients that connected to this host while it was silent will notice late", "err", err)
+		t.log.Info("clients that connected while this host was unresponsive will be slow to reconnect", "err", err)
 	}
 	clients := without(append(late, t.known...), nil)
 
@@ -213,7 +213,7 @@ func (t *Tickler) tell(ctx context.Context) {
 			return
 		case next < len(clients):
 		case second:
-			t.log.Info("the clients of the floating addresses were told that these have moved", "clients", len(clients), "unsent", unsent)
+			t.log.Info("notified clients that the floating addresses have moved", "clients", len(clients), "unsent", unsent)
 			t.known, t.mark = nil, Mark{}
 			return
 		case time.Since(start) >= again:

@@ -66,7 +66,7 @@ func (d *Device) setTimeout(can bool) error {
 	fd := int(d.f.Fd())
 	if can {
 		if err := unix.IoctlSetPointerInt(fd, unix.WDIOC_SETTIMEOUT, int(d.timeout/time.Second)); err != nil {
-			return futago.Errorf(futago.CodeInvalid, "watchdog %s: timeout %s", d.name, d.timeout).Wrap(err).WithAction("use another time")
+			return futago.Errorf(futago.CodeInvalid, "watchdog %s: timeout %s", d.name, d.timeout).Wrap(err).WithAction("use another timeout")
 		}
 	}
 	seconds, err := unix.IoctlGetInt(fd, unix.WDIOC_GETTIMEOUT) // the device has the last word
