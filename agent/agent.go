@@ -167,7 +167,7 @@ func (a *agent) Settle(ctx context.Context) { a.runs.Settle(ctx) }
 
 // Fail implements [polls.Agent].
 func (a *agent) Fail(err error, alone bool) {
-	a.warn("no answer to a poll", err)
+	a.warn("poll failed", err)
 	if alone {
 		a.status.Error = err.Error()
 		a.status.save(a.cfg.DataDir, a.runs, a.files, a.awake)
@@ -178,7 +178,7 @@ func (a *agent) Fail(err error, alone bool) {
 func (a *agent) answered(manager string, o *futago.AgentOrders) {
 	if a.status.Error != "" || a.status.Manager != manager {
 		a.status.Manager, a.status.Since = manager, time.Now().UTC()
-		a.log.Info("a manager answers", "manager", manager, "serves", o.Facilities, "problem", o.Problem)
+		a.log.Info("connected to a manager", "manager", manager, "serves", o.Facilities, "problem", o.Problem)
 	}
 	a.up.SetSpread(o.Spread.D())
 	now := time.Now()

@@ -108,7 +108,7 @@ func (k *check) manager(ctx context.Context, manager string) {
 	ok := k.step(ctx, "resolve "+host, func(ctx context.Context) (string, error) {
 		all, err := net.DefaultResolver.LookupHost(ctx, host)
 		if err != nil {
-			return "", futago.Errorf(futago.CodeNotFound, "%s has no address", host).WithAction("correct the name in the configuration, or this host's DNS").Wrap(err)
+			return "", futago.Errorf(futago.CodeNotFound, "%s does not resolve to an address", host).WithAction("correct the name in the configuration, or this host's DNS").Wrap(err)
 		}
 		return strings.Join(all, ", "), nil
 	}) && k.step(ctx, "TCP "+first, func(ctx context.Context) (_ string, err error) {
@@ -135,7 +135,7 @@ func (k *check) tls(ctx context.Context, conn net.Conn, manager string) (string,
 	if _, ok := errors.AsType[*futago.Error](err); ok || err == nil {
 		return "it is a manager of this agent's cluster", err
 	}
-	return "", futago.Errorf(futago.CodeUnavailable, "%s does not speak TLS as a manager does", manager).
+	return "", futago.Errorf(futago.CodeUnavailable, "%s did not complete a manager's TLS handshake", manager).
 		WithAction("check that this is the managers' API port, and that no proxy intercepts TLS").Wrap(err)
 }
 
@@ -181,7 +181,7 @@ func (k *check) facilities(ctx context.Context) {
 	if o.Now.IsZero() {
 		return
 	}
-	s := Step{Name: "clock", Detail: "as the managers'"}
+	s := Step{Name: "clock", Detail: "in sync with the managers"}
 	if off := time.Since(o.Now); off.Abs() > clockTolerance {
 		way := "ahead of"
 		if off < 0 {
@@ -189,7 +189,7 @@ func (k *check) facilities(ctx context.Context) {
 		}
 		// It keeps nobody from work.
 		s.Err = futago.Errorf(futago.CodeInvalid, "this host's clock is %s %s the managers'", off.Abs().Round(time.Second), way).
-			WithAction("set it (NTP): times in results are wrong")
+			WithAction("synchronise it (NTP): times in results are wrong")
 	}
 	k.report(s)
 }
@@ -202,19 +202,19 @@ const clockTolerance = 10 * time.Second
 func (k *check) running(ctx context.Context, s *Status, running bool) {
 	k.step(ctx, "agent", func(ctx context.Context) (string, error) {
 		if !running {
-			return "it does not run; futago agent install starts it", nil
+			return "not running; start it with futago agent install", nil
 		}
 		for s.Error != "" {
 			select {
 			case <-ctx.Done():
-				return "", futago.Errorf(futago.CodeUnavailable, "it runs, and its polls fail: %s", s.Error).WithAction("start it again")
+				return "", futago.Errorf(futago.CodeUnavailable, "running, but its polls fail: %s", s.Error).WithAction("restart it")
 			case <-time.After(lookAgain):
 			}
 			if now, _, err := ReadStatus(k.c.DataDir); err == nil {
 				*s = now
 			}
 		}
-		return "it runs; its last poll was answered at " + s.PolledAt.Local().Format(time.TimeOnly), nil
+		return "running; its last poll was answered at " + s.PolledAt.Local().Format(time.TimeOnly), nil
 	})
 }
 
@@ -228,13 +228,13 @@ func (k *check) awake(ctx context.Context, s Status, running bool) {
 		k.report(Step{Name: "awake", Detail: "not needed: polls are held open"})
 		return
 	case !running:
-		k.report(Step{Name: "awake", Detail: "not tried: the agent does not run"})
+		k.report(Step{Name: "awake", Detail: "skipped: the agent is not running"})
 		return
 	}
 	k.step(ctx, "awake", func(ctx context.Context) (string, error) {
 		if s.AwakePort == 0 {
 			return "", futago.Errorf(futago.CodeUnavailable, "the agent listens on no UDP port, so orders wait for up to %s", k.c.Interval.D()).
-				WithAction("choose a free awake_port and start the agent again")
+				WithAction("choose a free awake_port and restart the agent")
 		}
 		conn, err := new(net.Dialer).DialContext(ctx, "udp", fmt.Sprintf("127.0.0.1:%d", s.AwakePort))
 		if err != nil {
@@ -247,11 +247,11 @@ func (k *check) awake(ctx context.Context, s Status, running bool) {
 		for now := s; now.Awakes == s.Awakes; now, _, _ = ReadStatus(k.c.DataDir) {
 			select {
 			case <-ctx.Done():
-				return "", futago.Errorf(futago.CodeUnavailable, "the agent does not hear datagrams to UDP port %d", s.AwakePort).
-					WithAction("start it again; orders wait for up to %s meanwhile", k.c.Interval.D())
+				return "", futago.Errorf(futago.CodeUnavailable, "the agent does not receive datagrams on UDP port %d", s.AwakePort).
+					WithAction("restart it; orders wait for up to %s meanwhile", k.c.Interval.D())
 			case <-time.After(lookAgain):
 			}
 		}
-		return fmt.Sprintf("the agent polls when a datagram comes to UDP port %d; let the managers reach it", s.AwakePort), nil
+		return fmt.Sprintf("the agent polls when a datagram arrives on UDP port %d; allow it from the managers", s.AwakePort), nil
 	})
 }

@@ -127,7 +127,7 @@ func (j *Journal) Add(o Order) (*Run, error) {
 		}
 	}
 	if errors.Is(err, syscall.ENOSPC) {
-		err = futago.Errorf(futago.CodeStorageFull, "no space in %s", j.dir).WithAction("free some on that file system").Wrap(err)
+		err = futago.Errorf(futago.CodeStorageFull, "no space in %s", j.dir).WithAction("free up space on that file system").Wrap(err)
 	}
 	return r, err
 }

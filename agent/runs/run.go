@@ -138,7 +138,7 @@ func (x *run) await(ctx context.Context, said <-chan []byte) (futago.RunResult, 
 		tick.Reset(calmPause)
 	}
 	stop, stopping := x.stopped.Done(), false
-	last := "the process that was to start it has ended"
+	last := "its supervisor process exited before starting it"
 	troubled := false
 	for launched := said != nil; ; {
 		holder, claimed, over, err := x.look()

@@ -263,7 +263,7 @@ func (r *Runs) begin(node futago.FacilityID, o futago.RunOrder, no error) {
 		// What cannot be noted is not begun. The result has a request all the same: another
 		// agent may have been granted the run.
 		r.refused.Add(1)
-		x.log.Error("an order is refused", "err", err)
+		x.log.Error("rejected an order", "err", err)
 		res := futago.RunResult{Run: o.Run, Facility: node, Request: start.Request, End: futago.RunNotStarted, Detail: err.Error()}
 		if errors.Is(err, fs.ErrExist) {
 			res.End, res.Detail = futago.RunIndeterminate, "the agent had it before, and its record is damaged: "+err.Error()

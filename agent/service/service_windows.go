@@ -134,7 +134,7 @@ func Remove(ctx context.Context) error {
 func connect() (*mgr.Mgr, error) {
 	m, err := mgr.Connect()
 	if err != nil {
-		return nil, futago.Errorf(futago.CodeForbidden, "the service manager refuses").WithAction("run this as an administrator").Wrap(err)
+		return nil, futago.Errorf(futago.CodeForbidden, "the service manager rejected the request").WithAction("run this as an administrator").Wrap(err)
 	}
 	return m, nil
 }

@@ -80,7 +80,7 @@ func (w *wholeFile) Write(p []byte) (int, error) {
 }
 
 // errSlow tells that a write is under way, and nobody knows for how long.
-var errSlow = errors.New("its disk does not answer")
+var errSlow = errors.New("its disk is not responding")
 
 // err returns why the file is not complete, at once.
 func (w *wholeFile) err() error {

@@ -45,7 +45,7 @@ var events = map[string]func(*sight) bool{
 }
 
 // errLate is why a wait ends that had its time.
-var errLate = errors.New("its time is up")
+var errLate = errors.New("it timed out")
 
 // await waits for a file: 0, or 1 when its time is up.
 func await(ctx context.Context, f *futago.JobFile, e Env) (int, error) {

@@ -52,11 +52,11 @@ func call(ctx context.Context, o *futago.JobHTTP, e Env) (int, error) {
 		if _, err = io.Copy(e.Stdout, res.Body); err == nil {
 			return res.StatusCode, nil
 		}
-		err = fmt.Errorf("the answer, %s, broke off: %w", res.Status, err)
+		err = fmt.Errorf("the response, %s, was interrupted: %w", res.Status, err)
 	}
 	switch cause := context.Cause(ctx); {
 	case errors.Is(cause, errLate):
-		err = futago.Errorf(futago.CodeUnavailable, "no whole answer within %s", within).WithAction("check that service, or raise the job's timeout")
+		err = futago.Errorf(futago.CodeUnavailable, "no complete response within %s", within).WithAction("check that service, or raise the job's timeout")
 	case cause != nil:
 		err = cause
 	default:
@@ -87,7 +87,7 @@ func unanswered(err error) error {
 	_, plain := errors.AsType[tls.RecordHeaderError](err)
 	switch {
 	case unnamed:
-		return no("the name "+dns.Name+" leads nowhere", "check whether this host can resolve it")
+		return no("the name "+dns.Name+" does not resolve", "check whether this host can resolve it")
 	case refused(err):
 		return no("connection refused", "check whether the service runs, and on that port")
 	case untrusted:

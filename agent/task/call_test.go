@@ -44,12 +44,12 @@ func TestCall(t *testing.T) {
 		"all":        {futago.JobHTTP{URL: plain.URL + "/moved", Method: "PUT", Headers: map[string]string{"host": "shop", "x-a": "b"}, Body: "text"}, 418, " b text"},
 		"host":       {futago.JobHTTP{URL: plain.URL + "/echo", Headers: map[string]string{"host": "shop"}}, 418, "GET shop"},
 		"in circles": {futago.JobHTTP{URL: plain.URL + "/round"}, Failed, "10 redirects"},
-		"late":       {futago.JobHTTP{URL: plain.URL + "/slow", Timeout: futago.Duration(200 * time.Millisecond)}, Failed, "the request was sent, and may have taken effect: no whole answer within 200ms"},
-		"cut":        {futago.JobHTTP{URL: plain.URL + "/cut"}, Failed, "the answer, 200 OK, broke off"},
+		"late":       {futago.JobHTTP{URL: plain.URL + "/slow", Timeout: futago.Duration(200 * time.Millisecond)}, Failed, "the request was sent, and may have taken effect: no complete response within 200ms"},
+		"cut":        {futago.JobHTTP{URL: plain.URL + "/cut"}, Failed, "the response, 200 OK, was interrupted"},
 		"refused":    {futago.JobHTTP{URL: gone.URL}, Failed, "connection refused"},
 		"untrusted":  {futago.JobHTTP{URL: secure.URL}, Failed, "its certificate is not trusted"},
 		"no TLS":     {futago.JobHTTP{URL: strings.Replace(plain.URL, "http:", "https:", 1)}, Failed, "it does not speak TLS"},
-		"no name":    {futago.JobHTTP{URL: "http://nowhere.invalid"}, Failed, "nowhere.invalid leads nowhere"},
+		"no name":    {futago.JobHTTP{URL: "http://nowhere.invalid"}, Failed, "nowhere.invalid does not resolve"},
 		"no URL":     {futago.JobHTTP{URL: "http://[x"}, Failed, "correct the job"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -70,7 +70,7 @@ func (l *link) fetch(ctx context.Context, f *file, target, mode string, buf []by
 	// Only the job may have a program run as its owner, and not the other host.
 	perm, err := strconv.ParseUint(cmp.Or(mode, strconv.FormatUint(uint64(f.Mode&0o777), 8)), 8, 32)
 	if err != nil {
-		return futago.Errorf(futago.CodeInvalid, "mode %q is none", mode).WithAction("correct the job")
+		return futago.Errorf(futago.CodeInvalid, "mode %q is not valid", mode).WithAction("correct the job")
 	}
 	mask := fileMode(perm)
 	return atomicfile.Fill(target, mask, func(w io.Writer) error {

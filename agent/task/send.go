@@ -85,7 +85,7 @@ func (p *pattern) open(name string) (*os.File, error) {
 	defer dir.Close()
 	f, err := dir.Open(name)
 	if info, lerr := dir.Lstat(name); err != nil && lerr == nil && info.Mode()&fs.ModeSymlink != 0 {
-		err = futago.Errorf(futago.CodeForbidden, "%s is a link that leads out of its directory", name).WithAction("remove it, or send it by its full name")
+		err = futago.Errorf(futago.CodeForbidden, "%s is a symbolic link that points outside its directory", name).WithAction("remove it, or send it by its full name")
 	}
 	return f, err
 }
@@ -147,6 +147,6 @@ func overwritten(before, after fs.FileInfo) bool {
 }
 
 func changed(name string) error {
-	return futago.Errorf(futago.CodeConflict, "%s was written to while it was read", name).
+	return futago.Errorf(futago.CodeConflict, "%s was modified while it was read", name).
 		WithAction("have a file job wait until it has settled, and start the transfer after that")
 }

@@ -64,7 +64,7 @@ func Parse(order json.RawMessage) (*Task, error) {
 		err = errors.New("it has no action")
 	}
 	if err != nil {
-		return nil, futago.Errorf(futago.CodeIncompatible, "this agent, version %s, does not know such a job", version.Number).
+		return nil, futago.Errorf(futago.CodeIncompatible, "this agent, version %s, does not support this kind of job", version.Number).
 			WithAction("install the managers' version on this host").Wrap(err)
 	}
 	t.restoreBytes()
@@ -120,7 +120,7 @@ func explain(err error, host string) error {
 	case err == nil, futago.CodeOf(err) != futago.CodeInternal:
 		return err
 	case full(err):
-		return futago.Errorf(futago.CodeStorageFull, "no space on this host").WithAction("free some there, and start the job again").Wrap(err)
+		return futago.Errorf(futago.CodeStorageFull, "no space on this host").WithAction("free up space, then restart the job").Wrap(err)
 	}
 	return futago.Errorf(futago.CodeInvalid, "%s", host).WithAction("fix it on this host, then restart the job").Wrap(err)
 }

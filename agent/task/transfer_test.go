@@ -157,7 +157,7 @@ func TestSend_Refusals(t *testing.T) {
 		t.Fatal(err)
 	}
 	for path, want := range map[string]string{
-		"none": "there is no file", "*.csv": "there is no file", "dir": "there is no file", "*.lnk": "a link that leads out of its directory", "*.txt": "", "out.lnk": "",
+		"none": "there is no file", "*.csv": "there is no file", "dir": "there is no file", "*.lnk": "a symbolic link that points outside its directory", "*.txt": "", "out.lnk": "",
 		"../../../../../../../../dev/null": "not a regular file",
 	} {
 		if err := r.send(path); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
@@ -167,7 +167,7 @@ func TestSend_Refusals(t *testing.T) {
 	r.m.put = func(part string) error {
 		return errors.Join(os.WriteFile(r.from+"/real", []byte("y"), 0o600), os.Chtimes(r.from+"/real", time.Unix(1, 0), time.Unix(1, 0)))
 	}
-	if err := r.send("real"); futago.CodeOf(err) != futago.CodeConflict || !strings.Contains(err.Error(), "written to while") {
+	if err := r.send("real"); futago.CodeOf(err) != futago.CodeConflict || !strings.Contains(err.Error(), "modified while") {
 		t.Errorf("a file that changes: %v", err)
 	}
 	r.m.put = func(string) error {

@@ -254,7 +254,7 @@ func (u *Uplink) ask(ctx context.Context, manager string, r *request) (leader st
 		err = r.read(res.Body)
 	}
 	if err != nil {
-		return "", silent(manager, fmt.Errorf("the answer broke off: %w", err))
+		return "", silent(manager, fmt.Errorf("the response was interrupted: %w", err))
 	}
 	return "", nil
 }

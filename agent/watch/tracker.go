@@ -39,7 +39,7 @@ func stamps(file string) (map[string]Stamp, error) {
 		return nil, err
 	}
 	if len(files) > maxFiles {
-		return nil, futago.Errorf(futago.CodeInvalid, "more than %d files fit %s", maxFiles, file).WithAction("move processed files elsewhere")
+		return nil, futago.Errorf(futago.CodeInvalid, "more than %d files match %s", maxFiles, file).WithAction("move processed files elsewhere")
 	}
 	all := make(map[string]Stamp, len(files))
 	for name, info := range files {

@@ -164,7 +164,7 @@ func (x *watcher) note(ctx context.Context, t *Tracker, files map[string]Stamp) 
 	room := maxWaiting - len(x.state.Found)
 	if room <= 0 && len(paths) > 0 {
 		t.Seen = x.state.clone()
-		return futago.Errorf(futago.CodeUnavailable, "no manager has taken the last %d files, and further ones wait", maxWaiting)
+		return futago.Errorf(futago.CodeUnavailable, "no manager has accepted the last %d file reports; further files wait", maxWaiting)
 	}
 	next := x.state
 	next.Seen, next.Found = t.clone(), slices.Clone(next.Found)
