@@ -31,12 +31,12 @@ func (g *Group) Validate() error {
 	case !validName(g.Name):
 		return badName("name", g.Name)
 	case g.Name == ManagersGroup:
-		return Errorf(CodeInvalid, "name: %q is the managers' own group", g.Name).
+		return Errorf(CodeInvalid, "name: %q is reserved for the managers' built-in group", g.Name).
 			WithAction("give yours another name; the managers' floating addresses are under [floating] in futago.toml")
 	}
 	for i, h := range g.Hosts {
 		if h.Peer() == "" || slices.Contains(g.Hosts[:i], h) {
-			return Errorf(CodeInvalid, "hosts: %q cannot stand there", h).WithAction("name a or b or both, the preferred one first")
+			return Errorf(CodeInvalid, "hosts: %q is invalid or listed twice", h).WithAction("name a or b or both, the preferred one first")
 		}
 	}
 	for i, other := range g.Apart {
@@ -45,9 +45,9 @@ func (g *Group) Validate() error {
 			return badName("apart", other)
 		case other == ManagersGroup:
 			return Errorf(CodeInvalid, "apart: %q leads on whichever host is left, and this group could not run there then", other).
-				WithAction("take it out; name under hosts where this group is to run first")
+				WithAction("remove it; use hosts to set the group's preferred host")
 		case other == g.Name, slices.Contains(g.Apart[:i], other):
-			return Errorf(CodeInvalid, "apart: %q cannot stand there", other).WithAction("name other groups, each once")
+			return Errorf(CodeInvalid, "apart: %q is not allowed here", other).WithAction("name other groups, each once")
 		}
 	}
 	if err := cmp.Or(span("stop_within", g.StopWithin, 2*time.Second, 10*time.Minute), bounded("description", g.Description)); err != nil {
@@ -55,10 +55,10 @@ func (g *Group) Validate() error {
 	}
 	switch {
 	case len(g.Resources) == 0:
-		return Errorf(CodeInvalid, "resources: there are none").WithAction("name what the group starts and stops")
+		return Errorf(CodeInvalid, "resources: at least one is required").WithAction("name what the group starts and stops")
 	case len(g.Resources) > MaxGroupResources || len(g.Monitors) > MaxGroupMonitors:
 		return Errorf(CodeInvalid, "there are %d resources and %d monitors", len(g.Resources), len(g.Monitors)).
-			WithAction("use at most %d and %d, or make it two groups", MaxGroupResources, MaxGroupMonitors)
+			WithAction("use at most %d and %d, or split the group", MaxGroupResources, MaxGroupMonitors)
 	}
 	for i := range g.Resources {
 		if err := g.checkResource(i); err != nil {
@@ -66,7 +66,7 @@ func (g *Group) Validate() error {
 		}
 	}
 	if circle := g.circle(); circle != nil {
-		return Errorf(CodeInvalid, "resource %q: it would start after itself: %s", circle[0], strings.Join(circle, " after ")).WithAction("take one of these out of after")
+		return Errorf(CodeInvalid, "resource %q: dependency cycle: %s", circle[0], strings.Join(circle, " after ")).WithAction("remove one of these from after")
 	}
 	for i := range g.Monitors {
 		if err := g.checkMonitor(i); err != nil {
@@ -90,11 +90,11 @@ func (g *Group) checkResource(i int) error {
 	case !validName(r.Name):
 		return badName("name", r.Name)
 	case g.resource(r.Name) != r:
-		return Errorf(CodeInvalid, "the name stands twice").WithAction("give each resource its own")
+		return Errorf(CodeInvalid, "the name is used twice").WithAction("give each resource a unique name")
 	}
 	for j, name := range r.After {
 		if g.resource(name) == nil || slices.Contains(r.After[:j], name) {
-			return Errorf(CodeInvalid, "after: %q is no other resource of the group", name).WithAction("name resources of this group, each once")
+			return Errorf(CodeInvalid, "after: %q is not another resource of the group", name).WithAction("name resources of this group, each once")
 		}
 	}
 	if err := exactlyOne(r.Address != nil, r.Exec != nil, r.Unit != nil, r.Mount != nil, r.VM != nil, r.VirtualService != nil); err != nil {
@@ -111,7 +111,7 @@ func (g *Group) checkResource(i int) error {
 		err = cmp.Or(required("vm.domain", r.VM.Domain), oneLine("vm.uri", r.VM.URI))
 	case r.Unit != nil:
 		if _, kind, ok := strings.Cut(r.Unit.Unit, "."); !ok || kind == "" || strings.ContainsAny(r.Unit.Unit, "/* \t") || strings.HasPrefix(r.Unit.Unit, "-") {
-			return Errorf(CodeInvalid, "unit.unit: %q is no unit of systemd", r.Unit.Unit).WithAction("write its whole name, like smbd.service")
+			return Errorf(CodeInvalid, "unit.unit: %q is not a valid systemd unit name", r.Unit.Unit).WithAction("write its full name, like smbd.service")
 		}
 		err = oneLine("unit.unit", r.Unit.Unit)
 	case r.VirtualService != nil:
@@ -120,7 +120,7 @@ func (g *Group) checkResource(i int) error {
 		m := r.Mount
 		err = cmp.Or(required("mount.device", m.Device), wholePath("mount.path", m.Path), oneLine("mount.type", m.Type), oneLine("mount.options", m.Options))
 		if err == nil && path.Clean(m.Path) == "/" {
-			err = Errorf(CodeInvalid, "mount.path: / is the host's own").WithAction("use a directory below it")
+			err = Errorf(CodeInvalid, "mount.path: / is the host's root file system").WithAction("use a directory below it")
 		}
 	}
 	return cmp.Or(err, span("start_timeout", r.StartTimeout, time.Second, time.Hour), span("stop_timeout", r.StopTimeout, time.Second, time.Hour))
@@ -128,7 +128,7 @@ func (g *Group) checkResource(i int) error {
 
 func (a *GroupAddress) validate() error {
 	if !a.Address.IsValid() || !floats(a.Address.Addr()) {
-		return Errorf(CodeInvalid, "address.address: %s cannot go from host to host", a.Address).WithAction("write an address of the hosts' network with its prefix length, like 192.0.2.20/24")
+		return Errorf(CodeInvalid, "address.address: %s cannot be a floating address", a.Address).WithAction("write an address of the hosts' network with its prefix length, like 192.0.2.20/24")
 	}
 	return interfaceName("address.interface", a.Interface)
 }
@@ -142,11 +142,11 @@ func (v *GroupVirtualService) validate() error {
 	d := v.Defaults()
 	switch {
 	case !floats(d.Address) && (d.FirewallMark == 0 || d.Setup || !d.Address.IsUnspecified()): // a mark only needs the family
-		return Errorf(CodeInvalid, "virtual_service.address: %s cannot go from host to host", d.Address).WithAction("write the floating address that clients use, like 192.0.2.20")
+		return Errorf(CodeInvalid, "virtual_service.address: %s cannot be a floating address", d.Address).WithAction("write the floating address that clients use, like 192.0.2.20")
 	case len(d.RealServers) == 0 && d.Scope == "" || len(d.RealServers) > MaxRealServers:
 		return Errorf(CodeInvalid, "virtual_service.real_servers: there are %d", len(d.RealServers)).WithAction("name 1 to %d", MaxRealServers)
 	case d.PersistenceTimeout%Duration(time.Second) != 0:
-		return Errorf(CodeInvalid, "virtual_service.persistence_timeout: %s is no whole number of seconds", d.PersistenceTimeout.D()).WithAction("write it like 5m or 90s")
+		return Errorf(CodeInvalid, "virtual_service.persistence_timeout: %s is not a whole number of seconds", d.PersistenceTimeout.D()).WithAction("write it like 5m or 90s")
 	}
 	err := cmp.Or(
 		d.checkSelector(), span("virtual_service.persistence_timeout", d.PersistenceTimeout, time.Second, MaxPersistence.D()),
@@ -242,16 +242,16 @@ func (v *GroupVirtualService) checkRealServer(i int, field string) error {
 	s := &v.RealServers[i]
 	switch ip := s.Address; {
 	case !ip.IsValid() || ip.IsUnspecified() || ip.IsMulticast() || ip.Is4In6() || ip.Zone() != "":
-		return Errorf(CodeInvalid, "%saddress: %s is no address of a server", field, ip).WithAction("write it like 192.0.2.31")
+		return Errorf(CodeInvalid, "%saddress: %s is not a valid server address", field, ip).WithAction("write it like 192.0.2.31")
 	case ip == v.Address:
-		return Errorf(CodeInvalid, "%saddress: %s is that of the service", field, ip).WithAction("write the server's own address")
+		return Errorf(CodeInvalid, "%saddress: %s is the address of the virtual service", field, ip).WithAction("write the server's own address")
 	case ip.Is4() != v.Address.Is4():
-		return Errorf(CodeInvalid, "%saddress: %s is of another family than %s", field, ip, v.Address).WithAction("make one service for IPv4 and one for IPv6")
+		return Errorf(CodeInvalid, "%saddress: %s is not in the same address family as %s", field, ip, v.Address).WithAction("create one service for IPv4 and one for IPv6")
 	case s.Port != v.Port && v.Forwarding != ForwardNAT:
-		return Errorf(CodeInvalid, "%sport: %d is not that of the service, and %s does not change ports", field, s.Port, v.Forwarding).
+		return Errorf(CodeInvalid, "%sport: %d differs from the service's port, and %s does not translate ports", field, s.Port, v.Forwarding).
 			WithAction("leave it out, or use forwarding: nat")
 	case slices.ContainsFunc(v.RealServers[:i], func(o RealServer) bool { return o.Address == ip && o.Port == s.Port }):
-		return Errorf(CodeInvalid, "%saddress: %s stands twice", field, netip.AddrPortFrom(ip, uint16(s.Port))).WithAction("name each server once, with a weight")
+		return Errorf(CodeInvalid, "%saddress: %s is listed twice", field, netip.AddrPortFrom(ip, uint16(s.Port))).WithAction("name each server once, with a weight")
 	case v.FirewallMark != 0 && s.Port == 0: // packets keep their port
 		return within(field+"weight", *s.Weight, MaxRealServerWeight)
 	}
@@ -299,9 +299,9 @@ func (g *Group) checkMonitor(i int) error {
 	case !validName(m.Name):
 		return badName("name", m.Name)
 	case slices.ContainsFunc(g.Monitors[:i], func(o GroupMonitor) bool { return o.Name == m.Name }):
-		return Errorf(CodeInvalid, "the name stands twice").WithAction("give each monitor its own")
+		return Errorf(CodeInvalid, "the name is used twice").WithAction("give each monitor a unique name")
 	case m.Target != "" && g.resource(m.Target) == nil:
-		return Errorf(CodeInvalid, "target: %q is no resource of the group", m.Target).WithAction("name one, or leave it out for the whole group")
+		return Errorf(CodeInvalid, "target: %q is not a resource of the group", m.Target).WithAction("name one, or leave it out for the whole group")
 	case m.Always && m.Target != "":
 		return Errorf(CodeInvalid, "always: it has a target, which does not run on the other host").WithAction("leave out one of the two")
 	case m.Always && m.Resource != nil:
@@ -332,7 +332,7 @@ func (m *GroupMonitor) looksAt(g *Group) error {
 	switch {
 	case m.Resource != nil:
 		if g.resource(m.Resource.Name) == nil {
-			return Errorf(CodeInvalid, "resource.name: %q is no resource of the group", m.Resource.Name).WithAction("name one")
+			return Errorf(CodeInvalid, "resource.name: %q is not a resource of the group", m.Resource.Name).WithAction("name one")
 		}
 	case m.Process != nil:
 		return m.Process.validate(g)
@@ -345,18 +345,18 @@ func (m *GroupMonitor) looksAt(g *Group) error {
 		return cmp.Or(wholePath("nfs.directory", m.NFS.Directory), server("nfs.server", m.NFS.Server), within("nfs.port", m.NFS.Port, 65535))
 	case m.TCP != nil:
 		if a, err := netip.ParseAddrPort(m.TCP.Address); err != nil || a.Port() == 0 {
-			return Errorf(CodeInvalid, "tcp.address: %q is no address with a port", m.TCP.Address).WithAction("write it like 192.0.2.20:445 or [2001:db8::20]:445")
+			return Errorf(CodeInvalid, "tcp.address: %q is not a valid address with a port", m.TCP.Address).WithAction("write it like 192.0.2.20:445 or [2001:db8::20]:445")
 		}
 	case m.HTTP != nil:
 		u, err := url.Parse(m.HTTP.URL)
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-			return Errorf(CodeInvalid, "http.url: %q is no URL", m.HTTP.URL).WithAction("begin it with http:// or https:// and a host")
+			return Errorf(CodeInvalid, "http.url: %q is not a valid URL", m.HTTP.URL).WithAction("begin it with http:// or https:// and a host")
 		}
 		return bounded("http.contains", m.HTTP.Contains)
 	case m.Ping != nil:
 		p := m.Ping
 		if i := slices.IndexFunc(p.Addresses, func(a netip.Addr) bool { return !a.IsValid() }); i >= 0 || len(p.Addresses) == 0 || len(p.Addresses) > 100 {
-			return Errorf(CodeInvalid, "ping.addresses: there are none that can be asked, or too many").WithAction("name 1 to 100 addresses")
+			return Errorf(CodeInvalid, "ping.addresses: the list is empty, invalid or too long").WithAction("name 1 to 100 addresses")
 		}
 		return within("ping.quorum", p.Quorum, len(p.Addresses))
 	case m.Interface != nil:
@@ -379,7 +379,7 @@ func (p *MonitorProcess) validate(g *Group) error {
 	case p.Name != "":
 		return oneLine("process.name", p.Name)
 	case r == nil || r.Unit == nil && (r.Exec == nil || !r.Exec.Async):
-		return Errorf(CodeInvalid, "process.resource: %q is no resource with a process", p.Resource).WithAction("name a unit, or an exec with async")
+		return Errorf(CodeInvalid, "process.resource: %q is not a resource with a process", p.Resource).WithAction("name a unit, or an exec with async")
 	}
 	return nil
 }
@@ -400,7 +400,7 @@ func (p *MonitorGuestProbe) validate() error {
 func validName(s string) bool { return FacilityID(s).Valid() }
 
 func badName(field, name string) error {
-	return Errorf(CodeInvalid, "%s: %q cannot be used", field, name).WithAction("use 1 to 64 letters, digits and . _ @ -, a letter or digit first")
+	return Errorf(CodeInvalid, "%s: %q is not a valid name", field, name).WithAction("use 1 to 64 letters, digits and . _ @ -, a letter or digit first")
 }
 
 func exactlyOne(set ...bool) *Error {
@@ -413,7 +413,7 @@ func exactlyOne(set ...bool) *Error {
 	if n == 1 {
 		return nil
 	}
-	return Errorf(CodeInvalid, "it says %d things to be", n)
+	return Errorf(CodeInvalid, "it specifies %d types", n)
 }
 
 // span checks a time that may be left out.
@@ -435,7 +435,7 @@ func port(field string, n int) error {
 	if n > 0 && n <= 65535 {
 		return nil
 	}
-	return Errorf(CodeInvalid, "%s: %d is no port", field, n).WithAction("use 1 to 65535")
+	return Errorf(CodeInvalid, "%s: %d is not a valid port", field, n).WithAction("use 1 to 65535")
 }
 
 // among checks a word of which there are few.
@@ -448,7 +448,7 @@ func among[T ~string](field string, word T, all []T) error {
 
 func bounded(field, s string) error {
 	if len(s) > MaxGroupText || strings.ContainsRune(s, 0) {
-		return Errorf(CodeInvalid, "%s: it is too long, or has a zero byte", field).WithAction("use at most %d bytes of text", MaxGroupText)
+		return Errorf(CodeInvalid, "%s: it is too long, or contains a NUL byte", field).WithAction("use at most %d bytes of text", MaxGroupText)
 	}
 	return nil
 }
@@ -478,7 +478,7 @@ func commandLine(field, s string) error {
 
 func wholePath(field, s string) error {
 	if !strings.HasPrefix(s, "/") {
-		return Errorf(CodeInvalid, "%s: %q is no whole path", field, s).WithAction("begin it with /")
+		return Errorf(CodeInvalid, "%s: %q is not an absolute path", field, s).WithAction("begin it with /")
 	}
 	return oneLine(field, s)
 }
@@ -496,13 +496,13 @@ func server(field, s string) error {
 	if _, err2 := netip.ParseAddrPort(s); s == "" || err == nil || err2 == nil {
 		return nil
 	}
-	return Errorf(CodeInvalid, "%s: %q is no address", field, s).WithAction("write it like 192.0.2.20 or 192.0.2.20:445")
+	return Errorf(CodeInvalid, "%s: %q is not a valid address", field, s).WithAction("write it like 192.0.2.20 or 192.0.2.20:445")
 }
 
 // interfaceName checks one that may be left out. The kernel has no longer ones.
 func interfaceName(field, s string) error {
 	if len(s) > 15 || strings.ContainsAny(s, "/: \t") {
-		return Errorf(CodeInvalid, "%s: %q is no interface", field, s).WithAction("write its name as ip link shows it")
+		return Errorf(CodeInvalid, "%s: %q is not a valid interface name", field, s).WithAction("write its name as ip link shows it")
 	}
 	return oneLine(field, s)
 }

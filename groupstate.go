@@ -277,15 +277,15 @@ func (g *GroupStatus) Needs() string {
 	}
 	switch phase := g.Whole(); {
 	case g.State.Awaits:
-		return fmt.Sprintf("group %s is stopped and waits for a person: %s; see futago groups why %[1]s, then futago groups start %[1]s", g.Name, why)
+		return fmt.Sprintf("group %s is stopped and waits for an operator: %s; see futago groups why %[1]s, then futago groups start %[1]s", g.Name, why)
 	case phase == GroupWaiting:
-		return fmt.Sprintf("group %s runs nowhere: %s; see futago groups why %[1]s", g.Name, why)
+		return fmt.Sprintf("group %s is not running on any host: %s; see futago groups why %[1]s", g.Name, why)
 	case phase == GroupBroken:
 		return fmt.Sprintf("group %s has failed on host %s and stays there: %s; see futago groups why %[1]s", g.Name, g.State.Host, why)
 	}
 	for _, on := range g.On {
 		if on.Stray != "" {
-			return fmt.Sprintf("host %s runs a part of group %s by itself, or will: %s", on.Host, g.Name, on.Stray)
+			return fmt.Sprintf("host %s runs, or will run, a part of group %s outside its control: %s", on.Host, g.Name, on.Stray)
 		}
 	}
 	return ""

@@ -18,7 +18,7 @@ func TestGroupStatus_Needs_Stray(t *testing.T) {
 		t.Errorf("it needs %q", needs)
 	}
 	g.On[1].Phase, g.On[1].Stray = futago.GroupStopped, "smbd.service is enabled"
-	if needs := g.Needs(); !strings.Contains(needs, "host b runs a part of group files by itself, or will: smbd.service is enabled") {
+	if needs := g.Needs(); !strings.Contains(needs, "host b runs, or will run, a part of group files outside its control: smbd.service is enabled") {
 		t.Errorf("it needs %q", needs)
 	}
 }

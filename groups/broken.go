@@ -30,7 +30,7 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 		h, none, await := p.choose(g, &s, s.Host)
 		if h != "" {
 			s.Moves++
-			p.goes(s, h, futago.GroupFailover, "it goes to %s, for %s", h, why)
+			p.goes(s, h, futago.GroupFailover, "it moves to %s, because %s", h, why)
 			return
 		}
 		from := p.Elected
@@ -39,7 +39,7 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 		}
 		if until := from.Add(Patience); !dealt && await && p.now.Before(until) {
 			p.again(until)
-			p.problem(g, "it waits a moment for another host (%s), because %s", none, why)
+			p.problem(g, "it waits briefly for another host (%s), because %s", none, why)
 			return
 		}
 		no = none

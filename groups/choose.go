@@ -29,7 +29,7 @@ func (p *planner) choose(g *futago.Group, s *futago.GroupState, but futago.Membe
 		reasons, await = append(reasons, no), await || unheard
 	}
 	if len(reasons) == 0 {
-		reasons = []string{"it is to run nowhere else"}
+		reasons = []string{"it has no other host"}
 	}
 	return "", strings.Join(reasons, ", "), await
 }
@@ -53,11 +53,11 @@ func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberI
 		return fmt.Sprintf("host %s is about to go down", h), false
 	}
 	if o := p.on(h, g.Name); o.Unfit != "" {
-		return fmt.Sprintf("host %s is not fit for it (%s)", h, o.Unfit), false
+		return fmt.Sprintf("host %s is not eligible (%s)", h, o.Unfit), false
 	}
 	for _, name := range p.apart(g) {
 		if o := p.state(name); o != nil && (o.Host == h || o.Host != "" && o.Leaving && o.To == h) {
-			return fmt.Sprintf("%s has host %s, and the two are to be apart", name, h), false
+			return fmt.Sprintf("%s is on host %s, and the two must run apart", name, h), false
 		}
 	}
 	return "", false

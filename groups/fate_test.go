@@ -24,7 +24,7 @@ func TestIfLost(t *testing.T) {
 	if fmt.Sprintf("%+v", s.States) != before || len(told) != 4 || len(IfLost(s.World, "b", s.now)) != 1 {
 		t.Fatalf("%+v", told)
 	}
-	for group, why := range map[string]string{"files": "", "print": "waits for an operator", "local": "no other can run it", "mail": "the two are to be apart"} {
+	for group, why := range map[string]string{"files": "", "print": "waits for an operator", "local": "no other can run it", "mail": "the two must run apart"} {
 		if !strings.Contains(told[group].Why, why) || why == "" && told[group].Why != "" {
 			t.Errorf("%s: %+v", group, told[group])
 		}

@@ -13,7 +13,7 @@ import (
 // are CodeInvalid for a word that makes no sense, and CodeConflict when there is nothing to do.
 func Operate(g futago.Group, s futago.GroupState, w futago.GroupWord, by string, at time.Time) (futago.GroupState, error) {
 	if w.Host != "" && !slices.Contains(g.HostList(), w.Host) {
-		return s, futago.Errorf(futago.CodeInvalid, "group %q is not to run on host %q", g.Name, w.Host).WithAction("use one of its hosts: %v", g.HostList())
+		return s, futago.Errorf(futago.CodeInvalid, "group %q is not configured to run on host %q", g.Name, w.Host).WithAction("use one of its hosts: %v", g.HostList())
 	}
 	var err error
 	why := ""
@@ -55,7 +55,7 @@ func start(s *futago.GroupState, on futago.MemberID) (why string, err error) {
 		case !failedUnder(s) && on != "" && on != s.Host:
 			return "", futago.Errorf(futago.CodeConflict, "group %q runs on host %s", s.Group, s.Host).WithAction("move it (futago groups move)")
 		case !failedUnder(s):
-			return "", futago.Errorf(futago.CodeConflict, "group %q is to run on host %s already", s.Group, s.Host).WithAction("see futago groups why %s", s.Group)
+			return "", futago.Errorf(futago.CodeConflict, "group %q is already set to run on host %s", s.Group, s.Host).WithAction("see futago groups why %s", s.Group)
 		case on == "":
 			to = s.Host // it is broken there
 		}
@@ -70,7 +70,7 @@ func start(s *futago.GroupState, on futago.MemberID) (why string, err error) {
 
 func stop(s *futago.GroupState) (why string, err error) {
 	if !s.Wanted {
-		return "", futago.Errorf(futago.CodeConflict, "group %q is to be stopped already", s.Group).WithAction("see futago groups why %s", s.Group)
+		return "", futago.Errorf(futago.CodeConflict, "group %q is already set to stop", s.Group).WithAction("see futago groups why %s", s.Group)
 	}
 	s.Wanted, s.To, s.Leaving = false, "", s.Host != ""
 	return "stops it", nil
@@ -83,12 +83,12 @@ func move(g *futago.Group, s *futago.GroupState, to futago.MemberID) (why string
 	if to == "" {
 		i := slices.IndexFunc(g.HostList(), func(h futago.MemberID) bool { return h != s.Host })
 		if i < 0 {
-			return "", futago.Errorf(futago.CodeConflict, "group %q is to run on host %s alone", s.Group, s.Host).WithAction("give it another host in its definition")
+			return "", futago.Errorf(futago.CodeConflict, "group %q is configured to run only on host %s", s.Group, s.Host).WithAction("give it another host in its definition")
 		}
 		to = g.HostList()[i]
 	}
 	if to == s.Host && !s.Leaving {
-		return "", futago.Errorf(futago.CodeConflict, "group %q is on host %s already", s.Group, s.Host)
+		return "", futago.Errorf(futago.CodeConflict, "group %q is already on host %s", s.Group, s.Host)
 	}
 	forget(s, to)
 	s.To = to

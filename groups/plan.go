@@ -121,7 +121,7 @@ func (p *planner) finish(h futago.GroupHostState) {
 	}
 	what := h.Final
 	h.Final = futago.FinalNone
-	p.stepHost(h, fmt.Sprintf("its groups have gone, and so it does what was ordered: %s", what))
+	p.stepHost(h, fmt.Sprintf("its groups have left, so it runs the final action: %s", what))
 }
 
 func (p *planner) stepHost(h futago.GroupHostState, report string) {
@@ -142,7 +142,7 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 	}
 	for _, h := range g.HostList() {
 		if o := p.on(h, g.Name); live(o) && p.well(h, p.now) {
-			p.problem(g, "something of it still runs on host %s, which has no right to it: it starts when that is stopped", h)
+			p.problem(g, "part of it still runs on host %s, which has no lease for it: it starts when that is stopped", h)
 			return
 		}
 	}
@@ -153,7 +153,7 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 	h, why, await := p.choose(g, &s, "")
 	if await && p.now.Before(from.Add(Patience)) {
 		p.again(from.Add(Patience))
-		p.problem(g, "it waits a moment for a host that it would rather run on: %s", why)
+		p.problem(g, "it waits briefly for a preferred host: %s", why)
 		return
 	}
 	if h == "" {
@@ -191,7 +191,7 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 	h, why, _ := p.choose(g, &s, "")
 	for _, x := range g.HostList() {
 		if x != from && live(p.on(x, g.Name)) && p.well(x, p.now) {
-			h, why = "", fmt.Sprintf("something of it still runs on %s", x)
+			h, why = "", fmt.Sprintf("part of it still runs on %s", x)
 		}
 	}
 	if s.Wanted && h != "" {
@@ -267,7 +267,7 @@ func (p *planner) lost(g *futago.Group, s futago.GroupState) {
 		return
 	}
 	s.Failed = append(slices.Clone(s.Failed), futago.GroupFailure{Host: s.Host, At: p.now.UTC(), Why: why, Grant: s.Grant, Lost: true})
-	p.goes(s, h, futago.GroupFailover, "%s; it goes to %s", why, h)
+	p.goes(s, h, futago.GroupFailover, "%s; it moves to %s", why, h)
 }
 
 // down deals with a host that is about to go down, and stops its groups whatever becomes of
@@ -282,7 +282,7 @@ func (p *planner) down(g *futago.Group, s futago.GroupState) {
 	case h == "":
 		p.goes(s, "", futago.GroupStart, "%s, and no other can run it: %s", why, no)
 	default:
-		p.goes(s, h, futago.GroupFailover, "%s; it goes to %s", why, h)
+		p.goes(s, h, futago.GroupFailover, "%s; it moves to %s", why, h)
 	}
 }
 
@@ -310,7 +310,7 @@ func (p *planner) barred(g *futago.Group, s futago.GroupState) {
 	h, no, _ := p.choose(g, &s, s.Host)
 	switch {
 	case h != "":
-		p.goes(s, h, futago.GroupFailover, "%s; it goes to %s", why, h)
+		p.goes(s, h, futago.GroupFailover, "%s; it moves to %s", why, h)
 	case failedUnder(&s):
 		p.goes(s, "", futago.GroupFailover, "%s, and no other can run it: %s", why, no)
 	default:
@@ -336,7 +336,7 @@ func (p *planner) beside(g *futago.Group, s futago.GroupState) string {
 func (p *planner) part(g *futago.Group, s futago.GroupState) {
 	other := p.beside(g, s)
 	if h, _, _ := p.choose(g, &s, s.Host); h != "" {
-		p.goes(s, h, futago.GroupStart, "it must not run beside %s; it goes to %s", other, h)
+		p.goes(s, h, futago.GroupStart, "it must not run beside %s; it moves to %s", other, h)
 		return
 	}
 	p.goes(s, "", futago.GroupStart, "it must not run beside %s, and no other host can run it", other)
@@ -368,5 +368,5 @@ func (p *planner) failback(g *futago.Group, s futago.GroupState, runs bool) {
 		p.again(at)
 		return
 	}
-	p.goes(s, home, futago.GroupFailover, "host %s is healthy again; it goes back there", home)
+	p.goes(s, home, futago.GroupFailover, "host %s is healthy again; it fails back", home)
 }

@@ -133,12 +133,12 @@ func TestPlan_Cases(t *testing.T) {
 			s.pass(time.Minute)
 			s.silent["a"] = true
 			s.pass(lease + within - time.Second)
-		}, "a", "host a is silent; it goes to b"},
+		}, "a", "host a is silent; it moves to b"},
 		"host off": {[]futago.Group{plain}, func(s *story) {
 			s.pass(time.Minute)
 			s.silent["a"], s.Answers = true, map[futago.MemberID]bool{"a": false}
 			s.pass(lease + time.Second)
-		}, "a", "host a is silent (nothing there answers: it is off, or cut off); it goes to b"},
+		}, "a", "host a is silent (the host is unreachable: it is off, or cut off); it moves to b"},
 		"host silent, and a person decides": {[]futago.Group{{Name: "files", Manual: true}}, func(s *story) {
 			s.pass(time.Minute)
 			s.silent["a"] = true
@@ -148,7 +148,7 @@ func TestPlan_Cases(t *testing.T) {
 			s.pass(time.Minute)
 			s.broken["a"] = "m"
 			s.pass(time.Second / 2)
-		}, "a", "it goes to b, for monitor m failed after 2 restarts: smbd ended"},
+		}, "a", "it moves to b, because monitor m failed after 2 restarts: smbd ended"},
 		"a monitor fails everywhere": {[]futago.Group{monitors(futago.FinalNone, nil)}, func(s *story) {
 			s.broken["a"], s.broken["b"] = "m", "m"
 			s.pass(time.Minute)
@@ -188,7 +188,7 @@ func TestPlan_Cases(t *testing.T) {
 			s.World = &World{Leader: "b", Elected: s.now, Lease: lease, Groups: w.Groups, States: w.States}
 			s.silent["a"] = true
 			s.pass(lease + within - time.Second)
-		}, "a", "host a is silent; it goes to b"},
+		}, "a", "host a is silent; it moves to b"},
 		"both hosts were down, and a person decides": {[]futago.Group{{Name: "files", Manual: true}}, func(s *story) {
 			s.pass(time.Minute)
 			w := *s.World

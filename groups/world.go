@@ -104,9 +104,9 @@ func (w *World) silence(h futago.MemberID) string {
 	why := fmt.Sprintf("host %s is silent", h)
 	switch answers, known := w.Answers[h]; {
 	case answers:
-		why += " (it answers otherwise: check futago-groups there)"
+		why += " (the host is reachable: check futago-groups there)"
 	case known:
-		why += " (nothing there answers: it is off, or cut off)"
+		why += " (the host is unreachable: it is off, or cut off)"
 	}
 	return why
 }

@@ -32,7 +32,7 @@ func Reset(left time.Duration) error {
 	err := os.WriteFile("/proc/sysrq-trigger", []byte("b"), 0)
 	err = errors.Join(err, unix.Reboot(unix.LINUX_REBOOT_CMD_RESTART)) // there is no third way
 	return futago.Errorf(futago.CodeForbidden, "the kernel does not let this process reset the host").Wrap(err).
-		WithAction("switch it off by hand at once: another host is about to start what runs here")
+		WithAction("power it off manually at once: another host is about to start the groups that run here")
 }
 
 // reset resets the host, or says what is to be done instead. left is the time in which it may
@@ -42,10 +42,10 @@ func (o *Options) reset(why string, left time.Duration, log *repeats) error {
 		log.error("this host would have to be reset, which its configuration forbids", "why", why, "action", "stop the group by hand before it runs elsewhere")
 		return nil
 	}
-	log.error("this host is reset", "why", why)
+	log.error("resetting this host", "why", why)
 	err := o.Fence(why, left)
 	if err != nil {
-		log.error("this host cannot be reset", "err", err)
+		log.error("cannot reset this host", "err", err)
 	}
 	return err
 }

@@ -64,9 +64,9 @@ func (g *guardian) start() error {
 			if g.runs() { // another one was faster
 				return nil
 			}
-			return futago.Errorf(futago.CodeInternal, "the guard of the groups has ended at once").Wrap(err).WithAction("see journalctl -u futago-groups")
+			return futago.Errorf(futago.CodeInternal, "the guard of the groups exited immediately").Wrap(err).WithAction("see journalctl -u futago-groups")
 		case <-late:
-			return futago.Errorf(futago.CodeUnavailable, "the guard of the groups does not begin").WithAction("see journalctl -u futago-groups")
+			return futago.Errorf(futago.CodeUnavailable, "the guard of the groups does not start").WithAction("see journalctl -u futago-groups")
 		case <-time.After(firstLook):
 			if g.runs() {
 				return nil

@@ -144,7 +144,7 @@ func (h *Host) resume() error {
 	if err != nil {
 		// Nobody knows what runs here, nor for how long.
 		return futago.Errorf(futago.CodeCorrupt, "the journal of this host's groups").Wrap(err).
-			WithAction("stop by hand what the groups have started here, remove %s, and start this service again", h.o.Dir)
+			WithAction("manually stop what the groups have started here, remove %s, and restart this service", h.o.Dir)
 	}
 	h.tenure.Answered(0, futago.GroupOrders{Lease: futago.Duration(until)})
 	for i := range found {

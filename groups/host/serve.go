@@ -39,7 +39,7 @@ func Serve(ctx context.Context, o Options, n notify.Notifier) error {
 	h, err := New(o)
 	for said := false; futago.CodeOf(err) == futago.CodeConflict && ctx.Err() == nil; h, err = New(o) {
 		if !said {
-			o.Logger.Warn("another process stops the groups of this host, or runs them: this one waits for it")
+			o.Logger.Warn("waiting for another process that is running or stopping this host's groups")
 			said = true
 		}
 		pause(ctx, lockPause)
@@ -56,7 +56,7 @@ func Serve(ctx context.Context, o Options, n notify.Notifier) error {
 	<-ctx.Done()
 	_ = n.Stopping() // systemd knows
 	if ends(outlives) {
-		o.Logger.Info("this service is stopped, and so are its groups")
+		o.Logger.Info("the service is stopping, and stops its groups")
 		leave, cancel := context.WithTimeout(outlives, leaveTime)
 		defer cancel()
 		if err := h.Leave(leave); err != nil {

@@ -56,7 +56,7 @@ func (g *group) lookForStrays(ctx context.Context) {
 	}
 	g.h.changed()
 	if found.problem != "" {
-		g.h.log.Warn("this host runs a part of a group by itself", "group", g.name, "problem", found.problem)
-		g.report(ctx, "host %s runs a part of it by itself, or will: %s", g.h.o.Host, found.problem)
+		g.h.log.Warn("this host runs a part of a group outside its control", "group", g.name, "problem", found.problem)
+		g.report(ctx, "host %s runs, or will run, a part of it outside the group's control: %s", g.h.o.Host, found.problem)
 	}
 }

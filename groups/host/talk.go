@@ -71,7 +71,7 @@ func (h *Host) unheard(err error) {
 	if !first {
 		return
 	}
-	h.log.Warn("the leader does not answer this host's groups", "err", err)
+	h.log.Warn("the leader does not answer this host's group reports", "err", err)
 	if err := h.writeStatus(); err != nil {
 		h.log.Warn("status of the groups", "err", err)
 	}

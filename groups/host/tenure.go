@@ -153,7 +153,7 @@ func (h *Host) answered(sent control.Instant, o futago.GroupOrders) {
 		h.begin(g)
 	}
 	if again {
-		h.log.Info("the leader answers this host's groups")
+		h.log.Info("the leader answers this host's group reports")
 		if err := h.writeStatus(); err != nil {
 			h.log.Warn("status of the groups", "err", err)
 		}

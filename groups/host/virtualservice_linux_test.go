@@ -161,7 +161,7 @@ func TestVirtualService(t *testing.T) {
 
 	// A monitor finds what somebody changes.
 	a.table(func(h *ipvs.Handle) error { return h.DelService(web) })
-	if on := a.phase("files", 1, futago.GroupBroken); on.Monitor != "table" || !strings.Contains(on.Problem, "tcp 10.77.0.100:80 is not in the IPVS table any more") {
+	if on := a.phase("files", 1, futago.GroupBroken); on.Monitor != "table" || !strings.Contains(on.Problem, "tcp 10.77.0.100:80 is no longer in the IPVS table") {
 		t.Errorf("it says %+v", on)
 	}
 

@@ -134,7 +134,7 @@ func (g *group) react(ctx context.Context, monitor string) bool {
 		g.phase(futago.GroupBroken, monitor, detail)
 		return false
 	}
-	g.h.log.Warn("a monitor fails, and its target is restarted", "group", g.name, "monitor", monitor, "detail", detail)
+	g.h.log.Warn("a monitor failed; restarting its target", "group", g.name, "monitor", monitor, "detail", detail)
 	what := m.Target
 	if what == "" {
 		what = "the whole group"
@@ -338,7 +338,7 @@ func (g *group) stopOne(ctx context.Context, m *member) error {
 			return ctx.Err()
 		}
 		if first {
-			g.h.log.Warn("a resource is stopped by force", "group", g.name, "resource", m.def.Name, "err", err)
+			g.h.log.Warn("stopping a resource by force", "group", g.name, "resource", m.def.Name, "err", err)
 			g.report(ctx, "resource %s does not stop on host %s, which stops it by force: %v", m.def.Name, g.h.o.Host, err)
 		}
 		force, cancel := context.WithTimeout(ctx, forceTime)

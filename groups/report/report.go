@@ -120,7 +120,7 @@ func (c *Client) ask(ctx context.Context, body []byte) (o futago.GroupOrders, an
 	case a.Error != nil:
 		return o, true, a.Error.Err()
 	case a.Orders == nil:
-		return o, false, futago.Errorf(futago.CodeUnavailable, "manager %s answers nothing", c.to)
+		return o, false, futago.Errorf(futago.CodeUnavailable, "manager %s sent an empty response", c.to)
 	}
 	return *a.Orders, true, nil
 }

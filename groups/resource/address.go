@@ -67,7 +67,7 @@ func explain(err error) error {
 	case futago.CodeNotFound:
 		return own.WithAction("give this host an address in that network, or name the interface in the definition of the resource")
 	case futago.CodeConflict:
-		return own.WithAction("take it out of the network configuration of this host: the group adds it")
+		return own.WithAction("remove it from the network configuration of this host: the group adds it")
 	default:
 		return err
 	}
@@ -132,7 +132,7 @@ func (f *floating) Hold(until control.Instant) {
 	f.tasks.Go(func() {
 		err := h.Take(context.Background(), f.end) // takes no longer than its probe
 		if err != nil {
-			f.env.Logger.Warn("the address cannot be taken again", "err", err)
+			f.env.Logger.Warn("cannot reacquire the address", "err", err)
 		}
 		f.mu.Lock()
 		defer f.mu.Unlock()

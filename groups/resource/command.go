@@ -85,9 +85,9 @@ func (c *commands) run(ctx context.Context, name string, args ...string) (string
 	case err == nil:
 		return out.String(), nil
 	case errors.Is(err, exec.ErrNotFound):
-		return "", futago.Errorf(futago.CodeNotFound, "this host has no %s", name).Wrap(err).WithAction("install it")
+		return "", futago.Errorf(futago.CodeNotFound, "%s is not installed on this host", name).Wrap(err).WithAction("install it")
 	case ctx.Err() != nil:
-		return "", futago.Errorf(futago.CodeUnavailable, "%s did not end in time", line)
+		return "", futago.Errorf(futago.CodeUnavailable, "%s timed out", line)
 	}
 	text := strings.Join(strings.Fields(errs.String()), " ")
 	return out.String(), futago.Errorf(futago.CodeUnavailable, "%s: %s", line, text).Wrap(err)

@@ -88,7 +88,7 @@ func (x *execution) Start(ctx context.Context) error {
 	select {
 	case err = <-end:
 		if err == nil && x.def.Async {
-			err = futago.Errorf(futago.CodeUnavailable, "its process ended at once, with status 0").
+			err = futago.Errorf(futago.CodeUnavailable, "its process exited immediately with status 0").
 				WithAction("set async to false for a script that leaves its service running")
 		}
 	case <-early:
@@ -127,11 +127,11 @@ func (x *execution) watch(id process.ID, end <-chan error) {
 	if x.record == nil || x.record.Leader != id {
 		return // it was stopped
 	}
-	x.ended = "its process has ended with status 0"
+	x.ended = "its process exited with status 0"
 	if err != nil {
 		x.ended = err.Error()
 	}
-	x.env.Logger.Warn("the process of a resource has ended", "how", x.ended)
+	x.env.Logger.Warn("the process of a resource exited", "how", x.ended)
 }
 
 // run starts a command line as a member of the family, unless ctx has ended. The channel gets
@@ -154,7 +154,7 @@ func (x *execution) run(ctx context.Context, line string) (cmd *exec.Cmd, end <-
 		SysProcAttr: &syscall.SysProcAttr{Setsid: true, Credential: cred},
 	}
 	if err := x.family.start(cmd); err != nil {
-		return nil, nil, futago.Errorf(futago.CodeInternal, "its script cannot be started").Wrap(err).WithAction("see what that host lacks: processes, memory, rights")
+		return nil, nil, futago.Errorf(futago.CodeInternal, "its script cannot be started").Wrap(err).WithAction("check that host's process limit, memory and permissions")
 	}
 	done := make(chan error, 1)
 	go func() { done <- x.failure(cmd.Wait()) }()
@@ -167,9 +167,9 @@ func (x *execution) failure(err error) error {
 	if !ok {
 		return err
 	}
-	how := fmt.Sprintf("its script ended with status %d", ee.ExitCode())
+	how := fmt.Sprintf("its script exited with status %d", ee.ExitCode())
 	if s, ok := ee.Sys().(syscall.WaitStatus); ok && s.Signaled() {
-		how = "its script was ended by " + unix.SignalName(s.Signal())
+		how = "its script was killed by " + unix.SignalName(s.Signal())
 	}
 	return futago.Errorf(futago.CodeUnavailable, "%s", how).WithAction("%s", x.see())
 }
@@ -214,7 +214,7 @@ func (x *execution) Stop(ctx context.Context) error {
 		select {
 		case err = <-end:
 		case <-ctx.Done():
-			err = futago.Errorf(futago.CodeUnavailable, "its stop script did not end in time").WithAction("%s", x.see())
+			err = futago.Errorf(futago.CodeUnavailable, "its stop script timed out").WithAction("%s", x.see())
 		}
 		if err != nil {
 			return err
@@ -254,7 +254,7 @@ func (x *execution) State() (s State) {
 	if !x.record.Leader.Alive() {
 		s.Problem = x.ended
 		if s.Problem == "" {
-			s.Problem = "its process has ended"
+			s.Problem = "its process exited"
 		}
 		return s
 	}

@@ -47,7 +47,7 @@ func TestExec_LeavesNothing(t *testing.T) {
 			if !alive(hidden) {
 				t.Fatal("the script has left nothing running")
 			}
-			wantError(t, r.Stop(patient(t, 300*time.Millisecond)), futago.CodeUnavailable, "do not end")
+			wantError(t, r.Stop(patient(t, 300*time.Millisecond)), futago.CodeUnavailable, "do not exit")
 			if !alive(hidden) {
 				t.Fatal("a stop in order kills")
 			}

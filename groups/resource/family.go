@@ -184,10 +184,10 @@ func (f family) end(ctx context.Context, s unix.Signal) error {
 		select {
 		case <-ctx.Done():
 			if len(pids) == 0 {
-				return futago.Errorf(futago.CodeUnavailable, "it is unknown whether its processes have ended").Wrap(errors.Join(err, lerr)).
-					WithAction("see what this host lacks: open files, memory")
+				return futago.Errorf(futago.CodeUnavailable, "it is unknown whether its processes have exited").Wrap(errors.Join(err, lerr)).
+					WithAction("check this host's open file limit and memory")
 			}
-			return futago.Errorf(futago.CodeUnavailable, "%d of its processes do not end: %s", len(pids), describe(pids)).Wrap(errors.Join(err, lerr)).
+			return futago.Errorf(futago.CodeUnavailable, "%d of its processes do not exit: %s", len(pids), describe(pids)).Wrap(errors.Join(err, lerr)).
 				WithAction("see what they wait for: ps -o pid,stat,wchan,args")
 		case <-time.After(pause):
 		}

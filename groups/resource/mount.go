@@ -130,10 +130,10 @@ func (m *mount) Start(ctx context.Context) error {
 			m.refused.Store(false)
 			return nil
 		case at.path == m.def.Path && at.source != "systemd-1": // that one mounts when somebody looks
-			return futago.Errorf(futago.CodeConflict, "%s is mounted on %s already", at.source, at.path).WithAction("unmount it, and take it out of /etc/fstab")
+			return futago.Errorf(futago.CodeConflict, "%s is already mounted on %s", at.source, at.path).WithAction("unmount it, and remove it from /etc/fstab")
 		case device != "" && m.is(at):
-			return futago.Errorf(futago.CodeConflict, "%s is mounted on %s already", m.def.Device, at.path).
-				WithAction("unmount it there, and take it out of /etc/fstab: the group mounts it")
+			return futago.Errorf(futago.CodeConflict, "%s is already mounted on %s", m.def.Device, at.path).
+				WithAction("unmount it there, and remove it from /etc/fstab: the group mounts it")
 		}
 	}
 	if err := os.MkdirAll(m.def.Path, 0o755); err != nil {
@@ -175,7 +175,7 @@ func (m *mount) Force(ctx context.Context) error {
 	return m.unmount(ctx, []string{"--force"}, func(at mounted) {
 		pids := users(at.device)
 		if len(pids) > 0 {
-			m.env.Logger.Warn("processes that use the file system are killed", "path", at.path, "processes", describe(pids))
+			m.env.Logger.Warn("killing processes that use the file system", "path", at.path, "processes", describe(pids))
 		}
 		for _, pid := range pids {
 			_ = unix.Kill(pid, unix.SIGKILL) // it may have ended
@@ -293,7 +293,7 @@ func copies(device string) (all []elsewhere) {
 // State implements [Resource].
 func (m *mount) State() State {
 	if at, err := m.here(); err == nil && (at == nil || !m.is(*at)) {
-		return State{Problem: m.def.Path + " is not mounted any more"}
+		return State{Problem: m.def.Path + " is no longer mounted"}
 	}
 	return State{}
 }

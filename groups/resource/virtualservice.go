@@ -147,7 +147,7 @@ func (v *virtualService) State() State {
 	want := v.def.service()
 	have, err := t.GetService(want)
 	if errors.Is(err, unix.ESRCH) {
-		return State{Problem: v.def.String() + " is not in the IPVS table any more"}
+		return State{Problem: v.def.String() + " is no longer in the IPVS table"}
 	}
 	var servers []*ipvs.Destination
 	if err == nil {
@@ -217,11 +217,11 @@ func (v *virtualService) claim(t *ipvs.Handle, def *virtual) error {
 		return nil
 	}
 	if _, err := t.GetService(def.service()); err == nil {
-		e := futago.Errorf(futago.CodeConflict, "%s is in the IPVS table already", def)
+		e := futago.Errorf(futago.CodeConflict, "%s is already in the IPVS table", def)
 		if group, resource, ok := strings.Cut(owner, "+"); ok {
-			return e.WithAction("resource %s of group %s has it; take it out of one of the two", resource, group)
+			return e.WithAction("resource %s of group %s has it; remove it from one of the two", resource, group)
 		}
-		return e.WithAction("somebody else has put it there, as keepalived and ipvsadm do; take it out on that host: ipvsadm -D %s", def.option())
+		return e.WithAction("another program, such as keepalived or ipvsadm, added it; remove it on that host: ipvsadm -D %s", def.option())
 	} else if !errors.Is(err, unix.ESRCH) {
 		return refusal(def, err)
 	}
@@ -340,13 +340,13 @@ func (d *virtual) difference(s *ipvs.Service, have []*ipvs.Destination) string {
 	add, alter, remove := changes(have, d.servers())
 	switch {
 	case s.SchedName != want.SchedName, s.Flags&^hashed != want.Flags, s.Timeout != want.Timeout, s.Netmask != want.Netmask:
-		return "somebody has changed " + d.String() + " in the IPVS table"
+		return "another program has changed " + d.String() + " in the IPVS table"
 	case len(add) > 0:
-		return fmt.Sprintf("real server %s of %s is not in the IPVS table any more", where(add[0]), d)
+		return fmt.Sprintf("real server %s of %s is no longer in the IPVS table", where(add[0]), d)
 	case len(alter) > 0:
-		return fmt.Sprintf("somebody has changed real server %s of %s in the IPVS table", where(alter[0]), d)
+		return fmt.Sprintf("another program has changed real server %s of %s in the IPVS table", where(alter[0]), d)
 	case len(remove) > 0:
-		return fmt.Sprintf("somebody has added real server %s to %s in the IPVS table", where(remove[0]), d)
+		return fmt.Sprintf("another program has added real server %s to %s in the IPVS table", where(remove[0]), d)
 	}
 	return ""
 }
@@ -375,7 +375,7 @@ func (v *virtualService) load(ctx context.Context) error {
 	}
 	if _, err := v.run(ctx, "modprobe", "ip_vs"); err != nil {
 		return futago.Errorf(futago.CodeIncompatible, "this kernel has no IPVS, and its module ip_vs cannot be loaded").Wrap(err).
-			WithAction("use a kernel with IPVS on both hosts, as distributions have. In a container, load it on the machine below: modprobe ip_vs")
+			WithAction("use a kernel with IPVS on both hosts, as distributions have. In a container, load it on the container's host: modprobe ip_vs")
 	}
 	return nil
 }
@@ -394,7 +394,7 @@ func openTable() (*ipvs.Handle, error) {
 	}
 	// The library asks for the number once, and a module that is loaded anew gets another one.
 	if !firstFamily.CompareAndSwap(0, uint32(f.ID)) && firstFamily.Load() != uint32(f.ID) {
-		return nil, futago.Errorf(futago.CodeUnavailable, "the kernel's module ip_vs was loaded anew").WithAction("run on that host: systemctl restart futago-groups")
+		return nil, futago.Errorf(futago.CodeUnavailable, "the kernel module ip_vs was reloaded").WithAction("run on that host: systemctl restart futago-groups")
 	}
 	return ipvs.New("")
 }

@@ -57,21 +57,21 @@ func TestVirtualService_Changes(t *testing.T) {
 	})
 }
 
-// A look at the table names what somebody has changed.
+// A look at the table names what another program has changed.
 func TestVirtualService_Difference(t *testing.T) {
 	for _, tt := range []struct {
 		want   string
 		change func(s *ipvs.Service, servers *[]*ipvs.Destination)
 	}{
 		{"", func(s *ipvs.Service, _ *[]*ipvs.Destination) { s.Flags |= hashed; s.Stats.Connections = 7 }},
-		{"somebody has changed tcp 192.0.2.20:80", func(s *ipvs.Service, _ *[]*ipvs.Destination) { s.SchedName = "rr" }},
-		{"somebody has changed tcp 192.0.2.20:80", func(s *ipvs.Service, _ *[]*ipvs.Destination) { s.Flags = 0 }},
-		{"somebody has changed tcp 192.0.2.20:80", func(s *ipvs.Service, _ *[]*ipvs.Destination) { s.Timeout++ }},
+		{"another program has changed tcp 192.0.2.20:80", func(s *ipvs.Service, _ *[]*ipvs.Destination) { s.SchedName = "rr" }},
+		{"another program has changed tcp 192.0.2.20:80", func(s *ipvs.Service, _ *[]*ipvs.Destination) { s.Flags = 0 }},
+		{"another program has changed tcp 192.0.2.20:80", func(s *ipvs.Service, _ *[]*ipvs.Destination) { s.Timeout++ }},
 		{"real server 192.0.2.2:80 of tcp 192.0.2.20:80 is not", func(_ *ipvs.Service, d *[]*ipvs.Destination) { *d = (*d)[:1] }},
-		{"somebody has changed real server 192.0.2.1:80", func(_ *ipvs.Service, d *[]*ipvs.Destination) { (*d)[0].Weight = 0 }},
-		{"somebody has changed real server 192.0.2.1:80", func(_ *ipvs.Service, d *[]*ipvs.Destination) { (*d)[0].ConnectionFlags = ipvs.ConnFwdTunnel }},
-		{"somebody has changed real server 192.0.2.2:80", func(_ *ipvs.Service, d *[]*ipvs.Destination) { (*d)[1].UpperThreshold = 9 }},
-		{"somebody has added real server 192.0.2.3:80", func(_ *ipvs.Service, d *[]*ipvs.Destination) { *d = serve(map[byte]int{1: 1, 2: 1, 3: 1}).servers() }},
+		{"another program has changed real server 192.0.2.1:80", func(_ *ipvs.Service, d *[]*ipvs.Destination) { (*d)[0].Weight = 0 }},
+		{"another program has changed real server 192.0.2.1:80", func(_ *ipvs.Service, d *[]*ipvs.Destination) { (*d)[0].ConnectionFlags = ipvs.ConnFwdTunnel }},
+		{"another program has changed real server 192.0.2.2:80", func(_ *ipvs.Service, d *[]*ipvs.Destination) { (*d)[1].UpperThreshold = 9 }},
+		{"another program has added real server 192.0.2.3:80", func(_ *ipvs.Service, d *[]*ipvs.Destination) { *d = serve(map[byte]int{1: 1, 2: 1, 3: 1}).servers() }},
 	} {
 		v := serve(map[byte]int{1: 1, 2: 1})
 		s, servers := v.service(), v.servers()

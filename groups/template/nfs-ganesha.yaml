@@ -13,8 +13,8 @@ resources:
   after: [disk]
 {{- end}}
   exec:
-    # Who has files open is kept beside the data, so that the other host lets the same clients have them
-    # again: they have 30 s for it. The settings are written once, then they are yours to change.
+    # Client recovery state is stored with the data, so that clients can reclaim open files on the other
+    # host within the 30 s grace period. The settings are written once; you can edit them afterwards.
     start: |
       set -eu
       umask 077
@@ -37,7 +37,7 @@ resources:
   stop_timeout: 5s
   exec:
     async: true
-    # It listens before the address comes.
+    # The server listens before the address is added.
     start: |
       if other=$(ss -Hltnp 'sport = :2049' | grep -F -e ' {{.Host}}:2049 ' -e ':{{.Address.Addr}}]:2049 ' -e ' 0.0.0.0:2049 ' -e ' *:2049 ' -e ' [::]:2049 '); then
         echo "somebody has started another server, which has to end first: $other"
@@ -50,11 +50,11 @@ resources:
   start_timeout: 20s
   exec:
     start: until ss -Hltn 'sport = :2049' | grep -q .; do sleep 0.05; done
-# The address comes last and goes first. Between two hosts clients hear nothing, and try again.
+# The address is added last and removed first. During a failover clients get no reply, and retry.
 - name: address
   after: [listening]
   address: {address: '{{.Address}}'}
-# Clients that wait for an answer would notice nothing for minutes.
+# Resets stale connections: clients that wait for a reply would otherwise hang for minutes.
 - name: clients
   after: [address]
   exec: {async: true, start: exec futago groups clients --address {{.Address.Addr}} --file {{.Directory}}/.nfsd/connections}

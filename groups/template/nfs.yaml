@@ -14,8 +14,8 @@ resources:
   after: [disk]
 {{- end}}
   exec:
-    # Who has files open and locked is kept beside the data, so that the other host lets the same clients
-    # have them again.
+    # Client recovery state is stored with the data, so that clients can reclaim open files and locks
+    # on the other host.
     start: |
       set -eu
       own={{.Directory}}/.nfsd
@@ -38,8 +38,8 @@ resources:
 - name: nfsd
   after: [nfsdcld, statd, mountd]
   exec:
-    # Clients know the server by its host's name, and give up their locks when it has another one. They have
-    # 30 s to take them again. Nobody else can open files until all have.
+    # Clients identify the server by its host name, and lose their locks if that changes. They have a
+    # 30 s grace period to reclaim them. No other client can open files until all have done so.
     start: |
       set -eu
       exportfs -o 'rw,sync,no_subtree_check,fsid=1' '{{.Client}}:{{.Directory}}'
@@ -47,19 +47,19 @@ resources:
     stop: |
       rpc.nfsd 0
       exportfs -u '{{.Client}}:{{.Directory}}'
-# The address comes last and goes first. Between two hosts clients hear nothing, and try again: a server
-# that runs and does not export the directory yet would tell them that their files are gone.
+# The address is added last and removed first. During a failover clients get no reply, and retry: a server
+# that runs and does not export the directory yet would return stale file handle errors.
 - name: address
   after: [nfsd]
   address: {address: '{{.Address}}'}
-# Clients that wait for an answer would notice nothing for minutes.
+# Resets stale connections: clients that wait for a reply would otherwise hang for minutes.
 - name: clients
   after: [address]
   exec: {async: true, start: exec futago groups clients --address {{.Address.Addr}} --file {{.Directory}}/.nfsd/connections}
 - name: notify
   after: [address]
   exec:
-    # Clients of NFS 3 take their locks again when they hear that the server has started anew.
+    # NFS 3 clients reclaim their locks when they are notified that the server has restarted.
     start: |
       sm-notify -f -v {{.Address.Addr}} -P {{.Directory}}/.nfsd/statd ||
         echo 'clients of NFS 3 lose their locks: {{.Address.Addr}} has no name in /etc/hosts or DNS'

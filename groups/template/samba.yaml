@@ -1,6 +1,6 @@
 # The share {{.Share}} on two hosts, at {{.Address.Addr}}. On both of them, once:
 #   apt-get install samba && systemctl disable --now smbd nmbd
-#   useradd --uid NUMBER NAME       for who uses the share, with the same number on both
+#   useradd --uid NUMBER NAME       for each user of the share, with the same UID on both
 # While the group runs, on its host, for each of them:
 #   smbpasswd -c {{.Directory}}/.samba/smb.conf -a NAME
 name: {{.Name}}
@@ -15,8 +15,8 @@ resources:
   after: [disk]
 {{- end}}
   exec:
-    # What clients must find again lies beside the data: accounts, the server's identity, smb.conf. It is
-    # written once, then it is yours to change.
+    # State that must survive a failover is stored with the data: accounts, the server's identity, smb.conf. It is
+    # written once; you can edit it afterwards.
     start: |
       set -eu
       umask 077
@@ -59,8 +59,8 @@ resources:
   stop_timeout: 5s
   exec:
     async: true
-    # It serves the group's address alone, and listens there before the address comes: a client that is
-    # refused would wait for seconds before it tries again. So other groups can have an smbd here too.
+    # It serves only the group's address, and listens before that is added: a client that is
+    # refused would wait for seconds before it retries. So other groups can have an smbd here too.
     start: |
       if other=$(ss -Hltnp 'sport = :445' | grep -F -e ' {{.Host}}:445 ' -e ' 0.0.0.0:445 ' -e ' *:445 ' -e ' [::]:445 '); then
         echo "somebody has started another server, which has to end first: $other"
@@ -74,11 +74,11 @@ resources:
   start_timeout: 20s
   exec:
     start: until ss -Hltn 'src {{.Host}} sport = :445' | grep -q .; do sleep 0.05; done
-# The address comes last and goes first. Between two hosts clients hear nothing, and try again.
+# The address is added last and removed first. During a failover clients get no reply, and retry.
 - name: address
   after: [listening]
   address: {address: '{{.Address}}'}
-# Clients that wait for an answer would notice nothing for minutes.
+# Resets stale connections: clients that wait for a reply would otherwise hang for minutes.
 - name: clients
   after: [address]
   exec: {async: true, start: exec futago groups clients --address {{.Address.Addr}} --file {{.Directory}}/.samba/connections}

@@ -73,7 +73,7 @@ func Write(k Kind, v Values) ([]byte, error) {
 	v = v.Settled()
 	for _, text := range []string{v.Name, v.Directory, v.Share, v.User, v.Device} {
 		if text != "" && !plain.MatchString(text) {
-			return nil, futago.Errorf(futago.CodeInvalid, "%q does not fit into a template", text).
+			return nil, futago.Errorf(futago.CodeInvalid, "%q cannot be used in a template", text).
 				WithAction("use only letters, digits and . _ - /, then edit the output")
 		}
 	}

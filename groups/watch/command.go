@@ -40,7 +40,7 @@ func (c command) look(ctx context.Context) error {
 	cmd.Env = append(append(os.Environ(), env...), "FUTAGO_GROUP="+c.group, "FUTAGO_MONITOR="+c.monitor)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Credential: credential}
 	if err := cmd.Start(); err != nil {
-		return futago.Errorf(futago.CodeInternal, "the command cannot be started").Wrap(err).WithAction("see what this host lacks: processes, memory, rights")
+		return futago.Errorf(futago.CodeInternal, "the command cannot be started").Wrap(err).WithAction("check this host's process limit, memory and permissions")
 	}
 	// The kernel spares this process when memory runs out, and would spare its children.
 	_ = os.WriteFile(fmt.Sprintf("/proc/%d/oom_score_adj", cmd.Process.Pid), []byte("0"), 0)
@@ -68,18 +68,18 @@ func (c command) look(ctx context.Context) error {
 	}
 	said := out.last()
 	if said == "" {
-		said = "it said nothing"
+		said = "it produced no output"
 	}
 	fail := func(format string, args ...any) error {
 		return futago.Errorf(futago.CodeUnavailable, format, args...).Wrap(errors.New(said)).WithAction("check what the command tests")
 	}
 	if ctx.Err() != nil {
-		return fail("the command has not ended within %s and was killed", time.Since(start).Round(time.Millisecond))
+		return fail("the command did not exit within %s and was killed", time.Since(start).Round(time.Millisecond))
 	}
 	if s, ok := cmd.ProcessState.Sys().(syscall.WaitStatus); ok && s.Signaled() {
 		return fail("the command was killed by %s", unix.SignalName(s.Signal()))
 	}
-	return fail("the command has ended with status %d", cmd.ProcessState.ExitCode())
+	return fail("the command exited with status %d", cmd.ProcessState.ExitCode())
 }
 
 // tail keeps the last line that is not empty of what is written to it, and no more than the

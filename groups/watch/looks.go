@@ -96,7 +96,7 @@ func lookNFS(n futago.MonitorNFS) (func(context.Context) error, error) {
 	return func(ctx context.Context) error {
 		p := p
 		if p.Server = nfs.OwnAddress(); !p.Server.IsValid() {
-			return futago.Errorf(futago.CodeUnavailable, "this host has no address that its NFS server could be asked at").
+			return futago.Errorf(futago.CodeUnavailable, "this host has no address at which to check its NFS server").
 				WithAction("give the monitor a server, or check whether the interfaces are up")
 		}
 		return p.Look(ctx)

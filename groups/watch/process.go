@@ -69,7 +69,7 @@ func (p *process) look(context.Context) error {
 			return nil
 		}
 		if err = ferr; errors.Is(err, os.ErrProcessDone) {
-			err = futago.Errorf(futago.CodeUnavailable, "process %d of %s does not run", f.pid, p.what()).
+			err = futago.Errorf(futago.CodeUnavailable, "process %d of %s is not running", f.pid, p.what()).
 				WithAction("see the log of its program")
 		}
 	}
@@ -93,9 +93,9 @@ func (p *process) what() string {
 // ended says how the process that was followed has ended. The caller holds mu.
 func (p *process) ended() error {
 	end := p.now.End()
-	e := futago.Errorf(futago.CodeUnavailable, "process %d (%s) of %s has ended: %s", p.now.PID, p.now.Name, p.what(), end)
+	e := futago.Errorf(futago.CodeUnavailable, "process %d (%s) of %s has exited: %s", p.now.PID, p.now.Name, p.what(), end)
 	if end.OutOfMemory {
-		return e.WithAction("see what takes the host's memory, or its control group's (dmesg), and give it more")
+		return e.WithAction("check what uses the memory of the host or its control group (dmesg), and add memory")
 	}
 	return e.WithAction("see the log of its program")
 }
@@ -138,7 +138,7 @@ func (p *process) find() (f found, err error) {
 	}
 	refuse := func(err error) error {
 		return futago.Errorf(futago.CodeUnavailable, "%s names no process", p.spec.PIDFile).Wrap(err).
-			WithAction("check whether the program runs, and where it writes its number")
+			WithAction("check whether the program is running, and where it writes its PID")
 	}
 	file, err := os.Open(p.spec.PIDFile)
 	if err != nil {
@@ -202,7 +202,7 @@ func (p *process) byName() error {
 	if p.now != nil {
 		return p.ended()
 	}
-	return futago.Errorf(futago.CodeUnavailable, "no program %s runs", p.spec.Name).WithAction("start it, or see its log")
+	return futago.Errorf(futago.CodeUnavailable, "program %s is not running", p.spec.Name).WithAction("start it, or see its log")
 }
 
 const (

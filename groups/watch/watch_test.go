@@ -116,7 +116,7 @@ func TestProcess_Resource(t *testing.T) {
 	}}, futago.GroupMonitor{Name: "smbd", Process: &futago.MonitorProcess{Resource: "smb"}, Interval: never})
 	r.next("smbd", futago.CheckOK)
 	end(first)
-	r.next("smbd", futago.CheckFailing, "process "+strconv.Itoa(first.Process.Pid)+" (sleep) of resource smb has ended: ")
+	r.next("smbd", futago.CheckFailing, "process "+strconv.Itoa(first.Process.Pid)+" (sleep) of resource smb has exited: ")
 
 	<-pids
 	pids <- 0
@@ -161,7 +161,7 @@ func TestProcess_PIDFile(t *testing.T) {
 		t.Fatalf("it fails while its process runs: %+v", <-r.changes)
 	}
 	end(two)
-	r.next("daemon", futago.CheckFailing, "process "+strconv.Itoa(two.Process.Pid)+" (sleep) of "+file+" has ended: ")
+	r.next("daemon", futago.CheckFailing, "process "+strconv.Itoa(two.Process.Pid)+" (sleep) of "+file+" has exited: ")
 	write(t, file, "9999999999999999999999")
 	three := child(t, "/bin/sleep")
 	write(t, file, strconv.Itoa(three.Process.Pid))
@@ -189,7 +189,7 @@ func TestProcess_Name(t *testing.T) {
 		t.Fatalf("it fails while one runs: %+v", <-r.changes)
 	}
 	end(two)
-	r.next("daemon", futago.CheckFailing, "process "+strconv.Itoa(two.Process.Pid), "of program "+name+" has ended")
+	r.next("daemon", futago.CheckFailing, "process "+strconv.Itoa(two.Process.Pid), "of program "+name+" has exited")
 	if os.Geteuid() != 0 {
 		t.Skip("only root hears of new processes")
 	}
@@ -212,7 +212,7 @@ func TestRetries(t *testing.T) {
 		t.Fatalf("it fails at the first failure: %+v", <-r.changes)
 	}
 	end(two)
-	r.next("daemon", futago.CheckFailing, "has ended")
+	r.next("daemon", futago.CheckFailing, "has exited")
 }
 
 func TestCommand(t *testing.T) {
@@ -224,10 +224,10 @@ func TestCommand(t *testing.T) {
 	}{
 		{line: "true"},
 		{line: `test "$FUTAGO_GROUP $FUTAGO_MONITOR" = "files look"`},
-		{line: "echo one; echo the disk is sick; exit 3", says: []string{"has ended with status 3: the disk is sick; "}},
-		{line: "exit 4", says: []string{"status 4: it said nothing"}},
+		{line: "echo one; echo the disk is sick; exit 3", says: []string{"the command exited with status 3: the disk is sick; "}},
+		{line: "exit 4", says: []string{"status 4: it produced no output"}},
 		{line: "kill -9 $$", says: []string{"was killed by SIGKILL"}},
-		{line: "sleep 60 & echo $! >" + left + "; echo waiting; wait", says: []string{"has not ended within", "was killed: waiting"}},
+		{line: "sleep 60 & echo $! >" + left + "; echo waiting; wait", says: []string{"did not exit within", "was killed: waiting"}},
 		{line: "id -un; exit 1", user: "nobody", says: []string{"status 1: nobody"}},
 		{line: "true", user: "futago-none", says: []string{"there is no user futago-none"}},
 		{line: "head -c 1000000 /dev/zero; exit 1", says: []string{"status 1"}},
@@ -287,7 +287,7 @@ func TestServices(t *testing.T) {
 		says string
 	}{
 		{futago.GroupMonitor{TCP: &futago.MonitorTCP{Address: ln.Addr().String()}}, func() { ln.Close() }, "refuses connections"},
-		{futago.GroupMonitor{HTTP: &futago.MonitorHTTP{URL: web.URL, Contains: "well"}}, web.Close, "takes no connections"},
+		{futago.GroupMonitor{HTTP: &futago.MonitorHTTP{URL: web.URL, Contains: "well"}}, web.Close, "refuses connections"},
 		{futago.GroupMonitor{Disk: &futago.MonitorDisk{Directory: dir, MinFree: 1}}, func() { os.RemoveAll(dir) }, "does not exist"},
 		{futago.GroupMonitor{Disk: &futago.MonitorDisk{Directory: t.TempDir(), MinFree: 1 << 60}}, nil, "free, and needs"},
 		{futago.GroupMonitor{Ping: &futago.MonitorPing{Addresses: []netip.Addr{here, netip.MustParseAddr("127.255.255.255")}}}, func() {}, ""},

@@ -95,7 +95,7 @@ func (a *access) hangs(dir string) error {
 
 // errForeign: the file is not one that a probe made. In a directory that another
 // user may write, it could lead to any file of this host.
-var errForeign = errors.New("it is a link, or no plain file")
+var errForeign = errors.New("it is a link, or not a regular file")
 
 // errChanged: what came back is not what was written.
 var errChanged = errors.New("the block read back is not the one written")
@@ -165,20 +165,20 @@ func (p *Probe) explain(err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, errChanged):
-		return futago.Errorf(futago.CodeCorrupt, "the disk of %s does not give back what was written", dir).
-			WithAction("do not trust it any more: replace it")
+		return futago.Errorf(futago.CodeCorrupt, "the disk of %s returned different data than was written", dir).
+			WithAction("the disk is unreliable: replace it")
 	case errors.Is(err, unix.ENOSPC), errors.Is(err, unix.EDQUOT):
 		return futago.Errorf(futago.CodeStorageFull, "the disk of %s is full", dir).Wrap(err).
 			WithAction("free space on that file system")
 	case errors.Is(err, unix.EROFS):
 		return futago.Errorf(futago.CodeUnavailable, "the file system of %s is read-only", dir).Wrap(err).
-			WithAction("an error may have made it so: see dmesg, check the file system, mount it again")
+			WithAction("an error may have caused this: see dmesg, check the file system, remount it")
 	case errors.Is(err, fs.ErrNotExist):
 		return futago.Errorf(futago.CodeNotFound, "%s does not exist", dir).Wrap(err).
 			WithAction("check whether its file system is mounted")
 	case errors.Is(err, errForeign), errors.Is(err, unix.ELOOP), errors.Is(err, fs.ErrPermission):
 		return futago.Errorf(futago.CodeForbidden, "%s cannot be used to check the disk", p.path()).Wrap(err).
-			WithAction("see who made it and who owns its directory, then remove it")
+			WithAction("check who created it and who owns its directory, then remove it")
 	default:
 		return futago.Errorf(futago.CodeUnavailable, "the disk of %s fails", dir).Wrap(err).
 			WithAction("check the disk (dmesg, smartctl) and replace it")

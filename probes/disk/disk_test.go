@@ -223,7 +223,7 @@ func TestLook_DiskThatForgets(t *testing.T) {
 	if _, err := f.WriteAt(make([]byte, 512), 1024); err != nil {
 		t.Fatal(err)
 	}
-	probetest.Expect(t, <-result, futago.CodeCorrupt, d.Path()+" does not give back what was written", "replace it")
+	probetest.Expect(t, <-result, futago.CodeCorrupt, d.Path()+" returned different data than was written", "replace it")
 }
 
 func TestLook_NoDirectory(t *testing.T) {

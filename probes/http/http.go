@@ -176,24 +176,24 @@ func (p Probe) explain(at string, f *Failure, took time.Duration) error {
 	case StageConnect:
 		switch {
 		case errors.Is(f.Err, unix.ECONNREFUSED):
-			return wrap(futago.CodeUnavailable, "start the web server, or see where it listens", "%s takes no connections", at)
+			return wrap(futago.CodeUnavailable, "start the web server, or see where it listens", "%s refuses connections", at)
 		case silent:
 			return wrap(futago.CodeUnavailable, "check whether the host is up, and the network and firewalls on the way", "%s did not answer within %s", at, took)
 		}
 		return wrap(futago.CodeUnavailable, "check this host's links, routes and firewall", "%s cannot be reached", at)
 	case StageTLS:
 		if silent {
-			return wrap(futago.CodeUnavailable, "the web server hangs: check its processes, and start it again", "%s accepts connections and agreed on no encryption within %s", at, took)
+			return wrap(futago.CodeUnavailable, "the web server hangs: check its processes, and restart it", "%s accepts connections but did not complete the TLS handshake within %s", at, took)
 		}
-		return wrap(futago.CodeUnavailable, "check its certificate and expiry date; insecure disables verification", "%s agrees on no encryption", at)
+		return wrap(futago.CodeUnavailable, "check its certificate and expiry date; insecure disables verification", "the TLS handshake with %s failed", at)
 	case StageAnswer:
 		if silent {
-			return wrap(futago.CodeUnavailable, "the web server hangs: check its processes, and start it again", "%s accepts connections and did not answer within %s", at, took)
+			return wrap(futago.CodeUnavailable, "the web server hangs: check its processes, and restart it", "%s accepts connections and did not answer within %s", at, took)
 		}
-		return wrap(futago.CodeUnavailable, "see the web server's log, and which program listens there", "%s gives no proper answer", at)
+		return wrap(futago.CodeUnavailable, "see the web server's log, and which program listens there", "%s sent an invalid response", at)
 	case StageStatus:
 		return wrap(futago.CodeUnavailable, "see the web server's log", "%s answers with an error", at)
 	default:
-		return wrap(futago.CodeUnavailable, "see what the page says now", "%s answers without %q", at, p.Contains)
+		return wrap(futago.CodeUnavailable, "check the page's current content", "%s answers without %q", at, p.Contains)
 	}
 }

@@ -103,7 +103,7 @@ func TestLook(t *testing.T) {
 				}
 			}
 			if kind == "https" {
-				expect(t, look(t, probe.Probe{URL: s.URL + "/well"}, patience), probe.StageTLS, "agrees on no encryption", "certificate")
+				expect(t, look(t, probe.Probe{URL: s.URL + "/well"}, patience), probe.StageTLS, "the TLS handshake with", "certificate")
 			}
 		})
 	}
@@ -124,11 +124,11 @@ func TestLook_Impostors(t *testing.T) {
 		says   string
 	}{
 		"silent":         {hung, wait, "accepts connections and did not answer within"},
-		"garbage":        {patience, say("\x00\x01\x02\x03 garbage\r\n\r\n"), "gives no proper answer"},
-		"endless header": {patience, say("HTTP/1.1 200 OK\r\nA: " + strings.Repeat("a", 1<<20)), "gives no proper answer"},
+		"garbage":        {patience, say("\x00\x01\x02\x03 garbage\r\n\r\n"), "sent an invalid response"},
+		"endless header": {patience, say("HTTP/1.1 200 OK\r\nA: " + strings.Repeat("a", 1<<20)), "sent an invalid response"},
 		"half a header":  {hung, say("HTTP/1.1 200 OK\r\nA: "), "did not answer within"},
 		"slow text":      {hung, say("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nall"), "did not answer within"},
-		"hangs up":       {patience, func(c net.Conn) { _, _ = c.Read(make([]byte, 1<<12)) }, "gives no proper answer"},
+		"hangs up":       {patience, func(c net.Conn) { _, _ = c.Read(make([]byte, 1<<12)) }, "sent an invalid response"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := look(t, probe.Probe{URL: "http://" + probetest.Listen(t, tc.serve).String(), Contains: "well"}, tc.within)
@@ -136,8 +136,8 @@ func TestLook_Impostors(t *testing.T) {
 		})
 	}
 	t.Run("no encryption", func(t *testing.T) {
-		expect(t, look(t, probe.Probe{URL: "https://" + probetest.Listen(t, say("HTTP/1.1 400 Bad\r\n\r\n")).String()}, patience), probe.StageTLS, "agrees on no encryption")
-		expect(t, look(t, probe.Probe{URL: "https://" + probetest.Listen(t, wait).String()}, hung), probe.StageTLS, "agreed on no encryption within")
+		expect(t, look(t, probe.Probe{URL: "https://" + probetest.Listen(t, say("HTTP/1.1 400 Bad\r\n\r\n")).String()}, patience), probe.StageTLS, "the TLS handshake with")
+		expect(t, look(t, probe.Probe{URL: "https://" + probetest.Listen(t, wait).String()}, hung), probe.StageTLS, "did not complete the TLS handshake within")
 	})
 }
 
@@ -147,7 +147,7 @@ func TestLook_NobodyThere(t *testing.T) {
 		t.Fatal(err)
 	}
 	ln.Close()
-	expect(t, look(t, probe.Probe{URL: "http://" + ln.Addr().String()}, patience), probe.StageConnect, "takes no connections", "start the web server")
+	expect(t, look(t, probe.Probe{URL: "http://" + ln.Addr().String()}, patience), probe.StageConnect, "refuses connections", "start the web server")
 	expect(t, look(t, probe.Probe{URL: "http://futago.invalid/"}, patience), probe.StageName, "is not found")
 	err = look(t, probe.Probe{URL: "http://me:secret@" + ln.Addr().String()}, patience)
 	if strings.Contains(err.Error(), "secret") {

@@ -42,7 +42,7 @@ func (p Probe) Look(ctx context.Context) error {
 	c, send, err := f.open(ctx, a)
 	if errors.Is(err, unix.EPERM) {
 		return futago.Errorf(futago.CodeForbidden, "no echo request can be sent to %s", a).Wrap(err).
-			WithAction("give this process CAP_NET_RAW, or its group a place in net.ipv4.ping_group_range")
+			WithAction("give this process CAP_NET_RAW, or add its group to net.ipv4.ping_group_range")
 	}
 	if err != nil {
 		return network.Unreachable(a, err)

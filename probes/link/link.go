@@ -85,7 +85,7 @@ func (p Probe) Watch(ctx context.Context, told func(error)) error {
 func Changes(ctx context.Context, changed func()) error {
 	events, err := nl.Subscribe(unix.NETLINK_ROUTE, unix.RTNLGRP_LINK, unix.RTNLGRP_IPV4_IFADDR, unix.RTNLGRP_IPV6_IFADDR)
 	if err != nil {
-		return futago.Errorf(futago.CodeInternal, "the changes of links cannot be watched").Wrap(err)
+		return futago.Errorf(futago.CodeInternal, "cannot watch for link changes").Wrap(err)
 	}
 	defer events.Close()
 	defer context.AfterFunc(ctx, events.Close)()
@@ -97,7 +97,7 @@ func Changes(ctx context.Context, changed func()) error {
 		}
 		// When there were too many events to keep, a look sees their sum.
 		if err != nil && !errors.Is(err, unix.ENOBUFS) {
-			return futago.Errorf(futago.CodeInternal, "the changes of links cannot be watched any more").Wrap(err)
+			return futago.Errorf(futago.CodeInternal, "can no longer watch for link changes").Wrap(err)
 		}
 	}
 }
@@ -113,8 +113,8 @@ func text(err error) string {
 func state(l *netlink.LinkAttrs) error {
 	switch {
 	case l.RawFlags&unix.IFF_UP == 0:
-		return futago.Errorf(futago.CodeUnavailable, "interface %s is switched off", l.Name).
-			WithAction("switch it on: ip link set %s up", l.Name)
+		return futago.Errorf(futago.CodeUnavailable, "interface %s is administratively down", l.Name).
+			WithAction("bring it up: ip link set %s up", l.Name)
 	case l.RawFlags&unix.IFF_LOWER_UP == 0:
 		return futago.Errorf(futago.CodeUnavailable, "interface %s has no carrier", l.Name).
 			WithAction("check its cable and the port of the switch")

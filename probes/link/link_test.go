@@ -69,7 +69,7 @@ func TestLook(t *testing.T) {
 		{name: "logged in", do: "link set wire0 mode default\nlink set wire0 state up", probe: addrs("10.88.0.200")},
 		{
 			name: "switched off", do: "link set eth0 down", probe: addrs("10.88.0.1", "10.77.0.200"),
-			says: []string{"interface eth0 is switched off", "ip link set eth0 up"},
+			says: []string{"interface eth0 is administratively down", "ip link set eth0 up"},
 		},
 		{name: "address lost", do: "link set eth0 up\naddress flush dev eth0", probe: addrs("10.77.0.10"), says: []string{"network of 10.77.0.10", "lost its address"}},
 	} {

@@ -20,13 +20,13 @@ func Cause(err error) error {
 // Silent is for what did not answer in time.
 func Silent(what any, took time.Duration) error {
 	return futago.Errorf(futago.CodeUnavailable, "%v did not answer within %s", what, took.Round(time.Millisecond)).
-		WithAction("look whether the host is up, and at the network and firewalls on the way")
+		WithAction("check whether the host is up, and the network and firewalls on the way")
 }
 
 // Unreachable is for what this host does not get through to.
 func Unreachable(what any, err error) error {
 	return futago.Errorf(futago.CodeUnavailable, "%v cannot be reached", what).Wrap(Cause(err)).
-		WithAction("look at this host's links, routes and firewall")
+		WithAction("check this host's links, routes and firewall")
 }
 
 // Refused is for a port at which nobody listens.

@@ -37,7 +37,7 @@ func (p Probe) Look(context.Context) error {
 	switch {
 	case st.Flags&readOnly != 0, st.Type == unix.EXT4_SUPER_MAGIC && stopped(p.Dir):
 		return futago.Errorf(futago.CodeUnavailable, "the file system of %s is read-only", p.Dir).
-			WithAction("an error may have made it so: see dmesg, check the file system, mount it again")
+			WithAction("an error may have caused this: see dmesg, check the file system, remount it")
 	case free < p.MinFree:
 		return futago.Errorf(futago.CodeStorageFull, "%s has %s free, and needs %s", p.Dir, mebibytes(free), mebibytes(p.MinFree)).
 			WithAction("free space on that file system")
