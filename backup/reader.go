@@ -58,7 +58,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 		return nil, b.fault(err, "this is not a backup")
 	}
 	if f.Format > Format {
-		return nil, futago.Errorf(futago.CodeIncompatible, "the backup has layout %d, this program knows up to %d", f.Format, Format).
+		return nil, futago.Errorf(futago.CodeIncompatible, "the backup has layout %d, but this version supports up to %d", f.Format, Format).
 			WithAction("use the Futago version that made it, or a newer one")
 	}
 	if err := json.Unmarshal(head, &b.manifest); err != nil {
@@ -87,7 +87,7 @@ func (b *Reader) next(name string) (*tar.Header, error) {
 		return nil, err
 	}
 	if h.Name != name || h.Typeflag != tar.TypeReg {
-		return nil, fmt.Errorf("%q stands where %s should", h.Name, name)
+		return nil, fmt.Errorf("found %q where %s was expected", h.Name, name)
 	}
 	return h, nil
 }
@@ -118,7 +118,7 @@ func (b *Reader) Keys() []byte { return b.keys }
 func (b *Reader) Database(w io.Writer) error {
 	h, err := b.next(databaseName)
 	if err != nil {
-		return b.fault(err, "the backup is cut short or damaged")
+		return b.fault(err, "the backup is truncated or damaged")
 	}
 	if h.Size != b.manifest.DatabaseBytes {
 		return b.fault(nil, "the backup's database has %d bytes, its manifest says %d", h.Size, b.manifest.DatabaseBytes)
@@ -129,13 +129,13 @@ func (b *Reader) Database(w io.Writer) error {
 		if to.err != nil {
 			return to.err
 		}
-		return b.fault(err, "the backup is cut short or damaged")
+		return b.fault(err, "the backup is truncated or damaged")
 	}
 	b.sums.WriteString(sumLine(sum.Sum(nil), databaseName))
 	want := b.sums.String()
 	got, err := b.part(sumsName)
 	if err != nil {
-		return b.fault(err, "the backup is cut short or damaged")
+		return b.fault(err, "the backup is truncated or damaged")
 	}
 	if string(got) != want {
 		return b.fault(nil, "the backup fails its checksums")
@@ -145,7 +145,7 @@ func (b *Reader) Database(w io.Writer) error {
 	}
 	// Up to gzip's own end, whose checksum is looked at there.
 	if _, err := io.Copy(io.Discard, b.gzip); err != nil {
-		return b.fault(err, "the backup is cut short or damaged")
+		return b.fault(err, "the backup is truncated or damaged")
 	}
 	return nil
 }

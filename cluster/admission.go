@@ -225,7 +225,7 @@ func (a *Admission) find(list []issued, req joinRequest) (*issued, error) {
 		}
 		return t, nil
 	}
-	return nil, futago.Errorf(futago.CodeUnauthorized, "this manager knows no such join token").
+	return nil, futago.Errorf(futago.CodeUnauthorized, "this manager does not recognise the join token").
 		WithAction("use the token on the manager that issued it, or issue another (futago token join)")
 }
 

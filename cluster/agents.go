@@ -104,7 +104,7 @@ func (c *AgentCA) Granted(grant string, now time.Time) (t futago.AgentToken, err
 	const again = "issue another (futago token agent)"
 	text, mac, _ := strings.Cut(grant, ".")
 	if !hmac.Equal([]byte(mac), []byte(c.mac(text))) {
-		return t, futago.Errorf(futago.CodeUnauthorized, "the token is not of this cluster").WithAction(again)
+		return t, futago.Errorf(futago.CodeUnauthorized, "the token does not belong to this cluster").WithAction(again)
 	}
 	b, err := base64.RawURLEncoding.DecodeString(text)
 	if err == nil {

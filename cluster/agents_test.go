@@ -145,10 +145,10 @@ func TestAgentCA_Grant(t *testing.T) {
 		t.Errorf("%+v, %v", got, err)
 	}
 	for name, err := range map[string]error{
-		"expired":             second(ca.Granted(grant, now.Add(time.Hour))),
-		"not of this cluster": second(agentCA(t, initA(t, "127.0.0.1:7700")).Granted(grant, now)),
-		"token is not":        second(ca.Granted("x"+grant, now)),
-		"the token is not of": second(ca.Granted("", now)),
+		"expired":                    second(ca.Granted(grant, now.Add(time.Hour))),
+		"not belong to this cluster": second(agentCA(t, initA(t, "127.0.0.1:7700")).Granted(grant, now)),
+		"token does not":             second(ca.Granted("x"+grant, now)),
+		"the token does not belong":  second(ca.Granted("", now)),
 	} {
 		if futago.CodeOf(err) != futago.CodeUnauthorized || !strings.Contains(err.Error(), name) {
 			t.Errorf("%s: %v", name, err)

@@ -47,7 +47,7 @@ func (e *Escrow) keys() (k *Keys, err error) {
 		k.caKey, err = parseKey(e.CAKey)
 	}
 	if err == nil && (!fits(k.caKey, k.caCert) || copy(k.sealKey[:], e.SealKey) != len(k.sealKey)) {
-		err = errors.New("they do not belong together")
+		err = errors.New("they do not match")
 	}
 	if err == nil {
 		err = k.ring.Merge(e.RotatedKeys)

@@ -243,17 +243,17 @@ func (k *Keys) PeerTLS(clusterID string, want futago.MemberID, protos ...string)
 // connection has shown: one of this cluster, whose directory was not given up.
 func (k *Keys) VerifyMember(clusterID string, chain []*x509.Certificate) (futago.MemberID, error) {
 	if len(chain) == 0 {
-		return "", futago.Errorf(futago.CodeUnauthorized, "the other side showed no certificate")
+		return "", futago.Errorf(futago.CodeUnauthorized, "the peer presented no certificate")
 	}
 	if err := signedBy(chain[0], k.caCert); err != nil {
-		return "", futago.Errorf(futago.CodeUnauthorized, "the certificate of the other side is not of this cluster").
+		return "", futago.Errorf(futago.CodeUnauthorized, "the peer's certificate does not belong to this cluster").
 			WithAction("it belongs to cluster %q; join that host to this cluster with a new token", chain[0].Issuer.CommonName).Wrap(err)
 	}
 	id, err := identityOf(clusterID, chain[0])
 	switch {
 	case err != nil:
 		// The CA outlives a restore, the id does not.
-		err = futago.Errorf(futago.CodeUnauthorized, "the other side is of another cluster with the same CA: one of the two was restored from a backup").
+		err = futago.Errorf(futago.CodeUnauthorized, "the peer belongs to another cluster with the same CA: one of the two was restored from a backup").
 			WithAction("stop the older cluster's members, and join their hosts to the newer one").Wrap(err)
 	case k.superseded(id):
 		err = futago.Errorf(futago.CodeUnauthorized, "this directory of member %s was retired: another has joined in its place", id.member).
@@ -421,7 +421,7 @@ func readPEM(dir, name string) ([]byte, error) {
 }
 
 // restore is what an operator can do about damaged keys.
-const restore = "run futago recover, put it back from a backup, or give this directory up and rejoin (futago token join on the other manager)"
+const restore = "run futago recover, restore it from a backup, or abandon this directory and rejoin (futago token join on the other manager)"
 
 func damaged(dir, name string, err error) error {
 	return futago.Errorf(futago.CodeCorrupt, "%s is damaged", pkiPath(dir, name)).WithAction(restore).Wrap(err)
@@ -437,18 +437,18 @@ func (k *Keys) check(n Node) error {
 		id, err = identityOf(n.ClusterID, k.leaf)
 	}
 	if err != nil {
-		return futago.Errorf(futago.CodeConflict, "node.json is of member %s of cluster %q, the certificate in pki/ is not", n.Member, n.ClusterName).
+		return futago.Errorf(futago.CodeConflict, "node.json belongs to member %s of cluster %q, but the certificate in pki/ does not", n.Member, n.ClusterName).
 			WithAction(mixed).Wrap(err)
 	}
 	if id.member != n.Member {
-		return futago.Errorf(futago.CodeConflict, "node.json is of member %s, the certificate in pki/ of member %s", n.Member, id.member).WithAction(mixed)
+		return futago.Errorf(futago.CodeConflict, "node.json belongs to member %s, but the certificate in pki/ to member %s", n.Member, id.member).WithAction(mixed)
 	}
 	if signer, ok := k.cert.PrivateKey.(crypto.Signer); !ok || !fits(signer, k.leaf) || (k.caKey != nil && !fits(k.caKey, k.caCert)) {
-		return futago.Errorf(futago.CodeCorrupt, "a key in pki/ does not fit its certificate").WithAction(restore)
+		return futago.Errorf(futago.CodeCorrupt, "a key in pki/ does not match its certificate").WithAction(restore)
 	}
 	if n.Invitation != "" {
 		if _, err := k.Open(n.Invitation); err != nil {
-			return futago.Errorf(futago.CodeCorrupt, "pki/%s does not fit node.json", sealFile).WithAction(restore).Wrap(err)
+			return futago.Errorf(futago.CodeCorrupt, "pki/%s does not match node.json", sealFile).WithAction(restore).Wrap(err)
 		}
 	}
 	return nil

@@ -213,7 +213,7 @@ func readNode(path string) (n Node, err error) {
 		return n, lost(err)
 	}
 	if f.Format > Format {
-		return n, futago.Errorf(futago.CodeIncompatible, "%s has layout %d, this program knows up to %d", path, f.Format, Format).
+		return n, futago.Errorf(futago.CodeIncompatible, "%s has layout %d, but this version supports up to %d", path, f.Format, Format).
 			WithAction("install the Futago version that wrote it, or a newer one")
 	}
 	if err := json.Unmarshal(b, &n); err != nil {
@@ -383,8 +383,8 @@ func Init(o InitOptions) (*Dir, error) {
 // is missing: when [Init] can make a member there.
 func Vacant(dir string) error {
 	if Exists(dir) {
-		return futago.Errorf(futago.CodeConflict, "%s holds a member already", dir).
-			WithAction("choose another directory, or remove this one if its member is given up")
+		return futago.Errorf(futago.CodeConflict, "%s already holds a member", dir).
+			WithAction("choose another directory, or remove this one if its member is no longer needed")
 	}
 	for _, name := range []string{"raft.db", "state.db"} {
 		if _, err := os.Stat(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
@@ -420,7 +420,7 @@ func checkAddresses(m futago.MemberID, a Addresses) error {
 		}
 		if ip := net.ParseIP(host); host == "" || (ip != nil && ip.IsUnspecified()) {
 			return futago.Errorf(futago.CodeInvalid, "%s address %q names no host that the others can dial", what, s).
-				WithAction("give the address under which the other members reach this host")
+				WithAction("give the address at which the other members reach this host")
 		}
 		return nil
 	}

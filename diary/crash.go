@@ -45,6 +45,6 @@ func (d *Diary) takeCrash() {
 		return
 	}
 	log := slog.New(slog.NewJSONHandler(line{d}, nil))
-	log.Error("the process before this one crashed", "component", "diary", "at", fi.ModTime(), "report", string(bytes.TrimSpace(b)))
+	log.Error("the previous process crashed", "component", "diary", "at", fi.ModTime(), "report", string(bytes.TrimSpace(b)))
 	_ = d.root.Remove(d.path(crashSuffix)) // else it is recorded once more
 }

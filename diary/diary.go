@@ -232,7 +232,7 @@ func (d *Diary) own(suffix string) (f *os.File, size int64, err error) {
 	var st unix.Stat_t
 	if err = unix.Fstat(int(f.Fd()), &st); err == nil &&
 		(st.Mode&unix.S_IFMT != unix.S_IFREG || st.Nlink != 1 || int(st.Uid) != os.Geteuid()) {
-		err = fmt.Errorf("%s is not this process's own", f.Name())
+		err = fmt.Errorf("%s is not owned by this process", f.Name())
 	}
 	if err != nil {
 		return nil, 0, errors.Join(err, f.Close())

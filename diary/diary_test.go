@@ -237,7 +237,7 @@ func TestDiary_Crash(t *testing.T) {
 		if r.Message == "before" {
 			n += 10
 		}
-		if r.Message == "the process before this one crashed" && strings.Contains(fmt.Sprint(r.Attributes["report"]), "a wire came loose") {
+		if r.Message == "the previous process crashed" && strings.Contains(fmt.Sprint(r.Attributes["report"]), "a wire came loose") {
 			n++
 		}
 	}

@@ -84,12 +84,12 @@ func (n *Node) compactLog(ctx context.Context) {
 		}
 		forsaken, err := n.compact(limits)
 		if forsaken && !said {
-			n.log.Warn("the third vote's register has been away for too long: the log is cut, and w gets a snapshot of no size when it is back",
+			n.log.Warn("the third vote's register has been unreachable for too long: compacting the log; w gets an empty snapshot when it returns",
 				"kept_bytes", limits.voteBytes)
 		}
 		said = forsaken
 		if err != nil {
-			n.log.Warn("snapshot", "err", err)
+			n.log.Warn("snapshot failed", "err", err)
 			continue
 		}
 		at, upTo = bytes, applied

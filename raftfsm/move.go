@@ -10,8 +10,8 @@ import (
 // work; see [thirdvote.Voter.Move].
 func (n *Node) MoveRegister(ctx context.Context, address string) error {
 	if n.voter == nil {
-		return futago.Errorf(futago.CodeInvalid, "the third vote of this cluster is a manager, and no register").
-			WithAction("give its place to another host with a join token (futago token join --member w)")
+		return futago.Errorf(futago.CodeInvalid, "the third vote of this cluster is a manager, not a register").
+			WithAction("replace it with another host, using a join token (futago token join --member w)")
 	}
 	return n.voter.Move(ctx, address)
 }

@@ -224,7 +224,7 @@ func (n *Node) finishInstall(ctx context.Context) error {
 		// Taken over before the crash; only the reference is left to be written.
 		return n.snapshots.settle(f, n.machine.Applied().Index)
 	}
-	n.log.Info("taking over the received snapshot", "index", f.Meta.Index)
+	n.log.Info("installing the received snapshot", "index", f.Meta.Index)
 	if err := n.machine.Restore(ctx, path, [32]byte(f.Sum)); err != nil {
 		return fmt.Errorf("take over snapshot %s: %w", f.Meta.ID, err)
 	}
@@ -282,7 +282,7 @@ func (n *Node) checkLog() error {
 func (n *Node) fail(err error) {
 	select {
 	case n.failure <- err:
-		n.log.Error("this member stops", "err", err)
+		n.log.Error("this member is stopping", "err", err)
 	default:
 	}
 }
@@ -316,7 +316,7 @@ func (n *Node) Close() error {
 	if n.raft != nil && n.raft.State() == raft.Leader && len(n.failure) == 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), n.timing.Heartbeat)
 		if err := n.handOver(ctx); err != nil {
-			n.log.Info("could not hand leadership over before stopping", "err", err)
+			n.log.Info("could not transfer leadership before stopping", "err", err)
 		}
 		cancel()
 	}

@@ -136,7 +136,7 @@ const maxClockOffset = 10 * time.Second
 func (n *Node) serveProposal(w http.ResponseWriter, r *http.Request) proposeResponse {
 	b, err := io.ReadAll(http.MaxBytesReader(w, r.Body, command.MaxEntry))
 	if err != nil {
-		return proposeResponse{Error: link.ErrorOf(futago.Errorf(futago.CodeInvalid, "the proposal broke off").Wrap(err))}
+		return proposeResponse{Error: link.ErrorOf(futago.Errorf(futago.CodeInvalid, "the proposal was interrupted").Wrap(err))}
 	}
 	if !n.awaitActing(r.Context()) {
 		e := futago.Errorf(futago.CodeNotLeader, "member %s is not the leader", n.member)

@@ -80,7 +80,7 @@ func undecided(maybe bool, last error) error {
 		return futago.Errorf(futago.CodeUnknown, "the outcome of the change is unknown").
 			WithAction("check whether it took effect, or repeat it with the same id").Wrap(last)
 	}
-	return futago.Errorf(futago.CodeUnavailable, "no leader took the change in time; nothing was changed").
+	return futago.Errorf(futago.CodeUnavailable, "no leader accepted the change in time; nothing was changed").
 		WithAction("see futago status for what is missing, then repeat").Wrap(last)
 }
 
@@ -130,7 +130,7 @@ type localFuture struct {
 	err  error
 }
 
-var errClosed = errors.New("this member stops")
+var errClosed = errors.New("this member is stopping")
 
 // submitLocal hands an entry to this member's Raft. Entries submitted by one
 // goroutine keep their order. Whoever waits for the outcome heeds n.closed too,
@@ -184,7 +184,7 @@ func (n *Node) quiesce() {
 	for n.inRaft.Load() > 0 {
 		select {
 		case <-deadline.C:
-			n.log.Warn("entries are left without an answer", "entries", n.inRaft.Load())
+			n.log.Warn("some log entries received no result", "entries", n.inRaft.Load())
 			return
 		case <-time.After(time.Millisecond):
 		}

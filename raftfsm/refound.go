@@ -96,7 +96,7 @@ func Replaceable(ctx context.Context, reg register.Register, old Predecessor) (g
 	if !slices.ContainsFunc(old.Directories, func(id register.Identity) bool {
 		return !id.IsZero() && (rec.IdentityA == id || rec.IdentityB == id)
 	}) {
-		return 0, futago.Errorf(futago.CodeConflict, "the register's record (%s) is of another cluster than the backup", rec).
+		return 0, futago.Errorf(futago.CodeConflict, "the register's record (%s) belongs to another cluster than the backup", rec).
 			WithAction("pass an invitation under a new name (futago witness invite --cluster), or another directory on the share")
 	}
 	for _, addr := range old.Addresses {

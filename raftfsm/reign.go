@@ -109,7 +109,7 @@ func (n *Node) leadership(ctx context.Context) {
 		if n.member == futago.MemberW {
 			// The third member has no listeners. It serves only until a manager can.
 			if err := n.giveAway(ctx); err != nil && again == nil {
-				n.log.Warn("the third member leads and has found no manager to hand over to yet", "err", err)
+				n.log.Warn("the third member is the leader and has found no manager to transfer leadership to yet", "err", err)
 			}
 			again = time.After(n.timing.Heartbeat)
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // ErrNoHandover says that leadership could not be given to another manager.
-var ErrNoHandover = errors.New("leadership could not be handed over")
+var ErrNoHandover = errors.New("leadership could not be transferred")
 
 // Switch hands leadership to the other manager: a planned switch. It waits for a
 // while until that one is able to lead, during which this member goes on; from then
@@ -23,7 +23,7 @@ var ErrNoHandover = errors.New("leadership could not be handed over")
 // take it.
 func (n *Node) Switch(ctx context.Context) error {
 	if !n.acting.Load() {
-		e := futago.Errorf(futago.CodeNotLeader, "member %s does not lead", n.member)
+		e := futago.Errorf(futago.CodeNotLeader, "member %s is not the leader", n.member)
 		e.Leader, _ = n.Leader()
 		return e
 	}

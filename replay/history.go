@@ -177,7 +177,7 @@ func (h *History) unpack() (database string, err error) {
 	}
 	m := r.Manifest()
 	if len(m.Directories) == 0 {
-		return "", futago.Errorf(futago.CodeCorrupt, "the backup does not say what it is of")
+		return "", futago.Errorf(futago.CodeCorrupt, "the backup does not identify its cluster and member")
 	}
 	h.ID, h.Member, h.Cluster = m.Directories[0], m.MadeBy, m.ClusterName // the maker's own comes first
 	if err := h.prepare(); err != nil {
@@ -208,7 +208,7 @@ func (h *History) part(ctx context.Context, past *store.Past, c Cluster) error {
 			return err
 		}
 		if st.ClusterID != past.ClusterID {
-			return futago.Errorf(futago.CodeConflict, "%s is of cluster %q, and cluster %q shares no entry with it", h.Path, h.Cluster, st.ClusterName).
+			return futago.Errorf(futago.CodeConflict, "%s belongs to cluster %q, and cluster %q shares no entry with it", h.Path, h.Cluster, st.ClusterName).
 				WithAction("name a manager of the right cluster with --api")
 		}
 	} else {

@@ -69,7 +69,7 @@ func (r *Report) Table(w io.Writer) {
 	if r.Shared.Entry > 0 {
 		row("Shared", fmt.Sprintf("everything up to entry %d, at %s", r.Shared.Entry, stamp(r.Shared.At)))
 	} else {
-		row("Shared", "the beginning alone")
+		row("Shared", "only the beginning")
 	}
 	if e := r.Replay; e.New+e.Known == 0 {
 		row("Events", "the cluster has them all")
@@ -78,7 +78,7 @@ func (r *Report) Table(w io.Writer) {
 		if !r.DryRun {
 			were, get = "were", "got"
 		}
-		row("Missing events", fmt.Sprintf("%d %s in this history alone", e.New, were))
+		row("Missing events", fmt.Sprintf("%d %s only in this history", e.New, were))
 		row("Known events", fmt.Sprintf("%d %s the copies that manager %s received", e.Known, get, e.Member))
 		row("Arrived", stamp(e.First)+" to "+stamp(e.Last))
 	}

@@ -27,7 +27,7 @@ func Apply(switches any, prefix string, l *slog.Logger) error {
 			return fmt.Errorf("%s: there is no rule %q", Variable, name)
 		}
 		f.SetBool(true)
-		l.Error("RULE TAKEN OUT OF FORCE: this cluster is not safe", "rule", name)
+		l.Error("SAFETY RULE DISABLED: this cluster is not safe", "rule", name)
 	}
 	return nil
 }

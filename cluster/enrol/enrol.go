@@ -84,7 +84,7 @@ func (a anyManager) Put(_ string, s *tls.ClientSessionState)    { a.one.Put("", 
 // CodeUnauthorized.
 func verify(chain []*x509.Certificate, pin string) error {
 	if len(chain) == 0 {
-		return futago.Errorf(futago.CodeUnauthorized, "the manager showed no certificate")
+		return futago.Errorf(futago.CodeUnauthorized, "the manager presented no certificate")
 	}
 	for _, c := range chain[1:] {
 		if Pin(c) != pin {
@@ -96,5 +96,5 @@ func verify(chain []*x509.Certificate, pin string) error {
 		return nil
 	}
 	return futago.Errorf(futago.CodeUnauthorized, "the server is not the cluster that issued the token").
-		WithAction("check the address in front of the token's issuer, then issue a new token")
+		WithAction("check that the address leads to the manager that issued the token, then issue a new token")
 }

@@ -49,7 +49,7 @@ func (l *Link) ServeHTTP(ctx context.Context, h http.Handler) error {
 		defer running.RUnlock()
 		if over {
 			w.Header().Set("Connection", "close")
-			http.Error(w, "this session of the member is over", http.StatusServiceUnavailable)
+			http.Error(w, "this member's replica is closed", http.StatusServiceUnavailable)
 			return
 		}
 		h.ServeHTTP(w, r)

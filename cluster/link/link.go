@@ -130,7 +130,7 @@ func (l *Link) accept() {
 			if errors.Is(err, net.ErrClosed) {
 				return
 			}
-			l.log.Warn("accept", "err", err)
+			l.log.Warn("cannot accept a member connection", "err", err)
 			select {
 			case <-time.After(50 * time.Millisecond): // out of file descriptors, most likely
 			case <-l.done:

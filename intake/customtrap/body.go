@@ -237,7 +237,7 @@ func members(raw []byte, path string) (map[string]json.RawMessage, error) {
 			return nil, wrong(join(path, name), "cannot be read")
 		}
 		if _, twice := m[name]; twice {
-			return nil, wrong(join(path, name), "is there twice")
+			return nil, wrong(join(path, name), "appears twice")
 		}
 		m[name] = v
 	}

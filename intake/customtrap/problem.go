@@ -46,7 +46,7 @@ func bodyProblem(err error) *problem {
 	if e.TooLarge {
 		status = http.StatusRequestEntityTooLarge
 	}
-	p := newProblem(status, e.Error(), "correct the body and send all of it again; nothing of it was taken")
+	p := newProblem(status, e.Error(), "correct the body and send all of it again; none of it was stored")
 	p.Element = e.Element
 	if e.Offset >= 0 {
 		p.Offset = &e.Offset

@@ -218,7 +218,7 @@ func (s *Server) store(ctx context.Context, recs []futago.Received, at time.Time
 	s.elements.Add(uint64(stored))
 	if stored < len(recs) {
 		s.refused.Add(1)
-		s.log.Error("custom traps lost: the spool does not take them", "lost", len(recs)-stored, "error", err)
+		s.log.Error("custom traps lost: the spool rejects them", "lost", len(recs)-stored, "error", err)
 		if first := slices.IndexFunc(recs, func(r futago.Received) bool { return r.Seq == 0 }); stored > 0 {
 			return receipt{}, unavailable(
 				fmt.Sprintf("only %d of %d elements were stored; DATA[%d] is the first that was not", stored, len(recs), first),

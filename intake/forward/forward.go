@@ -188,7 +188,7 @@ func (f *Forwarder) Run(ctx context.Context) error {
 		}
 		if now := f.o.Now(); now.Sub(logged) >= 10*time.Second || now.Before(logged) {
 			logged = now
-			f.log.Warn("forwarding waits", "error", v.err, "records", f.o.Spool.Last()-f.o.Spool.Acked())
+			f.log.Warn("cannot forward traps yet; they stay in the spool", "error", v.err, "records", f.o.Spool.Last()-f.o.Spool.Acked())
 		}
 		select {
 		case <-time.After(pause/2 + rand.N(pause/2)):

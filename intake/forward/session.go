@@ -306,7 +306,7 @@ func (f *Forwarder) renew(after, applied uint64, reason string) verdict {
 // sent again; what it has not is gone.
 func (f *Forwarder) forgotten(ctx context.Context, fl *flight, applied uint64) verdict {
 	acked := f.o.Spool.Acked()
-	msg := fmt.Sprintf("the cluster has records of spool %s up to %d and had confirmed them up to %d: it was set back; what was confirmed since is not sent again",
+	msg := fmt.Sprintf("the cluster has records of spool %s up to %d and had confirmed them up to %d: it was rolled back; what was confirmed since is not sent again",
 		fl.spool, applied, acked)
 	return f.restart(ctx, acked, msg)
 }

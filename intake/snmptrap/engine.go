@@ -70,7 +70,7 @@ func OpenEngine(path string, id []byte, log *slog.Logger) (*Engine, error) {
 	case errors.Is(err, fs.ErrNotExist):
 	case err == nil:
 		if err := json.Unmarshal(b, &before); err != nil || before.EngineID != f.EngineID {
-			log.Warn("SNMP engine file is not of this engine; boots restart", "file", path, "boots", f.Boots)
+			log.Warn("SNMP engine file belongs to another engine; resetting the boot counter", "file", path, "boots", f.Boots)
 			break
 		}
 		f.Boots = before.Boots
@@ -78,7 +78,7 @@ func OpenEngine(path string, id []byte, log *slog.Logger) (*Engine, error) {
 			f.Boots++
 		}
 	case futago.CodeOf(err) == futago.CodeCorrupt:
-		log.Warn("SNMP engine file is damaged; boots restart", "file", path, "boots", f.Boots, "error", err)
+		log.Warn("SNMP engine file is damaged; resetting the boot counter", "file", path, "boots", f.Boots, "error", err)
 	default:
 		return nil, fmt.Errorf("SNMP engine boots: %w", err)
 	}

@@ -204,7 +204,7 @@ func (r *Receiver) handle(ds []udp.Datagram) error {
 	}
 	if err != nil && now.Sub(r.lastWarning) > 10*time.Second {
 		r.lastWarning = now
-		r.log.Error("notifications lost: the spool does not take them", "count", lost, "error", err)
+		r.log.Error("notifications lost: the spool rejects them", "count", lost, "error", err)
 	}
 	return nil
 }
@@ -296,6 +296,6 @@ func (r *Receiver) report(d *udp.Datagram, m *message, o *opened, f fault, now t
 func (r *Receiver) send(d udp.Datagram, b []byte) {
 	d.Data = nil
 	if err := r.cfg.Socket.Reply(d, b); err != nil {
-		r.log.Debug("answer not sent", "to", d.Source, "error", err)
+		r.log.Debug("cannot send the response", "to", d.Source, "error", err)
 	}
 }

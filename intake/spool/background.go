@@ -312,9 +312,9 @@ func (s *Spool) watchOverflow(now time.Time) {
 	over := now.Sub(o.last) >= overflowOver
 	switch {
 	case over && o.stored > 0:
-		s.log.Info("the spool takes traps again", "lost", o.lost, "since", o.since)
+		s.log.Info("the spool accepts traps again", "lost", o.lost, "since", o.since)
 		s.bg.report("spool-recovered", futago.SeverityNotice,
-			fmt.Sprintf("the spool takes traps again; %d were lost from %s to %s", o.lost,
+			fmt.Sprintf("the spool accepts traps again; %d were lost from %s to %s", o.lost,
 				o.since.UTC().Format(time.RFC3339), o.last.UTC().Format(time.RFC3339)))
 		o.active = false
 	case o.reported.IsZero() || (now.Sub(o.reported) >= overflowReportEvery && o.last.After(o.reported)):

@@ -229,7 +229,7 @@ func (s *Spool) damage(g *segment, off int64, what string) {
 	g.damage[off] = true
 	s.stat.damaged++
 	err := futago.Errorf(futago.CodeCorrupt, "spool file %s, offset %d: %s", g.path, off, what).
-		WithAction("check the disk; the rest of the file is still taken over, then it is kept as %s%s", g.path, corruptSuffix)
+		WithAction("check the disk; the rest of the file is still forwarded, then it is kept as %s%s", g.path, corruptSuffix)
 	s.stat.lastError = err
 	s.log.Error("the spool is damaged", "error", err, "file", g.path, "offset", off)
 	s.bg.report("spool-damage", futago.SeverityCritical, err.Error())

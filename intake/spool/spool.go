@@ -186,7 +186,7 @@ func (s *Spool) recover() (err error) {
 			s.last = g.last
 			break
 		}
-		s.log.Info("removed a segment without a whole block", "file", g.path)
+		s.log.Info("removed a segment without a complete block", "file", g.path)
 		if err := os.Remove(g.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

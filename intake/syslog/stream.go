@@ -166,7 +166,7 @@ func (s *Stream) Run(ctx context.Context) error {
 			return nil
 		case isAcceptTransient(err):
 			if s.quiet.allow() {
-				s.log.Warn("accepting connections fails; trying again", "error", err)
+				s.log.Warn("cannot accept connections; retrying", "error", err)
 			}
 			select {
 			case <-time.After(100 * time.Millisecond):

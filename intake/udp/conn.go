@@ -174,7 +174,7 @@ func (c *Conn) open(ctx context.Context) error {
 	c.pc = pc.(*net.UDPConn)
 	if c.cfg.Sockets != nil {
 		if err := c.cfg.Sockets.Keep(c.cfg.Address, c.pc); err != nil {
-			c.log.Warn("what arrives while this process is restarted will be lost", "err", err)
+			c.log.Warn("datagrams that arrive while this process restarts will be lost", "err", err)
 		}
 	}
 	return nil

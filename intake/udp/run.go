@@ -59,7 +59,7 @@ func (c *Conn) Run(ctx context.Context, handle func([]Datagram) error, idle func
 		err := c.raw.Read(read)
 		switch {
 		case l.err != nil && isTransient(l.err):
-			c.log.Warn("receive failed; trying again", "error", l.err)
+			c.log.Warn("receive failed; retrying", "error", l.err)
 			l.err = nil
 			select {
 			case <-time.After(100 * time.Millisecond):

@@ -80,11 +80,11 @@ func (id ID) String() string {
 func ParseID(s string) (ID, error) {
 	var id ID
 	if len(s) != 36 || s[8] != '-' || s[13] != '-' || s[18] != '-' || s[23] != '-' {
-		return ID{}, futago.Errorf(futago.CodeInvalid, "%q is no id", s)
+		return ID{}, futago.Errorf(futago.CodeInvalid, "%q is not a valid ID", s)
 	}
 	for _, p := range [...]struct{ from, to, at int }{{0, 8, 0}, {9, 13, 4}, {14, 18, 6}, {19, 23, 8}, {24, 36, 10}} {
 		if _, err := hex.Decode(id[p.at:], []byte(s[p.from:p.to])); err != nil {
-			return ID{}, futago.Errorf(futago.CodeInvalid, "%q is no id", s)
+			return ID{}, futago.Errorf(futago.CodeInvalid, "%q is not a valid ID", s)
 		}
 	}
 	return id, nil

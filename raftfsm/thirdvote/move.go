@@ -80,7 +80,7 @@ func (v *Voter) Move(ctx context.Context, address string) error {
 		return futago.Errorf(futago.CodeUnknown, "manager %s did not say whether it uses the new register", v.cfg.Self.Peer()).
 			WithAction("run the command again").Wrap(err)
 	case peer.Generation != p.Generation:
-		return futago.Errorf(futago.CodeUnavailable, "manager %s does not take the new register: %s", v.cfg.Self.Peer(), cmp.Or(peer.Refused, "it stays where it is"))
+		return futago.Errorf(futago.CodeUnavailable, "manager %s rejects the new register: %s", v.cfg.Self.Peer(), cmp.Or(peer.Refused, "it stays where it is"))
 	}
 	if err := v.take(ctx, p); err != nil {
 		return futago.Errorf(futago.CodeUnknown, "manager %s uses the new register, this one does not yet", v.cfg.Self.Peer()).
@@ -97,7 +97,7 @@ func (v *Voter) Move(ctx context.Context, address string) error {
 		select {
 		case <-ch:
 		case <-ctx.Done():
-			return futago.Errorf(futago.CodeUnknown, "both managers use the new register, which is not in force yet").
+			return futago.Errorf(futago.CodeUnknown, "both managers use the new register, which is not active yet").
 				WithAction("see futago status; run the command again, with another register if this one is gone").Wrap(last)
 		}
 	}
@@ -173,7 +173,7 @@ func (v *Voter) take(ctx context.Context, p Place) error {
 	}
 	if err != nil {
 		v.failed.generation, v.failed.at, v.failed.err = p.Generation, time.Now(), err
-		v.cfg.Logger.Warn("the register that the other manager uses cannot be taken", "generation", p, "error", err)
+		v.cfg.Logger.Warn("cannot adopt the register that the other manager uses", "generation", p, "error", err)
 		return errors.Join(err, reg.Close())
 	}
 	v.mu.Lock()

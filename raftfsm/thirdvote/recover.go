@@ -46,7 +46,7 @@ func Seize(ctx context.Context, r register.Register, generation uint64, file str
 	}
 	alone = alone && !lastStored(stable).Before(floorOf(old)) // R11
 	if _, _, ok := rules.Judge(rules.Switches{}, mem.Mark, old); !missing && ok && alone && old.Generation == generation && old.Holds(self, id) {
-		return old, futago.Errorf(futago.CodeConflict, "the register names manager %s as a holder already", self).
+		return old, futago.Errorf(futago.CodeConflict, "the register already names manager %s as a holder", self).
 			WithAction("start this manager: it can continue without that")
 	}
 	if !missing {
@@ -61,7 +61,7 @@ func Seize(ctx context.Context, r register.Register, generation uint64, file str
 		got, err = r.CompareAndSet(ctx, old, next)
 	}
 	if err != nil {
-		return register.Record{}, futago.Errorf(futago.CodeUnknown, "the register did not take the record").Wrap(err).
+		return register.Record{}, futago.Errorf(futago.CodeUnknown, "the register rejected the record").Wrap(err).
 			WithAction("run the command again; nothing was changed on this manager")
 	}
 	// Raft starts in the record's term, so that its first election is above it.

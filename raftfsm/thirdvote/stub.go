@@ -16,7 +16,7 @@ import (
 const lookAgain = 20 * time.Millisecond
 
 var (
-	errTermOver   = errors.New("third vote: the leadership is over")
+	errTermOver   = errors.New("third vote: leadership was lost")
 	errUnreadable = errors.New("third vote: the register cannot be read")
 	errNeverLeads = errors.New("third vote: w never leads")
 )
@@ -224,7 +224,7 @@ func (v *Voter) voteOnce(term uint64, trial, unread bool) (rep rules.VoteReply, 
 		}
 		return rep, true
 	case rules.Refused:
-		v.cfg.Logger.Info("the record moved under a vote", "term", term, "error", err)
+		v.cfg.Logger.Info("the record changed during a vote", "term", term, "error", err)
 		return rules.VoteReply{}, false
 	default:
 		v.cfg.Logger.Warn("w's vote was not answered", "term", term, "error", err)

@@ -9,7 +9,7 @@ import (
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 
-var errPeerGone = errors.New("third vote: the peer takes no entries")
+var errPeerGone = errors.New("third vote: the peer is not accepting entries")
 
 // VerifyRead makes sure that this manager is the leader, and that nobody else
 // has committed anything since (R8). It returns the index that must be applied

@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	errNoPeer   = errors.New("third vote: no way to the peer")
+	errNoPeer   = errors.New("third vote: no connection to the peer")
 	errNotBound = errors.New("third vote: raft is not running yet")
 )
 
@@ -136,7 +136,7 @@ func (v *Voter) Close() error {
 	case <-done:
 	case <-time.After(v.cfg.HeartbeatTimeout):
 		// A barrier that lay in Raft's queue at its shutdown is never answered.
-		v.cfg.Logger.Warn("a barrier is left without an answer")
+		v.cfg.Logger.Warn("a barrier received no result")
 	}
 	var errs []error
 	for _, r := range v.opened {
@@ -311,7 +311,7 @@ func (v *Voter) believe(rec register.Record, floor rules.Mark) error {
 }
 
 // errOvertaken is what [rules.ReasonOvertaken] says.
-var errOvertaken = errors.New("third vote: the record was written, and overtaken")
+var errOvertaken = errors.New("third vote: the record was written, then superseded")
 
 // believeWritten judges a record that this node has just written, by what is known
 // now (R7).

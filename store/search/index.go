@@ -309,7 +309,7 @@ func (x *Index) step(ctx context.Context) (n int, err error) {
 	missing := x.db == nil
 	x.files.RUnlock()
 	if missing || x.damaged.Load() {
-		return 0, futago.Errorf(futago.CodeCorrupt, "a query met damage").Wrap(errIndex)
+		return 0, futago.Errorf(futago.CodeCorrupt, "a query found damage").Wrap(errIndex)
 	}
 	newest, err := x.o.Store.NewestEvent(ctx)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 )
 
 // errFenced is what a write gets after the request was given up unsent.
-var errFenced = errors.New("the request was given up before it was sent")
+var errFenced = errors.New("the request was cancelled before it was sent")
 
 // watchedConn knows whether an attempt was made to send something. It sits
 // above TLS, so that only the bytes of requests count.

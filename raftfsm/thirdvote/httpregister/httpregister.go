@@ -128,7 +128,7 @@ func dialTLS(dial func(ctx context.Context, network, address string) (net.Conn, 
 			InsecureSkipVerify: true, //nolint:gosec // the pin is checked instead
 			VerifyConnection: func(s tls.ConnectionState) error {
 				if len(s.PeerCertificates) == 0 || !pinned(s.PeerCertificates[0], pin) {
-					return futago.Errorf(futago.CodeForbidden, "%s is not the witness of the invitation: its key is another one", address).
+					return futago.Errorf(futago.CodeForbidden, "%s is not the witness of the invitation: its key differs", address).
 						WithAction("check the address; if the witness lost its data directory, see futago seize in docs/third-vote.md")
 				}
 				return nil

@@ -72,7 +72,7 @@ func Decode(text string) (Choice, error) {
 	}
 	u, err := url.Parse(text)
 	if err != nil {
-		return Choice{}, futago.Errorf(futago.CodeInvalid, "the kept address of the share cannot be read") // it holds the password
+		return Choice{}, futago.Errorf(futago.CodeInvalid, "the stored address of the share cannot be read") // it holds the password
 	}
 	password, _ := u.User.Password()
 	u.User = url.User(u.User.Username())

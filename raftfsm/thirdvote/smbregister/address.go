@@ -42,7 +42,7 @@ func ParseAddress(text string) (Address, error) {
 		a.Domain, a.User = domain, user
 	}
 	if _, ok := u.User.Password(); ok {
-		return invalid("holds a password, which is given apart")
+		return invalid("contains a password, which must be given separately")
 	}
 	share, dir, _ := strings.Cut(strings.Trim(u.Path, "/"), "/")
 	a.Share, a.Dir = share, dir

@@ -72,7 +72,7 @@ func (r *Register) explain(err error) error {
 		return wrap(futago.CodeUnauthorized, move, "the password of user %s at %s has expired", account, host)
 	case statusAccountDisabled, statusAccountLocked, statusAccountExpired, statusAccountRestriction,
 		statusInvalidLogonHours, statusInvalidWorkstation, statusLogonTypeDenied:
-		return wrap(futago.CodeUnauthorized, "let this user sign in from the managers at any time", "%s does not let user %s in", host, account)
+		return wrap(futago.CodeUnauthorized, "let this user sign in from the managers at any time", "%s rejects the login of user %s", host, account)
 	case statusBadNetworkName:
 		return wrap(futago.CodeNotFound, "check the name, and that the share is exported", "%s has no share %s", host, r.address.Share)
 	case statusDiskFull, statusQuotaExceeded:

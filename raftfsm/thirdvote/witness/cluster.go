@@ -18,7 +18,7 @@ import (
 // nothing will be.
 var (
 	errMissing  = errors.New("there is no record yet")
-	errConflict = errors.New("the record is another one than expected")
+	errConflict = errors.New("the record differs from the expected one")
 	errVersion  = errors.New("the new version must be the old one plus one, and 1 for a new record")
 )
 

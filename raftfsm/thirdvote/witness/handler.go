@@ -80,7 +80,7 @@ func (s *Server) put(w http.ResponseWriter, r *http.Request) {
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
 	if err != nil {
-		p := problem(http.StatusBadRequest, futago.CodeInvalid, "the request's body did not arrive whole", "")
+		p := problem(http.StatusBadRequest, futago.CodeInvalid, "the request body is incomplete", "")
 		if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 			p = problem(http.StatusRequestEntityTooLarge, futago.CodeInvalid, "a record has at most 16 KiB", "")
 		}
@@ -132,7 +132,7 @@ func (s *Server) authorize(w http.ResponseWriter, r *http.Request, op string) (*
 			s.log.Warn("token refused", slog.String("cluster", name), slog.String("from", r.RemoteAddr), slog.Int("more", more))
 		}
 		s.refuse(w, op, outDenied, problem(http.StatusForbidden, futago.CodeForbidden, "the token is not valid for this cluster",
-			"make a new invitation with `futago witness invite`"))
+			"create a new invitation with `futago witness invite`"))
 		return nil, false
 	}
 	return c, true

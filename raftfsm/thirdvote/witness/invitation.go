@@ -73,13 +73,13 @@ func ParseInvitation(s string) (Invitation, error) {
 	}
 	raw, err := base64.RawURLEncoding.Strict().DecodeString(body)
 	if err != nil {
-		return Invitation{}, futago.Errorf(futago.CodeInvalid, "witness invitation is damaged or cut short").WithAction(action)
+		return Invitation{}, futago.Errorf(futago.CodeInvalid, "witness invitation is damaged or truncated").WithAction(action)
 	}
 	var i Invitation
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&i); err != nil || d.More() {
-		return Invitation{}, futago.Errorf(futago.CodeInvalid, "witness invitation is damaged or cut short").WithAction(action)
+		return Invitation{}, futago.Errorf(futago.CodeInvalid, "witness invitation is damaged or truncated").WithAction(action)
 	}
 	if err := i.validate(); err != nil {
 		return Invitation{}, err.WithAction(action)

@@ -231,7 +231,7 @@ func (s *Server) Pin() string { return s.id.pin }
 // Run serves until ctx ends, then finishes the requests under way, gives
 // everything back, and returns nil. It may be called once.
 func (s *Server) Run(ctx context.Context) error {
-	s.log.Info("witness is up", slog.String("address", s.Addr().String()), slog.String("pin", s.id.pin), slog.Int("clusters", len(s.clusters)))
+	s.log.Info("witness started", slog.String("address", s.Addr().String()), slog.String("pin", s.id.pin), slog.Int("clusters", len(s.clusters)))
 	servers := []*http.Server{s.http}
 	ended := make(chan error, 2)
 	go func() { ended <- s.http.Serve(tls.NewListener(s.ln, s.id.tlsConfig())) }()
@@ -258,7 +258,7 @@ func (s *Server) Run(ctx context.Context) error {
 			err = errors.Join(err, e)
 		}
 	}
-	s.log.Info("witness is down")
+	s.log.Info("witness stopped")
 	return errors.Join(err, s.Close())
 }
 

@@ -135,7 +135,7 @@ func NewInvitation(o InvitationOptions) (inv Invitation, err error) {
 		}
 	}
 	if len(entries) >= maxTokens {
-		return Invitation{}, futago.Errorf(futago.CodeConflict, "cluster %s has %d valid tokens already", o.Cluster, len(entries)).
+		return Invitation{}, futago.Errorf(futago.CodeConflict, "cluster %s already has %d valid tokens", o.Cluster, len(entries)).
 			WithAction("give --replace, which makes the new token the only one")
 	}
 	token := newToken()

@@ -42,7 +42,7 @@ func wrap(path string, err error) error {
 			WithAction("free space on the file system of %s", filepath.Dir(path)).Wrap(err)
 	case primary == codeIOErr:
 		return futago.Errorf(futago.CodeInternal, "database %s cannot be read or written", path).
-			WithAction("look for disk errors in the system log").Wrap(err)
+			WithAction("check for disk errors in the system log").Wrap(err)
 	case primary == codeCantOpen || primary == codeReadOnly:
 		return futago.Errorf(futago.CodeInternal, "database %s cannot be opened for writing", path).
 			WithAction("check the owner and the mode of the file and of its directory").Wrap(err)
