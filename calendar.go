@@ -36,7 +36,7 @@ func (d *Date) UnmarshalText(b []byte) error {
 	}
 	t, err := time.Parse(time.DateOnly, string(b))
 	if err != nil || DateOf(t) <= 0 {
-		return Errorf(CodeInvalid, "%q is no date after 1970-01-01", b).WithAction("write it like 2027-01-31")
+		return Errorf(CodeInvalid, "%q is not a valid date after 1970-01-01", b).WithAction("write it like 2027-01-31")
 	}
 	*d = DateOf(t)
 	return nil

@@ -27,7 +27,7 @@ const (
 // queues and other units exist is not looked at.
 func (u *JobUnit) Validate() error {
 	if u.Jobs == nil || u.When != nil {
-		return Errorf(CodeInvalid, "unit %q is no plain net", u.ID).WithAction("give it jobs; conditions are for the jobs in it")
+		return Errorf(CodeInvalid, "unit %q must be a plain job net", u.ID).WithAction("give it jobs; conditions are for the jobs in it")
 	}
 	if _, err := time.LoadLocation(u.TimeZone); err != nil || u.TimeZone == "Local" { // that is another one on each host
 		return Errorf(CodeInvalid, "time_zone %q is unknown", u.TimeZone).WithAction(`use an IANA name like "Asia/Tokyo"`)
@@ -66,14 +66,14 @@ func (c *jobCheck) collect(j *Job, depth int) error {
 	for _, id := range ids {
 		switch {
 		case !id.Valid():
-			return Errorf(CodeInvalid, "%q is no id of a job", id).WithAction("use 1 to 64 letters, digits and . _ -, a letter or digit first")
+			return Errorf(CodeInvalid, "%q is not a valid job ID", id).WithAction("use 1 to 64 letters, digits and . _ -, a letter or digit first")
 		case c.jobs[id] != nil:
-			return Errorf(CodeInvalid, "job %q stands twice in the unit", id)
+			return Errorf(CodeInvalid, "job %q appears twice in the unit", id)
 		}
 		c.jobs[id] = j
 	}
 	if depth > MaxJobDepth || len(c.jobs) > MaxJobs {
-		return Errorf(CodeInvalid, "job %q: there are more than %d jobs, or more than %d nets within each other", j.ID, MaxJobs, MaxJobDepth).
+		return Errorf(CodeInvalid, "job %q: there are more than %d jobs, or more than %d nested nets", j.ID, MaxJobs, MaxJobDepth).
 			WithAction("put a part into a unit of its own, and start that")
 	}
 	for i := range j.Jobs {
@@ -117,7 +117,7 @@ func (c *jobCheck) kind(j *Job) error {
 	missing := func(what string) error { return Errorf(CodeInvalid, "%s is missing", what) }
 	switch {
 	case kinds != 1:
-		return Errorf(CodeInvalid, "it says %d things to do", kinds).
+		return Errorf(CodeInvalid, "it specifies %d actions", kinds).
 			WithAction("give it one of run, file, transfer, http, monitor, lb, approval, start and jobs")
 	case j.Run != nil && j.Run.Command == "" && j.Run.Script == "":
 		return missing("the command")
@@ -134,13 +134,13 @@ func (c *jobCheck) kind(j *Job) error {
 	case j.Transfer != nil && (j.Transfer.From == "" || j.Transfer.Directory == ""):
 		return missing("from or the directory")
 	case j.Transfer != nil && (j.Transfer.Step != "" || j.Transfer.Sender != ""):
-		return Errorf(CodeInvalid, "step and sender of a transfer are for sessions").WithAction("leave them out")
+		return Errorf(CodeInvalid, "step and sender of a transfer are reserved for sessions").WithAction("leave them out")
 	case j.Transfer != nil && j.Transfer.Mode != "":
 		if mode, err := strconv.ParseUint(j.Transfer.Mode, 8, 32); err != nil || mode > 0o7777 {
-			return Errorf(CodeInvalid, "mode %q is none", j.Transfer.Mode).WithAction(`write it like "0644"`)
+			return Errorf(CodeInvalid, "mode %q is not valid", j.Transfer.Mode).WithAction(`write it like "0644"`)
 		}
 	case j.HTTP != nil && !strings.HasPrefix(j.HTTP.URL, "http://") && !strings.HasPrefix(j.HTTP.URL, "https://"):
-		return Errorf(CodeInvalid, "%q is no URL", j.HTTP.URL).WithAction("begin it with http:// or https://")
+		return Errorf(CodeInvalid, "%q is not a valid URL", j.HTTP.URL).WithAction("begin it with http:// or https://")
 	case j.Monitor != nil && j.Monitor.Name == "":
 		return missing("the monitor's name")
 	case !j.Balancer.IsZero() && (j.Balancer.Drain == "") == (j.Balancer.Enable == ""):
@@ -164,16 +164,16 @@ func (c *jobCheck) place(j *Job) error {
 	onNodes := j.OnNodes()
 	switch {
 	case onNodes && j.On == "":
-		return Errorf(CodeInvalid, "it is for no node").WithAction("name a node or scope in on")
+		return Errorf(CodeInvalid, "it has no target node").WithAction("name a node or scope in on")
 	case !onNodes && (j.On != "" || j.Nodes != "" || j.StartWithin != 0):
-		return Errorf(CodeInvalid, "it runs on no node").WithAction("leave out on, nodes and start_within")
+		return Errorf(CodeInvalid, "this kind of job does not run on a node").WithAction("leave out on, nodes and start_within")
 	case !slices.Contains([]JobNodes{"", JobOnAll, JobOnFailover, JobOnAny}, j.Nodes):
 		return Errorf(CodeInvalid, "nodes %q is unknown", j.Nodes).WithAction("use all, failover or any")
 	case j.Transfer != nil && j.Nodes != "" && j.Nodes != JobOnAll:
 		return Errorf(CodeInvalid, "files go to all nodes").WithAction("leave out nodes")
 	case j.Queue != "" && (j.Jobs != nil || j.Start != nil || j.Transfer != nil):
 		// A net that keeps a place while its jobs wait for one can wait for ever.
-		return Errorf(CodeInvalid, "it has jobs in it, and cannot stand in a queue").WithAction("put those jobs into the queue")
+		return Errorf(CodeInvalid, "it contains jobs, so it cannot be in a queue").WithAction("put those jobs into the queue")
 	}
 	return nil
 }
@@ -182,7 +182,7 @@ func (c *jobCheck) place(j *Job) error {
 func CheckEnv(env map[string]string) error {
 	for _, name := range slices.Sorted(maps.Keys(env)) {
 		if name == "" || strings.ContainsAny(name, "=\x00") || strings.Contains(env[name], "\x00") {
-			return Errorf(CodeInvalid, "%q is no variable of an environment", name).WithAction("leave out =, and zero bytes")
+			return Errorf(CodeInvalid, "%q is not a valid environment variable name", name).WithAction("remove = and NUL bytes")
 		}
 	}
 	return nil
@@ -219,7 +219,7 @@ func (c *jobCheck) course(j *Job) error {
 	}
 	for _, id := range j.DecidedBy {
 		if !slices.ContainsFunc(j.Jobs, func(x Job) bool { return x.ID == id }) {
-			return Errorf(CodeInvalid, "decided_by names %q, which is no job of this net", id)
+			return Errorf(CodeInvalid, "decided_by names %q, which is not a job of this net", id)
 		}
 	}
 	if r := j.Repeat; r != nil {
@@ -254,11 +254,11 @@ func (d *JobDeadline) validate() error {
 	}
 	switch {
 	case allowed == nil:
-		return Errorf(CodeInvalid, "a deadline says that the job must %q", d.Must).WithAction("write start or end")
+		return Errorf(CodeInvalid, "a deadline has the unknown requirement %q", d.Must).WithAction("write start or end")
 	case set != 1 || d.Must == "start" && d.Running != 0:
 		return Errorf(CodeInvalid, "a deadline needs one time").WithAction("give one of time, elapsed and, for an end, running")
 	case !slices.Contains(allowed, d.Else):
-		return Errorf(CodeInvalid, "a job that must %s cannot %q else", d.Must, d.Else).WithAction("use one of %q, or nothing to have it reported", allowed[1:])
+		return Errorf(CodeInvalid, "a job that must %s cannot have else: %q", d.Must, d.Else).WithAction("use one of %q, or nothing to have it reported", allowed[1:])
 	case d.Time != "":
 		_, err := d.Time.On(time.Time{})
 		return err
@@ -304,19 +304,19 @@ func (c *jobCheck) condition(w *JobCondition, id JobID, siblings []Job, depth in
 	case depth > MaxJobDepth:
 		return Errorf(CodeInvalid, "its conditions are nested too deep")
 	case set != 1:
-		return Errorf(CodeInvalid, "a condition says %d things", set).WithAction("give each one of all, any, job, unit, time, elapsed and variable")
+		return Errorf(CodeInvalid, "a condition specifies %d types", set).WithAction("give each one of all, any, job, unit, time, elapsed and variable")
 	case w.All != nil && len(w.All) == 0, w.Any != nil && len(w.Any) == 0:
 		return Errorf(CodeInvalid, "a group of conditions is empty")
 	case !ofJob && w.Ended != nil, !ofJob && w.Variable == "" && w.Values != "", w.Unit == "" && w.Within != 0:
-		return Errorf(CodeInvalid, "a condition has ended, values or within, and nothing that these could be for")
+		return Errorf(CodeInvalid, "a condition has ended, values or within, but nothing that they apply to")
 	case w.Variable != "" && texts != 1, w.Variable == "" && texts != 0:
-		return Errorf(CodeInvalid, "a condition compares a variable with %d things", texts).WithAction("give a variable and one of is, not and values")
+		return Errorf(CodeInvalid, "a condition has %d comparisons for a variable", texts).WithAction("give a variable and one of is, not and values")
 	case w.Unit == "" && w.Job == id:
 		return Errorf(CodeInvalid, "it waits for itself")
 	case w.Unit == "" && w.Job != "" && !slices.ContainsFunc(siblings, func(j Job) bool { return j.ID == w.Job }):
-		err := Errorf(CodeInvalid, "it waits for %q, which is no job of its net", w.Job)
+		err := Errorf(CodeInvalid, "it waits for %q, which is not a job of its net", w.Job)
 		if c.jobs[w.Job] != nil {
-			return err.WithAction("have the net wait that it is in, or wait for the net of the other job")
+			return err.WithAction("put the condition on its parent net, or wait for the net of the other job")
 		}
 		return err.WithAction("the unit has no such job; compare the ids")
 	case w.Variable != "" && !c.known(w.Variable, false):
@@ -350,17 +350,17 @@ func (c *jobCheck) variable(i int) error {
 	v := &c.unit.Variables[i]
 	switch {
 	case !JobID(v.Name).Valid() || strings.ContainsAny(v.Name, ".-") || v.Name[0] <= '9':
-		return Errorf(CodeInvalid, "the name cannot be used").WithAction("use up to 64 letters, digits and _, a letter first")
+		return Errorf(CodeInvalid, "the name is not valid").WithAction("use up to 64 letters, digits and _, a letter first")
 	case slices.ContainsFunc(c.unit.Variables[:i], func(x JobVariable) bool { return x.Name == v.Name }):
-		return Errorf(CodeInvalid, "the name stands twice")
+		return Errorf(CodeInvalid, "the name is used twice")
 	case v.Ask != "" && v.Job != "":
-		return Errorf(CodeInvalid, "it is asked for, and taken from a job").WithAction("leave out ask or job")
+		return Errorf(CodeInvalid, "it has both ask and job").WithAction("leave out ask or job")
 	case v.Type == JobTypeSecret && (v.Choices != nil || v.Job != ""):
-		return Errorf(CodeInvalid, "a secret has no choices, and no job writes it")
+		return Errorf(CodeInvalid, "a secret cannot have choices or come from a job")
 	case v.Ask == "" && (v.Type != "" && v.Type != JobTypeSecret || v.Choices != nil), v.Job == "" && v.Pattern != "":
-		return Errorf(CodeInvalid, "type and choices go with ask, and a pattern goes with job")
+		return Errorf(CodeInvalid, "type and choices require ask, and pattern requires job")
 	case v.Ask == "" && v.Job == "" && v.Value == nil:
-		return Errorf(CodeInvalid, "nothing says what it is").WithAction("give it a value, or ask or job")
+		return Errorf(CodeInvalid, "it has no source").WithAction("give it a value, or ask or job")
 	case !slices.Contains([]JobType{"", JobTypeText, JobTypeNumber, JobTypeDate, JobTypeSecret}, v.Type):
 		return Errorf(CodeInvalid, "type %q is unknown", v.Type).WithAction("use text, number, date or secret")
 	case v.Ask != "" && v.Value != nil:
@@ -372,7 +372,7 @@ func (c *jobCheck) variable(i int) error {
 		return Errorf(CodeInvalid, "job %q does not exist or has no output", v.Job)
 	}
 	if _, err := regexp.Compile(v.Pattern); err != nil || v.Pattern == "" {
-		return Errorf(CodeInvalid, "pattern %q is none", v.Pattern).Wrap(err).WithAction("write a regular expression; its first group is the value")
+		return Errorf(CodeInvalid, "pattern %q is not valid", v.Pattern).Wrap(err).WithAction("write a regular expression; its first group is the value")
 	}
 	return nil
 }
@@ -389,7 +389,7 @@ func (v *JobVariable) Accepts(value string) error {
 	}
 	switch {
 	case err != nil:
-		return Errorf(CodeInvalid, "%q is no %s", value, v.Type).WithAction(`write numbers like "42" and dates like "2027-01-31"`)
+		return Errorf(CodeInvalid, "%q is not a valid %s", value, v.Type).WithAction(`write numbers like "42" and dates like "2027-01-31"`)
 	case strings.ContainsRune(value, 0):
 		return Errorf(CodeInvalid, "%q contains a zero byte", value)
 	case v.Choices != nil && !slices.Contains(v.Choices, value):

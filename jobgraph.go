@@ -43,7 +43,7 @@ func misplaced(secret string) error {
 
 func unknownVariable(name string) error {
 	return Errorf(CodeInvalid, "variable %q is unknown here", name).
-		WithAction("add it to the variables of the unit; text with braces of its own belongs into a script, which is sent as it is")
+		WithAction("add it to the variables of the unit; put text with literal braces in a script, which is sent unchanged")
 }
 
 // known reports whether a variable exists for a job, which runs on a node or not.
@@ -179,6 +179,6 @@ func endless(circle []moment) error {
 	if len(names) == 1 {
 		return Errorf(CodeInvalid, "job %s waits for itself", names[0]).WithAction("it cannot use its own output")
 	}
-	return Errorf(CodeInvalid, "jobs %s wait for each other in a circle", strings.Join(names, ", ")).
-		WithAction("take out one of these conditions or variables")
+	return Errorf(CodeInvalid, "jobs %s wait for each other in a cycle", strings.Join(names, ", ")).
+		WithAction("remove one of these conditions or variables")
 }

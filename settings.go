@@ -268,7 +268,7 @@ func (s *IntakeSettings) Validate() error {
 			return fmt.Errorf("snmp_users[%d]: %w", i, err)
 		}
 		if names[u.Name] {
-			return Errorf(CodeInvalid, "snmp_users[%d]: user %q stands twice", i, u.Name)
+			return Errorf(CodeInvalid, "snmp_users[%d]: user %q is listed twice", i, u.Name)
 		}
 		names[u.Name] = true
 	}
@@ -294,9 +294,9 @@ func (u *SNMPUser) Validate() error {
 	case !slices.Contains(snmpPriv, u.Priv):
 		return Errorf(CodeInvalid, "priv %q is unknown", u.Priv).WithAction("use one of %q", snmpPriv[1:])
 	case u.Priv != "" && u.Auth == "":
-		return Errorf(CodeInvalid, "priv without auth").WithAction("RFC 3414 knows no such level; set auth")
+		return Errorf(CodeInvalid, "priv without auth").WithAction("RFC 3414 has no such security level; set auth")
 	case u.Auth != "" && shortPass(u.AuthPass), u.Priv != "" && shortPass(u.PrivPass):
-		return Errorf(CodeInvalid, "a passphrase is shorter than 8 characters").WithAction("RFC 3414 section 11.2 asks for 8 or more")
+		return Errorf(CodeInvalid, "a passphrase is shorter than 8 characters").WithAction("RFC 3414 section 11.2 requires 8 or more")
 	}
 	return nil
 }

@@ -151,7 +151,7 @@ func (k Key) MarshalText() ([]byte, error) { return []byte(k.String()), nil }
 // UnmarshalText implements [encoding.TextUnmarshaler].
 func (k *Key) UnmarshalText(b []byte) error {
 	if n, err := hex.Decode(k[:], b); err != nil || n != len(k) {
-		return Errorf(CodeInvalid, "%q is no key", b).WithAction("write 32 hexadecimal digits")
+		return Errorf(CodeInvalid, "%q is not a valid key", b).WithAction("write 32 hexadecimal digits")
 	}
 	return nil
 }

@@ -142,7 +142,7 @@ func (o Outcome) Pause() Pause {
 func (o Outcome) String() string {
 	switch {
 	case o.Service == ServicePauses:
-		return "stops until it has started again"
+		return "stops until it has restarted"
 	case o.Service == ServiceStops:
 		return "stops"
 	case o.Leader == "":

@@ -230,35 +230,35 @@ func TestCompile_Refuses(t *testing.T) {
 	days := func(text string) futago.Calendar { return rules(futago.CalendarRule{Days: []string{"mon", text}}) }
 	hours := func(text string) futago.Calendar { return rules(futago.CalendarRule{Hours: []string{text}}) }
 	for want, c := range map[string]futago.Calendar{
-		`time zone "" is unknown`:                                                  {},
-		`time zone "Mars" is unknown`:                                              {TimeZone: "Mars"},
-		`until: 2027-01-01 is before 2027-01-02`:                                   {TimeZone: "UTC", From: 20_820, Until: 20_819},
-		`workweek: "weekdays" is no day of the week`:                               {TimeZone: "UTC", Workweek: "weekdays"},
-		`holidays: calendar "japan" does not exist`:                                {TimeZone: "UTC", Holidays: []string{"japan"}},
-		`"c": holidays: calendar "other": holidays: calendar "c" refers to itself`: {TimeZone: "UTC", Holidays: []string{"other"}},
-		`more than 2000 rules`:                                                     {TimeZone: "UTC", Rules: make([]futago.CalendarRule, 2001)},
-		`rules[1]: days: "" names no days`:                                         days(""),
-		`rules[1]: days: "2rd of tue" names no days`:                               days("2rd of tue"),
-		`"weekday" is no day of the week`:                                          days("weekday"),
-		`"fab" is no month`:                                                        days("last fri of fab"),
-		`"32nd day" has a number out of range`:                                     days("32nd day"),
-		`"0 days after mon" has a number out of range`:                             days("0 days after mon"),
-		`use 1 to 31`:                         days("99999999999999999999 days after mon"),
-		`2027-02-29..2027-02-29 are no dates`: days("2027-02-29"),
-		`13-01..13-01 are no dates`:           days("13-01"),
-		`2027-01-02..2027-01-01 are no dates`: days("2027-01-02..2027-01-01"),
-		`2027-01-02..01-05 are no dates`:      days("2027-01-02..01-05"),
-		`hours: "9-17" are no hours`:          hours("9-17"),
-		`"17:00-09:00" are no hours`:          hours("17:00-09:00"),
-		`"09:00" are no hours`:                hours("09:00"),
-		`"09:60-10:00" are no hours`:          hours("09:60-10:00"),
-		`"47:00-48:01" are no hours`:          hours("47:00-48:01"),
+		`time zone "" is unknown`:                             {},
+		`time zone "Mars" is unknown`:                         {TimeZone: "Mars"},
+		`until: 2027-01-01 is before 2027-01-02`:              {TimeZone: "UTC", From: 20_820, Until: 20_819},
+		`workweek: "weekdays" is not a valid day of the week`: {TimeZone: "UTC", Workweek: "weekdays"},
+		`holidays: calendar "japan" does not exist`:           {TimeZone: "UTC", Holidays: []string{"japan"}},
+		`"c": holidays: calendar "other": holidays: calendar "c" has a circular reference to itself`: {TimeZone: "UTC", Holidays: []string{"other"}},
+		`more than 2000 rules`:                                       {TimeZone: "UTC", Rules: make([]futago.CalendarRule, 2001)},
+		`rules[1]: days: "" is not a valid day expression`:           days(""),
+		`rules[1]: days: "2rd of tue" is not a valid day expression`: days("2rd of tue"),
+		`"weekday" is not a valid day of the week`:                   days("weekday"),
+		`"fab" is not a valid month`:                                 days("last fri of fab"),
+		`"32nd day" has a number out of range`:                       days("32nd day"),
+		`"0 days after mon" has a number out of range`:               days("0 days after mon"),
+		`use 1 to 31`: days("99999999999999999999 days after mon"),
+		`2027-02-29..2027-02-29 is not a valid date range`: days("2027-02-29"),
+		`13-01..13-01 is not a valid date range`:           days("13-01"),
+		`2027-01-02..2027-01-01 is not a valid date range`: days("2027-01-02..2027-01-01"),
+		`2027-01-02..01-05 is not a valid date range`:      days("2027-01-02..01-05"),
+		`hours: "9-17" is not a valid range of hours`:      hours("9-17"),
+		`"17:00-09:00" is not a valid range of hours`:      hours("17:00-09:00"),
+		`"09:00" is not a valid range of hours`:            hours("09:00"),
+		`"09:60-10:00" is not a valid range of hours`:      hours("09:60-10:00"),
+		`"47:00-48:01" is not a valid range of hours`:      hours("47:00-48:01"),
 	} {
 		c.Name = "c"
 		_, err := Compile([]futago.Calendar{{Name: "other", TimeZone: "UTC", Holidays: []string{"c"}}, c})
 		if futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), want) {
 			// Whoever comes first tells of a circle.
-			if c.Holidays == nil || !strings.Contains(fmt.Sprint(err), "refers to itself") {
+			if c.Holidays == nil || !strings.Contains(fmt.Sprint(err), "circular reference to itself") {
 				t.Errorf("got %v, want %q", err, want)
 			}
 		}

@@ -57,7 +57,7 @@ func parseHours(text string) (hours, error) {
 	from, to, _ := strings.Cut(text, "-")
 	h := hours{parseTime(from), parseTime(to)}
 	if h.from < 0 || h.to <= h.from {
-		return h, futago.Errorf(futago.CodeInvalid, "%q are no hours", text).
+		return h, futago.Errorf(futago.CodeInvalid, "%q is not a valid range of hours", text).
 			WithAction(`write them like "09:00-17:30", or "22:00-26:00" for a night that belongs to the day before; 48:00 is the end`)
 	}
 	return h, nil

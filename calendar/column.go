@@ -51,7 +51,7 @@ func (c *column) parse(text string) (set uint64, err error) {
 			step, ok = int(n), ok && err == nil && n > 0
 		}
 		if !ok {
-			return 0, futago.Errorf(futago.CodeInvalid, "%q is no %s", part, c.what).WithAction("write it like %s", c.example)
+			return 0, futago.Errorf(futago.CodeInvalid, "%q is not a valid %s", part, c.what).WithAction("write it like %s", c.example)
 		}
 		if to < from {
 			to += c.size

@@ -38,9 +38,9 @@ func (k *compiler) calendar(name string) (*Calendar, error) {
 	made, begun := k.made[name]
 	switch {
 	case !exists:
-		return nil, futago.Errorf(futago.CodeInvalid, "calendar %q does not exist", name).WithAction("make it first")
+		return nil, futago.Errorf(futago.CodeInvalid, "calendar %q does not exist", name).WithAction("create it first")
 	case begun && made == nil:
-		return nil, futago.Errorf(futago.CodeInvalid, "calendar %q refers to itself in the end", name).WithAction("take one of the references out")
+		return nil, futago.Errorf(futago.CodeInvalid, "calendar %q has a circular reference to itself", name).WithAction("remove one of the references")
 	case begun:
 		return made, nil
 	}

@@ -37,7 +37,7 @@ const farthest = 31
 func parseDays(text string) (*days, error) {
 	m := grammar.FindStringSubmatch(strings.Join(strings.Fields(strings.ToLower(text)), " "))
 	if m == nil {
-		return nil, futago.Errorf(futago.CodeInvalid, "%q names no days", text).
+		return nil, futago.Errorf(futago.CodeInvalid, "%q is not a valid day expression", text).
 			WithAction(`write them like "mon-fri", "2nd tue", "last business day of mar", "2027-05-03" or "25th day or previous business day"`)
 	}
 	part := func(name string) string { return m[grammar.SubexpIndex(name)] }
@@ -109,7 +109,7 @@ func parseDates(from, to string) (func(*Calendar, futago.Date) bool, error) {
 	}
 	var first, last futago.Date
 	if first.UnmarshalText([]byte(from)) != nil || last.UnmarshalText([]byte(to)) != nil || last < first {
-		return nil, futago.Errorf(futago.CodeInvalid, "%s..%s are no dates", from, to).
+		return nil, futago.Errorf(futago.CodeInvalid, "%s..%s is not a valid date range", from, to).
 			WithAction(`write them like "2027-05-03", "2027-12-29..2028-01-03", or "12-29..01-03" for each year`)
 	}
 	return func(_ *Calendar, d futago.Date) bool { return first <= d && d <= last }, nil

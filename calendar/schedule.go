@@ -51,7 +51,7 @@ func NewSchedule(given futago.Schedule, calendars map[string]*Calendar) (*Schedu
 		return nil, err
 	}
 	if (given.Cron == "") == (given.Every == 0) || given.Cron != "" && given.From != "" {
-		return nil, futago.Errorf(futago.CodeInvalid, "a schedule has either cron, or every and perhaps from")
+		return nil, futago.Errorf(futago.CodeInvalid, "a schedule needs either cron, or every with an optional from")
 	}
 	if err := s.parseCron(cmp.Or(given.Cron, "* * * * *")); err != nil {
 		return nil, fmt.Errorf("cron: %w", err)
@@ -60,10 +60,10 @@ func NewSchedule(given futago.Schedule, calendars map[string]*Calendar) (*Schedu
 		s.step, s.from = given.Every.D(), parseTime(cmp.Or(given.From, "00:00"))
 	}
 	if s.step < 0 || s.step > 24*time.Hour || s.step%time.Minute != 0 {
-		return nil, futago.Errorf(futago.CodeInvalid, "every: %s is no interval for a schedule", s.step).WithAction("use whole minutes, 1m to 24h")
+		return nil, futago.Errorf(futago.CodeInvalid, "every: %s is not a valid schedule interval", s.step).WithAction("use whole minutes, 1m to 24h")
 	}
 	if s.from < 0 || s.from >= minutesOfDay {
-		return nil, futago.Errorf(futago.CodeInvalid, "from: %q is no time of a day", given.From).WithAction(`write it like "00:05"`)
+		return nil, futago.Errorf(futago.CodeInvalid, "from: %q is not a valid time of day", given.From).WithAction(`write it like "00:05"`)
 	}
 	return s, nil
 }
@@ -71,7 +71,7 @@ func NewSchedule(given futago.Schedule, calendars map[string]*Calendar) (*Schedu
 func (s *Schedule) parseCron(text string) error {
 	columns := strings.Fields(cmp.Or(macros[text], text))
 	if len(columns) != 5 {
-		return futago.Errorf(futago.CodeInvalid, "%q has %d columns in place of 5", text, len(columns)).
+		return futago.Errorf(futago.CodeInvalid, "%q has %d fields instead of 5", text, len(columns)).
 			WithAction(`give minute, hour, day of the month, month and day of the week: "30 22 * * mon-fri"`)
 	}
 	for i, c := range []struct {

@@ -36,7 +36,7 @@ func (x *Index) named(ids []futago.FacilityID) (served []futago.FacilityID, prob
 		} else if _, scope := x.Scope(id); scope {
 			wrong = append(wrong, fmt.Sprintf("%s is a scope, and an agent serves nodes", id))
 		} else {
-			wrong = append(wrong, fmt.Sprintf("there is no node %q", id))
+			wrong = append(wrong, fmt.Sprintf("node %q does not exist", id))
 		}
 	}
 	if len(wrong) > 0 {

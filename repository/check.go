@@ -30,7 +30,7 @@ func invalid(format string, args ...any) *futago.Error {
 func checkID(id futago.FacilityID) error {
 	switch {
 	case !id.Valid():
-		return invalid("%q is no id", id).WithAction("use 1 to 64 letters, digits and . _ @ -, a letter or digit first")
+		return invalid("%q is not a valid ID", id).WithAction("use 1 to 64 letters, digits and . _ @ -, a letter or digit first")
 	case BuiltIn(id):
 		return invalid("%s is a built-in scope", id).WithAction("choose another id")
 	}
@@ -76,7 +76,7 @@ func checkNode(n *futago.Node) error {
 	}
 	for name, v := range n.Variables {
 		if !futago.FacilityID(name).Valid() {
-			return invalid("%q is no name of a variable", name).WithAction("use letters, digits and . _ @ -, a letter or digit first")
+			return invalid("%q is not a valid variable name", name).WithAction("use letters, digits and . _ @ -, a letter or digit first")
 		}
 		if err := checkLine("variable "+name, v); err != nil {
 			return err
@@ -101,7 +101,7 @@ func checkHostName(h string) error {
 		return invalid("host name %s is an address", h).WithAction("put it among the addresses")
 	}
 	if h == "" || len(h) > 253 || strings.ContainsFunc(h, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) || r == '/' || r == ',' }) {
-		return invalid("%q is no host name", h)
+		return invalid("%q is not a valid host name", h)
 	}
 	return nil
 }
@@ -113,7 +113,7 @@ func checkAddress(a netip.Addr) error {
 	case a.Zone() != "":
 		return invalid("address %s has a zone, which another host does not know", a).WithAction("leave the zone out")
 	case a.IsUnspecified(), a.IsMulticast():
-		return invalid("address %s is no single host's", a)
+		return invalid("address %s is not a unicast address", a)
 	}
 	return nil
 }
@@ -124,7 +124,7 @@ func checkAccess(n *futago.Node) error {
 		case !slices.Contains([]string{"", "1", "2c", "3"}, s.Version):
 			return invalid("snmp.version %q is unknown", s.Version).WithAction("use 1, 2c or 3")
 		case (s.Version == "3") != (s.User != nil):
-			return invalid("snmp.user belongs to version 3, and version 3 needs one")
+			return invalid("snmp.user is required for version 3, and invalid otherwise")
 		case s.Timeout < 0 || s.Timeout.D() > maxTimeout, s.Retries < 0 || s.Retries > maxRetries:
 			return invalid("snmp.timeout %s or snmp.retries %d is out of range", s.Timeout.D(), s.Retries).WithAction("use 0 to %s, and 0 to %d", maxTimeout, maxRetries)
 		}

@@ -190,7 +190,7 @@ func tableOf(head []string) (table []column, err error) {
 		known := slices.IndexFunc(columns, func(c column) bool { return c.name == name })
 		switch {
 		case slices.Contains(head[:i], name):
-			return nil, invalid("column %q stands there twice", name)
+			return nil, invalid("column %q appears twice", name)
 		case known >= 0:
 			table = append(table, columns[known])
 		case strings.HasPrefix(name, variablePrefix):
@@ -210,7 +210,7 @@ func tableOf(head []string) (table []column, err error) {
 func (e *Edit) putRow(table []column, cells []string, seen map[string]bool) error {
 	id := cells[slices.IndexFunc(table, func(c column) bool { return c.name == "id" })]
 	if seen[id] {
-		return invalid("node %q stands there twice", id)
+		return invalid("node %q appears twice", id)
 	}
 	seen[id] = true
 	r := row{Node: futago.Node{ID: futago.FacilityID(id)}}

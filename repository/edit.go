@@ -70,7 +70,7 @@ func (e *Edit) putNode(n futago.Node) error {
 		return err
 	}
 	if e.scope(n.ID) != nil {
-		return invalid("there is a scope of that id").WithAction("choose another; nodes and scopes share one namespace")
+		return invalid("a scope with this ID exists").WithAction("choose another; nodes and scopes share one namespace")
 	}
 	n.Platform = cmp.Or(n.Platform, futago.PlatformOther)
 	n.Addresses = slices.Clone(n.Addresses)
@@ -123,7 +123,7 @@ func (e *Edit) putScope(s futago.Scope) error {
 		return err
 	}
 	if e.node(s.ID) != nil {
-		return invalid("there is a node of that id").WithAction("choose another; nodes and scopes share one namespace")
+		return invalid("a node with this ID exists").WithAction("choose another; nodes and scopes share one namespace")
 	}
 	for field, text := range map[string]string{"name": s.Name, "description": s.Description} {
 		if err := checkLine(field, text); err != nil {
@@ -151,7 +151,7 @@ func (e *Edit) joinable(scopes []futago.FacilityID) error {
 		case BuiltIn(id):
 			return invalid("the members of %s are computed and cannot be set", id)
 		case e.scope(id) == nil:
-			return futago.Errorf(futago.CodeNotFound, "there is no scope %q", id).WithAction("create it first: futago scope set %s", id)
+			return futago.Errorf(futago.CodeNotFound, "scope %q does not exist", id).WithAction("create it first: futago scope set %s", id)
 		}
 	}
 	return nil
@@ -181,7 +181,7 @@ func (e *Edit) join(node futago.FacilityID, scopes []futago.FacilityID) {
 // there is for the log to refuse, which alone knows a request that comes again.
 func (e *Edit) Remove(id futago.FacilityID) error {
 	if BuiltIn(id) {
-		return invalid("%s is built in and stays", id)
+		return invalid("%s is built in and cannot be removed", id)
 	}
 	if e.node(id) != nil {
 		e.join(id, nil)
@@ -244,7 +244,7 @@ func (e *Edit) checkPlace(s *futago.Scope) error {
 	}
 	for _, id := range members {
 		if e.node(id) == nil {
-			return invalid("its member %q is not a node", id).WithAction("add the node first, or take it out of the scope")
+			return invalid("its member %q is not a node", id).WithAction("add the node first, or remove it from the scope")
 		}
 	}
 	seen := map[futago.FacilityID]bool{s.ID: true}
@@ -252,7 +252,7 @@ func (e *Edit) checkPlace(s *futago.Scope) error {
 		above := e.scope(at.Parent)
 		switch {
 		case seen[at.Parent]:
-			return invalid("it would be below itself, by way of %s", at.ID).WithAction("choose another parent")
+			return invalid("it would be its own ancestor, through %s", at.ID).WithAction("choose another parent")
 		case above == nil && at != s:
 			return nil // which is that scope's own fault
 		case above == nil && e.gone[at.Parent]:

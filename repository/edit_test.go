@@ -73,7 +73,7 @@ func TestEdit_Refuses(t *testing.T) {
 		f    func(*repository.Edit) error
 		want string
 	}{
-		"no id":                   {full(func(n *futago.Node) { n.ID = "" }), `"" is no id`},
+		"no id":                   {full(func(n *futago.Node) { n.ID = "" }), `"" is not a valid ID`},
 		"id with a blank":         {full(func(n *futago.Node) { n.ID = "a b" }), "letters, digits"},
 		"id begins with a dot":    {full(func(n *futago.Node) { n.ID = ".a" }), "letter or digit first"},
 		"id too long":             {full(func(n *futago.Node) { n.ID = futago.FacilityID(strings.Repeat("a", 65)) }), "1 to 64"},
@@ -82,23 +82,23 @@ func TestEdit_Refuses(t *testing.T) {
 		"scope with a node's id":  {scope(futago.Scope{ID: "web1"}), "share one namespace"},
 		"platform":                {full(func(n *futago.Node) { n.Platform = "amiga" }), `platform "amiga" is unknown; use one of`},
 		"address as a name":       {full(func(n *futago.Node) { n.HostNames = []string{"192.0.2.1"} }), "put it among the addresses"},
-		"name with a blank":       {full(func(n *futago.Node) { n.HostNames = []string{"a b"} }), "no host name"},
-		"any address":             {full(func(n *futago.Node) { n.Addresses = addresses("0.0.0.0") }), "no single host's"},
-		"group address":           {full(func(n *futago.Node) { n.Addresses = addresses("ff02::1") }), "no single host's"},
+		"name with a blank":       {full(func(n *futago.Node) { n.HostNames = []string{"a b"} }), "not a valid host name"},
+		"any address":             {full(func(n *futago.Node) { n.Addresses = addresses("0.0.0.0") }), "not a unicast address"},
+		"group address":           {full(func(n *futago.Node) { n.Addresses = addresses("ff02::1") }), "not a unicast address"},
 		"address with a zone":     {full(func(n *futago.Node) { n.Addresses = addresses("fe80::1%eth0") }), "leave the zone out"},
 		"two lines":               {full(func(n *futago.Node) { n.Name = "a\nb" }), "more than one line"},
 		"SNMP version":            {full(func(n *futago.Node) { n.SNMP = &futago.SNMPAccess{Version: "4"} }), "use 1, 2c or 3"},
-		"SNMPv3 without a user":   {full(func(n *futago.Node) { n.SNMP = &futago.SNMPAccess{Version: "3"} }), "needs one"},
+		"SNMPv3 without a user":   {full(func(n *futago.Node) { n.SNMP = &futago.SNMPAccess{Version: "3"} }), "is required for version 3"},
 		"SSH without a user":      {full(func(n *futago.Node) { n.SSH = &futago.SSHAccess{Port: 22} }), "ssh.user is missing"},
-		"variable":                {full(func(n *futago.Node) { n.Variables = map[string]string{"A B": "x"} }), "no name of a variable"},
+		"variable":                {full(func(n *futago.Node) { n.Variables = map[string]string{"A B": "x"} }), "not a valid variable name"},
 		"masked, and nothing was": {full(func(n *futago.Node) { n.SSH = &futago.SSHAccess{User: "u", Password: futago.Masked} }), "give the secret itself"},
 		"another cluster's":       {full(func(n *futago.Node) { n.SSH = &futago.SSHAccess{User: "u", Password: "sealed:x"} }), "ssh.password begins with"},
 		"unknown member":          {scope(futago.Scope{ID: "S", Nodes: ids{"web1", "web9"}}), `scope S: its member "web9" is not a node`},
 		"scope as a member":       {scope(futago.Scope{ID: "S", Nodes: ids{"SHOP"}}), `"SHOP" is not a node`},
 		"unknown parent":          {scope(futago.Scope{ID: "S", Parent: "T"}), `parent "T" is not a scope`},
 		"below a built-in scope":  {scope(futago.Scope{ID: "S", Parent: "linux"}), "have none below them"},
-		"below itself":            {scope(futago.Scope{ID: "S", Parent: "S"}), "below itself"},
-		"in a circle":             {scope(futago.Scope{ID: "SHOP", Parent: "EMPTY"}), "below itself, by way of"},
+		"below itself":            {scope(futago.Scope{ID: "S", Parent: "S"}), "its own ancestor"},
+		"in a circle":             {scope(futago.Scope{ID: "SHOP", Parent: "EMPTY"}), "its own ancestor, through"},
 		"remove a built-in scope": {remove("ALL"), "is built in"},
 		"remove a parent":         {remove("SHOP"), "WEB: it is below SHOP, which is to be removed; move or remove it first"},
 		"join an unknown scope":   {func(e *repository.Edit) error { return e.Join("web1", ids{"S"}) }, "futago scope set S"},
@@ -257,11 +257,11 @@ func TestEdit_Import(t *testing.T) {
 		t.Errorf("a member that is pruned: %v", err)
 	}
 	in.Nodes[0].Platform, in.Nodes[1].ID = "amiga", "-"
-	if _, err := do(in, false); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), "2 nodes and scopes are wrong; the first is node web1") {
+	if _, err := do(in, false); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), "2 nodes and scopes are invalid; the first is node web1") {
 		t.Errorf("several errors: %v", err)
 	}
 	in.Nodes[1].ID = "web1"
-	if _, err := do(in, false); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), "stands there twice") {
+	if _, err := do(in, false); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), "appears twice") {
 		t.Errorf("an id twice: %v", err)
 	}
 }

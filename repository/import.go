@@ -11,13 +11,13 @@ import (
 // since would be undone.
 func (e *Edit) Import(r futago.Repository, prune bool) error {
 	if have := e.x.revision; r.Revision != 0 && r.Revision != have {
-		return futago.Errorf(futago.CodeConflict, "others changed the repository: it is at revision %d, and this one is of revision %d", have, r.Revision).
-			WithAction("export it again and make the change there, or leave the revision out to import all the same")
+		return futago.Errorf(futago.CodeConflict, "the repository has changed: it is at revision %d, and the import is based on revision %d", have, r.Revision).
+			WithAction("export it again and make the change there, or leave the revision out to import anyway")
 	}
 	stays := make(map[futago.FacilityID]bool, len(r.Nodes)+len(r.Scopes))
 	once := func(id futago.FacilityID) error {
 		if stays[id] {
-			return invalid("%q stands there twice", id).WithAction("nodes and scopes share one namespace")
+			return invalid("%q appears twice", id).WithAction("nodes and scopes share one namespace")
 		}
 		stays[id] = true
 		return nil
@@ -75,6 +75,6 @@ func first(lists ...[]error) error {
 	case 1:
 		return errs[0]
 	default:
-		return fmt.Errorf("%d nodes and scopes are wrong; the first is %w", n, errs[0])
+		return fmt.Errorf("%d nodes and scopes are invalid; the first is %w", n, errs[0])
 	}
 }

@@ -221,7 +221,7 @@ func TestIndex_Agent(t *testing.T) {
 			"named, not all there",
 			futago.AgentPoll{Facilities: ids{"web2", "web9", "SHOP"}},
 			ids{"web2"},
-			[]string{`there is no node "web9"`, "SHOP is a scope", "agent's configuration"},
+			[]string{`node "web9" does not exist`, "SHOP is a scope", "agent's configuration"},
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -64,7 +64,7 @@ func (r *Registrar) add(rule *futago.RegistrationRule, host string, p *futago.Ag
 		return "", invalid("another host called %s was registered at the same time", host)
 	}
 	if err := r.edit.joinable(rule.Scopes); err != nil {
-		return "", fmt.Errorf("a rule of registration: %w", err)
+		return "", fmt.Errorf("registration rule: %w", err)
 	}
 	id, err := r.id(rule, host)
 	if err != nil {
@@ -97,7 +97,7 @@ func (r *Registrar) id(rule *futago.RegistrationRule, host string) (futago.Facil
 			r.next[pattern] = i + 1
 			return id, nil
 		case place == "":
-			return "", invalid("host %s would be node %s, which is there already", host, id).WithAction("register it by hand, or put a number into the rule's id: %s-{n}", id)
+			return "", invalid("host %s would be node %s, which already exists", host, id).WithAction("register it by hand, or put a number into the rule's id: %s-{n}", id)
 		}
 	}
 }
@@ -121,7 +121,7 @@ func (x *Index) checkRule(r *futago.RegistrationRule) error {
 	}
 	example := number.ReplaceAllString(strings.ReplaceAll(cmp.Or(r.ID, "{host}"), "{host}", "h"), "1")
 	if err := checkID(futago.FacilityID(example)); err != nil || len(number.FindAllString(r.ID, -1)) > 1 {
-		return invalid("id %q makes no ids", r.ID).WithAction(`write it like "{host}" or "web-{nnn}"`)
+		return invalid("id %q does not produce valid IDs", r.ID).WithAction(`write it like "{host}" or "web-{nnn}"`)
 	}
 	if r.Platform != "" {
 		if err := checkPlatform(r.Platform); err != nil {

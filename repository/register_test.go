@@ -80,9 +80,9 @@ func TestCheckRules(t *testing.T) {
 	}{
 		"no subnet":      {func(r *futago.RegistrationRule) { r.Subnet = netip.Prefix{} }, "subnet is missing"},
 		"pattern":        {func(r *futago.RegistrationRule) { r.HostName = "web[" }, "is not a valid pattern"},
-		"id":             {func(r *futago.RegistrationRule) { r.ID = "web {n}" }, "makes no ids"},
-		"two numbers":    {func(r *futago.RegistrationRule) { r.ID = "{n}{n}" }, "makes no ids"},
-		"unknown place":  {func(r *futago.RegistrationRule) { r.ID = "{hostname}" }, "makes no ids"},
+		"id":             {func(r *futago.RegistrationRule) { r.ID = "web {n}" }, "does not produce valid IDs"},
+		"two numbers":    {func(r *futago.RegistrationRule) { r.ID = "{n}{n}" }, "does not produce valid IDs"},
+		"unknown place":  {func(r *futago.RegistrationRule) { r.ID = "{hostname}" }, "does not produce valid IDs"},
 		"platform":       {func(r *futago.RegistrationRule) { r.Platform = "amiga" }, "amiga"},
 		"scope":          {func(r *futago.RegistrationRule) { r.Scopes = ids{"NEW"} }, "futago scope set NEW"},
 		"built-in scope": {func(r *futago.RegistrationRule) { r.Scopes = ids{"linux"} }, "cannot be set"},

@@ -7,9 +7,9 @@ import (
 	"github.com/futago/futago/yamljson"
 )
 
-const yamlHead = `# Nodes and scopes of Futago. Secrets are masked, and stay as they are when they come back
-# like that. The revision keeps an import from undoing what others changed meanwhile: leave
-# it out of a file that is kept.
+const yamlHead = `# Nodes and scopes of Futago. Secrets are masked, and stay unchanged when imported masked.
+# The revision prevents an import from undoing later changes: remove it from a file
+# that you keep.
 `
 
 // WriteYAML writes a repository for people to read, change and import. Its secrets are

@@ -37,13 +37,13 @@ func New(t futago.Trigger, calendars map[string]*calendar.Calendar) (*Trigger, e
 	}
 	switch {
 	case whens != 1:
-		return nil, invalid("trigger %q has %d things that start it", t.Name, whens).WithAction("give it one of schedule, event and file")
+		return nil, invalid("trigger %q specifies %d sources", t.Name, whens).WithAction("give it one of schedule, event and file")
 	case !t.Start.Unit.Valid():
 		return nil, invalid("start: the unit is missing").WithAction("name one (futago jobs)")
 	case t.Late < 0 || t.Late > futago.MaxJobWait:
 		return nil, invalid("late: %s is out of range", t.Late.D()).WithAction("use 1s to %s, or nothing for the default", futago.MaxJobWait.D())
 	case t.Each && t.Schedule == nil:
-		return nil, invalid("each: is for schedules").WithAction("leave it out: each event and each file starts a session")
+		return nil, invalid("each: is valid only for schedules").WithAction("leave it out: each event and each file starts a session")
 	}
 	if t.Schedule == nil {
 		x.limit = futago.DefaultTriggerLimit()
@@ -89,11 +89,11 @@ func (x *Trigger) event(e *futago.TriggerEvent) (err error) {
 		}
 	}
 	if x.pattern, err = regexp.Compile(e.Pattern); err != nil {
-		return invalid("pattern: %q is none", e.Pattern).WithAction("write a regular expression; it is compared with the message").Wrap(err)
+		return invalid("pattern: %q is not valid", e.Pattern).WithAction("write a regular expression; it is compared with the message").Wrap(err)
 	}
 	for _, name := range x.pattern.SubexpNames() {
 		if slices.Contains(eventValues, name) {
-			return invalid("pattern: trigger.%s is there already", name).WithAction("give the group another name")
+			return invalid("pattern: trigger.%s already exists", name).WithAction("give the group another name")
 		}
 	}
 	return nil
@@ -105,11 +105,11 @@ func checkFile(f *futago.TriggerFile) error {
 	absolute := strings.HasPrefix(dir, "/") || len(dir) > 2 && dir[1] == ':' && dir[2] == '/'
 	switch {
 	case f.On == "":
-		return invalid("on: it is for no node").WithAction("name a node or scope")
+		return invalid("on: a node or scope is required").WithAction("name a node or scope")
 	case !absolute || name == "":
 		return invalid("path: %q is not an absolute file path", f.Path).WithAction("begin it at the root, and end it with a name")
 	case strings.ContainsAny(dir, "*?") || strings.Contains(f.Path, "\x00"):
-		return invalid("path: %q has a pattern that cannot be used", f.Path).WithAction("use * and ?, in the name of the file alone")
+		return invalid("path: %q has a pattern that cannot be used", f.Path).WithAction("use * and ?, only in the file name")
 	case f.Settled < 0 || f.Settled.D() > 24*time.Hour:
 		return invalid("settled: %s is out of range", f.Settled.D()).WithAction("use up to 24h")
 	}

@@ -297,18 +297,18 @@ func TestNew_Refuses(t *testing.T) {
 	u := futago.JobStart{Unit: "u"}
 	daily, file := &futago.Schedule{Cron: "@daily"}, &futago.TriggerFile{On: "h", Path: "/in/x"}
 	for want, x := range map[string]futago.Trigger{
-		"0 things that start it":                             {Start: u},
-		"2 things that start it":                             {Start: u, Schedule: daily, File: file},
+		"specifies 0 sources":                                {Start: u},
+		"specifies 2 sources":                                {Start: u, Schedule: daily, File: file},
 		"the unit is missing":                                {Schedule: daily},
 		"late: -1m0s":                                        {Start: u, Schedule: daily, Late: futago.Duration(-time.Minute)},
-		"each: is for schedules":                             {Start: u, File: file, Each: true},
+		"each: is valid only for schedules":                  {Start: u, File: file, Each: true},
 		"0 sessions within 1m0s":                             {Start: u, Schedule: daily, Limit: &futago.TriggerLimit{Within: futago.Duration(time.Minute)}},
 		`schedule: calendar: "home" does not exist`:          {Start: u, Schedule: &futago.Schedule{Cron: "@daily", Calendar: "home"}},
 		`event: unknown severity "bad"`:                      {Start: u, Event: &futago.TriggerEvent{Severity: "bad"}},
 		`event: "web1" is not a valid address`:               {Start: u, Event: &futago.TriggerEvent{Source: "web1"}},
-		"event: pattern: \"(\" is none":                      {Start: u, Event: &futago.TriggerEvent{Pattern: "("}},
-		"trigger.message is there already":                   {Start: u, Event: &futago.TriggerEvent{Pattern: "(?P<message>x)"}},
-		"file: on: it is for no node":                        {Start: u, File: &futago.TriggerFile{Path: "/x"}},
+		"event: pattern: \"(\" is not valid":                 {Start: u, Event: &futago.TriggerEvent{Pattern: "("}},
+		"trigger.message already exists":                     {Start: u, Event: &futago.TriggerEvent{Pattern: "(?P<message>x)"}},
+		"file: on: a node or scope is required":              {Start: u, File: &futago.TriggerFile{Path: "/x"}},
 		`"in/x" is not an absolute file path`:                {Start: u, File: &futago.TriggerFile{On: "h", Path: "in/x"}},
 		`"/in/" is not an absolute file path`:                {Start: u, File: &futago.TriggerFile{On: "h", Path: "/in/"}},
 		"has a pattern that cannot be used":                  {Start: u, File: &futago.TriggerFile{On: "h", Path: "/*/x"}},
@@ -334,7 +334,7 @@ func TestFits(t *testing.T) {
 	}{
 		{"a", "{{trigger.date}}", ""},
 		{"a", "2027-01-31", ""},
-		{"a", "today", `"today" is no date`},
+		{"a", "today", `"today" is not a valid date`},
 		{"a", "", "variable \"DAY\" is missing: Which day"},
 		{"", "2027-01-31", `job "b" contains {{trigger.path}}`},
 		{"b", "2027-01-31", `job "b" contains {{trigger.path}}`},

@@ -102,7 +102,7 @@ func (r *reader) read(n *yaml.Node, v reflect.Value) error {
 	}
 	if n.Kind == yaml.AliasNode {
 		if r.depth++; r.depth > maxDepth {
-			return wrong(n, "alias *%s stands for too much; perhaps it contains itself", n.Value)
+			return wrong(n, "alias *%s expands too far; it may contain itself", n.Value)
 		}
 		defer func() { r.depth-- }()
 		return r.read(n.Alias, v)
@@ -125,7 +125,7 @@ func (r *reader) read(n *yaml.Node, v reflect.Value) error {
 		return r.items(n, v)
 	default:
 		if err := n.Decode(v.Addr().Interface()); err != nil {
-			return wrong(n, "%q is no %s", n.Value, v.Type())
+			return wrong(n, "%q is not a valid %s", n.Value, v.Type())
 		}
 		return nil
 	}
@@ -156,7 +156,7 @@ func (r *reader) pairs(n *yaml.Node, name func(string) string, done map[string]b
 		r.depth++
 		defer func() { r.depth-- }()
 		if r.left -= 1 + len(n.Alias.Content); r.depth > maxDepth || r.left < 0 {
-			return wrong(n, "alias *%s stands for too much; perhaps it contains itself", n.Value)
+			return wrong(n, "alias *%s expands too far; it may contain itself", n.Value)
 		}
 		n = n.Alias
 	}
@@ -173,7 +173,7 @@ func (r *reader) pairs(n *yaml.Node, name func(string) string, done map[string]b
 		case key.ShortTag() == "!!merge":
 			merged = append(merged, value)
 		case own[k]:
-			return wrong(key, "%q stands twice", k)
+			return wrong(key, "%q appears twice", k)
 		case n.Style&yaml.FlowStyle != 0 && isNull(value) && value.Value == "":
 			return wrong(key, "%q has no value", key.Value).WithAction("between { and }, %s if it contains a comma", quoteIt)
 		case !done[k]:

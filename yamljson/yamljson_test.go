@@ -61,7 +61,7 @@ func TestRead_NamesTheLine(t *testing.T) {
 	}
 	for file, want := range map[string]string{
 		"names: a\nnome: b":            `line 2: there is no field "nome" here; use one of ["env" "mode" "names"`,
-		"names: a\nnames: b":           `line 2: "names" stands twice`,
+		"names: a\nnames: b":           `line 2: "names" appears twice`,
 		"\nwait: soon":                 `line 2: this value cannot be used: "soon" is not a valid duration`,
 		"value: many":                  `line 1: "many" is not a whole number`,
 		"names:\n  - a: b":             `line 2: one value is expected here`,
@@ -70,7 +70,7 @@ func TestRead_NamesTheLine(t *testing.T) {
 		"Secret: x":                    `there is no field "Secret"`,
 		"wait: [1s, 2s]":               `line 1: one value is expected here`,
 		bomb:                           `too many values`,
-		"things: &a\n- things: *a":     `line 2: alias *a stands for too much`,
+		"things: &a\n- things: *a":     `line 2: alias *a expands too far`,
 		"names: a\n---\nnames: {a: b}": `line 3`,
 	} {
 		if _, err := Read[thing]([]byte(file)); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), want) {
