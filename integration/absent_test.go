@@ -206,7 +206,7 @@ func TestAbsent_EmptiedDirectory(t *testing.T) {
 			s.must(os.Rename(old, s.Path(lost)))
 			s.start(lost)
 			s.writes(stays)
-			s.word(lost, futago.RedundancyStoppedSafe, "was given up when another host joined in its place")
+			s.word(lost, futago.RedundancyStoppedSafe, "was retired when another host replaced it")
 			s.word(stays, futago.RedundancyNoSpare)
 			s.refuses(lost)
 			s.kill(lost)

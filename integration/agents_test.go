@@ -57,14 +57,14 @@ func TestAgents_Outage(t *testing.T) {
 	})
 	f.Await(2*time.Minute, "the managers miss the agents", func() error {
 		for _, h := range hosts {
-			if a := f.agents()[h]; a.Connected || !strings.Contains(a.Problem, "comes no more") ||
+			if a := f.agents()[h]; a.Connected || !strings.Contains(a.Problem, "stopped polling") ||
 				h == "e1" && !strings.Contains(a.Problem, "does not answer") {
 				return fmt.Errorf("%s: %+v", h, a)
 			}
 		}
 		return nil
 	})
-	f.reported("agents come no more: ")
+	f.reported("agents stopped polling: ")
 	time.Sleep(time.Until(began.Add(*outage)))
 	for session, node := range map[string]futago.FacilityID{runs: "e1", ends: "e2", ordered: "e3"} {
 		if w := waits(f.session(session).Whole); len(w) == 0 || w[0].For != "run" || w[0].Node != node {

@@ -61,7 +61,7 @@ func TestControl_MissingRule_IsSeen(t *testing.T) {
 				return
 			}
 			for _, host := range []string{"a", "b"} {
-				if log := x.r.Process(host).Log(); !strings.Contains(log, "RULE TAKEN OUT OF FORCE") || !strings.Contains(log, off) {
+				if log := x.r.Process(host).Log(); !strings.Contains(log, "SAFETY RULE DISABLED") || !strings.Contains(log, off) {
 					t.Fatalf("manager %s does not say that %s is not in force", host, off)
 				}
 			}

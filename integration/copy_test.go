@@ -41,7 +41,7 @@ func TestFault_CopyOfAHost(t *testing.T) {
 		})
 		s.must(err)
 		s.Await(20*time.Second, "the copy of "+of+" says what it is", func() error {
-			if !strings.Contains(double.Log(), "is a copy of that one's") {
+			if !strings.Contains(double.Log(), "is a copy of its directory") {
 				return errors.New(double.Log())
 			}
 			return nil

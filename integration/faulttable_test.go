@@ -295,7 +295,7 @@ func TestFault_RegisterRestoredFromACopy(t *testing.T) {
 	}
 	value := s.writes(leader)
 	s.only(standby, s.send(), "a", "b")
-	s.only(leader, "manager "+leader+" refuses the third vote's record, which went back", leader)
+	s.only(leader, "manager "+leader+" rejects the third vote's record, which was rolled back", leader)
 	// The old record would give a vote twice; it is not asked.
 	s.kill(leader)
 	s.word(standby, futago.RedundancyStoppedSafe, "the register went back")

@@ -37,13 +37,13 @@ func serverFaults(program string, port uint16) []serviceFault {
 	return []serviceFault{
 		{"server killed", func(s *service, host string) (func() error, error) {
 			return nothing, s.signal(host, program, unix.SIGKILL, 1) // the first one, which listens
-		}, false, 6 * time.Second, `process .* has ended|has no process`},
+		}, false, 6 * time.Second, `process .* has exited|has no process`},
 		{"server restarted by hand", func(s *service, host string) (func() error, error) {
 			return s.restart(host, program)
-		}, true, 10 * time.Second, `ended with status [12]|is silent`},
+		}, true, 10 * time.Second, `exited with status [12]|is silent`},
 		{"server stopped", func(s *service, host string) (func() error, error) {
 			return nothing, s.signal(host, program, unix.SIGTERM, 1)
-		}, false, 6 * time.Second, `process .* has ended|has no process`},
+		}, false, 6 * time.Second, `process .* has exited|has no process`},
 		{"server frozen", func(s *service, host string) (func() error, error) {
 			return nothing, s.signal(host, program, unix.SIGSTOP, 100) // it will be killed
 		}, false, 8 * time.Second, `did not answer`},
@@ -176,13 +176,13 @@ var hostFaults = []serviceFault{
 			return nothing, err
 		}
 		return func() error { _ = unix.Kill(pid, unix.SIGCONT); return nil }, lab.Freeze(pid) // it may have been killed
-	}, true, 20 * time.Second, `is silent \(it answers otherwise`},
+	}, true, 20 * time.Second, `is silent \(the host is reachable`},
 	{"host cut off", func(s *service, host string) (func() error, error) {
 		return s.Lab.HealAll, s.Lab.Isolate(host)
-	}, true, 20 * time.Second, `is silent \(nothing there answers`},
+	}, true, 20 * time.Second, `is silent \(the host is unreachable`},
 	{"power off", func(s *service, host string) (func() error, error) {
 		return func() error { return s.boot(host) }, s.Lab.Host(host).PowerOff()
-	}, true, 20 * time.Second, `is silent \(nothing there answers`},
+	}, true, 20 * time.Second, `is silent \(the host is unreachable`},
 	{"both hosts restarted", func(s *service, host string) (func() error, error) {
 		return nothing, errors.Join(s.Lab.Host(host).PowerOff(), s.Lab.Host(peer(host)).PowerOff(), s.boot("a"), s.boot("b"))
 	}, false, 40 * time.Second, ""},

@@ -53,7 +53,7 @@ func TestControl_MissingLeaseRule_IsSeen(t *testing.T) {
 					break
 				}
 			}
-			if c.off != "" && !strings.Contains(s.Process("a").Log(), "RULE TAKEN OUT OF FORCE") {
+			if c.off != "" && !strings.Contains(s.Process("a").Log(), "SAFETY RULE DISABLED") {
 				t.Fatalf("the product does not say that %s is not in force", c.off)
 			}
 			if found := errors.Is(err, errTwoHolders); found != (c.off != "") || err != nil && !found {

@@ -64,7 +64,7 @@ func TestRecover(t *testing.T) {
 	mended := s.mends("b")
 	time.Sleep(time.Second) // it has seen that, and waits
 	s.start("b")
-	s.found(mended(), "No controller runs on this host")
+	s.found(mended(), "No controller is running on this host")
 
 	s.stop("b")
 	log := filepath.Join(s.Path("b"), "raft.db")
