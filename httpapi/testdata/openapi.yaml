@@ -21,7 +21,7 @@ components:
             - array
             - "null"
         key:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         name:
@@ -51,7 +51,7 @@ components:
           description: The account that searches.
           type: string
         bind_password:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         ca:
@@ -1137,12 +1137,12 @@ components:
       properties:
         headers:
           additionalProperties:
-            description: Shown as ********; sent back like that, it stays as it is.
+            description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
           type: object
         password:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         table:
@@ -1188,7 +1188,7 @@ components:
       properties:
         headers:
           additionalProperties:
-            description: Shown as ********; sent back like that, it stays as it is.
+            description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
           type: object
@@ -1198,7 +1198,7 @@ components:
           description: Added to every series.
           type: object
         password:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         url:
@@ -1222,7 +1222,7 @@ components:
     Difference:
       properties:
         effect:
-          description: What became of it.
+          description: Effect of the change on it.
           enum:
             - added
             - changed
@@ -1248,7 +1248,7 @@ components:
     Drill:
       properties:
         kind:
-          description: "What happens to the leader: it hands over, its manager process is killed, or that stands still until its controller notices."
+          description: "Fault to inject into the leader: a switchover, a killed manager process, or one that is frozen until its controller detects it."
           enum:
             - planned
             - process
@@ -1282,10 +1282,10 @@ components:
       additionalProperties: false
       properties:
         force:
-          description: Also when the redundancy is not FULL.
+          description: Run even if the redundancy is not FULL.
           type: boolean
         kind:
-          description: "What happens to the leader: it hands over, its manager process is killed, or that stands still until its controller notices."
+          description: "Fault to inject into the leader: a switchover, a killed manager process, or one that is frozen until its controller detects it."
           enum:
             - planned
             - process
@@ -1336,7 +1336,7 @@ components:
           pattern: ^[0-9a-f]{32}$
           type: string
         reason:
-          description: Why the last copy was judged as it was.
+          description: Deduplication result of the last copy.
           enum:
             - first
             - paired
@@ -1542,7 +1542,7 @@ components:
         kinds:
           description: "Default: all but Futago's own events."
           items:
-            description: Sort of trap.
+            description: Kind of trap.
             enum:
               - syslog
               - snmptrap
@@ -1886,7 +1886,7 @@ components:
         by:
           type: string
         final:
-          description: "What is done when restarts and moves have not helped; left out, it is reported. All but stop are for the whole host: it runs no groups until a person allows it, and is shut down or started anew."
+          description: "Final action when restarts and moves have not helped; by default the failure is only reported. All actions but stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted."
           enum:
             - ""
             - stop
@@ -1934,7 +1934,7 @@ components:
         disk:
           $ref: "#/components/schemas/MonitorDisk"
         final:
-          description: "What is done when restarts and moves have not helped; left out, it is reported. All but stop are for the whole host: it runs no groups until a person allows it, and is shut down or started anew."
+          description: "Final action when restarts and moves have not helped; by default the failure is only reported. All actions but stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted."
           enum:
             - ""
             - stop
@@ -2032,7 +2032,7 @@ components:
             - array
             - "null"
         phase:
-          description: "How a group or a resource is: broken is one with which its host does no more by itself. As a whole a group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
+          description: "State of a group or resource: broken means that its host takes no further automatic action. A group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
           enum:
             - stopped
             - starting
@@ -2082,7 +2082,7 @@ components:
         needs:
           type: string
         phase:
-          description: "How a group or a resource is: broken is one with which its host does no more by itself. As a whole a group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
+          description: "State of a group or resource: broken means that its host takes no further automatic action. A group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
           enum:
             - stopped
             - starting
@@ -2144,7 +2144,7 @@ components:
         by:
           type: string
         event:
-          description: What a group was started for.
+          description: Reason for which a group was started.
           enum:
             - start
             - failover
@@ -2321,7 +2321,7 @@ components:
           format: int64
           type: integer
         protocol:
-          description: What clients of a virtual service speak, the default first.
+          description: Protocol of a virtual service, the default first.
           enum:
             - tcp
             - udp
@@ -2374,7 +2374,7 @@ components:
             - w
           type: string
         verb:
-          description: "What a group is to do: start on the host that is named, or on the first that can; stop; move to the host that is named, or to the other one; clear what is known of its failures, so that each host is tried again."
+          description: "Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again."
           enum:
             - start
             - stop
@@ -2733,7 +2733,7 @@ components:
             - "null"
         decided_by:
           items:
-            description: Id of a job, or of a unit of jobs.
+            description: ID of a job or a job unit.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
@@ -2751,7 +2751,7 @@ components:
         http:
           $ref: "#/components/schemas/JobHTTP"
         id:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -2893,7 +2893,7 @@ components:
           type: string
         ended:
           items:
-            description: How good an end is; any stands in conditions alone.
+            description: End status; any is valid only in conditions.
             enum:
               - normal
               - warning
@@ -2906,7 +2906,7 @@ components:
         is:
           type: string
         job:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -2915,7 +2915,7 @@ components:
         time:
           type: string
         unit:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -2942,7 +2942,7 @@ components:
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         else:
-          description: What can be asked of a job.
+          description: Operation on a job.
           enum:
             - start
             - hold
@@ -3056,7 +3056,7 @@ components:
           type: integer
         until:
           items:
-            description: How good an end is; any stands in conditions alone.
+            description: End status; any is valid only in conditions.
             enum:
               - normal
               - warning
@@ -3073,12 +3073,12 @@ components:
       additionalProperties: false
       properties:
         job:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         unit:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -3097,7 +3097,7 @@ components:
         detail:
           type: string
         job:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -3111,7 +3111,7 @@ components:
             - array
             - "null"
         reason:
-          description: "How a job came to its end: failed is one that could not be started, unmet one whose conditions can never be met, set one whose end a person has given."
+          description: "Why a job ended: failed means that it could not be started, unmet that its conditions can never be met, set that an operator set its end."
           enum:
             - ran
             - failed
@@ -3186,7 +3186,7 @@ components:
             - "null"
         decided_by:
           items:
-            description: Id of a job, or of a unit of jobs.
+            description: ID of a job or a job unit.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
@@ -3204,7 +3204,7 @@ components:
         http:
           $ref: "#/components/schemas/JobHTTP"
         id:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -3274,7 +3274,7 @@ components:
         description:
           type: string
         id:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -3304,7 +3304,7 @@ components:
             - array
             - "null"
         job:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -3326,7 +3326,7 @@ components:
         for:
           type: string
         job:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -3954,7 +3954,7 @@ components:
           type: boolean
         env:
           additionalProperties:
-            description: Shown as ********; sent back like that, it stays as it is.
+            description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
           type: object
@@ -4066,7 +4066,7 @@ components:
           description: Default GET, or POST with a body.
           type: string
         password:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         reject:
@@ -4074,7 +4074,7 @@ components:
           type: string
         secrets:
           additionalProperties:
-            description: Shown as ********; sent back like that, it stays as it is.
+            description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
           description: Sealed variables for URLs, headers and bodies.
@@ -4340,7 +4340,7 @@ components:
         metric:
           type: string
         password:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         token:
@@ -4408,7 +4408,7 @@ components:
           description: The column that names each row. Without it, the query must return one row.
           type: string
         password:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         port:
@@ -4432,7 +4432,7 @@ components:
           description: "Default: the node's address."
           type: string
         password:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         port:
@@ -4626,13 +4626,13 @@ components:
       additionalProperties: false
       properties:
         agents:
-          description: How many agents it admits, 1 when left out.
+          description: Number of agents that may enrol with it; the default is 1.
           format: int64
           maximum: 100000
           minimum: 0
           type: integer
         facilities:
-          description: The only nodes that they may act for. Without any, they may for those whose names and addresses fit their hosts.
+          description: Restricts the agents to these nodes. If empty, they may serve the nodes whose names and addresses match their hosts.
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
@@ -4643,7 +4643,7 @@ components:
             - array
             - "null"
         valid:
-          description: "How long the token is good for: 1m to 168h, an hour when left out."
+          description: "Validity period of the token: 1m to 168h; the default is 1h."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -4661,7 +4661,7 @@ components:
             - w
           type: string
         valid:
-          description: "How long the token is good for: 1m to 168h, an hour when left out."
+          description: "Validity period of the token: 1m to 168h; the default is 1h."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -4674,7 +4674,7 @@ components:
       additionalProperties: false
       properties:
         force:
-          description: Also when the service would stop without that manager.
+          description: Proceed even if the service would stop without that manager.
           type: boolean
         reason:
           maxLength: 200
@@ -4682,7 +4682,7 @@ components:
           x-pattern-description: one line
           type: string
         until:
-          description: When it ends by itself; within 30 days.
+          description: When it ends automatically; within 30 days.
           format: date-time
           type: string
       required:
@@ -4692,20 +4692,20 @@ components:
       additionalProperties: false
       properties:
         append_file:
-          description: Keep what the file has.
+          description: Append to the file instead of replacing it.
           type: boolean
         command:
           description: A line for the shell. With a script, it is the program that gets the script's file as its last argument.
           maxLength: 32768
           type: string
         directory:
-          description: Where it starts.
+          description: Working directory.
           maxLength: 4096
           type: string
         env:
           additionalProperties:
             type: string
-          description: Further variables of its environment.
+          description: Additional environment variables.
           type: object
         grace:
           description: "A duration: 500ms, 30s, 1h30m."
@@ -4715,13 +4715,13 @@ components:
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         keep_output:
-          description: How many bytes of the end of each output stream are kept; 65536 when left out.
+          description: Number of bytes kept from the end of each output stream; the default is 65536.
           format: int64
           maximum: 65536
           minimum: 0
           type: integer
         login:
-          description: In that user's login shell.
+          description: Run in that user's login shell.
           type: boolean
         nodes:
           description: "Where: nodes and scopes."
@@ -4736,26 +4736,26 @@ components:
             - array
             - "null"
         output_file:
-          description: A file on the node that takes all output.
+          description: A file on the node that receives all output.
           maxLength: 4096
           type: string
         script:
-          description: A script to bring to the nodes.
+          description: A script to copy to the nodes.
           maxLength: 262144
           type: string
         start_within:
-          description: "A node whose agent has not asked for it by then does not run it: 1s to 168h, 5m when left out."
+          description: "Nodes whose agents have not fetched the command by then are skipped: 1s to 168h; the default is 5m."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         stop_command:
-          description: Ends it when it is stopped. Without one its process group gets SIGTERM, and SIGKILL after grace.
+          description: Command that stops the run. Without one its process group gets SIGTERM, and SIGKILL after grace.
           maxLength: 32768
           type: string
         user:
-          description: Who runs it; the agent's own user when left out.
+          description: User to run as; the default is the agent's user.
           maxLength: 64
           type: string
       required:
@@ -4765,7 +4765,7 @@ components:
       additionalProperties: false
       properties:
         job:
-          description: A part of it, whatever that waits for; all of it when left out.
+          description: A job or net of the unit, ignoring its wait conditions; the default is the whole unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -4777,7 +4777,7 @@ components:
         variables:
           additionalProperties:
             type: string
-          description: Answers to what the unit asks, by the names of the variables.
+          description: Values of the unit's input variables, by name.
           type: object
       required:
         - unit
@@ -4786,14 +4786,14 @@ components:
       additionalProperties: false
       properties:
         expires_in:
-          description: How long it is good for; without end when left out.
+          description: Validity period; by default the token never expires.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         name:
-          description: What it is for.
+          description: Name that describes the token's purpose.
           maxLength: 64
           minLength: 1
           pattern: ^[^\x00-\x1f\x7f]+$
@@ -4875,7 +4875,7 @@ components:
             - other
           type: string
         scopes:
-          description: Scopes that list the node; those above them have it too. In a change, leaving them out leaves them as they are.
+          description: Scopes that list the node; their parents contain it too. If omitted from a change, they stay unchanged.
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
@@ -4903,12 +4903,12 @@ components:
       properties:
         headers:
           additionalProperties:
-            description: Shown as ********; sent back like that, it stays as it is.
+            description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
           type: object
         url:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
       required:
@@ -4957,7 +4957,7 @@ components:
       properties:
         env:
           additionalProperties:
-            description: Shown as ********; sent back like that, it stays as it is.
+            description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
           type: object
@@ -4978,7 +4978,7 @@ components:
           description: Also start it when an alert resolves.
           type: boolean
         unit:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -4993,7 +4993,7 @@ components:
         oauth2:
           $ref: "#/components/schemas/NotifyOAuth2"
         password:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         security:
@@ -5029,11 +5029,11 @@ components:
         client_id:
           type: string
         client_secret:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         refresh_token:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         scopes:
@@ -5076,7 +5076,7 @@ components:
           type: string
         headers:
           additionalProperties:
-            description: Shown as ********; sent back like that, it stays as it is.
+            description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
           type: object
@@ -5091,7 +5091,7 @@ components:
           format: password
           type: string
         url:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
       required:
@@ -5104,12 +5104,12 @@ components:
           maxLength: 1000
           type: string
         job:
-          description: The session itself when left out.
+          description: The default is the session itself.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         nodes:
-          description: "For start: on these alone of the nodes where it has run."
+          description: "For start: rerun only on these of its nodes."
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
@@ -5119,11 +5119,11 @@ components:
             - array
             - "null"
         value:
-          description: "What it ends with: for end, and for stop, where it is -1 when left out."
+          description: End value, for end and stop; the default for stop is -1.
           format: int64
           type: integer
         verb:
-          description: What can be asked of a job.
+          description: Operation on a job.
           enum:
             - start
             - hold
@@ -5140,14 +5140,14 @@ components:
     OrderedRuns:
       properties:
         batch:
-          description: The name of all of them. The run on a node is called BATCH:NODE.
+          description: Name of the batch. The run on a node is called BATCH:NODE.
           type: string
         runs:
-          description: How many nodes they are.
+          description: Number of nodes.
           format: int64
           type: integer
         unmanaged:
-          description: "Nodes that were named, and left out: they are not managed."
+          description: Requested nodes that were skipped because they are not managed.
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
@@ -5182,7 +5182,7 @@ components:
             - w
           type: string
         lost:
-          description: What nobody can bring back.
+          description: Data that would be permanently lost.
           enum:
             - nothing
             - acknowledged-alone
@@ -5197,7 +5197,7 @@ components:
             - STOPPED-SAFE
           type: string
         service:
-          description: "What becomes of the service: it goes on, it pauses until a process has started again, or it stops until something is brought back."
+          description: "Effect on the service: it continues, it pauses until a process has restarted, or it stops until a failed part is restored."
           enum:
             - goes-on
             - pauses
@@ -5307,7 +5307,7 @@ components:
           format: date-time
           type: string
         job:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -5316,7 +5316,7 @@ components:
         trigger:
           type: string
         unit:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -5357,7 +5357,7 @@ components:
             - array
             - "null"
         leader:
-          description: The manager that takes changes (code not-leader).
+          description: The manager that accepts changes (code not-leader).
           enum:
             - a
             - b
@@ -5385,7 +5385,7 @@ components:
     ProcessStatus:
       properties:
         last_cause:
-          description: Why leadership went over.
+          description: Cause of the leadership change.
           enum:
             - planned
             - health
@@ -5446,7 +5446,7 @@ components:
     PutUnit:
       properties:
         doubts:
-          description: What would keep its jobs from running now, such as nodes that are not there, or that no agent serves.
+          description: "Warnings: what would prevent its jobs from running now, such as nodes that do not exist or have no agent."
           items:
             type: string
           type:
@@ -5459,7 +5459,7 @@ components:
       additionalProperties: false
       properties:
         places:
-          description: How many of its jobs run at once, in all sessions; 0 for any number.
+          description: "Number of slots: concurrent jobs across all sessions; 0 is unlimited."
           format: int64
           maximum: 1000000
           minimum: 0
@@ -5651,11 +5651,11 @@ components:
       additionalProperties: false
       properties:
         password:
-          description: Of the share's user.
+          description: Password of the share's user.
           maxLength: 256
           type: string
         register:
-          description: The invitation that futago witness invite printed, or smb://user@host/share/directory; or isolation:, which is not safe when the network between the managers is cut. Left out, the present register's record is made anew, for one that was lost or went back.
+          description: The invitation that futago witness invite printed, or smb://user@host/share/directory; or isolation:, which is not safe when the network between the managers is cut. If omitted, the current register's record is recreated, for one that was lost or rolled back.
           maxLength: 8192
           type: string
       type: object
@@ -5807,7 +5807,7 @@ components:
           pattern: ^[0-9a-f]{32}$
           type: string
         kind:
-          description: Sort of trap.
+          description: Kind of trap.
           enum:
             - syslog
             - snmptrap
@@ -5886,7 +5886,7 @@ components:
         name:
           type: string
         phase:
-          description: "How a group or a resource is: broken is one with which its host does no more by itself. As a whole a group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
+          description: "State of a group or resource: broken means that its host takes no further automatic action. A group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
           enum:
             - stopped
             - starting
@@ -5916,7 +5916,7 @@ components:
           type: integer
         kinds:
           items:
-            description: Sort of trap.
+            description: Kind of trap.
             enum:
               - syslog
               - snmptrap
@@ -6022,7 +6022,7 @@ components:
           type: integer
         kinds:
           items:
-            description: Sort of trap.
+            description: Kind of trap.
             enum:
               - syslog
               - snmptrap
@@ -6098,7 +6098,7 @@ components:
         result:
           $ref: "#/components/schemas/RunResult"
         state:
-          description: "How far a run has come: waiting for its agent; allowed to start; and then final, where only ended certainly ran, and indeterminate may have."
+          description: "State of a run: waiting for its agent, allowed to start, or final. Of the final states, only ended certainly ran, and indeterminate may have."
           enum:
             - ordered
             - granted
@@ -6297,7 +6297,7 @@ components:
       additionalProperties: false
       properties:
         community:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         port:
@@ -6372,7 +6372,7 @@ components:
         auth:
           type: string
         auth_pass:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         name:
@@ -6380,7 +6380,7 @@ components:
         priv:
           type: string
         priv_pass:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
       required:
@@ -6392,11 +6392,11 @@ components:
         host_key:
           type: string
         passphrase:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         password:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         port:
@@ -6404,7 +6404,7 @@ components:
           minimum: 0
           type: integer
         private_key:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         user:
@@ -6463,7 +6463,7 @@ components:
     ScopeView:
       properties:
         built_in:
-          description: Its members are worked out.
+          description: Its members are computed.
           type: boolean
         count:
           description: Nodes in it and in the scopes below it.
@@ -6505,7 +6505,7 @@ components:
         trigger:
           $ref: "#/components/schemas/JobTrigger"
         unit:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -6543,14 +6543,14 @@ components:
         trigger:
           $ref: "#/components/schemas/JobTrigger"
         unit:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         whole:
           $ref: "#/components/schemas/SessionJob"
         worst:
-          description: How good an end is; any stands in conditions alone.
+          description: End status; any is valid only in conditions.
           enum:
             - normal
             - warning
@@ -6582,7 +6582,7 @@ components:
         held:
           type: boolean
         job:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -6612,7 +6612,7 @@ components:
           format: date-time
           type: string
         reason:
-          description: "How a job came to its end: failed is one that could not be started, unmet one whose conditions can never be met, set one whose end a person has given."
+          description: "Why a job ended: failed means that it could not be started, unmet that its conditions can never be met, set that an operator set its end."
           enum:
             - ran
             - failed
@@ -6629,7 +6629,7 @@ components:
           format: date-time
           type: string
         state:
-          description: "How far a job has come, or its run on a node: queued is one that waits for room in its queue or on the node."
+          description: "State of a job, or of its run on a node: queued means that it waits for a slot in its queue or on the node."
           enum:
             - waiting
             - queued
@@ -6637,7 +6637,7 @@ components:
             - ended
           type: string
         status:
-          description: How good an end is; any stands in conditions alone.
+          description: End status; any is valid only in conditions.
           enum:
             - normal
             - warning
@@ -6690,7 +6690,7 @@ components:
           format: date-time
           type: string
         job:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -6716,7 +6716,7 @@ components:
         start:
           $ref: "#/components/schemas/JobStart"
         state:
-          description: "How far a job has come, or its run on a node: queued is one that waits for room in its queue or on the node."
+          description: "State of a job, or of its run on a node: queued means that it waits for a slot in its queue or on the node."
           enum:
             - waiting
             - queued
@@ -6724,7 +6724,7 @@ components:
             - ended
           type: string
         status:
-          description: How good an end is; any stands in conditions alone.
+          description: End status; any is valid only in conditions.
           enum:
             - normal
             - warning
@@ -6756,7 +6756,7 @@ components:
         held:
           type: boolean
         job:
-          description: Id of a job, or of a unit of jobs.
+          description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -6794,7 +6794,7 @@ components:
           format: date-time
           type: string
         reason:
-          description: "How a job came to its end: failed is one that could not be started, unmet one whose conditions can never be met, set one whose end a person has given."
+          description: "Why a job ended: failed means that it could not be started, unmet that its conditions can never be met, set that an operator set its end."
           enum:
             - ran
             - failed
@@ -6817,7 +6817,7 @@ components:
           format: date-time
           type: string
         state:
-          description: "How far a job has come, or its run on a node: queued is one that waits for room in its queue or on the node."
+          description: "State of a job, or of its run on a node: queued means that it waits for a slot in its queue or on the node."
           enum:
             - waiting
             - queued
@@ -6825,7 +6825,7 @@ components:
             - ended
           type: string
         status:
-          description: How good an end is; any stands in conditions alone.
+          description: End status; any is valid only in conditions.
           enum:
             - normal
             - warning
@@ -6860,7 +6860,7 @@ components:
           $ref: "#/components/schemas/DedupRule"
         kinds:
           items:
-            description: Sort of trap.
+            description: Kind of trap.
             enum:
               - syslog
               - snmptrap
@@ -6918,7 +6918,7 @@ components:
       additionalProperties: false
       properties:
         force:
-          description: "Do not wait for agents that have not reported the end: such a run becomes indeterminate, and may go on."
+          description: "Do not wait for agents that have not reported the end: such a run becomes indeterminate, and may still be running."
           type: boolean
       type: object
     Switch:
@@ -6941,7 +6941,7 @@ components:
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         cause:
-          description: Why leadership went over.
+          description: Cause of the leadership change.
           enum:
             - planned
             - health
@@ -7117,7 +7117,7 @@ components:
         internal:
           $ref: "#/components/schemas/InternalField"
         kind:
-          description: Sort of trap.
+          description: Kind of trap.
           enum:
             - syslog
             - snmptrap
@@ -7152,7 +7152,7 @@ components:
         syslog:
           $ref: "#/components/schemas/SyslogFields"
         transport:
-          description: How it came in.
+          description: Transport over which it arrived.
           enum:
             - udp
             - tcp
@@ -7224,7 +7224,7 @@ components:
             - "null"
         kinds:
           items:
-            description: Sort of trap.
+            description: Kind of trap.
             enum:
               - syslog
               - snmptrap
@@ -7398,7 +7398,7 @@ components:
     UserView:
       properties:
         created_at:
-          description: When it was made or last changed.
+          description: When it was created or last changed.
           format: date-time
           type: string
         name:
@@ -7438,7 +7438,7 @@ components:
         kdc:
           type: string
         password:
-          description: Shown as ********; sent back like that, it stays as it is.
+          description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
           type: string
         port:
@@ -7564,7 +7564,7 @@ openapi: 3.1.0
 paths:
   /api/v1/agent-tokens:
     post:
-      description: A token that futago agent takes, good at both managers. It cannot be called back. Needs the role operator.
+      description: A token for futago agent enrol, valid at both managers. It cannot be revoked. Needs the role operator.
       operationId: create-agent-token
       requestBody:
         content:
@@ -7599,14 +7599,14 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Let agents enrol
+      summary: Create an agent enrolment token
       tags:
         - agents
       x-futago-permission: agents:write
       x-futago-role: operator
   /api/v1/agents:
     get:
-      description: "All enrolled agents: which nodes each serves, and what is wrong. The leader knows who comes; a standby asks it. Needs the role viewer."
+      description: All enrolled agents, with their nodes and problems. The leader tracks their connections; a standby asks the leader. Needs the role viewer.
       operationId: list-agents
       parameters:
         - description: Start after this name or ID.
@@ -7669,10 +7669,10 @@ paths:
       x-futago-role: viewer
   /api/v1/agents/{id}:
     delete:
-      description: Both managers refuse its certificate from then on. What it runs goes on. Needs the role operator.
+      description: Both managers reject its certificate immediately. Commands already running on its host continue. Needs the role operator.
       operationId: delete-agent
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -7810,7 +7810,7 @@ paths:
       description: Alerts that have resolved meanwhile are skipped. Needs the role operator.
       operationId: operate-alerts
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -8001,7 +8001,7 @@ paths:
       x-futago-role: admin
   /api/v1/backup:
     get:
-      description: "A gzip-compressed tar archive, written while this manager's database is read at one moment; intake goes on. It is whole only if it ends with SHA256SUMS (futago backup --verify). When it has to be given up midway, the connection breaks off, or, for clients that send TE: trailers, the trailer Futago-Problem says why. Needs the role admin."
+      description: "A gzip-compressed tar archive of a consistent snapshot of this manager's database; intake continues meanwhile. It is complete only if it ends with SHA256SUMS (futago backup --verify). If the backup is aborted, the connection is closed, or, for clients that send TE: trailers, the trailer Futago-Problem gives the reason. Needs the role admin."
       operationId: backup
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -8015,11 +8015,11 @@ paths:
               - local
               - strong
             type: string
-        - description: "Seals the cluster's keys, which are left out without it: 12 characters or more, in UTF-8."
+        - description: "Encrypts the cluster's keys, which are omitted without it: 12 characters or more, in UTF-8."
           in: header
           name: Futago-Passphrase
           schema:
-            description: "Seals the cluster's keys, which are left out without it: 12 characters or more, in UTF-8."
+            description: "Encrypts the cluster's keys, which are omitted without it: 12 characters or more, in UTF-8."
             type: string
       responses:
         "200":
@@ -8054,7 +8054,7 @@ paths:
       x-futago-role: admin
   /api/v1/calendars:
     get:
-      description: All calendars, each with whether it operates now and when that changes. Needs the role viewer.
+      description: All calendars, each with whether it is in its operating hours and when that changes. Needs the role viewer.
       operationId: list-calendars
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -8125,7 +8125,7 @@ paths:
       description: Sets all of them or none. Needs the role operator.
       operationId: set-calendars
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -8200,7 +8200,7 @@ paths:
       description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-calendar
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -8320,7 +8320,7 @@ paths:
       description: Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". The calendars that it names must exist. Needs the role operator.
       operationId: put-calendar
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -8411,7 +8411,7 @@ paths:
       x-futago-role: operator
   /api/v1/calendars/{name}/days:
     get:
-      description: When it operates on each of them, which are business days, and what holidays there are. Needs the role viewer.
+      description: Operating hours, business days and holidays for each day of the month. Needs the role viewer.
       operationId: list-calendar-days
       parameters:
         - in: path
@@ -8551,7 +8551,7 @@ paths:
       description: Sets all of them or none. Needs the role admin.
       operationId: set-certificates
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -8625,7 +8625,7 @@ paths:
       description: Refused while another object refers to it. Needs the role admin.
       operationId: delete-certificate
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -8743,7 +8743,7 @@ paths:
       description: Serves the console and API under further DNS names, with the site's certificate or one from the cluster's CA. Needs the role admin.
       operationId: put-certificate
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -8906,7 +8906,7 @@ paths:
       description: Sets all of them or none. Needs the role operator.
       operationId: set-channels
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -8981,7 +8981,7 @@ paths:
       description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-channel
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -9101,7 +9101,7 @@ paths:
       description: A channel is a destination of notifications. Only admins may set a command. Needs the role operator.
       operationId: put-channel
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -9195,7 +9195,7 @@ paths:
       description: Every request sends one. A failed delivery is a 409 with the cause. Needs the role operator.
       operationId: test-channel
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -9315,7 +9315,7 @@ paths:
       description: Sets all of them or none. Needs the role operator.
       operationId: set-dependencies
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -9390,7 +9390,7 @@ paths:
       description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-dependency
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -9510,7 +9510,7 @@ paths:
       description: A dependency withholds the notifications of nodes while all their parents are down. Needs the role operator.
       operationId: put-dependency
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -9673,7 +9673,7 @@ paths:
       description: Sets all of them or none. Needs the role admin.
       operationId: set-destinations
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -9747,7 +9747,7 @@ paths:
       description: Refused while another object refers to it. Needs the role admin.
       operationId: delete-destination
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -9865,7 +9865,7 @@ paths:
       description: A destination is an external store that receives a copy of all samples or of all events. Needs the role admin.
       operationId: put-destination
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -9955,15 +9955,15 @@ paths:
       x-futago-role: admin
   /api/v1/diag:
     get:
-      description: "A gzip-compressed tar archive: status, merged time line, and of each member's host the configuration, metrics, goroutines and facts of kernel, disks and network. It holds no secret. Needs the role admin."
+      description: "A gzip-compressed tar archive: status, merged timeline, and for each member's host the configuration, metrics, goroutines and kernel, disk and network details. It contains no secrets. Needs the role admin."
       operationId: diag
       parameters:
-        - description: From this time on (RFC 3339), by the clock of the manager that is asked; else from an hour ago.
+        - description: Start time (RFC 3339), by the clock of the manager that is asked; the default is an hour ago.
           explode: false
           in: query
           name: since
           schema:
-            description: From this time on (RFC 3339), by the clock of the manager that is asked; else from an hour ago.
+            description: Start time (RFC 3339), by the clock of the manager that is asked; the default is an hour ago.
             examples:
               - "2026-11-22T03:00:00Z"
             format: date-time
@@ -9991,21 +9991,21 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: An archive for those who help
+      summary: Download a support bundle
       tags:
         - status
       x-futago-role: admin
   /api/v1/diary:
     get:
-      description: The diary of this manager's host, and those that the other members give it. Each has the times of its own clock; take clock_offset from them to order all. Needs the role admin.
+      description: The process log of this manager's host, and those of the other members. Each uses its own host's clock; subtract clock_offset to merge them in order. Needs the role admin.
       operationId: diary
       parameters:
-        - description: From this time on (RFC 3339), by the clock of the manager that is asked; else from an hour ago.
+        - description: Start time (RFC 3339), by the clock of the manager that is asked; the default is an hour ago.
           explode: false
           in: query
           name: since
           schema:
-            description: From this time on (RFC 3339), by the clock of the manager that is asked; else from an hour ago.
+            description: Start time (RFC 3339), by the clock of the manager that is asked; the default is an hour ago.
             examples:
               - "2026-11-22T03:00:00Z"
             format: date-time
@@ -10031,7 +10031,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: What the hosts' processes logged
+      summary: Get the process logs
       tags:
         - status
       x-futago-role: admin
@@ -10109,7 +10109,7 @@ paths:
       description: Sets all of them or none. Needs the role admin.
       operationId: set-directories
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -10183,7 +10183,7 @@ paths:
       description: Refused while another object refers to it. Needs the role admin.
       operationId: delete-directory
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -10301,7 +10301,7 @@ paths:
       description: An LDAP or Active Directory service whose users may sign in. Needs the role admin.
       operationId: put-directory
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -10391,10 +10391,10 @@ paths:
       x-futago-role: admin
   /api/v1/drill:
     post:
-      description: The leader is struck for real, a moment after the answer, and the other manager takes over; futago drill measures that. The history names who ordered it. It is refused with 409 when the redundancy is not FULL, during a maintenance, and within 10 s of the last switch. Needs the role admin.
+      description: The fault is really injected into the leader, shortly after the response, and the other manager takes over; futago drill measures that. The history names who ordered it. It is refused with 409 when the redundancy is not FULL, during a maintenance, and within 10 s of the last switch. Needs the role admin.
       operationId: drill
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -10512,7 +10512,7 @@ paths:
       description: Up to 200 events, all or none. Needs the role operator.
       operationId: note-events
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -10565,7 +10565,7 @@ paths:
       x-futago-role: operator
   /api/v1/events:
     get:
-      description: "One page. When next is set, it is the cursor of the next page: before it, or after it when the order is asc. When complete is false the search ran out of time, and next goes on from there. Needs the role viewer."
+      description: "One page. When next is set, it is the cursor of the next page: before it, or after it when the order is asc. When complete is false the search timed out, and next continues from there. Needs the role viewer."
       operationId: list-events
       parameters:
         - description: Arrived at this time or later (RFC 3339).
@@ -10628,12 +10628,12 @@ paths:
               - 192.0.2.0/24
             maxLength: 64
             type: string
-        - description: Whose message names this host.
+        - description: Only events whose message names this host.
           explode: false
           in: query
           name: host
           schema:
-            description: Whose message names this host.
+            description: Only events whose message names this host.
             maxLength: 255
             type: string
         - description: From this node, or from the nodes of this scope; repeat it for several. UNREGISTERED is from no known node.
@@ -10648,12 +10648,12 @@ paths:
             type:
               - array
               - "null"
-        - description: Words that must all occur, "quoted phrases", and word* for a beginning.
+        - description: Words that must all occur, "quoted phrases", and word* for a prefix.
           explode: false
           in: query
           name: text
           schema:
-            description: Words that must all occur, "quoted phrases", and word* for a beginning.
+            description: Words that must all occur, "quoted phrases", and word* for a prefix.
             maxLength: 1000
             type: string
         - description: "Cursor: events older than the one with this id."
@@ -10735,7 +10735,7 @@ paths:
       x-futago-role: viewer
   /api/v1/events/stream:
     get:
-      description: "Server-sent events: id is the cursor, data is one event as JSON. Each event is sent once, when it is recorded; receipts that come later are not sent. A comment comes every 15 s when nothing else does. When the manager ends a stream, the last comment says why; go on with Last-Event-ID or after, at either manager. Needs the role viewer."
+      description: "Server-sent events: id is the cursor, data is one event as JSON. Each event is sent once, when it is recorded; later receipts are not sent. An idle stream sends a comment every 15 s. When the manager ends a stream, the last comment gives the reason; resume with Last-Event-ID or after, at either manager. Needs the role viewer."
       operationId: follow-events
       parameters:
         - description: Arrived at this time or later (RFC 3339).
@@ -10798,12 +10798,12 @@ paths:
               - 192.0.2.0/24
             maxLength: 64
             type: string
-        - description: Whose message names this host.
+        - description: Only events whose message names this host.
           explode: false
           in: query
           name: host
           schema:
-            description: Whose message names this host.
+            description: Only events whose message names this host.
             maxLength: 255
             type: string
         - description: From this node, or from the nodes of this scope; repeat it for several. UNREGISTERED is from no known node.
@@ -10818,12 +10818,12 @@ paths:
             type:
               - array
               - "null"
-        - description: Words that must all occur, "quoted phrases", and word* for a beginning.
+        - description: Words that must all occur, "quoted phrases", and word* for a prefix.
           explode: false
           in: query
           name: text
           schema:
-            description: Words that must all occur, "quoted phrases", and word* for a beginning.
+            description: Words that must all occur, "quoted phrases", and word* for a prefix.
             maxLength: 1000
             type: string
         - description: "Cursor: begin with the event after this one. Without it, and without Last-Event-ID, the stream begins with what comes next."
@@ -10835,11 +10835,11 @@ paths:
             format: int64
             minimum: 0
             type: integer
-        - description: Cursor that browsers send when they connect again; it counts more than after.
+        - description: Cursor that browsers send when they reconnect; it takes precedence over after.
           in: header
           name: Last-Event-ID
           schema:
-            description: Cursor that browsers send when they connect again; it counts more than after.
+            description: Cursor that browsers send when they reconnect; it takes precedence over after.
             pattern: ^[0-9]{1,20}$
             x-pattern-description: an event id
             type: string
@@ -10900,7 +10900,7 @@ paths:
       x-futago-role: viewer
   /api/v1/events/{id}:
     get:
-      description: All that is known of an event, with its receipts and the bytes as they arrived (base64). Needs the role viewer.
+      description: The complete event, with its receipts and the raw bytes (base64). Needs the role viewer.
       operationId: get-event
       parameters:
         - in: path
@@ -11014,10 +11014,10 @@ paths:
       x-futago-role: viewer
   /api/v1/group-hosts/{host}:
     put:
-      description: The groups of a host that is barred go to the other one, if that can run them. Needs the role operator.
+      description: The groups of a barred host move to the other host, if that can run them. Needs the role operator.
       operationId: put-group-host
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -11078,7 +11078,7 @@ paths:
       x-futago-role: operator
   /api/v1/groups:
     get:
-      description: "All groups, each with its state, what the hosts say of it, and what is wrong. The first one, managers, is built in: the managers' service with its floating addresses, which runs with the leader. Needs the role viewer."
+      description: "All groups, each with its state, its status on each host, and its problems. The first one, managers, is built in: the managers' service with its floating addresses, which runs with the leader. Needs the role viewer."
       operationId: list-groups
       parameters:
         - description: Start after this name or ID.
@@ -11143,7 +11143,7 @@ paths:
       description: Sets all of them or none. Needs the role admin.
       operationId: set-groups
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -11215,7 +11215,7 @@ paths:
       description: It must be stopped first. Needs the role admin.
       operationId: delete-group
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -11272,7 +11272,7 @@ paths:
         - groups
       x-futago-role: admin
     get:
-      description: As it was put. Needs the role viewer.
+      description: The definition as it was stored. Needs the role viewer.
       operationId: get-group
       parameters:
         - in: path
@@ -11328,10 +11328,10 @@ paths:
       x-futago-permission: groups:read
       x-futago-role: viewer
     put:
-      description: A new group starts by itself unless it is manual. A group that runs goes on, and its host applies what has changed. The revision is as with units of jobs. It takes an admin, for the managers' hosts run as root what the group says. Needs the role admin.
+      description: A new group starts automatically unless it is manual. A running group continues, and its host applies the changes. The revision works as for job units. Only an admin may do this, because the managers' hosts run the group's commands as root. Needs the role admin.
       operationId: put-group
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -11397,16 +11397,16 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Make a group, or replace its definition
+      summary: Create a group, or replace its definition
       tags:
         - groups
       x-futago-role: admin
   /api/v1/groups/{name}/operations:
     post:
-      description: "The answer comes before it is done: the state tells how it goes on. 409 says that there is nothing to do. The managers' own group can only be moved; that hands leadership over, and needs the role admin. Needs the role operator."
+      description: "The operation is asynchronous: the group's state shows its progress. 409 means that there is nothing to do. The managers' built-in group can only be moved; that transfers leadership, and needs the role admin. Needs the role operator."
       operationId: operate-group
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -11594,7 +11594,7 @@ paths:
       description: Sets all of them or none. Needs the role admin.
       operationId: set-guests
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -11668,7 +11668,7 @@ paths:
       description: Refused while another object refers to it. Needs the role admin.
       operationId: delete-guest
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -11786,7 +11786,7 @@ paths:
       description: The probes that a virtual machine's host keeps loaded in it. The name is that of the machine's node. Needs the role admin.
       operationId: put-guest
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -11879,7 +11879,7 @@ paths:
       description: Succeeds if the guest has no such probe. Needs the role admin.
       operationId: unload-probe
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -11933,7 +11933,7 @@ paths:
       description: Creates the guest if necessary. Its host then loads the probe, and the guest status shows the result. Needs the role admin.
       operationId: load-probe
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -12007,7 +12007,7 @@ paths:
       x-futago-role: admin
   /api/v1/job-queues:
     get:
-      description: Jobs that stand in a queue run so many at once. Needs the role viewer.
+      description: A queue limits how many of its jobs run concurrently. Needs the role viewer.
       operationId: list-job-queues
       parameters:
         - description: Start after this name or ID.
@@ -12063,17 +12063,17 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Queues of jobs
+      summary: List job queues
       tags:
         - jobs
       x-futago-permission: job-queues:read
       x-futago-role: viewer
   /api/v1/job-queues/{name}:
     delete:
-      description: Not while a unit names it. Needs the role operator.
+      description: Rejected while a unit uses it. Needs the role operator.
       operationId: delete-job-queue
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -12125,7 +12125,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Remove a queue of jobs
+      summary: Remove a job queue
       tags:
         - jobs
       x-futago-permission: job-queues:write
@@ -12187,10 +12187,10 @@ paths:
       x-futago-permission: job-queues:read
       x-futago-role: viewer
     put:
-      description: What runs already goes on. Needs the role operator.
+      description: Running jobs continue. Needs the role operator.
       operationId: put-job-queue
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -12256,7 +12256,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Make a queue of jobs, or change its places
+      summary: Create a job queue, or change its slots
       tags:
         - jobs
       x-futago-permission: job-queues:write
@@ -12319,7 +12319,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Units of jobs
+      summary: List job units
       tags:
         - jobs
       x-futago-permission: jobs:read
@@ -12328,7 +12328,7 @@ paths:
       description: Sets all of them or none. Needs the role operator.
       operationId: set-units
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -12398,10 +12398,10 @@ paths:
       x-futago-role: operator
   /api/v1/jobs/{id}:
     delete:
-      description: Its sessions go on, and stay in the history. Needs the role operator.
+      description: Its sessions continue, and stay in the history. Needs the role operator.
       operationId: delete-jobs
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -12418,12 +12418,12 @@ paths:
           name: If-None-Match
           schema:
             type: string
-        - description: Id of a job, or of a unit of jobs.
+        - description: ID of a job or a job unit.
           in: path
           name: id
           required: true
           schema:
-            description: Id of a job, or of a unit of jobs.
+            description: ID of a job or a job unit.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
@@ -12454,21 +12454,21 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Remove a unit of jobs
+      summary: Remove a job unit
       tags:
         - jobs
       x-futago-permission: jobs:write
       x-futago-role: operator
     get:
-      description: As it was put. Needs the role viewer.
+      description: The definition as it was stored. Needs the role viewer.
       operationId: get-jobs
       parameters:
-        - description: Id of a job, or of a unit of jobs.
+        - description: ID of a job or a job unit.
           in: path
           name: id
           required: true
           schema:
-            description: Id of a job, or of a unit of jobs.
+            description: ID of a job or a job unit.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
@@ -12511,16 +12511,16 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: A unit of jobs
+      summary: Get a job unit
       tags:
         - jobs
       x-futago-permission: jobs:read
       x-futago-role: viewer
     put:
-      description: Sessions under way keep to the unit as it was. Send the revision that you have read, and the change is refused when there is another one; without it, any is replaced. Needs the role operator.
+      description: Running sessions keep the previous definition. If the request has a revision, the change is rejected when the unit has changed since; without one, the unit is always replaced. Needs the role operator.
       operationId: put-jobs
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -12537,12 +12537,12 @@ paths:
           name: If-None-Match
           schema:
             type: string
-        - description: Id of a job, or of a unit of jobs.
+        - description: ID of a job or a job unit.
           in: path
           name: id
           required: true
           schema:
-            description: Id of a job, or of a unit of jobs.
+            description: ID of a job or a job unit.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
@@ -12591,40 +12591,40 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Make a unit of jobs, or replace it
+      summary: Create or replace a job unit
       tags:
         - jobs
       x-futago-permission: jobs:write
       x-futago-role: operator
   /api/v1/jobs/{id}/plan:
     get:
-      description: If all went well, every run took no time, and people did at once what is asked of them. Needs the role viewer.
+      description: A simulation in which every run succeeds instantly and every approval is given immediately. Needs the role viewer.
       operationId: plan-jobs
       parameters:
-        - description: Id of a job, or of a unit of jobs.
+        - description: ID of a job or a job unit.
           in: path
           name: id
           required: true
           schema:
-            description: Id of a job, or of a unit of jobs.
+            description: ID of a job or a job unit.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
-        - description: A part of the unit; all of it when left out.
+        - description: A job or net of the unit; the default is the whole unit.
           explode: false
           in: query
           name: job
           schema:
-            description: A part of the unit; all of it when left out.
+            description: A job or net of the unit; the default is the whole unit.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
-        - description: When it would start; now when left out.
+        - description: Start time to assume; the default is now.
           explode: false
           in: query
           name: at
           schema:
-            description: When it would start; now when left out.
+            description: Start time to assume; the default is now.
             format: date-time
             type: string
         - description: "Variables: NAME=VALUE."
@@ -12683,7 +12683,7 @@ paths:
       x-futago-role: viewer
   /api/v1/join-tokens:
     post:
-      description: A one-time token for futago join, good at the manager that issued it, standby or not. Needs the role admin.
+      description: A one-time token for futago join, valid at the manager that issued it, whether leader or standby. Needs the role admin.
       operationId: create-join-token
       requestBody:
         content:
@@ -12720,16 +12720,16 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Let a member join
+      summary: Create a join token
       tags:
         - cluster
       x-futago-role: admin
   /api/v1/maintenance/{member}:
     delete:
-      description: Its absence is told again. It does not take leadership back. Needs the role admin.
+      description: Its absence is reported again. It does not take leadership back. Needs the role admin.
       operationId: end-maintenance
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -12774,10 +12774,10 @@ paths:
         - cluster
       x-futago-role: admin
     put:
-      description: That manager hands leadership over and leads only if the other one cannot; its absence is expected. The answer comes once the other manager leads, or after 5 s. What is in force is in the status. It is refused while the other manager is in maintenance. Needs the role admin.
+      description: That manager transfers leadership and leads only if the other one cannot; its absence is expected. The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. It is refused while the other manager is in maintenance. Needs the role admin.
       operationId: put-maintenance
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -12844,7 +12844,7 @@ paths:
       description: All modules are stored, or none. Needs the role operator.
       operationId: upload-mibs
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -12991,7 +12991,7 @@ paths:
       description: Sets all of them or none. Needs the role operator.
       operationId: set-mibs
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -13066,7 +13066,7 @@ paths:
       description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-mib
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -13186,7 +13186,7 @@ paths:
       description: A compiled MIB module names SNMP traps and their bindings. Needs the role operator.
       operationId: put-mib
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -13321,7 +13321,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: What an entry of the log made of the state
+      summary: Get the state hash at a log entry
       tags:
         - cluster
       x-futago-role: viewer
@@ -13405,7 +13405,7 @@ paths:
       description: Nothing is stored and no alert is raised. A repeated request checks again. Needs the role operator.
       operationId: test-monitor
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -13539,7 +13539,7 @@ paths:
       description: Sets all of them or none. Needs the role operator.
       operationId: set-monitors
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -13614,7 +13614,7 @@ paths:
       description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-monitor
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -13734,7 +13734,7 @@ paths:
       description: A monitor runs one check at an interval on a node or on each node of a scope. Needs the role operator.
       operationId: put-monitor
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -13899,7 +13899,7 @@ paths:
       description: It leaves its scopes, too. Its events stay. Needs the role operator.
       operationId: delete-node
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -14009,10 +14009,10 @@ paths:
       x-futago-permission: nodes:read
       x-futago-role: viewer
     put:
-      description: Secrets that come back masked stay as they are. Needs the role operator.
+      description: Secrets that are sent back masked stay unchanged. Needs the role operator.
       operationId: put-node
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -14080,7 +14080,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Make a node or replace it
+      summary: Create or replace a node
       tags:
         - repository
       x-futago-permission: nodes:write
@@ -14090,7 +14090,7 @@ paths:
       description: One request works for about two seconds. Repeat it while the reply has next. Needs the role admin.
       operationId: purge-events
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -14146,7 +14146,7 @@ paths:
       x-futago-role: admin
   /api/v1/replays:
     get:
-      description: How far each one was brought in by futago replay, and what it added. Needs the role viewer.
+      description: How far futago replay has imported each one, and what it added. Needs the role viewer.
       operationId: list-replays
       parameters:
         - description: Start after this name or ID.
@@ -14202,15 +14202,15 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Other histories that were brought in
+      summary: List imported histories
       tags:
         - cluster
       x-futago-role: viewer
     post:
-      description: For futago replay, which finds out what only the other history has. A step that does not go on where the last one ended is refused with 409. Needs the role admin.
+      description: Used by futago replay, which determines what only the other history has. A batch that does not continue where the last one ended is rejected with 409. Needs the role admin.
       operationId: replay
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -14256,7 +14256,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Bring in a step of another history
+      summary: Import a batch from another history
       tags:
         - cluster
       x-futago-role: admin
@@ -14265,13 +14265,13 @@ paths:
       description: All nodes and scopes as JSON or YAML, or the nodes as a table. Secrets are shown as ********. Needs the role viewer.
       operationId: get-repository
       parameters:
-        - description: csv has the nodes alone.
+        - description: csv contains only the nodes.
           explode: false
           in: query
           name: format
           schema:
             default: json
-            description: csv has the nodes alone.
+            description: csv contains only the nodes.
             enum:
               - json
               - yaml
@@ -14329,10 +14329,10 @@ paths:
       x-futago-permission: nodes:read
       x-futago-role: viewer
     put:
-      description: What is in it is put in place of what has the same id; the rest stays, unless prune is set. All of it happens, or nothing. With a revision that is not the present one the answer is 409; without one, it does not matter. Secrets that come back masked stay as they are. Needs the role operator.
+      description: Entries replace those with the same ID; the rest are kept, unless prune is set. The import is atomic. If the body has a revision that is not the current one, the response is 409. Secrets that are sent back masked stay unchanged. Needs the role operator.
       operationId: put-repository
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -14355,19 +14355,19 @@ paths:
           schema:
             description: application/json, application/yaml or text/csv.
             type: string
-        - description: Tell what would change, and change nothing.
+        - description: Report what would change, and change nothing.
           explode: false
           in: query
           name: dry_run
           schema:
-            description: Tell what would change, and change nothing.
+            description: Report what would change, and change nothing.
             type: boolean
-        - description: Remove what is not in it. Not for a table.
+        - description: Remove nodes and scopes that are not in the body. Not for CSV.
           explode: false
           in: query
           name: prune
           schema:
-            description: Remove what is not in it. Not for a table.
+            description: Remove nodes and scopes that are not in the body. Not for CSV.
             type: boolean
       requestBody:
         content:
@@ -14495,7 +14495,7 @@ paths:
       description: Sets all of them or none. Needs the role admin.
       operationId: set-retention-policies
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -14569,7 +14569,7 @@ paths:
       description: Refused while another object refers to it. Needs the role admin.
       operationId: delete-retention
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -14687,7 +14687,7 @@ paths:
       description: The retention policy, named default, limits the age and size of the history. Needs the role admin.
       operationId: put-retention
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -14849,7 +14849,7 @@ paths:
       description: Sets all of them or none. Needs the role admin.
       operationId: set-roles
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -14923,7 +14923,7 @@ paths:
       description: Refused while another object refers to it. Needs the role admin.
       operationId: delete-role
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -15041,7 +15041,7 @@ paths:
       description: A custom role grants permissions by kind of object, within scopes and job units. Needs the role admin.
       operationId: put-role
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -15204,7 +15204,7 @@ paths:
       description: Sets all of them or none. Needs the role operator.
       operationId: set-routes
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -15279,7 +15279,7 @@ paths:
       description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-route
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -15399,7 +15399,7 @@ paths:
       description: A route sends the alerts that it selects to channels. Needs the role operator.
       operationId: put-route
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -15493,7 +15493,7 @@ paths:
       description: Nothing is stored and no alert is raised. Needs the role operator.
       operationId: test-rules
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -15622,7 +15622,7 @@ paths:
       description: Sets all of them or none. Needs the role operator.
       operationId: set-rules
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -15697,7 +15697,7 @@ paths:
       description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-rule
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -15817,7 +15817,7 @@ paths:
       description: An event rule raises and clears alerts from syslog messages, traps and log lines. Needs the role operator.
       operationId: put-rule
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -15911,12 +15911,12 @@ paths:
       description: The newest first, without scripts and output. When next is set, it is the cursor of the next page. Needs the role viewer.
       operationId: list-runs
       parameters:
-        - description: Ordered together under this name.
+        - description: Only runs of this batch.
           explode: false
           in: query
           name: batch
           schema:
-            description: Ordered together under this name.
+            description: Only runs of this batch.
             maxLength: 200
             type: string
         - description: Id of a node or a scope.
@@ -15928,12 +15928,12 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
-        - description: "How far a run has come: waiting for its agent; allowed to start; and then final, where only ended certainly ran, and indeterminate may have."
+        - description: "State of a run: waiting for its agent, allowed to start, or final. Of the final states, only ended certainly ran, and indeterminate may have."
           explode: false
           in: query
           name: state
           schema:
-            description: "How far a run has come: waiting for its agent; allowed to start; and then final, where only ended certainly ran, and indeterminate may have."
+            description: "State of a run: waiting for its agent, allowed to start, or final. Of the final states, only ended certainly ran, and indeterminate may have."
             enum:
               - ordered
               - granted
@@ -15995,16 +15995,16 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Commands that ran on nodes, or will
+      summary: List runs
       tags:
         - runs
       x-futago-permission: runs:read
       x-futago-role: viewer
     post:
-      description: Each node runs it once at the most, when its agent asks. Everybody who may read here can read the command, its environment and its output. Needs the role operator.
+      description: Each node runs it at most once, when its agent fetches it. Every user with read access can read the command, its environment and its output. Needs the role operator.
       operationId: order-runs
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -16115,7 +16115,7 @@ paths:
       x-futago-role: viewer
   /api/v1/runs/{name}/output:
     get:
-      description: "Server-sent events, whose data is JSON: a state of the run, or a part of one of its streams, with its offset there, and its bytes as base64. What came too fast to be kept is left out, which the offsets tell. The last event has the final state, and comes after all output. A stream that ends without one can be gone on with, at either manager, by the offsets of what is known. A comment comes every 15 s when nothing else does. Needs the role viewer."
+      description: "Server-sent events, whose data is JSON: a state of the run, or a part of one of its streams, with its offset there, and its bytes as base64. Output that was too fast to keep is omitted, which the offsets show. The last event has the final state, and comes after all output. A stream that ends without one can be resumed at either manager from the offsets received so far. An idle stream sends a comment every 15 s. Needs the role viewer."
       operationId: follow-run
       parameters:
         - in: path
@@ -16124,21 +16124,21 @@ paths:
           schema:
             maxLength: 200
             type: string
-        - description: How many bytes of standard output are known already.
+        - description: Number of bytes of standard output already received.
           explode: false
           in: query
           name: stdout
           schema:
-            description: How many bytes of standard output are known already.
+            description: Number of bytes of standard output already received.
             format: int64
             minimum: 0
             type: integer
-        - description: The same of standard error.
+        - description: Number of bytes of standard error already received.
           explode: false
           in: query
           name: stderr
           schema:
-            description: The same of standard error.
+            description: Number of bytes of standard error already received.
             format: int64
             minimum: 0
             type: integer
@@ -16172,10 +16172,10 @@ paths:
       x-futago-role: viewer
   /api/v1/runs/{name}/stop:
     post:
-      description: What has not started never will. What runs is ended by its agent, which then reports how. It is no error when nothing is left to stop. Needs the role operator.
+      description: Runs that have not started are cancelled. Running ones are stopped by their agents, which report the result. It is not an error if nothing is left to stop. Needs the role operator.
       operationId: stop-runs
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -16300,7 +16300,7 @@ paths:
       description: Its nodes stay. It must have no scopes below it. Needs the role operator.
       operationId: delete-scope
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -16413,7 +16413,7 @@ paths:
       description: Its nodes are its own members, without those of the scopes below it. Needs the role operator.
       operationId: put-scope
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -16481,7 +16481,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Make a scope or replace it
+      summary: Create or replace a scope
       tags:
         - repository
       x-futago-permission: nodes:write
@@ -16520,7 +16520,7 @@ paths:
       description: Needs every member. Seals the configuration's secrets with the new key, which changes the revisions of their objects. Needs the role admin.
       operationId: rotate-secret-key
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -16565,21 +16565,21 @@ paths:
       description: The newest first. When next is set, it is the cursor of the next page. Needs the role viewer.
       operationId: list-sessions
       parameters:
-        - description: Of this unit.
+        - description: Only sessions of this unit.
           explode: false
           in: query
           name: unit
           schema:
-            description: Of this unit.
+            description: Only sessions of this unit.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
-        - description: That have not ended.
+        - description: Only sessions that have not ended.
           explode: false
           in: query
           name: open
           schema:
-            description: That have not ended.
+            description: Only sessions that have not ended.
             type: boolean
         - description: "Cursor: sessions with a smaller number."
           explode: false
@@ -16633,16 +16633,16 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Sessions of jobs
+      summary: List job sessions
       tags:
         - jobs
       x-futago-permission: jobs:read
       x-futago-role: viewer
     post:
-      description: The session keeps to the unit as it is now. Needs the role operator.
+      description: The session uses the unit's definition at its start. Needs the role operator.
       operationId: start-session
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -16696,14 +16696,14 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Start a unit of jobs, or a part of it
+      summary: Start a job unit, or a part of it
       tags:
         - jobs
       x-futago-permission: jobs:operate
       x-futago-role: operator
   /api/v1/sessions/{id}:
     get:
-      description: As a tree, with what each job waits for. The output of a run is under /api/v1/runs, by the name that stands here. Needs the role viewer.
+      description: As a tree, with what each job waits for. The output of a run is under /api/v1/runs, by the name shown here. Needs the role viewer.
       operationId: get-session
       parameters:
         - in: path
@@ -16753,10 +16753,10 @@ paths:
       x-futago-role: viewer
   /api/v1/sessions/{id}/operate:
     post:
-      description: 409 says that the job is in no state for that, and what can be done. Needs the role operator.
+      description: 409 means that the job's state does not allow the operation; the response says what is allowed. Needs the role operator.
       operationId: operate-session
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -16861,10 +16861,10 @@ paths:
       x-futago-permission: settings:read
       x-futago-role: viewer
     put:
-      description: "The revision is that of the settings which the change was made from: when others changed them since, the answer is 409. Secrets that come back masked stay as they are. Needs the role operator."
+      description: "Send the revision that you read: if the settings have changed since, the response is 409. Secrets that are sent back masked stay unchanged. Needs the role operator."
       operationId: put-intake-settings
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -16933,7 +16933,7 @@ paths:
       x-futago-role: operator
   /api/v1/settings/registration:
     get:
-      description: By them the hosts of agents that fit no node become nodes. Needs the role viewer.
+      description: These rules create nodes for agent hosts that match no node. Needs the role viewer.
       operationId: get-registration
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -16973,16 +16973,16 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Rules of registration
+      summary: Get the registration rules
       tags:
         - settings
       x-futago-permission: settings:read
       x-futago-role: viewer
     put:
-      description: "The revision is that of the rules which the change was made from: when others changed them since, the answer is 409. Needs the role operator."
+      description: "Send the revision that you read: if the rules have changed since, the response is 409. Needs the role operator."
       operationId: put-registration
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -17044,7 +17044,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Replace the rules of registration
+      summary: Replace the registration rules
       tags:
         - settings
       x-futago-permission: settings:write
@@ -17124,7 +17124,7 @@ paths:
       description: Sets all of them or none. Needs the role operator.
       operationId: set-silences
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -17199,7 +17199,7 @@ paths:
       description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-silence
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -17319,7 +17319,7 @@ paths:
       description: A silence withholds notifications for a period, or whenever a calendar operates. Needs the role operator.
       operationId: put-silence
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -17433,17 +17433,17 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: What the cluster can still survive
+      summary: Get the cluster's status and redundancy
       tags:
         - status
       x-futago-permission: status:read
       x-futago-role: viewer
   /api/v1/switch:
     post:
-      description: The other manager leads afterwards. It is refused when that one is not in step. Needs the role admin.
+      description: The other manager becomes the leader. The request is rejected if it has not caught up. Needs the role admin.
       operationId: switch
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -17475,13 +17475,13 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Hand leadership over
+      summary: Transfer leadership
       tags:
         - cluster
       x-futago-role: admin
   /api/v1/switches:
     get:
-      description: The newest first, with the time that each step took. The newest 10,000 are kept. Needs the role viewer.
+      description: Newest first, with the duration of each step. The newest 10,000 are kept. Needs the role viewer.
       operationId: list-switches
       parameters:
         - description: "Cursor: switches of terms below this one."
@@ -17540,7 +17540,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Who took over, when and why
+      summary: List the failover history
       tags:
         - cluster
       x-futago-permission: status:read
@@ -17598,10 +17598,10 @@ paths:
       x-futago-role: viewer
   /api/v1/third-vote:
     put:
-      description: Needs both managers, and not the old register. The answer comes when the new one is in force; after an answer 504 the managers go on with the move, and it may be repeated, also with another register. Needs the role admin.
+      description: Requires both managers, but not the old register. The response is sent when the new one is in use. After a 504 the managers continue the move, and the request may be repeated, also with another register. Needs the role admin.
       operationId: put-third-vote
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -17717,7 +17717,7 @@ paths:
       description: The token is shown once. Needs the role admin.
       operationId: create-token
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -17767,7 +17767,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Make an API token
+      summary: Create an API token
       tags:
         - accounts
       x-futago-role: admin
@@ -17776,7 +17776,7 @@ paths:
       description: It is refused from then on, and its live streams end within seconds. Needs the role admin.
       operationId: delete-token
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -17885,23 +17885,23 @@ paths:
       x-futago-role: admin
   /api/v1/trigger-plan:
     get:
-      description: In order. When next is set, the plan goes on from there. Needs the role viewer.
+      description: In time order. When next is set, the plan continues from there. Needs the role viewer.
       operationId: plan-triggers
       parameters:
-        - description: Now when left out.
+        - description: The default is now.
           explode: false
           in: query
           name: from
           schema:
-            description: Now when left out.
+            description: The default is now.
             format: date-time
             type: string
-        - description: Exclusive; a day after from when left out.
+        - description: Exclusive; the default is a day after from.
           explode: false
           in: query
           name: until
           schema:
-            description: Exclusive; a day after from when left out.
+            description: Exclusive; the default is a day after from.
             format: date-time
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -17943,7 +17943,7 @@ paths:
       x-futago-role: viewer
   /api/v1/triggers:
     get:
-      description: All triggers, each with when it is due next, the last session that it started, and what keeps it from starting any. Needs the role viewer.
+      description: All triggers, each with when it is due next, the last session that it started, and what prevents it from starting any. Needs the role viewer.
       operationId: list-triggers
       parameters:
         - description: Start after this name or ID.
@@ -17999,7 +17999,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: What starts sessions by itself
+      summary: List triggers
       tags:
         - jobs
       x-futago-permission: triggers:read
@@ -18008,7 +18008,7 @@ paths:
       description: Sets all of them or none. Needs the role operator.
       operationId: set-triggers
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -18078,10 +18078,10 @@ paths:
       x-futago-role: operator
   /api/v1/triggers/{name}:
     delete:
-      description: Sessions that it has started go on. Needs the role operator.
+      description: Sessions that it has started continue. Needs the role operator.
       operationId: delete-trigger
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -18139,7 +18139,7 @@ paths:
       x-futago-permission: triggers:write
       x-futago-role: operator
     get:
-      description: As it was put. Needs the role viewer.
+      description: The definition as it was stored. Needs the role viewer.
       operationId: get-trigger
       parameters:
         - in: path
@@ -18195,10 +18195,10 @@ paths:
       x-futago-permission: triggers:read
       x-futago-role: viewer
     put:
-      description: It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist. The revision is as with units of jobs. Needs the role operator.
+      description: It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist. The revision works as for job units. Needs the role operator.
       operationId: put-trigger
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -18264,7 +18264,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Make a trigger, or replace it
+      summary: Create or replace a trigger
       tags:
         - jobs
       x-futago-permission: triggers:write
@@ -18343,7 +18343,7 @@ paths:
       description: Sets all of them or none. Needs the role operator.
       operationId: set-tzdata-releases
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -18417,7 +18417,7 @@ paths:
       description: Refused while another object refers to it. Needs the role operator.
       operationId: delete-tzdata-release
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -18535,7 +18535,7 @@ paths:
       description: Time zone rules that replace the built-in ones while they are newer. futago tzdata load creates this. Needs the role operator.
       operationId: put-tzdata-release
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -18689,7 +18689,7 @@ paths:
       description: The name must be new. Needs the role admin.
       operationId: create-user
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -18743,7 +18743,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Make a user
+      summary: Create a user
       tags:
         - accounts
       x-futago-role: admin
@@ -18752,7 +18752,7 @@ paths:
       description: The last admin cannot be removed. Needs the role admin.
       operationId: delete-user
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -18865,7 +18865,7 @@ paths:
       description: A new password ends the user's sessions. Needs the role admin.
       operationId: change-user
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -19054,7 +19054,7 @@ paths:
       description: The response comes once the change is committed. The server's state shows when it has taken effect. Needs the role operator.
       operationId: operate-real-server
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
@@ -19130,7 +19130,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: What each next fault would do now
+      summary: Predict the effect of each possible fault
       tags:
         - status
       x-futago-permission: status:read
@@ -19169,7 +19169,7 @@ paths:
       description: The manager uses the node's credentials. A repeated set or invoke is refused (409), because results are not stored. Needs the role operator.
       operationId: call-winrm
       parameters:
-        - description: 32 hexadecimal digits or a UUID, made anew for each change. A repetition of the request with the same key takes effect at most once. It is remembered for a day.
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
           schema:
