@@ -78,7 +78,7 @@ func TestCalendars(t *testing.T) {
 	for what, a := range map[string]answer{
 		"query.month":             s.get(t, path+"/office/days"),
 		"a month like 2027-01":    s.get(t, path+"/office/days?month=1"),
-		"no month":                s.get(t, path+"/office/days?month=2027-13"),
+		"not a valid month":       s.get(t, path+"/office/days?month=2027-13"),
 		`from "home" in the path`: s.admin(t, http.MethodPut, path+"/home", office),
 		"a letter or digit first": s.admin(t, http.MethodPut, path+"/-", office),
 		"body.until":              s.admin(t, http.MethodPut, path+"/office", strings.Replace(office, "12-31", "12-32", 1)),
