@@ -22,6 +22,8 @@ var rounds = flag.Int("rounds", 0, "how often TestRemovalTime kills the real ser
 const keepalivedConf = `
 virtual_server 10.77.0.100 80 {
 	delay_loop 1
+	protocol TCP
+	lvs_sched wlc
 	lvs_method DR
 	real_server 10.77.0.13 80 {
 		TCP_CHECK {

@@ -26,8 +26,9 @@ const (
 	both   = "map[r1:2 r2:2]"
 )
 
-func definition(setup bool) string {
-	text := strings.NewReplacer("COMMON", "scheduler: rr, setup: "+fmt.Sprint(setup), "TIMES", "interval: 1s, timeout: 30s").Replace(`
+// definition has one service whose scheduler varies, because each service costs the emulated machine CPU time.
+func definition(setup bool, scheduler futago.VirtualScheduler) string {
+	return strings.NewReplacer("COMMON", "scheduler: rr, setup: "+fmt.Sprint(setup), "TIMES", "interval: 3s, timeout: 30s", "VARIED", string(scheduler)).Replace(`
 name: web
 stop_within: 2s
 resources:
@@ -56,11 +57,9 @@ resources:
   virtual_service: {address: 10.77.0.100, port: 82, COMMON, real_servers: [{address: 10.77.0.13}], fallback: {address: 10.77.0.14}, check: {type: tcp, TIMES}}
 - name: exit
   virtual_service: {address: 10.77.0.100, port: 83, COMMON, scope: web, check: {type: tcp, interval: 1h, timeout: 30s, retries: 5, process: serve-r1}}
+- name: varied
+  virtual_service: {address: 10.77.0.100, port: 90, scheduler: VARIED, scope: web}
 `)
-	for i, scheduler := range futago.VirtualSchedulers {
-		text += fmt.Sprintf("- {name: %s, virtual_service: {address: 10.77.0.100, port: %d, scheduler: %[1]s, scope: web}}\n", scheduler, 90+i)
-	}
-	return text
 }
 
 func TestLoadBalancer(t *testing.T) {
@@ -90,14 +89,14 @@ func (c *connection) probe() error {
 
 // diagnoses checks that missing setup is named, and that the agents then do it.
 func (s *site) diagnoses() {
-	s.define(definition(false))
-	s.shows("all servers", s.states, "web/dr r1 healthy", "web/nq r2 unchecked", "!checking", "!unknown", "!unhealthy")
+	s.define(definition(false, "sh"))
+	s.shows("all servers", s.states, "web/dr r1 healthy", "web/varied r2 unchecked", "!checking", "!unknown", "!unhealthy")
 	s.shows("the diagnosis", s.get(lb.CheckPath), "it lacks the address 10.77.0.100", "tunl0 is not up", "arp_ignore = 1", "no usable default route", "no packet with mark 7")
 	s.step("missing setup is diagnosed")
 	for _, host := range []string{"r1", "r2"} {
 		s.run(host, "sh", "-c", "ip route add default via 10.78.0.100 && ip route add 10.77.0.16 via 10.78.0.100")
 	}
-	s.define(definition(true))
+	s.define(definition(true, "sh"))
 	s.shows("the diagnosis", s.get(lb.CheckPath), "it has 10.77.0.101 on tunl0", "replies return through 10.78.0.100", `!"failed"`, "!not inspected", "!no process")
 	s.step("the agents have set up their hosts")
 }
@@ -113,8 +112,10 @@ func (s *site) forwards() {
 	s.reaches("d", "udp", "10.77.0.100:53", both)
 	s.reaches("c", "tcp", "10.77.0.100:8080", fmt.Sprintf("map[%s:4]", s.once("c", "tcp", "10.77.0.100:8080")))
 	s.reaches("c", "tcp", "10.77.0.100:82", "map[r1:4]")
-	for i, scheduler := range futago.VirtualSchedulers {
-		if name := s.once("c", "tcp", fmt.Sprint("10.77.0.100:", 90+i)); name != "r1" && name != "r2" {
+	for _, scheduler := range futago.VirtualSchedulers {
+		s.define(definition(true, scheduler))
+		s.shows("the scheduler", func() string { return strings.ReplaceAll(s.run("a", "ipvsadm", "-Sn"), "\n", " ") }, fmt.Sprintf("-A -t 10.77.0.100:90 -s %s ", scheduler))
+		if name := s.once("c", "tcp", "10.77.0.100:90"); name != "r1" && name != "r2" {
 			s.t.Errorf("scheduler %s: %s", scheduler, name)
 		}
 	}
@@ -250,7 +251,7 @@ func (s *site) shrinks() {
 	if name := held.ask(); name != "r2" {
 		s.t.Errorf("a removed server's connection ends: %s", name)
 	}
-	s.define(definition(false))
+	s.define(definition(false, "sh"))
 	s.shows("the undone setup", func() string {
 		return s.run("r1", "sh", "-c", "ip address; read v </proc/sys/net/ipv4/conf/all/arp_ignore; echo arp_ignore=$v")
 	}, "!10.77.0.10", "!fd77::10", "arp_ignore=0")

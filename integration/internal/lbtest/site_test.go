@@ -47,7 +47,7 @@ func serve(name string) {
 	if err != nil {
 		panic(err)
 	}
-	for _, port := range []int{90, 91, 92, 93, 94, 95, 96, 97, 98, 99, 8080, 83, 82, 80} {
+	for _, port := range []int{90, 8080, 83, 82, 80} {
 		l, err := listen.Listen(context.Background(), "tcp", fmt.Sprint(":", port))
 		if err != nil {
 			panic(err)
