@@ -29,7 +29,12 @@ Vagrant.configure("2") do |config|
       machine.driver = "qemu"
       machine.cpu_mode = "custom"
       machine.cpu_model = "qemu64"
+      # With randomised addresses, QEMU translates the libraries again for each new process.
+      machine.qemuargs value: "-smbios"
+      machine.qemuargs value: "type=11,value=io.systemd.credential:sysctl.extra=kernel.randomize_va_space=0"
     end
+    # Otherwise vagrant-libvirt answers `halt --force` with an orderly shutdown, not a power cut.
+    override.vm.graceful_halt_timeout = 0 if (ARGV & %w[-f --force]).any?
     if File.exist?(own_box)
       override.vm.box = "futago-#{File.mtime(own_box).to_i}" # Vagrant caches boxes by name
       override.vm.box_url = "file://#{own_box}"
@@ -39,7 +44,8 @@ Vagrant.configure("2") do |config|
   machines.each do |name, last|
     config.vm.define name do |host|
       host.vm.hostname = "futago-#{name}"
-      host.vm.network "private_network", ip: "#{network}.#{last}"
+      # libvirt's DHCP range would include the floating address.
+      host.vm.network "private_network", ip: "#{network}.#{last}", libvirt__dhcp_enabled: false
       host.trigger.after :destroy do |trigger|
         trigger.run = { inline: Shellwords.join(lab + ["--clean"]) }
       end

@@ -278,7 +278,9 @@ func TestVagrantUp(t *testing.T) {
 	for _, node := range []string{"futago-a", "futago-b"} {
 		eventually(t, "monitors of "+node, api(admin, "monitor-status?on="+node)+` | grep '"ok"'`)
 	}
-	step("vagrant halt --force " + leader)
+	if out := step("vagrant halt --force " + leader); !strings.Contains(out, "Halting domain") {
+		t.Error("vagrant halt --force did not cut the power")
+	}
 	awaitStatus(t, admin, "NO-SPARE", "[^"+leader+"]")
 	step("vagrant up " + leader)
 	awaitStatus(t, admin, "FULL", "[ab]")

@@ -134,7 +134,8 @@ if ! systemctl --quiet is-enabled futago-agent; then
 	await futago token agent | futago agent enrol - >/dev/null
 	systemctl --quiet enable --now futago-agent
 fi
-await futago monitor add linux-host "$(uname -n)" >/dev/null'
+await futago monitor add linux-host "$(uname -n)" >/dev/null
+sync' # Vagrant's network settings must survive an immediate power cut
 on a "$agent" >/dev/null
 on b "$agent"
 
