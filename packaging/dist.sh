@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Builds the packages, the Windows agent and their checksums, on Linux:
+# Builds the packages, the Windows agent, futago-guest and their checksums, on Linux:
 #   packaging/dist.sh [DIR]
 # DIR defaults to build/dist. TARGETS selects from "amd64 arm64 windows", and PACKAGES from
-# "futago futago-agent". FUTAGO_BIN and FUTAGO_AGENT_BIN replace the builds for this host's architecture.
+# "futago futago-agent futago-guest". FUTAGO_BIN, FUTAGO_AGENT_BIN and FUTAGO_GUEST_BIN replace the
+# builds for this host's architecture.
 set -euo pipefail
 umask 022
 cd "$(dirname "$0")/.."
@@ -22,6 +23,7 @@ mkdir "$work/out"
 binary() {
 	local given=FUTAGO_BIN bin=build/bin/$2 target=build built=build/bin/$2/futago
 	if [ "$1" = futago-agent ]; then given=FUTAGO_AGENT_BIN bin=bin target=bin/futago-linux-$2 built=bin/futago-linux-$2; fi
+	if [ "$1" = futago-guest ]; then given=FUTAGO_GUEST_BIN target=guest built=$bin/futago-guest; fi
 	if [ "$2" = "$host" ] && [ -n "${!given:-}" ]; then
 		built=${!given}
 	else
@@ -41,10 +43,14 @@ for target in ${TARGETS:-amd64 arm64 windows}; do
 		cp bin/futago-windows-amd64.exe "$work/out/futago-agent_${PACKAGE_VERSION}_windows_amd64.exe"
 		continue
 	fi
-	for package in ${PACKAGES:-futago futago-agent}; do
+	for package in ${PACKAGES:-futago futago-agent futago-guest}; do
 		stage=$work/$package-$target
 		program=$(binary "$package" "$target")
-		if [ "$package" = futago ]; then
+		if [ "$package" = futago-guest ]; then # a plain program, because a guest may run any Linux
+			install -m 755 "$program" "$work/out/futago-guest_${PACKAGE_VERSION}_linux_$target"
+			install -m 644 packaging/futago-guest.service "$work/out"
+			continue
+		elif [ "$package" = futago ]; then
 			DESTDIR=$stage/root PREFIX=/usr BINARY=$program packaging/install.sh install
 			"$futago" help --man | gzip -9n | put share/man/man1/futago.1.gz
 			"$futago" completion bash | put share/bash-completion/completions/futago
@@ -66,6 +72,6 @@ for target in ${TARGETS:-amd64 arm64 windows}; do
 done
 (cd "$work/out" && sha256sum -- futago* >SHA256SUMS)
 mkdir -p "$out"
-rm -f "$out"/futago[-_]*.{deb,rpm,exe}
+rm -f "$out"/futago[-_]*.{deb,rpm,exe} "$out"/futago-guest_*_linux_*
 mv "$work"/out/* "$out"
 ls -1sh "$out"

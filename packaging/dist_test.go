@@ -32,14 +32,16 @@ const buildPackages = `
 	mkdir -p "$ROOT/dist" "$ROOT/old/bin"
 	tar -x -f build/debian.tar -C "$ROOT"
 	CGO_ENABLED=0 go build -o "$ROOT/agent" ./cmd/futago-agent
-	FUTAGO_AGENT_BIN=$ROOT/agent packaging/dist.sh "$ROOT/dist"
+	CGO_ENABLED=0 go build -o "$ROOT/guest" ./cmd/futago-guest
+	FUTAGO_AGENT_BIN=$ROOT/agent FUTAGO_GUEST_BIN=$ROOT/guest packaging/dist.sh "$ROOT/dist"
 	git archive 5137cdf | tar -x -C "$ROOT/old"
 	# The upgrade test builds from this path, so Go's build cache applies.
 	old=${XDG_CACHE_HOME:-$HOME/.cache}/futago-5137cdf
 	[ -d "$old" ] || old=$ROOT/old
 	CGO_ENABLED=0 go build -C "$old" -buildvcs=false -pgo=off -o "$ROOT/old/bin/futago" ./cmd/futago
 	cd "$ROOT/dist"
-	sha256sum --check SHA256SUMS
+	sha256sum --check SHA256SUMS | grep -c '^futago-guest' | grep -x 2
+	./futago-guest_*_linux_* --version
 	for package in futago futago-agent; do
 		files() { sed -n 's|^\.\?\(/usr/.*[^/]\)$|\1|p' | sort; }
 		diff <(dpkg-deb --fsys-tarfile ${package}_*.deb | tar -t | files) <(rpm -qlp $package-[0-9]*.rpm | files)
@@ -115,8 +117,38 @@ test -z "$(leftovers)"
 echo passed
 `
 
-// TestPackages installs, upgrades and removes the Debian packages in a clean system, and compares
-// the RPM packages with them.
+// rpmSession runs Debian's rpm on a clean system that is not booted. Its database of RPM packages
+// is empty, so dependencies are not checked.
+const rpmSession = `
+	set -x
+	not() { if "$@"; then exit 1; fi; }
+	manage() { unshare --mount-proc="$SYSTEM/proc" rpm --root "$SYSTEM" --dbpath /var/lib/rpm "$@"; }
+	leftovers() { find "$SYSTEM"/{usr,etc/systemd} -name '*futago*' -o -name 'clp_*'; }
+	mkdir "$SYSTEM" && tar -x -f build/debian.tar -C "$SYSTEM"
+	TARGETS=$(go env GOHOSTARCH) PACKAGES=futago PACKAGE_VERSION=999 packaging/dist.sh "$SYSTEM.new"
+
+	manage --install --nodeps "$DIST"/futago-[0-9]*.rpm
+	manage --verify --nodeps futago
+	test "$(chroot "$SYSTEM" stat -c '%U %a' /var/lib/futago)" = 'futago 700'
+	chroot "$SYSTEM" clp_sambamon --help
+	chroot "$SYSTEM" systemctl enable futago
+	touch "$SYSTEM/var/lib/futago/state.db"
+
+	manage --upgrade --nodeps "$SYSTEM.new"/*.rpm
+	test "$(manage --query --queryformat '%{VERSION}' futago)" = 999
+	chroot "$SYSTEM" systemctl is-enabled futago
+	chroot "$SYSTEM" futago version
+	not manage --install --nodeps "$DIST"/futago-agent-*.rpm
+
+	manage --erase futago
+	test -z "$(leftovers)" -a -e "$SYSTEM/var/lib/futago/state.db"
+	manage --install --nodeps "$DIST"/futago-agent-*.rpm
+	chroot "$SYSTEM" futago agent enrol --help
+	manage --erase futago-agent
+	test -z "$(leftovers)"
+`
+
+// TestPackages installs, upgrades and removes the Debian and RPM packages in clean systems.
 func TestPackages(t *testing.T) {
 	needContainers(t)
 	if _, err := os.Stat("../build/debian.tar"); err != nil {
@@ -124,6 +156,9 @@ func TestPackages(t *testing.T) {
 	}
 	root := filepath.Join(t.TempDir(), "root")
 	shell(t, buildPackages, "ROOT="+root, "TARGETS="+runtime.GOARCH, "FUTAGO_BIN="+rig.Binary(t))
+	t.Run("rpm", func(t *testing.T) {
+		shell(t, rpmSession, "SYSTEM="+t.TempDir()+"/root", "DIST="+root+"/dist", "FUTAGO_BIN="+rig.Binary(t))
+	})
 	write(t, root+"/session.sh", packageSession)
 	write(t, root+"/etc/systemd/system/session.service", `[Service]
 ExecStart=bash /session.sh
@@ -141,6 +176,25 @@ WantedBy=multi-user.target
 	if out, _ := os.ReadFile(root + "/session.out"); !strings.HasSuffix(string(out), "\npassed\n") {
 		t.Errorf("%v\n%s\n%s", err, console, out)
 	}
+}
+
+// TestInstallFromGit builds the last commit in a clone, and runs the demo once that is gone.
+func TestInstallFromGit(t *testing.T) {
+	tier.Lab(t)
+	shell(t, `
+		git clone --quiet --depth 1 "file://$PWD" "$DIR/clone"
+		cd "$DIR"
+		make -s -C clone install DESTDIR="$DIR/root" PREFIX=/usr/local
+		rm -rf clone
+		PATH=$DIR/root/usr/local/bin:$PATH
+		futago demo --data data --net 127.$((RANDOM % 250 + 1)).$((RANDOM % 250)) >out 2>&1 &
+		trap 'kill $!; wait; cat out' EXIT
+		for _ in {1..900}; do
+			if grep -qs Ctrl-C out || ! kill -0 $!; then break; fi
+			sleep 0.2
+		done
+		timeout 180 futago jobs run shop --wait --dir data/a
+	`, "DIR="+t.TempDir())
 }
 
 // vagrantEnv keeps Vagrant's state in a directory, and turns off its update checks.
