@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/agent/internal/monitors"
+	"github.com/futago/futago/agent/internal/policy"
 	"github.com/futago/futago/agent/internal/realserver"
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/polls"
@@ -72,8 +73,9 @@ func Run(ctx context.Context, o Options) error {
 	defer a.awake.close()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	limits := policy.Policy(o.Config.Runs)
 	a.runs, err = runs.New(ctx, runs.Options{
-		Journal: j, Dir: o.Config.DataDir, Managers: a.up, Shim: o.Shim, Instance: a.status.Instance,
+		Journal: j, Dir: o.Config.DataDir, Managers: a.up, Shim: limits.Guard(o.Shim), Instance: a.status.Instance,
 		Most: o.Config.Runs.Most, KeepTail: int64(o.Config.Runs.KeepTail), KeepFiles: int64(o.Config.Runs.KeepFiles), Logger: o.Logger,
 	})
 	if err != nil {
@@ -84,6 +86,7 @@ func Run(ctx context.Context, o Options) error {
 	}
 	a.log.Info("agent started", "version", version.String(), "name", a.id.Name(), "managers", a.up.Manager(), "runs", len(a.runs.Names()))
 	a.monitors = monitors.New(o.Config.DataDir, a.up, a.warn)
+	a.monitors.Policy = limits
 	var monitoring sync.WaitGroup
 	monitoring.Go(func() { a.monitors.Run(ctx) })
 	monitoring.Go(func() { a.serveGuests(ctx) })

@@ -46,6 +46,10 @@ type AgentRuns struct {
 	KeepTail ByteSize `toml:"keep_tail"`
 	// KeepFiles is how much of each stream stays on the disk for those who follow the run.
 	KeepFiles ByteSize `toml:"keep_files"`
+	// DenyCommands refuses all runs and command monitors.
+	DenyCommands bool `toml:"deny_commands"`
+	// DenyRoot refuses those that would act as root.
+	DenyRoot bool `toml:"deny_root"`
 }
 
 // AgentDir is where an agent's configuration is.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/agent/internal/policy"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/monitoring"
 )
@@ -30,6 +31,9 @@ type Managers interface {
 
 // Monitors is the monitoring of one agent.
 type Monitors struct {
+	// Policy limits command monitors. Set it before Run.
+	Policy policy.Policy
+
 	path      string
 	managers  Managers
 	warn      func(what string, err error)

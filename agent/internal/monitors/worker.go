@@ -39,10 +39,24 @@ func (m *Monitors) start(ctx context.Context, a *monitoring.Assignment, within t
 	if a.Check.Log != nil {
 		w.check, within = abandonable(w.tail(ctx)), 0
 	} else {
-		w.check = abandonable(hostchecks.New(&a.Check))
+		w.check = abandonable(m.checker(&a.Check))
 	}
 	w.schedule = monitoring.NewSchedule(nameOf(a), max(a.Every.D(), time.Second), within, func(due time.Time) { w.run(ctx, due) })
 	return w
+}
+
+// checker returns a check of the host. A command that the policy forbids has an unknown result.
+func (m *Monitors) checker(c *monitoring.Check) monitoring.Checker {
+	check := hostchecks.New(c)
+	if c.Command == nil {
+		return check
+	}
+	return func(ctx context.Context) monitoring.Result {
+		if err := m.Policy.Check(c.Command.User); err != nil {
+			return monitoring.Unknown(err.Error())
+		}
+		return check(ctx)
+	}
 }
 
 // stop waits for a check in progress, so that a successor reads the final offsets.
@@ -89,7 +103,7 @@ func (m *Monitors) sendDirectly(ctx context.Context, a *monitoring.Assignment, e
 
 // answer runs a check once for a test or a job.
 func (m *Monitors) answer(ctx context.Context, a *monitoring.Assignment) {
-	check := hostchecks.New(&a.Check)
+	check := m.checker(&a.Check)
 	if a.Check.Log != nil {
 		check = preview(a.Check.Log)
 	}

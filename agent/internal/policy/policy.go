@@ -1,0 +1,54 @@
+// Package policy applies the limits that an agent's own configuration sets on what the
+// managers may run on its host.
+package policy
+
+import (
+	"os/exec"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/agent/journal"
+	"github.com/futago/futago/config"
+)
+
+// Policy is those limits. The zero value allows everything.
+type Policy config.AgentRuns
+
+// Check returns an error unless a command may run as a user. An empty name is the agent's user.
+func (p Policy) Check(user string) error {
+	if p.DenyCommands {
+		return futago.Errorf(futago.CodeForbidden, "this host's agent.toml forbids commands (runs.deny_commands)")
+	}
+	if !p.DenyRoot {
+		return nil
+	}
+	root, err := privileged(user)
+	if err == nil && root {
+		return futago.Errorf(futago.CodeForbidden, "this host's agent.toml forbids acting as root (runs.deny_root)")
+	}
+	return err
+}
+
+// Guard wraps the command that starts a run, so that it fails for a forbidden one. A check
+// at the start also covers runs that the agent accepted under an earlier configuration.
+func (p Policy) Guard(shim func(dir string) *exec.Cmd) func(dir string) *exec.Cmd {
+	if !p.DenyCommands && !p.DenyRoot {
+		return shim
+	}
+	return func(dir string) *exec.Cmd {
+		if err := p.checkRun(dir); err != nil {
+			return &exec.Cmd{Err: err}
+		}
+		return shim(dir)
+	}
+}
+
+func (p Policy) checkRun(dir string) error {
+	run, err := journal.Load(dir)
+	if err != nil {
+		return err
+	}
+	if run.Run.Task != nil { // file, HTTP and transfer jobs act as the agent
+		return p.Check("")
+	}
+	return p.Check(run.Run.User)
+}

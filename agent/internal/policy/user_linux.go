@@ -1,0 +1,24 @@
+package policy
+
+import (
+	"os"
+	"os/exec"
+	"syscall"
+
+	_ "github.com/futago/futago/agent/shim" // provides the user look-up of jobs
+	"github.com/futago/futago/internal/private"
+)
+
+// privileged reports whether a command would get user ID 0, whatever that user is called.
+func privileged(user string) (bool, error) {
+	cmd := &exec.Cmd{SysProcAttr: &syscall.SysProcAttr{}}
+	if user != "" {
+		if err := private.Of[func(user string) error](cmd)(user); err != nil {
+			return false, err
+		}
+	}
+	if as := cmd.SysProcAttr.Credential; as != nil {
+		return as.Uid == 0, nil
+	}
+	return os.Geteuid() == 0, nil
+}
