@@ -21,6 +21,7 @@ const maxPageSize = 10_000
 var pagedBy = map[string]string{
 	"list-agents": "ID", "list-groups": "Name", "list-group-hosts": "Host", "list-job-queues": "Name", "list-jobs": "ID", "list-nodes": "ID",
 	"list-replays": "History", "list-scopes": "ID", "list-tokens": "ID", "list-triggers": "Name", "list-users": "Name",
+	"list-guest-status": "Guest", "list-virtual-services": "Name",
 }
 
 type pageQueryKey struct{}

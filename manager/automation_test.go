@@ -143,7 +143,8 @@ func TestAutomationThroughStandby(t *testing.T) {
 		t.Errorf("one key started %s and %s", first, second)
 	}
 
-	for list := range strings.FieldsSeq("agents groups group-hosts job-queues jobs nodes replays scopes tokens triggers users") {
+	for list := range strings.FieldsSeq("agents groups group-hosts guest-status job-queues jobs nodes replays scopes tokens triggers users virtual-services") {
+		c.do(200, "GET", list+"?limit=1", "")
 		var all, page []json.RawMessage
 		whole, _ := c.do(200, "GET", list, "")
 		s.must(json.Unmarshal([]byte(whole), &all))

@@ -11470,6 +11470,18 @@ paths:
       description: The leader keeps it in memory; a standby asks it. Needs the role viewer.
       operationId: list-guest-status
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -11500,6 +11512,11 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -18942,6 +18959,18 @@ paths:
       description: Directors report states, connections and rates to the leader; a standby asks it. Needs the role viewer.
       operationId: list-virtual-services
       parameters:
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -18972,6 +19001,11 @@ paths:
                   - array
                   - "null"
           description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
         "401":
           $ref: "#/components/responses/Problem"
         "403":
