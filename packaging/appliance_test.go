@@ -33,7 +33,7 @@ func applianceImage(t *testing.T) string {
 	if image == "" {
 		t.Skip("takes minutes without KVM; make test-appliance runs it")
 	}
-	if os.Getpid() != 1 {
+	if os.Getppid() != 1 {
 		t.Fatal("this test needs the namespaces of packaging/test-appliance.sh")
 	}
 	shell(t, "ip link set lo up")
@@ -57,7 +57,7 @@ func eventually(t *testing.T, what, script string) string {
 
 // api returns a command that reads from the floating address, as a user with a password.
 func api(credentials, path string) string {
-	return fmt.Sprintf("curl --silent --show-error --fail --insecure --noproxy '*' --max-time 10 --user '%s' 'https://%s:7700/api/v1/%s'", credentials, floating, path)
+	return fmt.Sprintf("curl --silent --show-error --fail --insecure --noproxy '*' --connect-timeout 5 --max-time 30 --user '%s' 'https://%s:7700/api/v1/%s'", credentials, floating, path)
 }
 
 func awaitStatus(t *testing.T, credentials, redundancy, leader string) string {
@@ -274,10 +274,10 @@ func TestVagrantUp(t *testing.T) {
 		t.Fatal("vagrant up did not print the third vote and the password")
 	}
 	admin := "lab:" + password[1]
-	leader := awaitStatus(t, admin, "FULL", "[ab]")
 	for _, node := range []string{"futago-a", "futago-b"} {
 		eventually(t, "monitors of "+node, api(admin, "monitor-status?on="+node)+` | grep '"ok"'`)
 	}
+	leader := awaitStatus(t, admin, "FULL", "[ab]") // a standby that lags must not take over
 	if out := step("vagrant halt --force " + leader); !strings.Contains(out, "Halting domain") {
 		t.Error("vagrant halt --force did not cut the power")
 	}
