@@ -27,6 +27,14 @@ func (a *API) virtualServices(ctx context.Context, pattern string) ([]lb.Service
 	return []lb.Service{}, nil
 }
 
+// VirtualServices serves the console of a custom role. Roles do not limit groups by name.
+func (v *roleView) VirtualServices(ctx context.Context, pattern string) ([]lb.Service, error) {
+	if b, ok := v.fullBackend.(balancerBackend); ok && v.reads("groups") {
+		return b.VirtualServices(ctx, pattern)
+	}
+	return nil, nil
+}
+
 func (a *API) balancerOperations(api huma.API) {
 	tags := []string{"groups"}
 	type input struct {

@@ -11,8 +11,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/console"
-	"github.com/futago/futago/httpapi/internal/lbpage"
-	"github.com/futago/futago/internal/private"
 )
 
 // mountConsole adds the console for those whom who knows.
@@ -77,9 +75,6 @@ func (a *API) mountPages(r chi.Router, b Backend) {
 		Logger: a.o.Logger, Version: a.o.Version, Now: a.o.Now,
 	}
 	console.Mount(r.With(withPageSlot), o)
-	r.Get("/audit", private.Of[http.HandlerFunc](o))
-	r.Method(http.MethodGet, "/guests", private.Of[http.Handler](o))
-	r.With(withPageSlot).Get("/lb", private.Of[lbpage.New](o)(a.virtualServices))
 }
 
 // form is a form that a caller has sent. It makes one change.

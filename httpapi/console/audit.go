@@ -3,14 +3,12 @@ package console
 import (
 	"context"
 	"fmt"
-	"html/template"
 	"net/http"
 	"slices"
 	"strconv"
 
 	"github.com/futago/futago"
 	audit "github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/private"
 )
 
 // auditReader and customRole are optional parts of Backend.
@@ -63,20 +61,5 @@ func (c *console) auditPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		form.Set("before", fmt.Sprint(b.Next))
 		b.More = "/audit?" + form.Encode()
 	}
-	c.render(w, http.StatusOK, "audit", page{Title: "Audit trail", Nav: "/audit", Caller: who, Body: b})
-	return nil
-}
-
-func init() { private.Provide(auditHandler) }
-
-// auditHandler serves the audit page.
-func auditHandler(o Options) http.HandlerFunc {
-	c := &console{o: o, log: o.Logger.With("component", "console"), pages: map[string]*template.Template{}}
-	for _, name := range []string{"audit", "problem"} {
-		c.pages[name] = template.New("").Funcs(funcs)
-		for _, file := range []string{"layout", "parts", "work", name} {
-			template.Must(c.pages[name].New(file + ".html").Parse(source(file)))
-		}
-	}
-	return c.member(c.auditPage)
+	return c.show(w, r, "audit", page{Title: "Audit trail", Nav: "/audit", Caller: who, Body: b})
 }

@@ -1,35 +1,23 @@
 package console
 
 import (
-	"html/template"
+	"context"
 	"net/http"
 
-	"github.com/futago/futago/httpapi/internal/lbpage"
-	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/lb"
 )
 
-func init() {
-	private.Provide(func(o Options) lbpage.New {
-		return func(services lbpage.Source) http.HandlerFunc { return balancerHandler(o, services) }
-	})
+// balancerReader is an optional part of Backend.
+type balancerReader interface {
+	VirtualServices(ctx context.Context, pattern string) ([]lb.Service, error)
 }
 
-func balancerHandler(o Options, services lbpage.Source) http.HandlerFunc {
-	c := &console{
-		o: o, log: o.Logger.With("component", "console"), pages: map[string]*template.Template{},
-		open: &shared[openSessions]{ask: lookAtOpen(o.Backend), now: o.Now, version: o.Backend.RunChanges},
-	}
-	for _, name := range []string{"lb", "problem"} {
-		c.pages[name] = template.New("").Funcs(funcs)
-		for _, file := range []string{"layout", "parts", "work", name} {
-			template.Must(c.pages[name].New(file + ".html").Parse(source(file)))
-		}
-	}
-	return c.member(func(w http.ResponseWriter, r *http.Request, who Caller) error {
-		list, err := services(r.Context(), r.URL.Query().Get("service"))
-		if err != nil {
+func (c *console) balancerPage(w http.ResponseWriter, r *http.Request, who Caller) (err error) {
+	var list []lb.Service
+	if reader, ok := c.o.Backend.(balancerReader); ok {
+		if list, err = reader.VirtualServices(r.Context(), r.URL.Query().Get("service")); err != nil {
 			return err
 		}
-		return c.show(w, r, "lb", page{Title: "Load balancer", Nav: "/lb", Caller: who, Body: list})
-	})
+	}
+	return c.show(w, r, "lb", page{Title: "Load balancer", Nav: "/lb", Caller: who, Body: list})
 }

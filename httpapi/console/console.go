@@ -106,7 +106,7 @@ type console struct {
 // pageNames are the templates that fill the layout.
 var pageNames = []string{
 	"live", "event", "sign-in", "problem", "agents", "nodes", "node", "sessions", "session", "job", "run", "units", "unit", "calendars", "calendar",
-	"groups", "group", "alerts", "alert", "config",
+	"groups", "group", "alerts", "alert", "config", "lb", "guests", "audit",
 }
 
 // Mount adds the console's routes. It panics when a built-in template is wrong,
@@ -170,6 +170,9 @@ func Mount(r chi.Router, o Options) {
 		r.Get("/groups", c.member(c.groupsPage))
 		r.Get("/groups/{name}", c.member(c.groupPage))
 		r.Post("/groups/{name}", c.member(c.operateGroup))
+		r.Get("/lb", c.member(c.balancerPage))
+		r.Get("/guests", c.member(c.guestsPage))
+		r.Get("/audit", c.member(c.auditPage))
 	})
 }
 
