@@ -78,7 +78,7 @@ func (a *API) admit(ctx huma.Context, next func(huma.Context)) {
 var pageOperations = map[string]string{
 	"/events": "list-events", "/part/events": "list-events", "/part/histogram": "list-events", "/events.csv": "list-events",
 	"/nodes/{id}/graphs": promQLRoute,
-	"/sessions/{id}":     "get-session", "/sessions/{id}/jobs/{job}": "get-session", "/jobs/{id}": "plan-jobs",
+	"/sessions/{id}":     "get-session", "/sessions/{id}/jobs/{job}": "get-session", "/jobs/{id}": "plan-jobs", "/schedule": "plan-triggers",
 }
 
 // pageSlot is the slot that a console request holds, if any.

@@ -30,7 +30,7 @@ var permissions = func() map[string]permission {
 		grant(i.Plural, access.Write, "set-"+i.Plural+" put-"+i.Name+" delete-"+i.Name)
 	}
 	grant("", access.Read, "whoami GET:/ GET:/live GET:/part/alarm GET:/part/status GET:/sign-in GET:/config")
-	grant("status", access.Read, "status what-if list-switches get-switch")
+	grant("status", access.Read, "status what-if list-switches get-switch GET:/cluster GET:/part/cluster")
 	grant("events", access.Read, "list-events get-event follow-events list-event-notes GET:/events GET:/events/{id} GET:/part/events GET:/part/histogram GET:/events.csv")
 	grant("events", access.Operate, "note-events POST:/events")
 	grant("alerts", access.Read, "list-alerts get-alert GET:/alerts GET:/alerts/{id}")
@@ -46,7 +46,7 @@ var permissions = func() map[string]permission {
 	grant("jobs", access.Write, "put-jobs delete-jobs set-units")
 	grant("job-queues", access.Read, "list-job-queues get-job-queue")
 	grant("job-queues", access.Write, "put-job-queue delete-job-queue")
-	grant("triggers", access.Read, "list-triggers get-trigger plan-triggers")
+	grant("triggers", access.Read, "list-triggers get-trigger plan-triggers GET:/schedule")
 	grant("triggers", access.Write, "put-trigger delete-trigger set-triggers")
 	grant("groups", access.Read, "list-groups get-group list-group-hosts GET:/groups GET:/groups/{name}")
 	grant("groups", access.Operate, "operate-group put-group-host POST:/groups/{name}")
