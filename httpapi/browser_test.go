@@ -178,7 +178,7 @@ func TestConsoleInABrowser(t *testing.T) {
 	b.open("https://" + address + "/?kind=syslog")
 	b.until("document.title", "Sign in – Futago a")
 	b.eval(`document.querySelector("[name=name]").value = "mai"; document.querySelector("[name=password]").value = "` + password + `"; document.querySelector(".sign-in button").click()`)
-	b.until("document.title", "FULL – Futago a")
+	b.until("document.title", "Events – Futago a")
 	b.until("location.search", "?kind=syslog") // where the reader wanted to go
 
 	first := "document.querySelector('table.events tbody .message')?.innerText"
@@ -196,8 +196,7 @@ func TestConsoleInABrowser(t *testing.T) {
 	f.mu.Lock()
 	f.status.Redundancy = futago.RedundancyNoSpare
 	f.mu.Unlock()
-	b.until("document.querySelector('.word').innerText", "NO-SPARE")
-	b.until("document.title", "NO-SPARE – Futago a")
+	b.until("document.querySelector('#cluster-line .is')?.innerText", "NO-SPARE")
 
 	// Paused, nothing moves under the reader's eyes.
 	b.eval("document.getElementById('pause').click()")
@@ -206,7 +205,7 @@ func TestConsoleInABrowser(t *testing.T) {
 	f.mu.Lock()
 	f.status.Redundancy = futago.RedundancyFull
 	f.mu.Unlock()
-	b.until("document.querySelector('.word').innerText", "FULL") // the state goes on
+	b.until("document.querySelector('#cluster-line .is')?.innerText", "FULL") // the state goes on
 	b.until("document.querySelectorAll('table.events tbody tr').length", "3")
 	b.eval("document.getElementById('pause').click()")
 	b.until(first, "kernel: while paused")
@@ -227,7 +226,7 @@ func TestConsoleInABrowser(t *testing.T) {
 	b.until("document.getElementById('gone').hidden", "true")
 	stop(s)
 	b.until("document.getElementById('gone').hidden", "false")
-	b.until("document.getElementById('gone-peer').href", "https://host-b:7700/")
+	b.until("document.getElementById('gone-peer').href", "https://host-b:7700/?kind=syslog")
 	s = listen(address)
 	f.add(trap(futago.KindSyslog, "after the restart"))
 	b.until("document.getElementById('gone').hidden", "true")

@@ -27,6 +27,12 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 				draftOf(ctx).Who = c.name
 				c, err = c.permit(r.Method + ":" + chi.RouteContext(ctx).RoutePattern())
 			}
+			if err == nil {
+				var answered bool
+				if answered, err = a.forwardForm(w, r, c); answered {
+					return
+				}
+			}
 			if c.custom != nil {
 				pages, ctx = c.custom.console(), context.WithValue(ctx, chi.RouteCtxKey, nil)
 			}

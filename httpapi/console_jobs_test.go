@@ -87,17 +87,17 @@ func TestConsole_Sessions(t *testing.T) {
 	play(s.fake, "why")
 	got := s.page(t, "/sessions")
 	wantContains(t, got, `<bdi>evidence why</bdi>`, `href="/sessions/n1"`, "dump may or may not have run on db1:", "<b>ask</b> asks:", ">abnormal -1</span>", ">normal 0</span>", "1 min 30 s")
-	wantOrder(t, got, ">Open<", `href="/sessions/n1">nightly`, `href="/sessions/t1">tidy`, "Ended, and not well", `href="/sessions/b1"`, "Ended well", `href="/sessions/t0"`)
+	wantOrder(t, got, ">Open<", `href="/sessions/n1">nightly`, `href="/sessions/t1">tidy`, "Failed or ended with a warning", `href="/sessions/b1"`, "Succeeded", `href="/sessions/t0"`)
 	if got := s.page(t, "/sessions?unit=tidy"); strings.Contains(got, `href="/sessions/n1"`) || !strings.Contains(got, `href="/sessions/t1"`) {
 		t.Error("the list is not of one unit")
 	}
 
 	// Nobody can overlook what nobody knows, whatever the page.
-	for _, path := range []string{"/", "/agents", "/nodes", "/jobs", "/calendars", "/part/alarm"} {
-		wantContains(t, s.page(t, path), `<strong>Nobody knows</strong> whether job <a href="/sessions/n1/jobs/dump">dump</a> of nightly has run on db1: <bdi>evidence why</bdi>`)
+	for _, path := range []string{"/", "/agents", "/nodes", "/jobs", "/calendars", "/cluster", "/schedule", "/lb", "/part/alarm"} {
+		wantContains(t, s.page(t, path), `<strong>Unknown outcome:</strong> job <a href="/sessions/n1/jobs/dump">dump</a> of nightly may or may not have run on db1: <bdi>evidence why</bdi>`)
 	}
 	s.fake.work(func() { s.fake.jobs.persons = nil })
-	if got := s.page(t, "/"); strings.Contains(got, "Nobody knows") {
+	if got := s.page(t, "/"); strings.Contains(got, "Unknown outcome") {
 		t.Error("a run is still told of that somebody has looked after")
 	}
 	// A page that has an alarm keeps it while nobody can tell.
@@ -130,15 +130,15 @@ func TestConsole_Session(t *testing.T) {
 	s := newServer(t)
 	play(s.fake, "why")
 	got := s.page(t, "/sessions/n1")
-	wantContains(t, got, "1 of 6 jobs ended well", "1 did not", "2 under way, 2 to come", "DAY", "Nobody knows whether dump has run on", "asks: <q><bdi>why</bdi></q>",
-		"is held, and waits to be released", ">abnormal 3</span>", "waits for <b><bdi>why</bdi></b>", " and 1 more", `on <a href="/nodes/disk9">`)
+	wantContains(t, got, "1 of 6 jobs succeeded", "1 failed", "2 in progress, 2 pending", "DAY", "Unknown outcome of dump on", "asks: <q><bdi>why</bdi></q>",
+		"is held, and waits to be released", ">abnormal 3</span>", "waiting for <b><bdi>why</bdi></b>", " and 1 more", `on <a href="/nodes/disk9">`)
 	if strings.Contains(got, "<button name") {
 		t.Error("a viewer has buttons")
 	}
 	got = s.page(t, "/sessions/n1/jobs/dump")
-	wantContains(t, got, "evidence why", `href="/nodes/db1"`, "Standard output, 1.0 GiB; here is the end of it", "first</bdi>\t<bdi>column</bdi>\n", `>ESC</span>[31mred`, `>CR</span>`, "Standard error, 4 B", ">oops<")
+	wantContains(t, got, "evidence why", `href="/nodes/db1"`, "Standard output, 1.0 GiB; only the end is shown", "first</bdi>\t<bdi>column</bdi>\n", `>ESC</span>[31mred`, `>CR</span>`, "Standard error, 4 B", ">oops<")
 	wantContains(t, s.page(t, "/sessions/n1/jobs/space"), `<a href="/sessions/n1/jobs/check">check</a>`)
-	wantContains(t, s.page(t, "/runs/n1~dump~1:db1"), "A result came that counts for nothing", "job dump of session n1", ">nobody knows<")
+	wantContains(t, s.page(t, "/runs/n1~dump~1:db1"), "A late result was ignored", "job dump of session n1", ">outcome unknown<")
 	for _, path := range []string{"/sessions/x", "/sessions/n1/jobs/x", "/runs/x"} {
 		if a := s.with(t, s.session(t), "GET", path, nil); a.status != 404 {
 			t.Errorf("%s: %d", path, a.status)
@@ -230,13 +230,10 @@ func TestConsole_OperateOnStandby(t *testing.T) {
 	s := newServer(t)
 	play(s.fake, "why")
 	s.fake.leader = "b"
-	for path, want := range map[string]string{"/sessions/n1": "/sessions/n1", "/sessions/n1/jobs/dump": "/sessions/n1/jobs/dump"} {
-		a := s.do(t, request{path: path, token: s.tokens[futago.RoleOperator]})
-		wantContains(t, string(a.body), "This is the standby.", `href="https://host-b:7700`+want+`"`)
-		if strings.Contains(string(a.body), `name="verb"`) {
-			t.Errorf("%s has buttons that do nothing here", path)
-		}
+	for _, path := range []string{"/sessions/n1", "/sessions/n1/jobs/dump"} {
+		wantContains(t, string(s.do(t, request{path: path, token: s.tokens[futago.RoleOperator]}).body), `name="verb"`)
 	}
+	// This backend cannot forward; TestConsoleThroughStandby in package manager has one that can.
 	if a := s.press(t, futago.RoleOperator, "/sessions/n1", url.Values{"key": {formKey}, "verb": {"hold"}}); a.status != 421 || len(s.fake.jobs.asked) != 0 {
 		t.Errorf("%d, %d operations", a.status, len(s.fake.jobs.asked))
 	}
@@ -285,7 +282,7 @@ func TestConsole_Unit(t *testing.T) {
 	wantContains(t, got, `name="opt.DAY" type="date" value="2027-01-31" required`, `<option selected>small</option>`, `name="opt.N" type="number"`, `name="opt.ODD" type="text" value="" placeholder="as defined"`, `<option value="a" selected>`,
 		"dump it", "calendar x does not operate", "Revision 4, times of day in <bdi>Asia/Tokyo</bdi>", `href="/sessions/n1"`,
 		"script of 2 lines", "waits to be released", "up to 3 times, every 5m, until normal", "must end 2h after its own start, else stop", "in queue tapes",
-		"after a and (at 28:00 or 10m after the start or SIZE is &#34;x&#34; or SIZE is not &#34;x&#34; or N is in 1..5) and after x of unit daily, also up to 12h before the start, and after b, whatever became of it and after c ended as warning ended with 3",
+		"after a and (at 28:00 or 10m after the start or SIZE is &#34;x&#34; or SIZE is not &#34;x&#34; or N is in 1..5) and after x of unit daily, also up to 12h before the start, and after b, whatever its outcome and after c ended as warning ended with 3",
 		"copies x of db1 to x", "GET x", "session of daily", "on one node after another")
 	if strings.Contains(got, "HIDDEN") || strings.Contains(got, "secret") || strings.Contains(got, ">Start now</button>") {
 		t.Error("a viewer sees what is not for him")

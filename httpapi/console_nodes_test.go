@@ -27,7 +27,7 @@ func TestConsole_Agents(t *testing.T) {
 	noted.Problem, noted.ClockOffset = "its clock is wrong by 1m30s", futago.Duration(-90*time.Second)
 	s.fake.agents = []futago.AgentStatus{agentOf("abe", "web1"), noted, idle, away}
 	got := s.page(t, "/agents")
-	wantOrder(t, got, "<b>1</b> not connected", "<b>1</b> serves no node", "<b>1</b> with a note", "<b>1</b> well",
+	wantOrder(t, got, "<b>1</b> not connected", "<b>1</b> without a node", "<b>1</b> with a warning", "<b>1</b> healthy",
 		"<bdi>zed</bdi>", "it stopped polling", "<bdi>yak</bdi>", "no node is called", "<bdi>xen</bdi>", " and 2 more", "−1 min 30 s", "<bdi>abe</bdi>", `href="/nodes/web1"`, "-3 ms")
 	for search, want := range map[string]string{"YAK.example": "yak", "192.0.2.9+web1": "abe", "clock+wrong": "xen"} {
 		got := s.page(t, "/agents?search="+search)
@@ -106,7 +106,7 @@ func TestConsole_Nodes(t *testing.T) {
 func TestConsole_Calendars(t *testing.T) {
 	s := newServer(t)
 	s.fake.calendars["office"] = futago.Calendar{Name: "office", TimeZone: "Asia/Tokyo", Rules: []futago.CalendarRule{{Days: []string{"business day"}, Hours: []string{"09:00-17:00"}, Note: "open"}}}
-	wantContains(t, s.page(t, "/calendars"), `<a href="/calendars/office">`, ">operates</span>")
+	wantContains(t, s.page(t, "/calendars"), `<a href="/calendars/office">`, ">operating</span>")
 	got := s.page(t, "/calendars/office")
 	wantContains(t, got, "November 2026", `<b>1</b>`, "09:00-17:00", `href="/calendars/office?month=2026-10"`, `href="/calendars/office?month=2026-12"`, "business day", "<bdi>open</bdi>")
 	wantContains(t, s.page(t, "/calendars/office?month=2027-02"), "February 2027", `data-label="Mon"`)

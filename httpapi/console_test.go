@@ -62,13 +62,12 @@ func TestLivePage(t *testing.T) {
 	s.fake.add(e, only, unparsed)
 	got := s.page(t, "/")
 	wantContains(t, got,
-		`>FULL</div>`, "Any one of the three may fail.", "leader <strong>a</strong>", `databases <strong class="eq-equal">equal</strong>`,
-		"Manager a", "Manager b", "Third vote", "standby</span>", "41\u202f234", "syslog/udp", "1\u202f234\u202f567",
+		`<a href="/cluster">Cluster</a>`,
 		"link down", `href="/events/1"`, `>err</span>`, "192.0.2.7", "<bdi>sw1</bdi>", "1\u202f234",
 		`datetime="2026-11-22T03:00:00Z"`, `datetime="2026-11-22T03:00:00.003Z"`, "03:00:00.003", `title="not received there (yet)">–`,
 		`title="no BER">unparsed`, `id="live-mark"`, "<bdi>mai</bdi>, viewer", `action="/sign-out"`)
-	if strings.Contains(got, "the <strong>standby</strong>") {
-		t.Error("the leader calls itself a standby")
+	if strings.Contains(got, "Third vote") {
+		t.Error("the event page shows the details of the cluster")
 	}
 	if i, j := strings.Index(got, "3082…"), strings.Index(got, "link down"); i > j {
 		t.Error("the newest event is not the first")
@@ -86,9 +85,10 @@ func TestStateOfTheCluster(t *testing.T) {
 	st.ThirdVote.Reachable, st.ThirdVote.Problem, st.ThirdVote.Solo = false, "connection refused", true
 	st.Equality.State = "different"
 	got := s.page(t, "/part/status")
-	wantContains(t, got, ">NO-SPARE</div>", "manager b does not answer: look at &lt;its&gt; host", "no answer", "dial tcp: i/o timeout",
+	wantContains(t, got, ">NO-SPARE</div>", "manager b does not answer: look at &lt;its&gt; host", "unreachable", "dial tcp: i/o timeout",
 		`<strong>standby</strong>`, `href="https://host-a:7700/"`, "<dt>Lost</dt><dd title=\"refused by the spool or dropped by the kernel, since the start\">12</dd>",
-		"storage-full: <bdi>free some room</bdi>", "connection refused", "The leader acknowledges writes alone.", "eq-different", `data-peer="https://host-a:7700/"`)
+		"storage-full: <bdi>free some room</bdi>", "connection refused", "The leader acknowledges writes alone.", "eq-different")
+	wantContains(t, s.page(t, "/part/cluster"), ">NO-SPARE<", "manager b does not answer", `data-peer="https://host-a:7700/"`)
 
 	s.clock.add(2 * time.Second)
 	s.fake.leader, st.Leader, st.Redundancy = "", "", futago.RedundancyStoppedSafe
@@ -97,7 +97,7 @@ func TestStateOfTheCluster(t *testing.T) {
 	s.clock.add(2 * time.Second)
 	s.fake.statusErr = errors.New("secret")
 	got = s.page(t, "/part/status")
-	wantContains(t, got, "There is no status now: <bdi>internal error</bdi>")
+	wantContains(t, got, "The status is not available: <bdi>internal error</bdi>")
 	if strings.Contains(got, "secret") {
 		t.Error("a fault is shown in full")
 	}
@@ -137,7 +137,7 @@ func TestHostileSenders(t *testing.T) {
 	s.fake.status.ClusterName = hostile
 	s.fake.status.Members[0].Local.Detail = hostile
 	for _, path := range []string{
-		"/", "/part/events", "/part/status", "/events/1", "/events/2", "/events/3", "/events/4",
+		"/", "/part/events", "/part/status", "/part/cluster", "/cluster", "/events/1", "/events/2", "/events/3", "/events/4",
 		"/?text=" + url.QueryEscape(hostile), "/?source=" + url.QueryEscape(hostile), "/?from=" + url.QueryEscape(hostile), "/?kind=" + url.QueryEscape(hostile),
 	} {
 		wantHarmless(t, path, s.page(t, path))
@@ -205,7 +205,7 @@ func TestEventPage(t *testing.T) {
 		t.Error("the receipts are not in the order of the managers")
 	}
 	wantContains(t, s.page(t, "/events/2"), "<bdi>2c</bdi>, inform", "1.3.6.1.6.3.1.1.5.1", futago.Masked, "4711", "OCTET STRING", "1.3.6.1.2.1.1.5.0")
-	wantContains(t, s.page(t, "/events/3"), "WEB", "NUM", "load", "42", "and 3616 bytes more")
+	wantContains(t, s.page(t, "/events/3"), "WEB", "NUM", "load", "42", "3616 more bytes")
 	for _, id := range []string{"9", "x"} {
 		a := s.with(t, s.session(t), "GET", "/events/"+id, nil)
 		if a.status != 404 || !strings.Contains(string(a.body), "<h1>Not Found</h1>") {
@@ -233,14 +233,14 @@ func TestSearchAndPages(t *testing.T) {
 	if !q.From.Equal(at.Add(-15*time.Minute)) || q.Source.String() != "192.0.2.0/24" || q.Host != "sw1" || q.Facilities[0] != "WEB" || *q.MaxSeverity != futago.SeverityError {
 		t.Errorf("query %+v", q)
 	}
-	wantContains(t, s.page(t, "/?source=here"), "is not a valid address</bdi>; write it like", ">FULL</div>")
+	wantContains(t, s.page(t, "/?source=here"), "is not a valid address</bdi>; write it like")
 	wantContains(t, s.page(t, "/?to=whenever"), "is not a valid time</bdi>; write it like")
 	s.fake.events = nil
 	wantContains(t, s.page(t, "/?text=x"), "No events match.")
 	wantContains(t, s.page(t, "/"), "No events.")
 	// The page shows the state of the cluster even when there are no events.
 	s.fake.readErr = futago.Errorf(futago.CodeUnavailable, "this member is starting").WithAction("try again in a moment")
-	wantContains(t, s.page(t, "/"), "this member is starting</bdi>; try again in a moment", ">FULL</div>")
+	wantContains(t, s.page(t, "/"), "this member is starting</bdi>; try again in a moment", `id="cluster-line"`)
 }
 
 func TestSigningIn(t *testing.T) {
@@ -360,35 +360,5 @@ func TestStaticFiles(t *testing.T) {
 	}
 	if a := s.do(t, request{path: "/static/"}); strings.Contains(string(a.body), "console.js") {
 		t.Error("the directory is listed")
-	}
-}
-
-func TestConsole_SwitchesAndMaintenance(t *testing.T) {
-	s := newServer(t)
-	if got := s.page(t, "/"); strings.Contains(got, "Switches") || strings.Contains(got, "maintenance") {
-		t.Errorf("there is nothing to show in\n%s", got)
-	}
-	s.clock.add(2 * time.Second)
-	s.fake.switches = tookOver()
-	for term := uint64(1); term > 0 && len(s.fake.switches) < 9; term++ {
-		s.fake.switches = append(s.fake.switches, futago.Switch{Term: term, To: "b", Detail: "too old"})
-	}
-	s.fake.switches[1].Detail = hostile
-	s.fake.status.Members[1] = futago.MemberStatus{Member: "b", Address: "host-b:7700", Problem: "refused"}
-	s.fake.status.Maintenance = []futago.Maintenance{{Member: "b", Until: at.Add(time.Hour), By: "mai", Reason: hostile}}
-	got := s.page(t, "/")
-	wantContains(t, got, "<h2>Switches</h2>", "<bdi>manager a took over from b, whose process died (killed by signal 9): detect 3.0 + elect 160.0 + barrier 12.0 + address 7.0 = 182.0 ms</bdi>",
-		"manager a leads since the cluster started", ">maintenance</span>", `until <time datetime="2026-11-22T04:00:00Z"`, "by <bdi>mai</bdi>")
-	if n := strings.Count(got, "too old"); n != 2 {
-		t.Errorf("%d of the older ones are shown, want 5 in all", n)
-	}
-	if strings.Contains(got, "no answer") || strings.Contains(got, "<bdi>refused") {
-		t.Error("an expected absence is told as a fault")
-	}
-	wantHarmless(t, "/", got)
-	// Without a database there is a page all the same.
-	s.fake.readErr = futago.Errorf(futago.CodeUnavailable, "this member is starting")
-	if got := s.page(t, "/part/status"); strings.Contains(got, "Switches") || !strings.Contains(got, ">FULL</div>") {
-		t.Errorf("without a database:\n%s", got)
 	}
 }

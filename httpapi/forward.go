@@ -47,3 +47,21 @@ func (a *API) forwarded(ctx huma.Context) bool {
 	}
 	return true
 }
+
+// forwardForm relays a console form that belongs to the leader. It reports whether the
+// leader has answered it, or else why it could not.
+func (a *API) forwardForm(w http.ResponseWriter, r *http.Request, c caller) (answered bool, err error) {
+	b, ok := a.o.Backend.(forwardBackend)
+	if !ok || r.Method != http.MethodPost || !wantsForwarding(r) {
+		return false, nil
+	}
+	standby := a.leads(c)
+	if standby == nil {
+		return false, nil
+	}
+	if err = b.ForwardChange(r.Context(), w, r, false); futago.CodeOf(err) == futago.CodeIncompatible {
+		return false, standby
+	}
+	draftOf(r.Context()).skip = err == nil
+	return err == nil, err
+}

@@ -76,7 +76,7 @@ func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 		Handler:           api.LocalHandler(), //nolint:contextcheck // requests bring their own
 		ReadHeaderTimeout: apiHeaderTimeout, IdleTimeout: apiIdleTimeout, ErrorLog: errLog,
 	}
-	m.link.Handle(peerForward+"/api/v1/", m.serveForwarded)
+	m.link.Handle(peerForward+"/", m.serveForwarded)
 	lc := net.ListenConfig{KeepAliveConfig: park.KeepAlive}
 	if m.cfg.APIListen != "" {
 		if a.ln, err = lc.Listen(ctx, "tcp", m.cfg.APIListen); err != nil {

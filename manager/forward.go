@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// peerForward prefixes the path of a REST request on the member link.
+	// peerForward prefixes the path of a REST request or console form on the member link.
 	peerForward = "/peer/v1/forward"
 	// clientHeader is the client's address, or localClient.
 	clientHeader, localClient = "Futago-Client", "local"

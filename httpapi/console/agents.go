@@ -37,7 +37,7 @@ const (
 
 // Is tells how the agent is.
 func (a *agentRow) Is() State {
-	return [...]State{{"not connected", "bad"}, {"serves no node", "poor"}, {"serves", "fair"}, {"serves", "good"}}[a.Grade]
+	return [...]State{{"not connected", "bad"}, {"no node", "poor"}, {"warning", "fair"}, {"healthy", "good"}}[a.Grade]
 }
 
 // Host is what its host is called, where its name says something else.

@@ -30,10 +30,9 @@ const maxTiles = 60
 
 type alertsBody struct {
 	alert.Page
-	Query      alert.Query
-	Redundancy futago.Redundancy
-	Activity   activity
-	More       string // link to the next page
+	Query    alert.Query
+	Activity activity
+	More     string // link to the next page
 }
 
 func priorityLook(p alert.Priority) string {
@@ -41,7 +40,7 @@ func priorityLook(p alert.Priority) string {
 }
 
 // home shows the alerts. A query is an event search, and a manager that cannot read its
-// alerts shows the state of the cluster instead.
+// alerts shows the event page instead.
 func (c *console) home(w http.ResponseWriter, r *http.Request, who Caller) error {
 	if r.URL.RawQuery == "" {
 		if err := c.alertsPage(w, r, who); err == nil || r.Header.Get(partHeader) != "" {
@@ -66,7 +65,7 @@ func (c *console) alertsPage(w http.ResponseWriter, r *http.Request, who Caller)
 		form.Set("cursor", fmt.Sprint(b.Next))
 		b.More = "/alerts?" + form.Encode()
 	}
-	b.Scopes, b.Redundancy = b.Scopes[:min(len(b.Scopes), maxTiles)], c.statusOf(r).Redundancy
+	b.Scopes = b.Scopes[:min(len(b.Scopes), maxTiles)]
 	b.Activity, _ = c.recent.get(r.Context()) // alerts are shown without it
 	return c.show(w, r, "alerts", page{Title: "Alerts", Nav: "/", Caller: who, Body: b})
 }
@@ -92,7 +91,7 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	if err != nil {
 		return err
 	}
-	return c.show(w, r, "alert", page{Title: fmt.Sprint("Alert ", id), Nav: "/", Caller: who, Body: &a})
+	return c.show(w, r, "alert", page{Title: "Alert", Name: fmt.Sprint(id), Nav: "/", Caller: who, Body: &a})
 }
 
 func (c *console) operateAlerts(w http.ResponseWriter, r *http.Request, _ Caller) error {

@@ -29,6 +29,11 @@ type framedPage struct {
 	Links []navItem
 }
 
+// ClusterLine reports whether the caller may see the cluster's status.
+func (p framedPage) ClusterLine() bool {
+	return slices.ContainsFunc(p.Links, func(n navItem) bool { return n.Path == "/cluster" })
+}
+
 // header returns the name of the caller's role and the pages that it may open.
 func (c *console) header(who Caller) (futago.Role, []navItem) {
 	if role, ok := c.o.Backend.(customRole); ok {

@@ -85,7 +85,7 @@ func (c *console) calendarPage(w http.ResponseWriter, r *http.Request, who Calle
 		return link("/calendars/"+url.PathEscape(name), url.Values{"month": {b.Month.AddDate(0, months, 0).Format(monthLayout)}})
 	}
 	b.Earlier, b.Later = other(-1), other(1)
-	return c.show(w, r, "calendar", page{Title: name, Nav: "/calendars", Caller: who, Body: b})
+	return c.show(w, r, "calendar", page{Name: name, Nav: "/calendars", Caller: who, Body: b})
 }
 
 func weeksOf(days []futago.CalendarDay, today futago.Date) (weeks [][7]*dayCell) {

@@ -64,6 +64,6 @@ func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller)
 			return err
 		}
 	}
-	c.render(w, http.StatusOK, "config", page{Title: "Configure " + plural, Nav: "/config", Caller: who, Unknown: c.unknown(r.Context()), Body: b})
+	c.render(w, http.StatusOK, "config", page{Title: "Configure", Name: plural, Nav: "/config", Caller: who, Unknown: c.unknown(r.Context()), Body: b})
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"html/template"
 	"log/slog"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 
@@ -100,13 +101,14 @@ type console struct {
 	open   *shared[openSessions]
 	agents *shared[*roster]
 
-	recent *shared[activity]
+	recent   *shared[activity]
+	forecast *shared[futago.Forecast]
 }
 
 // pageNames are the templates that fill the layout.
 var pageNames = []string{
 	"live", "event", "sign-in", "problem", "agents", "nodes", "node", "sessions", "session", "job", "run", "units", "unit", "calendars", "calendar",
-	"groups", "group", "alerts", "alert", "config", "lb", "guests", "audit",
+	"groups", "group", "alerts", "alert", "config", "lb", "guests", "audit", "cluster", "schedule",
 }
 
 // Mount adds the console's routes. It panics when a built-in template is wrong,
@@ -119,6 +121,7 @@ func Mount(r chi.Router, o Options) {
 		agents: &shared[*roster]{ask: callRoll(o.Backend), now: o.Now, rest: 10},
 	}
 	c.recent = &shared[activity]{ask: c.activity, now: o.Now, rest: 10}
+	c.forecast = &shared[futago.Forecast]{ask: c.whatIf, now: o.Now}
 	for _, name := range pageNames {
 		t := template.New("").Funcs(funcs)
 		for _, file := range []string{"layout", "parts", "work", name} {
@@ -152,6 +155,10 @@ func Mount(r chi.Router, o Options) {
 		r.Get("/part/alarm", c.member(c.alarmPart))
 		r.Get("/live", c.member(c.changes))
 
+		r.Get("/cluster", c.member(c.clusterPage))
+		r.Post("/cluster", c.member(c.operateCluster))
+		r.Get("/part/cluster", c.member(c.clusterLine))
+		r.Get("/schedule", c.member(c.schedulePage))
 		r.Get("/config", c.member(c.configPage))
 		r.Get("/agents", c.member(c.agentsPage))
 		r.Get("/nodes", c.member(c.nodesPage))
@@ -188,7 +195,8 @@ func source(name string) string {
 
 // page is what every page shows.
 type page struct {
-	Title   string
+	Title   string // translated
+	Name    string // follows the title, and is never translated
 	Nav     string // the path of the list that it belongs to
 	Member  futago.MemberID
 	Version string
@@ -198,14 +206,14 @@ type page struct {
 	Refresh bool
 	// Unknown are runs of which nobody knows whether they have taken place.
 	Unknown []unknownRun
-	// Leader is where changes can be made, "" for here; Path is this page's, for there.
-	Leader, Path string
-	Status       int // of the answer, 200 when zero
-	Body         any
+	// Path is where a form returns to.
+	Path   string
+	Status int // of the answer, 200 when zero
+	Body   any
 }
 
-// Operates says that the reader may operate jobs, and can do so here.
-func (p page) Operates() bool { return p.Leader == "" && p.Caller.Role.Allows(futago.RoleOperator) }
+// Operates says that the reader may operate jobs and alerts.
+func (p page) Operates() bool { return p.Caller.Role.Allows(futago.RoleOperator) }
 
 // handler is a page for somebody who may read. Its error is shown as a page.
 type handler func(w http.ResponseWriter, r *http.Request, who Caller) error
@@ -258,7 +266,11 @@ func (c *console) problem(w http.ResponseWriter, r *http.Request, who Caller, er
 	}
 	back := "/"
 	if r.Method == http.MethodPost {
-		back = local(r.PostForm.Get("next"))
+		next := r.PostForm.Get("next")
+		if from, err := url.Parse(r.Referer()); next == "" && err == nil { // the form was not read here
+			next = from.RequestURI()
+		}
+		back = local(next)
 	}
 	c.render(w, status, "problem", page{Title: http.StatusText(status), Caller: who, Body: problemBody{e, back}})
 }
@@ -281,9 +293,6 @@ func (c *console) render(w http.ResponseWriter, status int, name string, p page)
 // show answers with a live page, or with the part of it that the script asks for. Such a part
 // is a template that is called like its element, and gets what the page does.
 func (c *console) show(w http.ResponseWriter, r *http.Request, name string, p page) error {
-	if leader, address := c.o.Backend.Leader(); leader != "" && leader != c.o.Backend.Member() {
-		p.Leader = "https://" + address
-	}
 	p.Path, p.Refresh = r.URL.RequestURI(), true
 	if part := r.Header.Get(partHeader); part != "" {
 		t := c.pages[name].Lookup("part-" + part)

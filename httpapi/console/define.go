@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"fmt"
 	"net/http"
 	"strings"
 
@@ -22,52 +21,52 @@ type definition struct {
 }
 
 // define puts a job and all in it into words.
-func define(j *futago.Job, depth int) []definition {
+func (f formatter) define(j *futago.Job, depth int) []definition {
 	d := definition{
 		ID: j.ID, Name: j.Name, Net: j.Jobs != nil, Depth: min(depth, maxDepth),
-		What: whatOf(j), On: j.On, Notes: notesOf(j),
+		What: f.whatOf(j), On: j.On, Notes: f.notesOf(j),
 	}
 	if j.When != nil {
-		d.When = inWords(j.When, false)
+		d.When = f.inWords(j.When, false)
 	}
 	list := []definition{d}
 	for i := range j.Jobs {
-		list = append(list, define(&j.Jobs[i], depth+1)...)
+		list = append(list, f.define(&j.Jobs[i], depth+1)...)
 	}
 	return list
 }
 
-func whatOf(j *futago.Job) string {
+func (f formatter) whatOf(j *futago.Job) string {
 	switch {
 	case j.Run != nil && j.Run.Script != "":
-		return strings.TrimSpace(fmt.Sprintf("%s script of %d lines", j.Run.Command, strings.Count(strings.TrimSpace(j.Run.Script), "\n")+1))
+		return strings.TrimSpace(f("%s script of %d lines", j.Run.Command, strings.Count(strings.TrimSpace(j.Run.Script), "\n")+1))
 	case j.Run != nil:
 		return j.Run.Command
 	case j.File != nil:
-		return fmt.Sprintf("waits for %s: %s", j.File.Path, cmp.Or(j.File.Event, "exists"))
+		return f("waits for %s: %s", j.File.Path, cmp.Or(j.File.Event, "exists"))
 	case j.Transfer != nil:
-		return fmt.Sprintf("copies %s of %s to %s", j.Transfer.Path, j.Transfer.From, j.Transfer.Directory)
+		return f("copies %s of %s to %s", j.Transfer.Path, j.Transfer.From, j.Transfer.Directory)
 	case j.HTTP != nil:
 		return cmp.Or(j.HTTP.Method, http.MethodGet) + " " + j.HTTP.URL
 	case j.Monitor != nil:
-		return "checks monitor " + j.Monitor.Name
+		return f("checks monitor %s", j.Monitor.Name)
 	case j.Balancer.Drain != "":
-		return "drains " + j.Balancer.Drain
+		return f("drains %s", j.Balancer.Drain)
 	case j.Balancer.Enable != "":
-		return "enables " + j.Balancer.Enable
+		return f("enables %s", j.Balancer.Enable)
 	case j.Approval != nil:
-		return "asks: " + j.Approval.Question
+		return f("asks: %s", j.Approval.Question)
 	case j.Start != nil:
-		return strings.TrimSpace(fmt.Sprintf("session of %s %s", j.Start.Unit, j.Start.Job))
+		return strings.TrimSpace(f("session of %s %s", j.Start.Unit, j.Start.Job))
 	}
 	return ""
 }
 
 // notesOf has what else is worth knowing.
-func notesOf(j *futago.Job) (notes []string) {
+func (f formatter) notesOf(j *futago.Job) (notes []string) {
 	note := func(is bool, format string, args ...any) {
 		if is {
-			notes = append(notes, fmt.Sprintf(format, args...))
+			notes = append(notes, f(format, args...))
 		}
 	}
 	note(j.Nodes == futago.JobOnFailover, "on one node after another until it succeeds")
@@ -79,30 +78,31 @@ func notesOf(j *futago.Job) (notes []string) {
 	if r := j.Repeat; r != nil {
 		until := make([]string, len(r.Until))
 		for i, s := range r.Until {
-			until[i] = string(s)
+			until[i] = f(string(s))
 		}
-		note(until == nil, "%d times, every %s", r.Times, length(r.Interval))
-		note(until != nil, "up to %d times, every %s, until %s", r.Times, length(r.Interval), strings.Join(until, " or "))
+		note(len(until) == 0, "%d times, every %s", r.Times, length(r.Interval))
+		note(len(until) > 0, "up to %d times, every %s, until %s", r.Times, length(r.Interval), strings.Join(until, f(" or ")))
 	}
 	for _, d := range j.Deadlines {
-		by := "at " + string(d.Time)
+		by := f("at %s", d.Time)
 		switch {
 		case d.Elapsed != 0:
-			by = fmt.Sprintf("%s after the session's start", length(d.Elapsed))
+			by = f("%s after the session's start", length(d.Elapsed))
 		case d.Running != 0:
-			by = fmt.Sprintf("%s after its own start", length(d.Running))
+			by = f("%s after its own start", length(d.Running))
 		}
-		note(true, "must %s %s%s", d.Must, by, strings.TrimSuffix(", else "+string(d.Else), ", else "))
+		note(d.Else == "", "must %s %s", f(string(d.Must)), by)
+		note(d.Else != "", "must %s %s, else %s", f(string(d.Must)), by, f(string(d.Else)))
 	}
 	return notes
 }
 
 // inWords puts a condition into words. Groups within others are in brackets.
-func inWords(w *futago.JobCondition, inner bool) string {
+func (f formatter) inWords(w *futago.JobCondition, inner bool) string {
 	group := func(list []futago.JobCondition, word string) string {
 		parts := make([]string, len(list))
 		for i := range list {
-			parts[i] = inWords(&list[i], true)
+			parts[i] = f.inWords(&list[i], true)
 		}
 		text := strings.Join(parts, word)
 		if inner && len(list) > 1 {
@@ -112,21 +112,21 @@ func inWords(w *futago.JobCondition, inner bool) string {
 	}
 	switch {
 	case w.All != nil:
-		return group(w.All, " and ")
+		return group(w.All, f(" and "))
 	case w.Any != nil:
-		return group(w.Any, " or ")
+		return group(w.Any, f(" or "))
 	case w.Time != "":
-		return "at " + string(w.Time)
+		return f("at %s", w.Time)
 	case w.Elapsed != 0:
-		return fmt.Sprintf("%s after the start", length(w.Elapsed))
+		return f("%s after the start", length(w.Elapsed))
 	case w.Variable != "":
-		return w.Variable + " " + valueInWords(w)
+		return w.Variable + " " + f.valueInWords(w)
 	}
 	what := string(w.Job)
 	if w.Unit != "" {
-		what = strings.TrimSpace(string(w.Job)+" of unit "+string(w.Unit)) + within(w.Within)
+		what = strings.TrimSpace(f("%s of unit %s", w.Job, w.Unit)) + f.within(w.Within)
 	}
-	return "after " + what + endInWords(w)
+	return f("after %s%s", what, f.endInWords(w))
 }
 
 // length writes a duration as in a definition, without the units that are zero.
@@ -141,39 +141,39 @@ func length(d futago.Duration) string {
 	return s
 }
 
-func within(d futago.Duration) string {
+func (f formatter) within(d futago.Duration) string {
 	if d == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", also up to %s before the start,", length(d))
+	return f(", also up to %s before the start,", length(d))
 }
 
-func valueInWords(w *futago.JobCondition) string {
+func (f formatter) valueInWords(w *futago.JobCondition) string {
 	switch {
 	case w.Is != nil:
-		return fmt.Sprintf("is %q", *w.Is)
+		return f("is %q", *w.Is)
 	case w.Not != nil:
-		return fmt.Sprintf("is not %q", *w.Not)
+		return f("is not %q", *w.Not)
 	default:
-		return "is in " + string(w.Values)
+		return f("is in %s", w.Values)
 	}
 }
 
 // endInWords says which ends count; normal ones go without saying.
-func endInWords(w *futago.JobCondition) string {
+func (f formatter) endInWords(w *futago.JobCondition) string {
 	var ends []string
 	for _, s := range w.Ended {
 		if s == futago.JobAny {
-			return ", whatever became of it"
+			return f(", whatever its outcome")
 		}
-		ends = append(ends, string(s))
+		ends = append(ends, f(string(s)))
 	}
 	text := ""
-	if ends != nil && (len(ends) > 1 || ends[0] != string(futago.JobNormal)) {
-		text = " ended as " + strings.Join(ends, " or ")
+	if ends != nil && (len(ends) > 1 || w.Ended[0] != futago.JobNormal) {
+		text = f(" ended as %s", strings.Join(ends, f(" or ")))
 	}
 	if w.Values != "" {
-		text += " ended with " + string(w.Values)
+		text += f(" ended with %s", w.Values)
 	}
 	return text
 }

@@ -23,8 +23,7 @@ type (
 // mayNote reports whether the caller gets the form that confirms events.
 func (c *console) mayNote(who Caller) bool {
 	_, supported := c.o.Backend.(noteReader)
-	leader, _ := c.o.Backend.Leader()
-	return supported && leader == c.o.Backend.Member() && who.Role.Allows(futago.RoleOperator)
+	return supported && who.Role.Allows(futago.RoleOperator)
 }
 
 func (c *console) eventRows(ctx context.Context, who Caller, events ...futago.Event) (rows []eventRow, err error) {

@@ -23,7 +23,7 @@ func (g *groupRow) Is() State {
 	s := lookOfPhase(g.Whole())
 	switch {
 	case g.State.Awaits:
-		return State{"waits for a person", "bad"}
+		return State{"needs an operator", "bad"}
 	case g.State.Host != "":
 		s.Word += " on " + string(g.State.Host)
 	}
@@ -62,7 +62,7 @@ func (g *groupRow) Choices() (list []groupChoice) {
 	}
 	if g.BuiltIn {
 		if to := g.State.Host.Peer(); to != "" {
-			add(futago.GroupVerbMove, to, "Move to "+string(to), "Manager "+string(to)+" leads from then on, and changes are made at its console.", true)
+			add(futago.GroupVerbMove, to, "Move to "+string(to), "Manager "+string(to)+" becomes the leader. Writes pause briefly.", true)
 		}
 		return list
 	}
@@ -73,16 +73,16 @@ func (g *groupRow) Choices() (list []groupChoice) {
 	for _, h := range g.HostList() {
 		switch {
 		case !s.Wanted:
-			add(futago.GroupVerbStart, h, "Start on "+string(h), "It starts there, also where it has failed before.", false)
+			add(futago.GroupVerbStart, h, "Start on "+string(h), "It starts there, even if it has failed there before.", false)
 		case h != s.Host:
-			add(futago.GroupVerbMove, h, "Move to "+string(h), "It stops where it is, and then starts there.", s.Host != "")
+			add(futago.GroupVerbMove, h, "Move to "+string(h), "It stops on its current host, and then starts there.", s.Host != "")
 		}
 	}
 	if s.Wanted {
 		add(futago.GroupVerbStop, "", "Stop", "It stays stopped until an operator starts it.", true)
 	}
 	if len(s.Failed) > 0 {
-		add(futago.GroupVerbClear, "", "Clear", "Each host is tried again, also where it has failed.", false)
+		add(futago.GroupVerbClear, "", "Clear", "Past failures are cleared, so every host is tried again.", false)
 	}
 	return list
 }
@@ -131,7 +131,7 @@ type groupStep struct {
 func (c *console) groupPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	b := groupBody{Name: chi.URLParam(r, "name")}
 	show := func() error {
-		return c.show(w, r, "group", page{Title: "Group " + b.Name, Nav: "/groups", Caller: who, Body: b})
+		return c.show(w, r, "group", page{Title: "Group", Name: b.Name, Nav: "/groups", Caller: who, Body: b})
 	}
 	if b.Name == futago.ManagersGroup {
 		list, err := c.o.Backend.Switches(r.Context(), 0, pageSize)

@@ -2,6 +2,7 @@ package console
 
 import (
 	_ "embed"
+	"fmt"
 	"html/template"
 	"net/http"
 	"regexp"
@@ -14,7 +15,8 @@ import (
 
 // japaneseText has lines of an English text, a tab, and its translation. A text with a tag
 // or an action is replaced wherever it occurs in a template's source; any other only if it
-// is a whole element, branch or label. Data is never translated, except through function t.
+// is a whole element, branch or label. A text that starts with ^ is a regular expression for
+// functions t and state, which translate what the program wrote. Users' data is never translated.
 //
 //go:embed templates/ja.tsv
 var japaneseText string
@@ -41,9 +43,15 @@ func chooseLanguage(w http.ResponseWriter, r *http.Request) {
 
 type translator struct {
 	words    map[string]string
+	patterns []textPattern
 	passages *strings.Replacer
 	texts    *regexp.Regexp
 	sets     sync.Map // parsed templates, by their files
+}
+
+type textPattern struct {
+	english     *regexp.Regexp
+	translation string
 }
 
 var japanese = sync.OnceValue(func() *translator {
@@ -51,9 +59,12 @@ var japanese = sync.OnceValue(func() *translator {
 	var passages []string
 	for line := range strings.Lines(japaneseText) {
 		english, translation, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
-		if strings.ContainsAny(english, "<{") {
+		switch {
+		case strings.HasPrefix(english, "^"):
+			tr.patterns = append(tr.patterns, textPattern{regexp.MustCompile(english + "$"), translation})
+		case strings.ContainsAny(english, "<{"):
 			passages = append(passages, english, translation)
-		} else {
+		default:
 			tr.words[english] = translation
 		}
 	}
@@ -67,6 +78,44 @@ func (tr *translator) word(text string) string {
 		return strings.Replace(text, english, translation, 1)
 	}
 	return text
+}
+
+// message translates a text that may contain values.
+func (tr *translator) message(text string) string {
+	if translation, found := tr.words[text]; found {
+		return translation
+	}
+	for _, p := range tr.patterns {
+		if p.english.MatchString(text) {
+			return p.english.ReplaceAllString(text, p.translation)
+		}
+	}
+	return text
+}
+
+// state translates a list such as "running, held". Its argument is of any string type.
+func (tr *translator) state(state any) string {
+	parts := strings.Split(fmt.Sprint(state), ", ")
+	for i, part := range parts {
+		parts[i] = tr.message(part)
+	}
+	return strings.Join(parts, "、")
+}
+
+// formatter is fmt.Sprintf in the reader's language.
+type formatter func(format string, args ...any) string
+
+func formatterOf(w http.ResponseWriter) formatter {
+	translate := w.Header().Get(languageHeader) == "ja"
+	return func(format string, args ...any) string {
+		if translate {
+			format = japanese().word(format)
+		}
+		if args == nil {
+			return format
+		}
+		return fmt.Sprintf(format, args...)
+	}
 }
 
 func (tr *translator) source(text string) string {
@@ -89,7 +138,7 @@ func (tr *translator) templates(english *template.Template) *template.Template {
 	cached, _ := tr.sets.Load(key)
 	set, found := cached.(*template.Template)
 	if !found {
-		set = template.New("").Funcs(funcs).Funcs(template.FuncMap{"t": tr.word})
+		set = template.New("").Funcs(funcs).Funcs(template.FuncMap{"t": tr.message, "state": tr.state})
 		for _, file := range files {
 			template.Must(set.New(file + ".html").Parse(tr.source(source(file))))
 		}

@@ -9,6 +9,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/futago/futago"
 )
 
 func TestChooseLanguage(t *testing.T) {
@@ -41,8 +44,47 @@ func TestTranslatedTemplates(t *testing.T) {
 		}
 	}
 	for line := range strings.Lines(japaneseText) {
-		if english, _, found := strings.Cut(line, "\t"); !found || strings.ContainsAny(english, "<{") && !strings.Contains(all.String(), english) {
+		if english, _, found := strings.Cut(line, "\t"); !found || english[0] != '^' && strings.ContainsAny(english, "<{") && !strings.Contains(all.String(), english) {
 			t.Errorf("no template contains %q", english)
+		}
+	}
+}
+
+func TestTemplatesHaveNoUntranslatedText(t *testing.T) {
+	// Names and terms that Japanese operators use as they are.
+	kept := regexp.MustCompile(`Futago|English|JavaScript|Linux|[Ss]yslog|ProcID|MsgID|inform|generic|specific|ActiveConn|InActConn|OutBPS|begin\*|nodes/web1|&quot;`)
+	code, tags := regexp.MustCompile(`\{\{.*?\}\}|<code>.*?</code>`), regexp.MustCompile(`<[^>]*>`)
+	attributes, english := regexp.MustCompile(`(?:label|placeholder|title)="([^"]*)"`), regexp.MustCompile(`[A-Za-z ]*[a-z]{2}[A-Za-z ]*`)
+	for _, name := range append([]string{"layout", "parts", "work"}, pageNames...) {
+		html := code.ReplaceAllString(japanese().source(source(name)), "|")
+		texts := []string{tags.ReplaceAllString(html, "|")}
+		for _, match := range attributes.FindAllStringSubmatch(html, -1) {
+			texts = append(texts, match[1])
+		}
+		if left := english.FindAllString(kept.ReplaceAllString(strings.Join(texts, "|"), ""), -1); left != nil {
+			t.Errorf("%s.html: ja.tsv lacks %q", name, left)
+		}
+	}
+}
+
+func TestTranslatedMessages(t *testing.T) {
+	for english, want := range map[string]string{
+		"running, held": "実行中、保留", "skipped, abnormal -1": "スキップ、異常 -1", "running on a": "a で稼働中",
+		"flapping, acknowledged by all": "フラッピング、all が確認済み", "not in the list": "not in the list",
+	} {
+		if got := japanese().state(english); got != want {
+			t.Errorf("%s: got %s, want %s", english, got, want)
+		}
+	}
+	w := httptest.NewRecorder()
+	w.Header().Set(languageHeader, "ja")
+	job := futago.Job{Run: &futago.JobCommand{Command: "stop"}, When: &futago.JobCondition{Job: "end"}, Repeat: &futago.JobRepeat{Times: 3, Interval: futago.Duration(time.Hour)}}
+	if d := formatterOf(w).define(&job, 0)[0]; d.What != "stop" || d.When != "end の後" || !slices.Equal(d.Notes, []string{"1h ごとに 3 回"}) {
+		t.Errorf("got %+v", d)
+	}
+	for _, n := range nav {
+		if japanese().message(n.Name) == n.Name {
+			t.Errorf("ja.tsv lacks %q", n.Name)
 		}
 	}
 }

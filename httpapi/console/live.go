@@ -21,7 +21,6 @@ const pageSize = 50
 
 // liveBody is the live page.
 type liveBody struct {
-	Status  statusBody
 	Events  eventsBody
 	MayNote bool
 }
@@ -182,16 +181,15 @@ func (c *console) events(ctx context.Context, who Caller, v url.Values) (eventsB
 }
 
 func (c *console) live(w http.ResponseWriter, r *http.Request, who Caller) error {
-	body := liveBody{Status: c.statusOf(r), MayNote: c.mayNote(who)}
+	body := liveBody{MayNote: c.mayNote(who)}
 	var err error
 	if body.Events, err = c.events(r.Context(), who, r.URL.Query()); err != nil {
-		// The state of the cluster is what one looks for now.
 		e := asError(err)
 		body.Events.Problem, body.Events.Action = e.Message, e.Action
 		c.log.Debug("no events for the live page", "err", err)
 	}
 	c.render(w, http.StatusOK, "live", page{
-		Title: string(body.Status.Redundancy), Nav: "/events", Path: r.URL.RequestURI(), Caller: who, Refresh: true, Unknown: c.unknown(r.Context()), Body: body,
+		Title: "Events", Nav: "/events", Path: r.URL.RequestURI(), Caller: who, Refresh: true, Unknown: c.unknown(r.Context()), Body: body,
 	})
 	return nil
 }
@@ -206,14 +204,14 @@ func (c *console) eventsPart(w http.ResponseWriter, r *http.Request, who Caller)
 }
 
 func (c *console) statusPart(w http.ResponseWriter, r *http.Request, _ Caller) error {
-	c.write(w, http.StatusOK, c.pages["live"], "status", c.statusOf(r))
+	c.write(w, http.StatusOK, c.pages["cluster"], "status", c.statusOf(r))
 	return nil
 }
 
 func (c *console) event(w http.ResponseWriter, r *http.Request, who Caller) error {
 	id, err := strconv.ParseUint(chi.URLParam(r, "id"), 10, 64)
 	if err != nil {
-		return futago.Errorf(futago.CodeNotFound, "there is no such event").WithAction("go back to the list")
+		return futago.Errorf(futago.CodeNotFound, "the event does not exist").WithAction("go back to the list")
 	}
 	e, err := c.o.Backend.Event(r.Context(), id)
 	if err != nil {
@@ -224,6 +222,6 @@ func (c *console) event(w http.ResponseWriter, r *http.Request, who Caller) erro
 	if err != nil {
 		return err
 	}
-	c.render(w, http.StatusOK, "event", page{Title: "Event " + strconv.FormatUint(id, 10), Nav: "/events", Path: r.URL.RequestURI(), Caller: who, Unknown: c.unknown(r.Context()), Body: rows[0]})
+	c.render(w, http.StatusOK, "event", page{Title: "Event", Name: strconv.FormatUint(id, 10), Nav: "/events", Path: r.URL.RequestURI(), Caller: who, Unknown: c.unknown(r.Context()), Body: rows[0]})
 	return nil
 }

@@ -191,7 +191,7 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	if err := c.latest(r.Context(), who.Role, &b); err != nil {
 		return err
 	}
-	return c.show(w, r, "node", page{Title: string(id), Nav: "/nodes", Caller: who, Body: b})
+	return c.show(w, r, "node", page{Name: string(id), Nav: "/nodes", Caller: who, Body: b})
 }
 
 // latest adds what has happened on a node.

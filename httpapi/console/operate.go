@@ -74,7 +74,7 @@ func (r *jobRow) choice(v futago.JobVerb) choice {
 		case r.State != futago.JobEnded:
 			c.Does = "It ends at once, without waiting for any node. 0 is normal for most jobs."
 		case r.Above == nil || !r.Above.StartedAt.IsZero():
-			c.Does = "It counts as ended with another value. Jobs that could not run because of its end get another chance."
+			c.Does = "Its end value changes. Jobs whose conditions were unmet are evaluated again."
 		}
 	case futago.JobVerbApprove:
 		if r.question() {
@@ -102,7 +102,7 @@ func (r *jobRow) starts() string {
 	case r.Lost != nil:
 		return "It runs again where its outcome is unknown. First make sure that it is no longer running there."
 	case r.State != futago.JobRunning:
-		return "It runs now, whatever it waits for."
+		return "It runs now, ignoring its conditions."
 	case !r.NextAt.IsZero():
 		return "It is repeated now."
 	}
@@ -167,7 +167,7 @@ func (c *console) operate(w http.ResponseWriter, r *http.Request, _ Caller) erro
 		futago.JobVerbStart, futago.JobVerbHold, futago.JobVerbRelease, futago.JobVerbSkip,
 		futago.JobVerbStop, futago.JobVerbEnd, futago.JobVerbApprove, futago.JobVerbDeny,
 	}, op.Verb) || len(op.Comment) > maxComment {
-		return futago.Errorf(futago.CodeInvalid, "the form has no valid action").WithAction("go back and press one of its buttons")
+		return errNoAction()
 	}
 	if text := typed(f.Get("value-" + string(op.Verb))); text != "" {
 		value, err := strconv.Atoi(text)

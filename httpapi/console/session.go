@@ -42,11 +42,11 @@ func look(t *futago.SessionTree, above *jobRow, n *tally, visit func(*jobRow)) *
 	for _, run := range t.Runs {
 		if unknown(&run) {
 			r.Lost = append(r.Lost, run)
-			r.Is = State{"nobody knows", "bad"}
+			r.Is = State{"outcome unknown", "bad"}
 		}
 	}
 	if r.question() {
-		r.Is = State{"asks", "fair"}
+		r.Is = State{"needs approval", "fair"}
 	}
 	visit(r)
 	for i := range t.Jobs {
@@ -130,7 +130,7 @@ func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller
 	if b.sessionDrawing, err = c.drawSession(r.Context(), &b); err != nil {
 		return err
 	}
-	return c.show(w, r, "session", page{Title: string(s.Unit) + " " + s.ID, Nav: "/sessions", Caller: who, Body: b})
+	return c.show(w, r, "session", page{Name: string(s.Unit) + " " + s.ID, Nav: "/sessions", Caller: who, Body: b})
 }
 
 // jobBody is one job of a session.
@@ -185,7 +185,7 @@ func (c *console) jobPage(w http.ResponseWriter, r *http.Request, who Caller) er
 	if err := c.fetchOutputs(r.Context(), b.Runs); err != nil {
 		return err
 	}
-	return c.show(w, r, "job", page{Title: string(job) + " " + id, Nav: "/sessions", Caller: who, Body: b})
+	return c.show(w, r, "job", page{Name: string(job) + " " + id, Nav: "/sessions", Caller: who, Body: b})
 }
 
 // urgency orders the runs of a job: what is wrong, what is under way, the rest.
@@ -227,5 +227,5 @@ func (c *console) runPage(w http.ResponseWriter, r *http.Request, who Caller) er
 	if err != nil {
 		return err
 	}
-	return c.show(w, r, "run", page{Title: "Run " + run.Name, Nav: "/nodes", Caller: who, Body: runBody{run, stateOfOrder(run.Run)}})
+	return c.show(w, r, "run", page{Title: "Run", Name: run.Name, Nav: "/nodes", Caller: who, Body: runBody{run, stateOfOrder(run.Run)}})
 }

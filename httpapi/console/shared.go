@@ -44,6 +44,13 @@ func (s *shared[T]) fresh() (a answer[T], ok bool) {
 	return a, left > 0 && left <= sharedFor+time.Minute // a clock that was set back does not keep it
 }
 
+// expire makes the next reader ask again.
+func (s *shared[T]) expire() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.last.until = time.Time{}
+}
+
 // begin waits for the turn to ask. One that gives up has not got it.
 func (s *shared[T]) begin(ctx context.Context) (end func(), err error) {
 	s.mu.Lock()

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,7 +36,23 @@ func (c *console) signInPage(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, local(r.URL.Query().Get("next")), http.StatusSeeOther)
 		return
 	}
-	c.render(w, http.StatusOK, "sign-in", page{Title: "Sign in", Body: signInForm{Next: local(r.URL.Query().Get("next"))}})
+	next := local(r.URL.Query().Get("next"))
+	// A link from the other manager or from a mail arrives without the strict session cookie.
+	// The browser sends it once this site itself navigates. Such links may not reach the API.
+	if r.Header.Get("Sec-Fetch-Site") == "cross-site" && !r.URL.Query().Has("again") && isPage(next) {
+		w.Header().Set("Refresh", "0; url=/sign-in?again&next="+url.QueryEscape(next))
+	}
+	c.render(w, http.StatusOK, "sign-in", page{Title: "Sign in", Body: signInForm{Next: next}})
+}
+
+// isPage reports whether a local address belongs to a page in the navigation.
+func isPage(address string) bool {
+	u, err := url.Parse(address)
+	if err != nil {
+		return false
+	}
+	section, _, _ := strings.Cut(strings.TrimPrefix(path.Clean(u.Path), "/"), "/")
+	return section == "alerts" || section == "runs" || section == "audit" || slices.ContainsFunc(nav, func(n navItem) bool { return n.Path == "/"+section })
 }
 
 // local keeps a redirect on this site: a path of our own, else the live page.

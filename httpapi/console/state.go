@@ -23,7 +23,7 @@ func stateOf(j *futago.SessionJob) State {
 			s.Word = "stopping"
 		}
 		if !j.NextAt.IsZero() {
-			s.Word = "pauses"
+			s.Word = "waiting to repeat"
 		}
 	default: // it waits
 	}
@@ -69,7 +69,7 @@ func lookOf(s futago.JobStatus) string {
 func stateOfRun(r futago.SessionRun) State {
 	switch {
 	case unknown(&r):
-		return State{"nobody knows", "bad"}
+		return State{"outcome unknown", "bad"}
 	case r.State == futago.JobEnded && r.End == futago.RunNotStarted:
 		return State{"not started", "bad"}
 	case r.State == futago.JobEnded:
@@ -105,7 +105,7 @@ func stateOfOrder(r futago.Run) State {
 		}
 		return State{"exit 0", "good"}
 	case futago.RunStateIndeterminate:
-		return State{"nobody knows", "bad"}
+		return State{"outcome unknown", "bad"}
 	default:
 		return State{string(r.State), "poor"}
 	}

@@ -16,12 +16,7 @@ type statusBody struct {
 	LeaderURL string
 	PeerURL   string // the other manager's console
 	Cards     []card
-	// Switches are the newest ones.
-	Switches []futago.Switch
 }
-
-// shownSwitches is how many the page has; futago why has them all.
-const shownSwitches = 5
 
 // card is one manager.
 type card struct {
@@ -51,13 +46,13 @@ func (c card) Word() string {
 func (s statusBody) Meaning() string {
 	switch s.Redundancy {
 	case futago.RedundancyFull:
-		return "Any one of the three may fail."
+		return "Either manager or the third vote may fail."
 	case futago.RedundancySurvivesOne:
-		return "Something is missing, yet one more failure would be survived."
+		return "A part is missing, but the service would survive one more failure."
 	case futago.RedundancyNoSpare:
-		return "The service works. The next failure stops it."
+		return "The service is running. The next failure stops it."
 	case futago.RedundancyStoppedSafe:
-		return "This manager knows no leader. Unless the other one leads, nothing is written. Traps wait in the spools."
+		return "This manager sees no leader. Unless the other manager leads, nothing is written. Traps wait in the spools."
 	}
 	return ""
 }
@@ -106,9 +101,6 @@ func (c *console) statusOf(r *http.Request) statusBody {
 		if m.Member != futago.MemberW {
 			b.Cards = append(b.Cards, k)
 		}
-	}
-	if b.Switches, err = c.o.Backend.Switches(r.Context(), 0, shownSwitches); err != nil {
-		c.log.Debug("no switches", "err", err)
 	}
 	return b
 }

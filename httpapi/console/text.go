@@ -38,18 +38,22 @@ var funcs = template.FuncMap{
 	"group":    group,
 	"lines":    lines,
 
-	"t":         func(text string) string { return text }, // see japaneseText
-	"dict":      dict,
-	"plus":      func(a, b int) int { return a + b },
-	"less":      func(a, b int) int { return a - b },
-	"newKey":    rand.Text,
-	"took":      took,
-	"offset":    offset,
-	"output":    outputOf,
-	"phase":     lookOfPhase,
-	"priority":  priorityLook,
-	"command":   commandOf,
-	"startedBy": func(t futago.JobTrigger) string { return cmp.Or(t.Run, t.By, t.Kind) },
+	"t":            func(text string) string { return text }, // see japaneseText
+	"state":        func(s any) string { return fmt.Sprint(s) },
+	"dict":         dict,
+	"plus":         func(a, b int) int { return a + b },
+	"less":         func(a, b int) int { return a - b },
+	"newKey":       rand.Text,
+	"took":         took,
+	"offset":       offset,
+	"output":       outputOf,
+	"phase":        lookOfPhase,
+	"priority":     priorityLook,
+	"command":      commandOf,
+	"measured":     measured,
+	"causeOf":      causeOf,
+	"serviceAfter": serviceAfter,
+	"startedBy":    func(t futago.JobTrigger) string { return cmp.Or(t.Run, t.By, t.Kind) },
 }
 
 // navItem is a list that every page leads to.
@@ -60,12 +64,14 @@ var nav = []navItem{
 	{"/events", "Events"},
 	{"/sessions", "Sessions"},
 	{"/jobs", "Jobs"},
+	{"/schedule", "Schedule"},
 	{"/nodes", "Nodes"},
 	{"/agents", "Agents"},
 	{"/calendars", "Calendars"},
 	{"/groups", "Groups"},
 	{"/lb", "Load balancer"},
 	{"/guests", "Guests"},
+	{"/cluster", "Cluster"},
 	{"/config", "Configure"},
 }
 

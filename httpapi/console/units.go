@@ -114,7 +114,7 @@ const shownSessions = 5
 
 func (c *console) unitPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	v := r.URL.Query()
-	b, err := c.unit(r.Context(), futago.JobID(chi.URLParam(r, "id")), v)
+	b, err := c.unit(r.Context(), formatterOf(w), futago.JobID(chi.URLParam(r, "id")), v)
 	if err != nil {
 		return err
 	}
@@ -129,14 +129,14 @@ func (c *console) unitPage(w http.ResponseWriter, r *http.Request, who Caller) e
 	if err != nil {
 		b.NoPlan = asError(err)
 	}
-	return c.show(w, r, "unit", page{Title: string(b.ID), Nav: "/jobs", Caller: who, Body: b})
+	return c.show(w, r, "unit", page{Name: string(b.ID), Nav: "/jobs", Caller: who, Body: b})
 }
 
-func (c *console) unit(ctx context.Context, id futago.JobID, given url.Values) (b unitBody, err error) {
+func (c *console) unit(ctx context.Context, f formatter, id futago.JobID, given url.Values) (b unitBody, err error) {
 	if b.JobUnit, err = c.o.Backend.JobUnit(ctx, id); err != nil {
 		return b, err
 	}
-	b.Questions, b.Part, b.Defs = questionsOf(&b.JobUnit, given), futago.JobID(typed(given.Get("part"))), define(&b.Job, 0)
+	b.Questions, b.Part, b.Defs = questionsOf(&b.JobUnit, given), futago.JobID(typed(given.Get("part"))), f.define(&b.Job, 0)
 	p, err := c.o.Backend.Sessions(ctx, futago.SessionQuery{Unit: id, Limit: shownSessions})
 	for _, h := range p.Sessions {
 		b.Sessions = append(b.Sessions, rowOfSession(h))
@@ -171,12 +171,12 @@ func (c *console) start(w http.ResponseWriter, r *http.Request, who Caller) erro
 	defer cancel()
 	session, err := by.StartSession(ctx, startOf(id, r.PostForm))
 	if futago.CodeOf(err) == futago.CodeInvalid {
-		b, e := c.unit(ctx, id, r.PostForm)
+		b, e := c.unit(ctx, formatterOf(w), id, r.PostForm)
 		if e != nil {
 			return e
 		}
 		b.Refused = asError(err)
-		return c.show(w, r, "unit", page{Title: string(id), Nav: "/jobs", Caller: who, Status: http.StatusUnprocessableEntity, Body: b})
+		return c.show(w, r, "unit", page{Name: string(id), Nav: "/jobs", Caller: who, Status: http.StatusUnprocessableEntity, Body: b})
 	}
 	if err != nil {
 		return err

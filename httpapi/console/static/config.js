@@ -2,7 +2,7 @@
 // Lists, creates, edits and tests configuration through the REST API.
 (async () => {
   const root = document.getElementById("config"), outcome = document.getElementById("outcome");
-  const { plural, noun } = root.dataset, query = new URLSearchParams(location.search);
+  const { plural } = root.dataset, noun = t(root.dataset.noun), query = new URLSearchParams(location.search);
   const key = plural === "nodes" || plural === "scopes" ? "id" : "name", list = `/config?kind=${plural}`;
   const pathOf = (name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
   const pageSize = 200;
@@ -42,11 +42,11 @@
     async monitors(monitor) {
       const { reply } = await call("POST", "/api/v1/monitor-tests", monitor);
       const values = (item) => (item.values ?? []).map((v) => `${v.metric}=${Number(v.value.toPrecision(6))}`).join(" ");
-      return reply.flatMap((s) => s.items.map((item) => `${s.node} ${item.key}: ${item.priority} ${item.message ?? ""} ${values(item)}`)).slice(0, 100);
+      return reply.flatMap((s) => s.items.map((item) => `${s.node} ${item.key}: ${t(item.priority)} ${item.message ?? ""} ${values(item)}`)).slice(0, 100);
     },
     async rules(rule) {
       const { reply } = await call("POST", "/api/v1/rule-tests", { rules: [rule], limit: 10 });
-      return [`${reply.matched} of the newest ${reply.scanned} events match.`, ...(reply.findings ?? []).map((f) => `${f.effect}: ${f.message}`)];
+      return [t("{} of the newest {} events match.", reply.matched, reply.scanned), ...(reply.findings ?? []).map((f) => `${f.effect}: ${f.message}`)];
     },
     async channels(channel) {
       await call("POST", `${pathOf(channel.name)}/test`);
@@ -64,7 +64,7 @@
     if (name && nameField) nameField.readOnly = true;
     const onsubmit = action(async () => {
       const value = form.read(), target = name || value[key];
-      if (!target) throw new Error(`${key}: is required`);
+      if (!target) throw new Error(t("{}: is required", key));
       if (plural === "nodes") value.scopes ??= []; // otherwise they would stay
       if (newUser) await call("POST", "/api/v1/users", value);
       else await call("PUT", pathOf(target), value, precondition);

@@ -1,6 +1,6 @@
 "use strict";
-// t translates a text if ja.js is loaded, and puts a value in the place of {}.
-const t = (text, value) => (window.translations?.[text] ?? text).replace("{}", () => value);
+// t translates a text if ja.js is loaded, and replaces each {} with the next value.
+const t = (text, ...values) => (window.translations?.[text] ?? text).replaceAll("{}", () => values.shift());
 
 // Renews the parts of a page when the manager says that something has changed.
 // All HTML comes from the manager, escaped there.
@@ -46,16 +46,14 @@ const t = (text, value) => (window.translations?.[text] ?? text).replace("{}", (
     const button = $("pause");
     if (button) {
       button.hidden = false;
-      button.textContent = t(paused ? "Go on" : "Pause");
+      button.textContent = t(paused ? "Resume" : "Pause");
       button.setAttribute("aria-pressed", paused);
       $("live-mark").textContent = t(paused ? "paused" : "live");
     }
     const state = document.querySelector(".state");
-    if (state) {
-      document.title = document.title.replace(/^\S*/, state.dataset.word || "?");
-      $("gone-peer").hidden = !state.dataset.peer;
-      if (state.dataset.peer) $("gone-peer").href = state.dataset.peer;
-    }
+    if (state) document.title = document.title.replace(/^\S*/, state.dataset.word || "?");
+    const peer = document.querySelector("[data-peer]")?.dataset.peer;
+    if (peer) Object.assign($("gone-peer"), { hidden: false, href: peer + location.pathname.slice(1) + location.search });
   }
 
   // What the reader has opened, closed or typed outlives a renewal.
@@ -95,6 +93,11 @@ const t = (text, value) => (window.translations?.[text] ?? text).replace("{}", (
   addEventListener("pointerdown", () => { pressed = true; });
   for (const up of ["pointerup", "pointercancel"]) addEventListener(up, () => setTimeout(() => { pressed = false; }));
 
+  // Nor while an input method composes text in it, which would be lost.
+  let composing;
+  addEventListener("compositionstart", (e) => { composing = e.target; });
+  addEventListener("compositionend", () => { composing = null; });
+
   // What was left out then is made up for when nothing is selected any more.
   const missed = new Set();
   document.addEventListener("selectionchange", () => {
@@ -122,7 +125,7 @@ const t = (text, value) => (window.translations?.[text] ?? text).replace("{}", (
       if (!r.ok) { failed(part); return; }
       const html = await r.text();
       delete part.dataset.old;
-      if (pressed) again[name] = true;
+      if (pressed || composing && part.contains(composing)) again[name] = true;
       else if (selecting(part)) missed.add(part);
       else replace(part, html);
     } catch { failed(part); } finally {

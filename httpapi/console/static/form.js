@@ -6,6 +6,12 @@ function h(tag, properties, ...children) {
   return e;
 }
 
+// caption is a field's name in the reader's language, followed by the key that errors and files use.
+function caption(key) {
+  const name = window.fieldNames?.[key] ?? key;
+  return name.toLowerCase() === key ? [name] : [name, " ", h("code", {}, key)];
+}
+
 // schemaForm returns the form's element, a reader of its value, and its fields by path as of the last read.
 function schemaForm(schemas, root, initial) {
   const fields = new Map(), first = ["name", "id", "on"];
@@ -26,7 +32,7 @@ function schemaForm(schemas, root, initial) {
     Object.assign(input, { id, name, spellcheck: false, autocomplete: s.format === "password" ? "new-password" : "off", ariaRequired: required, oninput: () => { edited = true; } });
     if (s.examples && !s.enum) input.placeholder = t("such as {}", s.examples[0]);
     input.setAttribute("aria-describedby", `${id}-help`);
-    const element = h("div", { className: "field" }, h("label", { htmlFor: id }, name + (required ? " *" : "")), input, h("small", { id: `${id}-help` }, s.description));
+    const element = h("div", { className: "field" }, h("label", { htmlFor: id }, ...caption(name), required && " *"), input, h("small", { id: `${id}-help` }, s.description));
     function read() {
       if (!edited) return value;
       if (type === "boolean") return input.checked;
@@ -46,12 +52,12 @@ function schemaForm(schemas, root, initial) {
       const row = { key: map && scalar({ type: "string" }, "key", key, true), item: field(map ? s.additionalProperties : s.items, map ? "value" : name, item, false) };
       row.item.element.querySelector(":scope > small")?.replaceChildren();
       const element = h("div", { className: map ? "row" : "row bare" }, row.key && row.key.element, row.item.element,
-        button(t("Remove"), () => { rows.delete(row); element.remove(); more.focus(); }, `Remove this entry of ${name}`));
+        button(t("Remove"), () => { rows.delete(row); element.remove(); more.focus(); }, t("Remove this entry of {}", name)));
       rows.add(row);
       list.append(element);
       return element;
     }
-    const more = button(t("Add"), () => focus(add()), `Add to ${name}`);
+    const more = button(t("Add"), () => focus(add()), t("Add to {}", name));
     for (const [key, item] of Object.entries(value ?? {})) add(key, item);
     if (required && !rows.size) add();
     function read(path) {
@@ -63,18 +69,18 @@ function schemaForm(schemas, root, initial) {
       if (!entries.length && !required && !(value && !Object.keys(value).length)) return undefined;
       return map ? Object.fromEntries(entries) : entries.map((e) => e[1]);
     }
-    return { read, element: h("div", { className: "field", role: "group", ariaLabel: name }, h("span", {}, name + (required ? " *" : "")), h("div", {}, list, more), h("small", {}, s.description)) };
+    return { read, element: h("div", { className: "field", role: "group", ariaLabel: name }, h("span", {}, ...caption(name), required && " *"), h("div", {}, list, more), h("small", {}, s.description)) };
   }
 
   // object shows its optional sections, such as a monitor's check, only when they are added.
   function object(s, name, value = {}) {
     const properties = s.properties ?? {}, required = s.required ?? [], shown = new Map();
-    const sections = h("div"), element = h("fieldset", {}, name && h("legend", {}, name), s.description && h("p", { className: "sub" }, s.description));
-    const choice = h("select", { ariaLabel: `Section to add to ${name || "the form"}` });
+    const sections = h("div"), element = h("fieldset", {}, name && h("legend", {}, ...caption(name)), s.description && h("p", { className: "sub" }, s.description));
+    const choice = h("select", { ariaLabel: t("Section to add to {}", name || t("the form")) });
     const rank = (key) => first.includes(key) && required.includes(key) ? first.indexOf(key) : required.includes(key) ? 5 : 9;
     const keys = Object.keys(properties).filter((key) => key !== "revision").sort((a, b) => rank(a) - rank(b));
     const optionalSection = (key) => !required.includes(key) && typeOf(resolve(properties[key])) === "object" && typeof resolve(properties[key]).additionalProperties !== "object";
-    const offer = () => choice.replaceChildren(...keys.filter((key) => optionalSection(key) && !shown.has(key)).map((key) => h("option", {}, key)));
+    const offer = () => choice.replaceChildren(...keys.filter((key) => optionalSection(key) && !shown.has(key)).map((key) => h("option", { value: key }, ...caption(key))));
     function show(key) {
       const f = field(properties[key], key, value[key] ?? undefined, required.includes(key));
       shown.set(key, f);

@@ -77,7 +77,7 @@
       ctx.lineTo(bbox.left + bbox.width, y);
       ctx.stroke();
       ctx.textAlign = left ? "left" : "right";
-      ctx.fillText(`${name} ${format(metric, value)}`, left ? bbox.left + 4 : bbox.left + bbox.width - 4, y - 2);
+      ctx.fillText(`${t(name)} ${format(metric, value)}`, left ? bbox.left + 4 : bbox.left + bbox.width - 4, y - 2);
     }
     ctx.restore();
   }
@@ -139,7 +139,7 @@
       const figure = element("figure"), caption = element("figcaption");
       caption.append(element("b", c.monitor), ` ${c.metric}`);
       for (const a of g.alerts.filter((a) => a.monitor === c.monitor).slice(0, 3)) {
-        caption.append(Object.assign(element("a", `alert ${a.id}`), { href: `/alerts/${a.id}` }));
+        caption.append(Object.assign(element("a", t("alert {}", a.id)), { href: `/alerts/${a.id}` }));
       }
       figure.append(caption);
       return figure;
@@ -157,7 +157,7 @@
     for (const b of document.querySelectorAll("[data-range]")) b.setAttribute("aria-pressed", b.dataset.range === range);
     try {
       const r = await fetch(root.dataset.from + location.search, { headers: { "Futago-Part": "graphs" } });
-      if (!r.ok) throw new Error(r.status === 422 ? "the time range is not valid" : `status ${r.status}`);
+      if (!r.ok) throw new Error(r.status === 422 ? t("the time range is not valid") : `status ${r.status}`);
       const g = await r.json();
       if (mine === request) draw(g);
     } catch (e) {
