@@ -38,6 +38,8 @@ func (f formatter) define(j *futago.Job, depth int) []definition {
 
 func (f formatter) whatOf(j *futago.Job) string {
 	switch {
+	case j.Run != nil && j.Run.Script != "" && !strings.Contains(strings.TrimSpace(j.Run.Script), "\n"):
+		return strings.TrimSpace(f("%s script of 1 line", j.Run.Command))
 	case j.Run != nil && j.Run.Script != "":
 		return strings.TrimSpace(f("%s script of %d lines", j.Run.Command, strings.Count(strings.TrimSpace(j.Run.Script), "\n")+1))
 	case j.Run != nil:

@@ -222,6 +222,5 @@ func (c *console) event(w http.ResponseWriter, r *http.Request, who Caller) erro
 	if err != nil {
 		return err
 	}
-	c.render(w, http.StatusOK, "event", page{Title: "Event", Name: strconv.FormatUint(id, 10), Nav: "/events", Path: r.URL.RequestURI(), Caller: who, Unknown: c.unknown(r.Context()), Body: rows[0]})
-	return nil
+	return c.show(w, r, "event", page{Title: "Event", Name: strconv.FormatUint(id, 10), Nav: "/events", Caller: who, Body: rows[0]})
 }

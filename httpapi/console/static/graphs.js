@@ -87,7 +87,7 @@
     const value = (_, v) => format(c.metric, v), single = c.lines.length === 1;
     const tables = c.lines.map((l) => table(l.points, 1, gap));
     const series = c.lines.map((l, i) => ({
-      label: l.key || "value", stroke: palette[i % palette.length], dash: i < palette.length ? undefined : [5, 3], width: 1.5, value,
+      label: l.key || t("value"), stroke: palette[i % palette.length], dash: i < palette.length ? undefined : [5, 3], width: 1.5, value,
       // A point between two gaps has no line.
       points: { show: l.points.length < 30, size: 4, filter: (u, s, all) => all ? null : u.data[s].flatMap((v, j, y) => v != null && !(j && y[j - 1] !== null) && !(j + 1 < y.length && y[j + 1] !== null) ? [j] : []) },
     }));
@@ -103,7 +103,7 @@
     const axis = { stroke: colours.text, grid: { stroke: colours.line, width: 1 }, ticks: { show: false } };
     const u = new uPlot({
       width: figure.clientWidth - 16, height, padding: [16, 16, 0, 0],
-      series: [{ label: "time", value: (_, t) => t == null ? "–" : `${day(new Date(t * 1000))} ${clock(new Date(t * 1000), true)}` }, ...series],
+      series: [{ label: t("time"), value: (_, t) => t == null ? "–" : `${day(new Date(t * 1000))} ${clock(new Date(t * 1000), true)}` }, ...series],
       bands: banded ? [{ series: [3, 2], fill: palette[0] + "30" }] : [],
       axes: [
         { ...axis, size: 28, space: 70, values: (_u, ticks, _i, _space, step) => ticks.map((t) => tick(t, step)) },

@@ -12,7 +12,7 @@ window.translations = {
   "Name": "名前", "Description": "説明", "Settings": "設定", "Next page": "次のページ", "There are none yet. Start with “New {}”.": "まだありません。「{}を追加」から始めてください。",
   "The stored channel has sent a test message.": "保存済みのチャネルからテストメッセージを送信しました。",
   "{} of the newest {} events match.": "{} 件が一致しました（最新 {} 件中）。", "{}: is required": "{}: 必須です", "alert {}": "アラート {}",
-  "Remove this entry of {}": "{} のこの項目を削除", "Add to {}": "{} に追加", "Section to add to {}": "{}に追加するセクション", "the form": "フォーム", "the time range is not valid": "期間が正しくありません",
+  "Remove this entry of {}": "{} のこの項目を削除", "Add to {}": "{} に追加", "Section to add to {}": "{}に追加するセクション", "the form": "フォーム", "time": "時刻", "value": "値", "the time range is not valid": "期間が正しくありません",
   "critical": "危険", "warning": "警告", "unknown": "不明", "ok": "正常",
   "calendar": "カレンダー", "certificate": "証明書", "channel": "通知チャネル", "dependency": "依存関係", "destination": "転送先", "directory": "ディレクトリ",
   "guest": "ゲスト", "monitor": "監視", "node": "ノード", "retention": "保持ポリシー", "role": "ロール", "route": "通知ルート", "rule": "ルール",
