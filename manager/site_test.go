@@ -40,7 +40,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // site is a cluster of managers of this process, each on a loopback address of
 // its own with fixed ports, and a witness.
 type site struct {
-	t       *testing.T
+	t       testing.TB
 	root    string
 	hosts   map[futago.MemberID]string
 	running map[futago.MemberID]*running
@@ -87,7 +87,7 @@ const (
 )
 
 // newSite makes manager a; nothing runs yet but the witness.
-func newSite(t *testing.T, kind cluster.ThirdVote) *site {
+func newSite(t testing.TB, kind cluster.ThirdVote) *site {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("runs whole members")
