@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/shim"
@@ -39,7 +40,7 @@ func init() {
 }
 
 // TestConsoleShift does an operator's work in a browser. The API only provides the user,
-// the agent and the repair job.
+// the agent and the repair job, and sample data for the screenshots.
 func TestConsoleShift(t *testing.T) {
 	b, smtp := browsertest.New(t), monitoringtest.NewPeer(t)
 	smtp.Serve("", "env PYTHONUNBUFFERED=1 aiosmtpd -n -l 127.0.0.1:$PORT")
@@ -58,14 +59,24 @@ func TestConsoleShift(t *testing.T) {
 	start()
 	admin.do(201, "POST", "users", `{"name":"mai","role":"admin","password":"correct horse battery"}`)
 	admin.do(200, "POST", "jobs", fmt.Sprintf(`[{"id":"repair","jobs":[
-		{"id":"fix","on":"n1","run":{"script":"rm %s"}}, {"id":"log","on":"n1","run":{"script":"true"}},
+		{"id":"fix","on":"n1","run":{"script":"rm -f %s"}}, {"id":"log","on":"n1","run":{"script":"true"}},
 		{"id":"report","on":"n1","when":{"all":[{"job":"fix"},{"job":"log"}]},"run":{"script":"true"}}]}]`, broken))
 
-	base := "https://" + s.addresses(at.Peer()).API // forms also work on the standby
+	base := "https://" + s.addresses(at.Peer()).API // the standby
 	b.Open(base + "/nodes")
-	b.Fill("[name=name]", "mai")
-	b.Fill("[name=password]", "correct horse battery")
-	b.Click(".sign-in button", "")
+	b.Inspect("en-sign-in")
+	signIn := func() {
+		b.Fill("[name=name]", "mai")
+		b.Fill("[name=password]", "correct horse battery")
+		b.Click(".sign-in button", "")
+		b.See(".who", "mai")
+	}
+	signIn()
+	// An operator who is signed in to both managers can follow a link from one to the other.
+	b.Open("https://" + s.addresses(at).API + "/cluster")
+	signIn()
+	b.Eval(fmt.Sprintf("location.assign(%q)", base+"/nodes"))
+	b.See("h1", "Nodes")
 	save := func(what string) {
 		t.Helper()
 		b.Click("#save", "")
@@ -97,12 +108,13 @@ func TestConsoleShift(t *testing.T) {
 	b.Fill("[aria-label=thresholds] [name=critical]", "499")
 	b.Click("#save", "")
 	b.See(".field:has(> [name=every][aria-invalid]) .warn", "between 1s and 24h")
-	b.Inspect("form")
+	b.Inspect("shift-form")
 	b.Fill("[name=every]", "1s")
 	b.Click("#test", "")
 	b.See("#outcome", "status=200")
 	save("monitor shop")
-	b.Inspect("monitors")
+	monitored := time.Now()
+	admin.do(200, "PUT", "monitors/shop-port", fmt.Sprintf(`{"name":"shop-port","on":"web1","every":"1s","tcp":{"host":"127.0.0.1","port":%s}}`, strings.TrimPrefix(shop.URL, "http://127.0.0.1:")))
 
 	b.Open(base + "/config?kind=channels&new")
 	b.Fill("[name=name]", "ops")
@@ -126,7 +138,7 @@ func TestConsoleShift(t *testing.T) {
 			t.Errorf("%s became %s", before, after)
 		}
 	}
-	for kind := range strings.FieldsSeq("calendars certificates dependencies destinations directories retention-policies roles rules scopes silences triggers users") {
+	for kind := range strings.FieldsSeq("calendars certificates dependencies destinations directories guests retention-policies roles rules scopes silences triggers users") {
 		b.Open(base + "/config?new&kind=" + kind)
 		b.See("#save", "Save")
 	}
@@ -134,26 +146,37 @@ func TestConsoleShift(t *testing.T) {
 	s.must(os.WriteFile(broken, nil, 0o600))
 	monitoringtest.Await(t, "(?s)Subject:.*shop", mail)
 
-	s.mustStop(at)
-	at = at.Peer()
-	s.awaitReply(at, "/monitor-status?monitor=shop", `"at":`)
 	b.Open(base + "/alerts?name=shop")
 	b.Click("input[name=alert]", "")
-	b.Inspect("alerts")
 	b.Click("#alert-form button", "Acknowledge")
-	b.See("#alerts", "mai")
+	b.See("#alerts", "acknowledged by mai")
+
+	s.must(s.running[at].in.Load().Kill())
+	s.mustStop(at)
+	at = at.Peer()
+	admin.at = at
+	b.See("#cluster-line", "leader "+string(at))
+	b.See("#cluster-line", "NO-SPARE")
+	b.Click("#cluster-line a", "")
+	b.See(".diagram", "unreachable")
+	b.Inspect("shift-failover")
+	s.awaitReply(at, "/monitor-status?monitor=shop", `"at":`)
 
 	b.Open(base + "/jobs/repair")
 	b.Click("button", "Start now")
 	b.Until("document.querySelectorAll('a.box.good').length === 3 && document.querySelectorAll('.drawing path').length === 2")
-	b.Inspect("session")
+	var session, run string
+	s.must(json.Unmarshal([]byte(b.Eval("location.pathname")), &session))
+	b.Click("a.box", "fix")
+	b.Click("a", "Command")
+	b.See("figcaption", "Script")
+	s.must(json.Unmarshal([]byte(b.Eval("location.pathname")), &run))
 	s.awaitReply(at, "/alerts?resolved=true", `"shop"`)
 
-	b.Open(base + "/nodes/web1?range=3m")
+	b.Open(base + "/nodes/web1?range=3m&monitor=shop")
 	b.See("#monitors .is", "ok")
 	b.See("#graphs figcaption a", "alert")
 	b.Until("document.querySelectorAll('#graphs canvas').length === 2")
-	b.Inspect("node")
 	var corner struct{ X, Y float64 }
 	s.must(json.Unmarshal([]byte(b.Eval("document.querySelector('.u-over').getBoundingClientRect().toJSON()")), &corner))
 	for i, kind := range []string{"Moved", "Pressed", "Moved", "Released"} {
@@ -165,7 +188,6 @@ func TestConsoleShift(t *testing.T) {
 	event := s.recorded(at, "=disk 12 (sda) failed")
 	b.Open(base + "/events")
 	b.See("#histogram", "Choose a bar")
-	b.Inspect("events")
 	if file := b.Eval("fetch('/events.csv?text=sda').then(r => r.text())"); !strings.HasSuffix(file, `,1,app: =disk 12 (sda) failed\r\n"`) || strings.Count(file, `\n`) != 2 {
 		t.Errorf("CSV: %s", file)
 	}
@@ -178,12 +200,60 @@ func TestConsoleShift(t *testing.T) {
 
 	b.Click("#language", "日本語")
 	b.See("#save", "保存")
-	for page, text := range map[string]string{
-		"/": "正常 1", "/events": "棒を選ぶ", fmt.Sprint("/events/", event.ID): "受信時刻", "/sessions": "正常終了", "/jobs/repair": "今すぐ開始", "/nodes": "ノードを追加",
-		"/nodes/n1": "ドラッグ", "/agents": "担当ノード", "/calendars": "カレンダーがありません", "/groups": "グループ", "/config": "テンプレート", "/audit": "監査証跡",
-	} {
-		b.Open(base + page)
-		b.See("html[lang=ja] main", text)
-		b.Inspect("ja" + strings.ReplaceAll(page, "/", "-"))
+	if missing := b.Eval(fieldsWithoutCaption); missing != "[]" {
+		t.Errorf("ja.js lacks the field names %s", missing)
 	}
+	b.Click("#language", "English")
+	b.See("#save", "Save")
+
+	// Maintenance of this manager makes it the standby, where the job runs just as well.
+	s.start(at.Peer())
+	s.awaitEqual()
+	b.Open(base + "/cluster")
+	b.Click("summary", "Maintenance of "+string(at))
+	b.Fill("#reason-"+string(at), "kernel update")
+	b.Inspect("shift-maintenance")
+	b.Click("button", "Start maintenance of "+string(at))
+	b.See(".card", "kernel update")
+	b.See("#status .note", "standby")
+	b.Open(base + "/jobs/repair")
+	b.Click("button", "Start now")
+	b.See(".progress", "3 of 3 jobs succeeded")
+	b.Open(base + "/cluster")
+	b.Click("button", "End maintenance")
+	s.awaitEqual()
+	b.Click("button", "Switch over to "+string(at))
+	b.See("#history", "asked by mai")
+	b.See(".card.leads", "this manager")
+	s.awaitEqual()
+
+	admin.addSampleSite()
+	b.Resize(1400, 560)
+	b.Open(base + "/")
+	b.Until("[...document.querySelectorAll('[data-label=State]')].every(e => e.textContent.includes('notified'))")
+	b.See("#cluster-line", "FULL")
+	b.Inspect("readme-alerts")
+	b.Resize(1400, 640)
+	b.Open(fmt.Sprintf("%s/nodes/web1?range=%s", base, time.Since(monitored).Round(time.Second)))
+	b.See("#graphs figcaption a", "alert")
+	b.See("#cluster-line", "FULL")
+	b.Inspect("readme-node")
+	b.Resize(1400, 1400)
+	admin.tour(b, base, session, run, event.ID)
 }
+
+// fieldsWithoutCaption lists the fields of all forms that have no Japanese name.
+const fieldsWithoutCaption = `fetch("/openapi.json").then(r => r.json()).then(api => {
+	const keys = new Set(), seen = new Set();
+	const walk = (s) => {
+		if (!s || typeof s !== "object" || seen.has(s)) return;
+		seen.add(s);
+		for (const key in s.properties) keys.add(key);
+		[api.components.schemas[s.$ref?.split("/").pop()], s.items, s.additionalProperties, ...Object.values(s.properties ?? {})].forEach(walk);
+	};
+	for (const a of document.querySelectorAll(".scopes a")) {
+		const path = "/api/v1/" + new URL(a.href).searchParams.get("kind");
+		walk((api.paths[path + "/{name}"] ?? api.paths[path + "/{id}"]).put.requestBody.content["application/json"].schema);
+	}
+	return [...keys].filter(key => key !== "revision" && !fieldNames[key]);
+})`

@@ -54,7 +54,7 @@ func New(t *testing.T) *Browser {
 	ctx, cancel := context.WithCancel(t.Context())
 	cmd := exec.CommandContext(ctx, "chromium", "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
 		"--disable-background-networking", "--disable-component-update", "--disable-sync", "--ignore-certificate-errors",
-		"--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*", "--no-proxy-server",
+		"--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*", "--no-proxy-server", "--hide-scrollbars",
 		"--remote-debugging-port=0", "--remote-allow-origins=*", "--window-size=1400,1000", "--user-data-dir="+dir, "about:blank")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
@@ -156,10 +156,19 @@ func (b *Browser) Click(selector, text string) {
 	b.Until(fmt.Sprintf("([...document.querySelectorAll(%q)].find(e => e.textContent.includes(%q)).dispatchEvent(new MouseEvent('click', {bubbles: true, cancelable: true})), true)", selector, text))
 }
 
-// Inspect runs axe-core if FUTAGO_AXE names its script, and saves a screenshot in the
-// directory FUTAGO_SCREENSHOTS.
+// Resize sets the size of the viewport.
+func (b *Browser) Resize(width, height int) {
+	b.t.Helper()
+	b.Call("Emulation.setDeviceMetricsOverride", fmt.Sprintf(`{"width":%d,"height":%d,"deviceScaleFactor":1,"mobile":false}`, width, height))
+}
+
+// Inspect checks that the page fits the viewport's width, runs axe-core if FUTAGO_AXE names
+// its script, and saves a screenshot in the directory FUTAGO_SCREENSHOTS.
 func (b *Browser) Inspect(name string) {
 	b.t.Helper()
+	if b.Eval("document.documentElement.scrollWidth > innerWidth") != "false" {
+		b.t.Errorf("page %s is wider than the window", name)
+	}
 	if file := os.Getenv("FUTAGO_AXE"); file != "" {
 		axe, err := os.ReadFile(file)
 		b.must(err)
