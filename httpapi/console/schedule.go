@@ -29,15 +29,21 @@ type scheduleBody struct {
 	Triggers []futago.TriggerStatus
 }
 
-// firstStarts cuts a plan to one page. Starts of the same instant stay together, so the
-// next page can begin at a time.
-func firstStarts(p futago.TriggerPlan) futago.TriggerPlan {
-	for n := paged; n < len(p.Starts); n++ {
-		if !p.Starts[n].At.Equal(p.Starts[n-1].At) {
-			return futago.TriggerPlan{Starts: p.Starts[:n], Next: p.Starts[n].At}
+// firstStarts returns one page of a plan. It widens the period step by step, because planning
+// costs time for every start. Starts of the same instant stay together, so the next page can
+// begin at a time.
+func firstStarts(ctx context.Context, reader triggerReader, from time.Time, period time.Duration) (futago.TriggerPlan, error) {
+	for step := time.Hour; ; step *= 4 {
+		p, err := reader.PlanTriggers(ctx, from, from.Add(min(step, period)))
+		for n := paged; n < len(p.Starts); n++ {
+			if !p.Starts[n].At.Equal(p.Starts[n-1].At) {
+				return futago.TriggerPlan{Starts: p.Starts[:n], Next: p.Starts[n].At}, err
+			}
+		}
+		if err != nil || step >= period || !p.Next.IsZero() {
+			return p, err
 		}
 	}
-	return p
 }
 
 func (c *console) schedulePage(w http.ResponseWriter, r *http.Request, who Caller) error {
@@ -53,11 +59,10 @@ func (c *console) schedulePage(w http.ResponseWriter, r *http.Request, who Calle
 	}
 	b := scheduleBody{Days: min(max(days, 1), maxScheduleDays), From: cmp.Or(from, c.o.Now())}
 	until := b.From.Add(time.Duration(b.Days) * 24 * time.Hour)
-	plan, err := reader.PlanTriggers(r.Context(), b.From, until)
+	plan, err := firstStarts(r.Context(), reader, b.From, until.Sub(b.From))
 	if err != nil {
 		return err
 	}
-	plan = firstStarts(plan)
 	b.Starts = plan.Starts
 	b.Later = link("/schedule", url.Values{"days": {strconv.Itoa(b.Days)}, "from": {cmp.Or(plan.Next, until).UTC().Format(time.RFC3339)}})
 
