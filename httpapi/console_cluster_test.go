@@ -37,10 +37,10 @@ func TestConsole_Cluster(t *testing.T) {
 	s.fake.status.Maintenance = []futago.Maintenance{{Member: "b", Until: at.Add(time.Hour), By: "mai", Reason: hostile}}
 	s.fake.switches = nil
 	for term := uint64(30); term > 0; term-- {
-		s.fake.switches = append(s.fake.switches, futago.Switch{Term: term, To: "b", Cause: futago.CauseHung})
+		s.fake.switches = append(s.fake.switches, futago.Switch{Term: term, To: "b", Cause: futago.CauseHung, Detect: -7e6, Elect: 9e6})
 	}
 	got = s.page(t, "/cluster")
-	wantContains(t, got, ">maintenance</span>", `until <time datetime="2026-11-22T04:00:00Z"`, "by <bdi>mai</bdi>", `href="/cluster?before=11#history"`)
+	wantContains(t, got, ">maintenance</span>", `until <time datetime="2026-11-22T04:00:00Z"`, "by <bdi>mai</bdi>", `href="/cluster?before=11#history"`, `"Detection" class="n">–`, "<b>9 ms</b>")
 	wantHarmless(t, "/cluster", got)
 	if strings.Contains(got, "unreachable") || strings.Contains(got, "<bdi>refused") {
 		t.Error("maintenance is shown as a fault")

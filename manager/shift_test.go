@@ -228,7 +228,7 @@ func TestConsoleShift(t *testing.T) {
 	s.awaitEqual()
 
 	admin.addSampleSite()
-	b.Resize(1400, 560)
+	b.Resize(1400, 720)
 	b.Open(base + "/")
 	b.Until("[...document.querySelectorAll('[data-label=State]')].every(e => e.textContent.includes('notified'))")
 	b.See("#cluster-line", "FULL")

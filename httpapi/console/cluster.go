@@ -204,10 +204,15 @@ func causeOf(s futago.Switch) string {
 	return string(s.Cause)
 }
 
-// measured formats a duration for which zero means none or unknown.
-func measured(d futago.Duration) string {
-	if d == 0 {
+// measured formats the sum of the durations that are known. One that was measured across
+// two clocks can be negative, and counts as unknown.
+func measured(parts ...futago.Duration) string {
+	var sum futago.Duration
+	for _, d := range parts {
+		sum += max(d, 0)
+	}
+	if sum == 0 {
 		return "–"
 	}
-	return span(d.D())
+	return span(sum.D())
 }

@@ -93,7 +93,7 @@
     }));
     const banded = single && c.lines[0].points.some((p) => p[2] !== p[3]);
     if (banded) {
-      for (const [label, column] of [["min", 2], ["max", 3]]) {
+      for (const [label, column] of [[t("min"), 2], [t("max"), 3]]) {
         tables.push(table(c.lines[0].points, column, gap));
         series.push({ label, stroke: palette[0] + "40", width: 0.5, value, points: { show: false } });
       }
