@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestConsoleThroughStandby(t *testing.T) {
+	tier.Lab(t)
 	admin := newAdmin(t)
 	s, leader := admin.s, admin.at
 	admin.do(201, "POST", "users", `{"name":"mai","role":"admin","password":"correct horse battery"}`)
