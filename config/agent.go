@@ -47,9 +47,9 @@ type AgentRuns struct {
 	// KeepFiles is how much of each stream stays on the disk for those who follow the run.
 	KeepFiles ByteSize `toml:"keep_files"`
 	// DenyCommands refuses all runs and command monitors.
-	DenyCommands bool `toml:"deny_commands"`
+	DenyCommands bool `toml:"deny_commands,omitempty"`
 	// DenyRoot refuses those that would act as root.
-	DenyRoot bool `toml:"deny_root"`
+	DenyRoot bool `toml:"deny_root,omitempty"`
 }
 
 // AgentDir is where an agent's configuration is.
