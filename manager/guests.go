@@ -38,9 +38,6 @@ func (s service) GuestReport(ctx context.Context, a futago.Agent, r guest.Report
 	if err != nil {
 		return guest.Reply{}, s.ofLeader(err)
 	}
-	if len(nodes) == 0 {
-		return guest.Reply{}, futago.Errorf(futago.CodeUnavailable, "the agent serves no node, so it cannot host guests").WithAction("see futago agents")
-	}
 	return s.m.reportGuests(ctx, guests.Host{ID: a.ID, Name: "agent " + a.Name, Nodes: nodes}, r)
 }
 

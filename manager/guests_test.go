@@ -65,7 +65,7 @@ func TestGuests(t *testing.T) {
 	admin.do(404, "GET", "guest-status?guest=none", "")
 
 	start()
-	s.awaitReply(at.Peer(), "/guest-status", `"guest":"mine","state":"running","host":"agent n1".*"loaded".*"guest":"theirs","state":"absent"`)
+	s.awaitReply(at.Peer(), "/guest-status", `"guest":"mine","state":"running","host":"agent n1".*"loaded".*"guest":"theirs","state":"absent","problem":"agent n1 may not host the guest, because it serves no node of hypervisor n2"`)
 	s.awaitReply(at, "/events?facility=mine", `"disk: seen"`)
 	if page, _ := operator.do(200, "GET", "/guests", ""); !strings.Contains(page, "&lt;script&gt;") {
 		t.Errorf("the console shows:\n%s", page)

@@ -98,7 +98,7 @@ func (c *probeListCmd) Run(e *env) error {
 				s.Probes = []guest.ProbeStatus{{Name: "-", Type: "-", State: "-"}}
 			}
 			for _, p := range s.Probes {
-				row(t, s.Guest, s.State, printable(cmp.Or(s.Host, "-")), printable(cmp.Or(s.Channel, "-")), s.Records, s.Lost, p.Name, p.Type, p.State, printable(p.Details()))
+				row(t, s.Guest, s.State, printable(cmp.Or(s.Host, "-")), printable(cmp.Or(s.Channel, "-")), s.Records, s.Lost, p.Name, p.Type, p.State, printable(cmp.Or(s.Problem, p.Details())))
 			}
 		}
 	})

@@ -68,7 +68,8 @@ type Event struct {
 type Reply struct {
 	// Plans replace those whose revisions in the report are outdated.
 	Plans []Plan `json:"plans,omitempty"`
-	// Hold says that the events were not stored, because the managers' disks are full.
+	// Hold says that the events were not stored, because the managers' disks are full or the
+	// agent serves no node.
 	Hold bool `json:"hold,omitempty"`
 }
 
@@ -84,7 +85,7 @@ const (
 	Running  = "running"
 	Silent   = "silent" // the machine exists, but futago-guest does not answer
 	Panicked = "panicked"
-	Absent   = "absent" // no host reports it
+	Absent   = "absent" // no permitted host reports it
 )
 
 // States of a probe.
@@ -101,6 +102,7 @@ type Status struct {
 	Host    string `json:"host,omitempty" doc:"The manager or agent on its hypervisor."`
 	Channel string `json:"channel,omitempty"`
 	Kernel  string `json:"kernel,omitempty"`
+	Problem string `json:"problem,omitempty" doc:"Why an agent that has the guest may not host it."`
 	// KernelPath needs the guest's boot parameters and the host's console connection.
 	KernelPath bool          `json:"kernel_path" doc:"Exits reach the host without the guest's user space."`
 	Revision   string        `json:"revision,omitempty" doc:"Of the probes that the host wants loaded."`

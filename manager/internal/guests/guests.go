@@ -44,6 +44,10 @@ type Host struct {
 	Nodes []futago.FacilityID
 }
 
+// unassigned reports whether the host is an agent without a node. That may be temporary, as
+// after a change of its address, so it keeps its probes and its events.
+func (h Host) unassigned() bool { return !h.Manager && len(h.Nodes) == 0 }
+
 // Registry belongs to one leadership term.
 type Registry struct {
 	term      context.Context
@@ -123,6 +127,18 @@ func (c *config) allows(h Host, name string) bool {
 	}))
 }
 
+// refusal explains why an agent may not host a defined guest.
+func (c *config) refusal(h Host, name string) string {
+	reason := "it serves no node of hypervisor " + string(c.guests[name].hypervisor)
+	switch {
+	case h.unassigned():
+		reason = "it serves no node; see futago agents"
+	case c.guests[name].hypervisor == "":
+		reason = "the guest has no hypervisor; set one with futago probe load --hypervisor"
+	}
+	return h.Name + " may not host the guest, because " + reason
+}
+
 // Report takes a host's report. With hold, it leaves the events with the host.
 func (r *Registry) Report(ctx context.Context, h Host, in guest.Report, hold bool) (reply guest.Reply, err error) {
 	if len(in.Events) > guest.MaxEvents || len(in.Guests) > guest.MaxGuests || len(in.Stream) > 64 {
@@ -142,15 +158,17 @@ func (r *Registry) Report(ctx context.Context, h Host, in guest.Report, hold boo
 		if c.allows(h, s.Guest) {
 			plan = c.guests[s.Guest].plan
 			latest.guests = append(latest.guests, clean(s, h))
+		} else if _, defined := c.guests[s.Guest]; defined {
+			latest.guests = append(latest.guests, guest.Status{Guest: s.Guest, State: guest.Absent, Problem: c.refusal(h, s.Guest)})
 		}
-		if plan.Revision != s.Revision && len(reply.Plans) < maxPlans {
+		if plan.Revision != s.Revision && len(reply.Plans) < maxPlans && !h.unassigned() {
 			reply.Plans = append(reply.Plans, plan)
 		}
 	}
 	r.mu.Lock()
 	r.reports[h.ID] = latest
 	r.mu.Unlock()
-	if reply.Hold = hold && len(in.Events) > 0; reply.Hold {
+	if reply.Hold = (hold || h.unassigned()) && len(in.Events) > 0; reply.Hold {
 		return reply, nil
 	}
 	return reply, r.store(ctx, replica, c, h, &in)
@@ -160,7 +178,7 @@ func clean(s guest.Status, h Host) guest.Status {
 	if s.State != guest.Running && s.State != guest.Panicked {
 		s.State = guest.Silent
 	}
-	s.Host, s.Probes = h.Name, guest.CleanProbes(s.Probes)
+	s.Host, s.Problem, s.Probes = h.Name, "", guest.CleanProbes(s.Probes)
 	s.Channel, s.Kernel, s.Revision = guest.Clean(s.Channel, 64), guest.Clean(s.Kernel, 64), guest.Clean(s.Revision, 64)
 	return s
 }
@@ -240,10 +258,10 @@ func (r *Registry) reported() map[string]guest.Status {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	maps.DeleteFunc(r.reports, func(_ string, h report) bool { return time.Since(h.at) > staleAfter })
-	all := map[string]guest.Status{}
+	all, rank := map[string]guest.Status{}, map[string]int{guest.Silent: 1, guest.Panicked: 1, guest.Running: 2}
 	for _, h := range slices.SortedFunc(maps.Values(r.reports), func(a, b report) int { return a.at.Compare(b.at) }) {
 		for _, s := range h.guests {
-			if s.State == guest.Running || all[s.Guest].State != guest.Running {
+			if rank[s.State] >= rank[all[s.Guest].State] {
 				all[s.Guest] = s
 			}
 		}
