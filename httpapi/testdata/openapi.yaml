@@ -2559,6 +2559,9 @@ components:
           type:
             - array
             - "null"
+        problem:
+          description: Why an agent that has the guest may not host it.
+          type: string
         records:
           description: Received since the host connected.
           format: int64
