@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -37,7 +38,8 @@ func (l *Loader) removeModule(name string) error {
 	return os.Remove(filepath.Join(l.dir, name+moduleMark))
 }
 
-// moduleInfo returns a module's name and the kernel release that it was built for.
+// moduleInfo returns a module's name and the kernel release that it was built for. It rejects
+// a module that would be permanent.
 func moduleInfo(image []byte) (name, release string, err error) {
 	f, err := elf.NewFile(bytes.NewReader(image))
 	if err != nil || f.Section(".modinfo") == nil {
@@ -54,6 +56,13 @@ func moduleInfo(image []byte) (name, release string, err error) {
 	}
 	if err != nil || name == "" || strings.Contains(name, "/") {
 		return "", "", errors.New("the module has no valid name")
+	}
+	symbols, _ := f.Symbols() // the kernel rejects a module without them
+	has := func(name string) bool {
+		return slices.ContainsFunc(symbols, func(s elf.Symbol) bool { return s.Name == name })
+	}
+	if has("init_module") && !has("cleanup_module") {
+		return "", "", fmt.Errorf("module %s has no module_exit function, so it could never be unloaded", name)
 	}
 	return name, release, nil
 }
@@ -90,8 +99,8 @@ func (p *probe) loadModule(def *guest.Module) error {
 	switch err := unix.InitModule(image, strings.Join(parameters, " ")); {
 	case errors.Is(err, unix.EEXIST):
 		return fmt.Errorf("a module %s is already loaded in the guest", name)
-	case errors.Is(err, unix.ENOENT):
-		return fmt.Errorf("module %s needs a symbol that the guest's kernel lacks; see dmesg there", name)
+	case errors.Is(err, unix.ENOENT): // from the linker, or from the module's own register_kprobe
+		return fmt.Errorf("module %s needs a symbol that the guest's kernel lacks; check its parameters, and dmesg there", name)
 	case err != nil:
 		return fmt.Errorf("the guest's kernel rejects module %s; see dmesg there: %w", name, err)
 	}
