@@ -3,6 +3,7 @@ package guestlab
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"log/slog"
 	"os"
@@ -18,6 +19,7 @@ import (
 	"github.com/futago/futago/internal/guest"
 	"github.com/futago/futago/internal/guest/listener"
 	"github.com/futago/futago/internal/guest/qemu"
+	"github.com/futago/futago/internal/tier"
 )
 
 // direct is a listener whose leader is the test. It has one guest, g.
@@ -105,8 +107,13 @@ const domainXML = `<domain type='qemu'>
   <devices><serial type='null'/><console type='null'><target type='serial'/></console>%s</devices>
 </domain>`
 
+var withLibvirt = flag.Bool("libvirt", false, "run the test that starts a libvirt daemon")
+
 // A vm resource starts a domain that has the printed devices, under a libvirt daemon of its own.
 func TestLibvirt(t *testing.T) {
+	if tier.Lab(t); !*withLibvirt {
+		t.Skip("make test-guests runs it")
+	}
 	image, dir := buildImage(t), shortDir(t)
 	must(t, write(dir+"/libvirtd.conf", fmt.Sprintf("unix_sock_dir=%q\nauth_unix_rw=\"none\"\n", dir)))
 	must(t, write(dir+"/qemu.conf", `user="root"
@@ -149,6 +156,19 @@ PATH=$PATH:/usr/sbin exec libvirtd --config "$0/libvirtd.conf"`, dir)
 	if d.load(process("httpd")); !d.current().KernelPath || !r.Find(t.Context()) || r.State().Problem != "" {
 		t.Errorf("status %+v, resource %+v", d.current(), r.State())
 	}
+	stop := func(reason string) {
+		t.Helper()
+		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		defer cancel()
+		must(t, r.Stop(ctx))
+		if state := run(t, "env", "LC_ALL=C", "virsh", "-c", uri, "domstate", "--reason", "g"); r.Find(ctx) || !strings.Contains(state, "shut off ("+reason+")") {
+			t.Errorf("the domain is %s, want %s", state, reason)
+		}
+	}
+	stop("shutdown")
+	d.recorded("the guest has stopped")
+
+	must(t, r.Start(t.Context()))
 	run(t, "virsh", "-c", uri, "suspend", "g")
 	await(t, "the resource's problem", func() error {
 		if p := r.State().Problem; p != "domain g is paused" {
@@ -156,9 +176,5 @@ PATH=$PATH:/usr/sbin exec libvirtd --config "$0/libvirtd.conf"`, dir)
 		}
 		return nil
 	})
-	must(t, r.Stop(t.Context()))
-	d.recorded("the guest has stopped")
-	if r.Find(t.Context()) {
-		t.Error("the domain still runs")
-	}
+	stop("destroyed")
 }

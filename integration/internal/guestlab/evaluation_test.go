@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/internal/guest/qemu"
 )
 
@@ -43,10 +41,7 @@ func TestEvaluation(t *testing.T) {
 	say := func(format string, args ...any) { fmt.Fprintf(t.Output(), format+"\n", args...) }
 	say("Starting two managers, and on each host a virtual machine with a web server.")
 	image, dir := buildImage(t), shortDir(t)
-	s := site{rig.New(t, rig.Options{
-		Binary: rig.Binary(t), Heartbeat: 1500 * time.Millisecond, Settings: rig.Settings(nil),
-		Configure: func(host string, c *config.Config) { c.Groups.RunDir = filepath.Join(dir, host) },
-	})}
+	s := newSite(t, dir)
 	guests := map[string]*machine{}
 	for host, channel := range map[string]string{"a": qemu.Serial, "b": qemu.Ring} {
 		name := "web-" + host

@@ -31,6 +31,8 @@ func TestMain(m *testing.M) {
 		lab.Main[any](m)
 	case filepath.Base(os.Args[0]) == "httpd":
 		panic(httpd())
+	case filepath.Base(os.Args[0]) == "idler":
+		time.Sleep(time.Hour)
 	default:
 		panic(new(inside).serve())
 	}
@@ -71,7 +73,8 @@ type inside struct {
 
 func (in *inside) serve() error {
 	in.processes = map[string]*exec.Cmd{}
-	err := errors.Join(write("/proc/self/oom_score_adj", "-1000"), os.Symlink("/init", "/httpd"), in.start("futago-guest"))
+	powerOffOnButton()
+	err := errors.Join(write("/proc/self/oom_score_adj", "-1000"), os.Symlink("/init", "/httpd"), os.Symlink("/init", "/idler"), in.start("futago-guest"))
 	if eth0, missing := netlink.LinkByName("eth0"); missing == nil {
 		err = errors.Join(err, configure(eth0, "10.0.2.15/24"), netlink.RouteAdd(&netlink.Route{Gw: net.IPv4(10, 0, 2, 2)}))
 	}
@@ -80,12 +83,7 @@ func (in *inside) serve() error {
 	}
 	var port *os.File
 	for ; port == nil; time.Sleep(20 * time.Millisecond) {
-		ports, _ := filepath.Glob("/sys/class/virtio-ports/*")
-		for _, p := range ports {
-			if read(p+"/name") == "test" {
-				port, _ = os.OpenFile("/dev/"+filepath.Base(p), os.O_RDWR, 0)
-			}
-		}
+		port, _ = os.OpenFile("/dev/"+findPort("test"), os.O_RDWR, 0)
 	}
 	for lines := bufio.NewReader(port); ; {
 		line, err := lines.ReadString('\n')
@@ -99,6 +97,31 @@ func (in *inside) serve() error {
 		}
 		fmt.Fprintf(port, "%q\n", out)
 	}
+}
+
+// powerOffOnButton takes any input for the power button, because nothing else sends any.
+func powerOffOnButton() {
+	devices, _ := filepath.Glob("/dev/input/event*")
+	for _, path := range devices {
+		if f, err := os.Open(path); err == nil {
+			go func() {
+				if _, err := f.Read(make([]byte, 256)); err == nil {
+					_ = unix.Reboot(unix.LINUX_REBOOT_CMD_POWER_OFF)
+				}
+			}()
+		}
+	}
+}
+
+// findPort returns the device name of a virtio-serial port, or "".
+func findPort(name string) string {
+	ports, _ := filepath.Glob("/sys/class/virtio-ports/*")
+	for _, p := range ports {
+		if read(p+"/name") == name {
+			return filepath.Base(p)
+		}
+	}
+	return ""
 }
 
 func read(path string) string {
@@ -145,6 +168,9 @@ func (in *inside) run(args []string) (string, error) {
 		return "", unix.Kill(-1, unix.SIGCONT)
 	case "read":
 		return read(arg), nil
+	case "port": // the driver's state of a probe channel
+		_ = unix.Mount("debugfs", "/sys/kernel/debug", "debugfs", 0, "") // or it is mounted
+		return read("/sys/kernel/debug/virtio-ports/" + findPort("org.futago."+arg)), nil
 	case "write":
 		return "", write(arg, args[2])
 	case "mkdir":
@@ -199,12 +225,12 @@ func load(duration string) (string, error) {
 }
 
 // exhaust denies futago-guest any further process or thread, and takes memory until the OOM
-// killer has taken the web server.
+// killer has taken the web server. The idler is the next victim, without which the kernel would panic.
 func (in *inside) exhaust() (string, error) {
 	const group = "/sys/fs/cgroup/full"
 	err := errors.Join(write("/sys/fs/cgroup/cgroup.subtree_control", "+pids"), os.Mkdir(group, 0o755),
 		write(group+"/cgroup.procs", strconv.Itoa(in.processes["futago-guest"].Process.Pid)), write(group+"/pids.max", "1"),
-		write("/proc/sys/vm/oom_dump_tasks", "0"))
+		write("/proc/sys/vm/oom_dump_tasks", "0"), write(fmt.Sprintf("/proc/%d/oom_score_adj", in.processes["idler"].Process.Pid), "-900"))
 	for kills := statistic("/proc/vmstat", "oom_kill"); err == nil && statistic("/proc/vmstat", "oom_kill") == kills; {
 		size := megabyte / 4
 		if statistic("/proc/meminfo", "MemAvailable:") > 32<<10 {

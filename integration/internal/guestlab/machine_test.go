@@ -3,7 +3,6 @@ package guestlab
 import (
 	"bufio"
 	"context"
-	"flag"
 	"fmt"
 	"net"
 	"os"
@@ -16,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/internal/vmimage"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
@@ -61,23 +61,24 @@ func guestBinary(t testing.TB) string {
 	return bin
 }
 
-var withGuests = flag.Bool("guests", false, "run the tests that start virtual machines")
-
 func buildImage(t testing.TB) vmimage.Image {
-	if tier.Lab(t); !*withGuests {
-		t.Skip("make test-guests runs it")
+	if tier.Lab(t); os.Geteuid() != 0 {
+		t.Skip("needs root")
 	}
 	image, err := private.Of[vmimage.Builder](vm.Options{
 		Files:   map[string]string{"/futago-guest": guestBinary(t)},
-		Modules: []string{"virtio_pci", "virtio_console", "virtio_net", "virtio_blk", "pvpanic_pci", "pvpanic_mmio", "dummy"},
+		Modules: []string{"virtio_pci", "virtio_console", "virtio_net", "virtio_blk", "pvpanic_pci", "pvpanic_mmio", "dummy", "button", "evdev"},
 	})(t.Context(), t.TempDir())
 	must(t, err)
 	return image
 }
 
-func bootLine(name string) string {
-	return qemu.BootParameters + " console=ttyS0 rdinit=/init panic=0 GUEST=" + name
+// plainBootLine has no kernel-only path. On a loaded machine, the kernel's timer check can panic.
+func plainBootLine(name string) string {
+	return "console=ttyS0 loglevel=5 no_timer_check cryptomgr.notests rdinit=/init panic=0 GUEST=" + name
 }
+
+func bootLine(name string) string { return qemu.BootParameters + " " + plainBootLine(name) }
 
 // machine is a running guest.
 type machine struct {
@@ -88,7 +89,8 @@ type machine struct {
 	replies *bufio.Reader
 }
 
-// boot starts a guest with the product's own flags. A panic leaves QEMU running.
+// boot starts a guest with the product's own flags. A panic leaves QEMU running. The extra flags
+// override earlier ones.
 func boot(t testing.TB, host *lab.Host, image vmimage.Image, dir, name, channel string, extra ...string) *machine {
 	must(t, os.MkdirAll(dir, 0o755))
 	devices, err := qemu.Dir(dir).Flags(name, channel)
@@ -99,14 +101,24 @@ func boot(t testing.TB, host *lab.Host, image vmimage.Image, dir, name, channel 
 		"-kernel", image.Kernel, "-initrd", image.Initrd, "-append", bootLine(name),
 	}, devices, []string{
 		"-chardev", "socket,id=test,server=on,wait=off,path=" + m.socket, "-device", "virtserialport,chardev=test,name=test",
+		"-monitor", "unix:" + m.socket + ".monitor,server=on,wait=off",
 	}, extra)})
 	must(t, err)
 	t.Cleanup(func() {
-		if log := m.process.Log(); t.Failed() {
-			t.Logf("console of %s:\n%s", name, log[max(0, len(log)-6000):])
+		if log := m.process.Log(); t.Failed() || t.Skipped() { // a missed deadline skips
+			t.Logf("console of %s:\n%s", name, log[max(0, len(log)-20_000):])
 		}
 	})
 	return m
+}
+
+// reset presses the machine's reset button.
+func (m *machine) reset() {
+	c, err := new(net.Dialer).DialContext(m.t.Context(), "unix", m.socket+".monitor")
+	must(m.t, err)
+	m.t.Cleanup(func() { c.Close() })
+	_, err = fmt.Fprintln(c, "system_reset")
+	must(m.t, err)
 }
 
 // send starts a command; see inside.run.
@@ -157,6 +169,15 @@ func await(t testing.TB, what string, f func() error) {
 
 // site is a cluster that the tests operate through the CLI.
 type site struct{ *rig.Rig }
+
+// newSite has a host kvm beside the cluster's. Each manager's run directory is below dir.
+func newSite(t *testing.T, dir string) site {
+	return site{rig.New(t, rig.Options{
+		Binary: rig.Binary(t), Heartbeat: 1500 * time.Millisecond, Settings: rig.Settings(nil),
+		Lab:       lab.Config{Hosts: []string{"a", "b", "w", "d1", "kvm"}},
+		Configure: func(host string, c *config.Config) { c.Groups.RunDir = filepath.Join(dir, host) },
+	})}
+}
 
 func (s site) try(args ...string) (string, error) {
 	return s.Run("a", append(args, "--dir", s.Path("a"))...)
