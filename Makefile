@@ -192,7 +192,7 @@ bench-groups: deps build ## how long faults interrupt a file server in a failove
 		-groupout $(CURDIR)/build/bench -groupdoc $(CURDIR)/docs/benchmarks.md
 
 .PHONY: guest demo-guest bench-guest test-guests
-GUESTLAB := FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/guestlab -count=1 -timeout 20m -v -guests
+GUESTLAB := FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/guestlab -count=1 -timeout 20m -v
 
 guest: ## bin/futago-guest, which runs the probes inside a virtual machine
 	$(GO) build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN)/futago-guest ./cmd/futago-guest
@@ -203,8 +203,8 @@ demo-guest: deps build ## two virtual machines fail over when a probe sees their
 bench-guest: deps ## detection time, overhead and throughput of guest probes, as root
 	$(GUESTLAB) -run '^$$' -bench . -benchtime 1x
 
-test-guests: deps build ## guest probes under QEMU and libvirt, as root; docs/guests.md lists the packages
-	$(GUESTLAB)
+test-guests: deps build ## the lab tier's tests of guest probes, and the vm resource under libvirt, as root
+	$(GUESTLAB) -libvirt
 
 fuzz: ## each fuzz target for FUZZTIME (default 20s)
 	integration/fuzz.sh $(or $(FUZZTIME),20s)

@@ -14,6 +14,7 @@ declare -A need=(
 	[rpcbind]=rpcbind [ganesha.nfsd]=nfs-ganesha [shellcheck]=shellcheck [monit]=monit
 	[snmpd]=snmpd [dnsmasq]=dnsmasq-base [logrotate]=logrotate [mariadbd]=mariadb-server-core [mariadb]=mariadb-client-core
 	[mmdebstrap]=mmdebstrap [rpm]=rpm [groff]=groff-base [vagrant]=vagrant
+	[clang]=clang [libvirtd]=libvirt-daemon [virsh]=libvirt-clients
 )
 missing=()
 for tool in "${!need[@]}"; do
@@ -54,6 +55,16 @@ unpack_kernel() {
 if ! compgen -G "$kernel/boot/vmlinuz-*" >/dev/null; then
 	unpack_kernel || echo "$0: no kernel for virtual machines; their tests will say so" >&2
 fi
+
+# The tests of guest probes build modules for exactly that kernel.
+for modules in "$kernel"/lib/modules/*; do
+	headers=linux-headers-${modules##*/}
+	if [ -d "$modules" ] && [ ! -d "/usr/src/$headers" ]; then
+		echo "installing: $headers"
+		$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$headers" >/dev/null ||
+			echo "$0: no $headers; if Debian has replaced that kernel, remove build/kernel" >&2
+	fi
+done
 
 # The kernel's NFS server is for virtual machines alone: installed, it would start here.
 nfs=$(dirname "$0")/../build/nfs

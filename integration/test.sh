@@ -18,7 +18,7 @@ export PATH=$PATH:/usr/sbin:/sbin
 [ $# -gt 0 ] || set -- ./manager ./raftfsm/thirdvote/model ./cmd/futago ./groups/template ./groups/host ./raftfsm/thirdvote ./httpapi ./...
 # These use the whole machine, so the lab tier runs them one at a time. A mount namespace
 # that another package creates would keep the disks of groups/resource in use.
-alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failover|integration/internal/upgrade|packaging) '
+alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failover|integration/internal/guestlab|integration/internal/upgrade|packaging) '
 
 # run LOG ARG... runs go test. A hung test times out, and is named, before CI stops this script.
 run() {
