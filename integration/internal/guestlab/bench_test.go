@@ -2,7 +2,6 @@ package guestlab
 
 import (
 	"context"
-	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strconv"
@@ -40,6 +39,7 @@ func BenchmarkGuest(b *testing.B) {
 			m.do("pid httpd")
 			d.load(builtIn...)
 			detection(b, d, m, &http.Client{Timeout: time.Second, Transport: &http.Transport{DialContext: host.DialContext, DisableKeepAlives: true}})
+			breakdown(b, d, m)
 			if channel == qemu.Serial { // idle probes send nothing on either
 				overhead(b, d, m, builtIn)
 			}
@@ -50,49 +50,83 @@ func BenchmarkGuest(b *testing.B) {
 	}
 }
 
-// detection times each kill, from the test's command to the failure of a guest_probe monitor
-// and of an HTTP check that runs once a second.
+const kills = 15
+
+func milliseconds(start, end time.Time) float64 { return end.Sub(start).Seconds() * 1000 }
+
+// timeKill measures from the test's command to the failure of a guest_probe monitor. It calls
+// prepare while the guest is healthy.
+func timeKill(b *testing.B, d *direct, m *machine, prepare func()) (start time.Time, ms float64) {
+	ctx, cancel := context.WithCancel(d.Attach(b.Context()))
+	defer cancel()
+	changes := make(chan time.Time, 16)
+	w := listener.NewWatch(ctx, futago.MonitorGuestProbe{Guests: []string{"g"}, Probes: []string{"httpd"}}, func() {
+		select {
+		case changes <- time.Now():
+		default:
+		}
+	})
+	await(b, "a healthy guest", w.Check)
+	prepare()
+	for len(changes) > 0 {
+		<-changes
+	}
+	start = time.Now()
+	m.send("kill httpd")
+	ms = milliseconds(start, <-changes)
+	if w.Check() == nil {
+		b.Fatal("the monitor did not fail")
+	}
+	m.reply()
+	return start, ms
+}
+
+// detection compares the probe with an HTTP check that runs once a second. The kills are spread
+// evenly over that second.
 func detection(b *testing.B, d *direct, m *machine, client *http.Client) {
 	var probe, check []float64
-	rng := rand.New(rand.NewPCG(1, 2))
-	for range 15 {
-		ctx, cancel := context.WithCancel(d.Attach(b.Context()))
-		changes, failed := make(chan time.Time, 16), make(chan time.Time)
-		w := listener.NewWatch(ctx, futago.MonitorGuestProbe{Guests: []string{"g"}, Probes: []string{"httpd"}}, func() {
-			select {
-			case changes <- time.Now():
-			default:
-			}
-		})
-		await(b, "a healthy guest", w.Check)
-		go func() {
-			for tick := time.Tick(time.Second); ; {
-				<-tick
-				if _, err := get(client, "http://127.0.0.1/"); err != nil {
-					failed <- time.Now()
-					return
+	for i := range time.Duration(kills) {
+		failed := make(chan time.Time)
+		start, ms := timeKill(b, d, m, func() {
+			go func() {
+				for tick := time.Tick(time.Second); ; {
+					<-tick
+					if _, err := get(client, "http://127.0.0.1/"); err != nil {
+						failed <- time.Now()
+						return
+					}
 				}
-			}
-		}()
-		time.Sleep(time.Second/2 + time.Duration(rng.Int64N(int64(time.Second))))
-		for len(changes) > 0 {
-			<-changes
-		}
-		start := time.Now()
-		m.send("kill httpd")
-		probe = append(probe, (<-changes).Sub(start).Seconds()*1000)
-		if w.Check() == nil {
-			b.Fatal("the monitor did not fail")
-		}
-		check = append(check, (<-failed).Sub(start).Seconds()*1000)
-		cancel()
-		m.reply()
+			}()
+			time.Sleep(time.Second/2 + i*time.Second/kills)
+		})
+		probe, check = append(probe, ms), append(check, milliseconds(start, <-failed))
 		m.do("start httpd")
 	}
 	b.ReportMetric(median(probe), "probe-p50-ms")
 	b.ReportMetric(slices.Max(probe), "probe-max-ms")
 	b.ReportMetric(median(check), "http-p50-ms")
 	b.ReportMetric(median(check)/median(probe), "times-sooner")
+}
+
+// breakdown times the channel without the kernel-only path, and the round trip of a command that
+// does nothing, part of which is in every other figure.
+func breakdown(b *testing.B, d *direct, m *machine) {
+	var channel, command []float64
+	m.do("write /proc/sys/kernel/tracepoint_printk 0")
+	for range kills {
+		_, ms := timeKill(b, d, m, func() {
+			time.Sleep(200 * time.Millisecond) // until the guest is idle
+			start := time.Now()
+			m.do("pid httpd")
+			command = append(command, milliseconds(start, time.Now()))
+			time.Sleep(50 * time.Millisecond)
+		})
+		channel = append(channel, ms)
+		m.do("start httpd")
+	}
+	m.do("write /proc/sys/kernel/tracepoint_printk 1")
+	b.ReportMetric(median(channel), "channel-only-p50-ms")
+	b.ReportMetric(median(command), "command-p50-ms")
 }
 
 // overhead alternates between all built-in probes and none. The share of CPU time is the
@@ -120,6 +154,8 @@ func overhead(b *testing.B, d *direct, m *machine, builtIn []guest.Probe) {
 		used += ticks() - before
 	}
 	b.ReportMetric(median(loss), "http-loss-%")
+	b.ReportMetric(slices.Min(loss), "http-loss-min-%")
+	b.ReportMetric(slices.Max(loss), "http-loss-max-%")
 	b.ReportMetric(float64(used)/(rounds*length).Seconds(), "cpu-%")
 }
 
