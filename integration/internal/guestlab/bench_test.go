@@ -85,7 +85,7 @@ func timeKill(b *testing.B, d *direct, m *machine, prepare func()) (start time.T
 // evenly over that second.
 func detection(b *testing.B, d *direct, m *machine, client *http.Client) {
 	var probe, check []float64
-	for i := range time.Duration(kills) {
+	for i := range kills {
 		failed := make(chan time.Time)
 		start, ms := timeKill(b, d, m, func() {
 			go func() {
@@ -97,7 +97,7 @@ func detection(b *testing.B, d *direct, m *machine, client *http.Client) {
 					}
 				}
 			}()
-			time.Sleep(time.Second/2 + i*time.Second/kills)
+			time.Sleep(time.Second/2 + time.Duration(i)*time.Second/kills)
 		})
 		probe, check = append(probe, ms), append(check, milliseconds(start, <-failed))
 		m.do("start httpd")

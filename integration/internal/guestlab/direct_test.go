@@ -3,7 +3,6 @@ package guestlab
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"log/slog"
 	"os"
@@ -107,11 +106,9 @@ const domainXML = `<domain type='qemu'>
   <devices><serial type='null'/><console type='null'><target type='serial'/></console>%s</devices>
 </domain>`
 
-var withLibvirt = flag.Bool("libvirt", false, "run the test that starts a libvirt daemon")
-
 // A vm resource starts a domain that has the printed devices, under a libvirt daemon of its own.
 func TestLibvirt(t *testing.T) {
-	if tier.Lab(t); !*withLibvirt {
+	if tier.Lab(t); !*long {
 		t.Skip("make test-guests runs it")
 	}
 	image, dir := buildImage(t), shortDir(t)

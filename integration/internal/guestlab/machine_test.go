@@ -3,6 +3,7 @@ package guestlab
 import (
 	"bufio"
 	"context"
+	"flag"
 	"fmt"
 	"net"
 	"os"
@@ -27,6 +28,8 @@ import (
 
 // patience is for anything that a guest does, on a loaded machine without KVM.
 const patience = 3 * time.Minute
+
+var long = flag.Bool("long", false, "also test a reboot, a move and libvirt")
 
 func must(t testing.TB, err error) {
 	t.Helper()

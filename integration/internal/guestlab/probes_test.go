@@ -66,11 +66,11 @@ probes:
   - {name: disk, disk: {}}
   - {name: network, network: {retransmits: 1}}
   - {name: kernel, kernel: {}}`)
-	start := time.Now()
-	for _, step := range []struct {
+	type step struct {
 		title string
 		run   func()
-	}{
+	}
+	steps := []step{
 		{"an exit is one record although it takes two paths, and starts a job", p.exit},
 		{"disk and network", p.diskAndNetwork},
 		{"what the kernel rejects leaves nothing behind", p.rejections},
@@ -79,9 +79,13 @@ probes:
 		{"an exit arrives while user space is stopped", p.stoppedUserSpace},
 		{"a kprobe loads without free memory or processes", p.exhaustion},
 		{"a hung task, an oops and a panic", p.kernelFaults},
-		{"probes are restored after a reboot", p.reboot},
-		{"probes follow a move to a manager's host, where only QMP reports a panic", p.move},
-	} {
+	}
+	if *long { // each is another boot
+		steps = append(steps, step{"probes are restored after a reboot", p.reboot},
+			step{"probes follow a move to a manager's host, where only QMP reports a panic", p.move})
+	}
+	start := time.Now()
+	for _, step := range steps {
 		t.Logf("%3.0f s: %s", time.Since(start).Seconds(), step.title)
 		step.run()
 	}
