@@ -203,8 +203,8 @@ demo-guest: deps build ## two virtual machines fail over when a probe sees their
 bench-guest: deps ## detection time, overhead and throughput of guest probes, as root
 	$(GUESTLAB) -run '^$$' -bench . -benchtime 1x
 
-test-guests: deps build ## the lab tier's tests of guest probes, and the vm resource under libvirt, as root
-	$(GUESTLAB) -libvirt
+test-guests: deps build ## the lab tier's tests of guest probes, plus a reboot, a move and libvirt, as root
+	$(GUESTLAB) -long
 
 fuzz: ## each fuzz target for FUZZTIME (default 20s)
 	integration/fuzz.sh $(or $(FUZZTIME),20s)
