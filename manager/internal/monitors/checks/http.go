@@ -45,7 +45,11 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 				err = fmt.Errorf("step %d: %w", i+1, err)
 			}
 			if err != nil {
-				return maskSecrets(monitoring.Failure(err), vars.Extra, s.URL)
+				r := maskSecrets(monitoring.Failure(err), vars.Extra, s.URL)
+				if res.Status != 0 { // the history must show an error status too
+					r[0] = r[0].With("status", float64(res.Status))
+				}
+				return r
 			}
 			if status = res.Status; res.TLS != nil {
 				days = min(days, certificateDays(res.TLS))
