@@ -9,6 +9,7 @@ import (
 	"github.com/moby/ipvs"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/groups/internal/connsync"
 	"github.com/futago/futago/groups/internal/pool"
 	"github.com/futago/futago/internal/lb"
 )
@@ -87,6 +88,23 @@ func (v *virtualService) expireStaleEntries() {
 		if err := os.WriteFile("/proc/sys/net/ipv4/vs/"+name, []byte("1"), 0); err != nil {
 			v.env.Logger.Warn("cannot set net.ipv4.vs."+name, "err", err)
 		}
+	}
+}
+
+// adoptConnections lets the tunnelled connections of the previous director reach added servers.
+func (v *virtualService) adoptConnections(def *virtual, added []*ipvs.Destination) {
+	if def.Forwarding != futago.ForwardTun || len(added) == 0 {
+		return
+	}
+	servers, service := map[netip.Addr]bool{}, netip.AddrPortFrom(def.Address, uint16(def.Port))
+	for _, d := range added {
+		servers[where(d).Addr()] = true
+	}
+	err := connsync.AdoptTunnels(func(c connsync.Connection) bool {
+		return servers[c.Server.Addr()] && (def.FirewallMark != 0 || c.Service == service)
+	})
+	if err != nil {
+		v.env.Logger.Warn("cannot adopt the connections of the previous director", "err", err)
 	}
 }
 

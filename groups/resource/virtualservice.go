@@ -201,6 +201,7 @@ func (v *virtualService) put(def *virtual) error {
 	if err != nil {
 		return refusal(def, err)
 	}
+	v.adoptConnections(def, add)
 	v.applied, v.revision, v.failure = want, orders.Revision, nil
 	return nil
 }
