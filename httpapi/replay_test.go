@@ -77,8 +77,8 @@ func TestReplayedEvent(t *testing.T) {
 	if page := s.page(t, "/"); strings.Count(page, ">replayed</span>") != 1 {
 		t.Errorf("the live page: %s", page)
 	}
-	wantContains(t, s.page(t, "/events/1"), "All of it was imported from another history on <time")
-	wantContains(t, s.page(t, "/events/2"), "Receipts of it were imported")
+	wantContains(t, s.page(t, "/events/1"), "The event was imported from another history on <time")
+	wantContains(t, s.page(t, "/events/2"), "Some receipts were imported")
 	if e := decode[futago.Event](t, s.get(t, "/api/v1/events/1")); !e.Replayed.Equal(at) || e.Reason != futago.ReasonReplayed {
 		t.Errorf("%+v", e)
 	}

@@ -161,9 +161,9 @@ func TestAnswer(t *testing.T) {
 	want := `Which␛ day: a date like 2027-01-31
 DAY = It has no default: a value is required.
 Which␛ day: a date like 2027-01-31
-DAY = "x" is no date; write numbers like "42" and dates like "2027-01-31"
+DAY = "x" is not a valid date; write numbers like "42" and dates like "2027-01-31"
 Which␛ day: a date like 2027-01-31
-DAY = "2027-02-30" is no date; write numbers like "42" and dates like "2027-01-31"
+DAY = "2027-02-30" is not a valid date; write numbers like "42" and dates like "2027-01-31"
 Which␛ day: a date like 2027-01-31
 DAY = Which mode [normal]
 MODE = How: fast, well

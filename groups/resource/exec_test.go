@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/tier"
 )
 
 // alive reports whether the process whose number is in a file runs.
@@ -132,6 +133,7 @@ func TestExec_Frozen(t *testing.T) {
 
 // Scripts find why they run and where.
 func TestExec_Environment(t *testing.T) {
+	tier.Lab(t) // it changes the user
 	log := filepath.Join(t.TempDir(), "log")
 	r := open(t, futago.GroupResource{Exec: &futago.GroupExec{
 		Start: "echo $CLP_EVENT $CLP_DISK $CLP_SERVER $FUTAGO_GROUP $FUTAGO_HOST $(id -un)", Log: log, User: "nobody",

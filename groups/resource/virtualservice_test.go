@@ -67,7 +67,7 @@ func TestVirtualService_Difference(t *testing.T) {
 		{"another program has changed tcp 192.0.2.20:80", func(s *ipvs.Service, _ *[]*ipvs.Destination) { s.SchedName = "rr" }},
 		{"another program has changed tcp 192.0.2.20:80", func(s *ipvs.Service, _ *[]*ipvs.Destination) { s.Flags = 0 }},
 		{"another program has changed tcp 192.0.2.20:80", func(s *ipvs.Service, _ *[]*ipvs.Destination) { s.Timeout++ }},
-		{"real server 192.0.2.2:80 of tcp 192.0.2.20:80 is not", func(_ *ipvs.Service, d *[]*ipvs.Destination) { *d = (*d)[:1] }},
+		{"real server 192.0.2.2:80 of tcp 192.0.2.20:80 is no longer", func(_ *ipvs.Service, d *[]*ipvs.Destination) { *d = (*d)[:1] }},
 		{"another program has changed real server 192.0.2.1:80", func(_ *ipvs.Service, d *[]*ipvs.Destination) { (*d)[0].Weight = 0 }},
 		{"another program has changed real server 192.0.2.1:80", func(_ *ipvs.Service, d *[]*ipvs.Destination) { (*d)[0].ConnectionFlags = ipvs.ConnFwdTunnel }},
 		{"another program has changed real server 192.0.2.2:80", func(_ *ipvs.Service, d *[]*ipvs.Destination) { (*d)[1].UpperThreshold = 9 }},

@@ -85,7 +85,7 @@ func TestHTTPAndTCP(t *testing.T) {
 		`url: "URL/none?k={{k}}", secrets: {k: "s 3"}`: `^critical .*k=\*\*\* .*404`,
 		fmt.Sprintf(`user: u, secrets: {p: %q}, steps: [{url: "URL/form", expect: "<(?P<t>.*)>"},
 		  {url: "URL/login", body: "t={{t}}&p={{p}}", contains: welcome}]`, awkward): `^ok`,
-		`steps: [{url: "URL/form"}, {url: "URL/login", body: x, contains: welcome}]`: `^critical +step 2`,
+		`steps: [{url: "URL/form"}, {url: "URL/login", body: x, contains: welcome}]`: `^critical status=200 step 2`,
 	} {
 		expect(t, want, "http: {ca: %q, %s}", ca, strings.ReplaceAll(fields, "URL", s.URL))
 	}
