@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"math"
 	"net/netip"
-	"os"
 	"sync"
 	"time"
 
@@ -31,8 +30,6 @@ const (
 	// defaultPatience is how long to wait for the kernel's answers, which are there
 	// as soon as a change is made, if they come at all.
 	defaultPatience = time.Second
-	// installTries covers a busy host, where a change itself can outlast the wait for its reply.
-	installTries = 5
 )
 
 // ErrLate is that of [Holder.Take] when the right to the addresses has ended, or nearly so.
@@ -75,12 +72,7 @@ func newGate(table string, addrs []netip.Addr, now func() control.Instant, log *
 	if err != nil {
 		return nil, gateError(err)
 	}
-	for range installTries {
-		if err = g.install(0); !errors.Is(err, os.ErrDeadlineExceeded) {
-			break
-		}
-	}
-	if err != nil {
+	if err := g.install(0); err != nil {
 		return nil, errors.Join(gateError(err), g.conn.CloseLasting())
 	}
 	return g, nil
@@ -236,11 +228,10 @@ func (g *gate) tell(until control.Instant) error {
 		if errors.Is(err, unix.ENOENT) { // somebody flushed the whole ruleset
 			err = g.install(left)
 		}
-		timedOut := errors.Is(err, os.ErrDeadlineExceeded) // the change may have been made, late
-		if err != nil && !timedOut {
+		if err != nil {
 			return err
 		}
-		if timedOut || g.now().Sub(start) > spare {
+		if g.now().Sub(start) > spare {
 			continue
 		}
 		g.turn = 1 - g.turn

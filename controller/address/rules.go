@@ -105,13 +105,11 @@ func (g *gate) commit() error {
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		// Or this process was held up and the answers are there. They must not be
 		// taken for those to the next change.
-		if err := g.socket.SetReadDeadline(time.Now().Add(retry)); err != nil {
+		if err := g.socket.SetReadDeadline(time.Time{}); err != nil {
 			return err
 		}
-		for range 1000 {
-			if _, err := g.socket.Receive(); errors.Is(err, os.ErrDeadlineExceeded) {
-				break
-			}
+		if _, refused := errors.AsType[unix.Errno](err); g.acknowledgedLate() && !refused {
+			return nil
 		}
 	}
 	if first, ok := errors.AsType[unix.Errno](err); ok { // the others follow from it
@@ -121,6 +119,28 @@ func (g *gate) commit() error {
 		return fmt.Errorf("nftables: %w", err)
 	}
 	return nil
+}
+
+// acknowledgedLate reads the queued replies, and reports whether there were any and none was an
+// error. The kernel queues all replies to a batch before the call that sent it returns.
+func (g *gate) acknowledgedLate() bool {
+	replies, failed := 0, false
+	for ; g.replyQueued(); replies++ {
+		_, err := g.socket.Receive()
+		failed = failed || err != nil
+	}
+	return replies > 0 && !failed
+}
+
+func (g *gate) replyQueued() (queued bool) {
+	raw, err := g.socket.SyscallConn()
+	return err == nil && raw.Control(func(fd uintptr) {
+		n, err := 0, error(unix.EINTR)
+		for errors.Is(err, unix.EINTR) {
+			n, err = unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}}, 0)
+		}
+		queued = n > 0
+	}) == nil && queued
 }
 
 // install puts the whole gate into the kernel, in place of the one that is there,

@@ -7,27 +7,27 @@ import (
 	"github.com/futago/futago/controller/control"
 )
 
-func TestGate_RepeatsATimedOutChange(t *testing.T) {
+func TestGate_AcceptsLateAcknowledgements(t *testing.T) {
 	const right = 10 * time.Second
 	s := newSite(t)
 	a := s.mustOpen("a", Options{})
-	g, tries := a.gate, 0
-	g.kernel.Lock()
-	g.mu.Lock()
-	g.now = func() control.Instant {
-		if tries++; tries > 1 {
-			g.patience = defaultPatience
-		}
-		return control.Now()
+	g := a.gate
+	late := func(change func() error) error {
+		g.kernel.Lock()
+		defer g.kernel.Unlock()
+		g.patience = -time.Second
+		defer func() { g.patience = defaultPatience }()
+		return change()
 	}
-	g.mu.Unlock()
-	g.patience = -time.Second
-	err := g.tell(control.Now().After(right))
-	g.mu.Lock()
-	g.now = control.Now
-	g.mu.Unlock()
-	g.kernel.Unlock()
+	if err := late(func() error { return g.install(0) }); err != nil {
+		t.Errorf("install: %v", err)
+	}
+	err := late(func() error { return g.tell(control.Now().After(right)) })
 	if left := s.kernelLeft(a); err != nil || left <= 0 || left > right {
 		t.Errorf("the gate is open for %s: %v", left, err)
+	}
+	err = late(g.empty)
+	if left := s.kernelLeft(a); err != nil || left != 0 {
+		t.Errorf("the closed gate is open for %s: %v", left, err)
 	}
 }
