@@ -159,7 +159,7 @@ bench-alerts: deps build ## the time from a trap to its webhook, then event rule
 
 soak: build ## every load at once on small disks, as root: LENGTH=30m AGENTS=2000
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/bench -count=1 -timeout 0 -run TestSoak -v \
-		-soakweight -soak $(or $(LENGTH),30m) -soakagents $(or $(AGENTS),2000)
+		-soak $(or $(LENGTH),30m) -soakagents $(or $(AGENTS),2000)
 
 bench: build ## the numbers of docs/benchmarks.md
 	integration/bench.sh

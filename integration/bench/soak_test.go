@@ -31,7 +31,6 @@ import (
 var (
 	soakLength = flag.Duration("soak", 35*time.Second, "how long the soak test applies its load")
 	soakAgents = flag.Int("soakagents", 300, "agents in the soak test")
-	soakWeight = flag.Bool("soakweight", false, "give the cluster the CPU weight of futago.service over the busy processes")
 )
 
 const (
@@ -54,10 +53,6 @@ type soak struct {
 
 func TestSoak(t *testing.T) {
 	tier.Lab(t)
-	compete := func(int) {}
-	if *soakWeight {
-		compete = useServiceWeight(t)
-	}
 	s := &soak{files: map[string]int64{}, site: newSite(t, &options{agents: *soakAgents, configure: smallDisk(t)})}
 	s.must(s.cli("retention", "set", s.file("policy.yaml", "{name: default, events: {max_mib: 32}, runs: {max_mib: 16}}")))
 	s.startMonitor()
@@ -68,7 +63,6 @@ func TestSoak(t *testing.T) {
 		burner := exec.CommandContext(ctx, "sh", "-c", "while :; do :; done")
 		burner.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 		s.must(burner.Start())
-		compete(burner.Process.Pid)
 		g.Go(func() error { _ = burner.Wait(); return nil })
 	}
 	repeat := func(name string, pause time.Duration, step func(context.Context) error) {
