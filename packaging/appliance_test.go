@@ -57,7 +57,7 @@ func eventually(t *testing.T, what, script string) string {
 
 // api returns a command that reads from the floating address, as a user with a password.
 func api(credentials, path string) string {
-	return fmt.Sprintf("curl --silent --show-error --fail --insecure --noproxy '*' --connect-timeout 5 --max-time 30 --user '%s' 'https://%s:7700/api/v1/%s'", credentials, floating, path)
+	return fmt.Sprintf("curl --silent --show-error --fail --insecure --noproxy '*' --max-time 10 --user '%s' 'https://%s:7700/api/v1/%s'", credentials, floating, path)
 }
 
 func awaitStatus(t *testing.T, credentials, redundancy, leader string) string {

@@ -82,17 +82,10 @@ host_invitation() {
 	"$state/futago" witness invite --data "$state/witness" --cluster lab --url "https://$network.1:7702"
 }
 
-# slow_timers runs in a guest. An emulated one pauses for longer than the vm profile allows.
-slow_timers() {
-	[ "$(systemd-detect-virt)" = qemu ] || return 0
-	mkdir -p /etc/futago
-	printf '[timing]\nheartbeat = "10s"\n' >/etc/futago/futago.toml
-}
-
 setup() { # HOST, and the arguments of futago setup
 	local last=10
 	[ "$1" = a ] || last=11
-	feed "$1" "$(declare -f slow_timers); slow_timers; futago setup $2 --address $network.$last --floating $floating/24 --profile vm >/dev/null"
+	feed "$1" "futago setup $2 --address $network.$last --floating $floating/24 --profile vm >/dev/null"
 }
 
 create() {
