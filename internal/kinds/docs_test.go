@@ -24,7 +24,7 @@ func examples[T any](t *testing.T, d *resource.Declaration[T]) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, m := range regexp.MustCompile("(?s)```yaml\n# futago "+d.Name+" set(?: FILE)?\n(.*?)```").FindAllSubmatch(b, -1) {
+		for _, m := range regexp.MustCompile("(?s)```yaml\n# futago "+d.Name+" set\n(.*?)```").FindAllSubmatch(b, -1) {
 			text += "\n---\n" + string(m[1])
 		}
 	}
