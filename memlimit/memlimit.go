@@ -12,10 +12,6 @@ import (
 const (
 	gcPercent       = 50
 	gcPercentAgents = 75
-	// A small heap would be collected many times a second, so managers and controllers
-	// may fill their limit. With manyAgents, that limit is far above their needs.
-	gcPercentSmall = 200
-	manyAgents     = 500
 )
 
 // What the daemons may take: the Go heap, stacks and runtime, in bytes. The limit is soft,
@@ -39,18 +35,12 @@ const perAgent = 56 << 10
 
 // Set sets the collector of this process. The environment variables GOGC and
 // GOMEMLIMIT go before it.
-func Set(bytes int64) {
-	if bytes >= Controller {
-		set(bytes, gcPercentSmall)
-		return
-	}
-	set(bytes, gcPercent)
-}
+func Set(bytes int64) { set(bytes, gcPercent) }
 
 // SetAgents sets the collector of a manager that so many agents may come to.
 func SetAgents(n int) {
-	if n < manyAgents {
-		Set(Manager + int64(n)*perAgent)
+	if n == 0 {
+		Set(Manager)
 		return
 	}
 	set(Manager+int64(n)*perAgent, gcPercentAgents)
