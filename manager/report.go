@@ -41,6 +41,7 @@ func (r *reporter) queueAt(at time.Time, topic string, severity futago.Severity,
 // waits. What becomes known later of the same term, such as the time until the
 // floating address was taken, is recorded by a further call with Term, To and that.
 func (m *Manager) recordSwitch(s futago.Switch) {
+	s.Detect = max(0, s.Detect) // an estimate from another process is short by the time that its message took
 	m.log.Info("switch", "term", s.Term, "what", s.String())
 	m.reports.add(m.now(), &command.RecordSwitch{Switch: s})
 }
