@@ -17,6 +17,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/report"
 )
 
@@ -54,26 +55,17 @@ func suiteEtcd(ctx context.Context, o *options) error {
 
 // measureTokens creates API tokens on a new cluster.
 func measureTokens(ctx context.Context, o *options) (*writeResult, error) {
-	c, err := newCluster(ctx, o, filepath.Join(o.dir, "cluster"))
+	var r *writeResult
+	err := withLeader(ctx, o, func(c *testCluster, api *client.Client) {
+		if o.profile != "" {
+			go c.profileAll(ctx, o.profile, load{Name: "tokens", seconds: writeSeconds})
+		}
+		r = measureWrites(ctx, "Futago", "", writeClients, tokenWrite(api))
+	})
 	if err != nil {
 		return nil, err
 	}
-	defer c.stop()
-	n, err := c.leader(ctx)
-	if err != nil {
-		return nil, err
-	}
-	api, err := c.remote(ctx, n)
-	if err != nil {
-		return nil, err
-	}
-	defer api.Close()
-	if o.profile != "" {
-		go c.profileAll(ctx, o.profile, load{Name: "tokens", seconds: writeSeconds})
-	}
-	return checked(measureWrites(ctx, "Futago", "", writeClients, func(ctx context.Context) error {
-		return api.Do(ctx, http.MethodPost, "/api/v1/tokens", newKey(), map[string]string{"name": "bench", "role": "viewer"}, nil)
-	}))
+	return checked(r)
 }
 
 func checked(r *writeResult) (*writeResult, error) {

@@ -135,36 +135,48 @@ func runProposals(ctx context.Context, o *options, name string, open func(string
 	}, nil
 }
 
-func runREST(ctx context.Context, o *options) ([]*writeResult, error) {
+// withLeader calls use with a client for the leader of a new cluster.
+func withLeader(ctx context.Context, o *options, use func(*testCluster, *client.Client)) error {
 	c, err := newCluster(ctx, o, filepath.Join(o.dir, "cluster"))
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer c.stop()
 	n, err := c.leader(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	api, err := c.remote(ctx, n)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer api.Close()
-	settings := func(ctx context.Context) error {
-		var s map[string]any
-		if err := api.Get(ctx, "/api/v1/settings/intake", nil, &s); err != nil {
-			return err
-		}
-		return api.Do(ctx, http.MethodPut, "/api/v1/settings/intake", newKey(), whole(s), nil)
-	}
-	token := func(ctx context.Context) error {
+	use(c, api)
+	return nil
+}
+
+func tokenWrite(api *client.Client) func(context.Context) error {
+	return func(ctx context.Context) error {
 		return api.Do(ctx, http.MethodPost, "/api/v1/tokens", newKey(), map[string]string{"name": "bench", "role": "viewer"}, nil)
 	}
-	return []*writeResult{
-		measureWrites(ctx, "REST, make a token", "p50 < 2 ms", 1, token),
-		measureWrites(ctx, "REST, make a token", "6,000/s", 64, token),
-		measureWrites(ctx, "REST, read and change settings", "", 1, settings),
-	}, nil
+}
+
+func runREST(ctx context.Context, o *options) (out []*writeResult, err error) {
+	err = withLeader(ctx, o, func(_ *testCluster, api *client.Client) {
+		settings := func(ctx context.Context) error {
+			var s map[string]any
+			if err := api.Get(ctx, "/api/v1/settings/intake", nil, &s); err != nil {
+				return err
+			}
+			return api.Do(ctx, http.MethodPut, "/api/v1/settings/intake", newKey(), whole(s), nil)
+		}
+		out = []*writeResult{
+			measureWrites(ctx, "REST, make a token", "p50 < 2 ms", 1, tokenWrite(api)),
+			measureWrites(ctx, "REST, make a token", "6,000/s", 64, tokenWrite(api)),
+			measureWrites(ctx, "REST, read and change settings", "", 1, settings),
+		}
+	})
+	return out, err
 }
 
 // remote returns a client that comes over HTTPS with a token, to the leader n first.
