@@ -89,7 +89,15 @@ func parseConnection(line string) (c Connection, ok bool) {
 	if len(f) != 10 || f[8] != "SYNC" {
 		return c, false
 	}
-	c.Protocol, ok = map[string]uint8{"TCP ESTABLISHED": unix.IPPROTO_TCP, "UDP UDP": unix.IPPROTO_UDP}[f[0]+" "+f[7]]
+	switch {
+	case f[0] == "TCP" && f[7] == "ESTABLISHED":
+		c.Protocol = unix.IPPROTO_TCP
+	case f[0] == "UDP" && f[7] == "UDP":
+		c.Protocol = unix.IPPROTO_UDP
+	default:
+		return c, false
+	}
+	ok = true
 	for i, to := range []*netip.AddrPort{&c.Client, &c.Service, &c.Server} {
 		raw, err1 := hex.DecodeString(strings.ReplaceAll(f[1+2*i], ":", ""))
 		port, err2 := strconv.ParseUint(f[2+2*i], 16, 16)
