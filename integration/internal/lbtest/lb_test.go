@@ -183,15 +183,13 @@ func (s *site) drains() {
 	})
 	defer load.Wait()
 	defer stop.Store(true)
-	s.Await(patience, "the rates", func() error {
+	s.shows("the rates", func() string {
 		var list []lb.Service
-		err := s.api(func(c *client.Client) error { return c.Get(s.t.Context(), lb.StatusPath+"?service=web/dr", nil, &list) })
-		if err == nil && (list[0].Rate.Connections == 0 || list[0].Rate.BytesIn == 0) {
-			time.Sleep(time.Second) // the kernel estimates every 2 s
-			err = fmt.Errorf("they are %+v", list[0].Rate)
+		if err := s.api(func(c *client.Client) error { return c.Get(s.t.Context(), lb.StatusPath+"?service=web/dr", nil, &list) }); err != nil {
+			return err.Error()
 		}
-		return err
-	})
+		return fmt.Sprintf("connections=%v; bytes in=%v;", list[0].Rate.Connections, list[0].Rate.BytesIn)
+	}, "connections=", "!=0;")
 	ended := fmt.Sprintf("%s %s", futago.JobEnded, futago.JobNormal)
 	drain := s.job("drain")
 	s.table("a", "-a -t 10.77.0.100:80 -r 10.77.0.13:80 -g -w 0")

@@ -110,8 +110,7 @@ func newSite(t *testing.T) *site {
 		s.startServer(name)
 	}
 	s.scope("r1", "r2")
-	clock, _ := os.ReadFile("/sys/devices/system/clocksource/clocksource0/current_clocksource")
-	s.step("the cluster runs, with clock source " + strings.TrimSpace(string(clock)))
+	s.step("the cluster runs")
 	return s
 }
 
