@@ -205,7 +205,7 @@ func TestConsoleInABrowser(t *testing.T) {
 	f.mu.Lock()
 	f.status.Redundancy = futago.RedundancyFull
 	f.mu.Unlock()
-	b.until("document.querySelector('#cluster-line .is')?.innerText", "FULL") // the state goes on
+	b.until("document.querySelector('#cluster-line .is')?.innerText", "FULL") // the status keeps updating
 	b.until("document.querySelectorAll('table.events tbody tr').length", "3")
 	b.eval("document.getElementById('pause').click()")
 	b.until(first, "kernel: while paused")
