@@ -140,10 +140,10 @@ func cmdStatus(ts *testscript.TestScript, _ bool, args []string) {
 	})
 }
 
-// cmdCalm waits until both managers have just applied a new entry: calm DIR. They write one a second, each, to say how far
-// they have got with what they received, and now there is a moment without any.
+// cmdCalm waits for a pause in the log: calm DIR. Each manager writes one entry a second,
+// so the longer pause starts when both have applied two entries in quick succession.
 func cmdCalm(ts *testscript.TestScript, _ bool, args []string) {
-	var first uint64
+	seen := map[uint64]time.Time{} // when each index was last the end of the log
 	wait(ts, func() (string, bool) {
 		out, _ := execute(ts, "status", "--dir", ts.MkAbs(args[0]), "-o", "json")
 		var s futago.ClusterStatus
@@ -151,10 +151,8 @@ func cmdCalm(ts *testscript.TestScript, _ bool, args []string) {
 			return out, false
 		}
 		a, b := s.Members[0], s.Members[1]
-		if first == 0 {
-			first = a.LastLog
-		}
-		return out, a.Applied > first && a.LastLog == a.Applied && b.LastLog == a.Applied && b.Applied == a.Applied
+		seen[a.LastLog] = time.Now()
+		return out, time.Since(seen[a.Applied-2]) < 700*time.Millisecond && a.LastLog == a.Applied && b.LastLog == a.Applied && b.Applied == a.Applied
 	})
 }
 
