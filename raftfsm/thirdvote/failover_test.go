@@ -74,6 +74,9 @@ func TestCluster_FollowerDies_RecordMoved(t *testing.T) {
 	c.write()
 	if c.leader() != l || !moved.Load() || l.saw(EventSoloFailed) != 0 {
 		t.Errorf("moved %v, failed %d times", moved.Load(), l.saw(EventSoloFailed))
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		t.Logf("events: %+v", l.events)
 	}
 }
 
