@@ -42,7 +42,7 @@ func TestTask(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	shims := map[string]string{}
-	for end := time.Now().Add(patience); len(shims) < 2 && time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(patience); (shims["file"] == "" || shims["stopped"] == "") && time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 		shims = h.shims()
 	}
 	small(t, "shim", shims["file"], "VmHWM:")

@@ -70,8 +70,12 @@ func TestCluster_FollowerDies_RecordMoved(t *testing.T) {
 		}
 		return registertest.Do
 	})
+	term := l.raft.CurrentTerm()
 	l.peer().crash()
 	c.write()
+	if l.raft.CurrentTerm() != term {
+		tier.Missedf(t, "the leader's lease timed out before it became the only holder")
+	}
 	if c.leader() != l || !moved.Load() || l.saw(EventSoloFailed) != 0 {
 		t.Errorf("moved %v, failed %d times", moved.Load(), l.saw(EventSoloFailed))
 		l.mu.Lock()

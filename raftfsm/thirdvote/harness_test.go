@@ -108,6 +108,7 @@ func sw(m futago.MemberID, s rules.Switches) option {
 func start(t testing.TB, opts ...option) *cluster {
 	t.Helper()
 	c := &cluster{t: t, reg: registertest.New(), link: &link{}, nodes: map[futago.MemberID]*node{}, acked: map[string]bool{}, applied: map[uint64]string{}}
+	var reserved []net.Listener // open together, so that the ports differ
 	for _, id := range []futago.MemberID{"a", "b"} {
 		n := &node{c: c, id: id, dir: t.TempDir(), client: c.reg.Client()}
 		n.wipe()
@@ -116,8 +117,11 @@ func start(t testing.TB, opts ...option) *cluster {
 			t.Fatal(err)
 		}
 		n.addr = l.Addr().String()
-		_ = l.Close()
+		reserved = append(reserved, l)
 		c.nodes[id] = n
+	}
+	for _, l := range reserved {
+		_ = l.Close()
 	}
 	for _, o := range opts {
 		o(c.nodes)

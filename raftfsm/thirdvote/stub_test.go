@@ -56,6 +56,7 @@ func TestStub_Snapshot_SameCondition(t *testing.T) {
 	}
 	over := make(chan error, 1)
 	term := l.raft.CurrentTerm()
+	l.client.SetDown(true) // a register that shows the next term first would depose l instead
 	go func() {
 		var p raft.InstallSnapshotResponse
 		over <- l.trans.InstallSnapshot(ServerID, Address, &raft.InstallSnapshotRequest{
