@@ -52,7 +52,7 @@ order none
 ended() { ! kill -0 $pid 2>/dev/null; }
 await ended
 await grep -q 'group=deaf phase=stopped' /site/trace
-grep -q 'stopped by force.*resource=deaf' /site/trace && echo "what does not stop is killed"
+grep -q 'stopping a resource by force.*resource=deaf' /site/trace && echo "what does not stop is killed"
 systemctl stop futago-groups
 `
 

@@ -140,6 +140,16 @@ func TestVirtualService(t *testing.T) {
 		return first == name && second == name
 	}
 	a.until("the new weights count", func() bool { return twice(dr, "r2") && twice(nat, "r1") })
+	a.until("the last service is changed too", func() (changed bool) {
+		clocks := entry(54)
+		clocks.Protocol = unix.IPPROTO_UDP
+		a.table(func(h *ipvs.Handle) error {
+			servers, err := h.GetDestinations(clocks)
+			changed = len(servers) == 1
+			return err
+		})
+		return changed
+	})
 	udp.asks(map[string]int{"r2": 4})
 	udpNAT.asks(map[string]int{"r1": 4})
 	stay("after the change")

@@ -180,9 +180,13 @@ func TestMove_WentBack(t *testing.T) {
 	c.inForce(c.reg)
 	c.worksAlone()
 	l = c.nodes["a"]
-	if _, why, err := Look(t.Context(), c.reg.Client(), l.place.Generation, l.file(), l.identity); err != nil || why != rules.ReasonSame {
-		t.Errorf("seen from outside: %q, %v", why, err)
-	}
+	c.require("a knows the latest record", func() bool {
+		_, why, err := Look(t.Context(), c.reg.Client(), l.place.Generation, l.file(), l.identity)
+		if err != nil || why != rules.ReasonSame && why != rules.ReasonNewer {
+			t.Fatalf("seen from outside: %q, %v", why, err)
+		}
+		return why == rules.ReasonSame
+	})
 }
 
 // The managers get another way to the register that they have: a new password.
