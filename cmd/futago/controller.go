@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/futago/futago/controller"
+	"github.com/futago/futago/internal/runstate"
 	"github.com/futago/futago/memlimit"
 )
 
@@ -27,6 +28,7 @@ func (c *controllerCmd) Run(e *env) error {
 		args = append(args, "--log-json")
 	}
 	memlimit.Set(memlimit.Controller)
+	runstate.Prioritize()
 	for {
 		s, err := controller.New(e.ctx, controller.Options{Config: cfg, Logger: e.global.logger(), Args: args})
 		if err != nil {

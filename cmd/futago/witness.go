@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
+	"github.com/futago/futago/internal/runstate"
 	"github.com/futago/futago/raftfsm/thirdvote/witness"
 )
 
@@ -37,6 +38,7 @@ func (*witnessRunCmd) Help() string {
 
 // Run serves until a signal ends it.
 func (c *witnessRunCmd) Run(e *env) error {
+	runstate.Prioritize()
 	metrics := prometheus.NewRegistry()
 	metrics.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	s, err := witness.New(witness.Config{

@@ -25,6 +25,7 @@ import (
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/report"
+	"github.com/futago/futago/internal/runstate"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/memlimit"
 )
@@ -94,6 +95,7 @@ func runMember(ctx context.Context, file, addr string) error {
 		return err
 	}
 	if end == nil { // started by the bench: it is the controller, and starts itself again
+		runstate.Prioritize()
 		c, err := controller.New(ctx, controller.Options{Config: cfg, Logger: log, Args: []string{"-member", file, "-pprof", addr}})
 		if err != nil {
 			return err

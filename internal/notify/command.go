@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/runstate"
 )
 
 // Command runs a shell command on the leader. The message is on its standard input and in
@@ -59,7 +60,11 @@ func (c *Command) send(ctx context.Context, _ *Sender, l *letter) error {
 	}
 	cmd.SysProcAttr, cmd.WaitDelay = &syscall.SysProcAttr{Setpgid: true}, time.Second
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	if err := cmd.Run(); err != nil && !errors.Is(err, exec.ErrWaitDelay) {
+	if err = cmd.Start(); err == nil {
+		runstate.Deprioritize(cmd.Process.Pid)
+		err = cmd.Wait()
+	}
+	if err != nil && !errors.Is(err, exec.ErrWaitDelay) {
 		return fmt.Errorf("%w: %s", cmp.Or(ctx.Err(), err), cut(oneLine(strings.NewReplacer(masks...).Replace(string(output.data))), 500))
 	}
 	return nil
