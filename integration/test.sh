@@ -21,10 +21,11 @@ export PATH=$PATH:/usr/sbin:/sbin
 alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failover|integration/internal/guestlab|integration/internal/upgrade|packaging) '
 
 # run LOG ARG... runs go test. A hung test times out, and is named, before CI stops this script.
+# The compiler and linker run under nice, so that they do not stall another package's timers.
 run() {
 	local log=$logs/$1.json
 	shift
-	go test -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
+	go test -toolexec nice -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
 		tee -a "$log" | "$report" -follow || touch "$logs/failed"
 }
 
