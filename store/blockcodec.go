@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"hash/crc32"
+	"slices"
 	"sync"
 
 	"github.com/klauspost/compress/zstd"
@@ -112,7 +113,13 @@ func (c *column) take(n int64) (b []byte) {
 	return b
 }
 
-func decodeBlock(b []byte) ([]packedEvent, error) {
+// blockDecoder reuses its memory, so its events are valid until it decodes the next block.
+type blockDecoder struct {
+	columns [blockColumns][]byte
+	events  []packedEvent
+}
+
+func (d *blockDecoder) decode(b []byte) ([]packedEvent, error) {
 	end := len(b) - crc32.Size
 	if end < 1 || b[0] != blockVersion || crc32.Checksum(b[:end], castagnoli) != binary.LittleEndian.Uint32(b[end:]) {
 		return nil, errBlock
@@ -124,16 +131,18 @@ func decodeBlock(b []byte) ([]packedEvent, error) {
 	frames := column{rest: b[1:end]}
 	var cols [blockColumns]column
 	for i := range cols {
-		if cols[i].rest, err = z.DecodeAll(frames.take(frames.number()), nil); err != nil || frames.bad {
+		if d.columns[i], err = z.DecodeAll(frames.take(frames.number()), d.columns[i][:0]); err != nil || frames.bad {
 			return nil, errors.Join(errBlock, err)
 		}
+		cols[i].rest = d.columns[i]
 	}
-	return decodeColumns(&cols)
+	d.events, err = decodeColumns(&cols, d.events[:0])
+	return d.events, err
 }
 
-func decodeColumns(cols *[blockColumns]column) ([]packedEvent, error) {
+func decodeColumns(cols *[blockColumns]column, events []packedEvent) ([]packedEvent, error) {
 	shape, times, keys := &cols[colShape], &cols[colTimes], &cols[colKeys]
-	events := make([]packedEvent, 0, min(blockEvents, len(cols[colLengths].rest)))
+	events = slices.Grow(events, min(blockEvents, len(cols[colLengths].rest)))
 	var e packedEvent
 	for len(shape.rest) > 0 && len(events) < blockEvents {
 		e.ID += uint64(shape.number())

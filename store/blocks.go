@@ -55,7 +55,7 @@ func (w eventRange) eachBlock(ctx context.Context, c *litedb.Conn, visit func([]
 		return err
 	}
 	return c.Query(ctx, func(r litedb.Row) error {
-		events, err := decodeBlock(r.Bytes(1))
+		events, err := cmp.Or(w.decoder, new(blockDecoder)).decode(r.Bytes(1))
 		if err != nil || events[0].ID != uint64(r.Int(0)) {
 			return litedb.Corrupt(c.Path(), "the block of events from %d in %s is damaged", r.Int(0), c.Path()).Wrap(err)
 		}
@@ -80,8 +80,9 @@ func replaceBlock(c *litedb.Conn, first uint64, events []packedEvent) error {
 // blockCursor finds packed events by ID. It keeps the last block, because successive
 // IDs tend to be close. It is valid for one transaction.
 type blockCursor struct {
-	events []packedEvent
-	dirty  bool
+	decoder blockDecoder
+	events  []packedEvent
+	dirty   bool
 }
 
 // find returns nil if the event is not in a block.
@@ -90,7 +91,8 @@ func (b *blockCursor) find(ctx context.Context, c *litedb.Conn, id uint64) (*pac
 		if err := b.flush(c); err != nil {
 			return nil, err
 		}
-		if err := (eventRange{lo: id, hi: id}).eachBlock(ctx, c, func(events []packedEvent) error { b.events = events; return nil }); err != nil {
+		b.events = nil // decoding overwrites them, even if it fails
+		if err := (eventRange{lo: id, hi: id, decoder: &b.decoder}).eachBlock(ctx, c, func(events []packedEvent) error { b.events = events; return nil }); err != nil {
 			return nil, err
 		}
 	}

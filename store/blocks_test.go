@@ -230,7 +230,7 @@ func TestBlock_Version1(t *testing.T) {
 	want := syslogEvents()
 	data, err := os.ReadFile("testdata/version1.block")
 	noError(t, err)
-	got, err := decodeBlock(data)
+	got, err := new(blockDecoder).decode(data)
 	noError(t, err)
 	for i, recipe := range []keyRecipe{keyRFC3164, keyRFC5424, keyRFC5424, keyStored} {
 		if want[i].recipe != recipe || !reflect.DeepEqual(*got[i].row(), want[i].EventRow) {
@@ -242,13 +242,13 @@ func TestBlock_Version1(t *testing.T) {
 func FuzzBlock(f *testing.F) {
 	f.Add([]byte{2, 2, 0, 0, 0, 0, 2, 2, 0, 0, 0, 0, 0}, []byte{0, 0, 0}, []byte{}, []byte{2}, []byte{0})
 	f.Fuzz(func(t *testing.T, a, b, c, d, e []byte) {
-		events, err := decodeColumns(&[blockColumns]column{{rest: a}, {rest: b}, {rest: c}, {rest: d}, {rest: e}})
+		events, err := decodeColumns(&[blockColumns]column{{rest: a}, {rest: b}, {rest: c}, {rest: d}, {rest: e}}, nil)
 		if err != nil {
 			return
 		}
 		data, err := encodeBlock(events)
 		noError(t, err)
-		again, err := decodeBlock(data)
+		again, err := new(blockDecoder).decode(data)
 		noError(t, err)
 		for i := range events {
 			if x, y := events[i].row(), again[i].row(); headSum(x) != headSum(y) || x.receipts() != y.receipts() || !slices.Equal(x.Trap, y.Trap) {

@@ -16,6 +16,8 @@ type eventRange struct {
 	descending bool
 	headsOnly  bool    // omit the traps
 	filter     *Filter // optional; only its conditions on columns apply
+	// decoder is for a visitor of blocks that keeps none of them.
+	decoder *blockDecoder
 }
 
 func eventsFrom(id uint64) eventRange { return eventRange{lo: id, hi: math.MaxInt64} }
@@ -97,6 +99,7 @@ func (w eventRange) rows(ctx context.Context, c *litedb.Conn, visit func(*EventR
 }
 
 func (w eventRange) packed(ctx context.Context, c *litedb.Conn, visit func(*EventRow) error) error {
+	w.decoder = new(blockDecoder)
 	return w.eachBlock(ctx, c, func(events []packedEvent) error {
 		if w.descending {
 			slices.Reverse(events)
