@@ -67,7 +67,7 @@ func compare(before, now reading, least time.Duration) error {
 			WithAction("a manager's host must not sleep: check the hypervisor, or the host's power settings")
 	case stepped:
 		return futago.Errorf(futago.CodeUnavailable, "the clock of this host was set %s", direction(step)).
-			WithAction("check whether the time service runs and agrees with its servers")
+			WithAction("check that the time service is running and synchronised")
 	}
 	return nil
 }

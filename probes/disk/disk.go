@@ -98,7 +98,7 @@ func (a *access) hangs(dir string) error {
 var errForeign = errors.New("it is a link, or not a regular file")
 
 // errChanged: what came back is not what was written.
-var errChanged = errors.New("the block read back is not the one written")
+var errChanged = errors.New("the block read back differs from the one written")
 
 func (a *access) run(path string) error {
 	err := a.exchange(path, unix.O_DIRECT)

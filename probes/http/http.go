@@ -172,13 +172,13 @@ func (p Probe) explain(at string, f *Failure, took time.Duration) error {
 	took = took.Round(time.Millisecond)
 	switch f.Stage {
 	case StageName:
-		return wrap(futago.CodeUnavailable, "check the name, and this host's name servers", "the host of %s is not found", at)
+		return wrap(futago.CodeUnavailable, "check the name, and this host's name servers", "the host name of %s does not resolve", at)
 	case StageConnect:
 		switch {
 		case errors.Is(f.Err, unix.ECONNREFUSED):
-			return wrap(futago.CodeUnavailable, "start the web server, or see where it listens", "%s refuses connections", at)
+			return wrap(futago.CodeUnavailable, "start the web server, or check its address and port", "%s refuses connections", at)
 		case silent:
-			return wrap(futago.CodeUnavailable, "check whether the host is up, and the network and firewalls on the way", "%s did not answer within %s", at, took)
+			return wrap(futago.CodeUnavailable, "check that the host is up, and check the network and firewalls", "%s did not answer within %s", at, took)
 		}
 		return wrap(futago.CodeUnavailable, "check this host's links, routes and firewall", "%s cannot be reached", at)
 	case StageTLS:
@@ -188,12 +188,12 @@ func (p Probe) explain(at string, f *Failure, took time.Duration) error {
 		return wrap(futago.CodeUnavailable, "check its certificate and expiry date; insecure disables verification", "the TLS handshake with %s failed", at)
 	case StageAnswer:
 		if silent {
-			return wrap(futago.CodeUnavailable, "the web server hangs: check its processes, and restart it", "%s accepts connections and did not answer within %s", at, took)
+			return wrap(futago.CodeUnavailable, "the web server hangs: check its processes, and restart it", "%s accepts connections but did not answer within %s", at, took)
 		}
 		return wrap(futago.CodeUnavailable, "see the web server's log, and which program listens there", "%s sent an invalid response", at)
 	case StageStatus:
-		return wrap(futago.CodeUnavailable, "see the web server's log", "%s answers with an error", at)
+		return wrap(futago.CodeUnavailable, "see the web server's log", "%s returned an error", at)
 	default:
-		return wrap(futago.CodeUnavailable, "check the page's current content", "%s answers without %q", at, p.Contains)
+		return wrap(futago.CodeUnavailable, "check the page's current content", "the response of %s does not contain %q", at, p.Contains)
 	}
 }

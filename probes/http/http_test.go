@@ -88,11 +88,11 @@ func TestLook(t *testing.T) {
 				{path: "/elsewhere"},
 				{path: "/circle"},
 				{path: "/endless"},
-				{path: "/well", contains: "is ill", stage: probe.StageText, says: `answers without "is ill": status 200`},
-				{path: "/long", contains: "is well", stage: probe.StageText, says: "answers without"},
-				{path: "/endless", contains: "is well", stage: probe.StageText, says: "answers without"},
+				{path: "/well", contains: "is ill", stage: probe.StageText, says: `does not contain "is ill": status 200`},
+				{path: "/long", contains: "is well", stage: probe.StageText, says: "does not contain"},
+				{path: "/endless", contains: "is well", stage: probe.StageText, says: "does not contain"},
 				{path: "/elsewhere", contains: "is well", stage: probe.StageText, says: "status 302"},
-				{path: "/ill", stage: probe.StageStatus, says: "answers with an error: status 503"},
+				{path: "/ill", stage: probe.StageStatus, says: "returned an error: status 503"},
 				{path: "/none", stage: probe.StageStatus, says: "status 404"},
 			} {
 				err := look(t, probe.Probe{URL: s.URL + tc.path, Contains: tc.contains, Insecure: true}, patience)
@@ -123,7 +123,7 @@ func TestLook_Impostors(t *testing.T) {
 		serve  func(net.Conn)
 		says   string
 	}{
-		"silent":         {hung, wait, "accepts connections and did not answer within"},
+		"silent":         {hung, wait, "accepts connections but did not answer within"},
 		"garbage":        {patience, say("\x00\x01\x02\x03 garbage\r\n\r\n"), "sent an invalid response"},
 		"endless header": {patience, say("HTTP/1.1 200 OK\r\nA: " + strings.Repeat("a", 1<<20)), "sent an invalid response"},
 		"half a header":  {hung, say("HTTP/1.1 200 OK\r\nA: "), "did not answer within"},
@@ -148,7 +148,7 @@ func TestLook_NobodyThere(t *testing.T) {
 	}
 	ln.Close()
 	expect(t, look(t, probe.Probe{URL: "http://" + ln.Addr().String()}, patience), probe.StageConnect, "refuses connections", "start the web server")
-	expect(t, look(t, probe.Probe{URL: "http://futago.invalid/"}, patience), probe.StageName, "is not found")
+	expect(t, look(t, probe.Probe{URL: "http://futago.invalid/"}, patience), probe.StageName, "does not resolve")
 	err = look(t, probe.Probe{URL: "http://me:secret@" + ln.Addr().String()}, patience)
 	if strings.Contains(err.Error(), "secret") {
 		t.Error("the password shows:", err)

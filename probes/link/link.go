@@ -29,7 +29,7 @@ func (p Probe) Look(context.Context) error {
 		l, err := netlink.LinkByName(name)
 		if err != nil {
 			return futago.Errorf(futago.CodeUnavailable, "there is no interface %s", name).Wrap(err).
-				WithAction("check whether the network card is still seen: dmesg, ip link")
+				WithAction("check that the kernel still detects the network card: dmesg, ip link")
 		}
 		if err := state(l.Attrs()); err != nil {
 			return err
@@ -47,7 +47,7 @@ func (p Probe) Look(context.Context) error {
 		index := carrier(all, a)
 		if index == 0 {
 			return futago.Errorf(futago.CodeUnavailable, "no interface has an address in the network of %s", a).
-				WithAction("check whether one has lost its address: ip address")
+				WithAction("check whether an interface has lost its address: ip address")
 		}
 		if seen[index] {
 			continue
@@ -56,7 +56,7 @@ func (p Probe) Look(context.Context) error {
 		l, err := netlink.LinkByIndex(index)
 		if err != nil {
 			return futago.Errorf(futago.CodeUnavailable, "the interface of %s is gone", a).Wrap(err).
-				WithAction("check whether the network card is still seen: dmesg, ip link")
+				WithAction("check that the kernel still detects the network card: dmesg, ip link")
 		}
 		if err := state(l.Attrs()); err != nil {
 			return err
@@ -117,10 +117,10 @@ func state(l *netlink.LinkAttrs) error {
 			WithAction("bring it up: ip link set %s up", l.Name)
 	case l.RawFlags&unix.IFF_LOWER_UP == 0:
 		return futago.Errorf(futago.CodeUnavailable, "interface %s has no carrier", l.Name).
-			WithAction("check its cable and the port of the switch")
+			WithAction("check its cable and the switch port")
 	case l.OperState != netlink.OperUp && l.OperState != netlink.OperUnknown: // many virtual ones do not know
-		return futago.Errorf(futago.CodeUnavailable, "interface %s has a carrier and is %s", l.Name, l.OperState).
-			WithAction("check what it waits for: a bond, a bridge, or the log-in to the switch (802.1X)")
+		return futago.Errorf(futago.CodeUnavailable, "interface %s has a carrier but is %s", l.Name, l.OperState).
+			WithAction("check its bond, bridge or 802.1X authentication")
 	}
 	return nil
 }

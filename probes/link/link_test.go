@@ -64,7 +64,7 @@ func TestLook(t *testing.T) {
 		{name: "the other interface is none of our business", probe: addrs("10.77.0.10")},
 		{
 			name: "waiting for the log-in to the switch", do: "link set wire1 up\nlink set wire0 mode dormant\nlink set wire0 state dormant", probe: addrs("10.88.0.200"),
-			says: []string{"interface wire0 has a carrier and is dormant", "802.1X"},
+			says: []string{"interface wire0 has a carrier but is dormant", "802.1X"},
 		},
 		{name: "logged in", do: "link set wire0 mode default\nlink set wire0 state up", probe: addrs("10.88.0.200")},
 		{

@@ -42,7 +42,7 @@ func (p Probe) Look(context.Context) error {
 		return futago.Errorf(futago.CodeStorageFull, "%s has %s free, and needs %s", p.Dir, mebibytes(free), mebibytes(p.MinFree)).
 			WithAction("free space on that file system")
 	case st.Files > 0 && st.Ffree < max(p.MinFiles, 1): // some have no limit, and tell 0
-		return futago.Errorf(futago.CodeStorageFull, "the file system of %s has inodes for %d more files, and needs %d", p.Dir, st.Ffree, max(p.MinFiles, 1)).
+		return futago.Errorf(futago.CodeStorageFull, "the file system of %s has %d free inodes, and needs %d", p.Dir, st.Ffree, max(p.MinFiles, 1)).
 			WithAction("delete small files on that file system")
 	}
 	return nil

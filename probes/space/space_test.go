@@ -68,7 +68,7 @@ func TestLook_Inodes(t *testing.T) {
 	for i := range 3 {
 		err := space.Probe{Dir: path}.Look(t.Context())
 		if i == 2 {
-			probetest.Expect(t, err, futago.CodeStorageFull, path+" has inodes for 0 more files, and needs 1", "delete small files")
+			probetest.Expect(t, err, futago.CodeStorageFull, path+" has 0 free inodes, and needs 1", "delete small files")
 			break
 		}
 		if err != nil {
@@ -78,7 +78,7 @@ func TestLook_Inodes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	probetest.Expect(t, space.Probe{Dir: t.TempDir(), MinFiles: math.MaxUint64}.Look(t.Context()), futago.CodeStorageFull, "has inodes for ")
+	probetest.Expect(t, space.Probe{Dir: t.TempDir(), MinFiles: math.MaxUint64}.Look(t.Context()), futago.CodeStorageFull, " free inodes, and needs ")
 }
 
 func TestLook_RemountedReadOnly(t *testing.T) {

@@ -326,7 +326,7 @@ func (p *Process) End() End {
 func (e End) String() string {
 	switch {
 	case !e.Known:
-		return "it is not known how"
+		return "cause unknown"
 	case e.OutOfMemory:
 		return "the kernel killed it: out of memory"
 	case e.Status.Signaled():
