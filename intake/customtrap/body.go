@@ -112,7 +112,7 @@ func parseBody(b []byte, zone *time.Location) (body, error) {
 	}
 	switch {
 	case len(list) == 0:
-		return body{}, wrong("DATA", "has no element")
+		return body{}, wrong("DATA", "has no elements")
 	case len(list) > MaxElements:
 		e := wrong("DATA", "has %d elements, more than %d", len(list), MaxElements)
 		e.TooLarge = true
@@ -156,7 +156,7 @@ func parseElement(raw json.RawMessage, path string, zone *time.Location) (e elem
 		return e, wrong(path+".KEY", "is missing")
 	}
 	if e.key, ok = jsonString(v); !ok || e.key == "" {
-		return e, wrong(path+".KEY", "must be a string that is not empty")
+		return e, wrong(path+".KEY", "must be a non-empty string")
 	}
 	if v, ok = take("MSG"); !ok {
 		return e, wrong(path+".MSG", "is missing")

@@ -31,7 +31,7 @@ func (c *zoneCache) location(name string) (loc *time.Location, problem string) {
 		c.last.Store(z)
 	}
 	if z.err != nil {
-		problem = fmt.Sprintf("time zone %q is unknown here; UTC taken", name)
+		problem = fmt.Sprintf("time zone %q is unknown; assuming UTC", name)
 	}
 	return z.loc, problem
 }

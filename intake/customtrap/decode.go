@@ -35,7 +35,7 @@ func (d *Decoder) Decode(r *futago.Received, s *futago.IntakeSettings) (futago.T
 	loc, zoneProblem := d.zones.location(s.TimeZone)
 	b, err := parseBody(r.Raw, loc)
 	if err == nil && len(b.elements) != 1 {
-		err = fmt.Errorf("%d elements in a record of one", len(b.elements))
+		err = fmt.Errorf("the record has %d elements instead of one", len(b.elements))
 	}
 	if err != nil {
 		t.Problem = err.Error()

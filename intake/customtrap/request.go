@@ -72,7 +72,7 @@ func (s *Server) take(w http.ResponseWriter, r *http.Request) (receipt, *problem
 	}
 	if e := r.Header.Get("Content-Encoding"); e != "" && !strings.EqualFold(e, "identity") {
 		return receipt{}, newProblem(http.StatusUnsupportedMediaType, fmt.Sprintf("content encoding %q is not supported", shorten(e)),
-			"send the body as it is")
+			"send the body uncompressed")
 	}
 	source, err := netip.ParseAddrPort(r.RemoteAddr)
 	if err != nil {
@@ -132,7 +132,7 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request) (raw []byte, free 
 			if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 				return nil, free, tooLarge
 			}
-			return nil, free, newProblem(http.StatusBadRequest, "the body ended too early", "send it again")
+			return nil, free, newProblem(http.StatusBadRequest, "the body is truncated", "send it again")
 		}
 	}
 }
@@ -238,6 +238,6 @@ func (s *Server) store(ctx context.Context, recs []futago.Received, at time.Time
 		return receipt{}, unavailable("elements were lost before they were committed", "send all of them again", false, 1)
 	}
 	return receipt{}, unavailable(
-		fmt.Sprintf("stored, and not committed within %s; the cluster has no leader or no quorum now", s.cfg.CommitTimeout),
-		"do not send it again: it is recorded as soon as the cluster works", true, 10)
+		fmt.Sprintf("stored, but not committed within %s; the cluster has no leader or no quorum", s.cfg.CommitTimeout),
+		"do not send it again: it is recorded as soon as the cluster recovers", true, 10)
 }

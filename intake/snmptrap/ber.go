@@ -40,11 +40,11 @@ const (
 
 // The ways in which bytes are no BER that SNMP allows (RFC 3417 section 8).
 var (
-	errShort      = errors.New("ends too early")
+	errShort      = errors.New("truncated")
 	errHighTag    = errors.New("multi-byte tag")
 	errIndefinite = errors.New("indefinite length")
 	errLength     = errors.New("length of more than four bytes")
-	errInteger    = errors.New("integer of wrong length")
+	errInteger    = errors.New("invalid integer length")
 )
 
 // cursor reads the elements between two positions of a buffer. It keeps the
@@ -104,7 +104,7 @@ func (c *cursor) expect(tag byte) (cursor, error) {
 		return cursor{}, err
 	}
 	if got != tag {
-		return cursor{}, fmt.Errorf("tag 0x%02x where 0x%02x belongs", got, tag)
+		return cursor{}, fmt.Errorf("found tag 0x%02x, expected 0x%02x", got, tag)
 	}
 	return body, nil
 }

@@ -143,7 +143,7 @@ func newPrivKey(p *privProtocol, key []byte) (*privKey, error) {
 
 var (
 	errSalt    = errors.New("privacy parameters are not eight bytes")
-	errPadding = errors.New("encrypted data is no multiple of eight bytes")
+	errPadding = errors.New("encrypted data is not a multiple of eight bytes")
 )
 
 // iv is the initialisation vector: of RFC 3826 section 3.1.2.1 for AES, of RFC

@@ -101,7 +101,7 @@ func (d *Decoder) Decode(r *futago.Received, s *futago.IntakeSettings) (futago.T
 	}
 	p, err := parsePDU(m.data)
 	if err == nil && !p.isNotification() {
-		err = fmt.Errorf("%s is no notification", tagName(p.tag))
+		err = fmt.Errorf("%s is not a notification", tagName(p.tag))
 	}
 	if err != nil {
 		return d.decodeIrregular(&t, &m, s, err.Error())
@@ -121,7 +121,7 @@ func (d *Decoder) decodeV3(t *futago.Trap, m *message, s *futago.IntakeSettings,
 	o := d.table(s).open(t.Raw, m)
 	p, err := parsePDU(o.pdu)
 	if err == nil && !p.isNotification() {
-		err = fmt.Errorf("%s is no notification", tagName(p.tag))
+		err = fmt.Errorf("%s is not a notification", tagName(p.tag))
 	}
 	stale := s.SNMPTimeliness && o.fault == faultNone && m.flags&flagAuth != 0 && p.tag != tagInform && !d.clocks.timely(m, arrival)
 	if stale {
@@ -145,7 +145,7 @@ func (d *Decoder) decodeV3(t *futago.Trap, m *message, s *futago.IntakeSettings,
 	}
 	var problems []string
 	if o.inClear {
-		problems = append(problems, fmt.Sprintf("not encrypted, though user %q is set up for authPriv", o.user.name))
+		problems = append(problems, fmt.Sprintf("not encrypted, although user %q is configured for authPriv", o.user.name))
 	}
 	d.fill(t, f, m, &p, s, problems)
 	parts := [][]byte{{versionV3}, m.user, o.contextName}
@@ -219,7 +219,7 @@ type span struct{ oid, oidEnd, value, valueEnd int }
 func (d *Decoder) fill(t *futago.Trap, f *futago.SNMPFields, m *message, p *pdu, s *futago.IntakeSettings, problems []string) {
 	t.Parsed, t.SNMP = true, f
 	if m.trailing > 0 {
-		problems = append(problems, fmt.Sprintf("%d bytes follow the message", m.trailing))
+		problems = append(problems, fmt.Sprintf("%d trailing bytes after the message", m.trailing))
 	}
 	f.Inform = p.tag == tagInform
 	if p.tag == tagTrapV1 {

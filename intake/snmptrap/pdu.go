@@ -75,7 +75,7 @@ func parsePDU(b []byte) (p pdu, err error) {
 		return p, p.parseTrapV1(&c)
 	case tagGetRequest, tagGetNext, tagResponse, tagSetRequest, tagGetBulk, tagInform, tagTrapV2, tagReport:
 	default:
-		return p, fmt.Errorf("tag 0x%02x is no PDU", tag)
+		return p, fmt.Errorf("tag 0x%02x is not a PDU type", tag)
 	}
 	if p.requestID, err = c.integer(); err != nil {
 		return p, fmt.Errorf("request id: %w", err)

@@ -402,7 +402,7 @@ func TestReceiver_NetSNMP_NotAccepted(t *testing.T) {
 		trap(t, tooLow...)
 		next(t, `noAuthNoPriv from user "sha", who must use authNoPriv`, false)
 		trap(t, tooHigh...)
-		next(t, `authPriv from user "sha", who is set up for authNoPriv`, false)
+		next(t, `authPriv from user "sha", who is configured for authNoPriv`, false)
 	})
 	t.Run("inform", func(t *testing.T) {
 		inform(t, "Timeout", "-v2c", "-c", "wrong")

@@ -50,7 +50,7 @@ func newUser(u futago.SNMPUser, open func(futago.Secret) (string, error)) *user 
 		if c.priv = privProtocols[u.Priv]; c.priv == nil {
 			c.problem = fmt.Errorf("user %q has the unknown privacy protocol %q", u.Name, u.Priv)
 		} else if u.Auth == "" {
-			c.problem = fmt.Errorf("user %q has a privacy protocol and no authentication protocol", u.Name)
+			c.problem = fmt.Errorf("user %q has a privacy protocol but no authentication protocol", u.Name)
 		}
 	}
 	return c
@@ -200,7 +200,7 @@ func (o *opened) try(u *user, raw []byte, m *message) (fault, string) {
 	}
 	switch want := u.level(); {
 	case o.level&^want != 0:
-		return faultUnsupportedLevel, fmt.Sprintf("%s from user %q, who is set up for %s", m.level(), u.name, levelName(want))
+		return faultUnsupportedLevel, fmt.Sprintf("%s from user %q, who is configured for %s", m.level(), u.name, levelName(want))
 	case want&flagAuth != 0 && o.level&flagAuth == 0:
 		// RFC 3414 lets it pass and leaves the refusal to access control (RFC
 		// 3415). Here a user with a passphrase has to show that he knows it.

@@ -104,9 +104,9 @@ func (c *conn) owe(f *Future) error {
 	defer c.mu.Unlock()
 	switch {
 	case c.broken != nil:
-		return futago.Errorf(futago.CodeUnavailable, "the trap stream broke").Wrap(c.broken)
+		return futago.Errorf(futago.CodeUnavailable, "the trap stream was interrupted").Wrap(c.broken)
 	case len(c.owed) >= InFlight:
-		return futago.Errorf(futago.CodeUnavailable, "%d batches are in progress already", len(c.owed))
+		return futago.Errorf(futago.CodeUnavailable, "%d batches are already in flight", len(c.owed))
 	case len(c.owed) == 0:
 		_ = c.net.SetReadDeadline(time.Now().Add(c.timeout))
 	}

@@ -61,7 +61,7 @@ func (d *door) append(ctx context.Context, recs []futago.Received) (lost int) {
 			return 0
 		}
 		if d.quiet.allow() {
-			d.log.Warn("the spool refuses messages; connections wait", "error", err)
+			d.log.Warn("the spool rejects messages; pausing connections", "error", err)
 		}
 	}
 	d.mu.Unlock()

@@ -28,7 +28,7 @@ func (d *date) unlike5424() string {
 	case d.separator != 'T':
 		return "no T before the time"
 	case d.fraction > 6:
-		return "more than six digits of fraction"
+		return "more than six fractional digits"
 	case !d.hasOffset:
 		return "no offset"
 	case d.second == 60:

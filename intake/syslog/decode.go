@@ -84,7 +84,7 @@ func Decode(r *futago.Received, s *futago.IntakeSettings) (futago.Trap, futago.K
 	if end == 0 {
 		t.Problem = "empty message"
 		if len(r.Raw) > 0 {
-			t.Problem = "nothing but line ends and NUL characters"
+			t.Problem = "only line endings and NUL characters"
 			t.Message = c.string(string(r.Raw))
 		}
 		return t, futago.NewKey(futago.KindSyslog, r.Source.Addr(), r.Raw)
@@ -98,7 +98,7 @@ func Decode(r *futago.Received, s *futago.IntakeSettings) (futago.Trap, futago.K
 		return t, futago.NewKey(futago.KindSyslog, r.Source.Addr(), nil, raw)
 	}
 	if !p.pri {
-		p.problem("no PRI; taken as user.notice")
+		p.problem("no PRI; assuming user.notice")
 	}
 	t.Parsed = true
 	t.Host = c.text(p.host)
@@ -181,7 +181,7 @@ func (p *parser) parsePRI() int {
 	}
 	p.pri = true
 	if v > maxPRI {
-		p.problem("PRI " + s[at+1:at+1+n] + " is above 191; taken as user.notice")
+		p.problem("PRI " + s[at+1:at+1+n] + " is above 191; assuming user.notice")
 	} else {
 		p.hasPRI = true
 		p.facility, p.severity = uint8(v>>3), futago.Severity(v&7)

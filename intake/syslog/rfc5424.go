@@ -37,7 +37,7 @@ func (p *parser) parse5424(at int) bool {
 	if !nil5424 {
 		p.time, p.when = stamp, when
 		if reason := when.unlike5424(); when.valid && reason != "" {
-			p.problem("time stamp has " + reason)
+			p.problem("timestamp has " + reason)
 		}
 	}
 	at = stamp.to
@@ -127,13 +127,13 @@ func parseElement(s string) (e futago.SDElement, size int, reason string) {
 	at += n
 	for {
 		if at >= len(s) {
-			return e, 0, "an element does not end"
+			return e, 0, "an element is not terminated"
 		}
 		if s[at] == ']' {
 			return e, at + 1, ""
 		}
 		if s[at] != ' ' {
-			return e, 0, "an element has a character in the wrong place"
+			return e, 0, "an element has an unexpected character"
 		}
 		at = skipSpaces(s, at)
 		if at < len(s) && s[at] == ']' { // a space before the bracket does no harm
@@ -147,7 +147,7 @@ func parseElement(s string) (e futago.SDElement, size int, reason string) {
 		at += n + 2
 		value, n, ok := sdValue(s[at:])
 		if !ok {
-			return e, 0, "a value does not end"
+			return e, 0, "a value is not terminated"
 		}
 		at += n
 		e.Params = append(e.Params, futago.SDParam{Name: name, Value: value})

@@ -89,7 +89,7 @@ func checkMax(most *int) error {
 		*most = DefaultMaxMessage
 	}
 	if *most < MinMaxMessage || *most > MaxMaxMessage {
-		return futago.Errorf(futago.CodeInvalid, "longest message of %d bytes is out of range", *most).
+		return futago.Errorf(futago.CodeInvalid, "maximum message size of %d bytes is out of range", *most).
 			WithAction("use %d to %d", MinMaxMessage, MaxMaxMessage)
 	}
 	return nil

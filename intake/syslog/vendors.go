@@ -81,7 +81,7 @@ func addVendorFields(t *futago.Trap, arrival int64, zone string) {
 		return
 	}
 	if t.Syslog == nil {
-		t.Parsed, t.Problem = true, "no PRI; taken as user.notice"
+		t.Parsed, t.Problem = true, "no PRI; assuming user.notice"
 		t.Syslog = &futago.SyslogFields{Format: formatBare, Facility: defaultFacility}
 	}
 	f := t.Syslog

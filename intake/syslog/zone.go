@@ -174,7 +174,7 @@ func loadLocation(name string) (*time.Location, error) {
 // the time is zero when nothing can be made of d.
 func (d *date) resolve(arrival int64, zone string) (t time.Time, problem string) {
 	if !d.valid {
-		return time.Time{}, "time stamp is no date"
+		return time.Time{}, "timestamp is not a valid date"
 	}
 	if d.isEpoch {
 		return time.Unix(d.epoch, int64(d.nano)).UTC(), ""
@@ -183,7 +183,7 @@ func (d *date) resolve(arrival int64, zone string) (t time.Time, problem string)
 	if !d.hasOffset {
 		var err error
 		if loc, err = loadLocation(zone); err != nil {
-			problem = "the configured time zone is unknown; UTC taken"
+			problem = "the configured time zone is unknown; assuming UTC"
 		}
 	}
 	if d.year != 0 {
@@ -204,7 +204,7 @@ func (d *date) resolve(arrival int64, zone string) (t time.Time, problem string)
 		}
 	}
 	if t.IsZero() {
-		return t, "time stamp is a 29 February that no near year has"
+		return t, "timestamp is 29 February, but no adjacent year is a leap year"
 	}
 	return t, joinProblems(problem, zoneProblem)
 }
@@ -233,5 +233,5 @@ func (d *date) in(year int, loc *time.Location) (time.Time, string) {
 	if offset, ok := abbreviation(d.zone); ok {
 		return local.Add(-time.Duration(offset) * time.Second), ""
 	}
-	return t.UTC(), "time zone " + d.zone + " is unknown; the configured one taken"
+	return t.UTC(), "time zone " + d.zone + " is unknown; assuming the configured one"
 }

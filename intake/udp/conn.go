@@ -152,7 +152,7 @@ func Listen(ctx context.Context, cfg Config) (*Conn, error) {
 		return nil, errors.Join(err, c.pc.Close())
 	}
 	if c.granted < cfg.ReceiveBuffer {
-		c.log.Warn("receive buffer is smaller than wanted; a burst may be dropped",
+		c.log.Warn("receive buffer is smaller than requested; a burst may be dropped",
 			"wanted", cfg.ReceiveBuffer, "granted", c.granted,
 			"action", fmt.Sprintf("grant CAP_NET_ADMIN or set sysctl net.core.rmem_max=%d", cfg.ReceiveBuffer))
 	}
