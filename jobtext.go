@@ -157,7 +157,7 @@ func (v JobValues) validate() error {
 	}
 	for part := range strings.SplitSeq(string(v), ",") {
 		if low, high, ok := bounds(part); !ok || low > high {
-			return Errorf(CodeInvalid, "%q are no values", string(v)).WithAction(`write them like "0", "1..3, 7" or "10.."`)
+			return Errorf(CodeInvalid, "%q is not a valid list of values", string(v)).WithAction(`write them like "0", "1..3, 7" or "10.."`)
 		}
 	}
 	return nil
@@ -187,7 +187,7 @@ func (t ClockTime) On(day time.Time) (time.Time, error) {
 	hour, errHour := strconv.ParseUint(h, 10, 8)
 	minute, errMinute := strconv.ParseUint(m, 10, 8)
 	if len(t) != len("00:00") || len(m) != 2 || errHour != nil || errMinute != nil || hour > 47 || minute > 59 {
-		return time.Time{}, Errorf(CodeInvalid, "%q is no time of day", string(t)).
+		return time.Time{}, Errorf(CodeInvalid, "%q is not a valid time of day", string(t)).
 			WithAction(`write it like "22:30"; "26:30" is half past two in the following night`)
 	}
 	return time.Date(day.Year(), day.Month(), day.Day(), int(hour), int(minute), 0, 0, day.Location()), nil

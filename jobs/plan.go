@@ -74,7 +74,7 @@ func (p *planner) next() (Effects, error) {
 	}
 	i := slices.IndexFunc(waits, func(w futago.JobWait) bool { return w.For == "session" })
 	if i < 0 {
-		return Effects{}, futago.Errorf(futago.CodeInternal, "the plan does not go on from %v", waits)
+		return Effects{}, futago.Errorf(futago.CodeInternal, "the plan makes no progress after %v", waits)
 	}
 	p.after[waits[i].Job] = "after " + waits[i].Detail
 	return p.operate(futago.JobOperation{Job: waits[i].Job, Verb: futago.JobVerbStart})

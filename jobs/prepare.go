@@ -20,7 +20,7 @@ const maxSessionID = 40
 // CodeInvalid.
 func Prepare(s futago.JobSession, calendars []futago.Calendar) (futago.JobSession, error) {
 	if !futago.JobID(s.ID).Valid() || len(s.ID) > maxSessionID {
-		return s, futago.Errorf(futago.CodeInvalid, "%q is no id of a session", s.ID)
+		return s, futago.Errorf(futago.CodeInvalid, "%q is not a valid session ID", s.ID)
 	}
 	if err := s.Unit.Validate(); err != nil {
 		return s, err

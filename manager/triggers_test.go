@@ -194,7 +194,7 @@ func TestTriggers_Misfire(t *testing.T) {
 		return s.client(a, func(c *client.Client) error {
 			p, err := c.Events(t.Context(), futago.EventQuery{Kinds: []futago.Kind{futago.KindInternal}, Text: "often"})
 			for _, e := range p.Events {
-				if strings.Contains(e.Trap.Message, "trigger often: nothing could start it when it was due, 1") {
+				if m := e.Trap.Message; strings.Contains(m, "trigger often: it was due 1") && strings.Contains(m, "in time: no session was started") {
 					return err
 				}
 			}

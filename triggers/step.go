@@ -60,10 +60,10 @@ func (x *Trigger) Due(s futago.TriggerState, now Now) Step {
 	s.Seen, s.Done = until, cover(s.Done, futago.Period{From: since, Until: until})
 	step := Step{State: s}
 	if lost.count > 0 {
-		step.report(x, "nothing could start it when it was due, %s: no session was started for that", lost)
+		step.report(x, "it was due %s, but could not be started in time: no session was started", lost)
 	}
 	if late.count > 1 {
-		step.report(x, "it was due %s, and nothing could start it in time: one session stands for that", late)
+		step.report(x, "it was due %s, but could not be started in time: one session covers all of them", late)
 	}
 	if late.count > 0 {
 		step.Due = late.last
@@ -149,7 +149,7 @@ func (x *Trigger) OnEvent(s futago.TriggerState, id uint64, at time.Time, values
 	s.Event = id
 	step := Step{State: s}
 	if now.Sub(at) > x.late {
-		step.leave(x, now, fmt.Sprintf("nothing could start it within %s", x.late))
+		step.leave(x, now, fmt.Sprintf("it could not be started within %s", x.late))
 		return step
 	}
 	step.start(x, now, values)
@@ -161,7 +161,7 @@ func (x *Trigger) OnEvent(s futago.TriggerState, id uint64, at time.Time, values
 func (x *Trigger) OnFile(s futago.TriggerState, age time.Duration, values map[string]string, now Now) (step Step, err error) {
 	step.State = s
 	if age > x.late {
-		step.leave(x, now, fmt.Sprintf("nothing could start it within %s, as for file %s on node %s", x.late, values["path"], values["node"]))
+		step.leave(x, now, fmt.Sprintf("it could not be started within %s for file %s on node %s", x.late, values["path"], values["node"]))
 		return step, nil
 	}
 	if why := x.closed(&step.State, now); why != "" {
@@ -203,7 +203,7 @@ func (x *Trigger) closed(s *futago.TriggerState, now Now) string {
 func (s *Step) leave(x *Trigger, now Now, why string) {
 	l := futago.TriggerLeftOut{Since: now.UTC(), Why: why}
 	if s.State.LeftOut == nil {
-		s.report(x, "it starts nothing now: %s. What comes meanwhile is counted", why)
+		s.report(x, "skipping starts: %s. Further skipped starts are counted", why)
 	} else {
 		l = *s.State.LeftOut
 	}
@@ -228,7 +228,7 @@ func (x *Trigger) Tell(s futago.TriggerState, now Now) Step {
 	}
 	step.State.LeftOut = nil
 	reasons := map[string]string{"schedule": "due times", "event": "events", "file": "files"}[x.Kind()]
-	step.report(x, "%d %s have started nothing since %s: %s", l.Count, reasons, clock(l.Since), l.Why)
+	step.report(x, "%d %s were skipped since %s: %s", l.Count, reasons, clock(l.Since), l.Why)
 	return step
 }
 

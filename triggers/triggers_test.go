@@ -130,18 +130,18 @@ func TestDue(t *testing.T) {
 		reports []string
 	}{
 		{"in time", futago.Trigger{Schedule: &quarter}, "14m59s 15m 15m1s 30m2s", "", "12:15, 12:30", nil},
-		{"late, and once", futago.Trigger{Schedule: &futago.Schedule{Cron: "* * * * *"}}, "5m30s", "", "12:05", []string{"it was due 5 times from 2027-01-29 12:01 UTC to 2027-01-29 12:05 UTC, and nothing could start it in time: one session stands for that"}},
+		{"late, and once", futago.Trigger{Schedule: &futago.Schedule{Cron: "* * * * *"}}, "5m30s", "", "12:05", []string{"it was due 5 times from 2027-01-29 12:01 UTC to 2027-01-29 12:05 UTC, but could not be started in time: one session covers all of them"}},
 		{"late, and each", futago.Trigger{Schedule: &futago.Schedule{Cron: "* * * * *"}, Each: true}, "3m30s", "", "12:01, 12:02, 12:03", nil},
-		{"too late", futago.Trigger{Schedule: &quarter}, "71m", "", "", []string{"nothing could start it when it was due, 4 times from 2027-01-29 12:15 UTC to 2027-01-29 13:00 UTC: no session was started for that"}},
-		{"some too late", futago.Trigger{Schedule: &quarter, Late: futago.Duration(time.Minute)}, "30m50s", "", "12:30", []string{"nothing could start it when it was due, at 2027-01-29 12:15 UTC: no session was started for that"}},
+		{"too late", futago.Trigger{Schedule: &quarter}, "71m", "", "", []string{"it was due 4 times from 2027-01-29 12:15 UTC to 2027-01-29 13:00 UTC, but could not be started in time: no session was started"}},
+		{"some too late", futago.Trigger{Schedule: &quarter, Late: futago.Duration(time.Minute)}, "30m50s", "", "12:30", []string{"it was due at 2027-01-29 12:15 UTC, but could not be started in time: no session was started"}},
 		{"an hour ahead and back: what was lost can start, what has started cannot", futago.Trigger{Schedule: &quarter}, "76m 14m 16m 76m 91m", "", "13:15, 12:15, 13:30", []string{
-			"nothing could start it when it was due, 4 times from 2027-01-29 12:15 UTC to 2027-01-29 13:00 UTC: no session was started for that",
-			"nothing could start it when it was due, 3 times from 2027-01-29 12:30 UTC to 2027-01-29 13:00 UTC: no session was started for that",
+			"it was due 4 times from 2027-01-29 12:15 UTC to 2027-01-29 13:00 UTC, but could not be started in time: no session was started",
+			"it was due 3 times from 2027-01-29 12:30 UTC to 2027-01-29 13:00 UTC, but could not be started in time: no session was started",
 		}},
 		{"office hours of Tokyo", futago.Trigger{Schedule: &futago.Schedule{Every: futago.Duration(time.Hour), Calendar: "office"}, Late: futago.Duration(100 * time.Hour), Each: true}, "59h 61h30m", "", "09:00, 10:00", nil},
 		{"alone", futago.Trigger{Schedule: &quarter, Alone: true}, "15m 30m 31m 45m 50m", "30m", "12:15", []string{
-			"it starts nothing now: session s1 has not ended. What comes meanwhile is counted",
-			"2 due times have started nothing since 2027-01-29 12:30 UTC: session s1 has not ended",
+			"skipping starts: session s1 has not ended. Further skipped starts are counted",
+			"2 due times were skipped since 2027-01-29 12:30 UTC: session s1 has not ended",
 		}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -215,9 +215,9 @@ func TestOnEvent_Storm(t *testing.T) {
 		t.Errorf("started by %s", got)
 	}
 	if d := cmp.Diff([]string{
-		"trigger x: it starts nothing now: it has started 2 sessions within 1m0s. What comes meanwhile is counted",
-		"trigger x: 48 events have started nothing since 2027-01-29 12:00 UTC: it has started 2 sessions within 1m0s",
-		"trigger x: it starts nothing now: nothing could start it within 10m0s. What comes meanwhile is counted",
+		"trigger x: skipping starts: it has started 2 sessions within 1m0s. Further skipped starts are counted",
+		"trigger x: 48 events were skipped since 2027-01-29 12:00 UTC: it has started 2 sessions within 1m0s",
+		"trigger x: skipping starts: it could not be started within 10m0s. Further skipped starts are counted",
 	}, p.reports); d != "" {
 		t.Error(d)
 	}
