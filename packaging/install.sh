@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Installs Futago on this host or into DESTDIR, or takes it away again:
+# Installs Futago on this host or into DESTDIR, or uninstalls it:
 #   packaging/install.sh install|uninstall
-# PREFIX is /usr/local when not set, BINARY is bin/futago. Both commands can be
-# repeated. Data, configuration and users are never touched, nor is a service
-# started or stopped but by uninstall.
+# PREFIX defaults to /usr/local, and BINARY to bin/futago. Both commands are safe
+# to repeat, and keep data, configuration and users. install starts no service;
+# uninstall stops and disables them.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 root=${DESTDIR:-}${PREFIX:-/usr/local}
