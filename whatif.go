@@ -66,7 +66,7 @@ type Pause struct {
 	Most Duration `json:"most,omitzero"`
 }
 
-// String is like "0.4s, 2.0s at the most", and "none".
+// String is like "0.4s, at most 2.0s", and "none".
 func (p Pause) String() string {
 	switch {
 	case p == Pause{}:
@@ -74,7 +74,7 @@ func (p Pause) String() string {
 	case p.Most <= p.About:
 		return rounded(p.About)
 	default:
-		return rounded(p.About) + ", " + rounded(p.Most) + " at the most"
+		return rounded(p.About) + ", at most " + rounded(p.Most)
 	}
 }
 
@@ -94,7 +94,7 @@ type GroupFate struct {
 	Why string `json:"why,omitempty"`
 }
 
-// String is like "to b", or "stops: nobody leads".
+// String is like "to b", or "stops: there is no leader".
 func (f GroupFate) String() string {
 	switch {
 	case f.To == "":

@@ -103,7 +103,7 @@ func (w *watcher) served(ctx context.Context) error {
 	}) {
 		return nil
 	}
-	return futago.Errorf(futago.CodeUnavailable, "%s, as seen from here", missing).WithAction("see futago status, and the network between")
+	return futago.Errorf(futago.CodeUnavailable, "%s, as seen from here", missing).WithAction("see futago status, and check the network from this host")
 }
 
 // measures are the pauses between two moments.

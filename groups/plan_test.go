@@ -138,7 +138,7 @@ func TestPlan_Cases(t *testing.T) {
 			s.pass(time.Minute)
 			s.silent["a"], s.Answers = true, map[futago.MemberID]bool{"a": false}
 			s.pass(lease + time.Second)
-		}, "a", "host a is silent (the host is unreachable: it is off, or cut off); it moves to b"},
+		}, "a", "host a is silent (the host is unreachable: it is powered off or disconnected); it moves to b"},
 		"host silent, and a person decides": {[]futago.Group{{Name: "files", Manual: true}}, func(s *story) {
 			s.pass(time.Minute)
 			s.silent["a"] = true

@@ -106,7 +106,7 @@ func (w *World) silence(h futago.MemberID) string {
 	case answers:
 		why += " (the host is reachable: check futago-groups there)"
 	case known:
-		why += " (the host is unreachable: it is off, or cut off)"
+		why += " (the host is unreachable: it is powered off or disconnected)"
 	}
 	return why
 }

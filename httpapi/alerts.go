@@ -46,7 +46,7 @@ func (a *API) alertOperations(api huma.API) {
 	}
 	get := huma.Operation{
 		OperationID: "get-alert", Path: path + "/{id}", Tags: tags, Summary: "Get one alert",
-		Description: "Its history lists who was told when, or what withheld the notification.",
+		Description: "Its history lists who was notified and when, or what withheld the notification.",
 	}
 	errorsOf(&get, http.StatusNotFound)
 	read(a, api, get, futago.RoleViewer, func(ctx context.Context, in *getInput) (*body[alert.Alert], error) {

@@ -96,7 +96,7 @@ const minFormKey = 20
 // formOf derives the proposal's id from all that was sent, as [API.actor] does.
 func (a *API) formOf(r *http.Request, c caller, key string) (console.Changes, error) {
 	if len(key) < minFormKey {
-		return nil, futago.Errorf(futago.CodeInvalid, "the form has no key").WithAction("load the page anew")
+		return nil, futago.Errorf(futago.CodeInvalid, "the form has no key").WithAction("reload the page")
 	}
 	mac := hmac.New(sha256.New, a.o.SessionKey[:])
 	for _, s := range []string{"form", c.name, r.URL.Path, r.PostForm.Encode()} {

@@ -39,7 +39,7 @@ func (a *API) statusOperations(api huma.API) {
 		return &body[futago.ClusterStatus]{s}, err
 	})
 	read(a, api, huma.Operation{
-		OperationID: "whoami", Path: "/api/v1/whoami", Tags: []string{"accounts"}, Summary: "Who asks",
+		OperationID: "whoami", Path: "/api/v1/whoami", Tags: []string{"accounts"}, Summary: "Get the caller's identity",
 		Description: "The caller and its role.",
 	}, futago.RoleViewer, func(ctx context.Context, _ *struct{}) (*body[Identity], error) {
 		c := callerOf(ctx)

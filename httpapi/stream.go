@@ -62,9 +62,9 @@ type streamInput struct {
 	After       uint64 `query:"after" doc:"Cursor: begin with the event after this one. Without it, and without Last-Event-ID, the stream begins with what comes next."`
 	LastEventID string `header:"Last-Event-ID" pattern:"^[0-9]{1,20}$" patternDescription:"an event id" doc:"Cursor that browsers send when they reconnect; it takes precedence over after."`
 	// The rest is there so that the parameters of a list fit a stream.
-	Before uint64 `query:"before" doc:"Without effect."`
-	Order  string `query:"order" enum:"desc,asc" doc:"Without effect: a stream is in the order of the ids."`
-	Limit  int    `query:"limit" minimum:"0" maximum:"1000" doc:"Without effect."`
+	Before uint64 `query:"before" doc:"Ignored."`
+	Order  string `query:"order" enum:"desc,asc" doc:"Ignored: a stream is always in ID order."`
+	Limit  int    `query:"limit" minimum:"0" maximum:"1000" doc:"Ignored."`
 }
 
 type streamOutput struct {

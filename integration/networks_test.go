@@ -36,7 +36,7 @@ func TestFault_OneOfTwoNetworksCut(t *testing.T) {
 		value = s.writes(leader)
 		s.only(peer(leader), s.send(), "a", "b")
 	})
-	s.word(leader, futago.RedundancyFull, "one way between the hosts is interrupted")
+	s.word(leader, futago.RedundancyFull, "one network path between the hosts is down")
 	r.goesOn(0)
 	s.must(s.Lab.On("eth0").Heal("a", "b"))
 	s.must(s.Lab.On("eth1").Cut("a", "b"))

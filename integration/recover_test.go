@@ -150,7 +150,7 @@ func TestDrill(t *testing.T) {
 		for _, want := range []string{
 			`manager ` + peer(l) + ` took over from ` + l + `.*(` + why + ` \(drill by token local operator|which fell silent).*address [0-9.]+ = [0-9.]+ ms`,
 			`\nwrites +[0-9.]+m?s +[0-9]+ms +(PASS|FAIL)\n`, `\naddress 10.77.0.100 +[0-9.]+m?s +[0-9]+ms +(PASS|FAIL)\n`,
-			`\ntraps that waited +\d+ at the most, 0 now .*PASS\n`, `\nredundancy FULL again +after [0-9.]+s +PASS\n`,
+			`\nspooled traps +peak \d+, 0 now .*PASS\n`, `\nredundancy FULL again +after [0-9.]+s +PASS\n`,
 		} {
 			if !regexp.MustCompile(want).MatchString(out) {
 				t.Errorf("no %s", want)

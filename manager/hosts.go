@@ -23,7 +23,7 @@ func (j *judgement) hosts() {
 		for _, p := range h.Paths {
 			// When all are down, the other manager's absence says so.
 			if !p.Up && !p.Since.IsZero() && slices.ContainsFunc(h.Paths, up) {
-				j.find("one way between the hosts is interrupted: %s does not reach %s (%s)", name(ms.Member), p.Address, p.Problem)
+				j.find("one network path between the hosts is down: %s does not reach %s (%s)", name(ms.Member), p.Address, p.Problem)
 			}
 		}
 	}

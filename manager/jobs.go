@@ -94,7 +94,7 @@ func (s service) checkNames(ctx context.Context, u *futago.JobUnit) error {
 	check = func(j *futago.Job) error {
 		switch {
 		case j.Queue != "" && !slices.ContainsFunc(queues, func(q futago.JobQueue) bool { return q.Name == j.Queue }):
-			return futago.Errorf(futago.CodeInvalid, "job %q: queue %q does not exist", j.ID, j.Queue).WithAction("create it first (futago jobs queue %s PLACES)", j.Queue)
+			return futago.Errorf(futago.CodeInvalid, "job %q: queue %q does not exist", j.ID, j.Queue).WithAction("create it first (futago jobs queue %s SLOTS)", j.Queue)
 		case j.Calendar != "" && !slices.ContainsFunc(calendars, func(c futago.Calendar) bool { return c.Name == j.Calendar }):
 			return futago.Errorf(futago.CodeInvalid, "job %q: calendar %q does not exist", j.ID, j.Calendar).WithAction("create it first")
 		}

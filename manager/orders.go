@@ -143,7 +143,7 @@ func (o orders) Restarted(ctx context.Context, a futago.Agent, p futago.AgentPol
 	if err != nil {
 		return err
 	}
-	why := "the agent was restarted at " + p.StartedAt.UTC().Format(time.DateTime) + " UTC, and knows nothing of this run"
+	why := "the agent was restarted at " + p.StartedAt.UTC().Format(time.DateTime) + " UTC, and has no record of this run"
 	for _, node := range nodes {
 		if !ses.machine.HasOpenRuns(node) { // thousands of agents may have come at once
 			continue

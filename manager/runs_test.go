@@ -174,7 +174,7 @@ func TestRuns_Lost(t *testing.T) {
 	}
 	restarted(b, "1") // the same process, at another manager
 	restarted(a, "2", more+":web1")
-	if r := s.became(leader, batch+":web1", futago.RunStateIndeterminate); !strings.Contains(r.Result.Detail, "knows nothing of this run") {
+	if r := s.became(leader, batch+":web1", futago.RunStateIndeterminate); !strings.Contains(r.Result.Detail, "has no record of this run") {
 		t.Errorf("%+v", r.Result)
 	}
 	for _, run := range []string{more + ":web1", batch + ":web2"} {

@@ -60,7 +60,7 @@ func (t *tether) receive(ctx context.Context) error {
 		case ctx.Err() != nil:
 			return nil //nolint:nilerr // the link ends with the manager
 		case err != nil:
-			return futago.Errorf(futago.CodeUnavailable, "the controller is gone, and its manager ends with it").Wrap(err)
+			return futago.Errorf(futago.CodeUnavailable, "the controller has exited, so its manager exits too").Wrap(err)
 		}
 		t.take(ctx, msg)
 	}

@@ -170,7 +170,7 @@ func (h *History) drain(ctx context.Context, m *machine.Machine, last uint64, lo
 		case now != acked:
 			acked, since = now, time.Now()
 		case time.Since(since) > drainPatience:
-			return fmt.Errorf("take in the spool %s, record %d: %w", from, acked+1, f.Status().LastError)
+			return fmt.Errorf("import spool %s, record %d: %w", from, acked+1, f.Status().LastError)
 		}
 	}
 	return nil

@@ -98,7 +98,7 @@ func Open(ctx context.Context, path string, c Cluster, log *slog.Logger) (_ *His
 	fi, err := os.Stat(path)
 	switch {
 	case err != nil:
-		return nil, futago.Errorf(futago.CodeNotFound, "there is nothing at %s", path).
+		return nil, futago.Errorf(futago.CodeNotFound, "%s does not exist", path).
 			WithAction("name the data directory that was moved away, or a backup of that manager").Wrap(err)
 	case fi.IsDir():
 		if h.dir, err = cluster.Open(path); err != nil {

@@ -83,13 +83,13 @@ func (r *Report) Table(w io.Writer) {
 		row("Arrived", stamp(e.First)+" to "+stamp(e.Last))
 	}
 	for _, p := range r.Problems {
-		row("Not readable", printable(p))
+		row("Unreadable", printable(p))
 	}
 	if len(r.Differences) == 0 {
 		row("Settings", "the same")
 		return
 	}
-	row("Settings", "these differ, and are never carried over:")
+	row("Settings", "these differ, and are not imported:")
 	row()
 	row("WHAT", "FIELD", "IN THIS HISTORY", "IN THE CLUSTER", "WRITTEN HERE BY")
 	for _, d := range r.Differences {

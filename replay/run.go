@@ -203,7 +203,7 @@ func (s *sender) run(ctx context.Context, r *Report) error {
 			since, through = time.Now(), s.at.Through
 		}
 		if time.Since(since) > patience {
-			return fmt.Errorf("the cluster has taken events up to %d of %d: %w", s.at.Through, newest, err)
+			return fmt.Errorf("the cluster has imported events up to %d of %d: %w", s.at.Through, newest, err)
 		}
 		select {
 		case <-ctx.Done():

@@ -41,13 +41,13 @@ type channelTestCmd struct {
 func (c *channelTestCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, _ *struct{}) error {
 		return cl.Do(e.ctx, http.MethodPost, objectPath(notify.Channels.Info, c.Name)+"/test", "", nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "Channel "+c.Name+" took the test message.") })
+	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "Channel "+c.Name+" accepted the test message.") })
 }
 
 type alertCmd struct {
 	List          alertListCmd    `cmd:"" default:"withargs" help:"List open alerts, worst first."`
 	Scopes        alertScopesCmd  `cmd:"" help:"Count each scope's nodes by their worst alert."`
-	Why           alertWhyCmd     `cmd:"" aliases:"show" help:"Show who was told when, or what withheld the notification."`
+	Why           alertWhyCmd     `cmd:"" aliases:"show" help:"Show who was notified and when, or what withheld the notification."`
 	Acknowledge   alertOperateCmd `cmd:"" aliases:"ack" help:"Take ownership, and stop reminders and escalation."`
 	Unacknowledge alertOperateCmd `cmd:"" aliases:"unack" help:"Remove an acknowledgement."`
 	Comment       alertOperateCmd `cmd:"" help:"Add a comment."`

@@ -113,15 +113,15 @@ func (e *env) awaitToken(cfg client.Config, address string) {
 
 func showDrill(t *tabwriter.Writer, r drill.Report) {
 	fmt.Fprintf(t, "%s\n\n", printable(r.Switch.String()))
-	row(t, "MEASURED FROM HERE", "LONGEST PAUSE", "PROMISED", "")
-	promised := "nothing"
+	row(t, "MEASURED FROM HERE", "LONGEST PAUSE", "TARGET", "")
+	promised := "none"
 	if r.Drill.Promise > 0 {
 		promised = r.Drill.Promise.D().String()
 	}
 	for _, m := range r.Measures {
 		row(t, m.What, m.Pause.D().Round(time.Millisecond), promised, verdict(r.Passed(m)))
 	}
-	row(t, "traps that waited", fmt.Sprintf("%d at the most, %d now", r.Spooled, r.Waiting), "0 now", verdict(r.Waiting == 0))
+	row(t, "spooled traps", fmt.Sprintf("peak %d, %d now", r.Spooled, r.Waiting), "0 now", verdict(r.Waiting == 0))
 	full := "not yet"
 	if r.Redundant > 0 {
 		full = "after " + r.Redundant.D().Round(100*time.Millisecond).String()

@@ -149,9 +149,9 @@ func seenBy(ev futago.Event) string {
 
 // replayed tells what of an event came from another history, and when.
 func replayed(ev futago.Event) string {
-	what := "receipts of it were"
+	what := "some receipts were"
 	if ev.Reason == futago.ReasonReplayed {
-		what = "all of it was"
+		what = "the event was"
 	}
 	return fmt.Sprintf("%s imported from another history on %s", what, ev.Replayed.Local().Format(time.DateTime))
 }
@@ -226,7 +226,7 @@ func (c *eventCmd) Run(e *env) error {
 		}
 		row(t, "Node", nodesOf(ev))
 		row(t, "Severity", ev.Trap.Severity)
-		row(t, "Occurred", fmt.Sprintf("%d times, %d copies received; last judged %s", ev.Count, ev.Copies, ev.Reason))
+		row(t, "Occurred", fmt.Sprintf("%d times, %d copies received; deduplication result: %s", ev.Count, ev.Copies, ev.Reason))
 		for _, r := range ev.Receipts {
 			row(t, "Received by "+string(r.Member), fmt.Sprintf("%d times, first %s, last %s", r.Count,
 				r.First.Local().Format(time.RFC3339Nano), r.Last.Local().Format(time.RFC3339Nano)))

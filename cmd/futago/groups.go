@@ -119,7 +119,7 @@ func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
 	}
 	for _, on := range g.On {
 		fmt.Fprintln(t)
-		row(t, "HOST "+strings.ToUpper(string(on.Host)), on.Phase, "SINCE", "heard "+on.HeardAt.Local().Format(time.TimeOnly))
+		row(t, "HOST "+strings.ToUpper(string(on.Host)), on.Phase, "SINCE", "last report "+on.HeardAt.Local().Format(time.TimeOnly))
 		for _, problem := range slices.Compact([]string{on.Problem, on.Unfit, on.Stray}) {
 			if problem != "" {
 				row(t, "", "", "", printable(problem))

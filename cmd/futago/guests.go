@@ -110,7 +110,7 @@ type probeLoadCmd struct {
 	Args       []string      `arg:"" optional:"" help:"Process names; a symbol and its arguments; a tracepoint; a file and a module's parameters."`
 	Name       string        `help:"The probe's name. Default: the first argument, or the type."`
 	Filter     string        `help:"A trace event filter for a kprobe or tracepoint."`
-	Severity   string        `help:"Of the records of a probe that is not built in. Default: info."`
+	Severity   string        `help:"Severity of a custom probe's records. Default: info."`
 	Hypervisor string        `help:"The node or scope whose agents may host the guest." placeholder:"ID"`
 	Wait       time.Duration `default:"1m" help:"How long to wait for a running guest's answer."`
 }
@@ -270,7 +270,7 @@ type probeEventsCmd struct {
 	Text     []string `arg:"" optional:"" help:"Words to search for, such as a probe's name."`
 	From     string   `help:"Records from this time on (RFC 3339, or a duration like 15m ago)."`
 	Severity string   `help:"At least this severe (emerg … debug)."`
-	Limit    int      `short:"n" default:"50" help:"How many."`
+	Limit    int      `short:"n" default:"50" help:"Maximum number of records."`
 	Before   uint64   `help:"Older than the event with this ID: the next page."`
 	Follow   bool     `short:"f" help:"Print records as they arrive, until interrupted."`
 }

@@ -148,23 +148,23 @@ func TestWhatIf(t *testing.T) {
 	futagoPrints(t, 0, `
 FULL  cluster plant1, as manager a sees it at 2026-11-22T03:00:00Z
 
-IF THIS FAILS NOW     THE SERVICE          PAUSE                   LOST     WHAT YOU DO
-disk of manager a     continues on b       1.0s, 2.0s at the most  nothing  a new disk, then futago token join --member a
-host of manager a     continues on b       1.0s, 2.0s at the most  nothing  bring the host back
-link between a and b  continues on a or b  1.0s, 2.0s at the most  nothing  fix the network between them
-disk of manager b     continues on a       0.2s, 0.5s at the most  nothing  a new disk, then futago token join --member b
-host of manager b     continues on a       0.2s, 0.5s at the most  nothing  bring the host back
-process of manager b  continues on a       0.2s, 0.5s at the most  nothing  nothing: it restarts automatically
-process of manager a  continues on b       0.2s, 0.3s at the most  nothing  nothing: it restarts automatically
-third vote            continues on a       none                    nothing  bring back the third vote
+IF THIS FAILS NOW     THE SERVICE          PAUSE               LOST     WHAT TO DO
+disk of manager a     continues on b       1.0s, at most 2.0s  nothing  a new disk, then futago token join --member a
+host of manager a     continues on b       1.0s, at most 2.0s  nothing  bring the host back
+link between a and b  continues on a or b  1.0s, at most 2.0s  nothing  fix the network between them
+disk of manager b     continues on a       0.2s, at most 0.5s  nothing  a new disk, then futago token join --member b
+host of manager b     continues on a       0.2s, at most 0.5s  nothing  bring the host back
+process of manager b  continues on a       0.2s, at most 0.5s  nothing  nothing: it restarts automatically
+process of manager a  continues on b       0.2s, at most 0.3s  nothing  nothing: it restarts automatically
+third vote            continues on a       none                nothing  bring back the third vote
 
 If a second part fails before the first one is repaired:
 AFTER                 IT SURVIVES  IT STOPS WITH               LOST
 disk of a             third vote   manager b                   everything, with disk of b
-host or process of a  third vote   manager b                   what was written alone, with disk of b
-link                  third vote   manager a, manager b        what was written alone, with disk of a, disk of b
+host or process of a  third vote   manager b                   writes acknowledged by one manager, with disk of b
+link                  third vote   manager a, manager b        writes acknowledged by one manager, with disk of a, disk of b
 disk of b             third vote   manager a                   everything, with disk of a
-host or process of b  third vote   manager a                   what was written alone, with disk of a
+host or process of b  third vote   manager a                   writes acknowledged by one manager, with disk of a
 third vote            nothing      manager a, manager b, link  nothing
 `, "what-if", "--dir", dir)
 	p.fates = map[futago.MemberID][]futago.GroupFate{"a": {{Group: "files", To: "b"}, {Group: "db", Why: "no other can run it"}, {Group: "web", To: "b"}}}
@@ -184,7 +184,7 @@ link between a and b  files, web  to b, if b leads then
 STOPPED-SAFE  cluster plant1, as manager a sees it at 2026-11-22T03:00:00Z
 The service has stopped: bring back manager b, or the third vote.
 
-IF THIS FAILS NOW     THE SERVICE  PAUSE  LOST     WHAT YOU DO
+IF THIS FAILS NOW     THE SERVICE  PAUSE  LOST     WHAT TO DO
 disk of manager a     stops        -      nothing  bring back manager b and the third vote
 disk of manager b     stops        -      nothing  bring back the third vote
 host of manager a     stops        -      nothing  bring back manager a and manager b, or manager a and the third vote, or manager b and the third vote

@@ -247,10 +247,10 @@ func (c *jobsQueueCmd) Run(e *env) error {
 			return cl.Get(e.ctx, client.JobQueuesPath, nil, out)
 		}, func(t *tabwriter.Writer, list []futago.JobQueue) {
 			if len(list) == 0 {
-				row(t, "There is no queue. futago jobs queue NAME PLACES creates one.")
+				row(t, "There are no queues. Create one with futago jobs queue NAME SLOTS.")
 				return
 			}
-			row(t, "QUEUE", "PLACES")
+			row(t, "QUEUE", "SLOTS")
 			for _, q := range list {
 				row(t, q.Name, q.Places)
 			}

@@ -60,7 +60,7 @@ func (p *pen) write(part futago.OutputPart) {
 	began := *p.place.Of(part.Stream) > 0
 	if gap := p.place.Pass(&part); gap > 0 {
 		p.close(part.Stream)
-		why := "before the rest are not kept"
+		why := "of earlier output were not kept"
 		if began {
 			why = "are omitted: the output was too fast"
 		}

@@ -60,7 +60,7 @@ func TestPen_Gaps(t *testing.T) {
 	}
 	p.end()
 	want := `
-n: [5B before the rest are not kept]
+n: [5B of earlier output were not kept]
 n: x
 n: on
 n: [1.9KiB are omitted: the output was too fast]

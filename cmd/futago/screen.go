@@ -36,7 +36,7 @@ func showStatus(t *tabwriter.Writer, s futago.ClusterStatus) {
 	for _, line := range [][2]string{
 		{"Leader", leader(s)},
 		{"Address", floating(s)},
-		{"Promise", promise(s)},
+		{"Target", promise(s)},
 		{"Databases", databases(s.Equality)},
 		{"Version", clusterVersion(s)},
 		{"Third vote", thirdVote(s.ThirdVote)},
@@ -180,7 +180,7 @@ func checks(list []futago.CheckStatus) string {
 	case len(list) == 0:
 		return "-"
 	case len(failing) == 0:
-		return fmt.Sprintf("%d well", len(list))
+		return fmt.Sprintf("%d healthy", len(list))
 	default:
 		return "FAIL: " + strings.Join(failing, ",")
 	}
@@ -203,7 +203,7 @@ func showHost(t *tabwriter.Writer, a control.Answer) {
 	if p.LastExit != "" {
 		fmt.Fprintf(t, "; the last one %s", printable(p.LastExit))
 	}
-	fmt.Fprintf(t, "\nTraps are received here: %d wait for a leader\n\n", a.Spool.Depth)
+	fmt.Fprintf(t, "\nTraps are still received here; %d are spooled until there is a leader\n\n", a.Spool.Depth)
 	row(t, "CHECK", "STATE", "SINCE", "WHY")
 	for _, c := range a.Host.Checks {
 		row(t, c.Name, c.State, since(c.Since), printable(c.Detail))

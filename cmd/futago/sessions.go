@@ -153,7 +153,7 @@ func waitText(w futago.JobWait) string {
 	case w.For == "time":
 		return strings.TrimSuffix(w.Until.Local().Format(time.DateTime)+": "+w.Detail, ": ")
 	case w.For == "person":
-		return "a person: " + w.Detail
+		return "an operator: " + w.Detail
 	case w.For == "room":
 		return "a slot in " + w.Detail
 	case w.For == "run" && w.Node != "":

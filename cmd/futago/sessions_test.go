@@ -100,7 +100,7 @@ shop   running                       2026-11-22 03:00:00  -
   a    normal 0                      2026-11-22 03:00:00  2026-11-22 03:01:00  
   net  running                       2026-11-22 03:00:00  -                    
     b  stopping                      2026-11-22 03:00:00  -                    waits for node n1, node n2, node n3, node n4, and 2 more
-    c  waiting, held, to be skipped  -                    -                    waits for b, 2026-11-22 03:00:00, a person: it is held
+    c  waiting, held, to be skipped  -                    -                    waits for b, 2026-11-22 03:00:00, an operator: it is held
     d  unmet                         2026-11-22 03:00:00  2026-11-22 03:01:00  its conditions cannot be met any more
 `, "session", "k3f9", "--dir", dir)
 	futagoPrints(t, 0, "b: stop. See futago session k3f9\n", "session", "stop", "k3f9", "b", "--value", "4", "-m", "why", "--dir", dir)

@@ -36,7 +36,7 @@ func (*triggersCmd) Run(e *env) error {
 			}
 			problem := x.Problem
 			if l := x.LeftOut; l != nil && problem == "" {
-				problem = fmt.Sprintf("%d have started nothing: %s", l.Count, l.Why)
+				problem = fmt.Sprintf("%d skipped: %s", l.Count, l.Why)
 			}
 			row(t, x.Name, what(x.Start.Unit, x.Start.Job), printable(when(&x.Trigger)), next, cmp.Or(x.Session, "-"), printable(cmp.Or(problem, strings.Join(x.Warnings, "; "))))
 		}

@@ -33,7 +33,7 @@ func showForecast(t *tabwriter.Writer, f futago.Forecast) {
 		fmt.Fprintf(t, "The service has stopped: %s.\n", f.Action)
 	}
 	fmt.Fprintln(t)
-	row(t, "IF THIS FAILS NOW", "THE SERVICE", "PAUSE", "LOST", "WHAT YOU DO")
+	row(t, "IF THIS FAILS NOW", "THE SERVICE", "PAUSE", "LOST", "WHAT TO DO")
 	for _, o := range f.Outcomes {
 		pause := "-"
 		if o.Service == futago.ServiceGoesOn {
@@ -58,7 +58,7 @@ func showFates(t *tabwriter.Writer, outcomes []futago.Outcome) {
 	if !slices.ContainsFunc(outcomes, func(o futago.Outcome) bool { return len(o.Groups) > 0 }) {
 		return
 	}
-	fmt.Fprintln(t, "\nFailover groups that do not stay where they are:")
+	fmt.Fprintln(t, "\nFailover groups that move or stop:")
 	row(t, "IF THIS FAILS NOW", "GROUP", "WHAT HAPPENS TO IT")
 	for _, o := range outcomes {
 		for i, f := range o.Groups {
@@ -79,7 +79,7 @@ func showFates(t *tabwriter.Writer, outcomes []futago.Outcome) {
 
 func lost(l futago.Loss) string {
 	if l == futago.LossAlone {
-		return "what was written alone"
+		return "writes acknowledged by one manager"
 	}
 	return string(l)
 }

@@ -7866,7 +7866,7 @@ paths:
       x-futago-role: operator
   /api/v1/alerts/{id}:
     get:
-      description: Its history lists who was told when, or what withheld the notification. Needs the role viewer.
+      description: Its history lists who was notified and when, or what withheld the notification. Needs the role viewer.
       operationId: get-alert
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -10846,31 +10846,31 @@ paths:
             pattern: ^[0-9]{1,20}$
             x-pattern-description: an event id
             type: string
-        - description: Without effect.
+        - description: Ignored.
           explode: false
           in: query
           name: before
           schema:
-            description: Without effect.
+            description: Ignored.
             format: int64
             minimum: 0
             type: integer
-        - description: "Without effect: a stream is in the order of the ids."
+        - description: "Ignored: a stream is always in ID order."
           explode: false
           in: query
           name: order
           schema:
-            description: "Without effect: a stream is in the order of the ids."
+            description: "Ignored: a stream is always in ID order."
             enum:
               - desc
               - asc
             type: string
-        - description: Without effect.
+        - description: Ignored.
           explode: false
           in: query
           name: limit
           schema:
-            description: Without effect.
+            description: Ignored.
             format: int64
             maximum: 1000
             minimum: 0
@@ -19197,7 +19197,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Who asks
+      summary: Get the caller's identity
       tags:
         - accounts
       x-futago-role: viewer

@@ -140,7 +140,7 @@ func (o Options) groups(out *futago.Outcome, isolation bool) (list []futago.Grou
 	}
 	switch {
 	case out.Service == futago.ServiceStops:
-		return all(func(_ futago.MemberID, f *futago.GroupFate) { f.To, f.Why = "", "nobody leads" })
+		return all(func(_ futago.MemberID, f *futago.GroupFate) { f.To, f.Why = "", "there is no leader" })
 	case out.Fault.Part == futago.PartHost:
 		return o.Fates[out.Fault.Member]
 	case out.Fault.Part != futago.PartLink:
@@ -167,7 +167,7 @@ func weight(o futago.Outcome) int {
 func (o Options) outcome(f futago.Fault, steps []step) futago.Outcome {
 	out := futago.Outcome{Fault: f, Service: futago.ServiceGoesOn, Lost: futago.LossNothing, Redundancy: futago.RedundancyNoSpare}
 	if f.Part == futago.PartLink && steps[0].from.isolation {
-		out.Lost, out.Action = futago.LossAlone, "fix the network between them; both continue, and one of them then stops and has to join again"
+		out.Lost, out.Action = futago.LossAlone, "fix the network between them; both continue, and one of them then stops and must rejoin"
 		return out
 	}
 	leaders := parts(0)

@@ -147,13 +147,13 @@ func TestOf_Healthy(t *testing.T) {
 		}
 	}
 	want := []string{
-		"disk of manager a: continues on b; pause 1.2s, 2.0s at the most; lost nothing; to do: a new disk, then futago token join --member a",
-		"host of manager a: continues on b; pause 1.2s, 2.0s at the most; lost nothing; to do: bring the host back",
-		"link between a and b: continues on a or b; pause 1.2s, 2.0s at the most; lost nothing; to do: fix the network between them",
+		"disk of manager a: continues on b; pause 1.2s, at most 2.0s; lost nothing; to do: a new disk, then futago token join --member a",
+		"host of manager a: continues on b; pause 1.2s, at most 2.0s; lost nothing; to do: bring the host back",
+		"link between a and b: continues on a or b; pause 1.2s, at most 2.0s; lost nothing; to do: fix the network between them",
 		"process of manager a: continues on b; pause 0.3s; lost nothing; to do: nothing: it restarts automatically",
-		"disk of manager b: continues on a; pause 0.2s, 0.5s at the most; lost nothing; to do: a new disk, then futago token join --member b",
-		"host of manager b: continues on a; pause 0.2s, 0.5s at the most; lost nothing; to do: bring the host back",
-		"process of manager b: continues on a; pause 0.2s, 0.5s at the most; lost nothing; to do: nothing: it restarts automatically",
+		"disk of manager b: continues on a; pause 0.2s, at most 0.5s; lost nothing; to do: a new disk, then futago token join --member b",
+		"host of manager b: continues on a; pause 0.2s, at most 0.5s; lost nothing; to do: bring the host back",
+		"process of manager b: continues on a; pause 0.2s, at most 0.5s; lost nothing; to do: nothing: it restarts automatically",
 		"third vote: continues on a; pause none; lost nothing; to do: bring back the third vote",
 	}
 	if d := cmp.Diff(want, got); d != "" {
@@ -367,7 +367,7 @@ func TestOf_Groups(t *testing.T) {
 			fates(futago.ThirdVoteIsolation, as, link),
 		},
 		"the third vote is away, and host a": {
-			"files stops: nobody leads; local stops: nobody leads; web stops: nobody leads",
+			"files stops: there is no leader; local stops: there is no leader; web stops: there is no leader",
 			fates("register", func(st *futago.ClusterStatus) { st.ThirdVote.Reachable = false }, fault(futago.PartHost, "a")),
 		},
 	} {
