@@ -49,9 +49,9 @@ func serverFaults(program string, port uint16) []serviceFault {
 		}, false, 8 * time.Second, `did not answer`},
 		{"port closed", func(s *service, host string) (func() error, error) {
 			return s.rules(host, fmt.Sprintf("chain in { type filter hook input priority filter; tcp dport %d reject with tcp reset; }", port))
-		}, true, 15 * time.Second, `refuses connections|does not listen`},
-		{"another server: silent", replaced(port, probetest.Silent), true, 20 * time.Second, `accepts connections but did not answer|did not answer within`},
-		{"another server: garbage", replaced(port, probetest.Garbage), true, 15 * time.Second, `is not an SMB file server|malformed RPC reply`},
+		}, true, 15 * time.Second, `takes no connections|does not listen`},
+		{"another server: silent", replaced(port, probetest.Silent), true, 20 * time.Second, `accepts connections and did not answer|did not answer within`},
+		{"another server: garbage", replaced(port, probetest.Garbage), true, 15 * time.Second, `is no file server|makes no sense`},
 		{"another server: too slow", replaced(port, probetest.Slow), true, 20 * time.Second, `did not answer within`},
 	}
 }

@@ -80,7 +80,7 @@ func TestGroups_NoHostCan(t *testing.T) {
 	s := newSamba(t)
 	for _, f := range []struct{ file, old, wrong, cause string }{
 		{"smb.conf", "[files]", "[others]", `has no share files`},
-		{"monitor", "", "wrong ", `rejects the login of user root`},
+		{"monitor", "", "wrong ", `does not let user root in`},
 	} {
 		host := s.runs(s.leads(), "", time.Minute)
 		s.serves(time.Now(), 10*time.Second)

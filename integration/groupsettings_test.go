@@ -22,7 +22,7 @@ var sambaSettings = []serviceFault{
 			_, err = s.inside(host, fmt.Sprintf("printf 'other\nother\n' | smbpasswd -c %s/.samba/smb.conf -s root", s.dir))
 		}
 		return undo, errors.Join(err, s.signal(host, "smbd", unix.SIGTERM, 1)) // it keeps what it has until it is started anew
-	}, true, 15 * time.Second, `rejects the login of user root: STATUS_LOGON_FAILURE`},
+	}, true, 15 * time.Second, `does not let user root in: STATUS_LOGON_FAILURE`},
 	{"share removed", func(s *service, host string) (func() error, error) {
 		undo, err := s.differ(host, ".samba/smb.conf", "[files]", "[others]")
 		return undo, errors.Join(err, s.signal(host, "smbd", unix.SIGHUP, 100))
@@ -30,7 +30,7 @@ var sambaSettings = []serviceFault{
 	{"share became a printer", func(s *service, host string) (func() error, error) {
 		undo, err := s.differ(host, ".samba/smb.conf", "[files]", "[files]\nprintable = yes\nprinting = bsd\nprint command = true\n")
 		return undo, errors.Join(err, s.signal(host, "smbd", unix.SIGHUP, 100))
-	}, true, 15 * time.Second, `share files on .* is not a disk share: it is a printer`},
+	}, true, 15 * time.Second, `share files on .* is no disk: it is a printer`},
 }
 
 // exportRemoved is the same for nfs-ganesha.

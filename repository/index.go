@@ -203,7 +203,7 @@ func (x *Index) ListedIn(node futago.FacilityID) []futago.FacilityID {
 var builtIn = []futago.Scope{
 	{ID: futago.ScopeAll, Name: "Every node"},
 	{ID: futago.ScopeRegistered, Name: "Every node, as the source of an event"},
-	{ID: futago.ScopeUnregistered, Name: "Event sources that match no node"},
+	{ID: futago.ScopeUnregistered, Name: "Sources that are no node"},
 	{ID: futago.FacilityID(futago.PlatformLinux), Name: "Linux"},
 	{ID: futago.FacilityID(futago.PlatformWindows), Name: "Windows"},
 	{ID: futago.FacilityID(futago.PlatformNetwork), Name: "Switches, routers, appliances"},

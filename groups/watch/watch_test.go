@@ -331,14 +331,14 @@ func TestSamba(t *testing.T) {
 	r := run(t, watch.Options{}, futago.GroupMonitor{Name: "share", Samba: &m, Interval: beat, Timeout: futago.Duration(patience)})
 	r.next("share", futago.CheckOK)
 	write(t, password, "other")
-	r.next("share", futago.CheckFailing, "rejects the login of user")
+	r.next("share", futago.CheckFailing, "does not let user")
 	write(t, password, samba.Password)
 	r.next("share", futago.CheckOK)
 	configure("[" + samba.Share + "]\nprintable = yes\nprinting = bsd\nprint command = true")
-	r.next("share", futago.CheckFailing, "is not a disk share: it is a printer")
+	r.next("share", futago.CheckFailing, "is no disk: it is a printer")
 	// Monitors that begin now, as after a restart, do not take it for what it should be.
 	run(t, watch.Options{}, futago.GroupMonitor{Name: "share", Samba: &m, Interval: beat, Timeout: futago.Duration(patience)}).
-		next("share", futago.CheckFailing, "is not a disk share")
+		next("share", futago.CheckFailing, "is no disk")
 	m.Printer = true
 	run(t, watch.Options{}, futago.GroupMonitor{Name: "share", Samba: &m, Interval: beat, Timeout: futago.Duration(patience)}).next("share", futago.CheckOK)
 	configure("")
@@ -346,7 +346,7 @@ func TestSamba(t *testing.T) {
 	if err := s.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	r.next("share", futago.CheckFailing, "refuses connections", "start the file server")
+	r.next("share", futago.CheckFailing, "takes no connections", "start the file server")
 }
 
 // An interface that loses its carrier is heard of at once, in namespaces of its own.

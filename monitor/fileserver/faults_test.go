@@ -83,7 +83,7 @@ func TestSambamon_Faults(t *testing.T) {
 	var port uint16 = 4450
 	for name, tale := range map[string]func(*samba.Server) story{
 		"stopped": func(s *samba.Server) story { return story{fault: s.Stop, want: "72 6", text: "(errno 111)"} },
-		"killed":  func(s *samba.Server) story { return story{fault: s.Kill, want: "72 6", text: "refuses connections"} },
+		"killed":  func(s *samba.Server) story { return story{fault: s.Kill, want: "72 6", text: "takes no connections"} },
 		"frozen": func(s *samba.Server) story {
 			return story{fault: s.Freeze, want: "74 6", text: "the file server hangs"}
 		},
@@ -98,7 +98,7 @@ func TestSambamon_Faults(t *testing.T) {
 		},
 		"type changed": func(s *samba.Server) story {
 			printer := func() error { return s.Configure(more + "printable = yes\nprinting = bsd\nprint command = true") }
-			return story{args: []string{"-s", "more"}, fault: printer, want: "63 6", text: "is not a disk share: it is a printer"}
+			return story{args: []string{"-s", "more"}, fault: printer, want: "63 6", text: "is no disk: it is a printer"}
 		},
 		"a pipe": func(*samba.Server) story {
 			return story{args: []string{"-s", "IPC$"}, want: "63 6", text: "it is a pipe"}
@@ -111,7 +111,7 @@ func TestSambamon_Faults(t *testing.T) {
 			return story{serve: probetest.Silent, want: "74 6", text: "did not answer within"}
 		},
 		"garbage": func(*samba.Server) story {
-			return story{serve: probetest.Garbage, want: "65 6", text: "is not an SMB file server"}
+			return story{serve: probetest.Garbage, want: "65 6", text: "is no file server"}
 		},
 		"slow": func(*samba.Server) story {
 			return story{serve: probetest.Slow, want: "74 6", text: "did not answer within"}
@@ -179,7 +179,7 @@ func TestNfsmon_Faults(t *testing.T) {
 			return story{serve: probetest.Silent, want: "74 66 6", text: "did not answer within"}
 		},
 		"garbage": func(*nfs.Server) story {
-			return story{serve: probetest.Garbage, want: "0 66 6", text: "malformed RPC reply"}
+			return story{serve: probetest.Garbage, want: "0 66 6", text: "makes no sense"}
 		},
 		"slow": func(*nfs.Server) story {
 			return story{serve: probetest.Slow, want: "74 66 6", text: "did not answer within"}

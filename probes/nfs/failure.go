@@ -67,10 +67,10 @@ const (
 )
 
 var names = map[Status]string{
-	statusNotPermitted: "not permitted", statusNoEntry: "no such directory", 5: "I/O error", statusAccess: "access denied",
+	statusNotPermitted: "not permitted", statusNoEntry: "no such directory", 5: "input or output error", statusAccess: "access denied",
 	20: "not a directory", 22: "invalid argument", 63: "name too long", statusStale: "stale file handle",
 	10004: "not supported", 10006: "server fault", statusLater: "try again later", statusGrace: "in its grace period",
-	statusSecurity: "wrong security flavour", statusMinorVersion: "minor version not supported",
+	statusSecurity: "wrong security", statusMinorVersion: "no NFS 4.0",
 }
 
 // String is what the status means, with its number.
@@ -90,38 +90,38 @@ func (p Probe) explain(f *Failure, took time.Duration) error {
 	var what, restart string
 	switch f.Stage {
 	case StagePortMapper:
-		what, restart = "the port mapper", "start rpcbind, then restart the NFS server so that it registers"
+		what, restart = "the port mapper", "start it (rpcbind) and then the NFS server, which tells it of itself"
 	case StageMount:
-		what, restart = "the mount service", "restart the NFS server"
+		what, restart = "the mount service", "start the NFS server again"
 	default:
-		what, restart = "the NFS server", "start the NFS server, or check its address and port"
+		what, restart = "the NFS server", "start the NFS server, or see where it listens"
 	}
 	op, ok := errors.AsType[*net.OpError](f.Err)
 	call, refused := errors.AsType[rpcError](f.Err)
 	switch {
 	case errors.Is(f.Err, unix.ECONNREFUSED):
 		if p.Port == 0 && f.Stage != StagePortMapper {
-			return wrap(futago.CodeUnavailable, restart, "%s does not listen at %s, its registered port", what, at)
+			return wrap(futago.CodeUnavailable, restart, "%s does not listen at %s, where the port mapper has it", what, at)
 		}
 		return wrap(futago.CodeUnavailable, restart, "%s does not listen at %s", what, at)
 	case ok && op.Timeout():
-		return wrap(futago.CodeUnavailable, "check whether the host is down, its processes or disks hang, or a firewall blocks it", "%s at %s did not answer within %s", what, at, took)
+		return wrap(futago.CodeUnavailable, "look whether the host is up and its processes and disks hang, and at firewalls on the way", "%s at %s did not answer within %s", what, at, took)
 	case ok && op.Op == "dial":
-		return wrap(futago.CodeUnavailable, "check this host's links, routes and firewall", "%s at %s cannot be reached", what, at)
+		return wrap(futago.CodeUnavailable, "look at this host's links, routes and firewall", "%s at %s cannot be reached", what, at)
 	case ok:
-		return wrap(futago.CodeUnavailable, "see the NFS server's log", "the connection to %s at %s was lost", what, at)
+		return wrap(futago.CodeUnavailable, "see the log of the NFS server", "the connection to %s at %s has ended", what, at)
 	case errors.Is(f.Err, errGarbage):
-		return wrap(futago.CodeUnavailable, "check which program listens on that port", "the program at %s is not %s", at, what)
+		return wrap(futago.CodeUnavailable, "see which program listens there", "what listens at %s is not %s", at, what)
 	case f.Stage == StageRegistration:
 		name := "NFS"
 		if f.Program == programMount {
 			name = "the mount protocol"
 		}
-		return wrap(futago.CodeUnavailable, "start the NFS server, or restart it if the port mapper started later", "the port mapper of %s has no registration for %s version %d", p.Server, name, f.Version)
+		return wrap(futago.CodeUnavailable, "start the NFS server, again if the port mapper was started after it", "the port mapper of %s does not know %s version %d", p.Server, name, f.Version)
 	case call.stranger:
-		return wrap(futago.CodeForbidden, "run this as root, or allow unprivileged source ports (insecure in /etc/exports)", "%s at %s rejected the RPC call", what, at)
+		return wrap(futago.CodeForbidden, "run this as root, or allow calls from all ports there (insecure in /etc/exports)", "%s at %s refuses a call", what, at)
 	case refused:
-		return wrap(futago.CodeUnavailable, "check the server's NFS versions and its log", "%s at %s rejected the RPC call", what, at)
+		return wrap(futago.CodeUnavailable, "see which versions of NFS the server has, and its log", "%s at %s refuses a call", what, at)
 	}
 	return p.refused(f, wrap)
 }
@@ -134,10 +134,10 @@ func (p Probe) refused(f *Failure, wrap func(code futago.Code, action, format st
 		if f.Status == statusNoEntry {
 			code = futago.CodeNotFound
 		}
-		return wrap(code, "check /etc/exports, and that the exported file system is mounted", "%s does not export %s to this host", p.Server, p.Directory)
+		return wrap(code, "see what it exports to whom (/etc/exports), and whether the disk there is mounted", "%s does not export %s to this host", p.Server, p.Directory)
 	case statusMinorVersion:
-		return wrap(futago.CodeInvalid, "enable NFS 3 or 4 on the server", "%s supports neither NFS 3 nor 4.0 to 4.2", p.Server)
+		return wrap(futago.CodeInvalid, "allow NFS 3 or 4 there", "%s has neither NFS 3 nor 4.0 to 4.2", p.Server)
 	default:
-		return wrap(futago.CodeUnavailable, "check the NFS server's log and the directory's disk", "%s exports %s but cannot serve it", p.Server, p.Directory)
+		return wrap(futago.CodeUnavailable, "see the log of the NFS server, and the disk below the directory", "%s exports %s and does not serve it", p.Server, p.Directory)
 	}
 }

@@ -58,9 +58,9 @@ func (p Probe) Look(ctx context.Context) error {
 	case !p.Server.IsValid():
 		return futago.Errorf(futago.CodeInvalid, "an NFS probe has no address")
 	case !strings.HasPrefix(p.Directory, "/") || len(p.Directory) > maxPath:
-		return futago.Errorf(futago.CodeInvalid, "%q is not a valid export path", p.Directory)
+		return futago.Errorf(futago.CodeInvalid, "%q is no directory that a server could export", p.Directory)
 	case p.Version != 0 && p.Version != 3 && p.Version != 4, p.Version == 4 && p.UDP:
-		return futago.Errorf(futago.CodeInvalid, "an NFS probe supports versions 3 and 4; version 4 requires TCP")
+		return futago.Errorf(futago.CodeInvalid, "an NFS probe has versions 3 and 4, and 4 over TCP alone")
 	}
 	start := time.Now()
 	f := p.look(ctx)

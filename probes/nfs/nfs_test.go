@@ -134,13 +134,13 @@ func TestLook_ServerFails(t *testing.T) {
 
 	// The port mapper does not know of a sudden death.
 	r.must(r.srv.NFS.Kill9())
-	expect(t, r.look(r.Probe, patience), nfs.StageConnect, futago.CodeUnavailable, "does not listen at "+r.Server.String()+":2049, its registered port", "start the NFS server")
+	expect(t, r.look(r.Probe, patience), nfs.StageConnect, futago.CodeUnavailable, "does not listen at "+r.Server.String()+":2049, where the port mapper has it", "start the NFS server")
 	r.must(r.srv.Start(t.Context()))
 	well()
 
 	r.must(r.srv.NFS.Terminate())
 	<-r.srv.NFS.Done()
-	expect(t, r.look(r.Probe, patience), nfs.StageRegistration, futago.CodeUnavailable, "has no registration for NFS version 3", "program not registered")
+	expect(t, r.look(r.Probe, patience), nfs.StageRegistration, futago.CodeUnavailable, "does not know NFS version 3", "program not registered")
 	withPort := r.Probe
 	withPort.Port = server.Port
 	expect(t, r.look(withPort, patience), nfs.StageConnect, futago.CodeUnavailable, "the NFS server does not listen at")
@@ -166,7 +166,7 @@ func TestLook_PortMapperFails(t *testing.T) {
 
 	// A new one has forgotten the services.
 	r.must(r.srv.StartPortMapper(t.Context()))
-	expect(t, r.look(r.Probe, patience), nfs.StageRegistration, futago.CodeUnavailable, "program not registered", "restart it if the port mapper started later")
+	expect(t, r.look(r.Probe, patience), nfs.StageRegistration, futago.CodeUnavailable, "program not registered", "again if the port mapper was started after it")
 }
 
 // While all ports are taken that the server believes, the look waits for one.
@@ -211,7 +211,7 @@ func TestLook_Version4Alone(t *testing.T) {
 	}
 	three := r.Probe
 	three.Version, three.Port = 3, server.Port
-	expect(t, r.look(three, patience), nfs.StageNull, futago.CodeUnavailable, "supports program versions 4 to 4")
+	expect(t, r.look(three, patience), nfs.StageNull, futago.CodeUnavailable, "it has versions 4 to 4")
 }
 
 func TestLook_NoRoute(t *testing.T) {
@@ -237,7 +237,7 @@ func TestLook_Impostors(t *testing.T) {
 		"empty fragments":  {patience, say(make([]byte, 1<<10)), "is not the NFS server"},
 		"another's answer": {patience, say(append([]byte{0x80, 0, 0, 24}, make([]byte, 24)...)), "is not the NFS server"},
 		"a byte a day":     {hung, say([]byte{0x80}), "did not answer within"},
-		"hangs up":         {patience, func(c net.Conn) { _, _ = c.Read(make([]byte, 1<<10)) }, "the server closed the connection"},
+		"hangs up":         {patience, func(c net.Conn) { _, _ = c.Read(make([]byte, 1<<10)) }, "it has closed the connection"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), c.within)
@@ -290,7 +290,7 @@ func TestLook_Stranger(t *testing.T) {
 		_, _ = c.Read(m)
 	})
 	err := nfs.Probe{Server: a.Addr(), Port: a.Port(), Directory: "/export"}.Look(t.Context())
-	expect(t, err, nfs.StageNull, futago.CodeForbidden, "RPC authentication failed (status 5)", "run this as root")
+	expect(t, err, nfs.StageNull, futago.CodeForbidden, "does not believe who calls (authentication status 5)", "run this as root")
 }
 
 func TestLook_Invalid(t *testing.T) {

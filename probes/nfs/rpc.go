@@ -175,7 +175,7 @@ func (c *client) record() (b []byte, err error) {
 	return b, nil
 }
 
-var errHungUp = errors.New("the server closed the connection")
+var errHungUp = errors.New("it has closed the connection")
 
 func (c *client) hungUp(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
@@ -197,7 +197,7 @@ func (e rpcError) Error() string { return e.text }
 
 // accepted are the reasons why a call was not done, by their numbers.
 var accepted = map[uint32]string{
-	1: "RPC program unavailable", 3: "RPC procedure unavailable", 4: "the server cannot decode the RPC arguments", 5: "RPC system error on the server",
+	1: "it does not have this program", 3: "it does not know this call", 4: "it does not understand the call", 5: "it has an error of its own",
 }
 
 const (
@@ -213,9 +213,9 @@ func (c *client) reply(b []byte) (_ *decoder, ok bool, err error) {
 	}
 	if denied := d.number(); denied != 0 {
 		if why := d.number(); why == deniedAuth {
-			err = rpcError{stranger: true, text: fmt.Sprintf("RPC authentication failed (status %d)", d.number())}
+			err = rpcError{stranger: true, text: fmt.Sprintf("it does not believe who calls (authentication status %d)", d.number())}
 		} else {
-			err = rpcError{text: "RPC version mismatch"}
+			err = rpcError{text: "it has another version of RPC"}
 		}
 		return nil, !d.broken, err
 	}
@@ -225,7 +225,7 @@ func (c *client) reply(b []byte) (_ *decoder, ok bool, err error) {
 	case 0:
 	case acceptMismatch:
 		e := rpcError{lowest: d.number(), highest: d.number()}
-		e.text = fmt.Sprintf("the server supports program versions %d to %d", e.lowest, e.highest)
+		e.text = fmt.Sprintf("it has versions %d to %d of the program", e.lowest, e.highest)
 		err = e
 	default:
 		text, known := accepted[why]

@@ -6,7 +6,7 @@ import (
 )
 
 // errGarbage says that an answer is none by the protocol.
-var errGarbage = errors.New("malformed RPC reply")
+var errGarbage = errors.New("its answer makes no sense")
 
 // encoder writes what RFC 4506 calls XDR, of which this takes numbers and opaque data.
 type encoder []byte

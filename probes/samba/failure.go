@@ -111,18 +111,18 @@ func (p Probe) explain(f *Failure, took time.Duration) error {
 	op, ok := errors.AsType[*net.OpError](f.Err)
 	switch {
 	case errors.Is(f.Err, unix.ECONNREFUSED):
-		return wrap(futago.CodeUnavailable, "start the file server, or check its address and port", "%s refuses connections", p.Server)
+		return wrap(futago.CodeUnavailable, "start the file server, or see where it listens", "%s takes no connections", p.Server)
 	case ok && op.Timeout():
 		if f.Stage == StageConnect {
-			return wrap(futago.CodeUnavailable, "check that the host is up, and check the network and firewalls", "%s did not answer within %s", p.Server, took)
+			return wrap(futago.CodeUnavailable, "look whether the host is up, and at the network and firewalls on the way", "%s did not answer within %s", p.Server, took)
 		}
-		return wrap(futago.CodeUnavailable, "the file server hangs: check its processes and disks, and restart it", "%s accepts connections but did not answer within %s", p.Server, took)
+		return wrap(futago.CodeUnavailable, "the file server hangs: look at its processes and disks, and start it again", "%s accepts connections and did not answer within %s", p.Server, took)
 	case ok && f.Stage == StageConnect:
-		return wrap(futago.CodeUnavailable, "check this host's links, routes and firewall", "%s cannot be reached", p.Server)
+		return wrap(futago.CodeUnavailable, "look at this host's links, routes and firewall", "%s cannot be reached", p.Server)
 	case ok:
-		return wrap(futago.CodeUnavailable, "see the file server's log", "the connection to %s was lost", p.Server)
+		return wrap(futago.CodeUnavailable, "see the file server's log", "the connection to %s has ended", p.Server)
 	case errors.Is(f.Err, errNoSMB):
-		return wrap(futago.CodeUnavailable, "check which program listens on that port", "%s is not an SMB file server", p.Server)
+		return wrap(futago.CodeUnavailable, "see which program listens there", "%s is no file server", p.Server)
 	}
 	return p.refused(f, wrap)
 }
@@ -139,21 +139,21 @@ func (p Probe) refused(f *Failure, wrap func(code futago.Code, action, format st
 		if p.Type == 0 {
 			want = "disk or printer"
 		}
-		return wrap(futago.CodeUnavailable, "check the share's type in the file server's configuration", "share %s on %s is not a %s share", p.Share, p.Server, want)
+		return wrap(futago.CodeUnavailable, "see what has changed in the file server's configuration", "share %s on %s is no %s", p.Share, p.Server, want)
 	case StageAdmission:
-		return wrap(futago.CodeForbidden, "allow this host (hosts allow in smb.conf), and check the server's load", "%s rejects connections from this host", p.Server)
+		return wrap(futago.CodeForbidden, "let this host in (hosts allow in smb.conf), and see whether the server is overloaded", "%s serves no connection from here", p.Server)
 	case StageNegotiate:
-		return wrap(futago.CodeUnavailable, "enable SMB 2 or 3 on the server", "SMB version negotiation with %s failed", p.Server)
+		return wrap(futago.CodeUnavailable, "allow SMB 2 or 3 there", "%s agrees on no version of SMB", p.Server)
 	case StageSession:
-		action := "check the user and password, and the account's logon hours and workstations"
+		action := "check user and password, and let the user sign in from here at any time"
 		if p.User == "" {
-			action = "set a user and password, or allow guests (map to guest in smb.conf)"
+			action = "give a user and a password, or let guests in (map to guest in smb.conf)"
 		}
-		return wrap(futago.CodeForbidden, action, "%s rejects the login of %s", p.Server, who)
+		return wrap(futago.CodeForbidden, action, "%s does not let %s in", p.Server, who)
 	default:
 		if f.Status == statusBadNetworkName {
 			return wrap(futago.CodeNotFound, "check the name, and that the share is in the server's configuration", "%s has no share %s", p.Server, p.Share)
 		}
-		return wrap(futago.CodeForbidden, "grant access (valid users, guest ok in smb.conf)", "%s denies %s access to share %s", p.Server, who, p.Share)
+		return wrap(futago.CodeForbidden, "let them have it (valid users, guest ok in smb.conf)", "%s does not let %s have share %s", p.Server, who, p.Share)
 	}
 }

@@ -67,7 +67,7 @@ func (p Probe) Connect(ctx context.Context) (Type, error) {
 	case !p.Server.Addr().IsValid():
 		return 0, futago.Errorf(futago.CodeInvalid, "a Samba probe has no address")
 	case p.Share == "" || strings.ContainsAny(p.Share, `\/`):
-		return 0, futago.Errorf(futago.CodeInvalid, "%q is not a valid share name", p.Share)
+		return 0, futago.Errorf(futago.CodeInvalid, "%q is not the name of a share", p.Share)
 	}
 	if p.Server.Port() == 0 {
 		p.Server = netip.AddrPortFrom(p.Server.Addr(), Port)

@@ -136,11 +136,11 @@ func TestConnect_Refused(t *testing.T) {
 		code   futago.Code
 		words  string
 	}{
-		"password": {func(p *samba.Probe) { p.Password = "other" }, samba.StageSession, 0xC000006D, futago.CodeForbidden, "rejects the login of user futago: STATUS_LOGON_FAILURE"},
-		"guest":    {func(p *samba.Probe) { p.User, p.Password = "", "" }, samba.StageTree, 0xC0000022, futago.CodeForbidden, "denies guests access to share witness: STATUS_ACCESS_DENIED"},
+		"password": {func(p *samba.Probe) { p.Password = "other" }, samba.StageSession, 0xC000006D, futago.CodeForbidden, "does not let user futago in: STATUS_LOGON_FAILURE"},
+		"guest":    {func(p *samba.Probe) { p.User, p.Password = "", "" }, samba.StageTree, 0xC0000022, futago.CodeForbidden, "does not let guests have share witness: STATUS_ACCESS_DENIED"},
 		"no share": {func(p *samba.Probe) { p.Share = "other" }, samba.StageTree, 0xC00000CC, futago.CodeNotFound, "has no share other: STATUS_BAD_NETWORK_NAME"},
 		"no right": {func(p *samba.Probe) { p.Share = "closed" }, samba.StageTree, 0xC0000022, futago.CodeForbidden, "STATUS_ACCESS_DENIED"},
-		"pipe":     {func(p *samba.Probe) { p.Share = "IPC$" }, samba.StageType, 0, futago.CodeUnavailable, "is not a disk or printer share: it is a pipe"},
+		"pipe":     {func(p *samba.Probe) { p.Share = "IPC$" }, samba.StageType, 0, futago.CodeUnavailable, "is no disk or printer: it is a pipe"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := p
@@ -171,7 +171,7 @@ func TestConnect_ServerFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := look(t, p, hung)
-	expect(t, err, samba.StageNegotiate, 0, futago.CodeUnavailable, "accepts connections but did not answer within", "hangs")
+	expect(t, err, samba.StageNegotiate, 0, futago.CodeUnavailable, "accepts connections and did not answer within", "hangs")
 	if err := s.Thaw(); err != nil {
 		t.Fatal(err)
 	}
@@ -182,7 +182,7 @@ func TestConnect_ServerFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = look(t, p, patience)
-	expect(t, err, samba.StageConnect, 0, futago.CodeUnavailable, "refuses connections", "start the file server")
+	expect(t, err, samba.StageConnect, 0, futago.CodeUnavailable, "takes no connections", "start the file server")
 	if !errors.Is(err, unix.ECONNREFUSED) {
 		t.Error("the errno is lost")
 	}
@@ -215,14 +215,14 @@ func TestConnect_ConfigurationChanges(t *testing.T) {
 		if err := s.Configure("[data]\npath = /tmp\nprintable = yes\nprinting = bsd\nprint command = true"); err != nil {
 			t.Fatal(err)
 		}
-		expect(t, until(t, p), samba.StageType, 0, futago.CodeUnavailable, "is not a disk share: it is a printer")
+		expect(t, until(t, p), samba.StageType, 0, futago.CodeUnavailable, "is no disk: it is a printer")
 	})
 	t.Run("host denied", func(t *testing.T) {
 		s, p := serve(t, "")
 		if err := s.Configure("[global]\nhosts deny = ALL"); err != nil {
 			t.Fatal(err)
 		}
-		expect(t, until(t, p), samba.StageAdmission, 0x81, futago.CodeForbidden, "rejects connections from this host", "hosts allow")
+		expect(t, until(t, p), samba.StageAdmission, 0x81, futago.CodeForbidden, "serves no connection from here", "hosts allow")
 	})
 }
 
@@ -235,14 +235,14 @@ func TestConnect_Impostors(t *testing.T) {
 		words  string
 	}{
 		"silent":  {hung, func(c net.Conn) { _, _ = c.Read(make([]byte, 1<<10)); _, _ = c.Read(make([]byte, 1)) }, "did not answer within"},
-		"garbage": {patience, func(c net.Conn) { _, _ = c.Write(garbage); _, _ = c.Read(make([]byte, 1<<10)) }, "is not an SMB file server"},
-		"zeros":   {patience, func(c net.Conn) { _, _ = c.Write(make([]byte, 1<<10)); _, _ = c.Read(make([]byte, 1<<10)) }, "is not an SMB file server"},
+		"garbage": {patience, func(c net.Conn) { _, _ = c.Write(garbage); _, _ = c.Read(make([]byte, 1<<10)) }, "is no file server"},
+		"zeros":   {patience, func(c net.Conn) { _, _ = c.Write(make([]byte, 1<<10)); _, _ = c.Read(make([]byte, 1<<10)) }, "is no file server"},
 		"encrypted": {patience, func(c net.Conn) {
 			_, _ = c.Write(append([]byte("\x00\x00\x01\x00\xfdSMB"), make([]byte, 252)...))
 			_, _ = c.Read(make([]byte, 1<<10))
-		}, "is not an SMB file server"},
-		"endless":  {patience, func(c net.Conn) { _, _ = c.Write([]byte{0, 0xff, 0xff, 0xff}); _, _ = c.Read(make([]byte, 1<<10)) }, "is not an SMB file server"},
-		"hangs up": {patience, func(c net.Conn) { _, _ = c.Read(make([]byte, 1<<10)) }, "the server closed the connection"},
+		}, "is no file server"},
+		"endless":  {patience, func(c net.Conn) { _, _ = c.Write([]byte{0, 0xff, 0xff, 0xff}); _, _ = c.Read(make([]byte, 1<<10)) }, "is no file server"},
+		"hangs up": {patience, func(c net.Conn) { _, _ = c.Read(make([]byte, 1<<10)) }, "it has closed the connection"},
 		"a byte a day": {hung, func(c net.Conn) {
 			_, _ = c.Write([]byte{0})
 			_, _ = c.Read(make([]byte, 1<<10))

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-var errOnlySMB1 = errors.New("the server supports only SMB 1")
+var errOnlySMB1 = errors.New("it only speaks SMB 1")
 
 // onlySMB1 reports whether the server answers in SMB 1 when it is offered both versions.
 // Such a server drops the connection of an SMB 2 client, which looks like a crash.

@@ -10,5 +10,5 @@ import (
 func TestConnect_OnlySMB1(t *testing.T) {
 	_, p := serve(t, "[global]\nserver min protocol = NT1\nserver max protocol = NT1")
 	_, err := look(t, p, patience)
-	expect(t, err, samba.StageNegotiate, 0, futago.CodeUnavailable, "supports only SMB 1", "enable SMB 2 or 3")
+	expect(t, err, samba.StageNegotiate, 0, futago.CodeUnavailable, "only speaks SMB 1", "allow SMB 2 or 3")
 }

@@ -52,14 +52,14 @@ const (
 )
 
 var (
-	errNoSMB  = errors.New("the response is not SMB 2 or 3")
-	errHungUp = errors.New("the server closed the connection")
+	errNoSMB  = errors.New("what it answers is not SMB 2 or 3")
+	errHungUp = errors.New("it has closed the connection")
 )
 
 // refusedError is the code in a refusal of the connection.
 type refusedError byte
 
-func (refusedError) Error() string { return "the server rejected the session" }
+func (refusedError) Error() string { return "it refuses the connection" }
 
 // Write implements [net.Conn]. A message is sent when it is whole.
 func (w *wire) Write(p []byte) (int, error) {
