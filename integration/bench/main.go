@@ -62,6 +62,8 @@ func main() {
 	pprofAddr := flag.String("pprof", "", "internal: serve profiles of it")
 	crowd := flag.Bool("crowd", false, "internal: play agents")
 	flag.Parse()
+	// Senders, agents and peers stand for other hosts, so the managers must not starve them.
+	runstate.Prioritize()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	var err error
@@ -95,7 +97,6 @@ func runMember(ctx context.Context, file, addr string) error {
 		return err
 	}
 	if end == nil { // started by the bench: it is the controller, and starts itself again
-		runstate.Prioritize()
 		c, err := controller.New(ctx, controller.Options{Config: cfg, Logger: log, Args: []string{"-member", file, "-pprof", addr}})
 		if err != nil {
 			return err
