@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/simagent"
+	"github.com/futago/futago/internal/runstate"
 )
 
 // crowd is the process that plays the agents, apart from the one that measures. They talk
@@ -25,8 +26,7 @@ func startCrowd(ctx context.Context, logPath string) (*crowd, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Real agents have hosts of their own.
-	cmd := exec.CommandContext(ctx, "nice", "-n", "10", self, "-crowd")
+	cmd := exec.CommandContext(ctx, self, "-crowd")
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, err
@@ -39,6 +39,7 @@ func startCrowd(ctx context.Context, logPath string) (*crowd, error) {
 	if err != nil {
 		return nil, err
 	}
+	runstate.Deprioritize(cmd.Process.Pid) // real agents take no CPU time from the managers
 	return &crowd{proc: p, rpc: rpc.NewClient(pipes{out, in})}, nil
 }
 

@@ -62,8 +62,9 @@ func main() {
 	pprofAddr := flag.String("pprof", "", "internal: serve profiles of it")
 	crowd := flag.Bool("crowd", false, "internal: play agents")
 	flag.Parse()
-	// Senders, agents and peers stand for other hosts, so the managers must not starve them.
-	runstate.Prioritize()
+	if !*crowd { // senders and peers get the managers' priority
+		runstate.Prioritize()
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	var err error
