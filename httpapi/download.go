@@ -42,8 +42,10 @@ func (a *API) download(make func(ctx context.Context, begin func(ctx context.Con
 			return
 		}
 		d := &downloader{w: w, rc: http.NewResponseController(w)}
-		err := make(r.Context(), d.begin)
-		d.stop()
+		err := func() error {
+			defer d.stop()
+			return make(r.Context(), d.begin)
+		}()
 		switch {
 		case err == nil:
 		case !d.begun:
@@ -64,7 +66,7 @@ type downloader struct {
 	rc    *http.ResponseController
 	ctx   context.Context //nolint:containedctx // of the making of this file
 	begun bool
-	done  func() bool
+	done  func()
 }
 
 func (d *downloader) begin(ctx context.Context, name string) io.Writer {
@@ -72,7 +74,13 @@ func (d *downloader) begin(ctx context.Context, name string) io.Writer {
 	h.Set("Content-Type", "application/gzip")
 	h.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
 	d.begun, d.ctx = true, ctx
-	d.done = context.AfterFunc(ctx, func() { d.within(downloadGrace) })
+	shortened := make(chan struct{})
+	stop := context.AfterFunc(ctx, func() { d.within(downloadGrace); close(shortened) })
+	d.done = func() {
+		if !stop() {
+			<-shortened // HTTP/2 panics if the writer is used after the handler has returned
+		}
+	}
 	return d
 }
 
