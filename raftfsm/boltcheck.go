@@ -106,7 +106,7 @@ func (w *boltWalk) page(id uint64, depth int) error {
 	extent := (1 + uint64(binary.LittleEndian.Uint32(b[12:]))) * w.size
 	switch {
 	case binary.LittleEndian.Uint64(b) != id:
-		return fmt.Errorf("page %d calls itself %d", id, binary.LittleEndian.Uint64(b))
+		return fmt.Errorf("page %d has the number %d in its header", id, binary.LittleEndian.Uint64(b))
 	case flags != boltBranch && flags != boltLeaf:
 		return fmt.Errorf("page %d is of kind %#x", id, flags)
 	case id+extent/w.size > w.high || boltHeader+count*boltElem > extent:

@@ -51,7 +51,7 @@ func (d Decision) String() string {
 	case ReasonPeer:
 		return "the other manager is not healthy either"
 	case ReasonHeld:
-		return fmt.Sprintf("the last switch was a moment ago; the next one may follow in %s", wait)
+		return fmt.Sprintf("the last failover was too recent; the next one is allowed in %s", wait)
 	case ReasonPerson:
 		return fmt.Sprintf("failing checks caused %d switches within an hour: an operator must check both hosts; "+
 			"without that, the next one may follow in %s", d.Switches, wait)

@@ -78,7 +78,7 @@ func Power(f futago.GroupFinal) error {
 		return nil
 	}
 	if out2, err := exec.Command(verb).CombinedOutput(); err != nil { //nolint:noctx,gosec // the host goes down
-		return futago.Errorf(futago.CodeInternal, "%s: %s%s", verb, out, out2).Wrap(err).WithAction("do it by hand")
+		return futago.Errorf(futago.CodeInternal, "%s: %s%s", verb, out, out2).Wrap(err).WithAction("run the command manually")
 	}
 	return nil
 }

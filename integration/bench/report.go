@@ -57,7 +57,7 @@ func renderTraps(b *bytes.Buffer, o *options) error {
 		return err
 	}
 	b.WriteString(s.Heading("Traps to both managers, recorded once, committed on both"))
-	b.WriteString("| load | goal | offered /s | for | committed on both /s | last commit after last arrival | age of newest event, median / max | kernel drops | missing / too many | processor cores: leader + standby, sender | machine busy | load before |\n")
+	b.WriteString("| load | goal | offered /s | for | committed on both /s | last commit after last arrival | age of newest event, median / max | kernel drops | missing / too many | CPU cores: leader + standby, sender | machine busy | load before |\n")
 	b.WriteString("|---|---|---|---|---|---|---|---|---|---|---|---|\n")
 	for _, r := range s.Results {
 		lead, stand, drops := 0.0, 0.0, int64(0)
@@ -130,11 +130,11 @@ func renderHistory(b *bytes.Buffer, o *options) error {
 		return fmt.Sprintf("%d MiB, %d MiB", r.DatabaseBytes>>20, r.IndexBytes>>20)
 	})
 	row("snapshot after 20,000 traps", func(r *historyResult) string { return ms(r.Snapshot) })
-	row("standby killed and started, until it takes part", func(r *historyResult) string { return ms(r.Restart) })
-	row("leader killed and started, until it takes part", func(r *historyResult) string { return ms(r.LeaderBack) })
+	row("standby killed and started, until it has caught up", func(r *historyResult) string { return ms(r.Restart) })
+	row("leader killed and started, until it has caught up", func(r *historyResult) string { return ms(r.LeaderBack) })
 	row("peak memory: own / mapped files, MiB", func(r *historyResult) string { return mib(r.Memory.Anonymous) + " / " + mib(r.Memory.File) })
 	row("load average before", func(r *historyResult) string { return fmt.Sprintf("%.1f", r.Load) })
-	b.WriteString("\nA page of 100 events by the REST API: the first request, then the median and the greatest of 15 (goal: under 100 ms).\n\n| page |")
+	b.WriteString("\nA page of 100 events by the REST API: the first request, then the median and the maximum of 15 (goal: under 100 ms).\n\n| page |")
 	for _, r := range s.Results {
 		fmt.Fprintf(b, " %d events |", r.Events)
 	}
