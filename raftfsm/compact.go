@@ -105,9 +105,8 @@ func (n *Node) compact(l logLimits) (forsaken bool, err error) {
 	if n.voter != nil {
 		needed = n.voter.LogNeeded()
 	}
-	rc := n.raft.ReloadableConfig()
-	rc.TrailingLogs, forsaken = l.trailing(average, n.raft.LastIndex(), needed)
-	if err := n.raft.ReloadConfig(rc); err != nil {
+	trailing, forsaken := l.trailing(average, n.raft.LastIndex(), needed)
+	if err := n.reload(func(c *raft.ReloadableConfig) { c.TrailingLogs = trailing }); err != nil {
 		return forsaken, err
 	}
 	if err := n.raft.Snapshot().Error(); err != nil && !errors.Is(err, raft.ErrNothingNewToSnapshot) {

@@ -45,6 +45,16 @@ func (n *Node) DieForTest() error { return n.teardown() }
 // StandForTest orders an election, whoever leads.
 func (n *Node) StandForTest() error { return n.stand() }
 
+// CheckHeartbeatForTest makes the library check its heartbeat timeout, and returns its
+// configuration afterwards.
+func (n *Node) CheckHeartbeatForTest() (raft.ReloadableConfig, error) {
+	err := n.checkHeartbeat()
+	return n.raft.ReloadableConfig(), err
+}
+
+// AcceptsConnectionsForTest probes a member's host.
+var AcceptsConnectionsForTest = acceptsConnections
+
 // AskVoteForTest asks member m for its vote over a connection of its own.
 func AskVoteForTest(l *link.Link, m futago.MemberID, q *raft.RequestVoteRequest) (a raft.RequestVoteResponse, err error) {
 	t := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: newRaftLayer(l, m), MaxPool: 1, Timeout: time.Minute})

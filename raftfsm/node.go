@@ -88,6 +88,7 @@ type Node struct {
 	turns      turns
 	handedOver atomic.Uint64 // the term in which this member has given up the lead
 	campaigns  sync.Mutex    // held by Campaign
+	reloadMu   sync.Mutex    // held by reload
 	touching   chan struct{} // full while a Touch is under way
 
 	pending sync.WaitGroup // answers under way
@@ -189,6 +190,9 @@ func (n *Node) start(ctx context.Context, node cluster.Node) (err error) {
 	if n.voter != nil {
 		n.voter.Bind(r)
 		n.tasks.Go(func() { n.report(n.voter.Run(run)) })
+	}
+	if detectsHostLoss(n.timing, n.voter != nil) {
+		n.tasks.Go(func() { n.detectHostLoss(run) })
 	}
 	n.observeLeader(run)
 	n.tasks.Go(func() { n.leadership(run) })

@@ -1,0 +1,144 @@
+package raftfsm
+
+import (
+	"context"
+	"errors"
+	"net"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/cluster/link"
+)
+
+// hostLossLimit is the longest heartbeat timeout, that of the fast profile, for which a
+// [hostLossDetector] runs. A paused host looks like a lost one, and the slower profiles
+// keep the library's random delay as extra tolerance for pauses.
+const hostLossLimit = 200 * time.Millisecond
+
+// hostLossDetector removes the random part of the heartbeat timeout when the leader's host
+// is lost. The library checks for silence at random intervals of one to two timeouts, so it
+// notices after one to three.
+//
+// The detector only schedules an extra check. The library still requires a full timeout of
+// silence and a pre-vote, so it starts no election that its own timer could not have started.
+type hostLossDetector struct {
+	timeout time.Duration
+	// lastContact returns when the leader was last heard, or zero if this member does not
+	// follow the other manager.
+	lastContact func() time.Time
+	// reachable reports whether the leader's host accepts a connection before ctx is done.
+	reachable func(ctx context.Context) bool
+	// check makes the library check its heartbeat timeout now.
+	check func()
+}
+
+// detectsHostLoss reports whether a member runs a detector. A third member would reject the
+// early pre-vote until its own timer expired, so only clusters with a register do.
+func detectsHostLoss(t Timing, register bool) bool {
+	return register && t.Heartbeat <= hostLossLimit
+}
+
+// run probes the leader's host during the second half of each timeout, until ctx is done.
+func (d hostLossDetector) run(ctx context.Context) {
+	half := d.timeout / 2
+	timer := time.NewTimer(half)
+	defer timer.Stop()
+	var handled time.Time // the contact whose following silence needs no further probe
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-timer.C:
+		}
+		last := d.lastContact()
+		switch silence := time.Since(last); {
+		case last.IsZero(), last.Equal(handled):
+			timer.Reset(half)
+		case silence < half:
+			timer.Reset(half - silence)
+		default:
+			if d.probe(ctx, last, d.timeout-half) {
+				handled = last
+			}
+			timer.Reset(0)
+		}
+	}
+}
+
+// probe requests a check if the host stays unreachable and silent for the whole window. An
+// overloaded host's kernel still accepts connections, so load never shortens the timeout.
+// It returns false if this process stalled, because responses may then be waiting unread.
+func (d hostLossDetector) probe(ctx context.Context, last time.Time, window time.Duration) (conclusive bool) {
+	deadline := time.Now().Add(window)
+	probing, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	if d.reachable(probing) {
+		return true
+	}
+	<-probing.Done()
+	if ctx.Err() != nil || time.Since(deadline) > d.timeout/10 {
+		return false
+	}
+	if d.lastContact().Equal(last) {
+		d.check()
+	}
+	return true
+}
+
+// detectHostLoss runs this member's detector until ctx is done.
+func (n *Node) detectHostLoss(ctx context.Context) {
+	other := n.member.Peer()
+	hostLossDetector{
+		timeout: n.timing.Heartbeat,
+		lastContact: func() time.Time {
+			if leader, _ := n.Leader(); leader != other {
+				return time.Time{}
+			}
+			return n.raft.LastContact()
+		},
+		reachable: func(ctx context.Context) bool { return acceptsConnections(ctx, n.link.Dialer, other) },
+		check:     func() { n.report(n.checkHeartbeat()) },
+	}.run(ctx)
+}
+
+// acceptsConnections reports whether a TCP connection to a member succeeds on any path.
+// The TLS handshake need not finish, because that requires the member's process to run.
+func acceptsConnections(ctx context.Context, d *link.Dialer, m futago.MemberID) bool {
+	paths := d.Paths(m)
+	results := make(chan bool, paths)
+	for path := range paths {
+		go func() {
+			c, err := d.DialPath(ctx, m, path, link.Raft)
+			if err == nil {
+				_ = c.Close() // nothing was sent
+			}
+			op, ok := errors.AsType[*net.OpError](err)
+			results <- !ok || op.Op != "dial"
+		}()
+	}
+	accepted := false
+	for range paths {
+		accepted = <-results || accepted
+	}
+	return accepted
+}
+
+// checkHeartbeat makes a follower check its heartbeat timeout now. The library does that
+// whenever a reload lowers the timeout, so this raises it by a nanosecond and restores it.
+func (n *Node) checkHeartbeat() error {
+	set := func(timeout time.Duration) error {
+		return n.reload(func(c *raft.ReloadableConfig) { c.HeartbeatTimeout, c.ElectionTimeout = timeout, timeout })
+	}
+	return errors.Join(set(n.timing.Heartbeat+time.Nanosecond), set(n.timing.Heartbeat))
+}
+
+// reload changes the library's configuration without losing a concurrent change.
+func (n *Node) reload(change func(*raft.ReloadableConfig)) error {
+	n.reloadMu.Lock()
+	defer n.reloadMu.Unlock()
+	c := n.raft.ReloadableConfig()
+	change(&c)
+	return n.raft.ReloadConfig(c)
+}
