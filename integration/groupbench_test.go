@@ -14,9 +14,12 @@ import (
 )
 
 var (
-	groupRounds = flag.Int("grouprounds", 1, "how often each fault is done to a failover group")
-	groupOut    = flag.String("groupout", "", "directory for how long they interrupt the service, as JSON")
-	groupDoc    = flag.String("groupdoc", "", "document whose table is written from that")
+	groupRounds     = flag.Int("grouprounds", 1, "how often each fault is done to a failover group")
+	groupFault      = flag.String("groupfault", "", "inject only the fault with this name")
+	groupHeartbeat  = flag.Duration("groupheartbeat", 0, "heartbeat timeout of a file server's cluster; 0 for the lab's default")
+	groupStopWithin = flag.Duration("groupstopwithin", 3*time.Second, "stop_within of a file server's group")
+	groupOut        = flag.String("groupout", "", "directory for how long they interrupt the service, as JSON")
+	groupDoc        = flag.String("groupdoc", "", "document whose table is written from that")
 )
 
 // interruption is how long a fault has interrupted the service of a group, each time, in
@@ -41,6 +44,9 @@ func lookPace() (interval, timeout futago.Duration) {
 // outages does each fault so many times, and keeps the results where that is wanted.
 func (s *service) outages(name, title string, faults []serviceFault) {
 	s.t.Helper()
+	if *groupFault != "" {
+		faults = slices.DeleteFunc(slices.Clone(faults), func(f serviceFault) bool { return f.name != *groupFault })
+	}
 	all := make([]interruption, len(faults))
 	for range *groupRounds {
 		for i, f := range faults {

@@ -51,14 +51,14 @@ func (s *service) notes() string { return filepath.Join(s.Lab.Dir(), "notes") }
 // else the group needs is prepared before it starts.
 func newService(t *testing.T, k template.Kind, prepare ...func(*service)) *service {
 	t.Helper()
-	s := &service{site: newSite(t, rig.Options{})}
+	s := &service{site: newSite(t, rig.Options{Heartbeat: *groupHeartbeat})}
 	s.dir = filepath.Join(s.Lab.Dir(), "shared")
 	s.must(errors.Join(os.Mkdir(s.dir, 0o755), os.Mkdir(s.notes(), 0o755)))
 	text, err := template.Write(k, template.Values{Name: "files", Address: serviceAddress, Directory: s.dir, User: "root"})
 	s.must(err)
 	s.group, err = yamljson.ReadOne[futago.Group](text)
 	s.must(err)
-	s.group.StopWithin = futago.Duration(3 * time.Second)
+	s.group.StopWithin = futago.Duration(*groupStopWithin)
 	for i := range s.group.Resources {
 		if r := &s.group.Resources[i]; len(r.After) == 0 {
 			r.After = []string{"alone"}

@@ -8,19 +8,27 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/lab"
 )
 
 var (
-	rounds   = flag.Int("rounds", 1, "how often each fault is done")
-	profile  = flag.String("profile", string(config.Fast), "timers of the managers")
-	floating = flag.String("floating", "10.77.0.100/24", "floating address of the managers; none when empty")
-	out      = flag.String("out", "", "directory for the results as JSON")
-	doc      = flag.String("doc", "", "document whose tables are written from the results")
+	rounds    = flag.Int("rounds", 1, "how often each fault is done")
+	profile   = flag.String("profile", string(config.Fast), "timers of the managers")
+	heartbeat = flag.Duration("heartbeat", 0, "overrides the profile's heartbeat timeout")
+	overload  = flag.Duration("overload", 0, "how long TestOverload runs; 0 skips it")
+	floating  = flag.String("floating", "10.77.0.100/24", "floating address of the managers; none when empty")
+	out       = flag.String("out", "", "directory for the results as JSON")
+	doc       = flag.String("doc", "", "document whose tables are written from the results")
 )
 
 func TestMain(m *testing.M) { lab.Main(m, goleak.Find) }
+
+// timing is the managers' configuration that the flags select.
+func timing() config.Timing {
+	return config.Timing{Profile: config.Profile(*profile), Heartbeat: futago.Duration(*heartbeat)}
+}
 
 // The faults that every pair knows.
 const (
@@ -58,7 +66,7 @@ func TestFutago(t *testing.T) {
 	if *floating != "" {
 		prefix = netip.MustParsePrefix(*floating)
 	}
-	p := newPair(t, config.Profile(*profile), prefix)
+	p := newPair(t, timing(), prefix)
 	save(t, "failover", measure(t, p, p.faults()))
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/controller/local"
@@ -30,7 +31,7 @@ const (
 // pair is a cluster of two managers and a witness.
 type pair struct {
 	*rig.Rig
-	profile  config.Profile
+	timing   config.Timing
 	floating netip.Prefix // not valid when there is none
 	token    string
 	runs     uint32 // of traps
@@ -38,13 +39,13 @@ type pair struct {
 	frozen   int    // process
 }
 
-func newPair(t *testing.T, profile config.Profile, floating netip.Prefix) *pair {
+func newPair(t *testing.T, timing config.Timing, floating netip.Prefix) *pair {
 	t.Helper()
-	p := &pair{profile: profile, floating: floating}
+	p := &pair{timing: timing, floating: floating}
 	p.Rig = rig.New(t, rig.Options{
 		Binary: rig.Binary(t), Settings: rig.Settings(nil),
 		Configure: func(_ string, c *config.Config) {
-			c.Timing = config.Timing{Profile: profile}
+			c.Timing = timing
 			if floating.IsValid() {
 				c.Floating.Addresses = []netip.Prefix{floating}
 			}
@@ -71,10 +72,15 @@ func newPair(t *testing.T, profile config.Profile, floating netip.Prefix) *pair 
 // writers write at the managers' own addresses, and at the floating one.
 var writers = []string{"a", "b", "floating"}
 
-func (p *pair) name() string { return "Futago, " + string(p.profile) }
+func (p *pair) name() string {
+	if p.timing.Heartbeat != 0 {
+		return "Futago, heartbeat " + p.timing.Heartbeat.D().String()
+	}
+	return "Futago, " + string(p.timing.Profile)
+}
 
 func (p *pair) phase() time.Duration {
-	return config.Timing{Profile: p.profile}.Timers().Heartbeat
+	return p.timing.Timers().Heartbeat
 }
 
 func (p *pair) patience() time.Duration { return 6 * p.phase() }
@@ -132,6 +138,19 @@ func (p *pair) heal(t *testing.T) {
 		p.Await(10*time.Second, "the controller of "+host, func() error { return local.Resume(t.Context(), p.Path(host)) })
 	}
 	p.AwaitFull(time.Minute)
+}
+
+// switchesSince returns the leader changes after a time, newest first.
+func (p *pair) switchesSince(t *testing.T, since time.Time) []futago.Switch {
+	t.Helper()
+	c := p.Client("a")
+	defer c.Close()
+	var list []futago.Switch
+	p.Await(10*time.Second, "the leader changes", func() (err error) {
+		list, err = c.Switches(t.Context(), 0, 100)
+		return err
+	})
+	return slices.DeleteFunc(list, func(s futago.Switch) bool { return s.At.Before(since) })
 }
 
 // service watches writes, traps and the floating address.
@@ -204,6 +223,9 @@ func (s *service) end(t *testing.T, r *round, undone time.Time) {
 	acks := slices.SortedFunc(slices.Values(slices.Concat(s.acks["a"], s.acks["b"])), time.Time.Compare)
 	r.Writes = milliseconds(sampler.Silence(acks, r.At, undone))
 	s.traps.judge(t, s.pair, r, r.Victim, undone)
+	for _, w := range s.pair.switchesSince(t, r.At) {
+		t.Logf("term %d: detect %s, elect %s, barrier %s, address %s", w.Term, w.Detect.D(), w.Elect.D(), w.Barrier.D(), w.Address.D())
+	}
 	if s.datagrams != nil {
 		r.Floating = milliseconds(sampler.Silence(s.acks["floating"], r.At, undone))
 		r.address(t, s.neighbours, s.datagrams, undone)

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/report"
 )
 
@@ -56,6 +55,9 @@ func (r round) String() string {
 
 // command measures the same again.
 func command() string {
+	if *heartbeat != 0 {
+		return fmt.Sprintf("go test ./integration/failover -rounds %d -profile %s -heartbeat %s", *rounds, *profile, *heartbeat)
+	}
 	return fmt.Sprintf("make bench-failover ROUNDS=%d PROFILE=%s", *rounds, *profile)
 }
 
@@ -93,7 +95,7 @@ func render(t *testing.T) {
 
 // goal is what the timers' profile promises for a fault.
 func goal(fault string) string {
-	p, ok := config.Timing{Profile: config.Profile(*profile)}.Promise()
+	p, ok := timing().Promise()
 	if !ok {
 		return ""
 	}
