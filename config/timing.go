@@ -24,7 +24,7 @@ const (
 // use the same.
 type Timers struct {
 	// Heartbeat is Raft's heartbeat time-out and election time-out: without a
-	// word from the leader for one to two of these, a standby stands for election.
+	// word from the leader for one to three of these, a standby stands for election.
 	Heartbeat time.Duration
 	// Lease is how long after the youngest proof of its leadership a manager's
 	// host keeps the floating address, and so how long another one has to wait

@@ -12,7 +12,7 @@ import (
 // slow third voter delays every failover.
 type Timing struct {
 	// Heartbeat is Raft's heartbeat time-out, and election time-out: without
-	// a word from the leader for one to two of these, a follower stands for
+	// a word from the leader for one to three of these, a follower stands for
 	// election. 50 ms to 10 s.
 	Heartbeat time.Duration
 }
