@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/groups/host"
 	"github.com/futago/futago/groups/report"
+	"github.com/futago/futago/internal/runstate"
 	"github.com/futago/futago/memlimit"
 )
 
@@ -47,6 +48,7 @@ func (c *groupsServeCmd) Run(e *env) error {
 		return err
 	}
 	memlimit.Set(memlimit.Agent)
+	runstate.Prioritize()
 	dir, err := cluster.OpenShared(cfg.DataDir)
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/runstate"
 )
 
 // family is all processes that a resource has started, whatever they did to leave each
@@ -49,6 +50,7 @@ func (f family) start(cmd *exec.Cmd) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
+	runstate.Deprioritize(cmd.Process.Pid)
 	// The kernel spares this process when memory runs out, and would spare what it starts.
 	// That may have ended already.
 	_ = os.WriteFile(fmt.Sprintf("/proc/%d/oom_score_adj", cmd.Process.Pid), []byte("0"), 0)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/runstate"
 )
 
 // command looks by a command line of the operator's.
@@ -42,6 +43,7 @@ func (c command) look(ctx context.Context) error {
 	if err := cmd.Start(); err != nil {
 		return futago.Errorf(futago.CodeInternal, "the command cannot be started").Wrap(err).WithAction("check this host's process limit, memory and permissions")
 	}
+	runstate.Deprioritize(cmd.Process.Pid)
 	// The kernel spares this process when memory runs out, and would spare its children.
 	_ = os.WriteFile(fmt.Sprintf("/proc/%d/oom_score_adj", cmd.Process.Pid), []byte("0"), 0)
 
