@@ -33,7 +33,8 @@ run_lab() {
 	local package pattern
 	while read -r package pattern; do
 		[ "$(jobs -rp | wc -l)" -lt 2 ] || wait -n
-		run "part-${package//\//-}" -run "$pattern" "$package" &
+		# At nice value 0, one package's daemons would raise their priority and starve the other's tests.
+		(renice -n 1 -p $BASHPID >/dev/null && run "part-${package//\//-}" -run "$pattern" "$package") &
 	done < <(grep -Ev "$alone" "$logs/plan")
 	wait
 	# One cluster mostly waits for timeouts; three keep two cores busy.

@@ -30,16 +30,22 @@ func TestPrioritize(t *testing.T) {
 		}
 		return 20 - p
 	}
-	want := nice(0)
-	if want == 0 {
-		if os.Geteuid() != 0 {
-			t.Skip("only root can raise its priority")
+	if os.Geteuid() != 0 {
+		t.Skip("only root can raise its priority")
+	}
+	startAt := func(value uintptr) {
+		if _, _, errno := syscall.AllThreadsSyscall(syscall.SYS_SETPRIORITY, syscall.PRIO_PROCESS, 0, value); errno == syscall.ENOTSUP {
+			t.Skip("a build with cgo cannot reach all threads")
+		} else if errno != 0 {
+			t.Fatal(errno)
 		}
-		want = daemonNice
 	}
-	if _, _, errno := syscall.AllThreadsSyscall(syscall.SYS_GETPID, 0, 0, 0); errno != 0 {
-		t.Skip("a build with cgo cannot reach all threads")
+	startAt(5)
+	if Prioritize(); nice(0) != 5 {
+		t.Errorf("an operator's nice value 5 became %d", nice(0))
 	}
+	const want = daemonNice
+	startAt(0)
 	Prioritize()
 	threads, _ := os.ReadDir("/proc/self/task")
 	if len(threads) < 2 {
