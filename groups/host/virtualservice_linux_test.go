@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -145,7 +146,8 @@ func TestVirtualService(t *testing.T) {
 		clocks.Protocol = unix.IPPROTO_UDP
 		a.table(func(h *ipvs.Handle) error {
 			servers, err := h.GetDestinations(clocks)
-			changed = len(servers) == 1
+			// A removed server stays with weight 0 while it has connections.
+			changed = len(slices.DeleteFunc(servers, func(d *ipvs.Destination) bool { return d.Weight == 0 })) == 1
 			return err
 		})
 		return changed
