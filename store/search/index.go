@@ -207,18 +207,13 @@ type pace struct {
 	tick   <-chan time.Time // each second
 	before uint64           // newest event at the last tick
 	busy   bool
-	// delayed reports whether an event waited long in a spool; nil means never.
-	delayed func(id uint64) bool
 }
-
-// backlogAge is the age of the newest event at which intake counts as behind.
-const backlogAge = 500 * time.Millisecond
 
 // after returns how long to wait after n events.
 func (p *pace) after(n, rate int, newest uint64) time.Duration {
 	select {
 	case <-p.tick:
-		p.busy = p.before > 0 && (newest > p.before+busyRate || newest > p.before+busyRate/10 && p.delayed != nil && p.delayed(newest))
+		p.busy = p.before > 0 && newest > p.before+busyRate
 		p.before = newest
 	default:
 	}
@@ -240,13 +235,7 @@ func (x *Index) Run(ctx context.Context) error {
 	failing := false
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	p := &pace{tick: tick.C, delayed: func(id uint64) (old bool) {
-		_ = x.o.Store.Traps(ctx, id, 1, func(e *store.EventRow, _ *futago.Trap) error { // step reports errors
-			old = time.Since(time.Unix(0, e.At)) > backlogAge
-			return nil
-		})
-		return old
-	}}
+	p := &pace{tick: tick.C}
 	for ctx.Err() == nil {
 		changed := x.o.Store.Changed()
 		n, err := x.step(ctx)

@@ -15,15 +15,10 @@ import (
 // manager catches up, which updates them in order and so rewrites few blocks.
 const settledAfter = 25 * time.Hour
 
-// reclaimDelay leaves the pages that packing frees to new events. Returning them to the file
-// system moves as many pages from the end of the file, which would then grow again.
-const reclaimDelay = 5 * time.Second
-
 // Compact compresses closed events and returns free pages to the file system, until ctx is
 // done. It leaves the database to apply for three quarters of the time.
 func Compact(ctx context.Context, env task.Env, r *task.Replica, lowSpace func() bool) {
 	history := private.Of[retention.History](r.Store)
-	var reclaimAt time.Time
 	for ctx.Err() == nil {
 		start := time.Now()
 		horizon, before := r.Machine.Applied().Horizon, int64(math.MaxInt64)
@@ -31,13 +26,7 @@ func Compact(ctx context.Context, env task.Env, r *task.Replica, lowSpace func()
 			before = env.Now().Add(-settledAfter).UnixNano()
 		}
 		packed, err1 := history.Pack(ctx, horizon, before)
-		var freed bool
-		var err2 error
-		if start.After(reclaimAt) || lowSpace() {
-			if freed, err2 = history.Reclaim(ctx); !freed && packed {
-				reclaimAt = start.Add(reclaimDelay)
-			}
-		}
+		freed, err2 := history.Reclaim(ctx)
 		if (packed || freed) && err2 == nil && lowSpace() { // keeps the WAL short
 			err2 = r.Store.Checkpoint(ctx)
 		}
