@@ -46,6 +46,9 @@ func (s *service) outages(name, title string, faults []serviceFault) {
 	s.t.Helper()
 	if *groupFault != "" {
 		faults = slices.DeleteFunc(slices.Clone(faults), func(f serviceFault) bool { return f.name != *groupFault })
+		if len(faults) == 0 {
+			s.t.Fatalf("this test has no fault %q; select the test with -run", *groupFault)
+		}
 	}
 	all := make([]interruption, len(faults))
 	for range *groupRounds {
