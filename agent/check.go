@@ -225,7 +225,7 @@ const lookAgain = 100 * time.Millisecond
 func (k *check) awake(ctx context.Context, s Status, running bool) {
 	switch {
 	case k.c.Hold > 0:
-		k.report(Step{Name: "awake", Detail: "not needed: polls are held open"})
+		k.report(Step{Name: "awake", Detail: "not needed with long polls"})
 		return
 	case !running:
 		k.report(Step{Name: "awake", Detail: "skipped: the agent is not running"})

@@ -48,7 +48,7 @@ func OpenKeys(ctx context.Context, passphrase, clusterID string, sealed []byte) 
 	}
 	if k.KeyFunction != account.KeyFunction || k.Cipher != aes256gcm {
 		return nil, futago.Errorf(futago.CodeIncompatible, "the backup's keys are sealed by %q and %q", k.KeyFunction, k.Cipher).
-			WithAction("use the Futago version that made it, or a newer one")
+			WithAction("use the Futago version that created it, or a newer one")
 	}
 	gcm, err := k.aead(ctx, passphrase)
 	if err != nil {
@@ -60,7 +60,7 @@ func OpenKeys(ctx context.Context, passphrase, clusterID string, sealed []byte) 
 	keys, err := gcm.Open(nil, k.Nonce, k.Sealed, []byte(clusterID))
 	if err != nil {
 		return nil, futago.Errorf(futago.CodeUnauthorized, "the passphrase is wrong").
-			WithAction("use the one that the backup was made with")
+			WithAction("use the passphrase that the backup was created with")
 	}
 	return keys, nil
 }

@@ -59,7 +59,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 	}
 	if f.Format > Format {
 		return nil, futago.Errorf(futago.CodeIncompatible, "the backup has layout %d, but this version supports up to %d", f.Format, Format).
-			WithAction("use the Futago version that made it, or a newer one")
+			WithAction("use the Futago version that created it, or a newer one")
 	}
 	if err := json.Unmarshal(head, &b.manifest); err != nil {
 		return nil, b.fault(err, "the backup's manifest is damaged")
@@ -121,7 +121,7 @@ func (b *Reader) Database(w io.Writer) error {
 		return b.fault(err, "the backup is truncated or damaged")
 	}
 	if h.Size != b.manifest.DatabaseBytes {
-		return b.fault(nil, "the backup's database has %d bytes, its manifest says %d", h.Size, b.manifest.DatabaseBytes)
+		return b.fault(nil, "the backup's database has %d bytes, but its manifest lists %d", h.Size, b.manifest.DatabaseBytes)
 	}
 	sum := sha256.New()
 	to := &sink{w: w}

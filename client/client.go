@@ -81,13 +81,13 @@ func New(cfg Config) (*Client, error) {
 			c.base = append(c.base, "https://"+strings.TrimPrefix(a, "https://"))
 		}
 	default:
-		return nil, futago.Errorf(futago.CodeInvalid, "no manager to talk to").
+		return nil, futago.Errorf(futago.CodeInvalid, "no manager is configured").
 			WithAction("run this on a manager's host, or name one with --api host:7700 (FUTAGO_API)")
 	}
 	if len(cfg.CA) > 0 {
 		pool := x509.NewCertPool()
 		if !pool.AppendCertsFromPEM(cfg.CA) {
-			return nil, futago.Errorf(futago.CodeInvalid, "the CA file holds no certificate").
+			return nil, futago.Errorf(futago.CodeInvalid, "the CA file contains no certificate").
 				WithAction("copy pki/ca.crt from a manager's data directory")
 		}
 		tr.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: pool}
@@ -264,7 +264,7 @@ func (c *Client) once(ctx context.Context, method, base, path string, body conte
 	}
 	if err := json.NewDecoder(bytes.NewReader(reply)).Decode(out); err != nil {
 		return &problemError{Problem{
-			Status: res.StatusCode, Code: futago.CodeIncompatible, Detail: fmt.Sprintf("the answer to %s %s is not understood: %v", method, path, err),
+			Status: res.StatusCode, Code: futago.CodeIncompatible, Detail: fmt.Sprintf("cannot parse the response to %s %s: %v", method, path, err),
 			Action: "use the same Futago version as the manager",
 		}}
 	}

@@ -68,7 +68,7 @@ func (d *download) Read(p []byte) (int, error) {
 		}
 	case err != nil:
 		err = futago.Errorf(futago.CodeUnavailable, "the manager's response was interrupted").
-			WithAction("try again; its log says more (futago diag --timeline)").Wrap(err)
+			WithAction("try again; see its log for details (futago diag --timeline)").Wrap(err)
 	}
 	return n, err
 }

@@ -241,7 +241,7 @@ func (a *Admission) sign(m futago.MemberID, addr Addresses, req joinRequest) (re
 	}
 	pub, err := x509.ParsePKIXPublicKey(req.PublicKey)
 	if err != nil {
-		return resp, futago.Errorf(futago.CodeInvalid, "the request holds no public key").Wrap(err)
+		return resp, futago.Errorf(futago.CodeInvalid, "the request contains no public key").Wrap(err)
 	}
 	n, k := a.dir.Node(), a.dir.keys
 	cert, err := k.sign(pub, n.ClusterID, m, addr, a.now())

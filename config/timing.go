@@ -103,7 +103,7 @@ func (t Timing) Validate() error {
 	}{
 		{v.Lease <= v.Heartbeat, "lease <= heartbeat", "otherwise the other manager becomes leader long before it may take the floating address"},
 		{2*v.Lease >= v.Heartbeat, "lease >= heartbeat / 2", "a leader renews its lease every fifth of a heartbeat, and must not lose the address at each delay"},
-		{v.Hang <= v.Heartbeat, "hang <= heartbeat", "a manager that hangs must be dead before the other one may act"},
+		{v.Hang <= v.Heartbeat, "hang <= heartbeat", "a hung manager must be killed before its peer may take over"},
 		{4*v.Hang >= v.Heartbeat, "hang >= heartbeat / 4", "a pause that causes no election must not kill the manager"},
 	} {
 		if !rule.holds {

@@ -21,7 +21,7 @@ func (c *Controller) drill(p Process, d control.Drill) {
 	c.manager.struckBy(d.By)
 	if err := strike(); err != nil {
 		c.manager.struckBy("")
-		c.log.Error("the drill cannot begin", "err", err)
+		c.log.Error("the drill cannot start", "err", err)
 	}
 }
 

@@ -174,7 +174,7 @@ func retry(ctx context.Context, f func() error) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-deadline:
-			return fmt.Errorf("the demonstration did not come up: %w", err)
+			return fmt.Errorf("the demo did not start: %w", err)
 		case <-time.After(100 * time.Millisecond):
 		}
 	}

@@ -66,7 +66,7 @@ func (a *API) eventOperations(api huma.API) {
 		Before uint64 `query:"before" doc:"Cursor: events older than the one with this id."`
 		After  uint64 `query:"after" doc:"Cursor: events newer than the one with this id."`
 		Order  string `query:"order" enum:"desc,asc" default:"desc" doc:"Newest first, or oldest first."`
-		Limit  int    `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Size of the page."`
+		Limit  int    `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Page size."`
 		Consistent
 	}
 	read(a, api, huma.Operation{

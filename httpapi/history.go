@@ -15,7 +15,7 @@ func (a *API) historyOperations(api huma.API) {
 	tags := []string{"cluster"}
 	type listInput struct {
 		Before uint64 `query:"before" doc:"Cursor: switches of terms below this one."`
-		Limit  int    `query:"limit" minimum:"1" maximum:"1000" default:"20" doc:"Size of the page."`
+		Limit  int    `query:"limit" minimum:"1" maximum:"1000" default:"20" doc:"Page size."`
 		Consistent
 	}
 	read(a, api, huma.Operation{
@@ -33,7 +33,7 @@ func (a *API) historyOperations(api huma.API) {
 	})
 	op := huma.Operation{
 		OperationID: "get-switch", Path: switchesPath + "/{term}", Tags: tags, Summary: "The switch of one term",
-		Description: "Each term has one leader, and so one switch.",
+		Description: "Each term has one leader, so it has one record.",
 	}
 	errorsOf(&op, http.StatusNotFound)
 	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *struct {

@@ -25,7 +25,7 @@ func (a *API) maintenanceOperations(api huma.API) {
 		Body   NewMaintenance
 	}
 	change(a, api, huma.Operation{
-		OperationID: "put-maintenance", Method: http.MethodPut, Path: path, Tags: tags, Summary: "Begin a manager's maintenance, or change it",
+		OperationID: "put-maintenance", Method: http.MethodPut, Path: path, Tags: tags, Summary: "Start or change a manager's maintenance",
 		Description: "That manager transfers leadership and leads only if the other one cannot; its absence is expected. " +
 			"The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. " +
 			"It is refused while the other manager is in maintenance.",

@@ -36,7 +36,7 @@ func newMetrics() *metrics {
 			Name: "futago_http_streams_ended_total", Help: "Live streams that ended, by reason.",
 		}, []string{"reason"}),
 		refused: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "futago_http_credentials_refused_total", Help: "Wrong credentials, by kind, and clients that had to wait.",
+			Name: "futago_http_credentials_refused_total", Help: "Failed authentications by kind, and throttled clients.",
 		}, []string{"kind"}),
 	}
 	m.registry.MustRegister(m.requests, m.seconds, m.streams, m.ended, m.refused)

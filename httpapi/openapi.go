@@ -183,7 +183,7 @@ func exchangeOf(ctx context.Context) huma.Context {
 // register adds an operation that needs a role. The role is judged before the
 // request is looked at any further.
 func register[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, *I) (*O, error)) {
-	op.Description += " Needs the role " + string(role) + "."
+	op.Description += " Requires the role " + string(role) + "."
 	op.Extensions = map[string]any{roleExtension: string(role)}
 	if p := permissions[op.OperationID]; access.Grantable(p.kind) {
 		op.Extensions["x-futago-permission"] = p.kind + ":" + string(p.level)

@@ -23,7 +23,7 @@ func (a *API) replayOperations(api huma.API) {
 	tags := []string{"cluster"}
 	op := huma.Operation{
 		OperationID: "get-milestone", Path: "/api/v1/milestones/{entry}", Tags: tags, Summary: "Get the state hash at a log entry",
-		Description: "The running hash is kept for changes of settings, reports, and one entry of some thousands. Two histories that have the same one are the same up to there.",
+		Description: "The running hash is stored for configuration changes, reports and every few thousand entries. Two histories with the same hash are identical up to that entry.",
 	}
 	errorsOf(&op, http.StatusNotFound)
 	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *struct {

@@ -127,7 +127,7 @@ func (a *API) runOperations(api huma.API) {
 		Node   futago.FacilityID `query:"node"`
 		State  futago.RunState   `query:"state"`
 		Before uint64            `query:"before" doc:"Cursor: runs with a smaller id."`
-		Limit  int               `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Size of the page."`
+		Limit  int               `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Page size."`
 		Consistent
 	}
 	read(a, api, huma.Operation{
@@ -143,7 +143,7 @@ func (a *API) runOperations(api huma.API) {
 	})
 	op := huma.Operation{
 		OperationID: "get-run", Path: runsPath + "/{name}", Tags: tags, Summary: "One run with its output",
-		Description: "The kept end of each stream is base64, as written by the node: it may hold anything.",
+		Description: "The stored tail of each stream is base64-encoded, because it may contain any bytes.",
 	}
 	errorsOf(&op, http.StatusNotFound)
 	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *struct {

@@ -57,7 +57,7 @@ func (a *API) sessionOperations(api huma.API) {
 		Unit   futago.JobID `query:"unit" doc:"Only sessions of this unit."`
 		Open   bool         `query:"open" doc:"Only sessions that have not ended."`
 		Before uint64       `query:"before" doc:"Cursor: sessions with a smaller number."`
-		Limit  int          `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Size of the page."`
+		Limit  int          `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Page size."`
 		Consistent
 	},
 	) (*body[futago.SessionPage], error) {

@@ -59,7 +59,7 @@ func (a *API) openStream() (release func(), err error) {
 
 type streamInput struct {
 	EventFilter
-	After       uint64 `query:"after" doc:"Cursor: begin with the event after this one. Without it, and without Last-Event-ID, the stream begins with what comes next."`
+	After       uint64 `query:"after" doc:"Cursor: start after this event. Without it and Last-Event-ID, the stream starts with the next new event."`
 	LastEventID string `header:"Last-Event-ID" pattern:"^[0-9]{1,20}$" patternDescription:"an event id" doc:"Cursor that browsers send when they reconnect; it takes precedence over after."`
 	// The rest is there so that the parameters of a list fit a stream.
 	Before uint64 `query:"before" doc:"Ignored."`

@@ -72,7 +72,7 @@ func (a *API) triggerOperations(api huma.API) {
 		return nil, a.backend(ctx).DeleteTrigger(ctx, who, in.Name)
 	})
 	read(a, api, huma.Operation{
-		OperationID: "plan-triggers", Path: planPath, Tags: tags, Summary: "What schedules will start",
+		OperationID: "plan-triggers", Path: planPath, Tags: tags, Summary: "List upcoming scheduled starts",
 		Description: "In time order. When next is set, the plan continues from there.",
 	}, futago.RoleViewer, func(ctx context.Context, in *struct {
 		From  time.Time `query:"from" doc:"The default is now."`

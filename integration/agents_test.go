@@ -119,7 +119,7 @@ func TestAgents_BadHosts(t *testing.T) {
 	})
 	f.sub("forks and vanishes", func(t *testing.T) {
 		s := f.ended(f.begin(oneJob("vanish", "e1", counted+"setsid sleep 60 & "+done+"; exit 3")), time.Minute)
-		if r := f.result(s.ID); r.ExitCode != 3 || !strings.Contains(r.Detail, "left processes behind") {
+		if r := f.result(s.ID); r.ExitCode != 3 || !strings.Contains(r.Detail, "left background processes") {
 			t.Errorf("%+v", r)
 		}
 	})

@@ -93,7 +93,7 @@ func writeOutages(t *testing.T) {
 
 func outageTable(rows []interruption) string {
 	var b strings.Builder
-	b.WriteString("| fault | server | then it runs on | rounds | no service for: p50 ms | p90 | max | load before |\n|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("| fault | server | recovers on | rounds | no service for: p50 ms | p90 | max | load before |\n|---|---|---|---|---|---|---|---|\n")
 	for _, r := range rows {
 		where := map[bool]string{false: "the same host", true: "the other host"}[r.Moves]
 		took := report.Summarise(slices.Clone(r.Took))

@@ -38,7 +38,7 @@ func serverFaults(program string, port uint16) []serviceFault {
 		{"server killed", func(s *service, host string) (func() error, error) {
 			return nothing, s.signal(host, program, unix.SIGKILL, 1) // the first one, which listens
 		}, false, 6 * time.Second, `process .* has exited|has no process`},
-		{"server restarted by hand", func(s *service, host string) (func() error, error) {
+		{"server restarted manually", func(s *service, host string) (func() error, error) {
 			return s.restart(host, program)
 		}, true, 10 * time.Second, `exited with status [12]|is silent`},
 		{"server stopped", func(s *service, host string) (func() error, error) {

@@ -115,8 +115,8 @@ func (m *Manager) whileRoom(ctx context.Context) (_ context.Context, done func()
 	check := func() error {
 		free, err := freeBytes(m.dir.Path())
 		if err == nil && free < m.resumeAt() {
-			err = futago.Errorf(futago.CodeStorageFull, "%s has %d MiB free: too little for what is written during a backup", m.dir.Path(), free>>20).
-				WithAction("free space on that file system, or make the backup on the other manager, or at a quieter time")
+			err = futago.Errorf(futago.CodeStorageFull, "%s has %d MiB free: not enough for the writes during a backup", m.dir.Path(), free>>20).
+				WithAction("free space on that file system, or take the backup on the other manager, or at a quieter time")
 		}
 		return err
 	}

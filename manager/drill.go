@@ -43,7 +43,7 @@ func (s service) Drill(ctx context.Context, a httpapi.Actor, kind futago.DrillKi
 	m.tasks.Go(func() {
 		time.Sleep(drillDelay)
 		if err := m.strike(ctx, kind, a.Name); err != nil {
-			m.log.Error("the drill cannot begin", "err", err)
+			m.log.Error("the drill cannot start", "err", err)
 		}
 	})
 	return d, nil

@@ -266,7 +266,7 @@ func TestManager_BackupGivesWay(t *testing.T) {
 		}
 		s.fill(futago.MemberB, 40<<20)
 		s.eventually("the backup is given up", func() error {
-			if !strings.Contains(s.running[futago.MemberB].log.String(), "too little for what is written during a backup") {
+			if !strings.Contains(s.running[futago.MemberB].log.String(), "not enough for the writes during a backup") {
 				return errNotYet
 			}
 			return nil

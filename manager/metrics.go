@@ -19,8 +19,8 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 
 var (
 	descState    = desc("member_state", "1 for the state that this member is in.", "state")
-	descApplied  = desc("applied_index", "Log entry up to which this member has applied.")
-	descCommit   = desc("commit_index", "Log entry up to which this member knows the log committed.")
+	descApplied  = desc("applied_index", "Highest log index that this member has applied.")
+	descCommit   = desc("commit_index", "Highest log index that this member knows to be committed.")
 	descTerm     = desc("term", "Raft term.")
 	descLeader   = desc("acting_leader", "1 on the member that acts as leader.")
 	descDatabase = desc("database_bytes", "Size of the database files.")
@@ -28,7 +28,7 @@ var (
 	descFree     = desc("free_bytes", "Free space on the data directory's file system.")
 	descDepth    = desc("spool_depth", "Traps received and not committed yet.")
 	descSpool    = desc("spool_bytes", "Size of the spool in bytes.")
-	descAppended = desc("spool_appended_total", "Traps put into the spool.")
+	descAppended = desc("spool_appended_total", "Traps written to the spool.")
 	descOverflow = desc("spool_overflowed_total", "Traps refused because the spool or the disk was full.")
 	descReceived = desc("received_total", "Messages received.", "receiver")
 	descRecvByte = desc("received_bytes_total", "Bytes received.", "receiver")

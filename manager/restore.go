@@ -183,7 +183,7 @@ func (o *RestoreOptions) fill(ctx context.Context, d *cluster.Dir) (err error) {
 	}
 	if !o.Unchecked {
 		if err := store.Check(ctx, path); err != nil {
-			return futago.Errorf(futago.CodeCorrupt, "the database was damaged when the backup was made").
+			return futago.Errorf(futago.CodeCorrupt, "the database was already damaged when the backup was taken").
 				WithAction("restore another backup; if there is none, --unchecked restores this one without checks").Wrap(err)
 		}
 	}

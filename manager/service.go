@@ -324,7 +324,7 @@ func (m *Manager) dispossesses(ses *session, id futago.MemberID) error {
 	if v := m.registerStatus(ses); v == nil || v.Holders != string(id) {
 		return nil
 	}
-	return futago.Errorf(futago.CodeConflict, "manager %s alone is recorded as holding everything, and a new directory in its place holds nothing", id).
+	return futago.Errorf(futago.CodeConflict, "only manager %s has all acknowledged data, and replacing it with an empty directory would lose that data", id).
 		WithAction("bring its host back with its disk; if that is permanently lost, run futago recover --lost on the host of manager %s first", m.node.Member)
 }
 

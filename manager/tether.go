@@ -91,7 +91,7 @@ func (t *tether) take(ctx context.Context, msg control.Message) {
 	case msg.HandOver != nil:
 		t.m.tasks.Go(func() {
 			if err := t.m.handOver(ctx, msg.HandOver.Cause, msg.HandOver.Detail); err != nil {
-				t.m.log.Warn("the controller wants the other manager to lead", "err", err)
+				t.m.log.Warn("the controller requested a switchover", "err", err)
 			}
 		})
 	case msg.Taken != nil:

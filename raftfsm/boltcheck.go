@@ -91,7 +91,7 @@ func (w *boltWalk) metas() error {
 // page checks a page and everything below it.
 func (w *boltWalk) page(id uint64, depth int) error {
 	if id < 2 || id >= w.high || depth > boltDepth {
-		return fmt.Errorf("page %d is out of place", id)
+		return fmt.Errorf("page %d has the wrong ID", id)
 	}
 	if w.seen[id/64]&(1<<(id%64)) != 0 {
 		return fmt.Errorf("page %d is used twice", id)

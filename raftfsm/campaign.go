@@ -55,7 +55,7 @@ func (n *Node) standInstead(q *raft.RequestVoteRequest) {
 		return
 	}
 	if err := n.stand(); err != nil {
-		n.log.Info("could not stand for election in another member's place", "err", err)
+		n.log.Info("could not start an election on behalf of another member", "err", err)
 	}
 }
 

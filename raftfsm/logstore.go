@@ -151,7 +151,7 @@ func (g *guardedLog) DeleteRange(lo, hi uint64) error {
 	}
 	if g.applied != nil && lo > first && lo <= g.applied() {
 		err := futago.Errorf(futago.CodeCorrupt, "%s %d, and this member has applied all up to %d: there are two histories", finding.TwoHistories, lo, g.applied()).
-			WithAction("the other manager was made the leader without this one's entries: run futago recover on this host to choose one history and rejoin; futago replay imports the other")
+			WithAction("the other manager became leader without this manager's entries: run futago recover on this host to choose one history and rejoin; futago replay imports the other")
 		g.report(err)
 		return err
 	}
@@ -233,7 +233,7 @@ func (g *guardedLog) GetLog(i uint64, l *raft.Log) (err error) {
 // nor sent to another member.
 func (g *guardedLog) intact(i uint64, l *raft.Log) error {
 	if l.Index != i {
-		return corruptLog(g.path, fmt.Errorf("entry %d stands in the place of %d", l.Index, i))
+		return corruptLog(g.path, fmt.Errorf("found entry %d instead of %d", l.Index, i))
 	}
 	if l.Type == raft.LogCommand {
 		if _, err := command.Inspect(l.Data); err != nil {

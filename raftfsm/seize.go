@@ -26,12 +26,12 @@ func Seize(ctx context.Context, d *cluster.Dir, reg register.Register) (rec regi
 	}
 	if _, err := os.Stat(d.Path("raft.db")); err != nil {
 		// A term of its own would keep it from beginning a log.
-		return rec, futago.Errorf(futago.CodeConflict, "manager %s has never run and holds nothing", node.Member).Wrap(err)
+		return rec, futago.Errorf(futago.CodeConflict, "manager %s has never run and has no data", node.Member).Wrap(err)
 	}
 	peer := node.Member.Peer()
 	if listens(ctx, node.Members[peer].Cluster) {
 		return rec, futago.Errorf(futago.CodeConflict, "manager %s runs at %s", peer, node.Members[peer].Cluster).
-			WithAction("stop it first: it may be acknowledging what would be lost")
+			WithAction("stop it first, because it may be acknowledging writes that would be lost")
 	}
 	st, err := openBolt(d.Path())
 	if err != nil {

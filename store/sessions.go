@@ -173,7 +173,7 @@ func (s *Store) Session(ctx context.Context, id string) (v Session, err error) {
 			var found bool
 			v, found, err = getSession(ctx, c, id)
 			if err == nil && !found {
-				return futago.Errorf(futago.CodeNotFound, "session %q does not exist", id).WithAction("see futago sessions; those that ended long ago are removed")
+				return futago.Errorf(futago.CodeNotFound, "session %q does not exist", id).WithAction("see futago sessions; old sessions expire")
 			}
 			return err
 		})
@@ -217,7 +217,7 @@ func (s *Store) EachOpenSession(ctx context.Context, f func(Session)) error {
 //
 //nolint:contextcheck // a transaction is short and is not cut off half way
 func (s *Store) disown(ctx context.Context, a Applied) error {
-	const why = "the managers were restored from a backup of the time when it was under way"
+	const why = "the managers were restored from a backup taken while it was in progress"
 	var jobs []futago.SessionJob
 	var runs []futago.SessionRun
 	err := s.EachOpenSession(ctx, func(v Session) {

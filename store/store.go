@@ -159,7 +159,7 @@ func (s *Store) checkCluster(ctx context.Context, c *litedb.Conn) error {
 		return setMeta(c, "cluster_id", s.o.ClusterID)
 	case have != s.o.ClusterID:
 		return futago.Errorf(futago.CodeInvalid, "database %s belongs to cluster %s, this is cluster %s",
-			c.Path(), have, s.o.ClusterID).WithAction("use the data directory of this node")
+			c.Path(), have, s.o.ClusterID).WithAction("use this member's data directory")
 	}
 	return nil
 }
@@ -250,7 +250,7 @@ func (s *Store) enter(ctx context.Context) (*generation, context.Context, func()
 	ctx, cancel := context.WithCancelCause(ctx)
 	stop := context.AfterFunc(g.life, func() {
 		cancel(futago.Errorf(futago.CodeUnavailable, "the database is being replaced or closed").
-			WithAction("repeat in a moment"))
+			WithAction("try again in a moment"))
 	})
 	return g, ctx, func() { stop(); cancel(nil); g.active.Done() }, nil
 }
@@ -261,7 +261,7 @@ func (s *Store) absent() error {
 		return futago.Errorf(futago.CodeUnavailable, "the database is closed")
 	}
 	return futago.Errorf(futago.CodeUnavailable, "the database is being replaced by a snapshot").
-		WithAction("repeat in a moment")
+		WithAction("try again in a moment")
 }
 
 // read runs f on a connection of the pool. Every statement in f sees the last

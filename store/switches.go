@@ -33,7 +33,7 @@ func (s *Store) Switch(ctx context.Context, term uint64) (v futago.Switch, err e
 		v, found, err = getSwitch(ctx, c, term)
 		if err == nil && !found {
 			return futago.Errorf(futago.CodeNotFound, "no switch is recorded for term %d", term).
-				WithAction("see futago why -n 100 for those that are")
+				WithAction("list the recorded terms with futago why -n 100")
 		}
 		return err
 	})

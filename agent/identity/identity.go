@@ -223,7 +223,7 @@ func ask(ctx context.Context, up *uplink.Uplink, dir string, key crypto.Signer, 
 	}
 	id, err := open(dir, r)
 	if err != nil {
-		return nil, futago.Errorf(futago.CodeIncompatible, "the managers' answer holds no certificate for this host").WithAction("use the same Futago version as the managers").Wrap(err)
+		return nil, futago.Errorf(futago.CodeIncompatible, "the managers' response contains no certificate for this host").WithAction("use the same Futago version as the managers").Wrap(err)
 	}
 	return id, nil
 }

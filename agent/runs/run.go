@@ -69,7 +69,7 @@ func (x *run) ask(ctx context.Context) (no string) {
 	case ctx.Err() != nil:
 		return ""
 	case x.stopped.Err() != nil:
-		return "its stop was ordered before it started"
+		return "it was stopped before it started"
 	case err != nil:
 		return err.Error()
 	case !g.Granted:
@@ -226,7 +226,7 @@ func (x *run) evidence(holder process.ID) string {
 	case noted:
 		return fmt.Sprintf("%s, which held it, was killed; its command, %s, has since exited with an unknown status", holder, command)
 	default:
-		return fmt.Sprintf("%s was killed just when it was to start it, and it may have run", holder)
+		return fmt.Sprintf("%s was killed while starting the command, which may have run", holder)
 	}
 }
 

@@ -59,11 +59,11 @@ func TestRuns_Recovery(t *testing.T) {
 	}{
 		"ordered":        {func(*journal.Run) error { return nil }, futago.RunNotStarted, "it is over"},
 		"given up":       {claim(nobody), futago.RunNotStarted, "abandoned before it started"},
-		"shim killed":    {claim(gone), futago.RunIndeterminate, "killed just when it was to start it"},
+		"shim killed":    {claim(gone), futago.RunIndeterminate, "killed while starting the command"},
 		"command killed": {claim(gone, command), futago.RunIndeterminate, "has since exited with an unknown status"},
 		"task killed":    {claim(gone, gone), futago.RunIndeterminate, "which ran it, was killed before the end"},
 		"power cut":      {claim(before, before), futago.RunIndeterminate, "the host was restarted while it ran (process 5)"},
-		"early cut":      {claim(before), futago.RunIndeterminate, "just when it was to start"},
+		"early cut":      {claim(before), futago.RunIndeterminate, "while starting the command"},
 		"ended":          {func(r *journal.Run) error { return errors.Join(claim(gone, gone)(r), r.SetEnd(end)) }, futago.RunExited, ""},
 	}
 	for name, w := range want {

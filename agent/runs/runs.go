@@ -266,7 +266,7 @@ func (r *Runs) begin(node futago.FacilityID, o futago.RunOrder, no error) {
 		x.log.Error("rejected an order", "err", err)
 		res := futago.RunResult{Run: o.Run, Facility: node, Request: start.Request, End: futago.RunNotStarted, Detail: err.Error()}
 		if errors.Is(err, fs.ErrExist) {
-			res.End, res.Detail = futago.RunIndeterminate, "the agent had it before, and its record is damaged: "+err.Error()
+			res.End, res.Detail = futago.RunIndeterminate, "the agent received this run earlier, and its record is damaged: "+err.Error()
 		}
 		r.carry(x, func(context.Context) (futago.RunResult, error) { return res, nil })
 	})

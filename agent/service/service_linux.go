@@ -64,7 +64,7 @@ func Remove(ctx context.Context) error {
 
 func systemd() error {
 	if _, err := os.Stat("/run/systemd/system"); err != nil {
-		return futago.Errorf(futago.CodeInvalid, "systemd does not run here").WithAction("have this host's own service manager run: futago agent run")
+		return futago.Errorf(futago.CodeInvalid, "systemd is not running on this host").WithAction("have this host's own service manager run: futago agent run")
 	}
 	return nil
 }

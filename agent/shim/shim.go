@@ -96,7 +96,7 @@ func (h *holder) hold(asked <-chan struct{}) futago.RunResult {
 	line, err := h.prepare()
 	select {
 	case <-asked: // it may have taken long: the directory of users is often on another host
-		err = errors.New("its stop was ordered before it started")
+		err = errors.New("it was stopped before it started")
 	default:
 	}
 	var pid int
@@ -276,7 +276,7 @@ func (h *holder) drain(res *futago.RunResult) {
 		case <-time.After(drainTime):
 			slow := errors.Is(h.file.err(), errSlow)
 			if waits = slow && time.Since(began) < fileTime; !slow {
-				note(res, "it has left processes behind that may still write output")
+				note(res, "the command left background processes that may still write output")
 			}
 		}
 	}

@@ -23,7 +23,7 @@ func TestHold_StoppedBefore(t *testing.T) {
 	}
 	asked := make(chan struct{}, 1)
 	asked <- struct{}{}
-	if res := (&holder{run: run}).hold(asked); res.End != futago.RunNotStarted || !strings.Contains(res.Detail, "stop was ordered") {
+	if res := (&holder{run: run}).hold(asked); res.End != futago.RunNotStarted || !strings.Contains(res.Detail, "stopped before it started") {
 		t.Errorf("%+v", res)
 	}
 }

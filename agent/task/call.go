@@ -91,7 +91,7 @@ func unanswered(err error) error {
 	case refused(err):
 		return no("connection refused", "check whether the service runs, and on that port")
 	case untrusted:
-		return no("its certificate is not trusted", "renew it, or make its issuer known to this host")
+		return no("its certificate is not trusted", "renew it, or add its issuer to this host's trusted CAs")
 	case plain, errors.Is(err, http.ErrSchemeMismatch):
 		return no("it does not speak TLS", "write http:// instead of https://")
 	}

@@ -99,7 +99,7 @@ func TestOutput(t *testing.T) {
 	s.order(futago.RunOrder{Run: "vanish", Command: "sleep 30 & echo $!; exit 4"})
 	r = s.result("vanish")
 	pid, _ := strconv.Atoi(strings.TrimSpace(string(r.Stdout.Tail)))
-	if r.End != futago.RunExited || r.ExitCode != 4 || !strings.Contains(r.Detail, "left processes behind") || syscall.Kill(pid, syscall.SIGTERM) != nil {
+	if r.End != futago.RunExited || r.ExitCode != 4 || !strings.Contains(r.Detail, "left background processes") || syscall.Kill(pid, syscall.SIGTERM) != nil {
 		t.Errorf("%+v", r)
 	}
 }

@@ -19,7 +19,7 @@ import (
 type globals struct {
 	program.Globals
 
-	API      []string `help:"Managers to talk to (host:port); default is this host's own." env:"FUTAGO_API" placeholder:"HOST:PORT"`
+	API      []string `help:"Managers to connect to (host:port); the default is the local one." env:"FUTAGO_API" placeholder:"HOST:PORT"`
 	CA       string   `help:"CA certificate of the cluster (pki/ca.crt)." env:"FUTAGO_CA" placeholder:"FILE"`
 	APIToken string   `help:"API token." env:"FUTAGO_TOKEN" placeholder:"TOKEN"`
 	Dir      string   `help:"Data directory of this host's manager." env:"FUTAGO_DIR" default:"${dir}"`
@@ -83,7 +83,7 @@ type cli struct {
 
 	Drill       drillCmd       `cmd:"" help:"Practise a failover on the running cluster, and measure it."`
 	Recover     recoverCmd     `cmd:"" help:"Diagnose and repair this host."`
-	Maintenance maintenanceCmd `cmd:"" help:"Work on one manager's host without alarms."`
+	Maintenance maintenanceCmd `cmd:"" help:"Suppress alarms during maintenance of one manager's host."`
 	Backup      backupCmd      `cmd:"" help:"Back up the history and the settings, or verify a backup."`
 	Restore     restoreCmd     `cmd:"" help:"Create the first manager of a cluster from a backup."`
 	Seize       seizeCmd       `cmd:"" help:"Force a stopped manager to continue alone when the third vote cannot allow it."`

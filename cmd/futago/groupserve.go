@@ -24,7 +24,7 @@ import (
 // groupsOnHost are the commands about the groups of this host, which need no manager.
 type groupsOnHost struct {
 	Host  groupsHostCmd  `cmd:"" help:"Show what runs on this host, even if no manager answers."`
-	Serve groupsServeCmd `cmd:"" help:"Run the groups of this host, as the managers order."`
+	Serve groupsServeCmd `cmd:"" help:"Run the failover groups that the leader assigns to this host."`
 	Guard groupsGuardCmd `cmd:"" hidden:"" help:"Stop the groups if their main process fails to."`
 }
 

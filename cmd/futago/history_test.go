@@ -139,7 +139,7 @@ TIME                 TERM  WHAT HAPPENED
 `, "why", "--dir", dir, "--term", "2", "-o", "json")
 	futagoPrints(t, program.ExitNotFound, "futago: no switch is recorded for term 9\n", "why", "--dir", dir, "--term", "9")
 	p.switches = nil
-	futagoPrints(t, 0, "No switch is recorded yet.\n", "why", "--dir", dir)
+	futagoPrints(t, 0, "No change of leader is recorded yet.\n", "why", "--dir", dir)
 }
 
 func TestWhatIf(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 type maintenanceCmd struct {
 	Show maintenanceShowCmd `cmd:"" default:"1" help:"Show current maintenance."`
-	On   maintenanceOnCmd   `cmd:"" help:"Begin a manager's maintenance, or change it."`
+	On   maintenanceOnCmd   `cmd:"" help:"Start or change a manager's maintenance."`
 	Off  maintenanceOffCmd  `cmd:"" help:"End maintenance early."`
 }
 

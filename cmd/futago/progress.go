@@ -116,7 +116,7 @@ func (c *chronicle) alone(j *futago.SessionTree) {
 		return
 	}
 	if nodes := c.unserved(c.client, late); nodes != "" {
-		c.add(time.Time{}, j.Job, nodes, fmt.Sprintf("no agent serves %s now; futago agents says why", nodes))
+		c.add(time.Time{}, j.Job, nodes, fmt.Sprintf("no agent serves %s now; see futago agents", nodes))
 	}
 }
 

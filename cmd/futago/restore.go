@@ -114,7 +114,7 @@ func (c *restoreCmd) passphrase(e *env, m backup.Manifest) (string, error) {
 	}
 	p, err := c.read(e, "Passphrase of the backup: ")
 	if err == nil && p == "" {
-		err = futago.Errorf(futago.CodeInvalid, "the backup holds the cluster's keys, and there is no passphrase").
+		err = futago.Errorf(futago.CodeInvalid, "the backup contains the cluster's keys, but no passphrase was given").
 			WithAction("give --passphrase-file, or --new-keys to do without them: clients then need the new CA certificate, and SNMPv3 passphrases have to be set again")
 	}
 	return p, err

@@ -260,9 +260,9 @@ func (w *waiter) tellLate(runs []futago.Run) {
 	for _, r := range runs {
 		late = append(late, r.Facility)
 	}
-	w.paper.note("Not started yet: %s. Their agents may begin until %s.", nodes(late), runs[0].Batch.StartBefore.Local().Format(time.DateTime))
+	w.paper.note("Not started yet: %s. Their agents may start them until %s.", nodes(late), runs[0].Batch.StartBefore.Local().Format(time.DateTime))
 	if alone := w.unserved(w.client, late); alone != "" {
-		w.paper.note("No agent serves %s now; futago agents says why.", alone)
+		w.paper.note("No agent serves %s now; see futago agents.", alone)
 	}
 }
 

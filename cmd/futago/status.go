@@ -13,7 +13,7 @@ import (
 )
 
 type statusCmd struct {
-	Check bool `help:"Exit with 1 unless the redundancy is FULL, or lacks nothing but a manager in maintenance, and the databases are equal; for monitoring."`
+	Check bool `help:"Exit with 1 unless the redundancy is FULL, or only a manager in maintenance is missing, and the databases are equal; for monitoring."`
 }
 
 // Help shows an example.

@@ -81,7 +81,7 @@ type triggerCmd struct {
 	Remove  triggerRemoveCmd  `cmd:"" help:"Remove a trigger. Sessions that it started continue."`
 	Enable  triggerEnableCmd  `cmd:"" help:"Enable a trigger."`
 	Disable triggerDisableCmd `cmd:"" help:"Disable a trigger."`
-	Plan    triggerPlanCmd    `cmd:"" help:"Show what schedules will start."`
+	Plan    triggerPlanCmd    `cmd:"" help:"List the upcoming scheduled starts."`
 }
 
 // triggerArg names one.

@@ -10,7 +10,7 @@ import (
 
 type whyCmd struct {
 	Limit int    `short:"n" default:"10" help:"Maximum number of entries."`
-	Term  uint64 `help:"Only the switch of this term."`
+	Term  uint64 `help:"Only the change of leader in this term."`
 }
 
 // Help shows examples.
@@ -32,7 +32,7 @@ func (c *whyCmd) Run(e *env) error {
 		return err
 	}, func(t *tabwriter.Writer, list []futago.Switch) {
 		if len(list) == 0 {
-			row(t, "No switch is recorded yet.")
+			row(t, "No change of leader is recorded yet.")
 			return
 		}
 		row(t, "TIME", "TERM", "WHAT HAPPENED")

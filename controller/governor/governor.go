@@ -45,9 +45,9 @@ func (d Decision) String() string {
 	wait := d.Wait.Round(time.Second)
 	switch d.Reason {
 	case ReasonFree:
-		return "a failing check may lead to a switch"
+		return "a failing check may trigger a switchover"
 	case ReasonOff:
-		return "failing checks lead to no switch: controller.switches_per_hour is 0"
+		return "failing checks do not trigger a switchover: controller.switches_per_hour is 0"
 	case ReasonPeer:
 		return "the other manager is not healthy either"
 	case ReasonHeld:

@@ -85,7 +85,7 @@ func follow(ctx context.Context, f *os.File, held *limiter, report func(Event)) 
 			continue
 		}
 		if next != 0 && r.sequence > next {
-			hand(Event{Class: Overwritten, Line: fmt.Sprintf("%d messages of the kernel were not read in time", r.sequence-next), At: control.Now()})
+			hand(Event{Class: Overwritten, Line: fmt.Sprintf("%d kernel messages were not read in time", r.sequence-next), At: control.Now()})
 		}
 		next = r.sequence + 1
 		if e, ok := classify(r.line); ok && r.kernel {

@@ -31,7 +31,7 @@ func Reset(left time.Duration) error {
 	}
 	err := os.WriteFile("/proc/sysrq-trigger", []byte("b"), 0)
 	err = errors.Join(err, unix.Reboot(unix.LINUX_REBOOT_CMD_RESTART)) // there is no third way
-	return futago.Errorf(futago.CodeForbidden, "the kernel does not let this process reset the host").Wrap(err).
+	return futago.Errorf(futago.CodeForbidden, "this process lacks permission to reset the host").Wrap(err).
 		WithAction("power it off manually at once: another host is about to start the groups that run here")
 }
 
@@ -39,7 +39,7 @@ func Reset(left time.Duration) error {
 // still write to its disks.
 func (o *Options) reset(why string, left time.Duration, log *repeats) error {
 	if o.Fence == nil {
-		log.error("this host would have to be reset, which its configuration forbids", "why", why, "action", "stop the group by hand before it runs elsewhere")
+		log.error("this host would have to be reset, which its configuration forbids", "why", why, "action", "stop the group manually before it runs elsewhere")
 		return nil
 	}
 	log.error("resetting this host", "why", why)

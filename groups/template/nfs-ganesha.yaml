@@ -40,7 +40,7 @@ resources:
     # The server listens before the address is added.
     start: |
       if other=$(ss -Hltnp 'sport = :2049' | grep -F -e ' {{.Host}}:2049 ' -e ':{{.Address.Addr}}]:2049 ' -e ' 0.0.0.0:2049 ' -e ' *:2049 ' -e ' [::]:2049 '); then
-        echo "somebody has started another server, which has to end first: $other"
+        echo "another server is already running and must be stopped first: $other"
         exit 1
       fi
       echo 1 >/proc/sys/net/{{.Family}}/ip_nonlocal_bind

@@ -63,7 +63,7 @@ resources:
     # refused would wait for seconds before it retries. So other groups can have an smbd here too.
     start: |
       if other=$(ss -Hltnp 'sport = :445' | grep -F -e ' {{.Host}}:445 ' -e ' 0.0.0.0:445 ' -e ' *:445 ' -e ' [::]:445 '); then
-        echo "somebody has started another server, which has to end first: $other"
+        echo "another server is already running and must be stopped first: $other"
         exit 1
       fi
       echo 1 >/proc/sys/net/{{.Family}}/ip_nonlocal_bind

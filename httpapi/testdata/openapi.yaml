@@ -7567,7 +7567,7 @@ openapi: 3.1.0
 paths:
   /api/v1/agent-tokens:
     post:
-      description: A token for futago agent enrol, valid at both managers. It cannot be revoked. Needs the role operator.
+      description: A token for futago agent enrol, valid at both managers. It cannot be revoked. Requires the role operator.
       operationId: create-agent-token
       requestBody:
         content:
@@ -7609,7 +7609,7 @@ paths:
       x-futago-role: operator
   /api/v1/agents:
     get:
-      description: All enrolled agents, with their nodes and problems. The leader tracks their connections; a standby asks the leader. Needs the role viewer.
+      description: All enrolled agents, with their nodes and problems. The leader tracks their connections; a standby asks the leader. Requires the role viewer.
       operationId: list-agents
       parameters:
         - description: Start after this name or ID.
@@ -7672,7 +7672,7 @@ paths:
       x-futago-role: viewer
   /api/v1/agents/{id}:
     delete:
-      description: Both managers reject its certificate immediately. Commands already running on its host continue. Needs the role operator.
+      description: Both managers reject its certificate immediately. Commands already running on its host continue. Requires the role operator.
       operationId: delete-agent
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -7720,7 +7720,7 @@ paths:
       x-futago-role: operator
   /api/v1/alerts:
     get:
-      description: Open alerts, worst first, with the status of each scope. Needs the role viewer.
+      description: Open alerts, worst first, with the status of each scope. Requires the role viewer.
       operationId: list-alerts
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -7810,7 +7810,7 @@ paths:
       x-futago-role: viewer
   /api/v1/alerts/operations:
     post:
-      description: Alerts that have resolved meanwhile are skipped. Needs the role operator.
+      description: Alerts that have resolved meanwhile are skipped. Requires the role operator.
       operationId: operate-alerts
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -7866,7 +7866,7 @@ paths:
       x-futago-role: operator
   /api/v1/alerts/{id}:
     get:
-      description: Its history lists who was notified and when, or what withheld the notification. Needs the role viewer.
+      description: Its history lists who was notified and when, or what withheld the notification. Requires the role viewer.
       operationId: get-alert
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -7917,7 +7917,7 @@ paths:
       x-futago-role: viewer
   /api/v1/audit:
     get:
-      description: Changes, sign-ins and refused requests, newest first. Needs the role admin.
+      description: Changes, sign-ins and refused requests, newest first. Requires the role admin.
       operationId: list-audit
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -8004,7 +8004,7 @@ paths:
       x-futago-role: admin
   /api/v1/backup:
     get:
-      description: "A gzip-compressed tar archive of a consistent snapshot of this manager's database; intake continues meanwhile. It is complete only if it ends with SHA256SUMS (futago backup --verify). If the backup is aborted, the connection is closed, or, for clients that send TE: trailers, the trailer Futago-Problem gives the reason. Needs the role admin."
+      description: "A gzip-compressed tar archive of a consistent snapshot of this manager's database; intake continues meanwhile. It is complete only if it ends with SHA256SUMS (futago backup --verify). If the backup is aborted, the connection is closed, or, for clients that send TE: trailers, the trailer Futago-Problem gives the reason. Requires the role admin."
       operationId: backup
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -8057,7 +8057,7 @@ paths:
       x-futago-role: admin
   /api/v1/calendars:
     get:
-      description: All calendars, each with whether it is in its operating hours and when that changes. Needs the role viewer.
+      description: All calendars, each with whether it is in its operating hours and when that changes. Requires the role viewer.
       operationId: list-calendars
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -8125,7 +8125,7 @@ paths:
       x-futago-permission: calendars:read
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role operator.
+      description: Sets all of them or none. Requires the role operator.
       operationId: set-calendars
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -8200,7 +8200,7 @@ paths:
       x-futago-role: operator
   /api/v1/calendars/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role operator.
+      description: Refused while another object refers to it. Requires the role operator.
       operationId: delete-calendar
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -8264,7 +8264,7 @@ paths:
       x-futago-permission: calendars:write
       x-futago-role: operator
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-calendar
       parameters:
         - in: path
@@ -8320,7 +8320,7 @@ paths:
       x-futago-permission: calendars:read
       x-futago-role: viewer
     put:
-      description: Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". The calendars that it names must exist. Needs the role operator.
+      description: Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". The calendars that it names must exist. Requires the role operator.
       operationId: put-calendar
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -8414,7 +8414,7 @@ paths:
       x-futago-role: operator
   /api/v1/calendars/{name}/days:
     get:
-      description: Operating hours, business days and holidays for each day of the month. Needs the role viewer.
+      description: Operating hours, business days and holidays for each day of the month. Requires the role viewer.
       operationId: list-calendar-days
       parameters:
         - in: path
@@ -8482,7 +8482,7 @@ paths:
       x-futago-role: viewer
   /api/v1/certificates:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-certificates
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -8551,7 +8551,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role admin.
+      description: Sets all of them or none. Requires the role admin.
       operationId: set-certificates
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -8625,7 +8625,7 @@ paths:
       x-futago-role: admin
   /api/v1/certificates/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role admin.
+      description: Refused while another object refers to it. Requires the role admin.
       operationId: delete-certificate
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -8688,7 +8688,7 @@ paths:
         - settings
       x-futago-role: admin
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-certificate
       parameters:
         - in: path
@@ -8743,7 +8743,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: Serves the console and API under further DNS names, with the site's certificate or one from the cluster's CA. Needs the role admin.
+      description: Serves the console and API under further DNS names, with the site's certificate or one from the cluster's CA. Requires the role admin.
       operationId: put-certificate
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -8836,7 +8836,7 @@ paths:
       x-futago-role: admin
   /api/v1/channels:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-channels
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -8906,7 +8906,7 @@ paths:
       x-futago-permission: channels:read
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role operator.
+      description: Sets all of them or none. Requires the role operator.
       operationId: set-channels
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -8981,7 +8981,7 @@ paths:
       x-futago-role: operator
   /api/v1/channels/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role operator.
+      description: Refused while another object refers to it. Requires the role operator.
       operationId: delete-channel
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -9045,7 +9045,7 @@ paths:
       x-futago-permission: channels:write
       x-futago-role: operator
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-channel
       parameters:
         - in: path
@@ -9101,7 +9101,7 @@ paths:
       x-futago-permission: channels:read
       x-futago-role: viewer
     put:
-      description: A channel is a destination of notifications. Only admins may set a command. Needs the role operator.
+      description: A channel is a destination of notifications. Only admins may set a command. Requires the role operator.
       operationId: put-channel
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -9195,7 +9195,7 @@ paths:
       x-futago-role: operator
   /api/v1/channels/{name}/test:
     post:
-      description: Every request sends one. A failed delivery is a 409 with the cause. Needs the role operator.
+      description: Every request sends one. A failed delivery is a 409 with the cause. Requires the role operator.
       operationId: test-channel
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -9245,7 +9245,7 @@ paths:
       x-futago-role: operator
   /api/v1/dependencies:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-dependencies
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -9315,7 +9315,7 @@ paths:
       x-futago-permission: dependencies:read
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role operator.
+      description: Sets all of them or none. Requires the role operator.
       operationId: set-dependencies
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -9390,7 +9390,7 @@ paths:
       x-futago-role: operator
   /api/v1/dependencies/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role operator.
+      description: Refused while another object refers to it. Requires the role operator.
       operationId: delete-dependency
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -9454,7 +9454,7 @@ paths:
       x-futago-permission: dependencies:write
       x-futago-role: operator
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-dependency
       parameters:
         - in: path
@@ -9510,7 +9510,7 @@ paths:
       x-futago-permission: dependencies:read
       x-futago-role: viewer
     put:
-      description: A dependency withholds the notifications of nodes while all their parents are down. Needs the role operator.
+      description: A dependency withholds the notifications of nodes while all their parents are down. Requires the role operator.
       operationId: put-dependency
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -9604,7 +9604,7 @@ paths:
       x-futago-role: operator
   /api/v1/destinations:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-destinations
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -9673,7 +9673,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role admin.
+      description: Sets all of them or none. Requires the role admin.
       operationId: set-destinations
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -9747,7 +9747,7 @@ paths:
       x-futago-role: admin
   /api/v1/destinations/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role admin.
+      description: Refused while another object refers to it. Requires the role admin.
       operationId: delete-destination
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -9810,7 +9810,7 @@ paths:
         - settings
       x-futago-role: admin
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-destination
       parameters:
         - in: path
@@ -9865,7 +9865,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: A destination is an external store that receives a copy of all samples or of all events. Needs the role admin.
+      description: A destination is an external store that receives a copy of all samples or of all events. Requires the role admin.
       operationId: put-destination
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -9958,7 +9958,7 @@ paths:
       x-futago-role: admin
   /api/v1/diag:
     get:
-      description: "A gzip-compressed tar archive: status, merged timeline, and for each member's host the configuration, metrics, goroutines and kernel, disk and network details. It contains no secrets. Needs the role admin."
+      description: "A gzip-compressed tar archive: status, merged timeline, and for each member's host the configuration, metrics, goroutines and kernel, disk and network details. It contains no secrets. Requires the role admin."
       operationId: diag
       parameters:
         - description: Start time (RFC 3339), by the clock of the manager that is asked; the default is an hour ago.
@@ -10000,7 +10000,7 @@ paths:
       x-futago-role: admin
   /api/v1/diary:
     get:
-      description: The process log of this manager's host, and those of the other members. Each uses its own host's clock; subtract clock_offset to merge them in order. Needs the role admin.
+      description: The process log of this manager's host, and those of the other members. Each uses its own host's clock; subtract clock_offset to merge them in order. Requires the role admin.
       operationId: diary
       parameters:
         - description: Start time (RFC 3339), by the clock of the manager that is asked; the default is an hour ago.
@@ -10040,7 +10040,7 @@ paths:
       x-futago-role: admin
   /api/v1/directories:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-directories
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -10109,7 +10109,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role admin.
+      description: Sets all of them or none. Requires the role admin.
       operationId: set-directories
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -10183,7 +10183,7 @@ paths:
       x-futago-role: admin
   /api/v1/directories/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role admin.
+      description: Refused while another object refers to it. Requires the role admin.
       operationId: delete-directory
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -10246,7 +10246,7 @@ paths:
         - settings
       x-futago-role: admin
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-directory
       parameters:
         - in: path
@@ -10301,7 +10301,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: An LDAP or Active Directory service whose users may sign in. Needs the role admin.
+      description: An LDAP or Active Directory service whose users may sign in. Requires the role admin.
       operationId: put-directory
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -10394,7 +10394,7 @@ paths:
       x-futago-role: admin
   /api/v1/drill:
     post:
-      description: The fault is really injected into the leader, shortly after the response, and the other manager takes over; futago drill measures that. The history names who ordered it. It is refused with 409 when the redundancy is not FULL, during a maintenance, and within 10 s of the last switch. Needs the role admin.
+      description: The fault is really injected into the leader, shortly after the response, and the other manager takes over; futago drill measures that. The history names who ordered it. It is refused with 409 when the redundancy is not FULL, during a maintenance, and within 10 s of the last switch. Requires the role admin.
       operationId: drill
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -10453,7 +10453,7 @@ paths:
       x-futago-role: admin
   /api/v1/event-notes:
     get:
-      description: Events that do not exist are left out. Needs the role viewer.
+      description: Events that do not exist are left out. Requires the role viewer.
       operationId: list-event-notes
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -10512,7 +10512,7 @@ paths:
       x-futago-permission: events:read
       x-futago-role: viewer
     post:
-      description: Up to 200 events, all or none. Needs the role operator.
+      description: Up to 200 events, all or none. Requires the role operator.
       operationId: note-events
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -10568,7 +10568,7 @@ paths:
       x-futago-role: operator
   /api/v1/events:
     get:
-      description: "One page. When next is set, it is the cursor of the next page: before it, or after it when the order is asc. When complete is false the search timed out, and next continues from there. Needs the role viewer."
+      description: "One page. When next is set, it is the cursor of the next page: before it, or after it when the order is asc. When complete is false the search timed out, and next continues from there. Requires the role viewer."
       operationId: list-events
       parameters:
         - description: Arrived at this time or later (RFC 3339).
@@ -10688,13 +10688,13 @@ paths:
               - desc
               - asc
             type: string
-        - description: Size of the page.
+        - description: Page size.
           explode: false
           in: query
           name: limit
           schema:
             default: 100
-            description: Size of the page.
+            description: Page size.
             format: int64
             maximum: 1000
             minimum: 1
@@ -10738,7 +10738,7 @@ paths:
       x-futago-role: viewer
   /api/v1/events/stream:
     get:
-      description: "Server-sent events: id is the cursor, data is one event as JSON. Each event is sent once, when it is recorded; later receipts are not sent. An idle stream sends a comment every 15 s. When the manager ends a stream, the last comment gives the reason; resume with Last-Event-ID or after, at either manager. Needs the role viewer."
+      description: "Server-sent events: id is the cursor, data is one event as JSON. Each event is sent once, when it is recorded; later receipts are not sent. An idle stream sends a comment every 15 s. When the manager ends a stream, the last comment gives the reason; resume with Last-Event-ID or after, at either manager. Requires the role viewer."
       operationId: follow-events
       parameters:
         - description: Arrived at this time or later (RFC 3339).
@@ -10829,12 +10829,12 @@ paths:
             description: Words that must all occur, "quoted phrases", and word* for a prefix.
             maxLength: 1000
             type: string
-        - description: "Cursor: begin with the event after this one. Without it, and without Last-Event-ID, the stream begins with what comes next."
+        - description: "Cursor: start after this event. Without it and Last-Event-ID, the stream starts with the next new event."
           explode: false
           in: query
           name: after
           schema:
-            description: "Cursor: begin with the event after this one. Without it, and without Last-Event-ID, the stream begins with what comes next."
+            description: "Cursor: start after this event. Without it and Last-Event-ID, the stream starts with the next new event."
             format: int64
             minimum: 0
             type: integer
@@ -10903,7 +10903,7 @@ paths:
       x-futago-role: viewer
   /api/v1/events/{id}:
     get:
-      description: The complete event, with its receipts and the raw bytes (base64). Needs the role viewer.
+      description: The complete event, with its receipts and the raw bytes (base64). Requires the role viewer.
       operationId: get-event
       parameters:
         - in: path
@@ -10954,7 +10954,7 @@ paths:
       x-futago-role: viewer
   /api/v1/group-hosts:
     get:
-      description: Both managers' hosts, with whether they are barred. Needs the role viewer.
+      description: Both managers' hosts, with whether they are barred. Requires the role viewer.
       operationId: list-group-hosts
       parameters:
         - description: Start after this name or ID.
@@ -11017,7 +11017,7 @@ paths:
       x-futago-role: viewer
   /api/v1/group-hosts/{host}:
     put:
-      description: The groups of a barred host move to the other host, if that can run them. Needs the role operator.
+      description: The groups of a barred host move to the other host, if that can run them. Requires the role operator.
       operationId: put-group-host
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -11081,7 +11081,7 @@ paths:
       x-futago-role: operator
   /api/v1/groups:
     get:
-      description: "All groups, each with its state, its status on each host, and its problems. The first one, managers, is built in: the managers' service with its floating addresses, which runs with the leader. Needs the role viewer."
+      description: "All groups, each with its state, its status on each host, and its problems. The first one, managers, is built in: the managers' service with its floating addresses, which runs with the leader. Requires the role viewer."
       operationId: list-groups
       parameters:
         - description: Start after this name or ID.
@@ -11143,7 +11143,7 @@ paths:
       x-futago-permission: groups:read
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role admin.
+      description: Sets all of them or none. Requires the role admin.
       operationId: set-groups
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -11215,7 +11215,7 @@ paths:
       x-futago-role: admin
   /api/v1/groups/{name}:
     delete:
-      description: It must be stopped first. Needs the role admin.
+      description: It must be stopped first. Requires the role admin.
       operationId: delete-group
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -11275,7 +11275,7 @@ paths:
         - groups
       x-futago-role: admin
     get:
-      description: The definition as it was stored. Needs the role viewer.
+      description: The definition as it was stored. Requires the role viewer.
       operationId: get-group
       parameters:
         - in: path
@@ -11331,7 +11331,7 @@ paths:
       x-futago-permission: groups:read
       x-futago-role: viewer
     put:
-      description: A new group starts automatically unless it is manual. A running group continues, and its host applies the changes. The revision works as for job units. Only an admin may do this, because the managers' hosts run the group's commands as root. Needs the role admin.
+      description: A new group starts automatically unless it is manual. A running group continues, and its host applies the changes. The revision works as for job units. Only an admin may do this, because the managers' hosts run the group's commands as root. Requires the role admin.
       operationId: put-group
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -11406,7 +11406,7 @@ paths:
       x-futago-role: admin
   /api/v1/groups/{name}/operations:
     post:
-      description: "The operation is asynchronous: the group's state shows its progress. 409 means that there is nothing to do. The managers' built-in group can only be moved; that transfers leadership, and needs the role admin. Needs the role operator."
+      description: "The operation is asynchronous: the group's state shows its progress. 409 means that there is nothing to do. The managers' built-in group can only be moved; that transfers leadership, and needs the role admin. Requires the role operator."
       operationId: operate-group
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -11470,7 +11470,7 @@ paths:
       x-futago-role: operator
   /api/v1/guest-status:
     get:
-      description: The leader keeps it in memory; a standby asks it. Needs the role viewer.
+      description: The leader keeps it in memory; a standby asks it. Requires the role viewer.
       operationId: list-guest-status
       parameters:
         - description: Start after this name or ID.
@@ -11542,7 +11542,7 @@ paths:
       x-futago-role: viewer
   /api/v1/guests:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-guests
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -11611,7 +11611,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role admin.
+      description: Sets all of them or none. Requires the role admin.
       operationId: set-guests
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -11685,7 +11685,7 @@ paths:
       x-futago-role: admin
   /api/v1/guests/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role admin.
+      description: Refused while another object refers to it. Requires the role admin.
       operationId: delete-guest
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -11748,7 +11748,7 @@ paths:
         - settings
       x-futago-role: admin
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-guest
       parameters:
         - in: path
@@ -11803,7 +11803,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: The probes that a virtual machine's host keeps loaded in it. The name is that of the machine's node. Needs the role admin.
+      description: The probes that a virtual machine's host keeps loaded in it. The name is that of the machine's node. Requires the role admin.
       operationId: put-guest
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -11896,7 +11896,7 @@ paths:
       x-futago-role: admin
   /api/v1/guests/{name}/probes/{probe}:
     delete:
-      description: Succeeds if the guest has no such probe. Needs the role admin.
+      description: Succeeds if the guest has no such probe. Requires the role admin.
       operationId: unload-probe
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -11950,7 +11950,7 @@ paths:
         - settings
       x-futago-role: admin
     put:
-      description: Creates the guest if necessary. Its host then loads the probe, and the guest status shows the result. Needs the role admin.
+      description: Creates the guest if necessary. Its host then loads the probe, and the guest status shows the result. Requires the role admin.
       operationId: load-probe
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -12027,7 +12027,7 @@ paths:
       x-futago-role: admin
   /api/v1/job-queues:
     get:
-      description: A queue limits how many of its jobs run concurrently. Needs the role viewer.
+      description: A queue limits how many of its jobs run concurrently. Requires the role viewer.
       operationId: list-job-queues
       parameters:
         - description: Start after this name or ID.
@@ -12090,7 +12090,7 @@ paths:
       x-futago-role: viewer
   /api/v1/job-queues/{name}:
     delete:
-      description: Rejected while a unit uses it. Needs the role operator.
+      description: Rejected while a unit uses it. Requires the role operator.
       operationId: delete-job-queue
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -12151,7 +12151,7 @@ paths:
       x-futago-permission: job-queues:write
       x-futago-role: operator
     get:
-      description: As in the list. Needs the role viewer.
+      description: As in the list. Requires the role viewer.
       operationId: get-job-queue
       parameters:
         - in: path
@@ -12207,7 +12207,7 @@ paths:
       x-futago-permission: job-queues:read
       x-futago-role: viewer
     put:
-      description: Running jobs continue. Needs the role operator.
+      description: Running jobs continue. Requires the role operator.
       operationId: put-job-queue
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -12283,7 +12283,7 @@ paths:
       x-futago-role: operator
   /api/v1/jobs:
     get:
-      description: All units, without their jobs. Needs the role viewer.
+      description: All units, without their jobs. Requires the role viewer.
       operationId: list-jobs
       parameters:
         - description: Start after this name or ID.
@@ -12345,7 +12345,7 @@ paths:
       x-futago-permission: jobs:read
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role operator.
+      description: Sets all of them or none. Requires the role operator.
       operationId: set-units
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -12418,7 +12418,7 @@ paths:
       x-futago-role: operator
   /api/v1/jobs/{id}:
     delete:
-      description: Its sessions continue, and stay in the history. Needs the role operator.
+      description: Its sessions continue, and stay in the history. Requires the role operator.
       operationId: delete-jobs
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -12480,7 +12480,7 @@ paths:
       x-futago-permission: jobs:write
       x-futago-role: operator
     get:
-      description: The definition as it was stored. Needs the role viewer.
+      description: The definition as it was stored. Requires the role viewer.
       operationId: get-jobs
       parameters:
         - description: ID of a job or a job unit.
@@ -12537,7 +12537,7 @@ paths:
       x-futago-permission: jobs:read
       x-futago-role: viewer
     put:
-      description: Running sessions keep the previous definition. If the request has a revision, the change is rejected when the unit has changed since; without one, the unit is always replaced. Needs the role operator.
+      description: Running sessions keep the previous definition. If the request has a revision, the change is rejected when the unit has changed since; without one, the unit is always replaced. Requires the role operator.
       operationId: put-jobs
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -12618,7 +12618,7 @@ paths:
       x-futago-role: operator
   /api/v1/jobs/{id}/plan:
     get:
-      description: A simulation in which every run succeeds instantly and every approval is given immediately. Needs the role viewer.
+      description: A simulation in which every run succeeds instantly and every approval is given immediately. Requires the role viewer.
       operationId: plan-jobs
       parameters:
         - description: ID of a job or a job unit.
@@ -12703,7 +12703,7 @@ paths:
       x-futago-role: viewer
   /api/v1/join-tokens:
     post:
-      description: A one-time token for futago join, valid at the manager that issued it, whether leader or standby. Needs the role admin.
+      description: A one-time token for futago join, valid at the manager that issued it, whether leader or standby. Requires the role admin.
       operationId: create-join-token
       requestBody:
         content:
@@ -12746,7 +12746,7 @@ paths:
       x-futago-role: admin
   /api/v1/maintenance/{member}:
     delete:
-      description: Its absence is reported again. It does not take leadership back. Needs the role admin.
+      description: Its absence is reported again. It does not take leadership back. Requires the role admin.
       operationId: end-maintenance
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -12794,7 +12794,7 @@ paths:
         - cluster
       x-futago-role: admin
     put:
-      description: That manager transfers leadership and leads only if the other one cannot; its absence is expected. The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. It is refused while the other manager is in maintenance. Needs the role admin.
+      description: That manager transfers leadership and leads only if the other one cannot; its absence is expected. The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. It is refused while the other manager is in maintenance. Requires the role admin.
       operationId: put-maintenance
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -12855,13 +12855,13 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Begin a manager's maintenance, or change it
+      summary: Start or change a manager's maintenance
       tags:
         - cluster
       x-futago-role: admin
   /api/v1/mib-uploads:
     post:
-      description: All modules are stored, or none. Needs the role operator.
+      description: All modules are stored, or none. Requires the role operator.
       operationId: upload-mibs
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -12938,7 +12938,7 @@ paths:
       x-futago-role: operator
   /api/v1/mibs:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-mibs
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -13008,7 +13008,7 @@ paths:
       x-futago-permission: mibs:read
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role operator.
+      description: Sets all of them or none. Requires the role operator.
       operationId: set-mibs
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -13083,7 +13083,7 @@ paths:
       x-futago-role: operator
   /api/v1/mibs/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role operator.
+      description: Refused while another object refers to it. Requires the role operator.
       operationId: delete-mib
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -13147,7 +13147,7 @@ paths:
       x-futago-permission: mibs:write
       x-futago-role: operator
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-mib
       parameters:
         - in: path
@@ -13203,7 +13203,7 @@ paths:
       x-futago-permission: mibs:read
       x-futago-role: viewer
     put:
-      description: A compiled MIB module names SNMP traps and their bindings. Needs the role operator.
+      description: A compiled MIB module names SNMP traps and their bindings. Requires the role operator.
       operationId: put-mib
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -13297,7 +13297,7 @@ paths:
       x-futago-role: operator
   /api/v1/milestones/{entry}:
     get:
-      description: The running hash is kept for changes of settings, reports, and one entry of some thousands. Two histories that have the same one are the same up to there. Needs the role viewer.
+      description: The running hash is stored for configuration changes, reports and every few thousand entries. Two histories with the same hash are identical up to that entry. Requires the role viewer.
       operationId: get-milestone
       parameters:
         - in: path
@@ -13347,7 +13347,7 @@ paths:
       x-futago-role: viewer
   /api/v1/monitor-status:
     get:
-      description: The leader keeps them in memory; a standby asks it. Needs the role viewer.
+      description: The leader keeps them in memory; a standby asks it. Requires the role viewer.
       operationId: list-monitor-status
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -13422,7 +13422,7 @@ paths:
       x-futago-role: viewer
   /api/v1/monitor-tests:
     post:
-      description: Nothing is stored and no alert is raised. A repeated request checks again. Needs the role operator.
+      description: Nothing is stored and no alert is raised. A repeated request checks again. Requires the role operator.
       operationId: test-monitor
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -13486,7 +13486,7 @@ paths:
       x-futago-role: operator
   /api/v1/monitors:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-monitors
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -13556,7 +13556,7 @@ paths:
       x-futago-permission: monitors:read
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role operator.
+      description: Sets all of them or none. Requires the role operator.
       operationId: set-monitors
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -13631,7 +13631,7 @@ paths:
       x-futago-role: operator
   /api/v1/monitors/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role operator.
+      description: Refused while another object refers to it. Requires the role operator.
       operationId: delete-monitor
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -13695,7 +13695,7 @@ paths:
       x-futago-permission: monitors:write
       x-futago-role: operator
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-monitor
       parameters:
         - in: path
@@ -13751,7 +13751,7 @@ paths:
       x-futago-permission: monitors:read
       x-futago-role: viewer
     put:
-      description: A monitor runs one check at an interval on a node or on each node of a scope. Needs the role operator.
+      description: A monitor runs one check at an interval on a node or on each node of a scope. Requires the role operator.
       operationId: put-monitor
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -13845,7 +13845,7 @@ paths:
       x-futago-role: operator
   /api/v1/nodes:
     get:
-      description: All nodes in the order of their ids, or those of a scope and of the scopes below it. Secrets are shown as ********. Needs the role viewer.
+      description: All nodes in the order of their ids, or those of a scope and of the scopes below it. Secrets are shown as ********. Requires the role viewer.
       operationId: list-nodes
       parameters:
         - description: Start after this name or ID.
@@ -13916,7 +13916,7 @@ paths:
       x-futago-role: viewer
   /api/v1/nodes/{id}:
     delete:
-      description: It leaves its scopes, too. Its events stay. Needs the role operator.
+      description: It leaves its scopes, too. Its events stay. Requires the role operator.
       operationId: delete-node
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -13975,7 +13975,7 @@ paths:
       x-futago-permission: nodes:write
       x-futago-role: operator
     get:
-      description: Secrets are shown as ********. Needs the role viewer.
+      description: Secrets are shown as ********. Requires the role viewer.
       operationId: get-node
       parameters:
         - in: path
@@ -14029,7 +14029,7 @@ paths:
       x-futago-permission: nodes:read
       x-futago-role: viewer
     put:
-      description: Secrets that are sent back masked stay unchanged. Needs the role operator.
+      description: Secrets that are sent back masked stay unchanged. Requires the role operator.
       operationId: put-node
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -14107,7 +14107,7 @@ paths:
       x-futago-role: operator
   /api/v1/purge:
     post:
-      description: One request works for about two seconds. Repeat it while the reply has next. Needs the role admin.
+      description: One request works for about two seconds. Repeat it while the reply has next. Requires the role admin.
       operationId: purge-events
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -14166,7 +14166,7 @@ paths:
       x-futago-role: admin
   /api/v1/replays:
     get:
-      description: How far futago replay has imported each one, and what it added. Needs the role viewer.
+      description: How far futago replay has imported each one, and what it added. Requires the role viewer.
       operationId: list-replays
       parameters:
         - description: Start after this name or ID.
@@ -14227,7 +14227,7 @@ paths:
         - cluster
       x-futago-role: viewer
     post:
-      description: Used by futago replay, which determines what only the other history has. A batch that does not continue where the last one ended is rejected with 409. Needs the role admin.
+      description: Used by futago replay, which determines what only the other history has. A batch that does not continue where the last one ended is rejected with 409. Requires the role admin.
       operationId: replay
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -14282,7 +14282,7 @@ paths:
       x-futago-role: admin
   /api/v1/repository:
     get:
-      description: All nodes and scopes as JSON or YAML, or the nodes as a table. Secrets are shown as ********. Needs the role viewer.
+      description: All nodes and scopes as JSON or YAML, or the nodes as a table. Secrets are shown as ********. Requires the role viewer.
       operationId: get-repository
       parameters:
         - description: csv contains only the nodes.
@@ -14349,7 +14349,7 @@ paths:
       x-futago-permission: nodes:read
       x-futago-role: viewer
     put:
-      description: Entries replace those with the same ID; the rest are kept, unless prune is set. The import is atomic. If the body has a revision that is not the current one, the response is 409. Secrets that are sent back masked stay unchanged. Needs the role operator.
+      description: Entries replace those with the same ID; the rest are kept, unless prune is set. The import is atomic. If the body has a revision that is not the current one, the response is 409. Secrets that are sent back masked stay unchanged. Requires the role operator.
       operationId: put-repository
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -14443,7 +14443,7 @@ paths:
       x-futago-role: operator
   /api/v1/retention-policies:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-retention-policies
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -14512,7 +14512,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role admin.
+      description: Sets all of them or none. Requires the role admin.
       operationId: set-retention-policies
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -14586,7 +14586,7 @@ paths:
       x-futago-role: admin
   /api/v1/retention-policies/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role admin.
+      description: Refused while another object refers to it. Requires the role admin.
       operationId: delete-retention
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -14649,7 +14649,7 @@ paths:
         - settings
       x-futago-role: admin
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-retention
       parameters:
         - in: path
@@ -14704,7 +14704,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: The retention policy, named default, limits the age and size of the history. Needs the role admin.
+      description: The retention policy, named default, limits the age and size of the history. Requires the role admin.
       operationId: put-retention
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -14797,7 +14797,7 @@ paths:
       x-futago-role: admin
   /api/v1/roles:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-roles
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -14866,7 +14866,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role admin.
+      description: Sets all of them or none. Requires the role admin.
       operationId: set-roles
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -14940,7 +14940,7 @@ paths:
       x-futago-role: admin
   /api/v1/roles/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role admin.
+      description: Refused while another object refers to it. Requires the role admin.
       operationId: delete-role
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15003,7 +15003,7 @@ paths:
         - settings
       x-futago-role: admin
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-role
       parameters:
         - in: path
@@ -15058,7 +15058,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: A custom role grants permissions by kind of object, within scopes and job units. Needs the role admin.
+      description: A custom role grants permissions by kind of object, within scopes and job units. Requires the role admin.
       operationId: put-role
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15151,7 +15151,7 @@ paths:
       x-futago-role: admin
   /api/v1/routes:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-routes
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -15221,7 +15221,7 @@ paths:
       x-futago-permission: routes:read
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role operator.
+      description: Sets all of them or none. Requires the role operator.
       operationId: set-routes
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15296,7 +15296,7 @@ paths:
       x-futago-role: operator
   /api/v1/routes/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role operator.
+      description: Refused while another object refers to it. Requires the role operator.
       operationId: delete-route
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15360,7 +15360,7 @@ paths:
       x-futago-permission: routes:write
       x-futago-role: operator
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-route
       parameters:
         - in: path
@@ -15416,7 +15416,7 @@ paths:
       x-futago-permission: routes:read
       x-futago-role: viewer
     put:
-      description: A route sends the alerts that it selects to channels. Needs the role operator.
+      description: A route sends the alerts that it selects to channels. Requires the role operator.
       operationId: put-route
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15510,7 +15510,7 @@ paths:
       x-futago-role: operator
   /api/v1/rule-tests:
     post:
-      description: Nothing is stored and no alert is raised. Needs the role operator.
+      description: Nothing is stored and no alert is raised. Requires the role operator.
       operationId: test-rules
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15569,7 +15569,7 @@ paths:
       x-futago-role: operator
   /api/v1/rules:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-rules
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -15639,7 +15639,7 @@ paths:
       x-futago-permission: rules:read
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role operator.
+      description: Sets all of them or none. Requires the role operator.
       operationId: set-rules
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15714,7 +15714,7 @@ paths:
       x-futago-role: operator
   /api/v1/rules/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role operator.
+      description: Refused while another object refers to it. Requires the role operator.
       operationId: delete-rule
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15778,7 +15778,7 @@ paths:
       x-futago-permission: rules:write
       x-futago-role: operator
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-rule
       parameters:
         - in: path
@@ -15834,7 +15834,7 @@ paths:
       x-futago-permission: rules:read
       x-futago-role: viewer
     put:
-      description: An event rule raises and clears alerts from syslog messages, traps and log lines. Needs the role operator.
+      description: An event rule raises and clears alerts from syslog messages, traps and log lines. Requires the role operator.
       operationId: put-rule
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15928,7 +15928,7 @@ paths:
       x-futago-role: operator
   /api/v1/runs:
     get:
-      description: The newest first, without scripts and output. When next is set, it is the cursor of the next page. Needs the role viewer.
+      description: The newest first, without scripts and output. When next is set, it is the cursor of the next page. Requires the role viewer.
       operationId: list-runs
       parameters:
         - description: Only runs of this batch.
@@ -15972,13 +15972,13 @@ paths:
             format: int64
             minimum: 0
             type: integer
-        - description: Size of the page.
+        - description: Page size.
           explode: false
           in: query
           name: limit
           schema:
             default: 100
-            description: Size of the page.
+            description: Page size.
             format: int64
             maximum: 1000
             minimum: 1
@@ -16021,7 +16021,7 @@ paths:
       x-futago-permission: runs:read
       x-futago-role: viewer
     post:
-      description: Each node runs it at most once, when its agent fetches it. Every user with read access can read the command, its environment and its output. Needs the role operator.
+      description: Each node runs it at most once, when its agent fetches it. Every user with read access can read the command, its environment and its output. Requires the role operator.
       operationId: order-runs
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -16085,7 +16085,7 @@ paths:
       x-futago-role: operator
   /api/v1/runs/{name}:
     get:
-      description: "The kept end of each stream is base64, as written by the node: it may hold anything. Needs the role viewer."
+      description: The stored tail of each stream is base64-encoded, because it may contain any bytes. Requires the role viewer.
       operationId: get-run
       parameters:
         - in: path
@@ -16135,7 +16135,7 @@ paths:
       x-futago-role: viewer
   /api/v1/runs/{name}/output:
     get:
-      description: "Server-sent events, whose data is JSON: a state of the run, or a part of one of its streams, with its offset there, and its bytes as base64. Output that was too fast to keep is omitted, which the offsets show. The last event has the final state, and comes after all output. A stream that ends without one can be resumed at either manager from the offsets received so far. An idle stream sends a comment every 15 s. Needs the role viewer."
+      description: "Server-sent events, whose data is JSON: a state of the run, or a part of one of its streams, with its offset there, and its bytes as base64. Output that was too fast to keep is omitted, which the offsets show. The last event has the final state, and comes after all output. A stream that ends without one can be resumed at either manager from the offsets received so far. An idle stream sends a comment every 15 s. Requires the role viewer."
       operationId: follow-run
       parameters:
         - in: path
@@ -16192,7 +16192,7 @@ paths:
       x-futago-role: viewer
   /api/v1/runs/{name}/stop:
     post:
-      description: Runs that have not started are cancelled. Running ones are stopped by their agents, which report the result. It is not an error if nothing is left to stop. Needs the role operator.
+      description: Runs that have not started are cancelled. Running ones are stopped by their agents, which report the result. It is not an error if nothing is left to stop. Requires the role operator.
       operationId: stop-runs
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -16254,7 +16254,7 @@ paths:
       x-futago-role: operator
   /api/v1/scopes:
     get:
-      description: All scopes in the order of their ids, built-in ones too, without their members. Needs the role viewer.
+      description: All scopes in the order of their ids, built-in ones too, without their members. Requires the role viewer.
       operationId: list-scopes
       parameters:
         - description: Start after this name or ID.
@@ -16317,7 +16317,7 @@ paths:
       x-futago-role: viewer
   /api/v1/scopes/{id}:
     delete:
-      description: Its nodes stay. It must have no scopes below it. Needs the role operator.
+      description: Its nodes stay. It must have no scopes below it. Requires the role operator.
       operationId: delete-scope
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -16376,7 +16376,7 @@ paths:
       x-futago-permission: nodes:write
       x-futago-role: operator
     get:
-      description: With its own members, as it can be sent back. Needs the role viewer.
+      description: With its own members, as it can be sent back. Requires the role viewer.
       operationId: get-scope
       parameters:
         - in: path
@@ -16430,7 +16430,7 @@ paths:
       x-futago-permission: nodes:read
       x-futago-role: viewer
     put:
-      description: Its nodes are its own members, without those of the scopes below it. Needs the role operator.
+      description: Its nodes are its own members, without those of the scopes below it. Requires the role operator.
       operationId: put-scope
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -16508,7 +16508,7 @@ paths:
       x-futago-role: operator
   /api/v1/secret-key:
     get:
-      description: " Needs the role admin."
+      description: " Requires the role admin."
       operationId: get-secret-key
       responses:
         "200":
@@ -16537,7 +16537,7 @@ paths:
       x-futago-role: admin
   /api/v1/secret-key/rotate:
     post:
-      description: Needs every member. Seals the configuration's secrets with the new key, which changes the revisions of their objects. Needs the role admin.
+      description: Needs every member. Seals the configuration's secrets with the new key, which changes the revisions of their objects. Requires the role admin.
       operationId: rotate-secret-key
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -16582,7 +16582,7 @@ paths:
       x-futago-role: admin
   /api/v1/sessions:
     get:
-      description: The newest first. When next is set, it is the cursor of the next page. Needs the role viewer.
+      description: The newest first. When next is set, it is the cursor of the next page. Requires the role viewer.
       operationId: list-sessions
       parameters:
         - description: Only sessions of this unit.
@@ -16610,13 +16610,13 @@ paths:
             format: int64
             minimum: 0
             type: integer
-        - description: Size of the page.
+        - description: Page size.
           explode: false
           in: query
           name: limit
           schema:
             default: 100
-            description: Size of the page.
+            description: Page size.
             format: int64
             maximum: 1000
             minimum: 1
@@ -16659,7 +16659,7 @@ paths:
       x-futago-permission: jobs:read
       x-futago-role: viewer
     post:
-      description: The session uses the unit's definition at its start. Needs the role operator.
+      description: The session uses the unit's definition at its start. Requires the role operator.
       operationId: start-session
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -16723,7 +16723,7 @@ paths:
       x-futago-role: operator
   /api/v1/sessions/{id}:
     get:
-      description: As a tree, with what each job waits for. The output of a run is under /api/v1/runs, by the name shown here. Needs the role viewer.
+      description: As a tree, with what each job waits for. The output of a run is under /api/v1/runs, by the name shown here. Requires the role viewer.
       operationId: get-session
       parameters:
         - in: path
@@ -16773,7 +16773,7 @@ paths:
       x-futago-role: viewer
   /api/v1/sessions/{id}/operate:
     post:
-      description: 409 means that the job's state does not allow the operation; the response says what is allowed. Needs the role operator.
+      description: 409 means that the job's state does not allow the operation; the response says what is allowed. Requires the role operator.
       operationId: operate-session
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -16835,7 +16835,7 @@ paths:
       x-futago-role: operator
   /api/v1/settings/intake:
     get:
-      description: Secrets are shown as ********. Needs the role viewer.
+      description: Secrets are shown as ********. Requires the role viewer.
       operationId: get-intake-settings
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -16881,7 +16881,7 @@ paths:
       x-futago-permission: settings:read
       x-futago-role: viewer
     put:
-      description: "Send the revision that you read: if the settings have changed since, the response is 409. Secrets that are sent back masked stay unchanged. Needs the role operator."
+      description: "Send the revision that you read: if the settings have changed since, the response is 409. Secrets that are sent back masked stay unchanged. Requires the role operator."
       operationId: put-intake-settings
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -16953,7 +16953,7 @@ paths:
       x-futago-role: operator
   /api/v1/settings/registration:
     get:
-      description: These rules create nodes for agent hosts that match no node. Needs the role viewer.
+      description: These rules create nodes for agent hosts that match no node. Requires the role viewer.
       operationId: get-registration
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -16999,7 +16999,7 @@ paths:
       x-futago-permission: settings:read
       x-futago-role: viewer
     put:
-      description: "Send the revision that you read: if the rules have changed since, the response is 409. Needs the role operator."
+      description: "Send the revision that you read: if the rules have changed since, the response is 409. Requires the role operator."
       operationId: put-registration
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -17071,7 +17071,7 @@ paths:
       x-futago-role: operator
   /api/v1/silences:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-silences
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -17141,7 +17141,7 @@ paths:
       x-futago-permission: silences:read
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role operator.
+      description: Sets all of them or none. Requires the role operator.
       operationId: set-silences
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -17216,7 +17216,7 @@ paths:
       x-futago-role: operator
   /api/v1/silences/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role operator.
+      description: Refused while another object refers to it. Requires the role operator.
       operationId: delete-silence
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -17280,7 +17280,7 @@ paths:
       x-futago-permission: silences:write
       x-futago-role: operator
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-silence
       parameters:
         - in: path
@@ -17336,7 +17336,7 @@ paths:
       x-futago-permission: silences:read
       x-futago-role: viewer
     put:
-      description: A silence withholds notifications for a period, or whenever a calendar operates. Needs the role operator.
+      description: A silence withholds notifications for a period, or whenever a calendar operates. Requires the role operator.
       operationId: put-silence
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -17430,7 +17430,7 @@ paths:
       x-futago-role: operator
   /api/v1/status:
     get:
-      description: The state of all members as this manager sees it; it asks them, within about a second. Needs the role viewer.
+      description: The state of all members as this manager sees it; it asks them, within about a second. Requires the role viewer.
       operationId: status
       responses:
         "200":
@@ -17460,7 +17460,7 @@ paths:
       x-futago-role: viewer
   /api/v1/switch:
     post:
-      description: The other manager becomes the leader. The request is rejected if it has not caught up. Needs the role admin.
+      description: The other manager becomes the leader. The request is rejected if it has not caught up. Requires the role admin.
       operationId: switch
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -17501,7 +17501,7 @@ paths:
       x-futago-role: admin
   /api/v1/switches:
     get:
-      description: Newest first, with the duration of each step. The newest 10,000 are kept. Needs the role viewer.
+      description: Newest first, with the duration of each step. The newest 10,000 are kept. Requires the role viewer.
       operationId: list-switches
       parameters:
         - description: "Cursor: switches of terms below this one."
@@ -17513,13 +17513,13 @@ paths:
             format: int64
             minimum: 0
             type: integer
-        - description: Size of the page.
+        - description: Page size.
           explode: false
           in: query
           name: limit
           schema:
             default: 20
-            description: Size of the page.
+            description: Page size.
             format: int64
             maximum: 1000
             minimum: 1
@@ -17567,7 +17567,7 @@ paths:
       x-futago-role: viewer
   /api/v1/switches/{term}:
     get:
-      description: Each term has one leader, and so one switch. Needs the role viewer.
+      description: Each term has one leader, so it has one record. Requires the role viewer.
       operationId: get-switch
       parameters:
         - in: path
@@ -17618,7 +17618,7 @@ paths:
       x-futago-role: viewer
   /api/v1/third-vote:
     put:
-      description: Requires both managers, but not the old register. The response is sent when the new one is in use. After a 504 the managers continue the move, and the request may be repeated, also with another register. Needs the role admin.
+      description: Requires both managers, but not the old register. The response is sent when the new one is in use. After a 504 the managers continue the move, and the request may be repeated, also with another register. Requires the role admin.
       operationId: put-third-vote
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -17673,7 +17673,7 @@ paths:
       x-futago-role: admin
   /api/v1/tokens:
     get:
-      description: All tokens, without their secrets. Needs the role admin.
+      description: All tokens, without their secrets. Requires the role admin.
       operationId: list-tokens
       parameters:
         - description: Start after this name or ID.
@@ -17734,7 +17734,7 @@ paths:
         - accounts
       x-futago-role: admin
     post:
-      description: The token is shown once. Needs the role admin.
+      description: The token is shown once. Requires the role admin.
       operationId: create-token
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -17793,7 +17793,7 @@ paths:
       x-futago-role: admin
   /api/v1/tokens/{id}:
     delete:
-      description: It is refused from then on, and its live streams end within seconds. Needs the role admin.
+      description: It is refused from then on, and its live streams end within seconds. Requires the role admin.
       operationId: delete-token
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -17851,7 +17851,7 @@ paths:
         - accounts
       x-futago-role: admin
     get:
-      description: As in the list. Needs the role admin.
+      description: As in the list. Requires the role admin.
       operationId: get-token
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -17905,7 +17905,7 @@ paths:
       x-futago-role: admin
   /api/v1/trigger-plan:
     get:
-      description: In time order. When next is set, the plan continues from there. Needs the role viewer.
+      description: In time order. When next is set, the plan continues from there. Requires the role viewer.
       operationId: plan-triggers
       parameters:
         - description: The default is now.
@@ -17956,14 +17956,14 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: What schedules will start
+      summary: List upcoming scheduled starts
       tags:
         - jobs
       x-futago-permission: triggers:read
       x-futago-role: viewer
   /api/v1/triggers:
     get:
-      description: All triggers, each with when it is due next, the last session that it started, and what prevents it from starting any. Needs the role viewer.
+      description: All triggers, each with when it is due next, the last session that it started, and what prevents it from starting any. Requires the role viewer.
       operationId: list-triggers
       parameters:
         - description: Start after this name or ID.
@@ -18025,7 +18025,7 @@ paths:
       x-futago-permission: triggers:read
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role operator.
+      description: Sets all of them or none. Requires the role operator.
       operationId: set-triggers
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -18098,7 +18098,7 @@ paths:
       x-futago-role: operator
   /api/v1/triggers/{name}:
     delete:
-      description: Sessions that it has started continue. Needs the role operator.
+      description: Sessions that it has started continue. Requires the role operator.
       operationId: delete-trigger
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -18159,7 +18159,7 @@ paths:
       x-futago-permission: triggers:write
       x-futago-role: operator
     get:
-      description: The definition as it was stored. Needs the role viewer.
+      description: The definition as it was stored. Requires the role viewer.
       operationId: get-trigger
       parameters:
         - in: path
@@ -18215,7 +18215,7 @@ paths:
       x-futago-permission: triggers:read
       x-futago-role: viewer
     put:
-      description: It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist. The revision works as for job units. Needs the role operator.
+      description: It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist. The revision works as for job units. Requires the role operator.
       operationId: put-trigger
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -18291,7 +18291,7 @@ paths:
       x-futago-role: operator
   /api/v1/tzdata-releases:
     get:
-      description: Sorted by name. Needs the role viewer.
+      description: Sorted by name. Requires the role viewer.
       operationId: list-tzdata-releases
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -18360,7 +18360,7 @@ paths:
         - settings
       x-futago-role: viewer
     post:
-      description: Sets all of them or none. Needs the role operator.
+      description: Sets all of them or none. Requires the role operator.
       operationId: set-tzdata-releases
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -18434,7 +18434,7 @@ paths:
       x-futago-role: operator
   /api/v1/tzdata-releases/{name}:
     delete:
-      description: Refused while another object refers to it. Needs the role operator.
+      description: Refused while another object refers to it. Requires the role operator.
       operationId: delete-tzdata-release
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -18497,7 +18497,7 @@ paths:
         - settings
       x-futago-role: operator
     get:
-      description: As it was set, with secrets masked. Needs the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-tzdata-release
       parameters:
         - in: path
@@ -18552,7 +18552,7 @@ paths:
         - settings
       x-futago-role: viewer
     put:
-      description: Time zone rules that replace the built-in ones while they are newer. futago tzdata load creates this. Needs the role operator.
+      description: Time zone rules that replace the built-in ones while they are newer. futago tzdata load creates this. Requires the role operator.
       operationId: put-tzdata-release
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -18645,7 +18645,7 @@ paths:
       x-futago-role: operator
   /api/v1/users:
     get:
-      description: All users, without passwords. Needs the role admin.
+      description: All users, without passwords. Requires the role admin.
       operationId: list-users
       parameters:
         - description: Start after this name or ID.
@@ -18706,7 +18706,7 @@ paths:
         - accounts
       x-futago-role: admin
     post:
-      description: The name must be new. Needs the role admin.
+      description: The name must be new. Requires the role admin.
       operationId: create-user
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -18769,7 +18769,7 @@ paths:
       x-futago-role: admin
   /api/v1/users/{name}:
     delete:
-      description: The last admin cannot be removed. Needs the role admin.
+      description: The last admin cannot be removed. Requires the role admin.
       operationId: delete-user
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -18827,7 +18827,7 @@ paths:
         - accounts
       x-futago-role: admin
     get:
-      description: As in the list. Needs the role admin.
+      description: As in the list. Requires the role admin.
       operationId: get-user
       parameters:
         - in: path
@@ -18882,7 +18882,7 @@ paths:
         - accounts
       x-futago-role: admin
     put:
-      description: A new password ends the user's sessions. Needs the role admin.
+      description: A new password ends the user's sessions. Requires the role admin.
       operationId: change-user
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -18959,7 +18959,7 @@ paths:
       x-futago-role: admin
   /api/v1/virtual-services:
     get:
-      description: Directors report states, connections and rates to the leader; a standby asks it. Needs the role viewer.
+      description: Directors report states, connections and rates to the leader; a standby asks it. Requires the role viewer.
       operationId: list-virtual-services
       parameters:
         - description: Start after this name or ID.
@@ -19032,7 +19032,7 @@ paths:
       x-futago-role: viewer
   /api/v1/virtual-services/diagnosis:
     get:
-      description: The agents of the real servers inspect their hosts. The request waits up to 6 s for them. Needs the role operator.
+      description: The agents of the real servers inspect their hosts. The request waits up to 6 s for them. Requires the role operator.
       operationId: diagnose-virtual-services
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
@@ -19088,7 +19088,7 @@ paths:
       x-futago-role: operator
   /api/v1/virtual-services/operations:
     post:
-      description: The response comes once the change is committed. The server's state shows when it has taken effect. Needs the role operator.
+      description: The response comes once the change is committed. The server's state shows when it has taken effect. Requires the role operator.
       operationId: operate-real-server
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -19144,7 +19144,7 @@ paths:
       x-futago-role: operator
   /api/v1/what-if:
     get:
-      description: One outcome for each part that can fail, the worst first, and after each those of a second fault. It asks the members, within about a second. Needs the role viewer.
+      description: One outcome for each part that can fail, the worst first, and after each those of a second fault. It asks the members, within about a second. Requires the role viewer.
       operationId: what-if
       responses:
         "200":
@@ -19174,7 +19174,7 @@ paths:
       x-futago-role: viewer
   /api/v1/whoami:
     get:
-      description: The caller and its role. Needs the role viewer.
+      description: The caller and its role. Requires the role viewer.
       operationId: whoami
       responses:
         "200":
@@ -19203,7 +19203,7 @@ paths:
       x-futago-role: viewer
   /api/v1/winrm-operations:
     post:
-      description: The manager uses the node's credentials. A repeated set or invoke is refused (409), because results are not stored. Needs the role operator.
+      description: The manager uses the node's credentials. A repeated set or invoke is refused (409), because results are not stored. Requires the role operator.
       operationId: call-winrm
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.

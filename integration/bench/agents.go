@@ -71,10 +71,10 @@ func suiteAgents(ctx context.Context, o *options) (err error) {
 		run  func(context.Context) error
 	}{
 		{"idle", s.idle},
-		{"held", s.orders(ordersResult{Name: "held polls", Goal: "to the agent p50 < 20 ms, p99 < 200 ms", Rate: 20, N: 400}, simagent.Held)},
-		{"woken", s.orders(ordersResult{Name: "polls each 30 s, with datagrams", Goal: "to the agent < 100 ms", Rate: 20, N: 200}, simagent.Woken)},
-		{"plain", s.orders(ordersResult{Name: "polls each 30 s, without", Rate: 20, N: 200}, simagent.Plain)},
-		{"many", s.orders(ordersResult{Name: "held polls, many orders", Goal: "500/s, all of them", Rate: 500, N: 10_000}, simagent.Held)},
+		{"held", s.orders(ordersResult{Name: "long polls", Goal: "to the agent p50 < 20 ms, p99 < 200 ms", Rate: 20, N: 400}, simagent.Held)},
+		{"woken", s.orders(ordersResult{Name: "polls every 30 s, with datagrams", Goal: "to the agent < 100 ms", Rate: 20, N: 200}, simagent.Woken)},
+		{"plain", s.orders(ordersResult{Name: "polls every 30 s, without", Rate: 20, N: 200}, simagent.Plain)},
+		{"many", s.orders(ordersResult{Name: "long polls, many orders", Goal: "500/s, all of them", Rate: 500, N: 10_000}, simagent.Held)},
 		{"wide", s.wide},
 		{"switch", s.move("planned switch", s.handOver)},
 		{"kill", s.move("leader killed", s.killLeader)},

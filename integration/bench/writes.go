@@ -171,8 +171,8 @@ func runREST(ctx context.Context, o *options) (out []*writeResult, err error) {
 			return api.Do(ctx, http.MethodPut, "/api/v1/settings/intake", newKey(), whole(s), nil)
 		}
 		out = []*writeResult{
-			measureWrites(ctx, "REST, make a token", "p50 < 2 ms", 1, tokenWrite(api)),
-			measureWrites(ctx, "REST, make a token", "6,000/s", 64, tokenWrite(api)),
+			measureWrites(ctx, "REST, create a token", "p50 < 2 ms", 1, tokenWrite(api)),
+			measureWrites(ctx, "REST, create a token", "6,000/s", 64, tokenWrite(api)),
 			measureWrites(ctx, "REST, read and change settings", "", 1, settings),
 		}
 	})

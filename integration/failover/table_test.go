@@ -120,7 +120,7 @@ func percentiles(t report.Times) string {
 func serviceTable(rows []row) string {
 	var b strings.Builder
 	address := slices.ContainsFunc(rows, func(r row) bool { return r.times(func(x round) *float64 { return x.Floating }).N > 0 })
-	b.WriteString("| fault | goal | rounds | no acknowledged write for: p50 ms | p90 | p99 | max | no trap at the host of the fault: p50 / max ms | traps lost | load before |")
+	b.WriteString("| fault | goal | rounds | no acknowledged write for: p50 ms | p90 | p99 | max | no trap on the affected host: p50 / max ms | traps lost | load before |")
 	if address {
 		b.WriteString(" the same at the floating address: p50 ms | p90 | p99 | max |")
 	}
@@ -151,7 +151,7 @@ func btoi(b bool) int {
 
 func addressTable(rows []row) string {
 	var b strings.Builder
-	b.WriteString("| fault | pair | rounds | the other host answers after: p50 ms | p90 | p99 | max | a client got no answer for: p50 / max ms | two hosts had it: rounds, longest | load before |\n|---|---|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("| fault | pair | rounds | the other host answers after: p50 ms | p90 | p99 | max | a client got no answer for: p50 / max ms | two holders: rounds, longest | load before |\n|---|---|---|---|---|---|---|---|---|---|\n")
 	rows = slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return r.times(func(x round) *float64 { return x.Silent }).N == 0 })
 	order := func(r row) int {
 		return slices.Index([]string{plannedSwitch, managerKilled, managerFrozen, controllerKilled, controllerFrozen, keepalivedKilled, hostCut, powerOff, standbyKilled}, r.Fault)

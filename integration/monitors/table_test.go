@@ -33,7 +33,7 @@ func render() error {
 	}
 	if costs != nil {
 		b.WriteString(costs.Heading("Many monitors on one host"))
-		b.WriteString("| monitors | interval | checks /s | processor time per check | memory per monitor | failing | load before |\n|---|---|---|---|---|---|---|\n")
+		b.WriteString("| monitors | interval | checks /s | CPU time per check | memory per monitor | failing | load before |\n|---|---|---|---|---|---|---|\n")
 		for _, c := range costs.Results {
 			fmt.Fprintf(&b, "| %d: %s | %g s | %.0f | %.0f µs | %.1f KiB | %d | %.1f |\n", c.Monitors, c.Name, c.Interval, c.Rate, c.CPU, c.Memory, c.Failing, c.Load)
 		}
@@ -44,7 +44,7 @@ func render() error {
 		return err
 	}
 	if ends != nil {
-		b.WriteString(ends.Heading("From the end of a process to its monitor's failure"))
+		b.WriteString(ends.Heading("From a process's exit to its monitor's failure"))
 		b.WriteString("| | processes killed | p50 | p99 | longest | load before |\n|---|---|---|---|---|---|\n")
 		for _, l := range ends.Results {
 			fmt.Fprintf(&b, "| %s | %d | %.2f ms | %.2f ms | %.2f ms | %.1f |\n", l.Name, l.Kills, l.Times.P50, l.Times.P99, l.Times.Max, l.Load)

@@ -102,7 +102,7 @@ func (l *List) findDoubles(s *session, nodes []futago.FacilityID) {
 				continue
 			}
 			l.doubled[n] = true
-			l.report("agents-collide", string(n), fmt.Sprintf("agents %s (%s) and %s (%s) both serve node %s: whichever asks first runs its jobs; "+
+			l.report("agents-collide", string(n), fmt.Sprintf("agents %s (%s) and %s (%s) both serve node %s: whichever polls first runs its jobs; "+
 				"see futago agents, and give each host's node its own names and addresses", s.agent.Name, s.from, o.agent.Name, o.from, n))
 			break
 		}

@@ -77,7 +77,7 @@ func (f *Facts) elsewhere(other futago.MemberStatus) Plan {
 	p := Plan{Pattern: Elsewhere, Found: fmt.Sprintf("Nothing is wrong on this host. Manager %s %s.", other.Member, absence(other))}
 	if f.Status.ThirdVote.Solo || f.Vote.Holders == string(f.Member) {
 		p.Pattern = Alone
-		p.Found += " This one works alone: what is recorded now exists on this disk only."
+		p.Found += " This manager runs alone, so new data exists only on its disk."
 	}
 	p.Person = fmt.Sprintf("Run futago recover on the host of manager %s. If that host is lost, run futago token join --member %[1]s here, and futago recover with the token on a new one.", other.Member)
 	if f.Lost && f.Vote.Register && f.Vote.State != VoteFine {
@@ -100,7 +100,7 @@ func absence(m futago.MemberStatus) string {
 // stopped is a cluster without a leader.
 func (f *Facts) stopped(other futago.MemberStatus) Plan {
 	v, id := f.Vote, other.Member
-	p := Plan{Pattern: NoLeader, Found: "There is no leader, and so nothing is written; traps are kept. " + sentence(strings.Join(f.Status.Findings[min(1, len(f.Status.Findings)):], "; "))}
+	p := Plan{Pattern: NoLeader, Found: "There is no leader, so writes are refused; traps wait in the spool. " + sentence(strings.Join(f.Status.Findings[min(1, len(f.Status.Findings)):], "; "))}
 	switch {
 	case takesPart(other), v.State == VoteFine && strings.Contains(v.Holders, string(f.Member)):
 		p.Found, p.Person = "The managers are electing a leader.", "See futago status on both hosts for what prevents the election."
@@ -110,7 +110,7 @@ func (f *Facts) stopped(other futago.MemberStatus) Plan {
 		return p
 	case v.State == VoteFine:
 		p.Pattern = NotAHolder
-		p.Found = fmt.Sprintf("Manager %s has worked alone, and %s. Only its disk has everything, so that this manager may not continue without it.", id, absence(other))
+		p.Found = fmt.Sprintf("Manager %s has run alone, and %s. Only its disk has all the data, so this manager cannot continue without it.", id, absence(other))
 		p.Person = fmt.Sprintf("Bring the host of manager %s back, and run futago recover there. Only if its disk is permanently lost, run futago recover --lost here.", id)
 	case v.Isolation:
 		p.Person = fmt.Sprintf("Bring back the host of manager %s, or fix the network of this one, which sees none of its health.targets. Only if that host is permanently lost, run futago recover --lost here.", id)

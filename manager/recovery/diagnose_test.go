@@ -129,7 +129,7 @@ func TestDiagnose(t *testing.T) {
 			f.Status.Equality.State = "different"
 		}, Different, nil, "needs a leader and the third vote"},
 		{"the other host", func(f *Facts) { otherGone(f); f.Vote.Holders = "a,b" }, Elsewhere, nil, "on the host of manager a"},
-		{"the only holder", func(f *Facts) { otherGone(f); f.Vote.Holders = "b" }, Alone, nil, "on this disk only"},
+		{"the only holder", func(f *Facts) { otherGone(f); f.Vote.Holders = "b" }, Alone, nil, "only on its disk"},
 		{"announced", func(f *Facts) { otherGone(f); f.Status.Maintenance = []futago.Maintenance{{Member: "a", By: "mai"}} }, Announced, nil, "by mai"},
 
 		{"both were down", func(f *Facts) { stopped(f); f.Vote.Holders = "a,b" }, NoLeader, nil, "are electing a leader"},

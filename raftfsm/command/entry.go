@@ -262,7 +262,7 @@ func Inspect(b []byte) (Info, error) {
 	}
 	n := int(body[2])
 	if len(body) < headerSize+n {
-		return Info{}, corrupt("a log entry is shorter than its header says")
+		return Info{}, corrupt("a log entry is shorter than the length in its header")
 	}
 	return Info{
 		Type: Type(body[0]), Version: body[1],

@@ -190,7 +190,7 @@ func (d *disk) content(g *segment, s Spill) ([]byte, error) {
 		return nil, err
 	}
 	if len(b) != g.n*recordSize {
-		return nil, futago.Errorf(futago.CodeCorrupt, "cell %d of the de-duplication has %d bytes and should have %d", g.cell, len(b), g.n*recordSize).
+		return nil, futago.Errorf(futago.CodeCorrupt, "cell %d of the deduplication state has %d bytes and should have %d", g.cell, len(b), g.n*recordSize).
 			WithAction("remove this member's database; it is restored from the other manager")
 	}
 	d.keep(g.cell, b)

@@ -97,7 +97,7 @@ func (c *cursor) varint() int64 {
 // begin checks the version in front.
 func (c *cursor) begin(b []byte, version byte) error {
 	if b[0] != version {
-		return futago.Errorf(futago.CodeIncompatible, "the state of de-duplication is stored in form %d", b[0]).
+		return futago.Errorf(futago.CodeIncompatible, "the deduplication state has format %d", b[0]).
 			WithAction("install the version of Futago that wrote this database, or a newer one")
 	}
 	c.b = b[1:]
@@ -109,7 +109,7 @@ func (c *cursor) end() error {
 	if !c.bad && len(c.b) == 0 {
 		return nil
 	}
-	return futago.Errorf(futago.CodeCorrupt, "the stored state of de-duplication cannot be read").
+	return futago.Errorf(futago.CodeCorrupt, "the stored deduplication state cannot be read").
 		WithAction("remove this member's database; it is restored from the other manager")
 }
 

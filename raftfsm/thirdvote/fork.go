@@ -35,7 +35,7 @@ func (v *Voter) noteBranch(l rules.Local) {
 	mem := v.mem
 	v.mu.Unlock()
 	if err := mem.save(v.cfg.File); err != nil {
-		v.cfg.Logger.Warn("cannot save where this manager began to work alone", "error", err)
+		v.cfg.Logger.Warn("cannot save the log position at which this manager began to run alone", "error", err)
 	}
 }
 

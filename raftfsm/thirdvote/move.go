@@ -77,7 +77,7 @@ func (v *Voter) Move(ctx context.Context, address string) error {
 	q.Place = &p
 	switch peer, err = v.cfg.Peer.Exchange(ctx, q); {
 	case err != nil:
-		return futago.Errorf(futago.CodeUnknown, "manager %s did not say whether it uses the new register", v.cfg.Self.Peer()).
+		return futago.Errorf(futago.CodeUnknown, "manager %s did not confirm that it uses the new register", v.cfg.Self.Peer()).
 			WithAction("run the command again").Wrap(err)
 	case peer.Generation != p.Generation:
 		return futago.Errorf(futago.CodeUnavailable, "manager %s rejects the new register: %s", v.cfg.Self.Peer(), cmp.Or(peer.Refused, "it stays where it is"))

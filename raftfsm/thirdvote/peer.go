@@ -94,7 +94,7 @@ func (v *Voter) exchange(ctx context.Context) (Greeting, error) {
 		return Greeting{}, err
 	}
 	if a.From != v.cfg.Self.Peer() {
-		return Greeting{}, futago.Errorf(futago.CodeInvalid, "the peer says it is %q", a.From)
+		return Greeting{}, futago.Errorf(futago.CodeInvalid, "the peer identifies itself as %q", a.From)
 	}
 	if err := v.heardOf(a.Mark); err != nil {
 		return a, err

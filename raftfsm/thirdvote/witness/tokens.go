@@ -136,7 +136,7 @@ func NewInvitation(o InvitationOptions) (inv Invitation, err error) {
 	}
 	if len(entries) >= maxTokens {
 		return Invitation{}, futago.Errorf(futago.CodeConflict, "cluster %s already has %d valid tokens", o.Cluster, len(entries)).
-			WithAction("give --replace, which makes the new token the only one")
+			WithAction("pass --replace to revoke all other tokens")
 	}
 	token := newToken()
 	sum := sha256.Sum256([]byte(token))
