@@ -39,7 +39,7 @@ func init() {
 	}
 }
 
-// TestConsoleShift does an operator's work in a browser. The API only provides the user,
+// TestConsoleShift does an operator's work in a browser, against real processes. The API only provides the user,
 // the agent and the repair job, and sample data for the screenshots.
 func TestConsoleShift(t *testing.T) {
 	b, smtp := browsertest.New(t), monitoringtest.NewPeer(t)
@@ -52,7 +52,8 @@ func TestConsoleShift(t *testing.T) {
 		}
 	}))
 	t.Cleanup(shop.Close)
-	s := newSite(t, cluster.ThirdVoteRegister).steadyPair()
+	s := newSite(t, cluster.ThirdVoteRegister)
+	hosts := s.spawnPair()
 	admin := s.awaitRecords(s.leader(futago.MemberA))
 	at := admin.at
 	_, start := s.enrolMonitored(t, at)
@@ -151,14 +152,14 @@ func TestConsoleShift(t *testing.T) {
 	b.Click("#alert-form button", "Acknowledge")
 	b.See("#alerts", "acknowledged by mai")
 
-	s.must(s.running[at].in.Load().Kill())
-	s.mustStop(at)
+	hosts[at].kill()
 	at = at.Peer()
 	admin.at = at
 	b.See("#cluster-line", "leader "+string(at))
 	b.See("#cluster-line", "NO-SPARE")
 	b.Click("#cluster-line a", "")
 	b.See(".diagram", "unreachable")
+	b.See("#history", "heartbeat timed out")
 	b.Inspect("shift-failover")
 	s.awaitReply(at, "/monitor-status?monitor=shop", `"at":`)
 
@@ -207,7 +208,7 @@ func TestConsoleShift(t *testing.T) {
 	b.See("#save", "Save")
 
 	// Maintenance of this manager makes it the standby, where the job runs just as well.
-	s.start(at.Peer())
+	s.spawn(at.Peer())
 	s.awaitEqual()
 	b.Open(base + "/cluster")
 	b.Click("summary", "Maintenance of "+string(at))
