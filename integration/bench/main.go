@@ -49,12 +49,12 @@ func main() {
 	flag.StringVar(&o.dir, "dir", "build/bench/data", "where clusters are made; removed at the end")
 	flag.StringVar(&o.out, "out", "build/bench", "where results go, as JSON")
 	flag.StringVar(&o.doc, "doc", "", "document whose tables are written, such as docs/benchmarks.md")
-	flag.StringVar(&o.suites, "suites", "traps,writes,etcd,peer,idle,history", "what to measure; agents is another one")
+	flag.StringVar(&o.suites, "suites", "traps,writes,etcd,peer,idle,history,nodes,series", "what to measure; agents is another one")
 	flag.StringVar(&o.loads, "loads", "", "loads of suites traps and agents, by name; all when empty")
 	flag.StringVar(&o.profile, "profile", "", "run the managers inside this program and write their profiles into this directory")
 	flag.Float64Var(&o.rate, "rate", 0, "traps per second, in place of each load's own")
 	flag.Float64Var(&o.seconds, "seconds", 0, "length of a load, in place of each load's own")
-	flag.IntVar(&o.events, "events", 10_000_000, "length of the long history; a hundredth is the short one")
+	flag.IntVar(&o.events, "events", 10_000_000, "length of the long history; a tenth is the short one")
 	flag.IntVar(&o.agents, "agents", 10_000, "how many agents there are")
 	flag.DurationVar(&o.heartbeat, "heartbeat", 0, "the managers' time-outs, for profiles on a busy machine")
 	flag.BoolVar(&o.keep, "keep", false, "leave the clusters' directories")
@@ -137,6 +137,8 @@ func run(ctx context.Context, o *options) error {
 		{"etcd", suiteEtcd},
 		{"idle", suiteIdle},
 		{"history", suiteHistory},
+		{"nodes", suiteNodes},
+		{"series", suiteSeries},
 		{"agents", suiteAgents},
 		{"rules", suiteRules},
 	} {
@@ -219,7 +221,7 @@ func suiteTraps(ctx context.Context, o *options) error {
 
 func suiteHistory(ctx context.Context, o *options) error {
 	var results []*historyResult
-	for _, n := range []int{o.events / 100, o.events} {
+	for _, n := range []int{o.events / 10, o.events} {
 		r, err := runHistory(ctx, o, n)
 		if err != nil {
 			return err

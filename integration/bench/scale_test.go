@@ -13,15 +13,6 @@ import (
 	"github.com/futago/futago/httpapi"
 )
 
-func (s *site) importNodes(n int) {
-	var csv strings.Builder
-	csv.WriteString("id\n")
-	for i := range n {
-		fmt.Fprintf(&csv, "x%06d\n", i)
-	}
-	s.must(s.cli("repository", "import", s.file("nodes.csv", csv.String())))
-}
-
 func (s *site) startOnAll(jobs int) error {
 	u := futago.JobUnit{Job: futago.Job{ID: "u"}}
 	for i := range jobs {
@@ -49,7 +40,7 @@ func (s *site) writeUntilOrdered(node futago.FacilityID, runs int) {
 
 func TestScale_TenJobsOn10000Nodes(t *testing.T) {
 	s := newSite(t, &options{agents: 1})
-	s.importNodes(10_000)
+	s.must(s.importNodes(t.Context(), 10_000))
 	s.must(s.startOnAll(10))
 	s.writeUntilOrdered("x009999", 10)
 	s.checkUndisturbed()
@@ -57,7 +48,7 @@ func TestScale_TenJobsOn10000Nodes(t *testing.T) {
 
 func TestScale_100000Nodes(t *testing.T) {
 	s := newSite(t, &options{agents: 1})
-	s.importNodes(100_000)
+	s.must(s.importNodes(t.Context(), 100_000))
 	for range 3 {
 		s.writeUntilOrdered("x099999", 0)
 	}

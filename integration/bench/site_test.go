@@ -61,11 +61,7 @@ func (s *site) must(err error) {
 	}
 }
 
-// cli runs a command on manager a's host.
-func (s *site) cli(args ...string) error {
-	_, err := s.futago(s.t.Context(), slices.Insert(args, 1, "--dir", s.testCluster.nodes[0].dir)...)
-	return err
-}
+func (s *site) cli(args ...string) error { return s.testCluster.cli(s.t.Context(), args...) }
 
 func (s *site) file(name, content string) string {
 	name = filepath.Join(s.root, name)
