@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -61,4 +63,36 @@ func TestScale_100000Nodes(t *testing.T) {
 	s.must(s.startOnAll(1))
 	s.writeUntilOrdered("x004999", 1) // ordering starts after all nodes are listed
 	s.checkUndisturbed()
+}
+
+// The checks need many times the available CPU time.
+func TestScale_ExpensiveChecks(t *testing.T) {
+	var page []byte
+	for i := range 2000 {
+		page = fmt.Appendf(page, "usage{i=\"%d\"} 1\n", i)
+	}
+	for name, check := range map[string]string{
+		"parsing":  "prometheus: {metric: usage, url: %q}",
+		"patterns": "http: {reject: '(?i)[a-z]+.[a-z]+=.[0-9]+.. 2', url: %q}",
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t, &options{agents: 1})
+			var served atomic.Int64
+			target := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				served.Add(1)
+				_, _ = w.Write(page)
+			}))
+			defer target.Close()
+			s.must(s.importNodes(t.Context(), 3000))
+			s.must(s.cli("monitor", "set", s.file("monitor.yaml", fmt.Sprintf("{name: m, on: ALL, every: 1s, "+check+"}", target.URL))))
+			s.must(eventually(t.Context(), time.Minute, func() error {
+				if n := served.Load(); n < 1000 {
+					return fmt.Errorf("only %d checks ran", n)
+				}
+				return nil
+			}))
+			s.must(s.cli("monitor", "remove", "m"))
+			s.checkUndisturbed()
+		})
+	}
 }

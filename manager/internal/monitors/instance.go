@@ -75,7 +75,11 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 		e.o.Metrics.skipped.Inc()
 		e.observe(in, due, monitoring.Unknown(fmt.Sprintf("the check was skipped because %d others are in flight", maxInFlight)))
 		return
-	case in.check == nil:
+	}
+	if checks.AwaitTurn(); ctx.Err() != nil {
+		return
+	}
+	if in.check == nil {
 		in.check = e.checker(in)
 	}
 	start := time.Now()
@@ -83,7 +87,7 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 	result := in.check.Run(ctx, in.policy.TimeLimit())
 	in.hanging = time.Since(start) >= in.policy.TimeLimit()
 	if ctx.Err() == nil {
-		e.observe(in, due, result)
+		checks.Compute(func() { e.observe(in, due, result) })
 	}
 }
 

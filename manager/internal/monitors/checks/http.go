@@ -89,22 +89,29 @@ func (s httpStep) run(ctx context.Context, insecure bool, vars monitoring.Variab
 	if res, err = (httpprobe.Probe{URL: address, Contains: s.Contains, Insecure: insecure}).Exchange(ctx, r); err != nil {
 		return res, err
 	}
-	if s.reject != nil && s.reject.Match(res.Body) {
-		return res, fmt.Errorf("the body of %s matches %q", address, s.Reject)
+	if s.expect != nil || s.reject != nil {
+		Compute(func() { err = s.match(res.Body, address, vars) })
+	}
+	return res, err
+}
+
+func (s httpStep) match(body []byte, address string, vars monitoring.Variables) error {
+	if s.reject != nil && s.reject.Match(body) {
+		return fmt.Errorf("the body of %s matches %q", address, s.Reject)
 	}
 	if s.expect == nil {
-		return res, nil
+		return nil
 	}
-	groups := s.expect.FindSubmatch(res.Body)
+	groups := s.expect.FindSubmatch(body)
 	if groups == nil {
-		return res, fmt.Errorf("the body of %s does not match %q", address, s.Expect)
+		return fmt.Errorf("the body of %s does not match %q", address, s.Expect)
 	}
 	for i, name := range s.expect.SubexpNames() {
 		if name != "" {
 			vars.Extra[name] = string(groups[i])
 		}
 	}
-	return res, nil
+	return nil
 }
 
 func (s httpStep) prepare(vars monitoring.Variables, r *httpprobe.Request) (address string, err error) {

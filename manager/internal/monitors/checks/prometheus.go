@@ -29,22 +29,28 @@ func newPrometheus(c *monitoring.Prometheus) monitoring.Checker {
 		if err != nil {
 			return monitoring.Failure(err)
 		}
-		series, err := parseSeries(res.Body, c.Metric)
-		if err != nil {
-			return monitoring.Unknown(fmt.Sprintf("%s: %v", c.URL, err))
-		}
-		rates.Sample(time.Now())
-		for _, s := range series {
-			switch key, selected := seriesKey(s, c.Labels); {
-			case !selected:
-			case s.Counter != nil:
-				r = append(r, monitoring.Item{Key: key}.WithRate("value", rates.Rate(key, s.Counter.GetValue(), 64)))
-			case s.Gauge != nil || s.Untyped != nil:
-				r = append(r, monitoring.Item{Key: key}.With("value", s.Gauge.GetValue()+s.Untyped.GetValue()))
-			}
-		}
-		return r.OrUnknown(fmt.Sprintf("%s has no matching series of %s", c.URL, c.Metric))
+		at := time.Now()
+		Compute(func() { r = evaluateSeries(c, res.Body, &rates, at) })
+		return r
 	}
+}
+
+func evaluateSeries(c *monitoring.Prometheus, body []byte, rates *monitoring.Rates[float64], at time.Time) (r monitoring.Result) {
+	series, err := parseSeries(body, c.Metric)
+	if err != nil {
+		return monitoring.Unknown(fmt.Sprintf("%s: %v", c.URL, err))
+	}
+	rates.Sample(at)
+	for _, s := range series {
+		switch key, selected := seriesKey(s, c.Labels); {
+		case !selected:
+		case s.Counter != nil:
+			r = append(r, monitoring.Item{Key: key}.WithRate("value", rates.Rate(key, s.Counter.GetValue(), 64)))
+		case s.Gauge != nil || s.Untyped != nil:
+			r = append(r, monitoring.Item{Key: key}.With("value", s.Gauge.GetValue()+s.Untyped.GetValue()))
+		}
+	}
+	return r.OrUnknown(fmt.Sprintf("%s has no matching series of %s", c.URL, c.Metric))
 }
 
 // parseSeries parses only the lines of one metric. Parts of histograms and summaries are untyped.
