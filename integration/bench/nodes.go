@@ -93,12 +93,12 @@ func (r *nodesResult) measure(ctx context.Context, o *options) error {
 	if r.Change, err = medianTime(15, func() error { return c.cli(ctx, "node", "set", "x000000", "--name", newKey()) }); err != nil {
 		return err
 	}
-	var page struct{ Nodes []futago.Node }
+	var page []futago.Node
 	if r.Page, err = medianTime(15, func() error { return api.Get(ctx, "/api/v1/nodes", url.Values{"limit": {"100"}}, &page) }); err != nil {
 		return err
 	}
-	if len(page.Nodes) != 100 {
-		return fmt.Errorf("the page has %d nodes instead of 100", len(page.Nodes))
+	if len(page) != 100 {
+		return fmt.Errorf("the page has %d nodes instead of 100", len(page))
 	}
 	pid := leader.proc.cmd.Process.Pid
 	before := treeCPU(pid)

@@ -32,11 +32,12 @@ const (
 type seriesResult struct {
 	Series int     `json:"series"`
 	Stored float64 `json:"stored_per_second"`
-	// Dropped includes the time in which the series are created.
-	Dropped float64 `json:"dropped"`
-	CPU     float64 `json:"cpu_us_per_sample"`
-	Memory  memory  `json:"memory_peak"`
-	Query   float64 `json:"query_ms"`
+	// DroppedAtStart counts the samples lost while the series were created.
+	DroppedAtStart float64 `json:"dropped_at_start"`
+	Dropped        float64 `json:"dropped"`
+	CPU            float64 `json:"cpu_us_per_sample"`
+	Memory         memory  `json:"memory_peak"`
+	Query          float64 `json:"query_ms"`
 }
 
 func suiteSeries(ctx context.Context, o *options) error {
@@ -69,6 +70,10 @@ func (r *seriesResult) measure(ctx context.Context, o *options, exporter string)
 		return err
 	}
 	defer api.Close()
+	first, err := api.Status(ctx)
+	if err != nil {
+		return err
+	}
 	every := time.Duration(r.Series/sampleRate) * time.Second
 	policy := fmt.Appendf(nil, "{name: default, metrics: {max_series: %d}}", r.Series)
 	monitor := fmt.Appendf(nil, "{name: m, on: %s, every: %s, prometheus: {metric: usage, url: %q}}", futago.ScopeAll, every, exporter)
@@ -76,24 +81,33 @@ func (r *seriesResult) measure(ctx context.Context, o *options, exporter string)
 		c.importNodes(ctx, r.Series/nodeSeries),
 		eventually(ctx, time.Minute, func() error { return c.load(ctx, "policy.yaml", policy, "retention", "set") }), // needs cluster version 2
 		c.load(ctx, "monitor.yaml", monitor, "monitor", "set"),
-		sleep(ctx, every+10*time.Second), // until all series exist
 	); err != nil {
+		return err
+	}
+	var before sampleCounts
+	if err := eventually(ctx, 5*time.Minute, func() error { // by then, nearly all series exist
+		if err := errors.Join(sleep(ctx, time.Second), before.read(ctx, api)); err != nil || before.stored >= 2*float64(r.Series) {
+			return err
+		}
+		return fmt.Errorf("only %.0f samples are stored", before.stored)
+	}); err != nil {
 		return err
 	}
 	cpu := func() time.Duration {
 		return treeCPU(leader.proc.cmd.Process.Pid) + treeCPU(c.nodes[1].proc.cmd.Process.Pid)
 	}
-	before, _, err := sampleCounts(ctx, api)
+	var after sampleCounts
 	used := -cpu()
-	if err := errors.Join(err, sleep(ctx, sampleWindow)); err != nil {
+	if err := errors.Join(sleep(ctx, sampleWindow), after.read(ctx, api)); err != nil {
 		return err
 	}
 	used += cpu()
-	stored, dropped, err := sampleCounts(ctx, api)
-	if err != nil || stored == before {
-		return errors.Join(errors.New("no samples were counted"), err)
+	stored := after.stored - before.stored
+	r.Stored, r.CPU = stored/sampleWindow.Seconds(), float64(used.Microseconds())/max(stored, 1)
+	r.DroppedAtStart, r.Dropped = before.dropped, after.dropped-before.dropped
+	if now, err := api.Status(ctx); err != nil || now.Term != first.Term {
+		return errors.Join(fmt.Errorf("the load caused a failover: %v", now.LastSwitch), err)
 	}
-	r.Stored, r.Dropped, r.CPU = (stored-before)/sampleWindow.Seconds(), dropped, float64(used.Microseconds())/(stored-before)
 	var answer struct {
 		Data struct{ Result model.Vector }
 	}
@@ -107,23 +121,26 @@ func (r *seriesResult) measure(ctx context.Context, o *options, exporter string)
 	return err
 }
 
-// sampleCounts reads the leader's counters.
-func sampleCounts(ctx context.Context, api *client.Client) (stored, dropped float64, err error) {
+// sampleCounts are the leader's counters.
+type sampleCounts struct{ stored, dropped float64 }
+
+func (c *sampleCounts) read(ctx context.Context, api *client.Client) error {
 	body, err := api.Download(ctx, "/metrics", nil)
 	if err != nil {
-		return 0, 0, err
+		return err
 	}
 	defer body.Close()
 	parser := expfmt.NewTextParser(model.UTF8Validation)
 	families, err := parser.TextToMetricFamilies(body)
+	*c = sampleCounts{}
 	for _, m := range families["futago_samples_total"].GetMetric() {
 		if m.GetLabel()[0].GetValue() == "stored" {
-			stored = m.GetCounter().GetValue()
+			c.stored = m.GetCounter().GetValue()
 		} else {
-			dropped += m.GetCounter().GetValue()
+			c.dropped += m.GetCounter().GetValue()
 		}
 	}
-	return stored, dropped, err
+	return err
 }
 
 func renderSeries(b *bytes.Buffer, o *options) error {
@@ -132,9 +149,9 @@ func renderSeries(b *bytes.Buffer, o *options) error {
 		return err
 	}
 	b.WriteString(s.Heading("Ten times the series"))
-	fmt.Fprintf(b, "| series | samples stored /s, of %d offered | dropped | CPU per sample, both hosts | peak own memory of the leader's host | PromQL over one node's %d series |\n|---|---|---|---|---|---|\n", sampleRate, nodeSeries)
+	fmt.Fprintf(b, "| series | samples stored /s, of %d offered | dropped: while the series are created / afterwards | CPU per sample, both hosts | peak own memory of the leader's host | PromQL over one node's %d series |\n|---|---|---|---|---|---|\n", sampleRate, nodeSeries)
 	for _, r := range s.Results {
-		fmt.Fprintf(b, "| %d | %.0f | %.0f | %.1f µs | %s MiB | %.0f ms |\n", r.Series, r.Stored, r.Dropped, r.CPU, mib(r.Memory.Anonymous), r.Query)
+		fmt.Fprintf(b, "| %d | %.0f | %.0f / %.0f | %.1f µs | %s MiB | %.0f ms |\n", r.Series, r.Stored, r.DroppedAtStart, r.Dropped, r.CPU, mib(r.Memory.Anonymous), r.Query)
 	}
 	b.WriteString("\n")
 	return nil
