@@ -107,6 +107,7 @@ func (a *API) listNodes(ctx context.Context, in *struct {
 	if _, known := x.Scope(scope); !known && len(ids) == 0 {
 		return nil, futago.Errorf(futago.CodeInvalid, "query.scope: there is no node or scope %q", scope).WithAction("see futago scopes")
 	}
+	ids = nearPage(ctx, ids)
 	out := make([]NodeView, len(ids))
 	for i, id := range ids {
 		n, _ := x.Node(id)

@@ -62,6 +62,18 @@ func withPaging[I, O any](op *huma.Operation, f handler[I, O]) handler[I, O] {
 	}
 }
 
+// nearPage narrows sorted IDs to the requested page and the ID after it, which tells
+// cutPage that there is a next page. A handler then need not build the whole list.
+func nearPage(ctx context.Context, ids []futago.FacilityID) []futago.FacilityID {
+	q, _ := ctx.Value(pageQueryKey{}).(url.Values)
+	after := futago.FacilityID(q.Get("after"))
+	ids = ids[sort.Search(len(ids), func(i int) bool { return ids[i] > after }):]
+	if limit, _ := strconv.Atoi(q.Get("limit")); limit > 0 && limit < len(ids) { // cutPage rejects invalid ones
+		ids = ids[:limit+1]
+	}
+	return ids
+}
+
 func cutPage(x huma.Context, list reflect.Value, field string, q url.Values) error {
 	limit, err := strconv.Atoi(q.Get("limit"))
 	if q.Has("limit") && (err != nil || limit < 1 || limit > maxPageSize) {
