@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/cpuqueue"
 )
 
 // Bounds of the agents' requests. None of them is believed: a host may have been taken over.
@@ -120,7 +121,11 @@ func readBody[I any](w http.ResponseWriter, r *http.Request, limit int64) (in I,
 	_ = rc.SetReadDeadline(time.Now().Add(agentBody)) // a recorder of a test has none
 	defer func() { _ = rc.SetReadDeadline(time.Time{}) }()
 	b, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
-	if err == nil {
+	const large = 16 << 10 // after an outage, thousands of agents send their backlog at once
+	switch {
+	case err == nil && len(b) > large:
+		cpuqueue.Run(func() { err = json.Unmarshal(b, &in) })
+	case err == nil:
 		err = json.Unmarshal(b, &in)
 	}
 	if err != nil {

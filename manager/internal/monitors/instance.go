@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/manager/internal/monitors/checks"
 )
@@ -76,7 +77,7 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 		e.observe(in, due, monitoring.Unknown(fmt.Sprintf("the check was skipped because %d others are in flight", maxInFlight)))
 		return
 	}
-	if checks.AwaitTurn(); ctx.Err() != nil {
+	if cpuqueue.AwaitTurn(); ctx.Err() != nil {
 		return
 	}
 	if in.check == nil {
@@ -87,7 +88,7 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 	result := in.check.Run(ctx, in.policy.TimeLimit())
 	in.hanging = time.Since(start) >= in.policy.TimeLimit()
 	if ctx.Err() == nil {
-		checks.Compute(func() { e.observe(in, due, result) })
+		cpuqueue.Run(func() { e.observe(in, due, result) })
 	}
 }
 

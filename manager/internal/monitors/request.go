@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -74,6 +75,7 @@ func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.N
 	case in.assignment != nil:
 		status.Items = policy.Judge(e.ask(ctx, *in.assignment))
 	default:
+		cpuqueue.AwaitTurn()
 		status.Items = policy.Judge(e.checker(in).RunOnce(ctx, d.TimeLimit()))
 	}
 	return status

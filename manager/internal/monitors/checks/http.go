@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	httpprobe "github.com/futago/futago/probes/http"
 )
@@ -90,7 +91,7 @@ func (s httpStep) run(ctx context.Context, insecure bool, vars monitoring.Variab
 		return res, err
 	}
 	if s.expect != nil || s.reject != nil {
-		Compute(func() { err = s.match(res.Body, address, vars) })
+		cpuqueue.Run(func() { err = s.match(res.Body, address, vars) })
 	}
 	return res, err
 }

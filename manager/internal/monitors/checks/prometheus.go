@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 
+	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	httpprobe "github.com/futago/futago/probes/http"
 )
@@ -30,7 +31,7 @@ func newPrometheus(c *monitoring.Prometheus) monitoring.Checker {
 			return monitoring.Failure(err)
 		}
 		at := time.Now()
-		Compute(func() { r = evaluateSeries(c, res.Body, &rates, at) })
+		cpuqueue.Run(func() { r = evaluateSeries(c, res.Body, &rates, at) })
 		return r
 	}
 }
