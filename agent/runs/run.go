@@ -220,7 +220,7 @@ func (x *run) evidence(holder process.ID) string {
 	case !holder.SameBoot() && noted:
 		return fmt.Sprintf("the host was restarted while it ran (%s)", command)
 	case !holder.SameBoot():
-		return "the host was restarted just when it was to start, and it may have run"
+		return "the host was restarted while starting the command, which may have run"
 	case noted && command == holder: // a task
 		return fmt.Sprintf("%s, which ran it, was killed before the end", holder)
 	case noted:

@@ -162,7 +162,7 @@ func TestFollow_StormAndGap(t *testing.T) {
 			t.Errorf("event %d: %+v", i, e)
 		}
 	}
-	if e := <-events; e.Class != Overwritten || !strings.HasPrefix(e.Line, fmt.Sprint(400-3*burst, " messages")) {
+	if e := <-events; e.Class != Overwritten || !strings.HasPrefix(e.Line, fmt.Sprint(400-3*burst, " kernel messages")) {
 		t.Errorf("%+v", e)
 	}
 	if e := <-events; e.Class != Lockup {
