@@ -32,3 +32,12 @@ func (m *Manager) RecordNames(ctx context.Context, class string) (names []string
 	}
 	return names, err
 }
+
+// Checkpoint copies the WAL into the database file, which grows by the new pages.
+func (m *Manager) Checkpoint(ctx context.Context) error {
+	s, err := m.session()
+	if err != nil {
+		return err
+	}
+	return s.replica.Store.Checkpoint(ctx)
+}

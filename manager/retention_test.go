@@ -209,6 +209,8 @@ func TestSnapshot_LeaderWithFullDisk(t *testing.T) {
 		}
 		return nil
 	})
+	// Otherwise the flood's last pages would use the space that remains.
+	s.must(s.manager(a).Checkpoint(t.Context()))
 	s.fill(a, 45<<20) // 91 % full, and less than the database
 	s.start(b)
 	s.awaitEqual()
