@@ -42,7 +42,9 @@ func TestSnmpd(t *testing.T) {
 	}
 	p.Serve("NET-SNMP version", "env MIBS= SNMP_PERSISTENT_DIR=$PWD snmpd -f -r -Le -C -c config -I -smux,hr_proc udp:127.0.0.1:$PORT")
 	// An uptime shorter than the time between two samples means a restart, which gives no rate.
-	monitoringtest.Await(t, `^\d{3}`, func() string { return p.Run("MIBS= snmpget -v2c -c secret -Ovqt 127.0.0.1:$PORT " + sysUpTime + " 2>/dev/null") })
+	monitoringtest.Await(t, `^\d{3}`, func() string {
+		return p.Run("MIBS= snmpget -v2c -c secret -Ovqt 127.0.0.1:$PORT " + sysUpTime + " 2>/dev/null")
+	})
 	n := localNode()
 	for _, version := range []string{"1", "2c", "3"} {
 		n.SNMP = &futago.SNMPAccess{
