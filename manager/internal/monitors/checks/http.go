@@ -91,7 +91,7 @@ func (s httpStep) run(ctx context.Context, insecure bool, vars monitoring.Variab
 		return res, err
 	}
 	if s.expect != nil || s.reject != nil {
-		cpuqueue.Run(func() { err = s.match(res.Body, address, vars) })
+		cpuqueue.RunSlow(func() { err = s.match(res.Body, address, vars) })
 	}
 	return res, err
 }
