@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/report"
 )
 
@@ -31,7 +33,9 @@ type nodesResult struct {
 func suiteNodes(ctx context.Context, o *options) error {
 	results := []nodesResult{{Nodes: usualNodes}, {Nodes: 10 * usualNodes}}
 	for i := range results {
-		if err := results[i].measure(ctx, o); err != nil {
+		var failed error
+		err := withLeader(ctx, o, func(c *testCluster, api *client.Client) { failed = results[i].measure(ctx, c, api) })
+		if err := errors.Join(err, failed); err != nil {
 			return err
 		}
 	}
@@ -75,18 +79,8 @@ func (c *testCluster) importNodes(ctx context.Context, n int) error {
 	return c.load(ctx, "nodes.csv", csv, "repository", "import")
 }
 
-func (r *nodesResult) measure(ctx context.Context, o *options) error {
-	c, err := newCluster(ctx, o, filepath.Join(o.dir, "cluster"))
-	if err != nil {
-		return err
-	}
-	defer c.stop()
+func (r *nodesResult) measure(ctx context.Context, c *testCluster, api *client.Client) (err error) {
 	leader, standby := c.nodes[0], c.nodes[1] // a created the cluster
-	api, err := leader.api()
-	if err != nil {
-		return err
-	}
-	defer api.Close()
 	if r.Import, err = medianTime(1, func() error { return c.importNodes(ctx, r.Nodes) }); err != nil {
 		return err
 	}

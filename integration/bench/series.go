@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"path/filepath"
 	"time"
 
 	"github.com/prometheus/common/expfmt"
@@ -51,25 +50,17 @@ func suiteSeries(ctx context.Context, o *options) error {
 	defer exporter.Close()
 	results := []seriesResult{{Series: usualSeries}, {Series: 10 * usualSeries}}
 	for i := range results {
-		if err := results[i].measure(ctx, o, exporter.URL); err != nil {
+		var failed error
+		err := withLeader(ctx, o, func(c *testCluster, api *client.Client) { failed = results[i].measure(ctx, c, api, exporter.URL) })
+		if err := errors.Join(err, failed); err != nil {
 			return fmt.Errorf("%d series: %w", results[i].Series, err)
 		}
 	}
 	return save(ctx, o, "series", results)
 }
 
-func (r *seriesResult) measure(ctx context.Context, o *options, exporter string) error {
-	c, err := newCluster(ctx, o, filepath.Join(o.dir, "cluster"))
-	if err != nil {
-		return err
-	}
-	defer c.stop()
+func (r *seriesResult) measure(ctx context.Context, c *testCluster, api *client.Client, exporter string) error {
 	leader := c.nodes[0] // a created the cluster
-	api, err := leader.api()
-	if err != nil {
-		return err
-	}
-	defer api.Close()
 	first, err := api.Status(ctx)
 	if err != nil {
 		return err
