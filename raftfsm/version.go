@@ -26,20 +26,27 @@ func init() {
 // admit refuses a proposal that some member could not apply.
 func (n *Node) admit(ctx context.Context, p command.Proposal) error {
 	have := private.Of[clusterversion.Version](n.machine)
-	if have == clusterversion.Supported || clusterversion.Needed(p) <= have {
+	if have == clusterversion.Supported {
 		return nil
 	}
-	return n.raiseVersion(ctx)
+	if need := clusterversion.Needed(p); need > have {
+		return n.raiseVersion(ctx, need)
+	}
+	return nil
 }
 
 // followVersions raises the cluster version once this member leads and all
 // members have been upgraded.
 func (n *Node) followVersions(ctx context.Context) {
-	for private.Of[clusterversion.Version](n.machine) < clusterversion.Supported {
+	for {
+		have := private.Of[clusterversion.Version](n.machine)
+		if have >= clusterversion.Supported {
+			return
+		}
 		turn := n.turns.next()
 		if n.acting.Load() {
 			attempt, cancel := context.WithTimeout(ctx, 3*versionInterval)
-			if err := n.raiseVersion(attempt); err != nil {
+			if err := n.raiseVersion(attempt, have+1); err != nil {
 				n.log.Debug("cluster version not raised", "err", err)
 			}
 			cancel()
@@ -53,23 +60,29 @@ func (n *Node) followVersions(ctx context.Context) {
 	}
 }
 
-// raiseVersion brings the cluster to this build's version, or names the member
-// that prevents it.
-func (n *Node) raiseVersion(ctx context.Context) error {
+// raiseVersion brings the cluster to the highest version that all members support.
+// If that is below need, it changes nothing and names the member to upgrade.
+func (n *Node) raiseVersion(ctx context.Context, need clusterversion.Version) error {
+	to := clusterversion.Supported
+	if need > to {
+		return futago.Errorf(futago.CodeIncompatible, "this change needs cluster version %d, and this build supports up to %d", need, to)
+	}
 	if !n.founded && !n.off.VersionGate {
 		for _, id := range n.replicas() {
-			if err := n.checkUpgraded(ctx, id); err != nil {
+			supports, err := n.checkUpgraded(ctx, id, need)
+			if err != nil {
 				return err
 			}
+			to = min(to, supports)
 		}
 	}
-	p := private.Of[command.Proposal](entry.RaiseVersion{To: clusterversion.Supported})
+	p := private.Of[command.Proposal](entry.RaiseVersion{To: to})
 	*p.Header() = command.Meta{At: n.cfg.Now().UTC(), By: string(n.member)}
 	_, _ = rand.Read(p.Header().ID[:]) // never fails
 	if _, err := n.propose(ctx, p); err != nil {
 		return err
 	}
-	n.log.Info("cluster version raised", "version", clusterversion.Supported)
+	n.log.Info("cluster version raised", "version", to)
 	return nil
 }
 
@@ -82,23 +95,24 @@ func (n *Node) replicas() []futago.MemberID {
 	return slices.Sorted(maps.Keys(n.cfg.Dir.Node().Members))
 }
 
-// checkUpgraded requires a running replica, so that a member which fails to
+// checkUpgraded returns the highest version that a member supports, which is at
+// least need. It requires a running replica, so that a member which fails to
 // start after its upgrade can still be rolled back.
-func (n *Node) checkUpgraded(ctx context.Context, id futago.MemberID) error {
+func (n *Node) checkUpgraded(ctx context.Context, id futago.MemberID, need clusterversion.Version) (clusterversion.Version, error) {
 	if id == n.member {
-		return nil
+		return clusterversion.Supported, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, versionInterval)
 	defer cancel()
 	const needs = "this change needs cluster version %d, and manager %s "
 	switch h, err := n.Ask(ctx, id, 0); {
 	case err != nil || h.Hash == "":
-		return futago.Errorf(futago.CodeIncompatible, needs+"is not running or not reachable", clusterversion.Supported, id).
+		return 0, futago.Errorf(futago.CodeIncompatible, needs+"is not running or not reachable", need, id).
 			WithAction("upgrade manager %s and start it, then repeat the change", id)
-	case h.Supports < clusterversion.Supported:
-		return futago.Errorf(futago.CodeIncompatible, needs+"supports only version %d", clusterversion.Supported, id, max(h.Supports, clusterversion.V1)).
+	case h.Supports < need:
+		return 0, futago.Errorf(futago.CodeIncompatible, needs+"supports only version %d", need, id, max(h.Supports, clusterversion.V1)).
 			WithAction("upgrade manager %s, then repeat the change", id)
 	default:
-		return nil
+		return h.Supports, nil
 	}
 }

@@ -13,12 +13,14 @@ import (
 type Version = uint32
 
 const (
-	// V1 is the first release, which neither reports nor stores a version.
+	// V1 is release 5137cdf, which neither reports nor stores a version.
 	V1 Version = 1
-	// V2 covers everything added since the first release.
+	// V2 is release 49042ad.
 	V2 Version = 2
+	// V3 is release 0.3.0.
+	V3 Version = 3
 	// Supported is the highest version that this build can apply.
-	Supported = V2
+	Supported = V3
 )
 
 // StateName is the database's state row that holds the version.

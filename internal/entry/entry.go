@@ -34,8 +34,8 @@ type RaiseVersion struct {
 // Type implements [Payload].
 func (RaiseVersion) Type() uint8 { return TypeRaiseVersion }
 
-// MinVersion implements [Payload].
-func (RaiseVersion) MinVersion() clusterversion.Version { return clusterversion.V2 }
+// MinVersion implements [Payload]. A member stops at a version that it does not support.
+func (r RaiseVersion) MinVersion() clusterversion.Version { return max(clusterversion.V2, r.To) }
 
 // WriteRecords writes a batch of documents.
 type WriteRecords record.Batch
