@@ -9,7 +9,8 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
-func init() { private.Provide(func(c *Client) *atomic.Bool { return &c.cutOff }) }
+// CutOff reports whether the client lost the managers after a change succeeded.
+func (c *Client) CutOff(private.Key) bool { return c.cutOff.Load() }
 
 // outcome counts the attempts at one change that were sent and not answered.
 type outcome struct{ unanswered atomic.Int32 }

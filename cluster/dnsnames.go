@@ -9,13 +9,9 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
-func init() {
-	private.Provide(func(k *Keys) func(dnsNames []string) (tls.Certificate, error) { return k.serverCertificate })
-}
-
-// serverCertificate issues a certificate for DNS names. It names no member, so the member
+// ServerCertificate issues a certificate for DNS names. It names no member, so the member
 // link does not accept it.
-func (k *Keys) serverCertificate(dnsNames []string) (tls.Certificate, error) {
+func (k *Keys) ServerCertificate(_ private.Key, dnsNames []string) (tls.Certificate, error) {
 	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{
 		SerialNumber: serial(), Subject: pkix.Name{CommonName: k.leaf.Subject.CommonName}, DNSNames: dnsNames,
 		NotBefore: k.leaf.NotBefore, NotAfter: k.leaf.NotAfter,

@@ -14,10 +14,8 @@ import (
 // ringFile holds the rotated keys. It exists after the first rotation.
 const ringFile = "rotated.keys"
 
-func init() {
-	private.Provide(func(k *Keys) *keyring.Ring { return &k.ring })
-	private.Provide(func(k *Keys) func(futago.Secret) (futago.Secret, error) { return k.reseal })
-}
+// Ring returns the rotated keys.
+func (k *Keys) Ring(private.Key) *keyring.Ring { return &k.ring }
 
 func (k *Keys) currentKey() []byte {
 	if _, key := k.ring.Current(); key != nil {
@@ -29,8 +27,8 @@ func (k *Keys) currentKey() []byte {
 // sealLocal seals with the original key, so that node.json does not depend on ringFile.
 func (k *Keys) sealLocal(plain string) (futago.Secret, error) { return sealWith(k.sealKey[:], plain) }
 
-// reseal moves a secret to the current key. It returns s if that key sealed it, or none opens it.
-func (k *Keys) reseal(s futago.Secret) (futago.Secret, error) {
+// Reseal moves a secret to the current key. It returns s if that key sealed it, or none opens it.
+func (k *Keys) Reseal(_ private.Key, s futago.Secret) (futago.Secret, error) {
 	if _, err := openWith(s, k.currentKey()); err != nil {
 		if plain, err := k.Open(s); err == nil {
 			return k.Seal(plain)

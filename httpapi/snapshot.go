@@ -52,7 +52,7 @@ var snapshots = map[string]snapshotFunc{
 		if err != nil {
 			return resource.Object{}, err
 		}
-		return snapshot(map[string]uint64{"revision": private.Of[uint64](x)}, nil)
+		return snapshot(map[string]uint64{"revision": x.Revision(private.Key{})}, nil)
 	},
 	nodesPath: func(ctx context.Context, b Backend, name string) (resource.Object, error) {
 		x, err := b.Repository(ctx)

@@ -77,7 +77,7 @@ func Open(ctx context.Context, o Options) (_ *Intake, err error) {
 		return nil, err
 	}
 	in.cleanups = append(in.cleanups, in.spool.Close)
-	private.Of[reserve.GuardSpool](in.spool)(reserve.MinFree(o.Config.MinFree))
+	in.spool.Guard(private.Key{}, reserve.MinFree(o.Config.MinFree))
 	snmp := snmptrap.New(snmptrap.Options{Open: in.keys.Open})
 	custom := &customtrap.Decoder{}
 	in.forward = forward.New(forward.Options{

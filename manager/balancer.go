@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/lb"
-	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/agents"
@@ -26,7 +25,7 @@ const peerBalancer = "/peer/v1/virtual-services"
 
 func (m *Manager) newBalancer(alerts alert.Sink) *balancer.Balancer {
 	return balancer.New(m.taskEnv(), balancer.Options{
-		Alerts: alerts, Agents: private.Of[monitoring.Agents](m.agents), Lease: m.cfg.Timing.Timers().Groups(), Directors: m.directorAddresses,
+		Alerts: alerts, Agents: m.agents.Monitored(private.Key{}), Lease: m.cfg.Timing.Timers().Groups(), Directors: m.directorAddresses,
 	})
 }
 

@@ -80,7 +80,7 @@ func (s *siteCertificates) load(c access.Certificate) (one siteCertificate, err 
 	}
 	keys := s.m.dir.Keys()
 	if c.Chain == "" {
-		one.pair, err = private.Of[func([]string) (tls.Certificate, error)](keys)(c.DNSNames)
+		one.pair, err = keys.ServerCertificate(private.Key{}, c.DNSNames)
 	} else if err = resource.Open(&c, keys); err == nil {
 		one.pair, err = c.KeyPair()
 	}

@@ -23,7 +23,6 @@ import (
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/store/search"
@@ -82,7 +81,7 @@ func (s *site) fillHistory(dir string, events uint64) {
 		s.must(errors.Join(tx.PutState(clusterversion.StateName, clusterversion.Encode(clusterversion.V2)), tx.InsertEvents(rows)))
 		s.must(tx.Commit(store.Applied{NextEvent: id + 1, Horizon: id + 1}))
 		for more := true; more; {
-			more, err = private.Of[retention.History](db).Pack(ctx, id, math.MaxInt64)
+			more, err = db.History(private.Key{}).Pack(ctx, id, math.MaxInt64)
 			s.must(err)
 		}
 	}

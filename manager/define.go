@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/private"
@@ -36,7 +35,7 @@ func (s service) Define(ctx context.Context, a httpapi.Actor, dryRun bool, put f
 		return err
 	}
 	d := entry.Define{DryRun: dryRun, Parts: make([][]byte, len(parts))}
-	if !dryRun && private.Of[clusterversion.Version](ses.machine) < d.MinVersion() {
+	if !dryRun && ses.machine.Version(private.Key{}) < d.MinVersion() {
 		return s.proposeEach(ctx, a, parts)
 	}
 	for i, p := range parts {
@@ -47,7 +46,7 @@ func (s service) Define(ctx context.Context, a httpapi.Actor, dryRun bool, put f
 	if dryRun {
 		a.Proposal = task.NewID() // the real request may carry the same Idempotency-Key
 	}
-	return s.propose(ctx, private.Of[command.Proposal](d), a)
+	return s.propose(ctx, command.Of(d), a)
 }
 
 // proposeEach commits proposals one by one, as cluster version 1 requires.

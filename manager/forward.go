@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -122,13 +121,13 @@ func (s service) Applied(ctx context.Context, id command.ID) bool {
 	if err != nil {
 		return false
 	}
-	applied, err := private.Of[record.Remembered](ses.store)(ctx, id)
+	applied, err := ses.store.Remembered(ctx, private.Key{}, id)
 	return err == nil && applied
 }
 
 func (s service) ClusterVersion() (v clusterversion.Version) {
 	if ses, err := s.m.session(); err == nil {
-		v = private.Of[clusterversion.Version](ses.machine)
+		v = ses.machine.Version(private.Key{})
 	}
 	return v
 }

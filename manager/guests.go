@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/internal/guest"
-	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/guests"
 )
@@ -34,7 +33,7 @@ func (m *Manager) reportGuests(ctx context.Context, h guests.Host, r guest.Repor
 
 // GuestReport takes the report of an agent on a hypervisor.
 func (s service) GuestReport(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error) {
-	nodes, _, err := private.Of[monitoring.Agents](s.m.agents).Served(a)
+	nodes, _, err := s.m.agents.Monitored(private.Key{}).Served(a)
 	if err != nil {
 		return guest.Reply{}, s.ofLeader(err)
 	}

@@ -25,7 +25,7 @@ const peerMonitorStatus = "/peer/v1/monitor-status"
 
 func (m *Manager) newMonitors(term context.Context, alerts alert.Sink, history monitoring.History) *monitors.Engine {
 	return monitors.New(term, m.taskEnv(), monitors.Options{
-		Keys: m.dir.Keys(), Alerts: alerts, Agents: private.Of[monitoring.Agents](m.agents), Metrics: monitors.NewMetrics(m.registry),
+		Keys: m.dir.Keys(), Alerts: alerts, Agents: m.agents.Monitored(private.Key{}), Metrics: monitors.NewMetrics(m.registry),
 		Memory: m.room.setMonitors, History: history,
 	})
 }

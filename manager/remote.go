@@ -116,7 +116,7 @@ func (s service) claimCall(ctx context.Context, a httpapi.Actor, call winrm.Call
 	if err := s.VerifyRead(ctx); err != nil {
 		return err
 	}
-	if repeated, err := private.Of[record.Remembered](ses.store)(ctx, a.Proposal); err != nil || repeated {
+	if repeated, err := ses.store.Remembered(ctx, private.Key{}, a.Proposal); err != nil || repeated {
 		return cmp.Or[error](err, futago.Errorf(futago.CodeConflict, "this request was already accepted, and its result is not stored").WithAction("check the host before you retry"))
 	}
 	return s.writeRecords(ctx, a, record.Configuration, func(b *record.Batch) error {

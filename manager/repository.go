@@ -13,7 +13,7 @@ import (
 
 // repository returns the index of the nodes and scopes as of the last commit.
 func (s *session) repository(context.Context) (*repository.Index, error) {
-	return private.Of[*repository.Index](s.machine), nil
+	return s.machine.Index(private.Key{}), nil
 }
 
 // origins returns what is from some nodes and scopes.
@@ -85,7 +85,7 @@ func (s service) ChangeRepository(ctx context.Context, a httpapi.Actor, edit fun
 		// are the same for a request that is repeated.
 		next := a
 		next.Proposal[len(next.Proposal)-1] += try
-		err = s.propose(ctx, &command.ChangeRepository{Revision: private.Of[uint64](x), Change: c}, next)
+		err = s.propose(ctx, &command.ChangeRepository{Revision: x.Revision(private.Key{}), Change: c}, next)
 		if futago.CodeOf(err) != futago.CodeConflict {
 			return differences, err
 		}

@@ -58,9 +58,8 @@ func resealed[T any](p *resealPass, v T) (out T, changed bool, failed error) {
 	if err != nil {
 		return v, false, err
 	}
-	reseal := private.Of[func(futago.Secret) (futago.Secret, error)](p.m.dir.Keys())
 	after := sealedSecret.ReplaceAllFunc(before, func(old []byte) []byte {
-		s, err := reseal(futago.Secret(old))
+		s, err := p.m.dir.Keys().Reseal(private.Key{}, futago.Secret(old))
 		failed = errors.Join(failed, err)
 		return []byte(s.Reveal())
 	})
@@ -116,7 +115,7 @@ func (p *resealPass) objects(ctx context.Context) error {
 		for b.Writes = changed[:n]; n > 1 && b.Check() != nil; b.Writes = changed[:n] {
 			n /= 2
 		}
-		changed, err = changed[n:], p.propose(ctx, private.Of[command.Proposal](entry.WriteRecords(b)))
+		changed, err = changed[n:], p.propose(ctx, command.Of(entry.WriteRecords(b)))
 	}
 	return err
 }
@@ -141,7 +140,7 @@ func (p *resealPass) nodes(ctx context.Context) error {
 			}
 		}
 		if current, err = resealEach(p, current); err == nil && len(current) > 0 {
-			err = p.propose(ctx, &command.ChangeRepository{Revision: private.Of[uint64](x), Change: futago.RepositoryChange{Nodes: current}})
+			err = p.propose(ctx, &command.ChangeRepository{Revision: x.Revision(private.Key{}), Change: futago.RepositoryChange{Nodes: current}})
 		}
 		if err != nil && futago.CodeOf(err) != futago.CodeConflict {
 			return err

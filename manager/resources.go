@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/kinds"
@@ -63,7 +62,7 @@ func (s service) ChangeObjects(ctx context.Context, a httpapi.Actor, k resource.
 	case <-ctx.Done():
 		return nil, futago.Errorf(futago.CodeUnavailable, "too many configuration changes are waiting").WithAction("try again")
 	}
-	repeated, err := private.Of[record.Remembered](ses.store)(ctx, a.Proposal)
+	repeated, err := ses.store.Remembered(ctx, private.Key{}, a.Proposal)
 	if err != nil || repeated && c.Remove != "" {
 		return nil, err
 	}
@@ -78,10 +77,10 @@ func (s service) ChangeObjects(ctx context.Context, a httpapi.Actor, k resource.
 		if err != nil || c.DryRun {
 			return objects, err
 		}
-		if k == kinds.Calendars && private.Of[clusterversion.Version](ses.machine) < (entry.WriteRecords{}).MinVersion() {
+		if k == kinds.Calendars && ses.machine.Version(private.Key{}) < (entry.WriteRecords{}).MinVersion() {
 			return objects, s.writeCalendarsV1(ctx, a, b.Writes)
 		}
-		err = s.propose(ctx, private.Of[command.Proposal](entry.WriteRecords(b)), a)
+		err = s.propose(ctx, command.Of(entry.WriteRecords(b)), a)
 		if futago.CodeOf(err) != futago.CodeConflict {
 			return objects, err
 		}
@@ -123,7 +122,7 @@ func (s service) writeRecords(ctx context.Context, a httpapi.Actor, sequence str
 		if err := cmp.Or(fill(&b), b.Check()); err != nil {
 			return err
 		}
-		err = s.propose(ctx, private.Of[command.Proposal](entry.WriteRecords(b)), a)
+		err = s.propose(ctx, command.Of(entry.WriteRecords(b)), a)
 		if futago.CodeOf(err) != futago.CodeConflict {
 			return err
 		}

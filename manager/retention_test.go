@@ -24,7 +24,6 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/entry"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/raftfsm/command"
@@ -251,12 +250,12 @@ func TestRetention_AgeAndArchive(t *testing.T) {
 		s.must(alert.Sent.Put(&b, alert.DocName(n), alert.Delivery{Number: n, EndedAt: ended}))
 		s.must(alert.Silences.Records().Put(&b, fmt.Sprint(n), alert.Silence{Name: fmt.Sprint(n), Until: ended}))
 	}
-	s.must(m.ProposeAt(t.Context(), old, private.Of[command.Proposal](entry.WriteRecords(b))))
+	s.must(m.ProposeAt(t.Context(), old, command.Of(entry.WriteRecords(b))))
 	expires, stays := s.recorded(at, "expires").ID, s.recorded(at, "stays").ID
 	const notes record.Class[struct{}] = "event note"
 	b = record.Batch{Sequence: "notes", Events: []record.Event{{Topic: "test", Message: "newest"}}}
 	s.must(errors.Join(notes.Put(&b, alert.DocName(expires), struct{}{}), notes.Put(&b, alert.DocName(stays), struct{}{})))
-	s.must(m.ProposeAt(t.Context(), time.Now(), private.Of[command.Proposal](entry.WriteRecords(b))))
+	s.must(m.ProposeAt(t.Context(), time.Now(), command.Of(entry.WriteRecords(b))))
 
 	dir := filepath.Join(t.TempDir(), "archive")
 	s.rest(at, 200, "PUT", policyPath, fmt.Sprintf(`{"name":"default","archive":%q,"alerts":{"days":9,"max_count":2},

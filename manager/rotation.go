@@ -18,7 +18,7 @@ import (
 // peerKeys is where members exchange their rotated keys.
 const peerKeys = "/peer/v1/keys"
 
-func (m *Manager) keyring() *keyring.Ring { return private.Of[*keyring.Ring](m.dir.Keys()) }
+func (m *Manager) keyring() *keyring.Ring { return m.dir.Keys().Ring(private.Key{}) }
 
 func (s service) SecretKey() keyring.SecretKey {
 	key, _ := s.m.keyring().Current()

@@ -69,7 +69,7 @@ func (s service) StopRuns(ctx context.Context, a httpapi.Actor, name string, for
 	}
 	q := futago.RunQuery{Batch: name, Limit: stopLimit}
 	page, err := ses.store.Runs(ctx, q)
-	if err == nil && (page.Next == 0 || private.Of[clusterversion.Version](ses.machine) < clusterversion.V2) {
+	if err == nil && (page.Next == 0 || ses.machine.Version(private.Key{}) < clusterversion.V2) {
 		return s.propose(ctx, &command.StopRuns{Name: name, Force: force}, a)
 	}
 	for ; err == nil && len(page.Runs) > 0; page, err = ses.store.Runs(ctx, q) {

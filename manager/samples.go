@@ -5,14 +5,13 @@ import (
 
 	"github.com/futago/futago/internal/destination"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/samples"
 	"github.com/futago/futago/internal/timeseries"
 	"github.com/futago/futago/manager/internal/history"
 	"github.com/futago/futago/manager/internal/task"
 )
 
 func (m *Manager) openMetrics(r *task.Replica) *timeseries.DB {
-	return timeseries.NewDB(private.Of[samples.Reader](r.Store), r.Records(), m.room.setSamples)
+	return timeseries.NewDB(r.Store.Samples(private.Key{}), r.Records(), m.room.setSamples)
 }
 
 func (m *Manager) compactor(r *history.Recorder) history.Compactor {

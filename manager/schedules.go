@@ -31,10 +31,10 @@ func usesQuartzSyntax(cron string) bool {
 // requireVersion gates a new value in an old entry. Its error names the manager to upgrade.
 func (m *Manager) requireVersion(ctx context.Context, v clusterversion.Version) error {
 	ses, err := m.session()
-	if err != nil || private.Of[clusterversion.Version](ses.machine) >= v {
+	if err != nil || ses.machine.Version(private.Key{}) >= v {
 		return err
 	}
-	return m.taskEnv().Propose(ctx, ses.replica, task.NewID(), private.Of[command.Proposal](entry.RaiseVersion{To: v}))
+	return m.taskEnv().Propose(ctx, ses.replica, task.NewID(), command.Of(entry.RaiseVersion{To: v}))
 }
 
 // cronWarnings explains the parts of a valid expression that do not mean what they seem to.

@@ -69,7 +69,7 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 	if s.skipped, err = applyfault.Skipped(m.dir.Path()); err != nil {
 		return nil, err
 	}
-	*private.Of[*[]applyfault.Entry](s.machine) = s.skipped
+	s.machine.Skip(private.Key{}, s.skipped)
 	cfg := raftfsm.Config{
 		Dir: m.dir, Link: m.link, Timing: m.timing(), Store: s.store, Machine: s.machine, Logger: m.log,
 		LocalStatus: func() any { return m.localStatus() }, Now: m.now, KeepLog: int64(m.cfg.Log.Keep),

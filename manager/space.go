@@ -143,7 +143,7 @@ func (m *Manager) describeSpace(l *local) {
 func (m *Manager) gateIntake(s *session) {
 	var l local
 	m.describeSpace(&l)
-	private.Of[reserve.PauseIntake](s.raft)(l.IntakePaused)
+	s.raft.PauseIntake(private.Key{}, l.IntakePaused)
 	if lead := m.leadership.Load(); lead != nil {
 		lead.monitors.PauseLogs(l.IntakePaused)
 		lead.samples.Pause(l.IntakePaused)

@@ -111,7 +111,7 @@ func (m *Manager) members(ctx context.Context) futago.ClusterStatus {
 		if list, err := s.store.Switches(ctx, 0, 1); err == nil && len(list) > 0 {
 			st.LastSwitch = &list[0]
 		}
-		st.ClusterVersion = private.Of[clusterversion.Version](s.machine)
+		st.ClusterVersion = s.machine.Version(private.Key{})
 		compare(&st, s, answers)
 	}
 	return st

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/futago/futago/internal/private"
@@ -22,7 +21,7 @@ type Busy struct {
 
 // Busy returns what is under way now. It never waits.
 func (n *Node) Busy() Busy {
-	steps := private.Of[*atomic.Uint64](n.machine).Load()
+	steps := n.machine.Progress(private.Key{})
 	return Busy{Writing: n.logs.writing.since(), Applying: n.fsm.progress.since(n.fsm.applying.since(), steps)}
 }
 

@@ -11,13 +11,11 @@ import (
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/pairing"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/reserve"
 	"github.com/futago/futago/raftfsm/command"
 )
 
-func init() {
-	private.Provide(func(n *Node) reserve.PauseIntake { return n.paused.Store })
-}
+// PauseIntake makes a leader refuse or accept traps.
+func (n *Node) PauseIntake(_ private.Key, paused bool) { n.paused.Store(paused) }
 
 // SubmitBatch gives a batch to this member's Raft, which must lead. Batches
 // submitted by one goroutine are proposed in that order. Unlike Propose it does not
@@ -53,7 +51,7 @@ func (n *Node) SubmitBatch(b *command.TrapBatch) *stream.Future {
 // pairing needs a stub of each.
 func (n *Node) omitBodies(b *command.TrapBatch) {
 	var bodies []command.Body
-	if private.Of[clusterversion.Version](n.machine) >= clusterversion.V2 {
+	if n.machine.Version(private.Key{}) >= clusterversion.V2 {
 		bodies = slices.Clone(b.Bodies)
 	}
 	n.compactor.Compact(n.raft.CurrentTerm(), b)

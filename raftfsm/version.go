@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -19,13 +18,12 @@ import (
 // version, and how long a member has to answer.
 const versionInterval = time.Second
 
-func init() {
-	private.Provide(func(n *Node) retention.NewCluster { return retention.NewCluster(n.founded) })
-}
+// Founded reports whether this replica created its cluster, which then has no older history.
+func (n *Node) Founded(private.Key) bool { return n.founded }
 
 // admit refuses a proposal that some member could not apply.
 func (n *Node) admit(ctx context.Context, p command.Proposal) error {
-	have := private.Of[clusterversion.Version](n.machine)
+	have := n.machine.Version(private.Key{})
 	if have == clusterversion.Supported {
 		return nil
 	}
@@ -39,7 +37,7 @@ func (n *Node) admit(ctx context.Context, p command.Proposal) error {
 // members have been upgraded.
 func (n *Node) followVersions(ctx context.Context) {
 	for {
-		have := private.Of[clusterversion.Version](n.machine)
+		have := n.machine.Version(private.Key{})
 		if have >= clusterversion.Supported {
 			return
 		}
@@ -76,7 +74,7 @@ func (n *Node) raiseVersion(ctx context.Context, need clusterversion.Version) er
 			to = min(to, supports)
 		}
 	}
-	p := private.Of[command.Proposal](entry.RaiseVersion{To: to})
+	p := command.Of(entry.RaiseVersion{To: to})
 	*p.Header() = command.Meta{At: n.cfg.Now().UTC(), By: string(n.member)}
 	_, _ = rand.Read(p.Header().ID[:]) // never fails
 	if _, err := n.propose(ctx, p); err != nil {

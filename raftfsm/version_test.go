@@ -13,7 +13,7 @@ import (
 )
 
 func newerEntry() command.Proposal {
-	p := private.Of[command.Proposal](payload.RaiseVersion{To: clusterversion.V1})
+	p := command.Of(payload.RaiseVersion{To: clusterversion.V1})
 	*p.Header() = user(9, "").Meta
 	return p
 }
@@ -22,7 +22,7 @@ func TestVersion_NewCluster(t *testing.T) {
 	r := newRig(t, registertest.New())
 	a := r.start(futago.MemberA)
 	r.propose(a, newerEntry())
-	if v := private.Of[clusterversion.Version](a.mach); v != clusterversion.Supported {
+	if v := a.mach.Version(private.Key{}); v != clusterversion.Supported {
 		t.Errorf("a new cluster is at version %d", v)
 	}
 }
@@ -40,6 +40,6 @@ func TestVersion_WaitsForAllMembers(t *testing.T) {
 		}
 	}
 	w := r.start(futago.MemberW)
-	wait(t, "the raised version", func() bool { return private.Of[clusterversion.Version](w.mach) == clusterversion.Supported })
+	wait(t, "the raised version", func() bool { return w.mach.Version(private.Key{}) == clusterversion.Supported })
 	r.propose(b, newerEntry())
 }

@@ -10,13 +10,11 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
-func init() {
-	private.Provide(func(x *Index) func(futago.RepositoryChange, uint64, time.Time) *Index { return x.updated })
-	private.Provide(func(x *Index) (revision uint64) { return x.revision })
-}
+// Revision returns the revision of the nodes and scopes.
+func (x *Index) Revision(private.Key) uint64 { return x.revision }
 
-// updated returns the index after a change. It shares with x all that the change does not touch.
-func (x *Index) updated(c futago.RepositoryChange, revision uint64, at time.Time) *Index {
+// Updated returns the index after a change. It shares with x all that the change does not touch.
+func (x *Index) Updated(_ private.Key, c futago.RepositoryChange, revision uint64, at time.Time) *Index {
 	nodes, scopes := make(map[futago.FacilityID]*futago.Node, len(c.Nodes)), map[futago.FacilityID]*futago.Scope{}
 	for _, id := range c.Remove {
 		nodes[id] = nil

@@ -13,10 +13,11 @@ import (
 	"github.com/futago/futago/store/internal/litedb"
 )
 
-func init() {
-	private.Provide(func(s *Store) retention.History { return history{s} })
-	private.Provide(func(tx *Tx) retention.Tx { return expiryTx{tx} })
-}
+// History returns the store as retention uses it.
+func (s *Store) History(private.Key) retention.History { return history{s} }
+
+// Expiry deletes what retention selected.
+func (tx *Tx) Expiry(private.Key) retention.Tx { return expiryTx{tx} }
 
 // One log entry deletes events of one zone, and stays within these limits.
 const (

@@ -94,10 +94,7 @@ func (s *Store) disownGroups(ctx context.Context, tx *Tx, a Applied) error {
 	return errors.Join(err, err2)
 }
 
-func init() {
-	private.Provide(func(tx *Tx) func(name string) (futago.Group, bool, error) { return tx.group })
-}
-
-func (tx *Tx) group(name string) (futago.Group, bool, error) {
+// Group returns one failover group.
+func (tx *Tx) Group(_ private.Key, name string) (futago.Group, bool, error) {
 	return getDoc[futago.Group](context.Background(), tx.c, classGroup, name)
 }

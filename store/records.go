@@ -6,18 +6,16 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
-func init() {
-	private.Provide(func(tx *Tx) entry.Savepoint { return recordTx{tx.c}.savepoint })
-	private.Provide(func(s *Store) record.Reader { return recordReader{s} })
-	private.Provide(func(s *Store) record.Remembered { return s.remembered })
-	private.Provide(func(tx *Tx) record.Tx { return recordTx{tx.c} })
-}
+// Records reads documents of any class.
+func (s *Store) Records(private.Key) record.Reader { return recordReader{s} }
+
+// Records reads and writes documents of any class.
+func (tx *Tx) Records(private.Key) record.Tx { return recordTx{tx.c} }
 
 // recordReader reads documents of any class.
 type recordReader struct{ s *Store }
@@ -45,7 +43,8 @@ func (r recordReader) Scan(ctx context.Context, class string, within record.Rang
 	return list, err
 }
 
-func (s *Store) remembered(ctx context.Context, id [16]byte) (found bool, err error) {
+// Remembered reports whether the proposal with this ID was applied successfully.
+func (s *Store) Remembered(ctx context.Context, _ private.Key, id [16]byte) (found bool, err error) {
 	var result struct {
 		Code futago.Code `json:"code"`
 	}
@@ -72,15 +71,16 @@ func (t recordTx) Write(d record.Doc) error {
 	return putDoc(t.c, d.Class, d.Name, d.Value)
 }
 
-func (t recordTx) savepoint(f func() (keep bool, err error)) error {
-	if err := t.c.Script("SAVEPOINT part"); err != nil {
+// Savepoint runs f, and undoes its writes unless it keeps them.
+func (tx *Tx) Savepoint(_ private.Key, f func() (keep bool, err error)) error {
+	if err := tx.c.Script("SAVEPOINT part"); err != nil {
 		return err
 	}
 	switch keep, err := f(); {
 	case err != nil:
 		return err // the whole transaction is rolled back
 	case keep:
-		return t.c.Script("RELEASE part")
+		return tx.c.Script("RELEASE part")
 	}
-	return t.c.Script("ROLLBACK TO part; RELEASE part")
+	return tx.c.Script("ROLLBACK TO part; RELEASE part")
 }

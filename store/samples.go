@@ -10,9 +10,8 @@ import (
 	"github.com/futago/futago/store/internal/litedb"
 )
 
-func init() {
-	private.Provide(func(s *Store) samples.Reader { return sampleReader{s} })
-}
+// Samples reads the stored metrics.
+func (s *Store) Samples(private.Key) samples.Reader { return sampleReader{s} }
 
 type sampleReader struct{ s *Store }
 

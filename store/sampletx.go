@@ -29,9 +29,8 @@ CREATE TABLE IF NOT EXISTS sample_chunks (
   sum INTEGER NOT NULL, data BLOB NOT NULL
 );`
 
-func init() {
-	private.Provide(func(tx *Tx) samples.Tx { return sampleTx{tx.c}.apply })
-}
+// WriteSamples applies a change to the stored metrics.
+func (tx *Tx) WriteSamples(_ private.Key, c *samples.Change) error { return sampleTx{tx.c}.apply(c) }
 
 type sampleTx struct{ c *litedb.Conn }
 

@@ -9,9 +9,8 @@ import (
 	"github.com/futago/futago/store/internal/litedb"
 )
 
-func init() {
-	private.Provide(func(tx *Tx) pairing.Backlog { return backlog{tx.c} })
-}
+// Backlog returns the occurrences that wait for their second copy.
+func (tx *Tx) Backlog(private.Key) pairing.Backlog { return backlog{tx.c} }
 
 const unpairedSchema = `CREATE TABLE unpaired (
   seq      INTEGER PRIMARY KEY,

@@ -10,27 +10,24 @@ import (
 	"github.com/futago/futago/internal/textfile"
 )
 
-func init() { private.Provide(locator) }
-
-func locator(file []byte) textfile.Locator {
-	return func(name string, path []string) int {
-		text, _ := textfile.Decode(file) // the file was read before
-		docs, _ := parse(text)
-		for _, d := range docs {
-			if d.Kind == yaml.SequenceNode {
-				docs = append(docs, d.Content...)
-			}
+// Line returns the line of a field in the document with this name, or 0.
+func Line(_ private.Key, file []byte, name string, path []string) int {
+	text, _ := textfile.Decode(file) // the file was read before
+	docs, _ := parse(text)
+	for _, d := range docs {
+		if d.Kind == yaml.SequenceNode {
+			docs = append(docs, d.Content...)
 		}
-		for _, n := range slices.Backward(docs) {
-			if child(n, "name").Value == name {
-				for _, step := range path {
-					n = child(n, step)
-				}
-				return n.Line
-			}
-		}
-		return 0
 	}
+	for _, n := range slices.Backward(docs) {
+		if child(n, "name").Value == name {
+			for _, step := range path {
+				n = child(n, step)
+			}
+			return n.Line
+		}
+	}
+	return 0
 }
 
 // child returns a field or item of n, or n itself if there is none.

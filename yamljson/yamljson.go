@@ -45,20 +45,14 @@ func ReadOne[T any](file []byte) (v T, err error) {
 // Read returns the documents of a file, which are separated by "---". Empty ones are left
 // out. It fails with CodeInvalid.
 func Read[T any](file []byte) (list []T, err error) {
-	if err := readList(file, reflect.ValueOf(&list).Elem()); err != nil {
+	if err := ReadList(private.Key{}, file, reflect.ValueOf(&list).Elem()); err != nil {
 		return nil, err
 	}
 	return list, nil
 }
 
-func init() {
-	private.Provide(func(file []byte) func(list reflect.Value) error {
-		return func(list reflect.Value) error { return readList(file, list) }
-	})
-}
-
-// readList is Read into a slice whose type is known only at run time.
-func readList(file []byte, list reflect.Value) error {
+// ReadList is Read into a slice whose type is known only at run time.
+func ReadList(_ private.Key, file []byte, list reflect.Value) error {
 	text, err := textfile.Decode(file)
 	if err != nil {
 		return err

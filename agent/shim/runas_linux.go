@@ -6,15 +6,11 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
-// The commands of monitors switch users in the same way as those of jobs.
-func init() {
-	private.Provide(func(cmd *exec.Cmd) func(user string) error {
-		return func(name string) error {
-			u, err := findUser(name)
-			if err == nil {
-				cmd.SysProcAttr.Credential, cmd.Env = u.as, append(cmd.Environ(), u.env...)
-			}
-			return err
-		}
-	})
+// RunAs makes cmd run as a user, in the same way as the commands of jobs. It needs cmd.SysProcAttr.
+func RunAs(_ private.Key, cmd *exec.Cmd, user string) error {
+	u, err := findUser(user)
+	if err == nil {
+		cmd.SysProcAttr.Credential, cmd.Env = u.as, append(cmd.Environ(), u.env...)
+	}
+	return err
 }

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync/atomic"
 	"text/tabwriter"
 
 	"github.com/futago/futago"
@@ -36,7 +35,7 @@ func (e *env) client() (*client.Client, error) {
 	}
 	c, err := client.New(cfg)
 	if err == nil {
-		e.cutOff = append(e.cutOff, private.Of[*atomic.Bool](c))
+		e.clients = append(e.clients, c)
 	}
 	return c, err
 }
@@ -108,3 +107,5 @@ func newKey() string {
 	_, _ = rand.Read(b[:])
 	return hex.EncodeToString(b[:])
 }
+
+func cutOff(c *client.Client) bool { return c.CutOff(private.Key{}) }

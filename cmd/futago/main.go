@@ -8,12 +8,12 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"sync/atomic"
 	_ "time/tzdata" // time_zone works on hosts without zone files
 
 	"github.com/alecthomas/kong"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/client"
 	"github.com/futago/futago/cmd/internal/agentcmd"
 	"github.com/futago/futago/cmd/internal/program"
 )
@@ -28,7 +28,7 @@ type env struct {
 	ctx      context.Context //nolint:containedctx // the life of one command
 	out, err io.Writer
 	global   *globals
-	cutOff   []*atomic.Bool // for each client: it lost the managers after a change
+	clients  []*client.Client
 }
 
 // run executes one command line and returns the exit code.
@@ -41,7 +41,7 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 		defer showElapsed(e, program.Path(k.Selected()))()
 		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals})
 		// Exit code 5 promises that nothing was changed.
-		if code := futago.CodeOf(err); (code == futago.CodeUnavailable || code == futago.CodeNotLeader) && slices.ContainsFunc(e.cutOff, (*atomic.Bool).Load) {
+		if code := futago.CodeOf(err); (code == futago.CodeUnavailable || code == futago.CodeNotLeader) && slices.ContainsFunc(e.clients, cutOff) {
 			err = futago.Errorf(futago.CodeUnknown, "the command partially took effect").Wrap(err)
 		}
 		return ofCommand(k, err)

@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/textfile"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -145,7 +144,7 @@ var (
 // withLine adds the line of the field that a manager has refused.
 func withLine(err error, file []byte) error {
 	if m := fieldError.FindStringSubmatch(fmt.Sprint(err)); m != nil && futago.CodeOf(err) == futago.CodeInvalid {
-		if line := private.Of[textfile.Locator](file)(m[1], pathStep.FindAllString(m[2], -1)); line > 0 {
+		if line := yamljson.Line(private.Key{}, file, m[1], pathStep.FindAllString(m[2], -1)); line > 0 {
 			return fmt.Errorf("line %d: %w", line, err)
 		}
 	}

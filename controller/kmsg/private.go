@@ -2,11 +2,9 @@ package kmsg
 
 import "github.com/futago/futago/internal/private"
 
-func init() { private.Provide(eventOf) }
-
-// eventOf classifies one record of /dev/kmsg. A message without a class keeps its line, and
+// EventOf classifies one record of /dev/kmsg. A message without a class keeps its line, and
 // one from user space is empty.
-func eventOf(raw []byte) Event {
+func EventOf(_ private.Key, raw []byte) Event {
 	r, ok := parse(string(raw))
 	if !ok || !r.kernel {
 		return Event{}

@@ -10,14 +10,11 @@ import (
 	"github.com/futago/futago/internal/reserve"
 )
 
-func init() {
-	private.Provide(func(s *Spool) reserve.GuardSpool {
-		return func(m reserve.MinFree) {
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			s.guard = &guard{minFree: m}
-		}
-	})
+// Guard makes the spool respect the reserve and share its last space between sources.
+func (s *Spool) Guard(_ private.Key, m reserve.MinFree) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.guard = &guard{minFree: m}
 }
 
 const (

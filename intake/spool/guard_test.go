@@ -16,7 +16,7 @@ func TestGuard_FloodLeavesSpaceForOthers(t *testing.T) {
 	}{"spool limit": {1 << 20, 0}, "disk reserve": {1 << 30, 1 << 60}} {
 		t.Run(name, func(t *testing.T) {
 			s := open(t, Options{Dir: t.TempDir(), MaxBytes: c.maxBytes, SegmentBytes: 512 << 10})
-			private.Of[reserve.GuardSpool](s)(c.minFree)
+			s.Guard(private.Key{}, c.minFree)
 			p := s.Producer("test", false)
 			flood := futago.Received{Source: netip.MustParseAddrPort("192.0.2.1:514"), Raw: make([]byte, 8000)}
 			quiet := futago.Received{Source: netip.MustParseAddrPort("192.0.2.2:514"), Raw: []byte("link down")}

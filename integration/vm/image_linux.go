@@ -9,10 +9,8 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
-func init() { private.Provide(func(o Options) vmimage.Builder { return o.build }) }
-
-// build uses Files and Modules.
-func (o Options) build(ctx context.Context, dir string) (vmimage.Image, error) {
+// Image writes a bootable image with Files and Modules into dir.
+func (o Options) Image(ctx context.Context, _ private.Key, dir string) (vmimage.Image, error) {
 	k, err := findKernel()
 	if err != nil {
 		return vmimage.Image{}, errors.Join(err, errors.New("integration/deps.sh unpacks it"))

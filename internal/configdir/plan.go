@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/repository"
+	"github.com/futago/futago/yamljson"
 )
 
 // Change is the planned change of one object, with masked secrets.
@@ -96,7 +97,7 @@ func readDir(dir string) (map[string][]byte, error) {
 
 func (s section) parse(text []byte) (wanted []object, _ error) {
 	list := reflect.New(reflect.SliceOf(s.object)).Elem()
-	if err := private.Of[func(list reflect.Value) error](text)(list); err != nil {
+	if err := yamljson.ReadList(private.Key{}, text, list); err != nil {
 		return nil, err
 	}
 	seen := map[string]bool{}

@@ -13,10 +13,7 @@ type Define struct {
 }
 
 // Type implements [Payload].
-func (Define) Type() uint8 { return TypeDefine }
+func (Define) Type() Number { return TypeDefine }
 
 // MinVersion implements [Payload].
 func (Define) MinVersion() clusterversion.Version { return clusterversion.V2 }
-
-// Savepoint runs f in the store's transaction, and undoes its writes unless it keeps them.
-type Savepoint func(f func() (keep bool, err error)) error

@@ -1,6 +1,6 @@
 // Package entry declares the payloads of log entries added after the first release.
 //
-// private.Of[command.Proposal](payload) makes the entry. To add a payload, give it a number
+// command.Of(payload) makes the entry. To add a payload, give it a number
 // here, a line in raftfsm/command/of.go and a case [Of] in the state machine.
 package entry
 
@@ -8,6 +8,9 @@ import (
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/record"
 )
+
+// Number identifies an entry type in the log.
+type Number uint8
 
 // Entry type numbers continue those of package command. Append only.
 const (
@@ -20,7 +23,7 @@ const (
 type Payload interface {
 	clusterversion.Gated
 	// Type returns the entry type number.
-	Type() uint8
+	Type() Number
 }
 
 // Of is an entry with a payload of type P.
@@ -32,7 +35,7 @@ type RaiseVersion struct {
 }
 
 // Type implements [Payload].
-func (RaiseVersion) Type() uint8 { return TypeRaiseVersion }
+func (RaiseVersion) Type() Number { return TypeRaiseVersion }
 
 // MinVersion implements [Payload]. A member stops at a version that it does not support.
 func (r RaiseVersion) MinVersion() clusterversion.Version { return max(clusterversion.V2, r.To) }
@@ -41,7 +44,7 @@ func (r RaiseVersion) MinVersion() clusterversion.Version { return max(clusterve
 type WriteRecords record.Batch
 
 // Type implements [Payload].
-func (WriteRecords) Type() uint8 { return TypeWriteRecords }
+func (WriteRecords) Type() Number { return TypeWriteRecords }
 
 // MinVersion implements [Payload].
 func (WriteRecords) MinVersion() clusterversion.Version { return clusterversion.V2 }

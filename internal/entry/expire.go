@@ -14,7 +14,7 @@ type Expire struct {
 }
 
 // Type implements [Payload].
-func (Expire) Type() uint8 { return TypeExpire }
+func (Expire) Type() Number { return TypeExpire }
 
 // MinVersion implements [Payload].
 func (Expire) MinVersion() clusterversion.Version { return clusterversion.V2 }

@@ -17,7 +17,7 @@ type WriteSamples struct {
 }
 
 // Type implements [Payload].
-func (WriteSamples) Type() uint8 { return TypeWriteSamples }
+func (WriteSamples) Type() Number { return TypeWriteSamples }
 
 // MinVersion implements [Payload].
 func (WriteSamples) MinVersion() clusterversion.Version { return clusterversion.V2 }

@@ -1,7 +1,6 @@
 package lb
 
 import (
-	"context"
 	"net/netip"
 )
 
@@ -52,6 +51,3 @@ type Balancer interface {
 	// Table reads the kernel's table.
 	Table() (t Table, ok bool)
 }
-
-// CommandCheck runs a shell command as a health check.
-type CommandCheck func(ctx context.Context, group, name, line string) error

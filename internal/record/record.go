@@ -113,9 +113,6 @@ type Tx interface {
 	Write(d Doc) error
 }
 
-// Remembered reports whether the proposal with this ID was applied successfully.
-type Remembered func(ctx context.Context, id [16]byte) (bool, error)
-
 // Class is a stored class name with the type of its documents.
 type Class[T any] string
 

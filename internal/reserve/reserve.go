@@ -16,9 +16,3 @@ func (m MinFree) Intake() int64 { return int64(m) + 3*m.step() }
 func (m MinFree) SpoolLimit(available, file int64) int64 {
 	return max(available-int64(m)-m.step(), 2*file)
 }
-
-// GuardSpool makes a spool respect the reserve and share its last space between sources.
-type GuardSpool func(MinFree)
-
-// PauseIntake makes a leader refuse or accept traps.
-type PauseIntake func(paused bool)

@@ -105,9 +105,6 @@ func limitText(n int64) string {
 	return fmt.Sprint(n)
 }
 
-// NewCluster says that a replica created its cluster, so there is no older history to keep.
-type NewCluster bool
-
 // Initial is the policy of a new cluster with this much free space. It leaves space for
 // the search index, the log, the spool and a received snapshot.
 func Initial(free uint64) HistoryPolicy {

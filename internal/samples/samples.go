@@ -90,9 +90,6 @@ func (c *Change) Check() error {
 	return nil
 }
 
-// Tx is the store's transaction as apply uses it.
-type Tx func(*Change) error
-
 // Filter selects series. Zero fields select all.
 type Filter struct {
 	ID            uint32

@@ -43,6 +43,3 @@ func Decode(b []byte) (string, error) {
 	}
 	return strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n").Replace(text), nil
 }
-
-// Locator returns the line of a field in the document with this name, or 0.
-type Locator func(name string, path []string) int

@@ -9,7 +9,8 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
-func init() { private.Provide(func(l *List) monitoring.Agents { return monitored{l} }) }
+// Monitored returns the agents as monitors see them.
+func (l *List) Monitored(private.Key) monitoring.Agents { return monitored{l} }
 
 // planner is implemented by a [Runs] that has monitors. It answers from memory.
 type planner interface {

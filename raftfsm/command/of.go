@@ -5,7 +5,6 @@ import (
 
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
-	"github.com/futago/futago/internal/private"
 )
 
 // of is a JSON entry whose payload type is internal to Futago.
@@ -20,24 +19,27 @@ func (e *of[P]) EntryType() Type { return Type(e.Payload.Type()) }
 // Content implements [entry.Of].
 func (e *of[P]) Content() P { return e.Payload }
 
-var internalForms = map[Type]form{}
-
-func init() {
-	declare[entry.Define]()
-	declare[entry.RaiseVersion]()
-	declare[entry.WriteRecords]()
-	declare[entry.Expire]()
-	declare[entry.WriteSamples]()
-}
-
-func declare[P entry.Payload]() {
-	var p P
-	internalForms[Type(p.Type())] = form{reflect.TypeFor[P]().Name(), 1, clusterversion.Release(p.MinVersion()), func() Proposal { return new(of[P]) }}
-	private.Provide(func(p P) Proposal { return &of[P]{Payload: p} })
-}
+// Of returns the entry for a payload. Only this module can implement [entry.Payload].
+func Of[P entry.Payload](p P) Proposal { return &of[P]{Payload: p} }
 
 // internalForm is formOf for the payloads of package entry.
 func internalForm(t Type) (form, bool) {
-	f, ok := internalForms[t]
-	return f, ok
+	switch entry.Number(t) {
+	case entry.Define{}.Type():
+		return formFor[entry.Define](), true
+	case entry.RaiseVersion{}.Type():
+		return formFor[entry.RaiseVersion](), true
+	case entry.WriteRecords{}.Type():
+		return formFor[entry.WriteRecords](), true
+	case entry.Expire{}.Type():
+		return formFor[entry.Expire](), true
+	case entry.WriteSamples{}.Type():
+		return formFor[entry.WriteSamples](), true
+	}
+	return form{}, false
+}
+
+func formFor[P entry.Payload]() form {
+	var p P
+	return form{reflect.TypeFor[P]().Name(), 1, clusterversion.Release(p.MinVersion()), func() Proposal { return new(of[P]) }}
 }

@@ -10,7 +10,7 @@ import (
 // define applies several definitions atomically. They change only the database, so a
 // savepoint undoes them.
 func (t *transaction) define(e *Entry, meta *command.Meta, d entry.Define, res *Result) (refused *futago.Error, err error) {
-	err = private.Of[entry.Savepoint](t.tx)(func() (keep bool, err error) {
+	err = t.tx.Savepoint(private.Key{}, func() (keep bool, err error) {
 		for i := 0; i < len(d.Parts) && refused == nil && err == nil; i++ {
 			part, _ := command.Decode(d.Parts[i])
 			switch p, _ := part.(command.Proposal); p.(type) {

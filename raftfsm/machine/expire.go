@@ -4,7 +4,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/retention"
 )
 
 // expire deletes history. Deleted events are closed for deduplication, so a late copy
@@ -17,7 +16,7 @@ func (t *transaction) expire(p entry.Expire) (refused *futago.Error, err error) 
 		}
 		last = r[1]
 	}
-	tx := private.Of[retention.Tx](t.tx)
+	tx := t.tx.Expiry(private.Key{})
 	if err := tx.DeleteEvents(p.Events, t.m.closeEvent); err != nil {
 		return nil, err
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -20,7 +19,7 @@ func TestExpire_OpenEvents(t *testing.T) {
 		return l.add(p)
 	}
 	expire := func(ranges ...[2]uint64) Entry {
-		return add(private.Of[command.Proposal](entry.Expire{Events: ranges}))
+		return add(command.Of(entry.Expire{Events: ranges}))
 	}
 	copies := func(m futago.MemberID) (list []Entry) {
 		for first := 0; first < 2400; first += 800 {
@@ -37,7 +36,7 @@ func TestExpire_OpenEvents(t *testing.T) {
 		}
 		return list
 	}
-	log := []Entry{add(private.Of[command.Proposal](entry.RaiseVersion{To: clusterversion.V2}))}
+	log := []Entry{add(command.Of(entry.RaiseVersion{To: clusterversion.V2}))}
 	log = append(log, copies(futago.MemberA)...)
 	log = append(log, expire([2]uint64{1, 10}, [2]uint64{1500, 1509}), expire([2]uint64{2390, 2399}))
 	log = append(log, copies(futago.MemberB)...)
@@ -47,7 +46,7 @@ func TestExpire_OpenEvents(t *testing.T) {
 	for _, e := range log {
 		spilled.apply(e)
 		restarted.apply(e)
-		if _, err := private.Of[retention.History](restarted.store).Pack(t.Context(), math.MaxInt64, math.MaxInt64); err != nil {
+		if _, err := restarted.store.History(private.Key{}).Pack(t.Context(), math.MaxInt64, math.MaxInt64); err != nil {
 			t.Fatal(err)
 		}
 		restarted.restart()

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/internal/applyfault"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -34,7 +33,7 @@ func fuzzLogs(f *testing.F, check func(rt *rapid.T, log []Entry, a, b *member)) 
 			raiseAt := g.draw("raise", 0, 30)
 			for i := range g.draw("steps", 30, 80) {
 				if i == raiseAt {
-					raise := private.Of[command.Proposal](entry.RaiseVersion{To: clusterversion.Supported})
+					raise := command.Of(entry.RaiseVersion{To: clusterversion.Supported})
 					*raise.Header() = g.meta(1)
 					g.add(raise)
 				}

@@ -46,8 +46,7 @@ func (m *Machine) GroupsChanged() <-chan struct{} {
 // putGroup checks what others may have changed meanwhile, as with calendars.
 func (t *transaction) putGroup(p *command.PutGroup, entry uint64) (refused *futago.Error, err error) {
 	x := p.Group
-	group := private.Of[func(name string) (futago.Group, bool, error)](t.tx)
-	old, _, err := group(x.Name)
+	old, _, err := t.tx.Group(private.Key{}, x.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +54,7 @@ func (t *transaction) putGroup(p *command.PutGroup, entry uint64) (refused *futa
 		return refused, nil
 	}
 	for _, other := range x.Apart {
-		if _, found, err := group(other); err != nil || !found {
+		if _, found, err := t.tx.Group(private.Key{}, other); err != nil || !found {
 			return futago.Errorf(futago.CodeConflict, "group %q is to be apart from %q, which does not exist", x.Name, other).WithAction("make that first, or take it out of apart"), err
 		}
 	}

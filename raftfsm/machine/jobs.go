@@ -9,7 +9,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/runs"
@@ -131,7 +130,7 @@ func (t *transaction) sessions(p command.Proposal, entry uint64) (refused *futag
 		out = t.m.jobs.Advance(d.now)
 	case *command.TidySessions:
 		if t.m.version >= clusterversion.V2 {
-			err = private.Of[retention.Tx](t.tx).DeleteSessions(p.Before, p.Limit)
+			err = t.tx.Expiry(private.Key{}).DeleteSessions(p.Before, p.Limit)
 		} else {
 			err = t.tx.DeleteSessions(p.Before, p.Limit)
 		}

@@ -31,7 +31,7 @@ func (t *transaction) beginPairing(b *command.TrapBatch) {
 	if p.receipts == nil && len(b.Bodies) > 0 {
 		p.receipts = make([]dedup.Group, cachedReceipts)
 	}
-	p.bodies, p.backlog = p.bodies[:0], private.Of[pairing.Backlog](t.tx)
+	p.bodies, p.backlog = p.bodies[:0], t.tx.Backlog(private.Key{})
 	for i := range b.Bodies {
 		body := &b.Bodies[i]
 		claim, complete := pairing.ClaimOf(body.Trap)

@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/pairing"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -45,7 +44,7 @@ func newDeliveryLog(t tester) *deliveryLog {
 }
 
 func (l *deliveryLog) raise() Entry {
-	p := private.Of[command.Proposal](entry.RaiseVersion{To: clusterversion.V2})
+	p := command.Of(entry.RaiseVersion{To: clusterversion.V2})
 	*p.Header() = l.meta(1)
 	return l.add(p)
 }
@@ -190,7 +189,7 @@ func TestPairing_Backlog(t *testing.T) {
 		}
 		m.apply(l.deliver(filler...)...)
 	}
-	if _, err := private.Of[retention.History](m.store).Pack(t.Context(), math.MaxInt64, math.MaxInt64); err != nil {
+	if _, err := m.store.History(private.Key{}).Pack(t.Context(), math.MaxInt64, math.MaxInt64); err != nil {
 		t.Fatal(err)
 	}
 	m.restart()

@@ -18,10 +18,8 @@ import (
 // decidedSkip marks a skipped entry in the running hash.
 const decidedSkip = 0xff
 
-func init() {
-	// The entries to skip. Set them before the first Apply.
-	private.Provide(func(m *Machine) *[]applyfault.Entry { return &m.skipped })
-}
+// Skip sets the entries to skip. Call it before the first Apply.
+func (m *Machine) Skip(_ private.Key, entries []applyfault.Entry) { m.skipped = entries }
 
 // applyIsolating applies entries. After a panic it repeats them one by one, so that all
 // members stop at the same entry however they grouped their transactions.

@@ -12,7 +12,7 @@ import (
 )
 
 func (t *transaction) position(sequence string) (at record.Position, err error) {
-	stored, err := private.Of[record.Tx](t.tx).Get(string(record.Positions), sequence)
+	stored, err := t.tx.Records(private.Key{}).Get(string(record.Positions), sequence)
 	if err == nil && stored != nil {
 		err = json.Unmarshal(stored, &at)
 	}
@@ -21,7 +21,7 @@ func (t *transaction) position(sequence string) (at record.Position, err error) 
 
 // writeRecords applies a batch if its sequence is still at the step that the writer read.
 func (t *transaction) writeRecords(meta *command.Meta, b record.Batch) (refused *futago.Error, err error) {
-	tx := private.Of[record.Tx](t.tx)
+	tx := t.tx.Records(private.Key{})
 	at, err := t.position(b.Sequence)
 	if err != nil || at.Proposal == meta.ID.String() {
 		return nil, err

@@ -1,8 +1,6 @@
 package machine
 
 import (
-	"time"
-
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
@@ -10,9 +8,8 @@ import (
 	"github.com/futago/futago/store"
 )
 
-func init() {
-	private.Provide(func(m *Machine) *repository.Index { return m.index.Load() })
-}
+// Index returns the committed nodes and scopes.
+func (m *Machine) Index(private.Key) *repository.Index { return m.index.Load() }
 
 // Repository returns the revision of the nodes and scopes. It is another pointer after
 // each change and each restore: whoever keeps something made of them compares it.
@@ -56,8 +53,7 @@ func (t *transaction) changeRepository(p *command.ChangeRepository, entry uint64
 		return nil, err
 	}
 	w := t.m.world
-	update := private.Of[func(futago.RepositoryChange, uint64, time.Time) *repository.Index](w.index)
-	w.index, w.scope, w.members = update(p.Change, have+1, p.At), "", nil
+	w.index, w.scope, w.members = w.index.Updated(private.Key{}, p.Change, have+1, p.At), "", nil
 	d := t.director(p, entry)
 	return nil, d.follow(t.m.jobs.Advance(d.now))
 }

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
@@ -18,9 +17,8 @@ import (
 	"github.com/futago/futago/store"
 )
 
-func init() {
-	private.Provide(func(m *Machine) *atomic.Uint64 { return &m.progress })
-}
+// Progress counts the steps of apply, so that a long entry is not mistaken for a hang.
+func (m *Machine) Progress(private.Key) uint64 { return m.progress.Load() }
 
 // runs applies the entries that are about runs.
 func (t *transaction) runs(p command.Proposal, entry uint64) (refused *futago.Error, err error) {

@@ -6,7 +6,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/samples"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -21,5 +20,5 @@ func (t *transaction) writeSamples(meta *command.Meta, p entry.WriteSamples) (re
 	if refused, err := t.writeRecords(meta, p.Records); refused != nil || err != nil {
 		return refused, err
 	}
-	return nil, private.Of[samples.Tx](t.tx)(&p.Change)
+	return nil, t.tx.WriteSamples(private.Key{}, &p.Change)
 }

@@ -8,9 +8,8 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
-func init() {
-	private.Provide(func(m *Machine) clusterversion.Version { return m.committedVersion.Load() })
-}
+// Version returns the committed cluster version.
+func (m *Machine) Version(private.Key) clusterversion.Version { return m.committedVersion.Load() }
 
 func (m *Machine) loadVersion(ctx context.Context) error {
 	b, err := m.store.State(ctx, clusterversion.StateName)

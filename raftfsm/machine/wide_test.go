@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -25,7 +24,7 @@ type wideSite struct {
 func newWideSite(tb testing.TB, nodes int) *wideSite {
 	tb.Helper()
 	s := &wideSite{member: newMember(tb, 0), l: &testLog{t: tb}}
-	s.do(private.Of[command.Proposal](entry.RaiseVersion{To: clusterversion.V2}))
+	s.do(command.Of(entry.RaiseVersion{To: clusterversion.V2}))
 	s.do(&command.ChangeRepository{Change: manyNodes(nodes)})
 	s.drain()
 	s.steps, s.slowest = 0, 0
@@ -117,7 +116,7 @@ func (s *wideSite) defineMany(n int, part func(name string) command.Proposal) {
 			s.t.Fatal(err)
 		}
 		if d.Parts = append(d.Parts, b); len(d.Parts) == definitionsPerFile || i == n-1 {
-			s.do(private.Of[command.Proposal](d))
+			s.do(command.Of(d))
 			d.Parts = nil
 		}
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )
@@ -37,7 +36,7 @@ func commit(t testing.TB, s *store.Store, f func(*store.Tx) error) {
 
 func deleteZone(t testing.TB, s *store.Store, zone uint64) {
 	commit(t, s, func(tx *store.Tx) error {
-		return private.Of[retention.Tx](tx).DeleteEvents([][2]uint64{{zone * 2048, zone*2048 + 2047}}, func(futago.Key, uint64) {})
+		return tx.Expiry(private.Key{}).DeleteEvents([][2]uint64{{zone * 2048, zone*2048 + 2047}}, func(futago.Key, uint64) {})
 	})
 }
 
@@ -91,7 +90,7 @@ func syntheticEvent(r *rand.Rand, id uint64) (e store.EventRow, raw int) {
 // BenchmarkPacked measures the size of a packed history, searches and deletion.
 func BenchmarkPacked(b *testing.B) {
 	s, r := openStore(b, b.TempDir()), rand.New(rand.NewPCG(1, 1))
-	x, h := openIndex(b, s), private.Of[retention.History](s)
+	x, h := openIndex(b, s), s.History(private.Key{})
 	x.maxTerms = maxTerms
 	commit(b, s, func(tx *store.Tx) error {
 		return tx.PutState(clusterversion.StateName, clusterversion.Encode(clusterversion.V2))

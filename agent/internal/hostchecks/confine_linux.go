@@ -4,7 +4,7 @@ import (
 	"os/exec"
 	"syscall"
 
-	_ "github.com/futago/futago/agent/shim" // provides the user look-up of jobs
+	"github.com/futago/futago/agent/shim"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -15,5 +15,5 @@ func confine(cmd *exec.Cmd, user string) error {
 	if user == "" {
 		return nil
 	}
-	return private.Of[func(user string) error](cmd)(user)
+	return shim.RunAs(private.Key{}, cmd, user)
 }

@@ -5,7 +5,7 @@ import (
 	"os/exec"
 	"syscall"
 
-	_ "github.com/futago/futago/agent/shim" // provides the user look-up of jobs
+	"github.com/futago/futago/agent/shim"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -13,7 +13,7 @@ import (
 func privileged(user string) (bool, error) {
 	cmd := &exec.Cmd{SysProcAttr: &syscall.SysProcAttr{}}
 	if user != "" {
-		if err := private.Of[func(user string) error](cmd)(user); err != nil {
+		if err := shim.RunAs(private.Key{}, cmd, user); err != nil {
 			return false, err
 		}
 	}

@@ -68,10 +68,10 @@ func buildImage(t testing.TB) vmimage.Image {
 	if tier.Lab(t); os.Geteuid() != 0 {
 		t.Skip("needs root")
 	}
-	image, err := private.Of[vmimage.Builder](vm.Options{
+	image, err := vm.Options{
 		Files:   map[string]string{"/futago-guest": guestBinary(t)},
 		Modules: []string{"virtio_pci", "virtio_console", "virtio_net", "virtio_blk", "pvpanic_pci", "pvpanic_mmio", "dummy", "button", "evdev"},
-	})(t.Context(), t.TempDir())
+	}.Image(t.Context(), private.Key{}, t.TempDir())
 	must(t, err)
 	return image
 }

@@ -54,7 +54,7 @@ func (p *probe) followLog(handle func(kmsg.Event)) error {
 			case err != nil:
 				return
 			default:
-				handle(private.Of[kmsg.Event](buf[:n]))
+				handle(kmsg.EventOf(private.Key{}, buf[:n]))
 			}
 		}
 	})

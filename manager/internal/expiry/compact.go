@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -18,7 +17,7 @@ const settledAfter = 25 * time.Hour
 // Compact compresses closed events and returns free pages to the file system, until ctx is
 // done. It leaves the database to apply for three quarters of the time.
 func Compact(ctx context.Context, env task.Env, r *task.Replica, lowSpace func() bool) {
-	history := private.Of[retention.History](r.Store)
+	history := r.Store.History(private.Key{})
 	for ctx.Err() == nil {
 		start := time.Now()
 		horizon, before := r.Machine.Applied().Horizon, int64(math.MaxInt64)

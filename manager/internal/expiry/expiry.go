@@ -68,7 +68,7 @@ type worker struct {
 }
 
 func (e Enforcer) on(r *task.Replica) *worker {
-	return &worker{Enforcer: e, replica: r, history: private.Of[retention.History](r.Store)}
+	return &worker{Enforcer: e, replica: r, history: r.Store.History(private.Key{})}
 }
 
 // repeat calls work at an interval, and when the policy changes.
@@ -105,7 +105,7 @@ func (w *worker) pass(ctx context.Context) error {
 const initialised record.Class[bool] = "retention initialised"
 
 func (w *worker) initialPolicy(ctx context.Context) error {
-	if !private.Of[retention.NewCluster](w.replica.Raft) {
+	if !w.replica.Raft.Founded(private.Key{}) {
 		return nil
 	}
 	return w.write(ctx, record.Configuration, func(b *record.Batch) error {
@@ -155,7 +155,7 @@ func (w *worker) deleteEvents(ctx context.Context, q retention.Query) (retention
 	if err := archive(w, "events", sel.Ranges[0][0], sel.Events); err != nil {
 		return sel, err
 	}
-	return sel, w.propose(ctx, private.Of[command.Proposal](entry.Expire{Events: sel.Ranges}))
+	return sel, w.propose(ctx, command.Of(entry.Expire{Events: sel.Ranges}))
 }
 
 func (w *worker) query(c *retention.Cutoffs) retention.Query {
@@ -208,7 +208,7 @@ func (w *worker) expireMilestones(ctx context.Context) error {
 		if err != nil || through == 0 {
 			return err
 		}
-		if err := w.propose(ctx, private.Of[command.Proposal](entry.Expire{Milestones: through})); err != nil {
+		if err := w.propose(ctx, command.Of(entry.Expire{Milestones: through})); err != nil {
 			return err
 		}
 	}

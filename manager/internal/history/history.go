@@ -9,7 +9,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/futago/futago/internal/entry"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/internal/samples"
@@ -26,7 +25,7 @@ type sampleLog struct {
 
 func logOf(env task.Env, r *task.Replica) sampleLog {
 	return sampleLog{r.Metrics, func(ctx context.Context, e entry.WriteSamples) error {
-		return env.Propose(ctx, r, task.NewID(), private.Of[command.Proposal](e))
+		return env.Propose(ctx, r, task.NewID(), command.Of(e))
 	}}
 }
 

@@ -104,7 +104,7 @@ func TestRetentionBySize(t *testing.T) {
 	if size > 1<<20 || size < 3<<18 || backlog.Bytes < 1<<18 {
 		t.Errorf("%d bytes are stored, %d of them for the destination", size, backlog.Bytes)
 	}
-	history := private.Of[retention.History](r.store)
+	history := r.store.History(private.Key{})
 	used, err1 := history.Used(t.Context())
 	sizes, err2 := history.Sizes(t.Context())
 	if r.must(errors.Join(err1, err2)); used > 3<<19 || math.Abs(float64(used-sizes.NonEvents)) > 64<<10 {

@@ -67,7 +67,7 @@ func (r *rig) openReplica() (*store.Store, *machine.Machine) {
 func newRig(tb testing.TB) *rig {
 	r := &rig{TB: tb, now: epoch, forwarded: math.MaxUint64, counter: Counter(prometheus.NewRegistry())}
 	r.store, r.machine = r.openReplica()
-	r.must(r.propose(r.Context(), private.Of[command.Proposal](entry.RaiseVersion{To: clusterversion.V2})))
+	r.must(r.propose(r.Context(), command.Of(entry.RaiseVersion{To: clusterversion.V2})))
 	r.lead()
 	return r
 }
@@ -89,14 +89,14 @@ func (r *rig) propose(ctx context.Context, p command.Proposal) error {
 
 // lead forgets everything that is in memory, like a failover.
 func (r *rig) lead() {
-	db := timeseries.NewDB(private.Of[samples.Reader](r.store), private.Of[record.Reader](r.store), func(int) {})
+	db := timeseries.NewDB(r.store.Samples(private.Key{}), r.store.Records(private.Key{}), func(int) {})
 	r.log = sampleLog{db, func(ctx context.Context, e entry.WriteSamples) error {
 		if r.intercept != nil {
 			if err := r.intercept(e); err != nil {
 				return err
 			}
 		}
-		return r.propose(ctx, private.Of[command.Proposal](e))
+		return r.propose(ctx, command.Of(e))
 	}}
 	var err error
 	r.appender, err = newAppender(r.Context(), r.log, r.counter)
@@ -112,7 +112,7 @@ func (r *rig) setLimits(l retention.MetricLimits) {
 	b, err := record.Begin(r.Context(), r.log.Records, record.Configuration)
 	r.must(err)
 	r.must(retention.Policies.Records().Put(&b, retention.PolicyName, retention.HistoryPolicy{Name: retention.PolicyName, Metrics: l}))
-	r.must(r.propose(r.Context(), private.Of[command.Proposal](entry.WriteRecords(b))))
+	r.must(r.propose(r.Context(), command.Of(entry.WriteRecords(b))))
 }
 
 func sample(node futago.FacilityID, key string, at time.Time, v float64) monitoring.Sample {

@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -48,7 +47,7 @@ func newRig(t *testing.T) *rig {
 	m, err := machine.Open(t.Context(), db, machine.Options{})
 	r.must(err)
 	r.replica = &task.Replica{Store: db, Machine: m, Repository: func(context.Context) (*repository.Index, error) { return repository.New(nil, nil), nil }}
-	r.apply(private.Of[command.Proposal](entry.RaiseVersion{To: clusterversion.V2}))
+	r.apply(command.Of(entry.RaiseVersion{To: clusterversion.V2}))
 	r.failover()
 	return r
 }
@@ -66,7 +65,7 @@ func (r *rig) apply(e command.Entry) {
 func (r *rig) Submit(ctx context.Context, in alert.Input) error {
 	b, err := record.Begin(ctx, r.replica.Records(), "alerts")
 	b.Writes, r.signals, r.inputs = in.Writes, append(r.signals, in.Signals...), r.inputs+1
-	r.apply(private.Of[command.Proposal](entry.WriteRecords(b)))
+	r.apply(command.Of(entry.WriteRecords(b)))
 	return err
 }
 
@@ -75,7 +74,7 @@ func (r *rig) setRule(count *eventrule.Count) {
 	r.must(err)
 	r.must(eventrule.Rules.Records().Put(&b, "a", eventrule.Rule{Name: "a", Event: eventrule.Match{Pattern: `fail(?P<key>\d*)`}, Count: count}))
 	r.must(eventrule.Complete(r.Context(), r.replica.Records(), &b, eventrule.Start{Event: r.replica.Machine.Applied().NextEvent, Changed: r.now}))
-	r.apply(private.Of[command.Proposal](entry.WriteRecords(b)))
+	r.apply(command.Of(entry.WriteRecords(b)))
 }
 
 // send delivers messages to both managers, 100 ms after the previous ones.

@@ -139,7 +139,7 @@ func (s *Scheduler) Prepare(ctx context.Context, replica *task.Replica, id comma
 	js, err := jobs.Prepare(futago.JobSession{
 		ID: strings.ToLower(base32.StdEncoding.EncodeToString(id[:5])), Unit: u, Job: start.Job, Trigger: trigger, Given: given, StartedAt: s.env.Now(),
 	}, calendars)
-	if err != nil || private.Of[clusterversion.Version](replica.Machine) < clusterversion.V2 {
+	if err != nil || replica.Machine.Version(private.Key{}) < clusterversion.V2 {
 		return js, err
 	}
 	err = jobtext.FormatDates(&js)

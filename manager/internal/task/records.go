@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
@@ -13,12 +12,12 @@ import (
 )
 
 // Records reads the replica's documents.
-func (r *Replica) Records() record.Reader { return private.Of[record.Reader](r.Store) }
+func (r *Replica) Records() record.Reader { return r.Store.Records(private.Key{}) }
 
 // AwaitRecords waits until the cluster version allows writing documents. It returns false
 // if ctx is done or the replica closes first.
 func (r *Replica) AwaitRecords(ctx context.Context) bool {
-	for private.Of[clusterversion.Version](r.Machine) < (entry.WriteRecords{}).MinVersion() {
+	for r.Machine.Version(private.Key{}) < (entry.WriteRecords{}).MinVersion() {
 		select {
 		case <-time.After(100 * time.Millisecond):
 		case <-r.Closed:
@@ -56,5 +55,5 @@ func (l recordLog) Write(ctx context.Context, b record.Batch) error {
 	if err := b.Check(); err != nil {
 		return err
 	}
-	return l.env.Propose(ctx, l.replica, NewID(), private.Of[command.Proposal](entry.WriteRecords(b)))
+	return l.env.Propose(ctx, l.replica, NewID(), command.Of(entry.WriteRecords(b)))
 }
