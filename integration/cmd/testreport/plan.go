@@ -28,10 +28,11 @@ func (r *results) planReruns(out io.Writer) {
 }
 
 // planLab prints each package that has lab tests, with a pattern for all of them.
+// Skipped tests are among them, because the lab may have what they missed.
 func (r *results) planLab(out io.Writer) {
 	var packages []string // in the order of the log, which starts with the slow ones
 	patterns := map[string][]string{}
-	for _, n := range r.deferred {
+	for _, n := range slices.Concat(r.deferred, r.skipped) {
 		if patterns[n.Package] == nil {
 			packages = append(packages, n.Package)
 		}

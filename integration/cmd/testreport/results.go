@@ -6,8 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
-	"os/exec"
 	"slices"
 	"strings"
 
@@ -123,8 +121,8 @@ func (r *results) report(out io.Writer) int {
 	could := 0
 	slices.SortFunc(r.skipped, func(a, b name) int { return strings.Compare(a.String(), b.String()) })
 	for _, n := range r.skipped {
-		reason := r.text(n)
-		fmt.Fprintf(out, "SKIP  %s: %s\n", n, strings.Join(strings.Fields(reason), " "))
+		reason := skipReason(r.text(n))
+		fmt.Fprintf(out, "SKIP  %s: %s\n", n, reason)
 		if word := couldRun(reason); word != "" {
 			fmt.Fprintf(out, "FAIL  this machine could have run it: %q is there\n", word)
 			could++
@@ -136,34 +134,4 @@ func (r *results) report(out io.Writer) int {
 		return 1
 	}
 	return 0
-}
-
-// needs maps a word in a skip's reason to what proves that the test could have run.
-var needs = []struct {
-	word  string
-	there func() bool
-}{
-	{"root", func() bool { return os.Geteuid() == 0 }},
-	{"snmptrap", inPath("snmptrap")},
-	{"rsyslog", inPath("rsyslogd")},
-	{"logger", inPath("logger")},
-	{"curl", inPath("curl")},
-	{"nft", inPath("nft")},
-	{"smbd", inPath("smbd")},
-	{"mkfs.btrfs", inPath("mkfs.btrfs")},
-	{"keepalived", inPath("keepalived")},
-}
-
-func inPath(program string) func() bool {
-	return func() bool { _, err := exec.LookPath(program); return err == nil }
-}
-
-// couldRun names what a skipped test missed although it is there; "" for nothing.
-func couldRun(reason string) string {
-	for _, n := range needs {
-		if strings.Contains(reason, n.word) && n.there() {
-			return n.word
-		}
-	}
-	return ""
 }
