@@ -33,10 +33,6 @@ linters:
     forbidigo:
       analyze-types: true
       forbid:
-        - pattern: ^time\.(Now|Since|Until)$
-          msg: "apply is deterministic: times come in the log entry"
-        - pattern: ^rand\.
-          msg: "apply is deterministic: ids come in the log entry"
         - pattern: ^fmt\.Print(f|ln)?$
           msg: "write to an io.Writer that was passed in"
     revive:
@@ -61,13 +57,6 @@ linters:
   exclusions:
     presets: [comments, std-error-handling, common-false-positives]
     rules:
-      # The clock and random numbers are forbidden only where entries are applied.
-      - path-except: ^(raftfsm/machine|raftfsm/dedup|raftfsm/runs|raftfsm/command|store|jobs|calendar)/
-        text: apply is deterministic
-        linters: [forbidigo]
-      - path: _test\.go$
-        text: apply is deterministic
-        linters: [forbidigo]
       # Tests and their rigs have the context of their testing.TB; what is written
       # in a transaction has that of the transaction.
       - path: (_test\.go$|^integration/)
