@@ -125,7 +125,7 @@ func Uplink(c config.Agent) (*uplink.Uplink, error) {
 // introduce is what an agent says of itself and its host.
 func introduce(c config.Agent, s *Status, h host) futago.AgentPoll {
 	return futago.AgentPoll{
-		Instance: s.Instance, StartedAt: s.StartedAt, Version: version.Number, Platform: futago.Platform(runtime.GOOS),
+		Instance: s.Instance, StartedAt: s.StartedAt, Version: version.String(), Platform: futago.Platform(runtime.GOOS),
 		Now: time.Now().UTC(), HostNames: h.names, Addresses: h.addresses, Facilities: c.Facilities, Interval: c.Interval,
 		Capabilities: capability.Own(),
 	}
