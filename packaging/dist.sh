@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the packages, the Windows agent, futago-guest and their checksums, on Linux:
+# Builds the packages, the Windows agent, futago-guest, their third-party notices and checksums, on Linux:
 #   packaging/dist.sh [DIR]
 # DIR defaults to build/dist. TARGETS selects from "amd64 arm64 windows", and PACKAGES from
 # "futago futago-agent futago-guest". FUTAGO_BIN, FUTAGO_AGENT_BIN and FUTAGO_GUEST_BIN replace the
@@ -11,9 +11,10 @@ source=$PWD
 out=$(realpath -m "${1:-build/dist}")
 host=$(${GO:-go} env GOHOSTARCH)
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
-# The commit's time orders the builds of one version number.
+# The commit's time orders the builds of one version number, and its hash tells them apart.
+commit=$(git describe --always --exclude='*' --dirty=.dirty 2>/dev/null || echo dev)
 number=$(sed -n 's/^const Number = "\(.*\)"$/\1/p' version/version.go)
-PACKAGE_VERSION=${PACKAGE_VERSION:-$number+$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M%S)}
+PACKAGE_VERSION=${PACKAGE_VERSION:-$number+$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M%S).$commit}
 export SOURCE_DATE_EPOCH PACKAGE_VERSION
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -35,12 +36,16 @@ binary() {
 # put PATH writes standard input to a file of the staged package.
 put() { install -D -m 644 /dev/stdin "$stage/root/usr/$1"; }
 
+# notices PROGRAM OS ARCH prints the licence texts of what a program contains.
+notices() { ${GO:-go} run ./packaging/internal/notices -os "$2" -arch "$3" "./cmd/$1"; }
+
 make -s bin/nfpm
 futago=$(binary futago "$host")
 for target in ${TARGETS:-amd64 arm64 windows}; do
 	if [ "$target" = windows ]; then
 		make -s bin/futago-windows-amd64.exe
 		cp bin/futago-windows-amd64.exe "$work/out/futago-agent_${PACKAGE_VERSION}_windows_amd64.exe"
+		notices futago-agent windows amd64 >"$work/out/futago-notices_agent_windows_amd64.txt"
 		continue
 	fi
 	for package in ${PACKAGES:-futago futago-agent futago-guest}; do
@@ -49,6 +54,7 @@ for target in ${TARGETS:-amd64 arm64 windows}; do
 		if [ "$package" = futago-guest ]; then # a plain program, because a guest may run any Linux
 			install -m 755 "$program" "$work/out/futago-guest_${PACKAGE_VERSION}_linux_$target"
 			install -m 644 packaging/futago-guest.service "$work/out"
+			notices "$package" linux "$target" >"$work/out/futago-notices_guest_linux_$target.txt"
 			continue
 		elif [ "$package" = futago ]; then
 			DESTDIR=$stage/root PREFIX=/usr BINARY=$program packaging/install.sh install
@@ -61,6 +67,7 @@ for target in ${TARGETS:-amd64 arm64 windows}; do
 			# The commands that manage a cluster's agents are only in the full program.
 			"$futago" help --man agent | awk '/^\.S[HS]/ { skip = /futago agent (list|show|remove)/ } !skip' | gzip -9n | put share/man/man1/futago.1.gz
 		fi
+		notices "$package" linux "$target" | put "share/doc/$package/THIRD-PARTY-NOTICES"
 		for step in preinstall postinstall preremove postremove; do
 			sed "s/@PACKAGE@/$package/; s/@STEP@/$step/" packaging/package/scripts.sh >"$stage/$step"
 		done
@@ -72,6 +79,6 @@ for target in ${TARGETS:-amd64 arm64 windows}; do
 done
 (cd "$work/out" && sha256sum -- futago* >SHA256SUMS)
 mkdir -p "$out"
-rm -f "$out"/futago[-_]*.{deb,rpm,exe} "$out"/futago-guest_*_linux_*
+rm -f "$out"/futago[-_]*.{deb,rpm,exe,txt} "$out"/futago-guest_*_linux_*
 mv "$work"/out/* "$out"
 ls -1sh "$out"

@@ -42,9 +42,14 @@ const buildPackages = `
 	cd "$ROOT/dist"
 	sha256sum --check SHA256SUMS | grep -c '^futago-guest' | grep -x 2
 	./futago-guest_*_linux_* --version
+	grep -c '^==== github.com/cilium/ebpf@' futago-notices_guest_linux_*.txt
 	for package in futago futago-agent; do
 		files() { sed -n 's|^\.\?\(/usr/.*[^/]\)$|\1|p' | sort; }
-		diff <(dpkg-deb --fsys-tarfile ${package}_*.deb | tar -t | files) <(rpm -qlp $package-[0-9]*.rpm | files)
+		diff <(dpkg-deb --fsys-tarfile ${package}_*.deb | tar -t | files) <(rpm -qlp $package-[0-9]*.rpm | grep -vx /usr/share/doc/$package | files)
+		dpkg-deb --fsys-tarfile ${package}_*.deb | tar -xO ./usr/share/doc/$package/THIRD-PARTY-NOTICES | grep -c '^==== Go go'
+		# The packages of both earlier releases are 0.1.0 and a time.
+		dpkg --compare-versions "$(dpkg-deb -f ${package}_*.deb Version)" gt 0.1.0+99991231235959
+		rpm --eval "%{lua:print(rpm.vercmp('$(rpm -qp --qf '%{VERSION}' $package-[0-9]*.rpm)', '0.1.0+99991231235959'))}" | grep -x 1
 		rpm -qp --scripts $package-[0-9]*.rpm | grep -c '^step=' | grep -x 4
 		dpkg-deb --fsys-tarfile ${package}_*.deb | tar -xO ./usr/share/man/man1/futago.1.gz | zcat >page
 		groff -k -man -ww -Tutf8 -P-cbou page 2>warnings | grep -c 'futago agent enrol'

@@ -13,6 +13,7 @@ conflicts: [futago] # both contain /usr/bin/futago
 contents:
   - {src: root/usr/bin/futago, dst: /usr/bin/futago}
   - {src: root/usr/lib, dst: /usr/lib}
+  - {dst: /usr/share/doc/futago-agent, type: dir} # so that rpm removes it
   - {src: root/usr/share, dst: /usr/share}
 scripts:
   preinstall: preinstall

@@ -16,6 +16,7 @@ contents:
   - {src: futago, dst: /usr/bin/clp_sambamon, type: symlink}
   - {src: futago, dst: /usr/bin/clp_nfsmon, type: symlink}
   - {src: root/usr/lib, dst: /usr/lib}
+  - {dst: /usr/share/doc/futago, type: dir} # so that rpm removes it
   - {src: root/usr/share, dst: /usr/share}
 scripts:
   preinstall: preinstall
