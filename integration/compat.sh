@@ -1,6 +1,6 @@
 #!/bin/bash
 # Checks that the Go API, the REST API and the command line are backward compatible
-# with the first release. Needs the git history. Arguments are passed to go test.
+# with each release. Needs the git history. Arguments are passed to go test.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export CGO_ENABLED=0

@@ -55,12 +55,15 @@ func cliBreaks(before, after grammar) (breaks []string) {
 }
 
 func TestCLI(t *testing.T) {
-	source := released(t)
+	needScript(t)
 	for _, name := range []string{"futago", "futago-agent"} {
 		t.Run(name, func(t *testing.T) {
-			before := loadGrammar(t, source, name, mutation{})
-			t.Logf("%d released commands", len(before))
-			wantCompatible(t, cliBreaks(before, loadGrammar(t, release.Root(t), name, mutation{})))
+			now := loadGrammar(t, release.Root(t), name, mutation{})
+			eachRelease(t, func(t *testing.T, source string) {
+				before := loadGrammar(t, source, name, mutation{})
+				t.Logf("%d released commands", len(before))
+				wantCompatible(t, cliBreaks(before, now))
+			})
 		})
 	}
 }

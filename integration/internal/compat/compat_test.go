@@ -24,7 +24,13 @@ func needScript(t *testing.T) {
 func released(t *testing.T) string {
 	t.Helper()
 	needScript(t)
-	return release.Source(t)
+	return release.First.Source(t)
+}
+
+// eachRelease runs a subtest with the source of each release.
+func eachRelease(t *testing.T, test func(t *testing.T, source string)) {
+	needScript(t)
+	release.Each(t, func(t *testing.T, r release.Release) { test(t, r.Source(t)) })
 }
 
 // mutation is an edit that shows what a check detects.
@@ -54,7 +60,7 @@ func wantCompatible(t *testing.T, breaks []string) {
 	t.Helper()
 	if len(breaks) > 0 {
 		slices.Sort(breaks)
-		t.Errorf("incompatible with %s:\n%s", release.First, strings.Join(breaks, "\n"))
+		t.Errorf("incompatible changes:\n%s", strings.Join(breaks, "\n"))
 	}
 }
 

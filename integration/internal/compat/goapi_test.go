@@ -28,7 +28,7 @@ func goBreaks(t *testing.T, before, after string) (breaks []string) {
 }
 
 func TestGoAPI(t *testing.T) {
-	wantCompatible(t, goBreaks(t, released(t), release.Root(t)))
+	eachRelease(t, func(t *testing.T, source string) { wantCompatible(t, goBreaks(t, source, release.Root(t))) })
 }
 
 func TestGoAPI_DetectsBreaks(t *testing.T) {
@@ -46,6 +46,7 @@ func TestGoAPI_DetectsBreaks(t *testing.T) {
 		{"field removed", "Field int", "", "Field: removed"},
 		{"interface method added", "Get()", "Get(); Put()", "Put: added"},
 		{"field added", "Field", "Field, Other", ""},
+		{"method added", "func Open() {}", "func Open() {}; type hidden int; func (T) With(hidden) {}", ""},
 		{"new release", "0.1", "0.2", ""},
 	} {
 		t.Run(m.name, func(t *testing.T) { m.check(t, goBreaks(t, before, create(t, "version/v.go", m.apply(t, source)))) })

@@ -184,7 +184,9 @@ func (d *apiDiff) schema(at string, was, now *schema, request bool) {
 const openAPIFile = "httpapi/testdata/openapi.yaml"
 
 func TestOpenAPI(t *testing.T) {
-	wantCompatible(t, restBreaks(t, read(t, released(t), openAPIFile), read(t, release.Root(t), openAPIFile)))
+	eachRelease(t, func(t *testing.T, source string) {
+		wantCompatible(t, restBreaks(t, read(t, source, openAPIFile), read(t, release.Root(t), openAPIFile)))
+	})
 }
 
 func TestOpenAPI_DetectsBreaks(t *testing.T) {

@@ -10,10 +10,28 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/futago/futago/internal/clusterversion"
 )
 
-// First is the commit of the first release: cluster version 1.
-const First = "5137cdf"
+// A Release is a released commit, and the highest cluster version that it supports.
+type Release struct {
+	Commit         string
+	ClusterVersion clusterversion.Version
+}
+
+// The releases, which both print the version number 0.1.0.
+var (
+	First  = Release{"5137cdf", clusterversion.V1}
+	Second = Release{"49042ad", clusterversion.V2}
+)
+
+// Each runs a subtest for each release, oldest first.
+func Each(t *testing.T, test func(*testing.T, Release)) {
+	for _, r := range []Release{First, Second} {
+		t.Run(r.Commit, func(t *testing.T) { test(t, r) })
+	}
+}
 
 // Root returns the root of the working tree.
 func Root(tb testing.TB) string {
@@ -21,13 +39,13 @@ func Root(tb testing.TB) string {
 	return run(tb, ".", "git", "rev-parse", "--show-toplevel")
 }
 
-// Source returns a directory with the source of [First]; do not modify it.
+// Source returns a directory with the release's source; do not modify it.
 // The path is stable between runs, so that Go's build cache applies.
-func Source(tb testing.TB) string {
+func (r Release) Source(tb testing.TB) string {
 	tb.Helper()
 	cache, err := os.UserCacheDir()
 	must(tb, err)
-	dir := filepath.Join(cache, "futago-"+First)
+	dir := filepath.Join(cache, "futago-"+r.Commit)
 	if _, err := os.Stat(dir); err == nil {
 		return dir
 	}
@@ -36,7 +54,7 @@ func Source(tb testing.TB) string {
 	must(tb, err)
 	defer func() { must(tb, os.RemoveAll(tmp)) }()
 	archive := filepath.Join(tb.TempDir(), "source.tar")
-	run(tb, Root(tb), "git", "archive", "--output", archive, First)
+	run(tb, Root(tb), "git", "archive", "--output", archive, r.Commit)
 	run(tb, tmp, "tar", "xf", archive)
 	if err := os.Rename(tmp, dir); !errors.Is(err, fs.ErrExist) { // another test may have won
 		must(tb, err)

@@ -1,3 +1,3 @@
-// Package upgrade tests the rolling upgrade from the first release to the
+// Package upgrade tests the rolling upgrade from each release to the
 // working tree, with real processes on loopback.
 package upgrade

@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/integration/internal/release"
 	"github.com/futago/futago/internal/tier"
 )
 
@@ -24,7 +25,7 @@ import (
 func TestHistoryMigrates(t *testing.T) {
 	tier.Lab(t)
 	const events = 40_000
-	old, current := binaries(t, "")
+	old, current := binaries(t, release.First, "")
 	s := newSite(t, old)
 	s.closeEventsEarly(old)
 	for m, host := range s.hosts {

@@ -11,18 +11,23 @@ import (
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/store"
+	"github.com/futago/futago/version"
 )
 
-func binaries(t *testing.T, tags string) (old, current string) {
+func binaries(t *testing.T, from release.Release, tags string) (old, current string) {
 	t.Helper()
-	return release.Build(t, release.Source(t), "futago", ""), release.Build(t, release.Root(t), "futago", tags)
+	return release.Build(t, from.Source(t), "futago", ""), release.Build(t, release.Root(t), "futago", tags)
 }
 
 func raised(st futago.ClusterStatus) bool { return st.ClusterVersion == clusterversion.Supported }
 
 func TestRollingUpgrade(t *testing.T) {
 	tier.Lab(t)
-	old, current := binaries(t, "")
+	release.Each(t, rollingUpgrade)
+}
+
+func rollingUpgrade(t *testing.T, from release.Release) {
+	old, current := binaries(t, from, "")
 	s := newSite(t, old)
 	s.startAgent(old)
 	jobs := []string{"first", "second", "third", "fourth"}
@@ -30,6 +35,13 @@ func TestRollingUpgrade(t *testing.T) {
 	long := s.startNet(old, jobs...)
 	s.until("load-0", old, "events --limit 1000 --dir a")
 	backedUp := s.traps("a")
+	s.write("calendar.yaml", "{name: always, time_zone: UTC, rules: [{}]}")
+	s.write("silence.yaml", "{name: quiet, calendar: always}")
+	hasRecords := from.ClusterVersion >= clusterversion.V2
+	if hasRecords {
+		s.write("channel.yaml", "{name: stored, webhook: {url: 'http://127.0.0.1:9/'}}")
+		s.run(old, "channel set channel.yaml --dir a")
+	}
 	s.write("passphrase", "correct horse battery")
 	s.run(old, "backup old.tar.gz --dir a --passphrase-file passphrase")
 
@@ -38,12 +50,17 @@ func TestRollingUpgrade(t *testing.T) {
 	s.finishJob("first", "second")
 	s.until("mixed versions: upgrade manager a", current, "status --dir b")
 	s.until("mixed", current, "run web1 --dir b -- echo mixed")
-	s.write("calendar.yaml", "{name: always, time_zone: UTC, rules: [{}]}")
-	s.write("silence.yaml", "{name: quiet, calendar: always}")
 	s.run(current, "calendar set calendar.yaml --dir b")
 	s.until("always", old, "calendars --dir a")
-	_, refusal := s.try(current, "silence set silence.yaml --dir b")
-	s.wantFault(refusal, "upgrade manager a")
+	if _, err := s.try(current, "silence set silence.yaml --dir b"); hasRecords {
+		s.must(err)
+		s.until("quiet", old, "silences --dir a")
+	} else {
+		s.wantFault(err, "upgrade manager a")
+	}
+	s.wantVersion(from.ClusterVersion)
+	s.until("a runs 0.1.0 (", current, "status --dir b")
+	s.until("b runs "+version.Number+" (", current, "status --dir b")
 
 	t.Log("roll b back")
 	s.restart("b", old)
@@ -76,7 +93,11 @@ func TestRollingUpgrade(t *testing.T) {
 	s.stop("agent")
 	s.stop("a")
 	s.stop("b")
-	s.checkSessionVersions(map[string]uint32{long: 0, later: clusterversion.Supported})
+	sessions := map[string]uint32{long: from.ClusterVersion, later: clusterversion.Supported}
+	if from == release.First {
+		sessions[long] = 0 // it stores no version
+	}
+	s.checkSessionVersions(sessions)
 
 	t.Log("restore the old backup")
 	s.run("mv", "a a.lost")
@@ -84,6 +105,9 @@ func TestRollingUpgrade(t *testing.T) {
 	s.restart("a", current)
 	s.await("a", raised)
 	s.until("fourth", current, "session --dir a "+long)
+	if hasRecords {
+		s.until("stored", current, "channels --dir a")
+	}
 	restored := s.traps("a")
 	for mark := range backedUp {
 		if restored[mark] != 1 {
@@ -92,10 +116,35 @@ func TestRollingUpgrade(t *testing.T) {
 	}
 }
 
+// A cluster rises to the highest version that all members support, whichever of them leads.
+func TestHighestCommonVersion(t *testing.T) {
+	tier.Lab(t)
+	first, current := binaries(t, release.First, "")
+	second := release.Build(t, release.Second.Source(t), "futago", "")
+	s := newSite(t, first)
+	s.must(s.upgradeFirst(current))
+	s.wantVersion(clusterversion.V1)
+	s.restart("a", second)
+	s.await("a", func(st futago.ClusterStatus) bool { return st.ClusterVersion > clusterversion.V1 })
+	s.must(s.healthy())
+	s.write("channel.yaml", "{name: stored, webhook: {url: 'http://127.0.0.1:9/'}}")
+	s.run(current, "channel set channel.yaml --dir b")
+	s.until("stored", second, "channels --dir a")
+	s.wantVersion(clusterversion.V2)
+	s.restart("a", current)
+	s.await("a", raised)
+	s.must(s.healthy())
+	s.until("stored", current, "channels --dir a")
+}
+
 // The first step of the upgrade must fail when the version gate is removed.
 func TestWithoutGate(t *testing.T) {
 	tier.Lab(t)
-	old, ungated := binaries(t, "unsaferules")
+	release.Each(t, withoutGate)
+}
+
+func withoutGate(t *testing.T, from release.Release) {
+	old, ungated := binaries(t, from, "unsaferules")
 	s := newSite(t, old)
 	s.env = []string{"FUTAGO_RULES_OFF=VersionGate"}
 	err := s.upgradeFirst(ungated)
@@ -149,6 +198,14 @@ func (s *site) upgradeFirst(bin string) error {
 	return s.healthy()
 }
 
+// wantVersion checks the cluster version as manager b reports it.
+func (s *site) wantVersion(want clusterversion.Version) {
+	s.t.Helper()
+	if st := s.await("b", func(st futago.ClusterStatus) bool { return st.ClusterVersion >= want }); st.ClusterVersion != want {
+		s.t.Fatalf("the cluster is at version %d, want %d", st.ClusterVersion, want)
+	}
+}
+
 func (s *site) wantFault(err error, text string) {
 	s.t.Helper()
 	if !strings.Contains(fmt.Sprint(err), text) {
@@ -168,10 +225,10 @@ func (s *site) checkSessionVersions(want map[string]uint32) {
 	tx, err := db.Begin(s.t.Context())
 	s.must(err)
 	defer tx.Rollback()
-	for id, version := range want {
+	for id, v := range want {
 		got, found, err := tx.Session(id)
-		if !found || got.Start.ClusterVersion != version {
-			s.t.Errorf("session %s has version %d, want %d (found %t, %v)", id, got.Start.ClusterVersion, version, found, err)
+		if !found || got.Start.ClusterVersion != v {
+			s.t.Errorf("session %s has version %d, want %d (found %t, %v)", id, got.Start.ClusterVersion, v, found, err)
 		}
 	}
 }
