@@ -73,14 +73,24 @@ lab: ## two managers and a witness in three virtual machines; vagrant up alone s
 deps: ## the Debian packages that the lab tier uses
 	@integration/deps.sh
 
+# The checks share one build cache. They need no debug information.
+test test-lab test-sim lint cross compat: export GOFLAGS := $(shell $(GO) env GOFLAGS) -gcflags=all=-dwarf=false
+
 test: ## the quick tier, which needs only Go and no root: PKGS="./manager ./store"
 	integration/test.sh quick $(PKGS)
 
 test-lab: deps build ## all other tests, as root: namespaces, real servers, virtual machines, model checks
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago integration/test.sh lab $(PKGS)
 
-compat: ## compare the Go API, REST API and command line with the first release
+compat: ## compare the Go API, REST API and command line with each release
 	integration/compat.sh
+
+.PHONY: cross test-sim
+cross: ## go vet for the Windows agent and for arm64
+	integration/cross.sh
+
+test-sim: deps ## the simulated tests under the race detector
+	RUN='^TestSim' integration/race.sh $$(grep -rl --include='*_test.go' '^func TestSim' ./manager/internal | xargs dirname | sort -u)
 
 .PHONY: test-console
 test-console: deps build ## a shift in Chromium with axe-core (needs npm); screenshots go to build/console

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests under the race detector: of the packages that are named, or of all. A race that any process
 # reports is a failure, also when the test in which it showed has passed. Only a test that
-# missed a deadline is rerun.
+# missed a deadline is rerun. RUN selects tests by a pattern.
 #
 # The tests of the whole, which are run for all packages or for ./integration, have the product's own
 # processes built with the detector. Those run that together use each part of the product. Left out are
@@ -29,7 +29,7 @@ for p in "${packages[@]}"; do
 done
 CGO_ENABLED=0 go build -o "$work/" ./integration/cmd/testreport || exit 1
 export FUTAGO_TEST_RERUN=yes
-[ ${#tests[@]} -eq 0 ] || run -p 2 -parallel 2 -skip "$machines" "${tests[@]}" >"$work/first"
+[ ${#tests[@]} -eq 0 ] || run -p 2 -parallel 2 -run "${RUN-}" -skip "$machines" "${tests[@]}" >"$work/first"
 if [ ${#own[@]} -gt 0 ]; then
 	go build -race "${plain[@]}" -o "$work/" ./cmd/futago ./cmd/futago-agent || exit 1
 	export FUTAGO_BIN=$work/futago FUTAGO_AGENT_BIN=$work/futago-agent

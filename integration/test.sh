@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs one tier of tests: test.sh quick|lab [PACKAGE...]. Without arguments, both.
 # The quick tier starts every test, and lab tests skip with a marker. The lab tier
-# runs exactly those. Only missed deadlines are rerun. See docs/testing.md.
+# runs those, and any other that skipped. Only missed deadlines are rerun. See docs/testing.md.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 case ${1-} in
@@ -13,7 +13,7 @@ esac
 tier=$1
 shift
 logs=build/test/$tier quick=build/test/quick report=build/test/testreport
-export PATH=$PATH:/usr/sbin:/sbin
+[ "$tier" = quick ] || export PATH=$PATH:/usr/sbin:/sbin
 # Slow packages start first, so that none runs alone at the end.
 [ $# -gt 0 ] || set -- ./manager ./raftfsm/thirdvote/model ./cmd/futago ./groups/template ./groups/host ./raftfsm/thirdvote ./httpapi ./...
 # These use the whole machine, so the lab tier runs them one at a time. A mount namespace
@@ -22,10 +22,11 @@ alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failove
 
 # run LOG ARG... runs go test. A hung test times out, and is named, before CI stops this script.
 # The compiler and linker run under nice, so that they do not stall another package's timers.
+# They trade memory for speed with GOGC, which the tests themselves do not inherit.
 run() {
 	local log=$logs/$1.json
 	shift
-	go test -toolexec nice -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
+	go test -toolexec 'nice env GOGC=400' -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
 		tee -a "$log" | "$report" -follow || touch "$logs/failed"
 }
 
@@ -53,7 +54,8 @@ go build -o "$report" ./integration/cmd/testreport || exit
 export FUTAGO_TEST_TIER=$tier FUTAGO_RIG_LOGS=${FUTAGO_RIG_LOGS:-$PWD/$logs}
 checks=()
 if [ "$tier" = quick ]; then
-	FUTAGO_TEST_RERUN=yes run tests -p 2 "$@"
+	# Most tests wait for timers, so four packages at a time keep two cores busy.
+	FUTAGO_TEST_RERUN=yes run tests -p 4 "$@"
 else
 	if [ "$(cat $quick/sources 2>/dev/null)" != "$sources" ]; then
 		echo "running the quick tier first, to find the lab tests"
