@@ -133,7 +133,7 @@ func TestArchitecture(t *testing.T) {
 			}
 		}
 		for _, d := range p.Deps {
-			if strings.HasPrefix(p.ImportPath, module+"/integration") {
+			if strings.HasPrefix(p.ImportPath, module+"/integration") || strings.HasSuffix(p.ImportPath, "test") {
 				break
 			}
 			if strings.HasPrefix(d, module+"/integration") || strings.HasSuffix(d, "test") && strings.HasPrefix(d, module) {

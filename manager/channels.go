@@ -2,13 +2,11 @@ package manager
 
 import (
 	"context"
-	"crypto/sha256"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/raftfsm/command"
 )
 
 // channelTestTimeout is shorter than a client waits.
@@ -16,19 +14,7 @@ const channelTestTimeout = 12 * time.Second
 
 // sender returns what sends notifications from this manager.
 func (m *Manager) sender() *notify.Sender {
-	return &notify.Sender{StartJob: func(ctx context.Context, key string, start futago.JobStart, trigger futago.JobTrigger) error {
-		ses, err := m.session()
-		if err != nil {
-			return err
-		}
-		sum := sha256.Sum256([]byte("notification " + key))
-		id := command.ID(sum[:])
-		js, err := m.jobScheduler().Prepare(ctx, ses.replica, id, start, trigger)
-		if err != nil {
-			return err
-		}
-		return m.taskEnv().Propose(ctx, ses.replica, id, &command.StartSession{Session: js})
-	}}
+	return &notify.Sender{StartJob: m.jobScheduler().StartOnce}
 }
 
 // TestChannel sends a test message from this manager, bypassing the outbox.

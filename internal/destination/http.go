@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"strings"
 	"time"
@@ -23,17 +24,26 @@ const sendTimeout = 30 * time.Second
 // ErrRejected marks samples that the receiver will never accept.
 var ErrRejected = errors.New("the receiver rejected samples")
 
+// Dial replaces the network, and with it proxies and the TLS of syslog.
+type Dial func(ctx context.Context, network, address string) (net.Conn, error)
+
 // Client sends to one destination, whose secrets are in plain text. It is for one goroutine.
 type Client struct {
 	d       *Destination
+	dial    Dial
 	http    *http.Client
 	created bool // the ClickHouse table
 }
 
 // NewClient does not connect. Redirects are errors, because they would turn a POST into a GET.
-func NewClient(d *Destination) *Client {
-	return &Client{d: d, http: &http.Client{
-		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: d.Config(""), IdleConnTimeout: 2 * time.Second},
+// dial may be nil.
+func NewClient(d *Destination, dial Dial) *Client {
+	transport := &http.Transport{DialContext: dial, TLSClientConfig: d.Config(""), IdleConnTimeout: 2 * time.Second}
+	if dial == nil {
+		transport.Proxy = http.ProxyFromEnvironment
+	}
+	return &Client{d: d, dial: dial, http: &http.Client{
+		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, Timeout: sendTimeout,
 	}}
 }

@@ -45,9 +45,12 @@ func (c *Client) sendSyslog(ctx context.Context, events []futago.Event) (err err
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	var conn net.Conn
-	if c.d.Syslog.TLS {
+	switch {
+	case c.dial != nil:
+		conn, err = c.dial(ctx, "tcp", c.d.Syslog.Address)
+	case c.d.Syslog.TLS:
 		conn, err = (&tls.Dialer{Config: c.d.Config("")}).DialContext(ctx, "tcp", c.d.Syslog.Address)
-	} else {
+	default:
 		conn, err = new(net.Dialer).DialContext(ctx, "tcp", c.d.Syslog.Address)
 	}
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"net"
 	"sync"
 	"time"
 
@@ -134,6 +135,8 @@ func (f *Failure) Unwrap() error { return f.Err }
 type Sender struct {
 	// StartJob starts a job session, at most once for each key.
 	StartJob func(ctx context.Context, key string, start futago.JobStart, trigger futago.JobTrigger) error
+	// Dial, if set, replaces the network, and with it proxies and implicit TLS outside HTTP.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 
 	mu     sync.Mutex
 	tokens map[string]cachedToken // by channel
@@ -151,6 +154,7 @@ func (s *Sender) Send(ctx context.Context, c *Channel, m alert.Message) error {
 		l, _ = new(Channel).compose(m)
 		l.channel, l.Text = c, l.Text+"\nThe channel's template failed: "+err.Error()
 	}
+	l.sender = s
 	ctx, cancel := context.WithTimeout(ctx, c.timeout())
 	defer cancel()
 	return t.send(ctx, s, l)

@@ -40,9 +40,13 @@ func (e Endpoint) validate() error {
 }
 
 // httpClient follows no redirect: that would turn a POST into a GET and report success.
-func (c *Channel) httpClient() *http.Client {
+func (s *Sender) httpClient(c *Channel) *http.Client {
+	transport := &http.Transport{DialContext: s.Dial, TLSClientConfig: c.tlsConfig(""), DisableKeepAlives: true}
+	if s.Dial == nil {
+		transport.Proxy = http.ProxyFromEnvironment
+	}
 	return &http.Client{
-		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: c.tlsConfig(""), DisableKeepAlives: true},
+		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 }
@@ -60,7 +64,7 @@ func post[T any](ctx context.Context, e Endpoint, l *letter, payload T) error {
 	for name, value := range e.Headers {
 		req.Header.Set(name, string(value))
 	}
-	res, err := l.channel.httpClient().Do(req)
+	res, err := l.sender.httpClient(l.channel).Do(req)
 	if err != nil {
 		return errors.Unwrap(err) // the *url.Error quotes the URL
 	}

@@ -125,7 +125,7 @@ func (m *Mail) sendTo(ctx context.Context, server string, options []mail.Option,
 		policy = mail.TLSMandatory
 	}
 	// go-mail applies its context only to dialling, so the connection is tied to ours.
-	dial := func(context.Context, string, string) (net.Conn, error) { return l.channel.dial(ctx, protocol, server) }
+	dial := func(context.Context, string, string) (net.Conn, error) { return l.dial(ctx, protocol, server) }
 	client, err := mail.NewClient(host, append(options, mail.WithTLSPolicy(policy), mail.WithTLSConfig(l.channel.tlsConfig(host)), mail.WithDialContextFunc(dial))...)
 	if err != nil {
 		return false, err

@@ -34,7 +34,7 @@ func (s *Sender) token(ctx context.Context, c *Channel, o *OAuth2) (string, erro
 	if !reflect.DeepEqual(cached.settings, o) {
 		cached.token = &oauth2.Token{RefreshToken: string(o.RefreshToken)}
 	}
-	ctx = context.WithValue(ctx, oauth2.HTTPClient, c.httpClient())
+	ctx = context.WithValue(ctx, oauth2.HTTPClient, s.httpClient(c))
 	id, secret := o.ClientID, string(o.ClientSecret)
 	source := oauth2.ReuseTokenSource(cached.token, (&clientcredentials.Config{ClientID: id, ClientSecret: secret, TokenURL: o.TokenURL, Scopes: o.Scopes}).TokenSource(ctx))
 	if o.RefreshToken != "" {

@@ -34,7 +34,7 @@ var syslogSeverity = map[alert.Priority]int{alert.Critical: 2, alert.Unknown: 3,
 
 func (s *Syslog) send(ctx context.Context, _ *Sender, l *letter) error {
 	protocol := cmp.Or(s.Protocol, "udp")
-	conn, err := l.channel.dial(ctx, protocol, s.Address)
+	conn, err := l.dial(ctx, protocol, s.Address)
 	if err != nil {
 		return err
 	}
@@ -63,10 +63,13 @@ func hostPort(address string) (host string, port int, err error) {
 }
 
 // dial connects by udp, tcp or tls. The connection is closed when ctx is done.
-func (c *Channel) dial(ctx context.Context, protocol, address string) (conn net.Conn, err error) {
-	if protocol == "tls" {
-		conn, err = (&tls.Dialer{Config: c.tlsConfig("")}).DialContext(ctx, "tcp", address)
-	} else {
+func (l *letter) dial(ctx context.Context, protocol, address string) (conn net.Conn, err error) {
+	switch {
+	case l.sender.Dial != nil:
+		conn, err = l.sender.Dial(ctx, protocol, address)
+	case protocol == "tls":
+		conn, err = (&tls.Dialer{Config: l.channel.tlsConfig("")}).DialContext(ctx, "tcp", address)
+	default:
 		conn, err = new(net.Dialer).DialContext(ctx, protocol, address)
 	}
 	if err == nil {

@@ -31,6 +31,7 @@ type letter struct {
 	Alert         alert.Notice
 	Subject, Text string
 	channel       *Channel
+	sender        *Sender
 }
 
 func (c *Channel) compose(m alert.Message) (*letter, error) {

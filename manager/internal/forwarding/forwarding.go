@@ -27,6 +27,7 @@ type Runner struct {
 	Env    task.Env
 	Keys   resource.Keys
 	Alerts alert.Sink
+	Dial   destination.Dial // nil except in simulations
 }
 
 // Run works until ctx is done.
@@ -90,7 +91,7 @@ func (r Runner) open(ctx context.Context, replica *task.Replica, docs []record.D
 			}
 		}
 	}
-	committing := new(sync.Mutex)
+	committing := task.NewMutex()
 	for _, doc := range docs {
 		s := &sender{Runner: r, replica: replica, committing: committing}
 		if err := json.Unmarshal(doc.Value, &s.to); err != nil {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/futago/futago"
@@ -33,7 +32,7 @@ const (
 type sender struct {
 	Runner
 	replica    *task.Replica
-	committing *sync.Mutex // all cursors share one sequence
+	committing task.Mutex // all cursors share one sequence
 	to         destination.Destination
 	cursor     destination.Cursor
 	client     *destination.Client
@@ -60,7 +59,7 @@ func (s *sender) loadCursor(ctx context.Context, b *record.Batch) (err error) {
 
 func (s *sender) run(ctx context.Context) {
 	broken := resource.Open(&s.to, s.Keys)
-	s.client = destination.NewClient(&s.to)
+	s.client = destination.NewClient(&s.to, s.Dial)
 	defer s.client.Close()
 	failures, healthy := 0, false // an earlier leader may have left an alert open
 	for ctx.Err() == nil {

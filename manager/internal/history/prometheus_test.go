@@ -46,7 +46,7 @@ func TestSameAsPrometheus(t *testing.T) {
 	}
 	batches, err := r.log.Batches(t.Context(), 0, math.MaxInt)
 	r.must(err)
-	client := destination.NewClient(&destination.Destination{RemoteWrite: &destination.RemoteWrite{Server: destination.Server{URL: peer + "/api/v1/write"}}})
+	client := destination.NewClient(&destination.Destination{RemoteWrite: &destination.RemoteWrite{Server: destination.Server{URL: peer + "/api/v1/write"}}}, nil)
 	defer client.Close()
 	encoder := timeseries.RemoteWriter{Reader: r.log}
 	for _, b := range batches {

@@ -36,6 +36,8 @@ type Options struct {
 	Memory func(bytes int)
 	// History, if set, receives every numeric result.
 	History monitoring.History
+	// Checker, if set, replaces the checks that use the network.
+	Checker func(*monitoring.Check, *futago.Node) monitoring.Checker
 }
 
 // Engine belongs to one leadership term.
@@ -53,7 +55,7 @@ type Engine struct {
 	requests  requests
 	reporting sync.Map // IDs of agents with a report in progress, and targets whose event log is being read
 
-	committing sync.Mutex // orders commits; taken before mu
+	committing task.Mutex // orders commits; taken before mu
 
 	mu      sync.Mutex // guards the rest, and the mutable fields of instances
 	signals []alert.Signal
@@ -62,7 +64,7 @@ type Engine struct {
 
 // New creates the engine of a leadership term.
 func New(term context.Context, env task.Env, o Options) *Engine {
-	return &Engine{env: env, o: o, term: term, wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries)}
+	return &Engine{env: env, o: o, term: term, wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), committing: task.NewMutex()}
 }
 
 // Run works until ctx is done.

@@ -63,18 +63,23 @@ func (e *Engine) start(ctx context.Context, in *instance, within time.Duration) 
 	}
 }
 
+// wall converts the time of a timer to the manager's clock, which a simulation may have stepped.
+func (e *Engine) wall(t time.Time) time.Time {
+	return t.Add(time.Until(e.env.Now()).Round(time.Second))
+}
+
 func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
-	running := e.inFlight.Add(1)
+	running, at := e.inFlight.Add(1), e.wall(due)
 	defer e.inFlight.Add(-1)
 	switch {
-	case !e.config.Load().operates(in.policy.Calendar, due):
+	case !e.config.Load().operates(in.policy.Calendar, at):
 		return
 	case in.hanging && running > maxInFlight/2:
 		e.o.Metrics.skipped.Inc()
 		return
 	case running > maxInFlight:
 		e.o.Metrics.skipped.Inc()
-		e.observe(in, due, monitoring.Unknown(fmt.Sprintf("the check was skipped because %d others are in flight", maxInFlight)))
+		e.observe(in, at, monitoring.Unknown(fmt.Sprintf("the check was skipped because %d others are in flight", maxInFlight)))
 		return
 	}
 	if cpuqueue.AwaitTurn(); ctx.Err() != nil {
@@ -88,7 +93,7 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 	result := in.check.Run(ctx, in.policy.TimeLimit())
 	in.hanging = time.Since(start) >= in.policy.TimeLimit()
 	if ctx.Err() == nil {
-		cpuqueue.Run(func() { e.observe(in, due, result) })
+		cpuqueue.Run(func() { e.observe(in, at, result) })
 	}
 }
 
@@ -105,6 +110,9 @@ func (e *Engine) checker(in *instance) monitoring.Checker {
 	}
 	if check.EventLog != nil {
 		return e.eventLogChecker(in)
+	}
+	if e.o.Checker != nil {
+		return e.o.Checker(&check, in.host)
 	}
 	return checks.New(&check, in.host, e.o.Keys)
 }

@@ -161,7 +161,7 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	}
 	e.mu.Unlock()
 	for _, in := range overdue {
-		e.observe(in, now, monitoring.Unknown("the agent is connected, but sends no results for this monitor; see its log"))
+		e.observe(in, e.wall(now), monitoring.Unknown("the agent is connected, but sends no results for this monitor; see its log"))
 	}
 	return nil
 }
@@ -169,7 +169,7 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 // overdue needs a poll from after the deadline. A lost agent is therefore one alert, that of
 // its connection, however long the leader takes to miss it.
 func (e *Engine) overdue(c *config, in *instance, now time.Time) bool {
-	if !c.operates(in.policy.Calendar, now) {
+	if !c.operates(in.policy.Calendar, e.wall(now)) {
 		in.awaited = now
 	}
 	patience := 2*in.policy.Interval() + in.policy.TimeLimit() + staleMargin

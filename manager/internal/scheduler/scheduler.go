@@ -4,6 +4,7 @@ package scheduler
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/base32"
 	"errors"
 	"strings"
@@ -83,6 +84,21 @@ func (s *Scheduler) start(ctx context.Context, replica *task.Replica, o jobs.Ord
 	default: // success, or a retryable error
 		return err
 	}
+}
+
+// StartOnce starts the session of a notification, at most once for each key.
+func (s *Scheduler) StartOnce(ctx context.Context, key string, start futago.JobStart, trigger futago.JobTrigger) error {
+	replica, err := s.env.Replica()
+	if err != nil {
+		return err
+	}
+	sum := sha256.Sum256([]byte("notification " + key))
+	id := command.ID(sum[:])
+	js, err := s.Prepare(ctx, replica, id, start, trigger)
+	if err != nil {
+		return err
+	}
+	return s.env.Propose(ctx, replica, id, &command.StartSession{Session: js})
 }
 
 // checkNesting rejects a session that is its own ancestor or is nested too deeply. It returns

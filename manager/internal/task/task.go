@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/timeseries"
-	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
 	"github.com/futago/futago/repository"
@@ -26,12 +26,20 @@ const (
 	retryDelay = time.Second
 )
 
+// Raft is what tasks use of a raftfsm.Node, which documents the methods.
+type Raft interface {
+	Propose(context.Context, command.Proposal) (machine.Result, error)
+	VerifyRead(context.Context) error
+	Leader() (futago.MemberID, bool)
+	Founded(private.Key) bool
+}
+
 // Replica is a manager's database and Raft node, from one start of Raft until it stops.
 // The pointer identifies the replica: a restart creates a new one.
 type Replica struct {
 	Store   *store.Store
 	Machine *machine.Machine
-	Raft    *raftfsm.Node
+	Raft    Raft
 	Metrics *timeseries.DB
 	// Closed is closed when the manager stops using the replica.
 	Closed <-chan struct{}
@@ -74,6 +82,19 @@ func (e Env) Loop(ctx context.Context, name string, work func(context.Context, *
 		}
 	}
 }
+
+// Mutex is a lock that may be held during a commit. A simulation's clock stands still while
+// a goroutine waits for a sync.Mutex, so the commit would never end.
+type Mutex chan struct{}
+
+// NewMutex returns an unlocked Mutex.
+func NewMutex() Mutex { return make(Mutex, 1) }
+
+// Lock waits for the lock.
+func (m Mutex) Lock() { m <- struct{}{} }
+
+// Unlock releases the lock.
+func (m Mutex) Unlock() { <-m }
 
 // NewID returns a random proposal ID.
 func NewID() (id command.ID) {
