@@ -95,6 +95,8 @@ type LocalStatus struct {
 	// holds for every running manager, so traps wait in the spools.
 	LowSpace     bool `json:"low_space,omitempty"`
 	IntakePaused bool `json:"intake_paused,omitempty"`
+	// RecentLowSpace says that LowSpace held within the last minute.
+	RecentLowSpace bool `json:"recent_low_space,omitempty"`
 	// DaysUntilFull is when LowSpace is reached at the recent rate; 0 if it is not forecast.
 	DaysUntilFull int `json:"days_until_full,omitempty"`
 	// FreeBytes is the room on the file system of the data directory.

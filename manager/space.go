@@ -84,8 +84,6 @@ func (m *Manager) awaitSpace(ctx context.Context) {
 
 const (
 	peerSpaceCheck = 500 * time.Millisecond
-	// intakeMargin keeps intake from pausing and resuming at every check.
-	intakeMargin = 4 << 20
 	// For rescueFor after a purge request, managers run with as little as rescueFree.
 	rescueFor  = time.Minute
 	rescueFree = 8 << 20
@@ -94,9 +92,7 @@ const (
 // spaceState is what a manager knows of its own and its peer's disk.
 type spaceState struct {
 	mu          sync.Mutex
-	trend       reserve.Trend
-	days        int
-	low         bool
+	gauge       reserve.Gauge
 	peerHasRoom bool
 	purged      time.Time // of the last request
 	peerPurges  bool
@@ -111,7 +107,7 @@ func (p *spaceState) beginPurge() {
 func (p *spaceState) isLow() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.low
+	return p.gauge.Low
 }
 
 // rescues reports whether the manager may run below min_free, to commit a purge.
@@ -128,14 +124,13 @@ func (m *Manager) describeSpace(l *local) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err == nil {
-		spare := int64(free) - reserve.MinFree(m.cfg.MinFree).Intake()
-		p.low, p.days = spare < 0 || p.low && spare < intakeMargin, p.trend.Observe(time.Now(), spare)
+		p.gauge.Observe(time.Now(), int64(free)-reserve.MinFree(m.cfg.MinFree).Intake())
 	}
-	if !p.low { // the peer is no longer asked
+	if !p.gauge.Low { // the peer is no longer asked
 		p.peerHasRoom, p.peerPurges = false, false
 	}
-	l.FreeBytes, l.LowSpace, l.DaysUntilFull = free, p.low, p.days
-	l.IntakePaused, l.Purging = p.low && !p.peerHasRoom, time.Since(p.purged) < rescueFor
+	l.FreeBytes, l.LowSpace, l.RecentLowSpace, l.DaysUntilFull = free, p.gauge.Low, p.gauge.RecentlyLow, p.gauge.Days
+	l.IntakePaused, l.Purging = p.gauge.Low && !p.peerHasRoom, time.Since(p.purged) < rescueFor
 }
 
 // gateIntake pauses intake when no running manager has space. While the peer has some,

@@ -3606,6 +3606,8 @@ components:
           type:
             - array
             - "null"
+        recent_low_space:
+          type: boolean
         spool:
           $ref: "#/components/schemas/SpoolStatus"
         started_at:

@@ -19,6 +19,8 @@ import (
 const (
 	builtinInterval = time.Second
 	statusInterval  = 5 * time.Second
+	// rereadInterval is how soon a problem that an operator resolved is raised again.
+	rereadInterval = time.Minute
 	// redundancyGrace lets a manager restart without an alert.
 	redundancyGrace = 15 * time.Second
 	// occurrenceLife is how long the alert of a failover or a missed deadline stays open.
@@ -66,11 +68,17 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 	if !replica.AwaitRecords(ctx) {
 		return nil
 	}
-	w := &watch{Builtin: b, replica: replica, open: map[alert.Subject]alert.Priority{}}
+	w := &watch{Builtin: b, replica: replica}
 	if err := w.load(ctx); err != nil {
 		return err
 	}
-	stored, checked := w.cursor.Event, time.Now()
+	// Disks do not wait for the first interval, which a short term or a failing step never reaches.
+	if w.storage(b.Status(ctx)); len(w.signals) > 0 {
+		if err := w.submit(ctx); err != nil {
+			return err
+		}
+	}
+	stored, checked, read := w.cursor.Event, time.Now(), time.Now()
 	for {
 		select {
 		case <-time.After(builtinInterval):
@@ -78,6 +86,12 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 			return nil
 		case <-ctx.Done():
 			return nil
+		}
+		if len(w.open) > 0 && time.Since(read) >= rereadInterval {
+			if err := w.readOpen(ctx); err != nil {
+				return err
+			}
+			read = time.Now()
 		}
 		if time.Since(checked) >= statusInterval {
 			checked = time.Now()
@@ -98,15 +112,20 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 	}
 }
 
-func (w *watch) load(ctx context.Context) error {
+func (w *watch) readOpen(ctx context.Context) error {
 	live, err := alert.Live.Scan(ctx, w.replica.Records(), record.Range{})
-	if err != nil {
-		return err
-	}
+	w.open = map[alert.Subject]alert.Priority{}
 	for _, a := range live {
 		if a.Source == alert.FromSystem && a.Open() && a.ExpiresAt.IsZero() {
 			w.open[a.Subject] = a.Priority
 		}
+	}
+	return err
+}
+
+func (w *watch) load(ctx context.Context) (err error) {
+	if err := w.readOpen(ctx); err != nil {
+		return err
 	}
 	var found bool
 	if w.cursor, found, err = classCursor.Get(ctx, w.replica.Records(), cursorName); found || err != nil {

@@ -21,6 +21,8 @@ func (w *watch) storage(st futago.ClusterStatus) {
 			s.Priority = w.open[s.Subject]
 		case l.LowSpace:
 			s.Message += "; free some, or run futago purge"
+		case l.RecentLowSpace:
+			s.Message += "; it reached its reserve within the last minute"
 		case l.DaysUntilFull > 0 && l.DaysUntilFull <= fillingDays:
 			s.Priority = alert.Warning
 			s.Message += fmt.Sprintf("; days until full: %d", l.DaysUntilFull)
