@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/tier"
 )
 
 // routeAll sends every alert to a webhook, and returns a function that waits for one.
@@ -48,24 +47,21 @@ func (s *site) routeAll(at futago.MemberID) (await func(name string, p alert.Pri
 	}
 }
 
-func TestAlerts_Jobs(t *testing.T) {
+func TestAlerts_APIAndConsole(t *testing.T) {
 	t.Parallel()
 	s := newPair(t)
 	at := s.leader(futago.MemberA)
 	await := s.routeAll(at)
-	s.set(at, "{id: nightly, jobs: [{id: ask, approval: {question: 'Run?'}, deadlines: [{must: end, running: 1s}]}]}")
+	s.set(at, "{id: nightly, jobs: [{id: ask, approval: {question: 'Run?'}}]}")
 	s.set(at, "{id: repair, jobs: [{id: ask, approval: {question: 'Repair?'}}]}")
 	s.rest(at, 200, "PUT", "/channels/repair", `{"name":"repair","job":{"unit":"repair"}}`)
-	s.rest(at, 200, "PUT", "/routes/repair", `{"name":"repair","alerts":["job-failed"],"channels":["repair"],"group_wait":"0s"}`)
 	s.rest(at, 409, "DELETE", "/jobs/repair", "")
 	s.rest(at, 204, "POST", "/channels/ops/test", "")
 	await("test", alert.Warning)
 	if list, _ := s.rest(at, 200, "GET", "/channels", ""); !strings.Contains(list, `"url":"********"`) {
 		t.Errorf("the URL is not masked: %s", list)
 	}
-	start := httpapi.NewSession{Unit: "nightly"}
-	session := s.startSession(at, start)
-	await("job-late", alert.Warning)
+	s.startSession(at, httpapi.NewSession{Unit: "nightly"})
 	id := await("job-waiting", alert.Warning).ID
 
 	form, path := "application/x-www-form-urlencoded", fmt.Sprint("/alerts/", id)
@@ -84,39 +80,6 @@ func TestAlerts_Jobs(t *testing.T) {
 	if page, _ := s.http(at, 200, "GET", "/", ""); !strings.Contains(page, "acknowledged by") {
 		t.Errorf("the first page is %s", page)
 	}
-
-	s.rest(at, 204, "POST", "/sessions/"+session+"/operate", `{"job":"ask","verb":"end","value":9}`)
-	await("job-waiting", alert.OK)
-	if n := await("job-failed", alert.Critical); n.Key != "nightly" {
-		t.Errorf("got %+v", n)
-	}
-	s.rest(at, 204, "POST", "/sessions/"+s.startSession(at, start)+"/operate", `{"job":"ask","verb":"approve"}`)
-	await("job-failed", alert.OK)
-	if keys, err := s.startedBy(at, "channel repair", "key"); err != nil || !slices.Equal(keys, []string{"nightly"}) {
-		t.Errorf("the job channel started sessions for %q, %v", keys, err)
-	}
-}
-
-func TestAlerts_RedundancyAndQuorum(t *testing.T) {
-	tier.Lab(t)
-	t.Parallel()
-	s := newPair(t)
-	at := s.leader(futago.MemberA)
-	await := s.routeAll(at)
-	s.eventually("the route on the standby", func() error {
-		if list, _ := s.rest(at.Peer(), 200, "GET", "/routes", ""); !strings.Contains(list, "ops") {
-			return fmt.Errorf("got %s", list)
-		}
-		return nil
-	})
-	s.mustStop(at.Peer())
-	await("redundancy", alert.Critical)
-	s.mustStop(at)
-	s.start(at.Peer()) // it lacks the newest entries, so it gets no vote
-	await("no-quorum", alert.Critical)
-	s.start(at)
-	await("no-quorum", alert.OK)
-	await("redundancy", alert.OK)
 }
 
 func TestAlerts_GroupFailover(t *testing.T) {

@@ -78,25 +78,13 @@ func TestMonitors_Leader(t *testing.T) {
 	s.setMonitor(at, "closed", `"calendar":"never","http":{"url":%q,"status":[500]}`, web.URL)
 	s.setMonitor(at, "hang", `"timeout":"5m","http":{"url":"%s/hang"}`, web.URL)
 	s.setMonitor(at, "shop", `"http":{"url":%q,"user":"u","password":"s3cret"}`, web.URL)
-	first := s.monitorAlerts(at, false, "shop")[0]
+	s.monitorAlerts(at, false, "shop")
 	s.awaitReply(at.Peer(), "/monitor-status?limit=1", `"not checked yet".*"next":"closed/n1"`)
 	s.awaitReply(at.Peer(), "/monitor-status?limit=1&after=hang/n1", `status 418`)
 	shown, _ := s.rest(at, 200, "GET", "/monitors/shop", "")
 	if result, _ := s.rest(at, 200, "POST", "/monitor-tests", shown); strings.Contains(shown, "s3cret") || !strings.Contains(result, "status 418") {
 		t.Errorf("the password must be masked, yet used by a test: %s %s", shown, result)
 	}
-
-	s.mustStop(at)
-	at = at.Peer()
-	s.awaitReply(at, "/monitor-status?monitor=shop", `"at":`)
-	if a := s.monitorAlerts(at, false, "shop")[0]; a.ID != first.ID || a.Count != 1 {
-		t.Errorf("the failover changed the alert: %+v", a)
-	}
-	s.rest(at, 204, "POST", "/alerts/operations", fmt.Sprintf(`{"action":"resolve","ids":[%d]}`, first.ID))
-	s.monitorAlerts(at, true, "shop")
-	s.monitorAlerts(at, false, "shop")
-	s.rest(at, 204, "DELETE", "/nodes/n1", "")
-	s.monitorAlerts(at, false)
 }
 
 // enrolMonitored enrols a real agent for node n1.

@@ -2,23 +2,9 @@ package manager
 
 import (
 	"context"
-	"time"
 
 	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/raftfsm/command"
 )
-
-// ProposeAt commits a proposal with a chosen time.
-func (m *Manager) ProposeAt(ctx context.Context, at time.Time, p command.Proposal) error {
-	env := m.taskEnv()
-	env.Now = func() time.Time { return at }
-	r, err := env.Replica()
-	if err != nil {
-		return err
-	}
-	return env.Propose(ctx, r, task.NewID(), p)
-}
 
 // RecordNames lists the documents of a class.
 func (m *Manager) RecordNames(ctx context.Context, class string) (names []string, err error) {

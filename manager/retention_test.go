@@ -2,8 +2,6 @@ package manager_test
 
 import (
 	"bufio"
-	"compress/gzip"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -11,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -23,10 +20,7 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/entry"
-	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/retention"
-	"github.com/futago/futago/raftfsm/command"
 )
 
 const policyPath = "/retention-policies/default"
@@ -172,25 +166,6 @@ func TestRetention_TrapsUntilTheDiskIsFull(t *testing.T) {
 	s.awaitEqual()
 }
 
-func TestRetention_SizeLimit(t *testing.T) {
-	t.Parallel()
-	s, r := newPair(t), rand.New(rand.NewPCG(1, 1))
-	s.rest(s.leader(futago.MemberA), 200, "PUT", policyPath, `{"name":"default","events":{"max_mib":3}}`)
-	for range 10 {
-		s.flood(r)
-	}
-	s.awaitEqual()
-	for _, id := range []futago.MemberID{futago.MemberA, futago.MemberB} {
-		s.eventually("the file shrinks", func() error {
-			fi, err := os.Stat(filepath.Join(s.dir(id), "state.db"))
-			if n := s.purge(true); err == nil && (fi.Size() > 5<<20 || n < 100 || n > 1600) {
-				err = fmt.Errorf("%d bytes, %d events", fi.Size(), n)
-			}
-			return err
-		})
-	}
-}
-
 func TestSnapshot_LeaderWithFullDisk(t *testing.T) {
 	const a, b = futago.MemberA, futago.MemberB
 	s, r := twoSmallDisks(t), rand.New(rand.NewPCG(1, 1))
@@ -216,69 +191,4 @@ func TestSnapshot_LeaderWithFullDisk(t *testing.T) {
 	if st := s.awaitWord(a, futago.RedundancyFull); st.Term != term || !strings.Contains(s.running[b].log.String(), "database replaced") {
 		t.Errorf("term %d became %d, or b received no snapshot", term, st.Term)
 	}
-}
-
-func archived[T any](s *site, pattern string) (list []T) {
-	files, err := filepath.Glob(pattern)
-	s.must(err)
-	for _, name := range files {
-		f, err := os.Open(name)
-		s.must(err)
-		z, err := gzip.NewReader(f)
-		s.must(err)
-		for lines := json.NewDecoder(z); lines.More(); {
-			var v T
-			s.must(lines.Decode(&v))
-			list = append(list, v)
-		}
-		s.must(f.Close())
-	}
-	return list
-}
-
-func TestRetention_AgeAndArchive(t *testing.T) {
-	t.Parallel()
-	s := newPair(t)
-	at, old := s.leader(futago.MemberA), time.Now().Add(-10*retention.Day)
-	await := s.routeAll(at)
-	m := s.manager(at)
-	b := record.Batch{Sequence: "test", Events: []record.Event{
-		{Topic: "test", Severity: futago.SeverityDebug, Message: "expires"}, {Topic: "test", Severity: futago.SeverityCritical, Message: "stays"},
-	}}
-	for n, ended := range map[uint64]time.Time{101: time.Now(), 102: old, 103: time.Now()} { // too many, too old, kept
-		s.must(alert.Archive.Put(&b, alert.DocName(n), alert.Alert{ID: n, ChangedAt: ended}))
-		s.must(alert.Sent.Put(&b, alert.DocName(n), alert.Delivery{Number: n, EndedAt: ended}))
-		s.must(alert.Silences.Records().Put(&b, fmt.Sprint(n), alert.Silence{Name: fmt.Sprint(n), Until: ended}))
-	}
-	s.must(m.ProposeAt(t.Context(), old, command.Of(entry.WriteRecords(b))))
-	expires, stays := s.recorded(at, "expires").ID, s.recorded(at, "stays").ID
-	const notes record.Class[struct{}] = "event note"
-	b = record.Batch{Sequence: "notes", Events: []record.Event{{Topic: "test", Message: "newest"}}}
-	s.must(errors.Join(notes.Put(&b, alert.DocName(expires), struct{}{}), notes.Put(&b, alert.DocName(stays), struct{}{})))
-	s.must(m.ProposeAt(t.Context(), time.Now(), command.Of(entry.WriteRecords(b))))
-
-	dir := filepath.Join(t.TempDir(), "archive")
-	s.rest(at, 200, "PUT", policyPath, fmt.Sprintf(`{"name":"default","archive":%q,"alerts":{"days":9,"max_count":2},
-		"events":{"days":9,"rules":[{"kinds":["syslog"],"days":0},{"severities":[%q],"days":11}]}}`, dir, futago.SeverityCritical))
-	await("archive-failed", alert.Warning)
-	s.recorded(at, "expires")
-	s.must(os.Mkdir(dir, 0o700))
-	for class, want := range map[string]string{
-		string(notes): alert.DocName(stays), string(alert.Archive): alert.DocName(103), string(alert.Sent): alert.DocName(103), alert.Silences.Class: "101 103",
-	} {
-		s.eventually(class, func() error {
-			names, err := m.RecordNames(t.Context(), class)
-			if got := strings.Join(names, " "); err == nil && got != want {
-				err = fmt.Errorf("got %s, want %s", got, want)
-			}
-			return err
-		})
-	}
-	s.rest(at, 404, "GET", fmt.Sprint("/events/", expires), "")
-	s.recorded(at.Peer(), "stays")
-	events, alerts := archived[futago.Event](s, dir+"/*/events-*"), archived[alert.Alert](s, dir+"/*/alerts-*")
-	if len(events) != 1 || events[0].Trap.Message != "expires" || len(alerts) != 2 {
-		t.Errorf("archived %+v and %+v", events, alerts)
-	}
-	s.awaitEqual()
 }

@@ -141,7 +141,7 @@ input(type="imtcp" address="127.0.0.1" port="%d")
 template(name="line" type="string" string="%%hostname%% %%app-name%% %%msgid%% %%msg%%\n")
 action(type="omfile" file="%s/received" template="line")`
 
-// TestDestinations has each server down at first, and then the leader fail.
+// TestDestinations sends to real servers, which start late.
 func TestDestinations(t *testing.T) {
 	victoria, clickHouse, syslog := monitoringtest.NewPeer(t), monitoringtest.NewPeer(t), monitoringtest.NewPeer(t)
 	admin := newAdmin(t)
@@ -160,8 +160,6 @@ func TestDestinations(t *testing.T) {
 	s.measure(at, "n1", "queue", 1)
 	admin.await("alerts", `"key":"vm"`)
 
-	s.mustStop(at)
-	at = at.Peer()
 	s.measure(at, "n1", "queue", 2)
 	s.must(os.WriteFile(filepath.Join(clickHouse.Dir, "config.xml"), fmt.Appendf(nil, clickHouseConfig, clickHouse.Port, clickHouse.Dir), 0o644))
 	s.must(os.WriteFile(filepath.Join(syslog.Dir, "rsyslog.conf"), fmt.Appendf(nil, rsyslogConfig, syslog.Port, syslog.Dir), 0o644))

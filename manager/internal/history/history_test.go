@@ -43,7 +43,7 @@ func TestLateSamplesFillTheirGap(t *testing.T) {
 	r.add(late...)
 	r.lead()
 	r.add(late...) // the agent repeats its report at the next leader
-	r.add(sample("n1", "", r.now.Add(time.Hour), 1), sample("n1", "", time.Time{}, 1))
+	r.add(sample("n1", "", r.Clock.Add(time.Hour), 1), sample("n1", "", time.Time{}, 1))
 	for range 3 { // in the head, in a block, in a summary
 		r.expect(`count_over_time(disk_used[9d])`, 1800)
 		r.expect(`sum_over_time(disk_used{summary="count"}[9d])`, 1800)
@@ -56,7 +56,7 @@ func TestLateSamplesFillTheirGap(t *testing.T) {
 	if got := r.counted(outOfRange); got != 2 {
 		t.Errorf("%v samples were out of range, want 2", got)
 	}
-	r.verify()
+	r.Verify()
 }
 
 func TestRetentionByAge(t *testing.T) {
@@ -68,7 +68,7 @@ func TestRetentionByAge(t *testing.T) {
 	r.expect(`sum_over_time(disk_used{summary="count"}[9d])`, 72*60)
 
 	series, err := r.source().SeriesOf(t.Context(), "n1", epoch)
-	r.must(err)
+	r.Must(err)
 	lines, period, err := r.source().Graph(t.Context(), series, epoch, epoch.Add(6*time.Hour-1))
 	if err != nil || period != 3_600_000 || len(lines[0]) != 6 || lines[0][5].Max != 59 {
 		t.Errorf("the graph of expired samples has periods of %d ms: %v %v", period, lines, err)
@@ -76,13 +76,13 @@ func TestRetentionByAge(t *testing.T) {
 
 	r.run(8*24, none)
 	backlog, err := r.log.Backlog(t.Context())
-	r.must(err)
+	r.Must(err)
 	if _, body := r.get("/labels", nil); len(r.blocks()) > 0 || backlog.Bytes > 0 || !strings.Contains(body, "[]") {
 		t.Errorf("left over: %v %v %s", r.blocks(), backlog, body)
 	}
 	r.run(3, sawtooth)
 	r.expect(`count_over_time(disk_used[90d])`, 180)
-	r.verify()
+	r.Verify()
 }
 
 func TestRetentionBySize(t *testing.T) {
@@ -96,7 +96,7 @@ func TestRetentionBySize(t *testing.T) {
 		return list
 	})
 	backlog, err := r.log.Backlog(t.Context())
-	r.must(err)
+	r.Must(err)
 	size := backlog.Bytes
 	for _, b := range r.blocks() {
 		size += b.Bytes
@@ -104,14 +104,14 @@ func TestRetentionBySize(t *testing.T) {
 	if size > 1<<20 || size < 3<<18 || backlog.Bytes < 1<<18 {
 		t.Errorf("%d bytes are stored, %d of them for the destination", size, backlog.Bytes)
 	}
-	history := r.store.History(private.Key{})
+	history := r.Replica().Store.History(private.Key{})
 	used, err1 := history.Used(t.Context())
 	sizes, err2 := history.Sizes(t.Context())
-	if r.must(errors.Join(err1, err2)); used > 3<<19 || math.Abs(float64(used-sizes.NonEvents)) > 64<<10 {
+	if r.Must(errors.Join(err1, err2)); used > 3<<19 || math.Abs(float64(used-sizes.NonEvents)) > 64<<10 {
 		t.Errorf("%d bytes are in use, and %d are not attributed to events", used, sizes.NonEvents)
 	}
 	r.expect(`sum(count_over_time(disk_used[2h1s]))`, 120*100)
-	r.verify()
+	r.Verify()
 }
 
 func TestSeriesLimit(t *testing.T) {
@@ -119,7 +119,7 @@ func TestSeriesLimit(t *testing.T) {
 	r.setLimits(retention.MetricLimits{MaxSeries: 2})
 	add := func(keys ...string) {
 		for _, key := range keys {
-			r.add(sample("n1", key, r.now, 1))
+			r.add(sample("n1", key, r.Clock, 1))
 		}
 	}
 	add("a", "b", "c")
@@ -137,11 +137,11 @@ func TestFailoverWhileWritingBlocks(t *testing.T) {
 	r := newRig(t)
 	var wide []monitoring.Sample
 	for key := range samples.MaxRows + 500 {
-		wide = append(wide, sample("n1", fmt.Sprint(key), r.now, 2))
+		wide = append(wide, sample("n1", fmt.Sprint(key), r.Clock, 2))
 	}
 	r.add(wide...)
-	r.must(r.compaction.step(t.Context()))
-	r.now = r.now.Add(sealAge)
+	r.Must(r.compaction.step(t.Context()))
+	r.Clock = r.Clock.Add(sealAge)
 	deposed, lost := r.compaction, errors.New("leadership lost")
 	r.intercept = func(e entry.WriteSamples) error {
 		if e.Change.Block.Ready {
@@ -155,7 +155,7 @@ func TestFailoverWhileWritingBlocks(t *testing.T) {
 	r.expect(`sum(sum_over_time(disk_used[1d]))`, 5000)
 	r.intercept = nil
 	r.lead()
-	r.must(r.compaction.step(t.Context()))
+	r.Must(r.compaction.step(t.Context()))
 	r.expect(`sum(sum_over_time(disk_used[1d]))`, 5000)
 	if blocks := r.blocks(); len(blocks) != 1 || !blocks[0].Ready {
 		t.Errorf("blocks: %+v", blocks)
@@ -165,20 +165,20 @@ func TestFailoverWhileWritingBlocks(t *testing.T) {
 	}
 
 	// A repeated entry must not delete a second part.
-	r.must(r.compaction.write(t.Context(), samples.Change{DropBlock: 2}))
-	r.must(r.apply(t.Context(), r.entries[len(r.entries)-1].Data))
+	r.Must(r.compaction.write(t.Context(), samples.Change{DropBlock: 2}))
+	r.Must(r.Commit(r.Entries[len(r.Entries)-1].Data))
 	r.expect(`sum(sum_over_time(disk_used[1d]))`, 1000)
 	if err := r.compaction.write(t.Context(), samples.Change{DropSeries: make([]uint32, samples.MaxRows+1)}); futago.CodeOf(err) != futago.CodeInvalid {
 		t.Errorf("an oversized change: %v", err)
 	}
-	r.verify()
+	r.Verify()
 }
 
 func TestRecorder(t *testing.T) {
 	r := newRig(t)
 	term, end := context.WithCancel(t.Context())
-	rec := NewRecorder(term, task.Env{Log: slog.New(slog.DiscardHandler), Now: func() time.Time { return r.now }}, nil, r.counter)
-	rec.Add(sample("n1", "", r.now, 1))
+	rec := NewRecorder(term, task.Env{Log: slog.New(slog.DiscardHandler), Now: r.Now}, nil, r.counter)
+	rec.Add(sample("n1", "", r.Clock, 1))
 	r.intercept = func(entry.WriteSamples) error { return errors.New("no quorum") }
 	if rec.flush(t.Context(), r.appender) == nil {
 		t.Error("the failure was not reported")
@@ -186,14 +186,14 @@ func TestRecorder(t *testing.T) {
 	r.intercept = nil
 	r.lead()
 	rec.Pause(true)
-	rec.Add(sample("n2", "", r.now, 1))
+	rec.Add(sample("n2", "", r.Clock, 1))
 	rec.Pause(false)
-	r.must(rec.flush(t.Context(), r.appender))
-	r.must(rec.Commit(t.Context()))
+	r.Must(rec.flush(t.Context(), r.appender))
+	r.Must(rec.Commit(t.Context()))
 	r.expect(`count(disk_used)`, 1)
 
 	for range maxQueued + 3 {
-		rec.Add(sample("n1", "", r.now, 1))
+		rec.Add(sample("n1", "", r.Clock, 1))
 	}
 	end()
 	rec.progressAt = time.Now().Add(time.Hour) // however slow this machine is
@@ -201,16 +201,16 @@ func TestRecorder(t *testing.T) {
 		t.Error("samples that were not committed must be neither acknowledged nor uncounted")
 	}
 	rec.progressAt = time.Now().Add(-maxStall)
-	r.must(rec.Commit(t.Context())) // a stalled history does not stop monitoring
+	r.Must(rec.Commit(t.Context())) // a stalled history does not stop monitoring
 }
 
 func TestAPI(t *testing.T) {
 	r := newRig(t)
 	r.run(3, sawtooth)
 	for _, metric := range []string{"/var", "_var", "é"} {
-		r.add(monitoring.Sample{Monitor: "df", Type: "command", Node: "n2", At: r.now, Value: monitoring.Value{Metric: metric, Value: 1}})
+		r.add(monitoring.Sample{Monitor: "df", Type: "command", Node: "n2", At: r.Clock, Value: monitoring.Value{Metric: metric, Value: 1}})
 	}
-	now := fmt.Sprint(r.now.Unix())
+	now := fmt.Sprint(r.Clock.Unix())
 	for _, c := range []struct {
 		path, form string
 		status     int
@@ -238,7 +238,7 @@ func TestAPI(t *testing.T) {
 		{"/status/buildinfo", "", 200, `"version"`},
 	} {
 		form, err := url.ParseQuery(c.form)
-		r.must(err)
+		r.Must(err)
 		if status, body := r.get(c.path, form); status != c.status || !strings.Contains(body, c.want) {
 			t.Errorf("%s?%.80s: got %d %s, want %d %s", c.path, c.form, status, body, c.status, c.want)
 		}
@@ -268,13 +268,13 @@ func BenchmarkMonth(b *testing.B) {
 	}
 	measure("console", func() int {
 		series, err1 := r.source().SeriesOf(b.Context(), "n7", epoch)
-		lines, _, err2 := r.source().Graph(b.Context(), series, epoch, r.now)
-		r.must(errors.Join(err1, err2))
+		lines, _, err2 := r.source().Graph(b.Context(), series, epoch, r.Clock)
+		r.Must(errors.Join(err1, err2))
 		return len(slices.Concat(lines...))
 	})
 	measure("promql", func() int {
 		_, body := r.get("/query_range", url.Values{
-			"query": {`avg_over_time(disk_used{node="n7"}[1h])`}, "start": {fmt.Sprint(epoch.Unix())}, "end": {fmt.Sprint(r.now.Unix())}, "step": {"1h"},
+			"query": {`avg_over_time(disk_used{node="n7"}[1h])`}, "start": {fmt.Sprint(epoch.Unix())}, "end": {fmt.Sprint(r.Clock.Unix())}, "step": {"1h"},
 		})
 		return strings.Count(body, "],[")
 	})

@@ -28,7 +28,7 @@ import (
 func TestSameAsPrometheus(t *testing.T) {
 	p := monitoringtest.NewPeer(t)
 	r, random := newRig(t), rand.New(rand.NewPCG(1, 2))
-	r.must(os.WriteFile(filepath.Join(p.Dir, "empty.yml"), nil, 0o644))
+	r.Must(os.WriteFile(filepath.Join(p.Dir, "empty.yml"), nil, 0o644))
 	p.Serve("Server is ready", "prometheus --config.file empty.yml --storage.tsdb.path data --storage.tsdb.retention.time 100y "+
 		"--storage.tsdb.min-block-duration 1d --web.enable-remote-write-receiver --web.listen-address 127.0.0.1:$PORT")
 	peer := fmt.Sprint("http://127.0.0.1:", p.Port)
@@ -45,21 +45,21 @@ func TestSameAsPrometheus(t *testing.T) {
 		t.Fatal("the samples must be in blocks and in the head")
 	}
 	batches, err := r.log.Batches(t.Context(), 0, math.MaxInt)
-	r.must(err)
+	r.Must(err)
 	client := destination.NewClient(&destination.Destination{RemoteWrite: &destination.RemoteWrite{Server: destination.Server{URL: peer + "/api/v1/write"}}}, nil)
 	defer client.Close()
 	encoder := timeseries.RemoteWriter{Reader: r.log}
 	for _, b := range batches {
 		list, err := timeseries.DecodeBatch(nil, b.Data)
-		r.must(err)
+		r.Must(err)
 		body, err := encoder.Encode(t.Context(), list)
-		r.must(err)
-		r.must(client.SendSamples(t.Context(), body))
+		r.Must(err)
+		r.Must(client.SendSamples(t.Context(), body))
 	}
 
 	own := httptest.NewServer(r.handler())
 	defer own.Close()
-	span := fmt.Sprintf("--start %d --end %d", epoch.Unix(), r.now.Unix())
+	span := fmt.Sprintf("--start %d --end %d", epoch.Unix(), r.Clock.Unix())
 	near := func(a, b model.SampleValue) bool {
 		return math.Abs(float64(a-b)) <= 1e-9*max(1, math.Abs(float64(a)))
 	}
@@ -69,7 +69,7 @@ func TestSameAsPrometheus(t *testing.T) {
 	} {
 		var got [2]model.Matrix
 		for i, server := range []string{peer, own.URL} {
-			r.must(json.Unmarshal([]byte(p.Run(fmt.Sprintf("promtool query -o json range %s --step 5m %s '%s'", span, server, query))), &got[i]))
+			r.Must(json.Unmarshal([]byte(p.Run(fmt.Sprintf("promtool query -o json range %s --step 5m %s '%s'", span, server, query))), &got[i]))
 			slices.SortFunc(got[i], func(a, b *model.SampleStream) int { return strings.Compare(a.Metric.String(), b.Metric.String()) })
 		}
 		same := func(a, b *model.SampleStream) bool {
@@ -81,7 +81,7 @@ func TestSameAsPrometheus(t *testing.T) {
 			t.Errorf("%s: Prometheus has\n%.500v\nand Futago\n%.500v", query, got[0], got[1])
 		}
 	}
-	for _, command := range []string{"series " + span + " --match disk_used %s", "labels " + span + " %s key", fmt.Sprint("instant --time ", r.now.Unix(), " %s disk_used[3m]")} {
+	for _, command := range []string{"series " + span + " --match disk_used %s", "labels " + span + " %s key", fmt.Sprint("instant --time ", r.Clock.Unix(), " %s disk_used[3m]")} {
 		lines := func(server string) []string {
 			return slices.Sorted(strings.Lines(p.Run("promtool query " + fmt.Sprintf(command, server))))
 		}

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -15,7 +14,6 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
@@ -24,21 +22,16 @@ import (
 	"github.com/futago/futago/internal/samples"
 	"github.com/futago/futago/internal/timeseries"
 	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/raftfsm/machine"
 	"github.com/futago/futago/repository"
-	"github.com/futago/futago/store"
 )
 
 var epoch = time.Date(2026, 1, 5, 0, 0, 0, 0, time.UTC)
 
-// rig is a leader without Raft, on a real store, with a clock of its own.
+// rig steps the appender and the compaction by hand.
 type rig struct {
-	testing.TB
-	store     *store.Store
-	machine   *machine.Machine
-	entries   []machine.Entry
-	now       time.Time
+	*replicatest.Solo
 	forwarded uint64
 	// intercept may refuse an entry.
 	intercept func(entry.WriteSamples) error
@@ -49,70 +42,37 @@ type rig struct {
 	compaction *compaction
 }
 
-func (r *rig) must(err error) {
-	if r.Helper(); err != nil {
-		r.Fatal(err)
-	}
-}
-
-func (r *rig) openReplica() (*store.Store, *machine.Machine) {
-	s, err := store.Open(r.Context(), store.Options{Path: filepath.Join(r.TempDir(), "state.db")})
-	r.must(err)
-	r.Cleanup(func() { r.must(s.Close()) })
-	m, err := machine.Open(r.Context(), s, machine.Options{})
-	r.must(err)
-	return s, m
-}
-
 func newRig(tb testing.TB) *rig {
-	r := &rig{TB: tb, now: epoch, forwarded: math.MaxUint64, counter: Counter(prometheus.NewRegistry())}
-	r.store, r.machine = r.openReplica()
-	r.must(r.propose(r.Context(), command.Of(entry.RaiseVersion{To: clusterversion.V2})))
+	r := &rig{Solo: replicatest.NewSolo(tb, epoch), forwarded: math.MaxUint64, counter: Counter(prometheus.NewRegistry())}
 	r.lead()
 	return r
 }
 
-func (r *rig) apply(ctx context.Context, data []byte) error {
-	r.entries = append(r.entries, machine.Entry{Index: uint64(len(r.entries) + 1), Term: 1, Data: data})
-	results, err := r.machine.Apply(ctx, r.entries[len(r.entries)-1:])
-	r.must(err)
-	return results[0].Err()
-}
-
-func (r *rig) propose(ctx context.Context, p command.Proposal) error {
-	h := p.Header()
-	h.ID, h.At, h.By = task.NewID(), r.now, "a"
-	data, err := command.Encode(p)
-	r.must(err)
-	return r.apply(ctx, data)
-}
-
 // lead forgets everything that is in memory, like a failover.
 func (r *rig) lead() {
-	db := timeseries.NewDB(r.store.Samples(private.Key{}), r.store.Records(private.Key{}), func(int) {})
-	r.log = sampleLog{db, func(ctx context.Context, e entry.WriteSamples) error {
+	db := timeseries.NewDB(r.Replica().Store.Samples(private.Key{}), r.Records(), func(int) {})
+	r.log = sampleLog{db, func(_ context.Context, e entry.WriteSamples) error {
 		if r.intercept != nil {
 			if err := r.intercept(e); err != nil {
 				return err
 			}
 		}
-		return r.propose(ctx, command.Of(e))
+		return r.Propose(command.Of(e))
 	}}
 	var err error
 	r.appender, err = newAppender(r.Context(), r.log, r.counter)
-	r.must(err)
+	r.Must(err)
 	r.compaction, err = Compactor{
-		Env: task.Env{Now: func() time.Time { return r.now }}, Recorder: &Recorder{}, Free: func() (uint64, error) { return 1 << 40, nil },
+		Env: task.Env{Now: r.Now}, Recorder: &Recorder{}, Free: func() (uint64, error) { return 1 << 40, nil },
 		Forwarded: func(context.Context, record.Reader) (uint64, error) { return r.forwarded, nil },
 	}.on(r.Context(), r.log)
-	r.must(err)
+	r.Must(err)
 }
 
 func (r *rig) setLimits(l retention.MetricLimits) {
-	b, err := record.Begin(r.Context(), r.log.Records, record.Configuration)
-	r.must(err)
-	r.must(retention.Policies.Records().Put(&b, retention.PolicyName, retention.HistoryPolicy{Name: retention.PolicyName, Metrics: l}))
-	r.must(r.propose(r.Context(), command.Of(entry.WriteRecords(b))))
+	r.Write(record.Configuration, func(b *record.Batch) error {
+		return retention.Policies.Records().Put(b, retention.PolicyName, retention.HistoryPolicy{Name: retention.PolicyName, Metrics: l})
+	})
 }
 
 func sample(node futago.FacilityID, key string, at time.Time, v float64) monitoring.Sample {
@@ -121,8 +81,8 @@ func sample(node futago.FacilityID, key string, at time.Time, v float64) monitor
 
 func (r *rig) add(list ...monitoring.Sample) {
 	for len(list) > 0 {
-		n, err := r.appender.append(r.Context(), list, r.now)
-		r.must(err)
+		n, err := r.appender.append(r.Context(), list, r.Clock)
+		r.Must(err)
 		list = list[n:]
 	}
 }
@@ -132,11 +92,11 @@ func (r *rig) run(hours int, minute func(at time.Time, n int) []monitoring.Sampl
 	for range hours {
 		var list []monitoring.Sample
 		for range 60 {
-			list = append(list, minute(r.now, int(r.now.Sub(epoch).Minutes()))...)
-			r.now = r.now.Add(time.Minute)
+			list = append(list, minute(r.Clock, int(r.Clock.Sub(epoch).Minutes()))...)
+			r.Clock = r.Clock.Add(time.Minute)
 		}
 		r.add(list...)
-		r.must(r.compaction.step(r.Context()))
+		r.Must(r.compaction.step(r.Context()))
 	}
 }
 
@@ -164,7 +124,7 @@ func (r *rig) get(path string, form url.Values) (status int, body string) {
 // expect compares the values of an instant query.
 func (r *rig) expect(query string, want ...float64) {
 	r.Helper()
-	got, err := r.source().Instant(r.Context(), query, r.now)
+	got, err := r.source().Instant(r.Context(), query, r.Clock)
 	same := err == nil && len(got) == len(want)
 	for i := 0; same && i < len(got); i++ {
 		same = got[i].Value == want[i]
@@ -176,26 +136,12 @@ func (r *rig) expect(query string, want ...float64) {
 
 func (r *rig) counted(outcome string) float64 {
 	var m dto.Metric
-	r.must(r.counter.WithLabelValues(outcome).Write(&m))
+	r.Must(r.counter.WithLabelValues(outcome).Write(&m))
 	return m.GetCounter().GetValue()
 }
 
 func (r *rig) blocks() []samples.Block {
 	list, err := r.log.Blocks(r.Context())
-	r.must(err)
+	r.Must(err)
 	return list
-}
-
-// verify replays the log in one transaction on a second replica, and compares all content.
-func (r *rig) verify() {
-	s, m := r.openReplica()
-	_, err := m.Apply(r.Context(), r.entries)
-	r.must(err)
-	a, sumA, err := r.store.Digest(r.Context())
-	r.must(err)
-	b, sumB, err := s.Digest(r.Context())
-	r.must(err)
-	if r.must(s.Check(r.Context())); a != b || sumA != sumB {
-		r.Error("the replicas differ")
-	}
 }

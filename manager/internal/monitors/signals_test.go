@@ -7,6 +7,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/manager/internal/task"
 )
 
 type oneAgent struct {
@@ -19,7 +20,7 @@ func (a *oneAgent) Presence(futago.FacilityID) monitoring.Presence { return a.pr
 func TestOnlyAPollingAgentIsOverdue(t *testing.T) {
 	d := &definition{Policy: monitoring.NewPolicy(monitoringtest.Parse(t, "every: 1s, cpu: {}"))}
 	in, agent := newInstance(d, d.Policy, &futago.Node{ID: "n1"}), &oneAgent{}
-	e, start := &Engine{o: Options{Agents: agent}}, in.awaited
+	e, start := &Engine{env: task.Env{Now: time.Now}, o: Options{Agents: agent}}, in.awaited
 	for _, step := range []struct {
 		name        string
 		now, polled time.Duration

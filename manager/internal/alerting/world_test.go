@@ -1,0 +1,149 @@
+package alerting_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+)
+
+var nodes = []futago.FacilityID{"n1", "n2", "n3", "n4"}
+
+// maxFaults of one node keep it from flapping.
+const maxFaults = 5
+
+// world is what really happened. It reads nothing from the cluster. Each check's message names
+// the node's latest fault, so a notice says which fault it is about whatever the clocks show.
+type world struct {
+	mu     sync.Mutex
+	faults map[futago.FacilityID][]*fault
+	events int
+}
+
+type fault struct {
+	start, end time.Time
+	// known says that the fault lasted long enough to be noticed, and knownOver that the time
+	// after it did. A shorter one may pass between two checks or two leaders.
+	known, knownOver bool
+}
+
+func newWorld() *world { return &world{faults: map[futago.FacilityID][]*fault{}} }
+
+// toggle takes a node down or brings it up.
+func (w *world) toggle(node futago.FacilityID) string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if list := w.faults[node]; len(list) > 0 && list[len(list)-1].end.IsZero() {
+		list[len(list)-1].end = time.Now()
+	} else if len(list) < maxFaults {
+		w.faults[node] = append(list, &fault{start: time.Now()})
+	}
+	return string(node) + ": " + w.state(node).Message
+}
+
+func (w *world) state(node futago.FacilityID) monitoring.Item {
+	list := w.faults[node]
+	if len(list) > 0 && list[len(list)-1].end.IsZero() {
+		return monitoring.Item{Outcome: monitoring.Failed, Message: fmt.Sprint("down in fault ", len(list))}
+	}
+	return monitoring.Item{Message: fmt.Sprint("up after fault ", len(list))}
+}
+
+func (w *world) check(_ context.Context, _ *monitoring.Check, n *futago.Node) monitoring.Result {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return monitoring.Result{w.state(n.ID)}
+}
+
+// event returns the text of a new event, which must raise an alert of its own.
+func (w *world) event() string {
+	w.events++
+	return fmt.Sprint("event ", w.events)
+}
+
+// mustBeKnown records that the cluster has had the time to notice the present state.
+func (w *world) mustBeKnown() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, list := range w.faults {
+		f := list[len(list)-1]
+		f.known, f.knownOver = f.known || f.end.IsZero(), !f.end.IsZero()
+	}
+}
+
+// incident is an alert as a receiver saw it: from a fault to the recovery after the same or a later one.
+type incident struct {
+	id          uint64
+	first, last int // last is 0 while it is open
+}
+
+// judge returns how a receiver's messages contradict what happened.
+func (w *world) judge(accepted []tasktest.Accepted) (violations []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	fail := func(format string, args ...any) { violations = append(violations, fmt.Sprintf(format, args...)) }
+	seen, events, incidents := map[string]bool{}, map[string]int{}, map[futago.FacilityID][]incident{}
+	for _, m := range accepted {
+		if seen[m.ID] { // delivery is at least once, and the ID tells a receiver so
+			continue
+		}
+		seen[m.ID] = true
+		for _, n := range m.Alerts {
+			switch node := futago.FacilityID(n.Node); n.Source {
+			case alert.FromRule:
+				events[n.Key]++
+			case alert.FromMonitor:
+				var ok bool
+				if incidents[node], ok = follow(incidents[node], w.faults[node], n, m.Time); !ok {
+					fail("%+v is false or out of order after %+v", n, incidents[node])
+				}
+			case alert.FromSystem:
+			}
+		}
+	}
+	for i := 1; i <= max(w.events, len(events)); i++ {
+		if n := events[fmt.Sprint(i)]; n != 1 || i > w.events {
+			fail("event %d of %d was told %d times", i, w.events, n)
+		}
+	}
+	for node, list := range w.faults {
+		for i, f := range list {
+			number := i + 1
+			covers := func(in incident) bool { return in.first <= number && (in.last == 0 || number <= in.last) }
+			told := slices.IndexFunc(incidents[node], covers)
+			if f.known && told < 0 {
+				fail("fault %d of %s was not told", number, node)
+			} else if f.knownOver && told >= 0 && incidents[node][told].last != number {
+				fail("the end of fault %d of %s was not told", number, node)
+			}
+		}
+	}
+	return violations
+}
+
+// follow adds a notice to a node's incidents, and reports whether it is true and in order.
+func follow(list []incident, faults []*fault, n alert.Notice, at time.Time) (_ []incident, ok bool) {
+	format, number := "down in fault %d", 0
+	if n.Priority == alert.OK {
+		format = "up after fault %d"
+	}
+	if _, err := fmt.Sscanf(n.Message, format, &number); err != nil || number < 1 || number > len(faults) {
+		return list, false
+	}
+	f, previous := faults[number-1], &incident{last: -1}
+	if len(list) > 0 {
+		previous = &list[len(list)-1]
+	}
+	if n.Priority != alert.OK {
+		return append(list, incident{id: n.ID, first: number}), previous.last != 0 && number > previous.last && !at.Before(f.start)
+	}
+	ok = previous.id == n.ID && previous.last == 0 && number >= previous.first && !f.end.IsZero() && !at.Before(f.end)
+	previous.last = number
+	return list, ok
+}

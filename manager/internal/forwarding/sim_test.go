@@ -1,0 +1,112 @@
+package forwarding_test
+
+import (
+	"encoding/binary"
+	"fmt"
+	"io"
+	"math"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/klauspost/compress/snappy"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/destination"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+)
+
+// sink keeps the bytes that a destination has taken.
+type sink struct {
+	mu   sync.Mutex
+	data []byte
+}
+
+func (k *sink) take(data []byte, err error) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if err == nil {
+		k.data = append(k.data, data...)
+	}
+}
+
+func (k *sink) has(text string) bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return strings.Contains(string(k.data), text)
+}
+
+// sampleField is a sample's value as remote write encodes it: field 1, fixed64.
+func sampleField(v float64) string {
+	return string(binary.LittleEndian.AppendUint64([]byte{1<<3 | 1}, math.Float64bits(v)))
+}
+
+func serve(s *tasktest.Sim) (victoria, clickHouse, syslog *sink) {
+	victoria, clickHouse, syslog = &sink{}, &sink{}, &sink{}
+	s.Serve("vm.test", func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body) // a part does not decode
+		victoria.take(snappy.Decode(nil, body))
+	})
+	s.Serve("ch.test", func(_ http.ResponseWriter, r *http.Request) { clickHouse.take(io.ReadAll(r.Body)) })
+	l := s.Listen("log.test:514")
+	go func() {
+		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+			syslog.take(io.ReadAll(c))
+			_ = c.Close()
+		}
+	}()
+	return victoria, clickHouse, syslog
+}
+
+// Each server is down at first, and the leaders fail both then and later.
+func TestSimNothingIsLost(t *testing.T) {
+	tasktest.Seeds(t, 3, func(s *tasktest.Sim) {
+		const count = 10
+		ops := s.RouteAll()
+		s.AddNodes("n1")
+		s.Measure("n1", "early", -1)
+		time.Sleep(2 * time.Second)
+		s.Set(destination.Destinations, `{"name":"vm","remote_write":{"url":"http://vm.test/api/v1/write"}}`)
+		s.Set(destination.Destinations, `{"name":"ch","backfill":true,"clickhouse":{"url":"http://ch.test/"}}`)
+		s.Set(destination.Destinations, `{"name":"log","backfill":true,"syslog":{"address":"log.test:514"}}`)
+		ops.Await("destination-failed", alert.Warning) // so the cursors exist
+		s.Measure("n1", "queue", 0)
+		awaitFailing := func(want int) {
+			s.Helper()
+			s.Await(fmt.Sprint(want, " failing destinations"), func() error {
+				if open := s.Alerts(alert.Query{Name: "destination-*"}); len(open) != want {
+					return fmt.Errorf("got %+v", open)
+				}
+				return nil
+			})
+		}
+		awaitFailing(3)
+
+		var victoria, clickHouse, syslog *sink
+		for i := 1; i <= count; i++ {
+			if i == count/3 {
+				victoria, clickHouse, syslog = serve(s)
+			}
+			s.Measure("n1", "queue", float64(i))
+			s.Syslog(fmt.Sprintf("line %d.", i))
+			time.Sleep(s.Within(2 * time.Second))
+			s.Disturb()
+		}
+		s.Heal()
+		for i := 1; i <= count; i++ {
+			s.Await(fmt.Sprint("sample and line ", i), func() error {
+				line := fmt.Sprintf("line %d.", i)
+				if vm, ch, log := victoria.has(sampleField(float64(i))), clickHouse.has(line), syslog.has(line); !vm || !ch || !log {
+					return fmt.Errorf("vm: %t, ch: %t, log: %t", vm, ch, log)
+				}
+				return nil
+			})
+		}
+		if victoria.has("early") || !clickHouse.has("early") || !syslog.has("early") {
+			s.Error("exactly the destinations with backfill must get what is older than they are")
+		}
+		awaitFailing(0)
+	})
+}

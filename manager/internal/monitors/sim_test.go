@@ -1,0 +1,84 @@
+package monitors_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+)
+
+// failOrHang fails every HTTP check, except that one of /hang gets no reply.
+func failOrHang(ctx context.Context, c *monitoring.Check, _ *futago.Node) monitoring.Result {
+	if strings.HasSuffix(c.HTTP.URL, "/hang") {
+		<-ctx.Done()
+	}
+	return monitoring.Result{{Outcome: monitoring.Failed, Message: "status 418"}}
+}
+
+// awaitAlerts waits until exactly these monitors have open, or resolved, alerts.
+func awaitAlerts(s *tasktest.Sim, resolved bool, want ...string) (list []alert.Alert) {
+	s.Helper()
+	s.Await(fmt.Sprint("alerts ", want), func() error {
+		list = slices.DeleteFunc(s.Alerts(alert.Query{Resolved: resolved}), func(a alert.Alert) bool { return a.Source != alert.FromMonitor })
+		if !slices.EqualFunc(list, want, func(a alert.Alert, name string) bool { return a.Name == name }) {
+			return fmt.Errorf("got %+v", list)
+		}
+		return nil
+	})
+	return list
+}
+
+func TestSimAlertOutlivesItsLeader(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.OnCheck(failOrHang)
+		s.AddNodes("n1")
+		s.Set(kinds.Calendars, `{"name":"never","time_zone":"UTC","rules":[{"days":["2001-01-01"]}]}`)
+		s.Set(monitoring.Monitors, `{"name":"closed","on":"linux","every":"1s","calendar":"never","http":{"url":"http://web.test/"}}`)
+		s.Set(monitoring.Monitors, `{"name":"hang","on":"linux","every":"1s","timeout":"5m","http":{"url":"http://web.test/hang"}}`)
+		s.Set(monitoring.Monitors, `{"name":"shop","on":"linux","every":"1s","http":{"url":"http://web.test/"}}`)
+		first := awaitAlerts(s, false, "shop")[0]
+
+		s.Kill(tasktest.A)
+		engine := s.Leader().Monitors
+		time.Sleep(10 * time.Second)
+		page, err := engine.Status(s.Context(), monitoring.Query{Limit: 10})
+		s.Must(err)
+		for _, st := range page.Statuses {
+			if st.At.IsZero() == (st.Monitor == "shop") || len(page.Statuses) != 3 {
+				s.Errorf("only shop must have a result: %+v", page)
+			}
+		}
+		if a := awaitAlerts(s, false, "shop")[0]; a.ID != first.ID || a.Count != 1 {
+			s.Errorf("the failover changed the alert: %+v", a)
+		}
+
+		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{first.ID}})
+		awaitAlerts(s, true, "shop")
+		awaitAlerts(s, false, "shop")
+		s.RemoveNode("n1")
+		awaitAlerts(s, false)
+	})
+}
+
+func TestSimCalendarFollowsTheLeadersClock(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.OnCheck(failOrHang)
+		s.AddNodes("n1")
+		s.Set(kinds.Calendars, `{"name":"later","time_zone":"UTC","rules":[{"days":["2037-01-04"]}]}`)
+		s.Set(monitoring.Monitors, `{"name":"shop","on":"linux","every":"1s","calendar":"later","http":{"url":"http://web.test/"}}`)
+		s.StepClock(tasktest.B, tasktest.Epoch.AddDate(10, 0, 0).Sub(tasktest.Epoch))
+		if time.Sleep(10 * time.Second); len(s.Alerts(alert.Query{Name: "shop"})) > 0 {
+			s.Error("the monitor ran outside its calendar")
+		}
+		s.Transfer()
+		awaitAlerts(s, false, "shop")
+	})
+}

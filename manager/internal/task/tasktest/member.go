@@ -1,0 +1,289 @@
+package tasktest
+
+import (
+	"context"
+	"errors"
+	"io"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/raftfsm/machine"
+)
+
+// The members. W runs no task, and leads only until a manager can.
+const (
+	A = futago.MemberA
+	B = futago.MemberB
+	W = futago.MemberW
+)
+
+var all = []futago.MemberID{A, B, W}
+
+const (
+	heartbeat      = time.Second
+	proposeTimeout = 10 * time.Second
+	// latency is that of a message with entries, each way. Faults need time to hit a commit.
+	latency = 2 * time.Millisecond
+)
+
+var (
+	errLink    = errors.New("the member is not reachable")
+	errUnknown = futago.Errorf(futago.CodeUnknown, "the outcome of the change is unknown")
+)
+
+// member is a host: what outlives its manager's process.
+type member struct {
+	sim     *Sim
+	id      futago.MemberID
+	path    string
+	log     *raft.InmemStore
+	process atomic.Pointer[process] // nil while it is down
+	disk    disk
+
+	clock    atomic.Int64 // how far it is ahead
+	cut      atomic.Bool  // from the other members
+	doubtful atomic.Bool  // see Sim.Doubt
+	doomed   atomic.Bool  // see Sim.PartitionInCommit
+}
+
+// process is one run of a manager. It is the task.Raft of its replica, and Raft's state machine.
+type process struct {
+	*member
+	ctx     context.Context
+	cancel  context.CancelFunc
+	env     task.Env
+	replica *task.Replica
+	raft    *raft.Raft
+	link    *raft.InmemTransport
+	term    atomic.Pointer[Term] // while it acts as leader
+	running sync.WaitGroup
+
+	gate    sync.Mutex // orders requests with the end of ctx
+	pending sync.WaitGroup
+}
+
+func (s *Sim) found(dir string) {
+	var voters raft.Configuration
+	for _, id := range all {
+		s.members[id] = &member{sim: s, id: id, path: filepath.Join(dir, string(id)+".db"), log: raft.NewInmemStore(), disk: disk{free: 100 << 30}}
+		voters.Servers = append(voters.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
+	}
+	for _, m := range s.members {
+		s.Must(raft.BootstrapCluster(m.config(), m.log, m.log, raft.NewDiscardSnapshotStore(), nil, voters))
+		m.start()
+	}
+	_, link := raft.NewInmemTransport("founder")
+	link.Connect(raft.ServerAddress(A), s.members[A].process.Load().link)
+	s.Must(link.TimeoutNow(raft.ServerID(A), raft.ServerAddress(A), &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}, &raft.TimeoutNowResponse{}))
+}
+
+func (m *member) config() *raft.Config {
+	c := raft.DefaultConfig()
+	c.LocalID, c.Logger = raft.ServerID(m.id), hclog.NewNullLogger()
+	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout, c.CommitTimeout = heartbeat, heartbeat, heartbeat, heartbeat/2
+	c.SnapshotThreshold, c.SnapshotInterval = 1<<62, time.Hour
+	return c
+}
+
+func (m *member) now() time.Time { return time.Now().Add(time.Duration(m.clock.Load())) }
+
+func (m *member) start() {
+	s, p := m.sim, &process{member: m}
+	var err error
+	p.replica, err = replicatest.Open(s.Context(), m.path)
+	s.Must(err)
+	p.ctx, p.cancel = context.WithCancel(s.Context())
+	p.replica.Raft, p.replica.Closed = p, p.ctx.Done()
+	p.env = task.Env{
+		Member: m.id, Log: s.log.With("member", m.id), Now: m.now, ProposeTimeout: proposeTimeout,
+		Replica: func() (*task.Replica, error) { return p.replica, nil },
+	}
+	_, p.link = raft.NewInmemTransportWithTimeout(raft.ServerAddress(m.id), heartbeat)
+	p.raft, err = raft.NewRaft(m.config(), p, m.log, m.log, raft.NewDiscardSnapshotStore(), transport{p.link, p})
+	s.Must(err)
+	for _, other := range s.members {
+		if q := other.process.Load(); q != nil {
+			p.link.Connect(raft.ServerAddress(q.id), q.link)
+			q.link.Connect(raft.ServerAddress(p.id), p.link)
+		}
+	}
+	m.process.Store(p)
+	p.running.Go(p.run)
+}
+
+// stop takes effect at once for everything outside the process. The rest only cleans up.
+func (m *member) stop() {
+	p := m.process.Swap(nil)
+	if p == nil {
+		return
+	}
+	p.gate.Lock()
+	p.cancel()
+	p.gate.Unlock()
+	p.running.Wait()
+	p.pending.Wait() // Raft never answers what is pending at its shutdown
+	if err := errors.Join(p.raft.Shutdown().Error(), p.replica.Store.Close()); err != nil {
+		m.sim.Error(err)
+	}
+}
+
+// reaches returns the running process of a member, if the two are connected.
+func (p *process) reaches(id futago.MemberID) *process {
+	m := p.sim.members[id]
+	if m == nil || p.ctx.Err() != nil || id != p.id && (p.cut.Load() || m.cut.Load()) {
+		return nil
+	}
+	return m.process.Load()
+}
+
+// await makes a request of Raft, and waits for its answer.
+func (p *process) await(ctx context.Context, request func() raft.Future) error {
+	done := make(chan error, 1)
+	p.gate.Lock()
+	if p.ctx.Err() == nil {
+		p.pending.Go(func() { done <- request().Error() })
+	}
+	p.gate.Unlock()
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-p.ctx.Done():
+		return errLink
+	}
+}
+
+func (p *process) apply(ctx context.Context, data []byte) (machine.Result, error) {
+	var f raft.ApplyFuture
+	if err := p.await(ctx, func() raft.Future { f = p.raft.Apply(data, 0); return f }); err != nil {
+		return machine.Result{}, err
+	}
+	result, ok := f.Response().(machine.Result)
+	if !ok {
+		return result, errUnknown
+	}
+	return result, nil
+}
+
+// Propose implements task.Raft. As on a real node, it repeats the proposal at whichever member leads.
+func (p *process) Propose(ctx context.Context, proposal command.Proposal) (machine.Result, error) {
+	data, err := command.Encode(proposal)
+	if err != nil {
+		return machine.Result{}, err
+	}
+	if p.doomed.CompareAndSwap(true, false) {
+		time.AfterFunc(latency/2, func() { p.cut.Store(true) }) // the entry arrives, and its acknowledgement does not
+	}
+	if p.doubtful.Load() && p.sim.roll(2) == 0 {
+		p.mislay(ctx, data)
+		return machine.Result{}, errUnknown
+	}
+	for ; ctx.Err() == nil && p.ctx.Err() == nil; task.Sleep(ctx, poll) {
+		id, _ := p.Leader()
+		if leader := p.reaches(id); leader != nil {
+			if result, err := leader.apply(ctx, data); err == nil {
+				return result, result.Err()
+			}
+		}
+	}
+	return machine.Result{}, errUnknown
+}
+
+// mislay commits an entry now, later or never.
+func (p *process) mislay(ctx context.Context, data []byte) {
+	switch p.sim.roll(3) {
+	case 0:
+		_, _ = p.apply(ctx, data)
+	case 1:
+		p.running.Go(func() { //nolint:contextcheck // it outlives the proposal
+			task.Sleep(p.ctx, time.Duration(p.sim.roll(2000))*time.Millisecond)
+			if p.sim.tasks.Err() == nil {
+				_, _ = p.apply(p.ctx, data)
+			}
+		})
+	}
+}
+
+// VerifyRead implements task.Raft.
+func (p *process) VerifyRead(ctx context.Context) error { return p.await(ctx, p.raft.VerifyLeader) }
+
+// Leader implements task.Raft.
+func (p *process) Leader() (futago.MemberID, bool) {
+	_, id := p.raft.LeaderWithID()
+	return futago.MemberID(id), id != ""
+}
+
+// Founded implements task.Raft.
+func (p *process) Founded(private.Key) bool { return p.id == A }
+
+// Apply implements raft.FSM. A restarted member gets the whole log again.
+func (p *process) Apply(l *raft.Log) any {
+	if l.Index <= p.replica.Machine.Applied().Index {
+		return nil
+	}
+	results, err := p.replica.Machine.Apply(context.Background(), []machine.Entry{{Index: l.Index, Term: l.Term, Data: l.Data}})
+	if err != nil {
+		p.sim.Errorf("member %s cannot apply entry %d: %v", p.id, l.Index, err)
+		return nil
+	}
+	return results[0]
+}
+
+// Snapshot implements raft.FSM. The log is never compacted.
+func (*process) Snapshot() (raft.FSMSnapshot, error) { return nil, errors.ErrUnsupported }
+
+// Restore implements raft.FSM.
+func (*process) Restore(io.ReadCloser) error { return errors.ErrUnsupported }
+
+// transport adds partitions and latency to a link.
+type transport struct {
+	*raft.InmemTransport
+	from *process
+}
+
+// exchange may lose the request, or only its reply.
+func (t transport) exchange(to raft.ServerID, delay time.Duration, call func() error) error {
+	arrives := func() bool {
+		sent := t.from.reaches(futago.MemberID(to)) != nil
+		time.Sleep(delay)
+		return sent
+	}
+	if !arrives() {
+		return errLink
+	}
+	if err := call(); err != nil || arrives() {
+		return err
+	}
+	return errLink
+}
+
+func (t transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, req *raft.AppendEntriesRequest, res *raft.AppendEntriesResponse) error {
+	return t.exchange(id, latency*time.Duration(min(len(req.Entries), 1)), func() error { return t.InmemTransport.AppendEntries(id, to, req, res) })
+}
+
+func (t transport) RequestVote(id raft.ServerID, to raft.ServerAddress, req *raft.RequestVoteRequest, res *raft.RequestVoteResponse) error {
+	return t.exchange(id, 0, func() error { return t.InmemTransport.RequestVote(id, to, req, res) })
+}
+
+func (t transport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, req *raft.RequestPreVoteRequest, res *raft.RequestPreVoteResponse) error {
+	return t.exchange(id, 0, func() error { return t.InmemTransport.RequestPreVote(id, to, req, res) })
+}
+
+func (t transport) TimeoutNow(id raft.ServerID, to raft.ServerAddress, req *raft.TimeoutNowRequest, res *raft.TimeoutNowResponse) error {
+	return t.exchange(id, 0, func() error { return t.InmemTransport.TimeoutNow(id, to, req, res) })
+}
+
+func (transport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
+	return nil, raft.ErrPipelineReplicationNotSupported
+}
