@@ -14,8 +14,9 @@ tier=$1
 shift
 logs=build/test/$tier quick=build/test/quick report=build/test/testreport
 [ "$tier" = quick ] || export PATH=$PATH:/usr/sbin:/sbin
-# Slow packages start first, so that none runs alone at the end.
-[ $# -gt 0 ] || set -- ./manager ./raftfsm/thirdvote/model ./cmd/futago ./groups/template ./groups/host ./raftfsm/thirdvote ./httpapi ./...
+# Slow packages start first, so that none runs alone at the end. Those with few dependencies
+# lead, so that their waiting overlaps the build of the others.
+[ $# -gt 0 ] || set -- ./raftfsm/thirdvote/model ./groups/template ./groups/host ./raftfsm/thirdvote ./manager ./cmd/futago ./httpapi ./...
 # These use the whole machine, so the lab tier runs them one at a time. A mount namespace
 # that another package creates would keep the disks of groups/resource in use.
 alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failover|integration/internal/guestlab|integration/internal/upgrade|packaging) '
