@@ -33,7 +33,7 @@ type scenario struct {
 var actions = []func(*scenario){
 	(*scenario).toggleNode, (*scenario).toggleNode, (*scenario).toggleNode,
 	(*scenario).sendEvent, (*scenario).sendEvent,
-	(*scenario).Disturb, (*scenario).Disturb, (*scenario).Disturb,
+	(*scenario).Disturb, (*scenario).Disturb, (*scenario).Disturb, (*scenario).changeInDoubt,
 	(*scenario).changeReceiver, (*scenario).editMonitor, (*scenario).stepClock,
 }
 
@@ -55,6 +55,11 @@ func TestSimAlertsUnderFailover(t *testing.T) {
 		}
 		x.drain()
 		x.verifySent()
+		for _, a := range s.Alerts(alert.Query{Name: "event"}) {
+			if a.Count != 1 {
+				s.Errorf("an event was counted %d times: %+v", a.Count, a)
+			}
+		}
 	})
 }
 
@@ -64,6 +69,14 @@ func (x *scenario) sendEvent() {
 	text := x.world.event()
 	x.Note("%s", text)
 	x.Syslog(text)
+}
+
+// changeInDoubt has alerts change while commits have unknown outcomes, which chance alone rarely does.
+func (x *scenario) changeInDoubt() {
+	x.Doubt(x.Leader().Env.Member)
+	x.toggleNode()
+	x.sendEvent()
+	time.Sleep(4 * time.Second)
 }
 
 func (x *scenario) changeReceiver() {

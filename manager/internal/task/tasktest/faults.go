@@ -2,6 +2,7 @@ package tasktest
 
 import (
 	"errors"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -64,6 +65,7 @@ func (s *Sim) Transfer() {
 
 // Heal ends partitions and doubts, and starts the members that are down. Clocks stay as they are.
 func (s *Sim) Heal() {
+	synctest.Wait() // for a fault that begins at this instant
 	s.Note("heal")
 	for _, id := range all {
 		m := s.members[id]

@@ -182,8 +182,12 @@ func (p *process) Propose(ctx context.Context, proposal command.Proposal) (machi
 	if err != nil {
 		return machine.Result{}, err
 	}
-	if p.doomed.CompareAndSwap(true, false) {
-		time.AfterFunc(latency/2, func() { p.cut.Store(true) }) // the entry arrives, and its acknowledgement does not
+	if p.doomed.Load() {
+		time.AfterFunc(latency/2, func() { // the entry arrives, and its acknowledgement does not
+			if p.doomed.Swap(false) {
+				p.cut.Store(true)
+			}
+		})
 	}
 	if p.doubtful.Load() && p.sim.roll(2) == 0 {
 		p.mislay(ctx, data)
