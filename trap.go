@@ -188,6 +188,8 @@ type Trap struct {
 	// Problem names what was wrong with the message, "" when nothing was.
 	Problem   string `json:"problem,omitempty"`
 	Truncated bool   `json:"truncated,omitempty"`
+	// Refused marks an SNMP message without an accepted community or user.
+	Refused bool `json:"refused,omitempty"`
 	// Charset is the character set that Message was converted from: "utf-8",
 	// "shift_jis", "euc-jp", "iso-8859-1" or "us-ascii".
 	Charset string `json:"charset,omitempty"`

@@ -110,6 +110,7 @@ func (d *Decoder) Decode(r *futago.Received, s *futago.IntakeSettings) (futago.T
 	var problems []string
 	if !accepts(s, m.community) {
 		d.refused.Add(1)
+		t.Refused = true
 		problems = append(problems, fmt.Sprintf("community %q is not accepted", m.community))
 	}
 	d.fill(&t, f, &m, &p, s, problems)
@@ -129,6 +130,7 @@ func (d *Decoder) decodeV3(t *futago.Trap, m *message, s *futago.IntakeSettings,
 	}
 	if o.fault != faultNone || stale {
 		d.refused.Add(1)
+		t.Refused = true
 		t.Problem = o.reason
 		t.Message = fmt.Sprintf("SNMPv3 message not accepted: %s (engine %x, %s)", o.reason, m.engineID, m.level())
 		if err != nil { // encrypted, or broken

@@ -8,8 +8,11 @@ import (
 )
 
 // Refused reports whether an SNMP message came without an accepted community or user.
-// The prefixes are part of stored events.
-func Refused(t *futago.Trap) bool {
+func Refused(t *futago.Trap) bool { return t.Refused || refusedByOlderRelease(t) }
+
+// refusedByOlderRelease recognises what releases without the flag wrote. The prefixes are
+// theirs and never change. While such a manager can lead, it looks for them in new traps too.
+func refusedByOlderRelease(t *futago.Trap) bool {
 	return t.Kind == futago.KindSNMPTrap &&
 		(strings.HasPrefix(t.Problem, `community "`) || !t.Parsed && strings.HasPrefix(t.Message, "SNMPv3 message not accepted"))
 }

@@ -61,6 +61,14 @@ type trapWriter struct {
 
 func (w *trapWriter) uvarint(v uint64) { w.b = binary.AppendUvarint(w.b, v) }
 
+// pad extends the last number by a zero byte, which keeps its value. A padded length of Raw
+// marks a refused trap: older releases read that unchanged, but reject the last free flag,
+// and a controller does not know which release the leader runs.
+func (w *trapWriter) pad() {
+	w.b[len(w.b)-1] |= 0x80
+	w.b = append(w.b, 0)
+}
+
 func (w *trapWriter) literal(s string) {
 	w.uvarint(uint64(len(s))<<2 | modeLiteral)
 	w.b = append(w.b, s...)
@@ -139,6 +147,9 @@ func AppendTrap(dst []byte, t *futago.Trap) []byte {
 		w.literal(t.Source.Addr().Zone())
 	}
 	w.uvarint(uint64(len(t.Raw)))
+	if t.Refused {
+		w.pad()
+	}
 	w.b = append(w.b, t.Raw...)
 	w.word(t.Charset)
 	w.literal(t.Problem)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/trapview"
 )
 
 type trapReader struct {
@@ -40,8 +41,10 @@ func DecodeTrap(b []byte) (futago.Trap, error) {
 	if port != nil {
 		t.Source = netip.AddrPortFrom(addr, uint16(port[0])|uint16(port[1])<<8)
 	}
+	start := r.pos
 	n := r.uvarint()
 	from := r.pos
+	t.Refused = from > start+1 && b[from-1] == 0 // see trapWriter.pad
 	if raw := r.bytes(n); len(raw) > 0 {
 		t.Raw = raw
 		r.raw = r.all[from:r.pos]
@@ -74,6 +77,7 @@ func DecodeTrap(b []byte) (futago.Trap, error) {
 	if r.bad || r.left() != 0 || flags&(1<<7) != 0 {
 		return futago.Trap{}, corrupt("a stored trap cannot be read (near byte %d of %d)", r.pos, len(b))
 	}
+	t.Refused = trapview.Refused(&t)
 	return t, nil
 }
 
