@@ -80,6 +80,8 @@ type Signal struct {
 	Event uint64
 	// Expire resolves the alert after this long without another signal.
 	Expire time.Duration
+	// Exceeded is stored in the alert; see [Alert].
+	Exceeded []string
 }
 
 // Limits.
@@ -116,6 +118,9 @@ type Alert struct {
 	Message  string   `json:"message"`
 	NoData   bool     `json:"no_data,omitempty"`
 	Event    uint64   `json:"event,omitempty"`
+	// Exceeded is absent, rather than empty, if an older release wrote the alert last. Such a
+	// leader drops the field when it rewrites the alert, so it is never out of date.
+	Exceeded []string `json:"exceeded,omitzero" doc:"The metrics of a monitor that are beyond a threshold and have not recovered."`
 	// Count is the number of problem signals.
 	Count uint64 `json:"count"`
 

@@ -153,6 +153,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 		}
 	}
 	a.Message, a.NoData, a.Event, a.ExpiresAt = sig.Message, sig.NoData, sig.Event, time.Time{}
+	a.Exceeded = sig.Exceeded
 	if a.Count++; sig.Expire > 0 {
 		a.ExpiresAt = now.Add(sig.Expire)
 	}

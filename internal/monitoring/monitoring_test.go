@@ -2,6 +2,7 @@ package monitoring_test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -109,6 +110,51 @@ func TestNewLeaderContinues(t *testing.T) {
 	s.Reconcile(func(string) bool { return false })
 	if got := observe(s, p, "85 85 1"); got != "warning - ok" {
 		t.Errorf("after a manual resolution: %s", got)
+	}
+}
+
+func TestNewLeaderRestoresThresholds(t *testing.T) {
+	p := policy(t, "confirm: 1")
+	for name, c := range map[string]struct {
+		stored string
+		want   string // after a value between recover and warning
+	}{
+		"exceeded":            {`{"priority":"warning","message":"reworded","exceeded":["value"]}`, "-"},
+		"quoted by a check":   {`{"priority":"critical","message":"value is missing","exceeded":[]}`, "ok"},
+		"older release":       {`{"priority":"warning","message":"value is 85 (above 80)"}`, "-"},
+		"older, other metric": {`{"priority":"warning","message":"peak_value is 85 (above 80)"}`, "ok"},
+		"older, without data": {`{"priority":"warning","message":"timeout","no_data":true}`, "warning"},
+	} {
+		var a alert.Alert
+		if err := json.Unmarshal([]byte(c.stored), &a); err != nil {
+			t.Fatal(err)
+		}
+		var s monitoring.State
+		s.Adopt(p, &a)
+		if got := observe(&s, p, "75"); got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestSecondMetricReachesTheAlert(t *testing.T) {
+	limit := monitoring.Threshold{Warning: new(80.0), Recover: new(70.0)}
+	m := monitoringtest.Parse(t, `command: {run: [x]}`)
+	m.Thresholds = monitoring.Thresholds{"a": limit, "b": limit}
+	p, s := monitoring.NewPolicy(m), new(monitoring.State)
+	p.Confirm = 1
+	see := func(a, b float64) []monitoring.Verdict {
+		return s.Observe(p, monitoring.Result{monitoring.Item{}.With("a", a).With("b", b)})
+	}
+	see(85, 0)
+	changes := see(85, 85)
+	if len(changes) != 1 || !slices.Equal(changes[0].Exceeded, []string{"a", "b"}) {
+		t.Fatalf("got %+v", changes)
+	}
+	s = new(monitoring.State)
+	s.Adopt(p, &alert.Alert{Priority: changes[0].Priority, Exceeded: changes[0].Exceeded})
+	if got := see(0, 75); len(got) != 1 || got[0].Priority != alert.Warning {
+		t.Errorf("b has not recovered, but the new leader signals %+v", got)
 	}
 }
 

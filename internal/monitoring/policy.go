@@ -82,6 +82,8 @@ type Verdict struct {
 	NoData   bool           `json:"no_data,omitempty"`
 	Message  string         `json:"message,omitempty"`
 	Values   []Value        `json:"values,omitempty"`
+	// Exceeded is for the alert. It is set in the changes that [State.Observe] returns.
+	Exceeded []string `json:"-"`
 }
 
 // Measurements formats the values.

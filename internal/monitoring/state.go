@@ -40,11 +40,20 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	i := s.item(a.Key)
 	i.last = Verdict{Key: a.Key, Priority: a.Priority, NoData: a.NoData, Message: a.Message}
 	i.priority, i.noData, i.used = a.Priority, a.NoData, true
+	if i.exceeded = a.Exceeded; a.Exceeded == nil {
+		i.exceeded = exceededInMessage(p, a)
+	}
+}
+
+// exceededInMessage reads an alert of an older release, which named the metrics only there.
+// The form is that release's, whatever messages look like now.
+func exceededInMessage(p *Policy, a *alert.Alert) (metrics []string) {
 	for metric := range p.ThresholdsOf(a.Key) {
-		if strings.Contains(a.Message, metric+" is ") || a.NoData && a.Priority != alert.Unknown {
-			i.exceeded = append(i.exceeded, metric)
+		if strings.Contains("; "+a.Message, "; "+metric+" is ") || a.NoData && a.Priority != alert.Unknown {
+			metrics = append(metrics, metric)
 		}
 	}
+	return metrics
 }
 
 // Used returns the keys of the items that have been seen other than Down.
@@ -76,7 +85,9 @@ func (s *State) Reconcile(open func(key string) bool) {
 func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	for _, item := range r {
 		if i := s.item(item.Key); i.observe(p, item) {
-			changes = append(changes, i.last)
+			v := i.last
+			v.Exceeded = append([]string{}, i.exceeded...) // never nil
+			changes = append(changes, v)
 		}
 	}
 	kept := s.items[:0]
@@ -110,9 +121,23 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	if v.NoData && i.priority != alert.OK && !i.resend {
 		v.Priority = i.priority // as in the alert, no data lowers nothing
 	}
-	changed = v.Priority != i.priority || v.NoData != i.noData || i.resend
+	changed = v.Priority != i.priority || v.NoData != i.noData || i.resend || i.otherRecovery(p, exceeded)
 	i.priority, i.noData, i.exceeded, i.streak, i.resend = v.Priority, v.NoData, exceeded, 0, false
 	return changed
+}
+
+// otherRecovery reports whether the alert now waits for other metrics to recover. A new
+// leader must know that even if the priority has not changed.
+func (i *itemState) otherRecovery(p *Policy, exceeded []string) bool {
+	if slices.Equal(i.exceeded, exceeded) {
+		return false
+	}
+	for metric, t := range p.ThresholdsOf(i.last.Key) {
+		if t.Recover != nil && slices.Contains(i.exceeded, metric) != slices.Contains(exceeded, metric) {
+			return true
+		}
+	}
+	return false
 }
 
 // Verdicts returns the latest verdict of each item, confirmed or not.

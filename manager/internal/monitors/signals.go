@@ -48,7 +48,7 @@ func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (chang
 	changes := in.state.Observe(in.policy, r)
 	for _, v := range changes {
 		message := cmp.Or(v.Message, strings.TrimSuffix("healthy: "+v.Measurements(), ": "))
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: message})
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: message, Exceeded: v.Exceeded})
 		e.notify()
 	}
 	if s := in.policy.SNMP; s != nil && s.Table == "interfaces" {
