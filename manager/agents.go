@@ -4,22 +4,16 @@ import (
 	"cmp"
 	"context"
 	"crypto/x509"
-	"encoding/json"
 	"errors"
-	"io"
-	"net/http"
 	"net/netip"
+	"net/url"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/rulesoff"
 )
-
-// peerAgents is where the leader tells the standby of the agents.
-const peerAgents = "/peer/v1/agents"
 
 func (m *Manager) openAgents() (err error) {
 	if m.agentCA, err = m.dir.Keys().AgentCA(); err != nil {
@@ -82,52 +76,24 @@ func (s service) RemoveAgent(ctx context.Context, a httpapi.Actor, id string) er
 	return cmp.Or(orders{s}.bereave(ctx, a, id), err)
 }
 
-func (s service) Agents(ctx context.Context) (list []futago.AgentStatus, err error) {
-	ses, err := s.m.session()
-	if err != nil {
-		return nil, err
-	}
-	leader, ok := ses.raft.Leader()
-	switch {
-	case !ok:
-		return nil, futago.Errorf(futago.CodeUnavailable, "there is no leader, and only the leader serves agents").WithAction("see futago status")
-	case leader != s.m.node.Member:
-		return s.m.peerAgents(ctx, leader)
-	}
-	enrolled, err := ses.store.Agents(ctx)
-	return s.m.agents.Status(enrolled), err
-}
-
-func (m *Manager) peerAgents(ctx context.Context, leader futago.MemberID) ([]futago.AgentStatus, error) {
-	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
-	defer cancel()
-	body, err := m.link.Fetch(ctx, leader, peerAgents)
-	if err != nil {
-		return nil, err
-	}
-	defer body.Close()
-	var a agentsAnswer
-	if err := json.NewDecoder(io.LimitReader(body, 256<<20)).Decode(&a); err != nil {
-		return nil, futago.Errorf(futago.CodeUnavailable, "manager %s did not return its agents", leader).Wrap(err)
-	}
-	return a.Agents, a.Error.Err()
-}
-
-// agentsAnswer is the leader's answer to the standby.
-type agentsAnswer struct {
+type agentsReply struct {
 	Agents []futago.AgentStatus `json:"agents"`
-	Error  *link.Error          `json:"error,omitempty"`
 }
 
-func (m *Manager) answerAgents(w http.ResponseWriter, r *http.Request) {
-	var a agentsAnswer
-	err := service{m}.leads()
-	if err == nil {
-		a.Agents, err = service{m}.Agents(r.Context())
-	}
-	a.Error = link.ErrorOf(err)
-	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(a) // the asker sees a broken answer
+var agentsQuery = leaderQuery[agentsReply]{"/peer/v1/agents", "the status of agents",
+	func(ctx context.Context, m *Manager, _ url.Values) (agentsReply, error) {
+		ses, err := m.session()
+		if err != nil {
+			return agentsReply{}, err
+		}
+		enrolled, err := ses.store.Agents(ctx)
+		return agentsReply{m.agents.Status(enrolled)}, err
+	},
+}
+
+func (s service) Agents(ctx context.Context) ([]futago.AgentStatus, error) {
+	reply, err := agentsQuery.forward(ctx, s.m, nil)
+	return reply.Agents, err
 }
 
 // leads names the leader if this manager is the standby.

@@ -2,15 +2,10 @@ package manager
 
 import (
 	"context"
-	"encoding/json"
-	"io"
-	"net/http"
 	"net/netip"
 	"net/url"
-	"strconv"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/lb"
@@ -19,9 +14,6 @@ import (
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/balancer"
 )
-
-// peerBalancer is where the standby asks the leader about virtual services.
-const peerBalancer = "/peer/v1/virtual-services"
 
 func (m *Manager) newBalancer(alerts alert.Sink) *balancer.Balancer {
 	return balancer.New(m.taskEnv(), balancer.Options{
@@ -66,20 +58,21 @@ func (o orders) RealServerRevision(nodes []futago.FacilityID) (revision string, 
 type balancerReply struct {
 	Services []lb.Service `json:"services"`
 	Findings []lb.Finding `json:"findings"`
-	Error    *link.Error  `json:"error,omitempty"`
 }
 
-// queryBalancer returns the status or the diagnosis of some services, if this manager leads.
-func (s service) queryBalancer(ctx context.Context, pattern string, diagnose bool) (reply balancerReply, _ error) {
-	b, err := s.balancer()
+var balancerQuery = leaderQuery[balancerReply]{"/peer/v1/virtual-services", "the status of virtual services", queryBalancer}
+
+// queryBalancer returns the status or the diagnosis of some services.
+func queryBalancer(ctx context.Context, m *Manager, params url.Values) (reply balancerReply, _ error) {
+	b, err := service{m}.balancer()
 	if err != nil {
 		return reply, err
 	}
-	ses, err := s.m.session()
+	ses, err := m.session()
 	if err != nil {
 		return reply, err
 	}
-	if diagnose {
+	if pattern := params.Get("service"); params.Get("diagnose") == "true" {
 		reply.Findings, err = b.Diagnose(ctx, ses.replica, pattern)
 	} else {
 		reply.Services, err = b.Select(ctx, ses.replica, pattern)
@@ -87,39 +80,13 @@ func (s service) queryBalancer(ctx context.Context, pattern string, diagnose boo
 	return reply, err
 }
 
-// askBalancer is queryBalancer on either manager.
-func (s service) askBalancer(ctx context.Context, pattern string, diagnose bool) (reply balancerReply, _ error) {
-	leader, _ := s.Leader()
-	if leader == "" || leader == s.m.node.Member {
-		return s.queryBalancer(ctx, pattern, diagnose)
-	}
-	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
-	defer cancel()
-	body, err := s.m.link.Fetch(ctx, leader, peerBalancer+"?"+url.Values{"service": {pattern}, "diagnose": {strconv.FormatBool(diagnose)}}.Encode())
-	if err != nil {
-		return reply, err
-	}
-	defer body.Close()
-	if err := json.NewDecoder(io.LimitReader(body, 64<<20)).Decode(&reply); err != nil {
-		return reply, futago.Errorf(futago.CodeUnavailable, "manager %s did not return the virtual services", leader).Wrap(err)
-	}
-	return reply, reply.Error.Err()
-}
-
-func (m *Manager) serveBalancer(w http.ResponseWriter, r *http.Request) {
-	reply, err := service{m}.queryBalancer(r.Context(), r.FormValue("service"), r.FormValue("diagnose") == "true")
-	reply.Error = link.ErrorOf(err)
-	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(reply) // the standby reports a broken reply
-}
-
 func (s service) VirtualServices(ctx context.Context, pattern string) ([]lb.Service, error) {
-	reply, err := s.askBalancer(ctx, pattern, false)
+	reply, err := balancerQuery.forward(ctx, s.m, url.Values{"service": {pattern}})
 	return reply.Services, err
 }
 
 func (s service) DiagnoseVirtualServices(ctx context.Context, pattern string) ([]lb.Finding, error) {
-	reply, err := s.askBalancer(ctx, pattern, true)
+	reply, err := balancerQuery.forward(ctx, s.m, url.Values{"service": {pattern}, "diagnose": {"true"}})
 	return reply.Findings, err
 }
 

@@ -69,12 +69,9 @@ func (m *Manager) handlePeers() {
 	m.link.Handle("POST "+peerAddresses, m.serveAddresses)
 	m.link.Handle("POST "+peerKeys, m.serveKeys)
 	m.link.Handle("POST "+peerJoinToken, m.answerJoinToken)
-	m.link.Handle("GET "+peerAgents, m.answerAgents)
-	m.link.Handle("GET "+peerMonitorStatus, m.serveMonitorStatus)
+	serveLeaderQueries(m)
 	m.handleGuests()
-	m.link.Handle("GET "+peerBalancer, m.serveBalancer)
 	m.link.Handle("GET "+peerOutput, m.answerOutput)
-	m.link.Handle("GET "+report.Path, m.answerGroupReports)
 	m.link.Handle("POST "+report.Path, m.answerGroupHost)
 }
 

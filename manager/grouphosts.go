@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"io"
 	"net/http"
+	"net/url"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
@@ -13,41 +13,18 @@ import (
 	"github.com/futago/futago/manager/internal/coordinator"
 )
 
-// groupReports returns the coordinator's status, from the other manager if it leads.
-func (m *Manager) groupReports(ctx context.Context) (g coordinator.Status, err error) {
-	if d := m.groupCoordinator(); d != nil {
-		return d.Status(), nil
-	}
-	ses, err := m.session()
-	if err != nil {
-		return g, err
-	}
-	leader, ok := ses.raft.Leader()
-	if !ok || leader == m.node.Member {
-		return g, futago.Errorf(futago.CodeUnavailable, "there is no leader, and only the leader receives group reports").WithAction("see futago status")
-	}
-	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
-	defer cancel()
-	body, err := m.link.Fetch(ctx, leader, report.Path)
-	if err != nil {
-		return g, err
-	}
-	defer body.Close()
-	if err := json.NewDecoder(io.LimitReader(body, 4*report.MaxBytes)).Decode(&g); err != nil {
-		return g, futago.Errorf(futago.CodeUnavailable, "manager %s did not return its groups", leader).Wrap(err)
-	}
-	return g, g.Error.Err()
+var groupsQuery = leaderQuery[coordinator.Status]{report.Path, "the reports of groups",
+	func(_ context.Context, m *Manager, _ url.Values) (coordinator.Status, error) {
+		if d := m.groupCoordinator(); d != nil {
+			return d.Status(), nil
+		}
+		return coordinator.Status{}, m.notLeading()
+	},
 }
 
-func (m *Manager) answerGroupReports(w http.ResponseWriter, _ *http.Request) {
-	var g coordinator.Status
-	if d := m.groupCoordinator(); d != nil {
-		g = d.Status()
-	} else {
-		g.Error = link.ErrorOf(m.notLeading())
-	}
-	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(g) // the asker sees a broken answer
+// groupReports returns the coordinator's status, from the other manager if it leads.
+func (m *Manager) groupReports(ctx context.Context) (coordinator.Status, error) {
+	return groupsQuery.forward(ctx, m, nil)
 }
 
 // notLeading names the leader, if there is one.

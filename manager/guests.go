@@ -3,7 +3,6 @@ package manager
 import (
 	"context"
 	"encoding/json"
-	"io"
 	"net/http"
 	"net/url"
 
@@ -15,7 +14,6 @@ import (
 )
 
 func (m *Manager) handleGuests() {
-	m.link.Handle("GET "+guest.MemberPath, m.serveGuestStatus)
 	m.link.Handle("POST "+guest.MemberPath, m.serveGuestReport)
 }
 
@@ -61,41 +59,20 @@ func (m *Manager) serveGuestReport(w http.ResponseWriter, r *http.Request) {
 
 type guestStatusReply struct {
 	Guests []guest.Status `json:"guests"`
-	Error  *link.Error    `json:"error,omitempty"`
 }
 
-// GuestStatus asks the leader if this manager is the standby.
+var guestsQuery = leaderQuery[guestStatusReply]{guest.MemberPath, "the status of guests",
+	func(ctx context.Context, m *Manager, params url.Values) (guestStatusReply, error) {
+		l := m.leadership.Load()
+		if l == nil {
+			return guestStatusReply{}, m.notLeading()
+		}
+		list, err := l.guests.Status(ctx, params.Get("guest"))
+		return guestStatusReply{list}, err
+	},
+}
+
 func (s service) GuestStatus(ctx context.Context, name string) ([]guest.Status, error) {
-	if l := s.m.leadership.Load(); l != nil {
-		return l.guests.Status(ctx, name)
-	}
-	leader, _ := s.Leader()
-	if leader == "" || leader == s.m.node.Member {
-		return nil, s.m.notLeading()
-	}
-	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
-	defer cancel()
-	body, err := s.m.link.Fetch(ctx, leader, guest.MemberPath+"?guest="+url.QueryEscape(name))
-	if err != nil {
-		return nil, err
-	}
-	defer body.Close()
-	var reply guestStatusReply
-	if err := json.NewDecoder(io.LimitReader(body, 64<<20)).Decode(&reply); err != nil {
-		return nil, futago.Errorf(futago.CodeUnavailable, "manager %s did not return the status of guests", leader).Wrap(err)
-	}
-	return reply.Guests, reply.Error.Err()
-}
-
-func (m *Manager) serveGuestStatus(w http.ResponseWriter, r *http.Request) {
-	var reply guestStatusReply
-	var err error
-	if l := m.leadership.Load(); l != nil {
-		reply.Guests, err = l.guests.Status(r.Context(), r.URL.Query().Get("guest"))
-	} else {
-		err = m.notLeading()
-	}
-	reply.Error = link.ErrorOf(err)
-	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(reply) // the standby reports a broken reply
+	reply, err := guestsQuery.forward(ctx, s.m, url.Values{"guest": {name}})
+	return reply.Guests, err
 }

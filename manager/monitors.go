@@ -3,14 +3,11 @@ package manager
 import (
 	"context"
 	"encoding/json"
-	"io"
-	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/lb"
 	"github.com/futago/futago/internal/monitoring"
@@ -19,9 +16,6 @@ import (
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/monitors"
 )
-
-// peerMonitorStatus is where the standby reads the leader's latest results.
-const peerMonitorStatus = "/peer/v1/monitor-status"
 
 func (m *Manager) newMonitors(term context.Context, alerts alert.Sink, history monitoring.History) *monitors.Engine {
 	return monitors.New(term, m.taskEnv(), monitors.Options{
@@ -72,46 +66,19 @@ func (s service) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monit
 	return e.Test(ctx, &m)
 }
 
-type monitorStatusReply struct {
-	monitoring.Page
-	Error *link.Error `json:"error,omitempty"`
+var monitorsQuery = leaderQuery[monitoring.Page]{"/peer/v1/monitor-status", "the status of monitors",
+	func(ctx context.Context, m *Manager, params url.Values) (monitoring.Page, error) {
+		e, err := service{m}.monitors()
+		if err != nil {
+			return monitoring.Page{}, err
+		}
+		limit, _ := strconv.Atoi(params.Get("limit")) // the API has validated it
+		return e.Status(ctx, monitoring.Query{Monitor: params.Get("monitor"), On: params.Get("on"), After: params.Get("after"), Limit: limit})
+	},
 }
 
 func (s service) MonitorStatus(ctx context.Context, q monitoring.Query) (monitoring.Page, error) {
-	e, err := s.monitors()
-	if err == nil {
-		return e.Status(ctx, q)
-	}
-	leader, _ := s.Leader()
-	if leader == "" || leader == s.m.node.Member {
-		return monitoring.Page{}, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
-	defer cancel()
-	query := url.Values{"monitor": {q.Monitor}, "on": {q.On}, "after": {q.After}, "limit": {strconv.Itoa(q.Limit)}}
-	body, err := s.m.link.Fetch(ctx, leader, peerMonitorStatus+"?"+query.Encode())
-	if err != nil {
-		return monitoring.Page{}, err
-	}
-	defer body.Close()
-	var reply monitorStatusReply
-	if err := json.NewDecoder(io.LimitReader(body, 64<<20)).Decode(&reply); err != nil {
-		return monitoring.Page{}, futago.Errorf(futago.CodeUnavailable, "manager %s did not return the status of monitors", leader).Wrap(err)
-	}
-	return reply.Page, reply.Error.Err()
-}
-
-func (m *Manager) serveMonitorStatus(w http.ResponseWriter, r *http.Request) {
-	var reply monitorStatusReply
-	e, err := service{m}.monitors()
-	if err == nil {
-		q := r.URL.Query()
-		limit, _ := strconv.Atoi(q.Get("limit")) // the standby has validated it
-		reply.Page, err = e.Status(r.Context(), monitoring.Query{Monitor: q.Get("monitor"), On: q.Get("on"), After: q.Get("after"), Limit: limit})
-	}
-	reply.Error = link.ErrorOf(err)
-	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(reply) // the standby reports a broken reply
+	return monitorsQuery.forward(ctx, s.m, url.Values{"monitor": {q.Monitor}, "on": {q.On}, "after": {q.After}, "limit": {strconv.Itoa(q.Limit)}})
 }
 
 func (s service) MonitorPlan(ctx context.Context, a futago.Agent) (monitoring.Plan, error) {

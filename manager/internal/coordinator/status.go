@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/groups"
 )
 
@@ -19,7 +18,6 @@ type Status struct {
 	Problems map[string]string `json:"problems,omitempty"`
 	// Fates predicts what happens to each host's groups if the host fails.
 	Fates map[futago.MemberID][]futago.GroupFate `json:"fates,omitempty"`
-	Error *link.Error                            `json:"error,omitempty"`
 }
 
 // HostContact is the time of a host's last report.
