@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"net"
 	"strings"
-	"sync"
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/private"
@@ -15,11 +14,14 @@ import (
 
 // siteCertificates selects a configured certificate by the name that a client asks for.
 type siteCertificates struct {
-	m *Manager
+	m    *Manager
+	view *task.View[[]siteCertificate]
+}
 
-	mu     sync.Mutex
-	stamp  task.ConfigStamp
-	loaded []siteCertificate
+func newSiteCertificates(m *Manager) *siteCertificates {
+	s := &siteCertificates{m: m}
+	s.view = task.Watch(s.loadAll, task.Class(access.Certificates.Class))
+	return s
 }
 
 type siteCertificate struct {
@@ -48,32 +50,29 @@ func (s *siteCertificates) get(hello *tls.ClientHelloInfo) (*tls.Certificate, er
 
 // current keeps the last certificates while the database is unavailable.
 func (s *siteCertificates) current(ctx context.Context) []siteCertificate {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	ses, err := s.m.session()
-	if err != nil || ses.replica.ConfigStamp() == s.stamp {
-		return s.loaded
-	}
-	stamp := ses.replica.ConfigStamp()
-	all, err := access.Certificates.All(ctx, ses.replica.Records())
 	if err != nil {
-		return s.loaded
+		return s.view.Last()
 	}
-	var loaded []siteCertificate
+	loaded, _ := s.view.Get(ctx, ses.replica)
+	return loaded
+}
+
+func (s *siteCertificates) loadAll(ctx context.Context, r *task.Replica, before []siteCertificate) (loaded []siteCertificate, _ error) {
+	all, err := access.Certificates.All(ctx, r.Records())
 	for _, c := range all {
-		if one, err := s.load(c); err != nil {
+		if one, err := s.load(c, before); err != nil {
 			s.m.log.Warn("a certificate cannot be used", "certificate", c.Name, "err", err)
 		} else {
 			loaded = append(loaded, one)
 		}
 	}
-	s.stamp, s.loaded = stamp, loaded
-	return loaded
+	return loaded, err
 }
 
-func (s *siteCertificates) load(c access.Certificate) (one siteCertificate, err error) {
+func (s *siteCertificates) load(c access.Certificate, before []siteCertificate) (one siteCertificate, err error) {
 	one.revision = c.Chain + strings.Join(c.DNSNames, " ")
-	for _, old := range s.loaded {
+	for _, old := range before {
 		if old.revision == one.revision {
 			return old, nil
 		}

@@ -16,7 +16,7 @@ func (s service) EventNotes(ctx context.Context, events []futago.Event) ([]event
 	if err != nil {
 		return nil, err
 	}
-	names, err := ses.mibs.Table(ctx, ses.replica)
+	names, err := ses.mibs.Get(ctx, ses.replica)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/applyfault"
+	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/expiry"
 	"github.com/futago/futago/manager/internal/rules"
@@ -41,12 +42,12 @@ type session struct {
 	replica *task.Replica // what background tasks see of it
 	skipped []applyfault.Entry
 	halted  atomic.Pointer[applyfault.PanicError] // set when Raft is closed and only reads work
-	mibs    rules.Names
+	mibs    *task.View[*mib.Table]
 }
 
 // openSession opens the database and starts Raft on it.
 func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
-	s := &session{over: make(chan struct{})}
+	s := &session{over: make(chan struct{}), mibs: rules.WatchNames()}
 	defer func() { //nolint:contextcheck // the end has its own time
 		if err != nil {
 			err = errors.Join(err, s.close())

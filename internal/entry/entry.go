@@ -48,3 +48,9 @@ func (WriteRecords) Type() Number { return TypeWriteRecords }
 
 // MinVersion implements [Payload].
 func (WriteRecords) MinVersion() clusterversion.Version { return clusterversion.V2 }
+
+// These name the revisions of objects that have entry types of their own.
+const (
+	Triggers = "trigger"
+	Nodes    = "node or scope"
+)

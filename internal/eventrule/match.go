@@ -7,22 +7,32 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/trapview"
 )
 
-// compiled is a rule that is ready to match.
-type compiled struct {
+// Compiled is a rule that is ready to match. It is immutable: a [Set] fills in the start,
+// the nodes and the OIDs of traps on its own copy.
+type Compiled struct {
 	Rule
 	event, clear *matcher
 	start        Start
 	nodes        map[futago.FacilityID]bool // nil for every sender
 }
 
-func compile(r Rule) (c *compiled, err error) {
-	c = &compiled{Rule: r}
+// Compile prepares a stored rule. A disabled one only keeps its place.
+func Compile(r Rule) (*Compiled, error) {
+	if r.Disabled {
+		return &Compiled{Rule: r}, nil
+	}
+	return compile(r)
+}
+
+func compile(r Rule) (c *Compiled, err error) {
+	c = &Compiled{Rule: r}
 	if c.event, err = newMatcher(r.Event); err != nil {
 		return nil, fmt.Errorf("event: %w", err)
 	}
@@ -45,7 +55,18 @@ type matcher struct {
 	severity         futago.Severity
 	source           netip.Prefix
 	pattern, exclude *regexp.Regexp
-	traps            []string // OIDs
+	traps            []string        // OIDs
+	literals         func() []clause // clauses, computed once
+}
+
+// withNames returns a copy that knows the OIDs of its trap.
+func (m *matcher) withNames(names *mib.Table) *matcher {
+	if m == nil || m.Trap == "" {
+		return m
+	}
+	named := *m
+	named.traps = names.OIDs(m.Trap)
+	return &named
 }
 
 func newMatcher(m Match) (x *matcher, err error) {
@@ -53,6 +74,7 @@ func newMatcher(m Match) (x *matcher, err error) {
 		return nil, errors.New(`needs a condition; pattern "^" matches every event`)
 	}
 	x = &matcher{Match: m, severity: futago.SeverityDebug}
+	x.literals = sync.OnceValue(x.clauses)
 	if m.Severity != "" {
 		if x.severity, err = futago.ParseSeverity(m.Severity); err != nil {
 			return nil, err

@@ -3,6 +3,9 @@ package eventrule
 import (
 	"strings"
 	"testing"
+
+	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/repository"
 )
 
 // In a storm, equal messages fold into one event. The alerts must be the same as without folding.
@@ -32,5 +35,21 @@ func TestApply_FollowsLastOccurrence(t *testing.T) {
 		if s.raised != open {
 			t.Errorf("%s: %d open alerts, want %d", messages, s.raised, open)
 		}
+	}
+}
+
+func TestUpdateKeepsThePrefilterForOtherNodes(t *testing.T) {
+	c := config(parseRules(`{name: a, on: web, event: {pattern: fail}}`)...)
+	before := must(NewSet(c))
+	c.Nodes = repository.New(nil, nil)
+	after := must(before.Update(c))
+	if after.filter != before.filter || after.rules[0].event != before.rules[0].event {
+		t.Error("a change of nodes rebuilt the patterns")
+	}
+	if !before.rules[0].nodes["web"] || after.rules[0].nodes["web"] {
+		t.Error("the sets do not have their own nodes")
+	}
+	if c.Names = mib.NewTable(nil); must(after.Update(c)).filter == after.filter {
+		t.Error("a change of MIBs kept the prefilter, which has their OIDs")
 	}
 }

@@ -99,7 +99,7 @@ type prefilter struct {
 	found []int
 }
 
-func newPrefilter(rules []*compiled) (p *prefilter, err error) {
+func newPrefilter(rules []*Compiled) (p *prefilter, err error) {
 	p = &prefilter{byTrap: map[string][]int{}}
 	options, uses := make([][][]clause, len(rules)), map[string]int{}
 	for i, r := range rules {
@@ -107,7 +107,7 @@ func newPrefilter(rules []*compiled) (p *prefilter, err error) {
 			if m == nil {
 				continue
 			}
-			switch clauses := m.clauses(); {
+			switch clauses := m.literals(); {
 			case clauses != nil:
 				options[i] = append(options[i], clauses)
 				for _, literal := range slices.Concat(clauses...) {

@@ -27,7 +27,11 @@ func parseRules(text string) []Rule {
 }
 
 func config(rules ...Rule) Config {
-	return Config{Rules: rules, Names: mib.NewTable(nil), Nodes: repository.New([]futago.Node{{ID: "web"}}, nil)}
+	var compiled []*Compiled
+	for _, r := range rules {
+		compiled = append(compiled, must(Compile(r)))
+	}
+	return Config{Rules: compiled, Names: mib.NewTable(nil), Nodes: repository.New([]futago.Node{{ID: "web"}}, nil)}
 }
 
 // trap is a custom trap of node web for "KEY=VALUE", its log line for "> LINE", and

@@ -2,7 +2,6 @@ package eventrule
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -17,7 +16,7 @@ import (
 
 // Config is everything that matching depends on.
 type Config struct {
-	Rules     []Rule
+	Rules     []*Compiled
 	Starts    map[string]Start
 	Names     *mib.Table
 	Nodes     *repository.Index
@@ -27,26 +26,35 @@ type Config struct {
 // Set is the enabled rules in their order. It is for one goroutine.
 type Set struct {
 	config Config
-	rules  []*compiled
-	byName map[string]*compiled
+	rules  []*Compiled
+	byName map[string]*Compiled
 	filter *prefilter
 }
 
-// NewSet compiles a configuration.
-func NewSet(c Config) (s *Set, err error) {
-	s = &Set{config: c, byName: map[string]*compiled{}}
+// NewSet orders and indexes the rules of a configuration.
+func NewSet(c Config) (*Set, error) { return new(Set).Update(c) }
+
+// Update returns the set for another configuration, to be used in place of s. It compiles
+// no pattern, and keeps the prefilter unless rules or MIBs have changed.
+func (s *Set) Update(c Config) (next *Set, err error) {
+	next = bind(c)
+	if s.filter != nil && s.config.Names == c.Names && slices.Equal(s.config.Rules, c.Rules) {
+		next.filter = s.filter
+		return next, nil
+	}
+	next.filter, err = newPrefilter(next.rules)
+	return next, err
+}
+
+// bind gives the enabled rules their names, nodes and starts.
+func bind(c Config) *Set {
+	s := &Set{config: c, byName: map[string]*Compiled{}}
 	members := map[futago.FacilityID]map[futago.FacilityID]bool{futago.ScopeUnregistered: {futago.ScopeUnregistered: true}}
 	for _, rule := range c.Rules {
 		if rule.Disabled {
 			continue
 		}
-		r, err := compile(rule)
-		if err != nil {
-			return nil, fmt.Errorf("rule %q: %w", rule.Name, err)
-		}
-		if r.event.traps = c.Names.OIDs(r.Event.Trap); r.clear != nil {
-			r.clear.traps = c.Names.OIDs(r.Clear.Trap)
-		}
+		r := &Compiled{Rule: rule.Rule, event: rule.event.withNames(c.Names), clear: rule.clear.withNames(c.Names)}
 		if r.On != "" && members[r.On] == nil {
 			members[r.On] = map[futago.FacilityID]bool{}
 			for _, id := range c.Nodes.Nodes(r.On) {
@@ -56,9 +64,8 @@ func NewSet(c Config) (s *Set, err error) {
 		r.start, r.nodes = c.Starts[r.Name], members[r.On]
 		s.rules, s.byName[r.Name] = append(s.rules, r), r
 	}
-	slices.SortFunc(s.rules, func(a, b *compiled) int { return cmp.Or(cmp.Compare(a.Order, b.Order), cmp.Compare(a.Name, b.Name)) })
-	s.filter, err = newPrefilter(s.rules)
-	return s, err
+	slices.SortFunc(s.rules, func(a, b *Compiled) int { return cmp.Or(cmp.Compare(a.Order, b.Order), cmp.Compare(a.Name, b.Name)) })
+	return s
 }
 
 // FirstEvent is the lowest event ID that any rule applies to, or the largest number.
@@ -73,7 +80,7 @@ func (s *Set) FirstEvent() uint64 {
 // Empty reports whether no rule is enabled.
 func (s *Set) Empty() bool { return len(s.rules) == 0 }
 
-func (s *Set) operates(r *compiled, at time.Time) bool {
+func (s *Set) operates(r *Compiled, at time.Time) bool {
 	c := s.config.Calendars[r.Calendar]
 	return c == nil || c.Operates(at)
 }
@@ -104,7 +111,7 @@ func (o Occurrence) since(start Start) uint64 {
 // Hit is one rule's match for one node.
 type Hit struct {
 	alert.Signal
-	rule     *compiled
+	rule     *Compiled
 	at       time.Time
 	count    uint64
 	clears   bool
@@ -155,7 +162,7 @@ func (s *Set) Match(o Occurrence) (hits []Hit) {
 	return hits
 }
 
-func newHit(r *compiled, node futago.FacilityID, o Occurrence, v variables) Hit {
+func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit {
 	subject := alert.Subject{Source: alert.FromRule, Name: r.Name, Node: string(node), Key: strings.Clone(v.key(r))}
 	if r.Absent != 0 && r.On == "" {
 		subject.Node = ""

@@ -249,7 +249,7 @@ func (s *State) Sweep(set *Set, now time.Time) {
 	s.awaitAll(set, now)
 }
 
-func (t *tally) needed(r *compiled, now time.Time) bool {
+func (t *tally) needed(r *Compiled, now time.Time) bool {
 	switch {
 	case r == nil:
 		return false
@@ -274,7 +274,7 @@ func (s *State) awaitAll(set *Set, now time.Time) {
 	}
 }
 
-func (s *State) await(r *compiled, node futago.FacilityID, now time.Time, operates bool) {
+func (s *State) await(r *Compiled, node futago.FacilityID, now time.Time, operates bool) {
 	subject := alert.Subject{Source: alert.FromRule, Name: r.Name, Node: string(node)}
 	switch t := s.tallies[subject]; {
 	case s.Full(), t != nil && t.Overdue:

@@ -41,7 +41,7 @@ func Check(r Rule, names *mib.Table) error {
 	return nil
 }
 
-func (c *compiled) checkNames(names *mib.Table) error {
+func (c *Compiled) checkNames(names *mib.Table) error {
 	for _, m := range []*matcher{c.event, c.clear} {
 		if m != nil && m.Trap != "" && names.OIDs(m.Trap) == nil {
 			return fmt.Errorf("no MIB defines the trap %q; upload its MIB or use the numeric OID", m.Trap)
@@ -89,7 +89,7 @@ func (v variables) expand(template string) string {
 }
 
 // key is empty if a template has variables and the event has a value for none of them.
-func (v variables) key(r *compiled) string {
+func (v variables) key(r *Compiled) string {
 	switch {
 	case r.Absent != 0:
 		return ""
@@ -107,7 +107,7 @@ func (v variables) key(r *compiled) string {
 	return v.get("ifIndex")
 }
 
-func (v variables) priority(r *compiled) alert.Priority {
+func (v variables) priority(r *Compiled) alert.Priority {
 	t := r.Threshold
 	if t == nil {
 		return r.priority()

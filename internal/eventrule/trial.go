@@ -60,13 +60,17 @@ func NewTrial(c Config, d Draft) (t *Trial, err error) {
 			return nil, futago.Errorf(futago.CodeInvalid, "rule %q: calendar %q does not exist", r.Name, r.Calendar)
 		}
 		r.Disabled = false
-		c.Rules = append(c.Rules, r)
+		draft, err := Compile(r)
+		if err != nil {
+			return nil, err
+		}
+		c.Rules = append(c.Rules, draft)
 	}
 	t = &Trial{state: newState(), limit: cmp.Or(d.Limit, 50), report: Report{Findings: []Finding{}}}
 	if t.drafts, err = NewSet(c); err != nil {
 		return nil, err
 	}
-	c.Rules = append(c.Rules, slices.DeleteFunc(stored, func(r Rule) bool { return t.drafts.byName[r.Name] != nil })...)
+	c.Rules = append(c.Rules, slices.DeleteFunc(stored, func(r *Compiled) bool { return t.drafts.byName[r.Name] != nil })...)
 	t.all, err = NewSet(c)
 	return t, err
 }

@@ -45,8 +45,7 @@ type transaction struct {
 
 	zones *json.RawMessage // the time zone rules, if they were changed
 
-	triggers bool // they, or calendars, were changed
-	groups   bool // they, or their hosts, have changed
+	groups bool // they, or their hosts, have changed
 }
 
 // Apply applies entries, in ascending order of index, in one transaction, and
@@ -114,17 +113,14 @@ func (m *Machine) commit(tx *store.Tx, entries []Entry, decoded []command.Entry)
 	if err := t.finish(); err != nil {
 		return nil, err
 	}
+	if t.zones != nil {
+		tzdata.Use(*t.zones)
+	}
 	m.publish(t.now)
 	m.runs.change(t.changed)
 	m.agents.change(t.agents)
 	m.tokens.change(t.tokens)
 	m.agenda.put(m.jobs, t.starts)
-	if t.zones != nil {
-		tzdata.Use(*t.zones)
-	}
-	if t.triggers {
-		m.triggers.Add(1)
-	}
 	if t.groups {
 		m.groups.change()
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource"
 )
 
 // putCalendar checks the references alone, which others may have changed meanwhile. What
@@ -33,7 +34,7 @@ func (t *transaction) putCalendar(c *futago.Calendar) (refused *futago.Error, er
 			}
 		}
 	}
-	t.triggers = true
+	t.touch(resource.ClassCalendar)
 	return nil, t.tx.PutCalendar(*c)
 }
 
@@ -59,5 +60,6 @@ func (t *transaction) deleteCalendar(name string) (refused *futago.Error, err er
 	if err == nil && !had {
 		return futago.Errorf(futago.CodeNotFound, "calendar %q does not exist", name), nil
 	}
+	t.touch(resource.ClassCalendar)
 	return nil, err
 }

@@ -89,7 +89,8 @@ type Machine struct {
 	world    *world
 	jobs     *jobs.Engine
 	counters Stats
-	buf      []byte // what the hash of an entry is made of
+	pending  revisions // not yet published
+	buf      []byte    // what the hash of an entry is made of
 
 	settings   atomic.Pointer[futago.IntakeSettings] // of the last commit
 	repository atomic.Pointer[store.RepositoryHead]  // of the last commit
@@ -100,15 +101,15 @@ type Machine struct {
 	agents     mirror[futago.Agent]
 	tokens     mirror[futago.Token]
 	agenda     agenda
-	triggers   atomic.Uint64
 	groups     groupsMark
 
 	committedVersion atomic.Uint32
 
-	mu    sync.Mutex // guards everything below, which is of the last commit
-	ring  ring
-	pub   store.Applied
-	stats Stats
+	mu        sync.Mutex // guards everything below, which is of the last commit
+	ring      ring
+	pub       store.Applied
+	stats     Stats
+	revisions revisions
 }
 
 // Stats is for metrics. Counters start at zero when the process does.
@@ -191,6 +192,7 @@ func (m *Machine) load(ctx context.Context) error {
 		return err
 	}
 	m.loaded = true
+	m.pending.loads++
 	m.log.Info("state loaded", "index", m.applied.Index, "next_event", m.applied.NextEvent, "open_events", m.judge.Stats().Open)
 	return nil
 }
@@ -234,7 +236,6 @@ func (m *Machine) Restore(ctx context.Context, path string, sum [32]byte) error 
 	}
 	m.publish(nil)
 	m.agenda.put(m.jobs, true)
-	m.triggers.Add(1)
 	m.groups.change()
 	m.subs.send(Change{Index: m.applied.Index, Next: m.applied.NextEvent, Replaced: true})
 	return nil
@@ -256,6 +257,7 @@ func (m *Machine) publish(entries []indexHash) {
 		m.ring.add(e)
 	}
 	m.pub = m.applied
+	m.revisions.take(&m.pending)
 	m.stats = m.counters
 	m.stats.Dedup = m.judge.Stats()
 	for slot := range m.spools {

@@ -46,6 +46,7 @@ func (t *transaction) writeRecords(meta *command.Meta, b record.Batch) (refused 
 		if w.Class == tzdata.Releases.Class {
 			t.zones = &w.Value
 		}
+		t.touch(w.Class)
 		if err := tx.Write(w); err != nil {
 			return nil, err
 		}
@@ -55,6 +56,5 @@ func (t *transaction) writeRecords(meta *command.Meta, b record.Batch) (refused 
 			return nil, err
 		}
 	}
-	t.triggers = t.triggers || b.Sequence == record.Configuration
 	return nil, nil
 }

@@ -2,6 +2,7 @@ package machine
 
 import (
 	"github.com/futago/futago"
+	payload "github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
@@ -52,6 +53,7 @@ func (t *transaction) changeRepository(p *command.ChangeRepository, entry uint64
 	if err := t.tx.PutRepositoryHead(*t.m.head); err != nil {
 		return nil, err
 	}
+	t.touch(payload.Nodes)
 	w := t.m.world
 	w.index, w.scope, w.members = w.index.Updated(private.Key{}, p.Change, have+1, p.At), "", nil
 	d := t.director(p, entry)

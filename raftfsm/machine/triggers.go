@@ -6,13 +6,10 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	payload "github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/triggers"
 )
-
-// Triggers is another number after each change of triggers or calendars, and each restore.
-// Steps do not count.
-func (m *Machine) Triggers() uint64 { return m.triggers.Load() }
 
 // putTrigger checks the references alone, as with calendars.
 func (t *transaction) putTrigger(p *command.PutTrigger, entry uint64) (refused *futago.Error, err error) {
@@ -45,7 +42,8 @@ func (t *transaction) putTrigger(p *command.PutTrigger, entry uint64) (refused *
 	if err := t.tx.PutTriggerState(s); err != nil {
 		return nil, err
 	}
-	x.Revision, t.triggers = old.Revision+1, true
+	x.Revision = old.Revision + 1
+	t.touch(payload.Triggers)
 	return nil, t.tx.PutTrigger(x)
 }
 
@@ -54,7 +52,7 @@ func (t *transaction) deleteTrigger(name string) (refused *futago.Error, err err
 	if err == nil && !had {
 		return futago.Errorf(futago.CodeNotFound, "trigger %q does not exist", name), nil
 	}
-	t.triggers = true
+	t.touch(payload.Triggers)
 	return nil, err
 }
 

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/record"
@@ -16,24 +15,31 @@ import (
 // config is the alerting configuration at one moment.
 type config struct {
 	alert.Config
-	stamp    task.ConfigStamp
 	channels map[string][]byte // as stored, with sealed secrets
 }
 
-func loadConfig(ctx context.Context, replica *task.Replica) (config, error) {
-	c, r := config{stamp: replica.ConfigStamp(), channels: map[string][]byte{}}, replica.Records()
-	var errs [5]error
-	c.Routes, errs[0] = alert.Routes.All(ctx, r)
-	c.Silences, errs[1] = alert.Silences.All(ctx, r)
-	c.Dependencies, errs[2] = alert.Dependencies.All(ctx, r)
-	c.Nodes, errs[3] = replica.Repository(ctx)
-	calendars, errCalendars := replica.Store.Calendars(ctx)
-	c.Calendars, errs[4] = calendar.Compile(calendars)
-	channels, errChannels := r.Scan(ctx, alert.ClassChannel, record.Range{})
-	for _, d := range channels {
-		c.channels[d.Name] = d.Value
-	}
-	return c, errors.Join(append(errs[:], errCalendars, errChannels)...)
+func watchConfig() *task.View[*config] {
+	routes, silences := task.WatchAll(alert.Routes.Records()), task.WatchAll(alert.Silences.Records())
+	dependencies, calendars := task.WatchAll(alert.Dependencies.Records()), task.WatchCalendars()
+	channels := task.WatchEach(alert.ClassChannel, func(d record.Doc) (record.Doc, error) { return d, nil })
+	return task.Watch(func(ctx context.Context, r *task.Replica, _ *config) (*config, error) {
+		c := &config{channels: map[string][]byte{}}
+		var errs [4]error
+		c.Routes, errs[0] = routes.Get(ctx, r)
+		c.Silences, errs[1] = silences.Get(ctx, r)
+		c.Dependencies, errs[2] = dependencies.Get(ctx, r)
+		c.Nodes, errs[3] = r.Repository(ctx)
+		times, errCalendars := calendars.Get(ctx, r)
+		docs, errChannels := channels.Get(ctx, r)
+		if err := errors.Join(append(errs[:], errCalendars, errChannels)...); err != nil {
+			return nil, err
+		}
+		c.Calendars = times.Compiled
+		for _, d := range docs {
+			c.channels[d.Name] = d.Value
+		}
+		return c, nil
+	}, routes, silences, dependencies, calendars, channels, task.Nodes)
 }
 
 // Courier sends messages through stored channels.

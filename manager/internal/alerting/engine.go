@@ -24,6 +24,7 @@ const sweepInterval = time.Second
 type Engine struct {
 	env     task.Env
 	courier Courier
+	config  *task.View[*config]
 	inputs  chan submission
 	results chan alert.Attempt
 	wake    chan struct{}
@@ -47,7 +48,7 @@ type submission struct {
 func New(env task.Env, courier Courier) *Engine {
 	return &Engine{
 		env: env, courier: courier, inputs: make(chan submission), results: make(chan alert.Attempt), wake: make(chan struct{}, 1),
-		sending: map[string]bool{},
+		sending: map[string]bool{}, config: watchConfig(),
 	}
 }
 
@@ -98,9 +99,9 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 	defer sweep.Stop()
 	always := make(chan struct{})
 	close(always)
-	var cfg config
+	cfg := new(config)
 	for {
-		if err := e.refresh(ctx, replica, &cfg, state); err != nil {
+		if cfg, err = e.refresh(ctx, replica, cfg, state); err != nil {
 			return err
 		}
 		for _, a := range e.attempts {
@@ -114,7 +115,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 			return err
 		}
 		e.reply(nil)
-		e.dispatch(ctx, replica, &cfg, state)
+		e.dispatch(ctx, replica, cfg, state)
 		select {
 		case in := <-e.inputs:
 			e.waiting = in.done
@@ -174,19 +175,19 @@ func (e *Engine) commit(ctx context.Context, log record.Log, state *alert.State)
 	return err
 }
 
-func (e *Engine) refresh(ctx context.Context, replica *task.Replica, cfg *config, state *alert.State) (err error) {
-	if cfg.stamp == replica.ConfigStamp() {
-		return nil
+// refresh returns the current configuration, and applies what changed since before.
+func (e *Engine) refresh(ctx context.Context, replica *task.Replica, before *config, state *alert.State) (*config, error) {
+	cfg, err := e.config.Get(ctx, replica)
+	if err != nil || cfg == before {
+		return cfg, err
 	}
-	before := cfg.channels
-	*cfg, err = loadConfig(ctx, replica)
-	for name, c := range before {
+	for name, c := range before.channels {
 		if !bytes.Equal(c, cfg.channels[name]) {
 			state.Retry(name)
 		}
 	}
 	state.Sweep(e.now())
-	return err
+	return cfg, nil
 }
 
 func (e *Engine) operate(ctx context.Context, log record.Reader, state *alert.State) error {

@@ -20,7 +20,8 @@ const (
 // manager itself tells each routed channel once, and once more when there is a leader again.
 func WatchQuorum(ctx context.Context, env task.Env, courier Courier) {
 	var (
-		cfg     config // kept while the replica is closed
+		view    = watchConfig()
+		cfg     = new(config) // kept while the replica is closed
 		lost    time.Time
 		over    chan struct{} // of the current alarm, if any
 		senders sync.WaitGroup
@@ -31,10 +32,8 @@ func WatchQuorum(ctx context.Context, env task.Env, courier Courier) {
 		led := false
 		if cause == nil {
 			_, led = replica.Raft.Leader()
-			if cfg.stamp != replica.ConfigStamp() {
-				if fresh, err := loadConfig(ctx, replica); err == nil {
-					cfg = fresh
-				}
+			if fresh, err := view.Get(ctx, replica); err == nil {
+				cfg = fresh
 			}
 		}
 		switch {

@@ -3,6 +3,7 @@
 package forwarding
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -41,8 +42,8 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 	if err := replica.Raft.VerifyRead(ctx); err != nil {
 		return err
 	}
-	stamp := replica.ConfigStamp()
-	docs, err := replica.Records().Scan(ctx, destination.Destinations.Class, record.Range{})
+	view := task.WatchEach(destination.Destinations.Class, func(d record.Doc) (record.Doc, error) { return d, nil })
+	docs, err := view.Get(ctx, replica)
 	if err != nil {
 		return err
 	}
@@ -65,12 +66,9 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 		case <-ctx.Done():
 			return nil
 		}
-		if now := replica.ConfigStamp(); now != stamp {
-			stamp = now
-			current, err := replica.Records().Scan(ctx, destination.Destinations.Class, record.Range{})
-			if err != nil || !slices.EqualFunc(docs, current, func(a, b record.Doc) bool { return slices.Equal(a.Value, b.Value) }) {
-				return err
-			}
+		current, err := view.Get(ctx, replica)
+		if err != nil || !slices.EqualFunc(docs, current, func(a, b record.Doc) bool { return bytes.Equal(a.Value, b.Value) }) {
+			return err
 		}
 	}
 }

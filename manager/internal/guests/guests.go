@@ -5,6 +5,7 @@ package guests
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"maps"
 	"slices"
 	"sync"
@@ -53,20 +54,20 @@ type Registry struct {
 	term      context.Context
 	env       task.Env
 	sink      alert.Sink
+	config    *task.View[*config]
 	reporting sync.Map // IDs of hosts with a report in progress
 
-	mu      sync.Mutex // guards the rest
-	config  *config
+	mu      sync.Mutex        // guards the rest
 	reports map[string]report // by Host.ID
 }
 
 type config struct {
-	stamp  task.ConfigStamp
 	nodes  *repository.Index
 	guests map[string]definition
 }
 
 type definition struct {
+	name       string
 	hypervisor futago.FacilityID
 	plan       guest.Plan
 	probes     []guest.ProbeStatus // all pending
@@ -79,44 +80,49 @@ type report struct {
 
 // New creates the registry of a leadership term.
 func New(term context.Context, env task.Env, sink alert.Sink) *Registry {
-	return &Registry{term: term, env: env, sink: sink, reports: map[string]report{}}
+	return &Registry{term: term, env: env, sink: sink, config: watchConfig(), reports: map[string]report{}}
 }
 
-// load returns the current configuration. A new leader first catches up with the log, because
-// an outdated plan would unload probes.
+// load returns the current configuration.
 func (r *Registry) load(ctx context.Context) (*task.Replica, *config, error) {
 	replica, err := r.env.Replica()
 	if err != nil {
 		return nil, nil, err
 	}
-	r.mu.Lock()
-	c := r.config
-	r.mu.Unlock()
-	if c != nil && c.stamp == replica.ConfigStamp() {
-		return replica, c, nil
-	}
-	if err := replica.Raft.VerifyRead(ctx); err != nil {
-		return nil, nil, err
-	}
-	c = &config{stamp: replica.ConfigStamp(), guests: map[string]definition{}}
-	all, err := kinds.Guests.All(ctx, replica.Records())
-	if err != nil {
-		return nil, nil, err
-	}
-	if c.nodes, err = replica.Repository(ctx); err != nil {
-		return nil, nil, err
-	}
-	for _, g := range all {
-		d := definition{hypervisor: g.Hypervisor, plan: g.Plan()}
-		for _, p := range g.Probes {
-			d.probes = append(d.probes, guest.ProbeStatus{Name: p.Name, Type: p.Type(), Target: p.Target(), Revision: p.Revision(), State: guest.Pending})
+	c, err := r.config.Get(ctx, replica)
+	return replica, c, err
+}
+
+func watchConfig() *task.View[*config] {
+	definitions := task.WatchEach(kinds.Guests.Class, define)
+	return task.Watch(func(ctx context.Context, r *task.Replica, _ *config) (*config, error) {
+		// A new leader first catches up with the log, because an outdated plan would unload probes.
+		if err := r.Raft.VerifyRead(ctx); err != nil {
+			return nil, err
 		}
-		c.guests[g.Name] = d
+		all, err := definitions.Get(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		c := &config{guests: map[string]definition{}}
+		for _, d := range all {
+			c.guests[d.name] = d
+		}
+		c.nodes, err = r.Repository(ctx)
+		return c, err
+	}, definitions, task.Nodes)
+}
+
+func define(doc record.Doc) (definition, error) {
+	var g guest.Guest
+	if err := json.Unmarshal(doc.Value, &g); err != nil {
+		return definition{}, err
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.config = c
-	return replica, c, nil
+	d := definition{name: g.Name, hypervisor: g.Hypervisor, plan: g.Plan()}
+	for _, p := range g.Probes {
+		d.probes = append(d.probes, guest.ProbeStatus{Name: p.Name, Type: p.Type(), Target: p.Target(), Revision: p.Revision(), State: guest.Pending})
+	}
+	return d, nil
 }
 
 // allows reports whether a host may get a guest's probes and report in its name.

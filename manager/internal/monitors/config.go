@@ -29,7 +29,7 @@ const (
 
 // config is the monitoring configuration at one moment. It is immutable.
 type config struct {
-	stamp     task.ConfigStamp
+	revision  task.Revision
 	records   record.Reader
 	nodes     *repository.Index
 	monitors  map[string]*definition
@@ -77,27 +77,41 @@ func (c *config) operates(name string, at time.Time) bool {
 	return c.calendars[name] == nil || c.calendars[name].Operates(at)
 }
 
-func (e *Engine) load(ctx context.Context, replica *task.Replica, old *config) (*config, error) {
-	c := &config{stamp: replica.ConfigStamp(), records: replica.Records(), monitors: map[string]*definition{}}
-	docs, err := replica.Records().Scan(ctx, monitoring.Monitors.Class, record.Range{})
-	var errs [3]error
-	c.nodes, errs[0] = replica.Repository(ctx)
-	c.stored, errs[1] = replica.Store.Calendars(ctx)
-	c.calendars, errs[2] = calendar.Compile(c.stored)
-	if err := errors.Join(append(errs[:], err)...); err != nil {
+// views are the stored parts of a config.
+type views struct {
+	monitors  *task.View[[]*definition]
+	calendars *task.View[*task.Calendars]
+	all       task.Sources // these and the nodes
+}
+
+func newViews(keys resource.Keys) views {
+	monitors := task.WatchEach(monitoring.Monitors.Class, func(doc record.Doc) (*definition, error) {
+		var m monitoring.Monitor
+		if err := json.Unmarshal(doc.Value, &m); err != nil {
+			return nil, err
+		}
+		return &definition{monitoring.NewPolicy(&m), resource.Revision(doc.Value), resource.Open(&m, keys)}, nil
+	})
+	calendars := task.WatchCalendars()
+	return views{monitors, calendars, task.From(monitors, calendars, task.Nodes)}
+}
+
+// outdated reports whether anything that c was made from has changed.
+func (v views) outdated(c *config, replica *task.Replica) bool {
+	return c == nil || c.revision != v.all.Revision(replica)
+}
+
+func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*config, error) {
+	c := &config{revision: v.all.Revision(replica), records: replica.Records(), monitors: map[string]*definition{}}
+	list, errMonitors := v.monitors.Get(ctx, replica)
+	calendars, errCalendars := v.calendars.Get(ctx, replica)
+	nodes, err := replica.Repository(ctx)
+	if err := errors.Join(errMonitors, errCalendars, err); err != nil {
 		return nil, err
 	}
-	list := make([]*definition, len(docs))
-	for i, doc := range docs {
-		d, revision := old.monitors[doc.Name], resource.Revision(doc.Value)
-		if d == nil || d.revision != revision {
-			var m monitoring.Monitor
-			if err := json.Unmarshal(doc.Value, &m); err != nil {
-				return nil, fmt.Errorf("monitor %q: %w", doc.Name, err)
-			}
-			d = &definition{monitoring.NewPolicy(&m), revision, resource.Open(&m, e.o.Keys)}
-		}
-		list[i], c.monitors[doc.Name] = d, d
+	c.nodes, c.stored, c.calendars = nodes, calendars.Stored, calendars.Compiled
+	for _, d := range list {
+		c.monitors[d.Name] = d
 	}
 	c.expand(list, old)
 	c.planAgents()
@@ -146,7 +160,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	if first {
 		old = &config{nodes: repository.New(nil, nil)}
 	}
-	c, err := e.load(ctx, replica, old)
+	c, err := e.views.load(ctx, replica, old)
 	if err == nil && first {
 		err = errors.Join(e.restore(ctx, replica.Records(), c), e.pruneCursors(ctx, replica))
 	}

@@ -46,6 +46,7 @@ type Engine struct {
 	o   Options
 	// term ends with the leadership. Commits use it, so that no request abandons one.
 	term      context.Context
+	views     views
 	config    atomic.Pointer[config]
 	wake      chan struct{}
 	queries   chan struct{} // one element for each PromQL check in progress
@@ -64,7 +65,10 @@ type Engine struct {
 
 // New creates the engine of a leadership term.
 func New(term context.Context, env task.Env, o Options) *Engine {
-	return &Engine{env: env, o: o, term: term, wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), committing: task.NewMutex()}
+	return &Engine{
+		env: env, o: o, term: term, views: newViews(o.Keys),
+		wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), committing: task.NewMutex(),
+	}
 }
 
 // Run works until ctx is done.
@@ -89,7 +93,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 	tick := time.NewTicker(configInterval)
 	defer tick.Stop()
 	for nextSweep := time.Now(); ; {
-		if c := e.config.Load(); c == nil || c.stamp != replica.ConfigStamp() {
+		if e.views.outdated(e.config.Load(), replica) {
 			if err := e.reload(ctx, replica); err != nil {
 				return err
 			}
@@ -131,7 +135,7 @@ func (e *Engine) current(ctx context.Context) (*config, error) {
 		switch {
 		case e.term.Err() != nil || c == nil && ctx.Err() != nil:
 			return nil, futago.Errorf(futago.CodeUnavailable, "monitors are not running on this manager").WithAction("try again; see futago status")
-		case c != nil && (c.stamp == replica.ConfigStamp() || ctx.Err() != nil):
+		case c != nil && (!e.views.outdated(c, replica) || ctx.Err() != nil):
 			return c, nil
 		}
 		e.notify()

@@ -4,12 +4,11 @@ package rules
 import (
 	"context"
 	"errors"
+	"maps"
 	"time"
 
-	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -37,7 +36,8 @@ type run struct {
 	Runner
 	replica *task.Replica
 	feed    *feed
-	stamp   task.ConfigStamp
+	view    *task.View[*eventrule.Config]
+	config  *eventrule.Config // of set
 	set     *eventrule.Set
 	first   uint64 // the first event that any rule applies to
 	state   *eventrule.State
@@ -59,7 +59,7 @@ func (r Runner) open(ctx context.Context, replica *task.Replica) (*run, error) {
 	if err := errors.Join(err, errCursor); err != nil {
 		return nil, err
 	}
-	x := &run{Runner: r, replica: replica, feed: newFeed(replica.Machine), state: state, cursor: c, stored: c.Event}
+	x := &run{Runner: r, replica: replica, feed: newFeed(replica.Machine), view: watchConfig(), set: new(eventrule.Set), state: state, cursor: c, stored: c.Event}
 	if resumed {
 		x.sweepAt = time.Now().Add(spoolGrace)
 	}
@@ -122,36 +122,22 @@ func (x *run) step(ctx context.Context) (wait time.Duration, err error) {
 	return wait, err
 }
 
-func loadConfig(ctx context.Context, replica *task.Replica) (c eventrule.Config, err error) {
-	var errs [5]error
-	r := replica.Records()
-	c.Rules, errs[0] = eventrule.Rules.All(ctx, r)
-	c.Starts, errs[1] = eventrule.Starts(ctx, r)
-	c.Names, errs[2] = mib.Load(ctx, r)
-	c.Nodes, errs[3] = replica.Repository(ctx)
-	calendars, err := replica.Store.Calendars(ctx)
-	c.Calendars, errs[4] = calendar.Compile(calendars)
-	return c, errors.Join(append(errs[:], err)...)
-}
-
 func (x *run) configure(ctx context.Context) error {
-	stamp := x.replica.ConfigStamp()
-	if stamp == x.stamp {
-		return nil
-	}
-	c, err := loadConfig(ctx, x.replica)
-	if err != nil {
+	current, err := x.view.Get(ctx, x.replica)
+	if err != nil || current == x.config {
 		return err
 	}
+	c := *current
+	c.Starts = maps.Clone(c.Starts)
 	for _, r := range c.Rules {
 		if _, found := c.Starts[r.Name]; !found { // it was removed between the two reads
 			c.Starts[r.Name] = eventrule.Start{Event: x.feed.next, Changed: x.Env.Now()}
 		}
 	}
-	if x.set, err = eventrule.NewSet(c); err != nil {
+	if x.set, err = x.set.Update(c); err != nil {
 		return err
 	}
-	x.stamp, x.first, x.reconfigured = stamp, x.set.FirstEvent(), true
+	x.config, x.first, x.reconfigured = current, x.set.FirstEvent(), true
 	return nil
 }
 

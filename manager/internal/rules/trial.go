@@ -21,11 +21,11 @@ var errTrialTimeout = errors.New("the trial timed out")
 
 // Try runs drafts over the newest stored events.
 func Try(ctx context.Context, replica *task.Replica, d eventrule.Draft, now time.Time) (eventrule.Report, error) {
-	c, err := loadConfig(ctx, replica)
+	c, err := watchConfig().Get(ctx, replica)
 	if err != nil {
 		return eventrule.Report{}, err
 	}
-	trial, err := eventrule.NewTrial(c, d)
+	trial, err := eventrule.NewTrial(*c, d)
 	if err != nil {
 		return eventrule.Report{}, err
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/store"
 )
 
 // Records reads the replica's documents.
@@ -27,19 +26,6 @@ func (r *Replica) AwaitRecords(ctx context.Context) bool {
 		}
 	}
 	return true
-}
-
-// ConfigStamp identifies a state of the configuration. It is comparable.
-type ConfigStamp struct {
-	replica *Replica
-	objects uint64
-	nodes   *store.RepositoryHead
-}
-
-// ConfigStamp changes with every declared object, trigger, node and scope. It costs no
-// query. Take it before reading the configuration.
-func (r *Replica) ConfigStamp() ConfigStamp {
-	return ConfigStamp{r, r.Machine.Triggers(), r.Machine.Repository()}
 }
 
 // RecordLog reads the replica's documents and writes them in this manager's name.

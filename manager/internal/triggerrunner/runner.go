@@ -11,11 +11,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
-	"github.com/futago/futago/store"
 	"github.com/futago/futago/triggers"
 )
 
@@ -26,23 +24,18 @@ type Runner struct {
 	env       task.Env
 	scheduler *scheduler.Scheduler
 	notify    func(...futago.FacilityID)
+	stored    *task.View[*compiledSet]
+	sources   task.Sources // stored and the nodes
 
 	mu           sync.Mutex // guards the fields below; held throughout a state transition
 	replica      *task.Replica
-	loaded       revision
+	loaded       task.Revision
 	active       map[string]*activeTrigger
 	scanned      uint64 // ID of the last event scanned
 	checkpointed time.Time
 
 	watches atomic.Pointer[watches] // nil until the triggers are loaded
 	backlog atomic.Uint64
-}
-
-// revision changes whenever the triggers must be reloaded.
-type revision struct {
-	replica  *task.Replica
-	triggers uint64
-	nodes    *store.RepositoryHead
 }
 
 // activeTrigger is a trigger that is enabled and valid.
@@ -55,7 +48,8 @@ type activeTrigger struct {
 
 // New creates a runner. It calls notify with the nodes whose file watches have changed.
 func New(env task.Env, jobs *scheduler.Scheduler, notify func(...futago.FacilityID)) *Runner {
-	return &Runner{env: env, scheduler: jobs, notify: notify}
+	stored := watchTriggers()
+	return &Runner{env: env, scheduler: jobs, notify: notify, stored: stored, sources: task.From(stored, task.Nodes)}
 }
 
 // Run evaluates triggers until ctx is done.
@@ -114,7 +108,7 @@ func (r *Runner) evaluate(ctx context.Context, replica *task.Replica) (next time
 // one may have been committed. The caller holds mu.
 func (r *Runner) invalidateOn(err error) {
 	if err != nil {
-		r.loaded, r.active = revision{}, nil
+		r.loaded, r.active = task.Revision{}, nil
 	}
 }
 
@@ -131,7 +125,7 @@ func (r *Runner) Load(ctx context.Context, replica *task.Replica) (active []stri
 
 // load reads the triggers if they have changed or were invalidated. The caller holds mu.
 func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
-	current := revision{replica, replica.Machine.Triggers(), replica.Machine.Repository()} // before reading, so that no change is missed
+	current := r.sources.Revision(replica) // before reading, so that no change is missed
 	if r.loaded == current {
 		return nil
 	}
@@ -139,19 +133,11 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 	if err != nil {
 		return err
 	}
-	list, err := replica.Store.Triggers(ctx)
+	stored, err := r.stored.Get(ctx, replica)
 	if err != nil {
 		return err
 	}
 	states, err := replica.Store.TriggerStates(ctx)
-	if err != nil {
-		return err
-	}
-	calendars, err := replica.Store.Calendars(ctx)
-	if err != nil {
-		return err
-	}
-	ready, err := calendar.Compile(calendars)
 	if err != nil {
 		return err
 	}
@@ -160,13 +146,13 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 		before, r.scanned = nil, replica.Machine.Applied().NextEvent-1
 	}
 	all := map[string]*activeTrigger{}
-	for _, t := range list {
+	for _, t := range stored.list {
 		i := slices.IndexFunc(states, func(x futago.TriggerState) bool { return x.Trigger == t.Name })
 		if t.Disabled || i < 0 {
 			continue
 		}
-		a := &activeTrigger{state: states[i]}
-		if a.Trigger, err = triggers.New(t, ready); err == nil && t.Event != nil && t.Event.From != nil {
+		a := &activeTrigger{Trigger: t.ready, state: states[i]}
+		if err = t.err; err == nil && t.Event != nil && t.Event.From != nil {
 			a.origins, err = nodes.Origins(t.Event.From...)
 		}
 		if err != nil { // also reported by futago triggers

@@ -1,0 +1,49 @@
+package rules
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+// WatchNames views the table of the stored MIBs.
+func WatchNames() *task.View[*mib.Table] {
+	return task.Watch(func(ctx context.Context, r *task.Replica, _ *mib.Table) (*mib.Table, error) {
+		return mib.Load(ctx, r.Records())
+	}, task.Class(mib.Modules.Class))
+}
+
+func compile(d record.Doc) (*eventrule.Compiled, error) {
+	var r eventrule.Rule
+	if err := json.Unmarshal(d.Value, &r); err != nil {
+		return nil, err
+	}
+	return eventrule.Compile(r)
+}
+
+// watchConfig compiles each rule once.
+func watchConfig() *task.View[*eventrule.Config] {
+	rules, names, calendars := task.WatchEach(eventrule.Rules.Class, compile), WatchNames(), task.WatchCalendars()
+	starts := task.Watch(func(ctx context.Context, r *task.Replica, _ map[string]eventrule.Start) (map[string]eventrule.Start, error) {
+		return eventrule.Starts(ctx, r.Records())
+	}, rules) // they are written in the same batch
+	return task.Watch(func(ctx context.Context, r *task.Replica, _ *eventrule.Config) (*eventrule.Config, error) {
+		var c eventrule.Config
+		var errs [4]error
+		c.Rules, errs[0] = rules.Get(ctx, r)
+		c.Starts, errs[1] = starts.Get(ctx, r)
+		c.Names, errs[2] = names.Get(ctx, r)
+		c.Nodes, errs[3] = r.Repository(ctx)
+		times, err := calendars.Get(ctx, r)
+		if err := errors.Join(append(errs[:], err)...); err != nil {
+			return nil, err
+		}
+		c.Calendars = times.Compiled
+		return &c, nil
+	}, rules, names, calendars, task.Nodes)
+}

@@ -1,0 +1,161 @@
+package task
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"sync/atomic"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/tzdata"
+)
+
+// Revision identifies a state of some classes on one replica. It is comparable, and the
+// zero value equals no state.
+type Revision struct {
+	replica *Replica
+	count   uint64
+}
+
+// Source is what a view is made from: a [Class] or another view.
+type Source interface{ classes() []string }
+
+// Class is a class of documents, [Nodes] or [Triggers].
+type Class string
+
+func (c Class) classes() []string { return []string{string(c)} }
+
+// The sources that are not written as batches of documents.
+const (
+	Nodes    Class = entry.Nodes // and scopes
+	Triggers Class = entry.Triggers
+)
+
+// Sources is the union of several sources.
+type Sources []string
+
+// From joins sources.
+func From(sources ...Source) (all Sources) {
+	for _, s := range sources {
+		all = append(all, s.classes()...)
+	}
+	return all
+}
+
+// Revision changes with any of the sources, and with a snapshot restore or another replica.
+// It costs no query. Take it before reading, so that no change is missed.
+func (s Sources) Revision(r *Replica) Revision {
+	return Revision{r, r.Machine.Revision(private.Key{}, s...)}
+}
+
+// View caches a value that is made from replicated state. It is safe for concurrent use,
+// and callers must not change the value.
+type View[T any] struct {
+	sources Sources
+	load    func(ctx context.Context, r *Replica, old T) (T, error)
+	loading chan struct{} // a lock that a context can interrupt
+	last    atomic.Pointer[loaded[T]]
+}
+
+type loaded[T any] struct {
+	revision Revision
+	value    T
+}
+
+// Watch returns a view that calls load only after one of the sources has changed. They must
+// cover all that load reads. It gets the previous value, to reuse parts of it.
+func Watch[T any](load func(ctx context.Context, r *Replica, old T) (T, error), sources ...Source) *View[T] {
+	v := &View[T]{sources: From(sources...), load: load, loading: make(chan struct{}, 1)}
+	v.last.Store(new(loaded[T]))
+	return v
+}
+
+func (v *View[T]) classes() []string { return v.sources }
+
+// Get returns the value as of the replica's last commit. With an error it returns the
+// previous value, and the next call loads again.
+func (v *View[T]) Get(ctx context.Context, r *Replica) (T, error) {
+	if last := v.last.Load(); last.revision == v.sources.Revision(r) {
+		return last.value, nil
+	}
+	select {
+	case v.loading <- struct{}{}:
+		defer func() { <-v.loading }()
+	case <-ctx.Done():
+		return v.Last(), ctx.Err()
+	}
+	last, now := v.last.Load(), v.sources.Revision(r)
+	if last.revision == now {
+		return last.value, nil
+	}
+	value, err := v.load(ctx, r, last.value)
+	if err != nil {
+		return last.value, err
+	}
+	v.last.Store(&loaded[T]{now, value})
+	return value, nil
+}
+
+// Last returns the value that was loaded last, or the zero value. It needs no replica.
+func (v *View[T]) Last() T { return v.last.Load().value }
+
+// WatchEach views the documents of a class in the order of their names. It calls build only
+// for those that are new or changed.
+func WatchEach[T any](class string, build func(record.Doc) (T, error)) *View[[]T] {
+	type version struct {
+		name string
+		sum  [sha256.Size]byte
+	}
+	var built map[version]T // only the view's load uses it
+	return Watch(func(ctx context.Context, r *Replica, _ []T) ([]T, error) {
+		docs, err := r.Records().Scan(ctx, class, record.Range{})
+		if err != nil {
+			return nil, err
+		}
+		list, next := make([]T, 0, len(docs)), make(map[version]T, len(docs))
+		for _, d := range docs {
+			key := version{d.Name, sha256.Sum256(d.Value)}
+			v, known := built[key]
+			if !known {
+				if v, err = build(d); err != nil {
+					return nil, fmt.Errorf("%s %q: %w", class, d.Name, err)
+				}
+			}
+			list, next[key] = append(list, v), v
+		}
+		built = next
+		return list, nil
+	}, Class(class))
+}
+
+// WatchAll views the decoded documents of a class.
+func WatchAll[T any](class record.Class[T]) *View[[]T] {
+	return WatchEach(string(class), func(d record.Doc) (v T, err error) {
+		err = json.Unmarshal(d.Value, &v)
+		return v, err
+	})
+}
+
+// Calendars are all calendars, as written and compiled.
+type Calendars struct {
+	Stored   []futago.Calendar
+	Compiled map[string]*calendar.Calendar
+}
+
+// WatchCalendars views the calendars under the current time zone rules.
+func WatchCalendars() *View[*Calendars] {
+	return Watch(func(ctx context.Context, r *Replica, _ *Calendars) (*Calendars, error) {
+		stored, err := r.Store.Calendars(ctx)
+		if err != nil {
+			return nil, err
+		}
+		compiled, err := calendar.Compile(stored)
+		return &Calendars{stored, compiled}, err
+	}, Class(resource.ClassCalendar), Class(tzdata.Releases.Class))
+}

@@ -1,0 +1,54 @@
+package triggerrunner
+
+import (
+	"context"
+	"reflect"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/triggers"
+)
+
+// compiledSet is all triggers under one state of the calendars.
+type compiledSet struct {
+	calendars *task.Calendars
+	list      []compiled
+}
+
+// compiled is a stored trigger. It is either ready or invalid.
+type compiled struct {
+	futago.Trigger
+	ready *triggers.Trigger
+	err   error
+}
+
+// watchTriggers compiles a trigger again only if it has changed, or its schedule may have.
+func watchTriggers() *task.View[*compiledSet] {
+	calendars := task.WatchCalendars()
+	return task.Watch(func(ctx context.Context, r *task.Replica, old *compiledSet) (*compiledSet, error) {
+		stored, err := r.Store.Triggers(ctx)
+		if err != nil {
+			return nil, err
+		}
+		set, before := new(compiledSet), map[string]compiled{}
+		if set.calendars, err = calendars.Get(ctx, r); err != nil {
+			return nil, err
+		}
+		if old != nil {
+			for _, c := range old.list {
+				if c.Schedule == nil || old.calendars == set.calendars {
+					before[c.Name] = c
+				}
+			}
+		}
+		for _, t := range stored {
+			c, known := before[t.Name]
+			if !known || !reflect.DeepEqual(c.Trigger, t) {
+				c.Trigger = t
+				c.ready, c.err = triggers.New(t, set.calendars.Compiled)
+			}
+			set.list = append(set.list, c)
+		}
+		return set, nil
+	}, task.Triggers, calendars)
+}

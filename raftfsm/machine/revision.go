@@ -1,0 +1,52 @@
+package machine
+
+import (
+	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/tzdata"
+)
+
+// revisions count committed changes since the machine was opened. They are not replicated.
+type revisions struct {
+	loads   uint64 // of the whole state, which may change any class
+	byClass map[string]uint64
+}
+
+// Revision grows with each committed change to one of the classes, and with each restore.
+// A class is that of documents written in batches, [entry.Triggers] or [entry.Nodes].
+func (m *Machine) Revision(_ private.Key, classes ...string) uint64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	sum := m.revisions.loads
+	for _, class := range classes {
+		sum += m.revisions.byClass[class]
+	}
+	return sum
+}
+
+// Triggers is another number after each change of triggers or calendars, and each restore.
+// Steps do not count.
+func (m *Machine) Triggers() uint64 {
+	return m.Revision(private.Key{}, entry.Triggers, resource.ClassCalendar, tzdata.Releases.Class)
+}
+
+// touch raises the revision of a class when the transaction commits.
+func (t *transaction) touch(class string) {
+	if t.m.pending.byClass == nil {
+		t.m.pending.byClass = map[string]uint64{}
+	}
+	t.m.pending.byClass[class]++
+}
+
+// take moves the counts of pending into r.
+func (r *revisions) take(pending *revisions) {
+	if r.byClass == nil {
+		r.byClass = map[string]uint64{}
+	}
+	r.loads += pending.loads
+	for class, n := range pending.byClass {
+		r.byClass[class] += n
+	}
+	*pending = revisions{}
+}
