@@ -58,6 +58,7 @@ var permissions = func() map[string]permission {
 	grant("monitors", access.Read, "list-monitor-status GET:/nodes/{id}/graphs "+promQLRoute)
 	grant("monitors", access.Write, "test-monitor")
 	grant("channels", access.Operate, "test-channel")
+	grant("rules", access.Write, "test-rules")
 	grant("mibs", access.Write, "upload-mibs")
 	return all
 }()

@@ -22,8 +22,11 @@ func (a *API) ruleOperations(api huma.API) {
 	tags := []string{"events"}
 	change(a, api, huma.Operation{
 		OperationID: "test-rules", Method: http.MethodPost, Path: "/api/v1/rule-tests", Tags: tags, Summary: "Try draft rules on stored events",
-		Description: "Nothing is stored and no alert is raised.",
+		Description: "Nothing is stored and no alert is raised. A custom role must also be able to read events.",
 	}, futago.RoleOperator, func(ctx context.Context, _ Actor, in *body[eventrule.Draft]) (*body[eventrule.Report], error) {
+		if v := callerOf(ctx).custom; v != nil && !v.reads("events") { // findings quote events
+			return nil, v.role.Deny("read events")
+		}
 		b, err := optional[ruleBackend](a)
 		if err != nil {
 			return nil, err

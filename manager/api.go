@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/httpapi/park"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/version"
 )
 
@@ -45,7 +46,7 @@ const (
 
 func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 	api, err := httpapi.New(httpapi.Options{ //nolint:contextcheck // requests bring their own
-		Backend: service{m}, Gatherer: m.registry, Join: m.admission, SessionKey: m.dir.Keys().Derive("console sessions"),
+		Backend: httpapi.Complete(private.Key{}, service{m}), Gatherer: m.registry, Join: m.admission, SessionKey: m.dir.Keys().Derive("console sessions"),
 		Version: version.String(), Logger: m.log, Now: m.now,
 	})
 	if err != nil {
@@ -63,7 +64,7 @@ func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 	}
 	// Agents show a certificate. Browsers have none of this CA, and so ask nobody for one.
 	serving.ClientAuth, serving.ClientCAs = tls.RequestClientCert, m.agentCA.Pool()
-	serving.GetCertificate = (&siteCertificates{m: m}).get
+	serving.GetCertificate = newSiteCertificates(m).get
 	m.dir.Keys().ShareSessions(serving, m.now)
 	errLog := slog.NewLogLogger(a.log.Handler(), slog.LevelDebug) // handshakes of scanners
 	a.server = &http.Server{

@@ -48,6 +48,9 @@ func (r remote) await(path, text string) (reply string) {
 	return reply
 }
 
+// builtInOnly matches the routes below admin that deliberately have no permission.
+var builtInOnly = regexp.MustCompile(`^/api/v1/(certificates|destinations|directories|guest-status|guests|milestones|replays|retention-policies|roles|tzdata-releases|whoami|winrm-operations)(/|$)`)
+
 // TestEveryRouteForCustomRoles takes the routes from the OpenAPI document, so it covers new ones.
 func TestEveryRouteForCustomRoles(t *testing.T) {
 	admin := newAdmin(t)
@@ -71,6 +74,9 @@ func TestEveryRouteForCustomRoles(t *testing.T) {
 		// The unknown parameter makes a permitted request fail without effect.
 		path := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(route, "9") + "?unknown=1"
 		for method, op := range methods {
+			if op.Permission == "" && op.Role != "admin" && op.Role != "" && !builtInOnly.MatchString(route) {
+				t.Errorf("%s %s is open to the role %s, but no custom role can be granted it", method, route, op.Role)
+			}
 			needKind, needLevel, _ := strings.Cut(op.Permission, ":")
 			for has, c := range roles {
 				want := 403
@@ -89,6 +95,9 @@ func TestEveryRouteForCustomRoles(t *testing.T) {
 	}
 	roles[""].do(200, "GET", "/", "")
 	roles["groups:operate"].do(403, "POST", "groups/"+futago.ManagersGroup+"/operations", `{"verb":"move"}`)
+	const draft = `{"rules":[{"name":"r","event":{"pattern":"x"}}]}`
+	roles["rules:write"].do(403, "POST", "rule-tests", draft)
+	admin.withRole("author", `"permissions":{"rules":"write","events":"read"}`).do(200, "POST", "rule-tests", draft)
 	admin.do(409, "DELETE", "roles/nothing", "")
 	admin.do(422, "POST", "tokens", `{"name":"t","role":"missing"}`)
 	for _, fields := range []string{
