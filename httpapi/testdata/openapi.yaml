@@ -359,6 +359,13 @@ components:
           format: int64
           minimum: 0
           type: integer
+        exceeded:
+          description: The metrics of a monitor that are beyond a threshold and have not recovered.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         expires_at:
           format: date-time
           type: string
@@ -7138,6 +7145,8 @@ components:
         raw:
           contentEncoding: base64
           type: string
+        refused:
+          type: boolean
         severity:
           description: Severity of RFC 5424, the most severe first.
           enum:
@@ -15512,7 +15521,7 @@ paths:
       x-futago-role: operator
   /api/v1/rule-tests:
     post:
-      description: Nothing is stored and no alert is raised. Requires the role operator.
+      description: Nothing is stored and no alert is raised. A custom role must also be able to read events. Requires the role operator.
       operationId: test-rules
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15568,6 +15577,7 @@ paths:
       summary: Try draft rules on stored events
       tags:
         - events
+      x-futago-permission: rules:write
       x-futago-role: operator
   /api/v1/rules:
     get:

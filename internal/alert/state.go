@@ -199,6 +199,7 @@ func since(times []time.Time, t time.Time) []time.Time {
 }
 
 func (s *State) resolve(a *Alert, now time.Time, message string) {
+	a.Exceeded = nil
 	a.Problem = &Problem{a.Priority, a.Message}
 	a.Priority, a.Message, a.NoData, a.ChangedAt, a.ExpiresAt = OK, message, false, now, time.Time{}
 	s.index(a)
