@@ -1,0 +1,35 @@
+package monitors
+
+import (
+	"testing"
+	"time"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/repository"
+)
+
+func TestReloadFollowsWhatChanged(t *testing.T) {
+	s, v := replicatest.NewSolo(t, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)), newViews(replicatest.Keys{})
+	const monitor = `{"name":%q,"on":"linux","http":{"url":"http://web.test/%d"}}`
+	s.AddNodes("n1")
+	s.Set(monitoring.Monitors, monitor, "a", 1)
+	s.Set(monitoring.Monitors, monitor, "b", 1)
+	first, err := v.load(t.Context(), s.Replica(), &config{nodes: repository.New(nil, nil)})
+	s.Must(err)
+	if s.Set(alert.Silences, `{"name":"s","until":"2027-01-02T00:00:00Z"}`); v.outdated(first, s.Replica()) {
+		t.Error("a silence expands the monitors again")
+	}
+	if s.Set(monitoring.Monitors, monitor, "b", 2); !v.outdated(first, s.Replica()) {
+		t.Fatal("a changed monitor is not loaded")
+	}
+	second, err := v.load(t.Context(), s.Replica(), first)
+	s.Must(err)
+	if second.monitors["a"] != first.monitors["a"] || second.monitors["b"] == first.monitors["b"] {
+		t.Error("only monitor b must be compiled again")
+	}
+	if s.AddNodes("n2"); !v.outdated(second, s.Replica()) {
+		t.Error("a new node is not loaded")
+	}
+}
