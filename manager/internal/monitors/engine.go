@@ -57,6 +57,7 @@ type Engine struct {
 	reporting sync.Map // IDs of agents with a report in progress, and targets whose event log is being read
 
 	committing task.Mutex // orders commits; taken before mu
+	doubtful   *queuePart // of a failed commit; guarded by committing
 
 	mu      sync.Mutex // guards the rest, and the mutable fields of instances
 	signals []alert.Signal

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/manager/internal/task"
 )
 
 const (
@@ -21,6 +22,9 @@ const (
 	staleMargin = 30 * time.Second
 	// usedPorts is the stored class of the SNMP interfaces that have been up, by target.
 	usedPorts = "monitor ports"
+	// receipts has one document: the ID of the last committed input.
+	receipts    record.Class[string] = "monitor receipt"
+	receiptName                      = "last"
 
 	retired = "the monitor no longer runs on this node"
 )
@@ -80,19 +84,58 @@ func (e *Engine) retire(in *instance) {
 func (e *Engine) flush() error {
 	e.committing.Lock()
 	defer e.committing.Unlock()
+	if err := e.settle(); err != nil {
+		return err
+	}
 	e.mu.Lock()
 	signals, writes := e.signals, e.writes
 	e.mu.Unlock()
 	for len(signals)+len(writes) > 0 {
 		n, m := min(len(signals), alert.MaxSignals), min(len(writes), 1)
-		if err := e.o.Alerts.Submit(e.term, alert.Input{Signals: signals[:n:n], Writes: writes[:m:m]}); err != nil {
+		part, b := queuePart{task.NewID().String(), n, m}, record.Batch{Writes: writes[:m:m]}
+		if err := receipts.Put(&b, receiptName, part.id); err != nil {
+			return err
+		}
+		if err := e.o.Alerts.Submit(e.term, alert.Input{Signals: signals[:n:n], Writes: b.Writes}); err != nil {
+			e.doubtful = &part
 			return err
 		}
 		signals, writes = signals[n:], writes[m:]
-		e.mu.Lock()
-		e.signals, e.writes = e.signals[n:], e.writes[m:]
-		e.mu.Unlock()
+		e.dequeue(part)
 	}
+	return nil
+}
+
+// queuePart is the head of the queue that one input commits.
+type queuePart struct {
+	id              string
+	signals, writes int
+}
+
+func (e *Engine) dequeue(p queuePart) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.signals, e.writes = e.signals[p.signals:], e.writes[p.writes:]
+}
+
+// settle finds out whether a failed input was committed. Repeating one with a problem and
+// its recovery would raise a second alert.
+func (e *Engine) settle() error {
+	if e.doubtful == nil {
+		return nil
+	}
+	replica, err := e.env.Replica()
+	if err != nil {
+		return err
+	}
+	last, _, err := receipts.Get(e.term, replica.Records(), receiptName)
+	if err != nil {
+		return err
+	}
+	if last == e.doubtful.id {
+		e.dequeue(*e.doubtful)
+	}
+	e.doubtful = nil
 	return nil
 }
 

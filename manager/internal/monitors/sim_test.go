@@ -109,3 +109,27 @@ func TestSimRecoverLimitOutlivesItsLeader(t *testing.T) {
 		awaitAlerts(s, false)
 	})
 }
+
+func TestSimUnknownOutcomeRepeatsNoAlert(t *testing.T) {
+	tasktest.Seeds(t, 3, func(s *tasktest.Sim) {
+		const count = 20
+		var failed [count]atomic.Bool
+		start := time.Now()
+		// Each node fails one check, a second after the previous node.
+		s.OnCheck(func(_ context.Context, _ *monitoring.Check, n *futago.Node) monitoring.Result {
+			if i := int(n.ID[1] - 'a'); time.Since(start) > time.Duration(2+i)*time.Second && !failed[i].Swap(true) {
+				return monitoring.Result{{Outcome: monitoring.Failed}}
+			}
+			return monitoring.Result{{}}
+		})
+		for i := range count {
+			s.AddNodes(futago.FacilityID(fmt.Sprintf("n%c", 'a'+i)))
+		}
+		s.Set(monitoring.Monitors, `{"name":"port","on":"linux","every":"1s","tcp":{"port":1}}`)
+		s.Doubt(tasktest.A)
+		time.Sleep((count + 5) * time.Second)
+		s.Heal()
+		time.Sleep(10 * time.Second)
+		awaitAlerts(s, true, slices.Repeat([]string{"port"}, count)...)
+	})
+}
