@@ -13,7 +13,7 @@ type ClusterStatus struct {
 	// Findings say in sentences what is missing and what to do, most urgent
 	// first. When Redundancy is FULL there is nothing to do about them now.
 	Findings []string `json:"findings,omitempty"`
-	// Advice is about disk space and retention. It does not affect Redundancy.
+	// Advice is about disk space, retention and references that lead nowhere. It does not affect Redundancy.
 	Advice []string `json:"advice,omitempty"`
 	// Leader acts now; "" when nobody does.
 	Leader      MemberID        `json:"leader,omitempty"`

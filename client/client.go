@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/warning"
 )
 
 // Config says where the API is and who asks.
@@ -252,6 +253,7 @@ func (c *Client) once(ctx context.Context, method, base, path string, body conte
 	if res.StatusCode >= 300 {
 		return problem(res)
 	}
+	warning.Deliver(ctx, res.Header)
 	if out == nil || res.StatusCode == http.StatusNoContent {
 		_, _ = io.Copy(io.Discard, res.Body) // the status is the whole result
 		return nil

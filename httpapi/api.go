@@ -12,7 +12,6 @@ import (
 	"github.com/go-chi/chi/v5/middleware"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
-	"golang.org/x/sync/semaphore"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/park"
@@ -40,8 +39,9 @@ type API struct {
 	turns   turns     // of changes of runs
 
 	admission admission
-	writers   *semaphore.Weighted // see maxWriters
-	roles     roleCache
+	// foreignWrites makes a precondition and its change atomic for another program's Backend.
+	foreignWrites sync.Mutex
+	roles         roleCache
 }
 
 // New makes the API.
@@ -52,7 +52,7 @@ func New(o Options) (*API, error) {
 	a := &API{
 		o: o, log: o.Logger.With("component", "httpapi"), auth: newAuthenticator(o), metrics: newMetrics(),
 		streams: make(chan struct{}, maxStreams), files: make(chan struct{}, maxFiles), closing: make(chan struct{}), held: park.New(), turns: make(turns, maxTurns),
-		admission: newAdmission(), writers: semaphore.NewWeighted(maxWriters),
+		admission: newAdmission(),
 	}
 	a.spec = sync.OnceValues(func() (document, error) { return describe(a) })
 	return a, nil
@@ -110,6 +110,7 @@ func (a *API) operations(api huma.API) {
 	a.eventOperations(api)
 	a.settingsOperations(api)
 	a.resourceOperations(api)
+	a.referenceOperation(api)
 	a.monitorOperations(api)
 	a.guestOperations(api)
 	a.winrmOperations(api)

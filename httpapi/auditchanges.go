@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/eventnote"
 	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -26,79 +25,71 @@ func withAudit[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[I,
 		return f
 	}
 	collection := collectionOf(op.Path)
-	current := a.snapshotOf(collection)
 	return func(ctx context.Context, in *I) (*O, error) {
-		d, input := draftOf(ctx), reflect.ValueOf(in).Elem()
-		if dry := input.FieldByName("DryRun"); dry.IsValid() && dry.Bool() {
+		d, input, request := draftOf(ctx), reflect.ValueOf(in).Elem(), resource.RequestOf(ctx)
+		if dry := input.FieldByName("DryRun"); request.DryRun || dry.IsValid() && dry.Bool() {
 			out, err := f(ctx, in)
 			d.skip = futago.CodeOf(err) != futago.CodeForbidden
 			return out, err
 		}
-		names := []string{objectName(exchangeOf(ctx))}
 		if b := input.FieldByName("Body"); b.IsValid() {
-			if d.Detail = arguments(b); current != nil && op.Method == http.MethodPost {
-				names = namesIn(b)
+			d.Detail = arguments(b)
+		}
+		before := map[objectKey]resource.Object{}
+		var written []objectKey
+		request.Writing = func(ctx context.Context, k resource.Kind, name string) {
+			key := objectKey{k, name}
+			if _, again := before[key]; !again {
+				written = append(written, key)
 			}
+			before[key], _ = a.snapshotOf(ctx, key) // the change meets the same failure
 		}
-		if current == nil {
-			return f(ctx, in)
-		}
-		before := make([]resource.Object, len(names))
-		for i, name := range names {
-			before[i], _ = current(ctx, a.o.Backend, name) // the handler meets the same failure
+		if k := kinds.At(collection); k == kinds.Nodes || k == kinds.Scopes {
+			request.Writing(ctx, k, objectName(exchangeOf(ctx)))
 		}
 		out, err := f(ctx, in)
-		if imported, ok := any(out).(*body[Imported]); ok && err == nil && collection == repositoryPath {
+		if imported, ok := any(out).(*body[Imported]); ok && err == nil && strings.HasPrefix(collection, repositoryPath) {
 			for _, difference := range imported.Body.Differences {
 				d.Changes = append(d.Changes, access.ImportChange(difference))
 			}
-			return out, nil
 		}
-		for i := 0; err == nil && i < len(names); i++ {
+		for i := 0; err == nil && i < len(written); i++ {
+			key := written[i]
 			// A client that disconnects must not blank its entry.
-			if after, err := current(context.WithoutCancel(ctx), a.o.Backend, names[i]); err == nil && after.Revision != before[i].Revision {
-				d.Changes = append(d.Changes, access.Change{
-					Object: path.Join(strings.TrimPrefix(collection, "/api/v1/"), names[i]), Before: before[i].Value, After: after.Value,
-				})
+			if after, err := a.snapshotOf(context.WithoutCancel(ctx), key); err == nil && after.Revision != before[key].Revision {
+				d.Changes = append(d.Changes, access.Change{Object: key.String(), Before: before[key].Value, After: after.Value})
 			}
 		}
 		return out, err
 	}
 }
 
-func (a *API) snapshotOf(collection string) snapshotFunc {
-	for _, k := range kinds.All {
-		if k.Describe().Path() == collection {
-			return func(ctx context.Context, _ Backend, name string) (resource.Object, error) {
-				o, err := a.objects(ctx).GetObject(ctx, k, name)
-				if futago.CodeOf(err) == futago.CodeNotFound {
-					err = nil
-				}
-				return o, err
-			}
-		}
-	}
-	return snapshots[collection]
+type objectKey struct {
+	kind resource.Kind
+	name string
 }
 
-func namesIn(body reflect.Value) (names []string) {
-	switch v := body.Interface().(type) {
-	case NewUser:
-		return []string{v.Name}
-	case futago.JobUnit:
-		return []string{string(v.ID)}
-	case futago.Trigger:
-		return []string{v.Name}
-	case futago.Group:
-		return []string{v.Name}
-	case json.RawMessage:
-		name, _ := resource.NameOf(v) // an invalid name is refused later
-		return []string{name}
+func (k objectKey) String() string {
+	if info := k.kind.Describe(); info.Only != "" {
+		return info.Plural
 	}
-	for i := 0; body.Kind() == reflect.Slice && i < min(body.Len(), record.MaxWrites); i++ {
-		names = append(names, namesIn(body.Index(i))...)
+	return path.Join(k.kind.Describe().Plural, k.name)
+}
+
+// snapshotOf reads an object without its secrets. A missing object is the zero value.
+func (a *API) snapshotOf(ctx context.Context, key objectKey) (resource.Object, error) {
+	if read := snapshots[key.kind.Describe().Path()]; read != nil {
+		return read(ctx, a.o.Backend, key.name)
 	}
-	return names
+	b, err := optional[objectBackend](a)
+	if err != nil {
+		return resource.Object{}, err
+	}
+	o, err := b.GetObject(ctx, key.kind, key.name)
+	if futago.CodeOf(err) == futago.CodeNotFound {
+		err = nil
+	}
+	return o, err
 }
 
 func arguments(body reflect.Value) string {

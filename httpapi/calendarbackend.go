@@ -31,7 +31,7 @@ func (b calendarBackend) GetObject(ctx context.Context, k resource.Kind, name st
 }
 
 func (b calendarBackend) ChangeObjects(ctx context.Context, a Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {
-	if k != kinds.Calendars || len(c.Set) > 1 || c.DryRun || c.IfMatch+c.IfNoneMatch != "" {
+	if k != kinds.Calendars || len(c.Set) > 1 || c.IfMatch+c.IfNoneMatch != "" {
 		return nil, errUnsupported
 	}
 	if c.Remove != "" {

@@ -7,12 +7,15 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 )
 
 const (
 	nodesPath  = "/api/v1/nodes"
 	scopesPath = "/api/v1/scopes"
+	// maxScopeBytes has room for every node with the longest ID.
+	maxScopeBytes = 20 << 20
 )
 
 // NodeView is a node with its place in the scopes.
@@ -84,7 +87,7 @@ func (a *API) nodeOperations(api huma.API) {
 	})
 	change(a, api, huma.Operation{
 		OperationID: "delete-node", Method: http.MethodDelete, Path: nodesPath + "/{id}", Tags: tags, Summary: "Remove a node",
-		Description: "It leaves its scopes, too. Its events stay.",
+		Description: "It leaves its scopes and the lists that name it, and the monitors, rules and overrides for only this node go with it. Its events stay.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *FacilityPath) (*nothing, error) {
 		return nil, a.remove(ctx, who, in.ID, false)
 	})
@@ -155,7 +158,7 @@ func (a *API) scopeOperations(api huma.API) {
 		Body futago.Scope
 	}
 	change(a, api, huma.Operation{
-		OperationID: "put-scope", Method: http.MethodPut, Path: scopesPath + "/{id}", Tags: tags, Summary: "Create or replace a scope",
+		OperationID: "put-scope", Method: http.MethodPut, Path: scopesPath + "/{id}", Tags: tags, Summary: "Create or replace a scope", MaxBodyBytes: maxScopeBytes,
 		Description: "Its nodes are its own members, without those of the scopes below it.",
 	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *putInput) (*body[Imported], error) {
 		if err := sameID(in.ID, in.Body.ID); err != nil {
@@ -197,8 +200,13 @@ func (a *API) repository(ctx context.Context, c Consistent) (*repository.Index, 
 
 // edit makes a change, and answers with what it did.
 func (a *API) edit(ctx context.Context, who Actor, f func(*repository.Edit) error) (*body[Imported], error) {
-	done, err := a.o.Backend.ChangeRepository(ctx, who, a.conditionalEdit(ctx, f))
-	return &body[Imported]{Imported{Differences: done}}, err
+	out, change := Imported{DryRun: resource.RequestOf(ctx).DryRun}, a.o.Backend.ChangeRepository
+	if _, declared := a.o.Backend.(objectBackend); out.DryRun && !declared {
+		change = a.foresee
+	}
+	done, err := change(ctx, who, f)
+	out.Differences = done
+	return &body[Imported]{out}, err
 }
 
 func sameID(path string, id futago.FacilityID) error {

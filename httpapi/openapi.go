@@ -203,7 +203,7 @@ func register[I, O any](a *API, api huma.API, op huma.Operation, role futago.Rol
 		}
 		next(huma.WithValue(ctx, exchangeKey{}, ctx))
 	}
-	f = withPaging(&op, withETag(a, &op, withAudit(a, &op, f)))
+	f = withPaging(&op, withETag(a, &op, withRequest(a, &op, withAudit(a, &op, f))))
 	op.Middlewares = append(huma.Middlewares{allow, a.admit}, op.Middlewares...)
 	huma.Register(api, op, func(ctx context.Context, in *I) (*O, error) {
 		ctx, cancel := bounded(ctx, op.Path)

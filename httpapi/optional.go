@@ -23,6 +23,7 @@ type completeBackend interface {
 	objectBackend
 	proposalBackend
 	purgeBackend
+	referenceBackend
 	ruleBackend
 	secretKeyBackend
 	winrmBackend
@@ -31,6 +32,7 @@ type completeBackend interface {
 // A custom role's view has all that the API asks of it.
 var _ interface {
 	alertBackend
+	defineBackend
 	metricBackend
 	monitorBackend
 	noteBackend

@@ -24,7 +24,7 @@ var permissions = func() map[string]permission {
 			all[route] = permission{kind, level}
 		}
 	}
-	for _, k := range kinds.All {
+	for _, k := range kinds.Generic {
 		i := k.Describe()
 		grant(i.Plural, access.Read, "list-"+i.Plural+" get-"+i.Name)
 		grant(i.Plural, access.Write, "set-"+i.Plural+" put-"+i.Name+" delete-"+i.Name)
@@ -36,7 +36,7 @@ var permissions = func() map[string]permission {
 	grant("alerts", access.Read, "list-alerts get-alert GET:/alerts GET:/alerts/{id}")
 	grant("alerts", access.Operate, "operate-alerts POST:/alerts")
 	grant("nodes", access.Read, "list-nodes get-node list-scopes get-scope get-repository GET:/nodes GET:/nodes/{id}")
-	grant("nodes", access.Write, "put-node delete-node put-scope delete-scope put-repository")
+	grant("nodes", access.Write, "put-node delete-node put-scope delete-scope put-repository remove-facilities")
 	grant("agents", access.Read, "list-agents GET:/agents")
 	grant("agents", access.Write, "delete-agent create-agent-token")
 	grant("runs", access.Read, "list-runs get-run follow-run GET:/runs/{name}")

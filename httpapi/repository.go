@@ -53,7 +53,6 @@ func (a *API) repositoryOperations(api huma.API) {
 	}, futago.RoleViewer, a.export)
 	type input struct {
 		ContentType string `header:"Content-Type" doc:"application/json, application/yaml or text/csv."`
-		DryRun      bool   `query:"dry_run" doc:"Report what would change, and change nothing."`
 		Prune       bool   `query:"prune" doc:"Remove nodes and scopes that are not in the body. Not for CSV."`
 		RawBody     []byte `contentType:"application/yaml"`
 	}
@@ -67,13 +66,21 @@ func (a *API) repositoryOperations(api huma.API) {
 		if err != nil {
 			return nil, err
 		}
-		out := Imported{DryRun: in.DryRun}
-		if in.DryRun {
-			out.Differences, err = a.foresee(ctx, edit)
-		} else {
-			out.Differences, err = a.o.Backend.ChangeRepository(ctx, who, a.conditionalEdit(ctx, edit))
-		}
-		return &body[Imported]{out}, err
+		return a.edit(ctx, who, edit)
+	})
+	type removals struct {
+		Body []futago.FacilityID `minItems:"1" maxItems:"10000"`
+	}
+	change(a, api, huma.Operation{
+		OperationID: "remove-facilities", Method: http.MethodPost, Path: repositoryPath + "/removals", Tags: tags, Summary: "Remove several nodes and scopes",
+		Description: "Removes all of them or none.",
+	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *removals) (*body[Imported], error) {
+		return a.edit(ctx, who, func(e *repository.Edit) (err error) {
+			for i := 0; err == nil && i < len(in.Body); i++ {
+				err = e.Remove(in.Body[i])
+			}
+			return err
+		})
 	})
 	a.registrationOperations(api)
 }
@@ -118,8 +125,8 @@ func importer(contentType string, doc []byte, prune bool) (func(*repository.Edit
 	return func(e *repository.Edit) error { return e.Import(r, prune) }, nil
 }
 
-// foresee tells what a change would do.
-func (a *API) foresee(ctx context.Context, edit func(*repository.Edit) error) ([]repository.Difference, error) {
+// foresee is the dry run for another program's Backend.
+func (a *API) foresee(ctx context.Context, _ Actor, edit func(*repository.Edit) error) ([]repository.Difference, error) {
 	x, err := a.o.Backend.Repository(ctx)
 	if err != nil {
 		return nil, err

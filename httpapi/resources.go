@@ -14,7 +14,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
@@ -93,7 +92,7 @@ type objectOutput struct {
 }
 
 func (a *API) resourceOperations(api huma.API) {
-	for _, k := range kinds.All {
+	for _, k := range kinds.Generic {
 		r := kindRoutes{a, api, k, k.Describe()}
 		if k != kinds.Calendars { // listed with their current state
 			r.list()
@@ -136,11 +135,6 @@ func (r kindRoutes) apply(ctx context.Context, who Actor, c resource.Change) ([]
 	if err := allows(callerOf(ctx), r.RoleFor(c.Set...)); err != nil {
 		return nil, fmt.Errorf("%s: %w", r.AdminField, err)
 	}
-	if r.kind == access.Roles && c.Remove != "" {
-		if err := r.a.checkRoleUnused(ctx, c.Remove); err != nil {
-			return nil, err
-		}
-	}
 	return r.a.objects(ctx).ChangeObjects(ctx, who, r.kind, c)
 }
 
@@ -179,7 +173,6 @@ func (r kindRoutes) put() {
 		Named
 		IfMatch     string `header:"If-Match" doc:"Replace only this revision."`
 		IfNoneMatch string `header:"If-None-Match" doc:"With *, create but never replace."`
-		DryRun      bool   `query:"dry_run" doc:"Validate without changing anything."`
 		Body        json.RawMessage
 	}
 	op := r.operation("put-"+r.Name, http.MethodPut, "/{name}", "Create or replace one "+r.Name, r.Doc, r.kind.Type(), r.kind.Type())
@@ -190,7 +183,7 @@ func (r kindRoutes) put() {
 			return nil, futago.Errorf(futago.CodeInvalid, "body.name: %q differs from %q in the path", name, in.Name).WithAction("send the same name in both")
 		}
 		set, err := r.apply(ctx, who,
-			resource.Change{Set: []json.RawMessage{in.Body}, IfMatch: in.IfMatch, IfNoneMatch: in.IfNoneMatch, DryRun: in.DryRun})
+			resource.Change{Set: []json.RawMessage{in.Body}, IfMatch: in.IfMatch, IfNoneMatch: in.IfNoneMatch})
 		if err != nil {
 			return nil, err
 		}
@@ -200,8 +193,7 @@ func (r kindRoutes) put() {
 
 func (r kindRoutes) putMany() {
 	type input struct {
-		DryRun bool `query:"dry_run" doc:"Validate without changing anything."`
-		Body   []json.RawMessage
+		Body []json.RawMessage
 	}
 	op := r.operation("set-"+r.Plural, http.MethodPost, "", "Create or replace several "+r.Plural, "Sets all of them or none.", reflect.SliceOf(r.kind.Type()), nil)
 	op.MaxBodyBytes = record.MaxBytes
@@ -209,7 +201,7 @@ func (r kindRoutes) putMany() {
 		if len(in.Body) == 0 || len(in.Body) > record.MaxWrites {
 			return nil, futago.Errorf(futago.CodeInvalid, "body: has %d %s; send 1 to %d", len(in.Body), r.Plural, record.MaxWrites)
 		}
-		set, err := r.apply(ctx, who, resource.Change{Set: in.Body, DryRun: in.DryRun})
+		set, err := r.apply(ctx, who, resource.Change{Set: in.Body})
 		return &body[[]resource.Object]{set}, err
 	})
 }
@@ -218,11 +210,10 @@ func (r kindRoutes) remove() {
 	type input struct {
 		Named
 		IfMatch string `header:"If-Match" doc:"Remove only this revision."`
-		DryRun  bool   `query:"dry_run" doc:"Validate without changing anything."`
 	}
-	op := r.operation("delete-"+r.Name, http.MethodDelete, "/{name}", "Remove one "+r.Name, "Refused while another object refers to it.", nil, nil)
+	op := r.operation("delete-"+r.Name, http.MethodDelete, "/{name}", "Remove one "+r.Name, "Refused while another object refers to it, unless it is forced.", nil, nil)
 	change(r.a, r.api, op, r.Write, func(ctx context.Context, who Actor, in *input) (*nothing, error) {
-		_, err := r.apply(ctx, who, resource.Change{Remove: in.Name, IfMatch: in.IfMatch, DryRun: in.DryRun})
+		_, err := r.apply(ctx, who, resource.Change{Remove: in.Name, IfMatch: in.IfMatch})
 		return nil, err
 	})
 }

@@ -108,19 +108,3 @@ func (a *API) checkRoleExists(ctx context.Context, name futago.Role) error {
 	}
 	return err
 }
-
-func (a *API) checkRoleUnused(ctx context.Context, name string) error {
-	users, err := a.o.Backend.Users(ctx)
-	for _, u := range users {
-		if string(u.Role) == name {
-			return resource.InUseError("user", u.Name, "role", name)
-		}
-	}
-	tokens, failure := a.o.Backend.Tokens(ctx)
-	for _, t := range tokens {
-		if string(t.Role) == name {
-			return resource.InUseError("token", t.Name, "role", name)
-		}
-	}
-	return cmp.Or(err, failure)
-}

@@ -15,6 +15,7 @@ import (
 type fullBackend interface {
 	Backend
 	objectBackend
+	defineBackend
 	alertBackend
 	noteBackend
 	monitorBackend

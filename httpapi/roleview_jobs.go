@@ -3,6 +3,7 @@ package httpapi
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/futago/futago"
@@ -34,10 +35,16 @@ func (v *roleView) PlanJobs(ctx context.Context, s futago.JobStart, at time.Time
 }
 
 func (v *roleView) PutJobUnit(ctx context.Context, a Actor, u futago.JobUnit) ([]string, error) {
-	if err := v.check(ctx, func(r access.Reach) error { return cmp.Or(r.CheckStored(u.ID), u.Validate(), r.CheckUnit(u)) }); err != nil {
-		return nil, err
+	return v.SetJobUnits(ctx, a, []futago.JobUnit{u})
+}
+
+func (v *roleView) SetJobUnits(ctx context.Context, a Actor, list []futago.JobUnit) ([]string, error) {
+	for _, u := range list {
+		if err := v.check(ctx, func(r access.Reach) error { return cmp.Or(r.CheckStored(u.ID), u.Validate(), r.CheckUnit(u)) }); err != nil {
+			return nil, fmt.Errorf("unit %s: %w", u.ID, err)
+		}
 	}
-	return v.fullBackend.PutJobUnit(ctx, a, u)
+	return v.fullBackend.SetJobUnits(ctx, a, list)
 }
 
 func (v *roleView) DeleteJobUnit(ctx context.Context, a Actor, id futago.JobID) error {
@@ -118,10 +125,17 @@ func (v *roleView) checkStoredTrigger(ctx context.Context, name string) error {
 }
 
 func (v *roleView) PutTrigger(ctx context.Context, a Actor, t futago.Trigger) error {
-	if err := cmp.Or(v.checkStoredTrigger(ctx, t.Name), v.checkTrigger(ctx, t)); err != nil {
-		return err
+	_, err := v.SetTriggers(ctx, a, []futago.Trigger{t})
+	return err
+}
+
+func (v *roleView) SetTriggers(ctx context.Context, a Actor, list []futago.Trigger) ([]string, error) {
+	for _, t := range list {
+		if err := cmp.Or(v.checkStoredTrigger(ctx, t.Name), v.checkTrigger(ctx, t)); err != nil {
+			return nil, fmt.Errorf("trigger %s: %w", t.Name, err)
+		}
 	}
-	return v.fullBackend.PutTrigger(ctx, a, t)
+	return v.fullBackend.SetTriggers(ctx, a, list)
 }
 
 func (v *roleView) DeleteTrigger(ctx context.Context, a Actor, name string) error {

@@ -19,7 +19,8 @@ import (
 // snapshotFunc reads an object without its secrets. A missing object is the zero value.
 type snapshotFunc func(ctx context.Context, b Backend, name string) (resource.Object, error)
 
-// snapshots has the objects that are not of a declared kind, by the path of their collection.
+// snapshots has the kinds with their own routes, by the path of their collection. An
+// object's ETag and audit entry are those of what its route shows.
 var snapshots = map[string]snapshotFunc{
 	jobsPath: func(ctx context.Context, b Backend, name string) (resource.Object, error) {
 		return snapshot(b.JobUnit(ctx, futago.JobID(name)))

@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/account"
+	"github.com/futago/futago/internal/resource"
 )
 
 const tokensPath = "/api/v1/tokens"
@@ -123,6 +124,9 @@ func (a *API) createToken(ctx context.Context, who Actor, in *struct{ Body NewTo
 	}
 	if err := a.o.Backend.PutToken(ctx, who, t); err != nil {
 		return nil, err
+	}
+	if resource.RequestOf(ctx).DryRun {
+		id, secret = "", ""
 	}
 	return &body[CreatedToken]{CreatedToken{ID: id, Token: secret, ExpiresAt: t.ExpiresAt}}, nil
 }

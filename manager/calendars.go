@@ -2,13 +2,11 @@ package manager
 
 import (
 	"context"
-	"encoding/json"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/resource"
 )
 
 func (s service) Calendars(ctx context.Context) (states []futago.CalendarState, err error) {
@@ -61,14 +59,9 @@ func (s service) CalendarMonth(ctx context.Context, name string, of futago.Date)
 }
 
 func (s service) PutCalendar(ctx context.Context, a httpapi.Actor, c futago.Calendar) error {
-	doc, err := json.Marshal(c)
-	if err == nil {
-		_, err = s.ChangeObjects(ctx, a, kinds.Calendars, resource.Change{Set: []json.RawMessage{doc}})
-	}
-	return err
+	return setObjects(ctx, s, a, kinds.Calendars, given(c))
 }
 
 func (s service) DeleteCalendar(ctx context.Context, a httpapi.Actor, name string) error {
-	_, err := s.ChangeObjects(ctx, a, kinds.Calendars, resource.Change{Remove: name})
-	return err
+	return removeObject(ctx, s, a, kinds.Calendars, name)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -73,14 +74,15 @@ func isOwn(name string, err error) bool {
 }
 
 func (s service) PutGroup(ctx context.Context, a httpapi.Actor, g futago.Group) error {
-	if err := g.Validate(); err != nil {
-		return err
-	}
-	return s.proposeDefinition(ctx, &command.PutGroup{Group: g}, a)
+	return setObjects(ctx, s, a, kinds.Groups, given(g))
+}
+
+func (s service) SetGroups(ctx context.Context, a httpapi.Actor, list []futago.Group) ([]string, error) {
+	return nil, setObjects(ctx, s, a, kinds.Groups, given(list...))
 }
 
 func (s service) DeleteGroup(ctx context.Context, a httpapi.Actor, name string) error {
-	err := s.propose(ctx, &command.DeleteGroup{Name: name}, a)
+	err := removeObject(ctx, s, a, kinds.Groups, name)
 	if isOwn(name, err) {
 		return errBuiltIn("deleted")
 	}
@@ -172,7 +174,7 @@ func (s service) stepOn(ctx context.Context, a httpapi.Actor, next func(context.
 		if err != nil {
 			return err
 		}
-		// As with ChangeRepository, each try is a proposal of its own.
+		// Each try is a proposal of its own, or it would get the answer of the first.
 		own := a
 		own.Proposal[len(own.Proposal)-1] += try
 		if err = s.propose(ctx, p, own); futago.CodeOf(err) != futago.CodeConflict {

@@ -1,14 +1,16 @@
 package manager
 
 import (
+	"cmp"
 	"context"
-	"slices"
+	"fmt"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/jobtext"
+	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/manager/internal/scheduler"
@@ -34,11 +36,10 @@ func (s service) JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, 
 	if err != nil {
 		return u, err
 	}
-	units, err := s.storedUnits(ctx)
+	names, err := s.startedSecrets(ctx, nil, startsOf(u.Job)...)
 	if err != nil {
 		return futago.JobUnit{}, err
 	}
-	names := secretNamesOf(units)
 	u.Job = mapStarts(u.Job, func(_ futago.JobID, start futago.JobStart) futago.JobStart { return names.mask(start) })
 	return u.WithSecrets(func(*futago.JobVariable) (string, error) { return futago.Masked, nil })
 }
@@ -53,62 +54,59 @@ func (s service) sealedUnit(ctx context.Context, id futago.JobID) (futago.JobUni
 
 // PutJobUnit implements [httpapi.JobBackend].
 func (s service) PutJobUnit(ctx context.Context, a httpapi.Actor, u futago.JobUnit) ([]string, error) {
-	if err := u.Validate(); err != nil {
-		return nil, err
-	}
-	if dates, err := jobtext.Check(&u); err != nil {
-		return nil, err
-	} else if dates {
-		if err := s.m.requireVersion(ctx, clusterversion.V2); err != nil {
-			return nil, err
-		}
-	}
-	if err := s.checkBindingEdit(ctx, a, u.ID); err != nil {
-		return nil, err
-	}
-	if err := s.checkNames(ctx, &u); err != nil {
-		return nil, err
-	}
-	u, err := s.sealJobs(ctx, u)
-	if err == nil {
-		err = s.proposeUnit(ctx, a, &command.PutJobUnit{Unit: u})
-	}
-	if err != nil {
-		return nil, err
-	}
-	return s.doubts(ctx, &u), nil
+	return s.SetJobUnits(ctx, a, []futago.JobUnit{u})
 }
 
-// checkNames wants the queues and calendars to exist that the jobs of a unit name. Other
-// units may come later, for two can name each other; so may nodes and scopes, see doubts.
-func (s service) checkNames(ctx context.Context, u *futago.JobUnit) error {
-	queues, err := s.JobQueues(ctx)
-	if err != nil {
-		return err
-	}
-	calendars, err := s.calendars(ctx)
-	if err != nil {
-		return err
-	}
-	var check func(j *futago.Job) error
-	check = func(j *futago.Job) error {
-		switch {
-		case j.Queue != "" && !slices.ContainsFunc(queues, func(q futago.JobQueue) bool { return q.Name == j.Queue }):
-			return futago.Errorf(futago.CodeInvalid, "job %q: queue %q does not exist", j.ID, j.Queue).WithAction("create it first (futago jobs queue %s SLOTS)", j.Queue)
-		case j.Calendar != "" && !slices.ContainsFunc(calendars, func(c futago.Calendar) bool { return c.Name == j.Calendar }):
-			return futago.Errorf(futago.CodeInvalid, "job %q: calendar %q does not exist", j.ID, j.Calendar).WithAction("create it first")
-		}
-		for i := range j.Jobs {
-			if err := check(&j.Jobs[i]); err != nil {
-				return err
+// SetJobUnits sets units, all or none. They may start each other.
+func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago.JobUnit) (doubts []string, _ error) {
+	err := setObjects(ctx, s, a, kinds.JobUnits, func(ctx context.Context) (sealed []futago.JobUnit, _ error) {
+		for _, u := range list {
+			prepared, err := s.prepareUnit(ctx, a, u, list)
+			if err != nil {
+				return nil, fmt.Errorf("unit %s: %w", u.ID, err)
 			}
+			sealed = append(sealed, prepared)
 		}
-		return nil
+		return sealed, nil
+	})
+	if err != nil {
+		return nil, err
 	}
-	return check(&u.Job)
+	for i := range list {
+		doubts = append(doubts, s.doubts(ctx, &list[i])...)
+	}
+	// These routes have their warnings in the body.
+	request := resource.RequestOf(ctx)
+	doubts, request.Notes = append(doubts, request.Notes...), nil
+	return doubts, nil
 }
 
-func queueOf(j *futago.Job) string    { return j.Queue }
+// prepareUnit validates a unit and seals its secrets.
+func (s service) prepareUnit(ctx context.Context, a httpapi.Actor, u futago.JobUnit, together []futago.JobUnit) (futago.JobUnit, error) {
+	if err := u.Validate(); err != nil {
+		return u, err
+	}
+	dates, err := jobtext.Check(&u)
+	if err == nil && dates {
+		err = s.m.requireVersion(ctx, clusterversion.V2)
+	}
+	if err = cmp.Or(err, s.checkBindingEdit(ctx, a, u.ID)); err != nil {
+		return u, err
+	}
+	stored, err := s.sealedUnit(ctx, u.ID)
+	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+		return u, err
+	}
+	names, err := s.startedSecrets(ctx, together, startsOf(u.Job)...)
+	if err != nil {
+		return u, err
+	}
+	if u.Job, err = s.m.sealStarts(names, u.Job, stored.Job); err != nil {
+		return u, err
+	}
+	return s.sealJobs(ctx, u)
+}
+
 func calendarOf(j *futago.Job) string { return j.Calendar }
 
 // named returns what a job and those in it name in a field, some perhaps twice.
@@ -122,33 +120,11 @@ func named(j *futago.Job, field func(*futago.Job) string) (names []string) {
 	return names
 }
 
-// unitNaming returns a unit with a job that has this name in a field, "" when there is none.
-func (s service) unitNaming(ctx context.Context, name string, field func(*futago.Job) string) (futago.JobID, error) {
-	ses, err := s.m.session()
-	if err != nil {
-		return "", err
-	}
-	units, err := ses.store.JobUnits(ctx)
-	for i := range units {
-		if slices.Contains(named(&units[i].Job, field), name) {
-			return units[i].ID, nil
-		}
-	}
-	return "", err
-}
-
 func (s service) DeleteJobUnit(ctx context.Context, a httpapi.Actor, id futago.JobID) error {
-	ses, err := s.m.session()
-	if err != nil {
-		return err
-	}
-	if err := s.m.catalog(ses).Unreferenced(ctx, resource.ClassJobUnit, string(id)); err != nil {
-		return err
-	}
 	if err := s.checkBindingEdit(ctx, a, id); err != nil {
 		return err
 	}
-	return s.propose(ctx, &command.DeleteJobUnit{Unit: id}, a)
+	return removeObject(ctx, s, a, kinds.JobUnits, string(id))
 }
 
 func (s service) JobQueues(ctx context.Context) ([]futago.JobQueue, error) {
@@ -160,16 +136,11 @@ func (s service) JobQueues(ctx context.Context) ([]futago.JobQueue, error) {
 }
 
 func (s service) PutJobQueue(ctx context.Context, a httpapi.Actor, q futago.JobQueue) error {
-	return s.propose(ctx, &command.PutJobQueue{Queue: q}, a)
+	return setObjects(ctx, s, a, kinds.JobQueues, given(q))
 }
 
 func (s service) DeleteJobQueue(ctx context.Context, a httpapi.Actor, name string) error {
-	if unit, err := s.unitNaming(ctx, name, queueOf); err != nil {
-		return err
-	} else if unit != "" {
-		return futago.Errorf(futago.CodeConflict, "jobs of unit %q use queue %q", unit, name).WithAction("change the unit first")
-	}
-	return s.propose(ctx, &command.DeleteJobQueue{Name: name}, a)
+	return removeObject(ctx, s, a, kinds.JobQueues, name)
 }
 
 // PlanJobs implements [httpapi.JobBackend].

@@ -162,8 +162,8 @@ func TestJobs_UnknownNames(t *testing.T) {
 	s.must(s.putNode(leader, futago.Node{ID: "web1", Platform: futago.PlatformLinux}))
 	for job, want := range map[string]string{
 		"on: wbe1, run: {command: x}":                           "", // which is doubted, see TestJobUnit_Doubts
-		"on: web1, queue: tapes, run: {command: x}":             `job "a": queue "tapes" does not exist`,
-		"on: web1, calendar: weekdays, run: {command: x}":       `job "a": calendar "weekdays" does not exist`,
+		"on: web1, queue: tapes, run: {command: x}":             `job a: queue: job queue "tapes" does not exist`,
+		"on: web1, calendar: weekdays, run: {command: x}":       `job a: calendar: calendar "weekdays" does not exist`,
 		"on: linux, run: {command: x}":                          "",
 		`on: "{{trigger.node}}", run: {command: x}`:             "",
 		"start: {unit: later}, when: {unit: other, ended: any}": "",

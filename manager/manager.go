@@ -26,6 +26,7 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/alerting"
+	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/transfer"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/version"
@@ -63,7 +64,8 @@ type Manager struct {
 	trail     *access.Trail
 
 	space         spaceState
-	editing       chan struct{} // held by whoever changes the repository
+	editing       chan struct{} // held during a change of configuration
+	dangling      catalog.Dangling
 	registrations registrations
 	leadership    atomic.Pointer[leadership] // nil while this manager does not lead
 

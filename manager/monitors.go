@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/agents"
+	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/monitors"
 )
 
@@ -53,7 +54,7 @@ func (s service) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monit
 	if err != nil {
 		return nil, err
 	}
-	b, _, err := s.m.catalog(ses).Plan(ctx, monitoring.Monitors, resource.Change{Set: []json.RawMessage{doc}})
+	b, _, err := catalog.Of(ses.replica, s.m.dir.Keys()).Plan(ctx, monitoring.Monitors, resource.Change{Set: []json.RawMessage{doc}})
 	if err != nil {
 		return nil, err
 	}

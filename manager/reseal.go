@@ -9,10 +9,11 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -39,7 +40,7 @@ type resealPass struct {
 func (m *Manager) resealAll(ctx context.Context, ses *session) error {
 	for range resealPasses {
 		p := resealPass{m: m, ses: ses}
-		for _, part := range []func(context.Context) error{p.objects, p.nodes, p.jobs, p.intake} {
+		for _, part := range []func(context.Context) error{p.objects, p.nodes} {
 			if err := part(ctx); err != nil && futago.CodeOf(err) != futago.CodeConflict {
 				return err
 			}
@@ -85,37 +86,33 @@ func resealEach[T any](p *resealPass, items []T) (changed []T, err error) {
 	return changed, nil
 }
 
-func (p *resealPass) propose(ctx context.Context, c command.Proposal) error {
-	h := c.Header()
-	h.ID, h.At, h.By = task.NewID(), p.m.now().UTC(), string(p.m.node.Member)
-	res, err := p.ses.raft.Propose(ctx, c)
-	if err == nil {
-		p.ses.await(ctx, res.Index)
-	}
-	return err
+// actor is this manager itself, with a new proposal ID.
+func (p *resealPass) actor() httpapi.Actor {
+	return httpapi.Actor{Name: string(p.m.node.Member), Local: true, Proposal: task.NewID()}
 }
 
 func (p *resealPass) objects(ctx context.Context) error {
-	log := p.m.taskEnv().RecordLog(p.ses.replica)
-	b, err := record.Begin(ctx, log, record.Configuration)
-	if err != nil {
-		return err
-	}
-	var stored []record.Doc
+	records := p.ses.replica.Records()
+	b, err := record.Begin(ctx, records, record.Configuration)
 	for _, k := range kinds.All {
-		docs, err := log.Scan(ctx, k.Describe().Class, record.Range{})
-		if err != nil {
-			return err
+		if err != nil || k == kinds.Nodes {
+			continue
 		}
-		stored = append(stored, docs...)
-	}
-	changed, err := resealEach(p, stored)
-	for ; err == nil && len(changed) > 0; b.Step++ {
-		n := min(len(changed), record.MaxWrites)
-		for b.Writes = changed[:n]; n > 1 && b.Check() != nil; b.Writes = changed[:n] {
-			n /= 2
+		var docs []record.Doc
+		if docs, err = records.Scan(ctx, k.Describe().Class, record.Range{}); err == nil {
+			docs, err = resealEach(p, slices.DeleteFunc(docs, func(d record.Doc) bool { return !k.Describe().Stores(d.Class, d.Name) }))
 		}
-		changed, err = changed[n:], p.propose(ctx, command.Of(entry.WriteRecords(b)))
+		for err == nil && len(docs) > 0 {
+			n := min(len(docs), record.MaxWrites)
+			for b.Writes = docs[:n]; n > 1 && b.Check() != nil; b.Writes = docs[:n] {
+				n /= 2
+			}
+			var e catalog.Editor
+			if e, err = (service{p.m}).editor(p.actor()); err == nil {
+				err = e.Rewrite(ctx, &b)
+			}
+			docs = docs[n:]
+		}
 	}
 	return err
 }
@@ -140,45 +137,11 @@ func (p *resealPass) nodes(ctx context.Context) error {
 			}
 		}
 		if current, err = resealEach(p, current); err == nil && len(current) > 0 {
-			err = p.propose(ctx, &command.ChangeRepository{Revision: x.Revision(private.Key{}), Change: futago.RepositoryChange{Nodes: current}})
+			err = service{p.m}.propose(ctx, &command.ChangeRepository{Revision: x.Revision(private.Key{}), Change: futago.RepositoryChange{Nodes: current}}, p.actor())
 		}
 		if err != nil && futago.CodeOf(err) != futago.CodeConflict {
 			return err
 		}
 	}
 	return nil
-}
-
-func (p *resealPass) jobs(ctx context.Context) error {
-	units, err := p.ses.store.JobUnits(ctx)
-	if err == nil {
-		units, err = resealEach(p, units)
-	}
-	for i := 0; err == nil && i < len(units); i++ {
-		err = p.propose(ctx, &command.PutJobUnit{Unit: units[i]})
-	}
-	if err != nil {
-		return err
-	}
-	triggers, err := p.ses.store.Triggers(ctx)
-	if err == nil {
-		triggers, err = resealEach(p, triggers)
-	}
-	for i := 0; err == nil && i < len(triggers); i++ {
-		err = p.propose(ctx, &command.PutTrigger{Trigger: triggers[i]})
-	}
-	return err
-}
-
-func (p *resealPass) intake(ctx context.Context) error {
-	stored, err := service{p.m}.IntakeSettings(ctx)
-	if err != nil {
-		return err
-	}
-	settings, changed, err := resealed(p, stored)
-	if !changed {
-		return err
-	}
-	settings.Revision++
-	return p.propose(ctx, &command.PutIntakeSettings{Settings: settings})
 }

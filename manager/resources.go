@@ -8,102 +8,98 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/entry"
-	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
 
-func (m *Manager) catalog(ses *session) resource.Catalog {
-	return resource.Catalog{
-		Kinds: kinds.All, Reader: ses.replica.Records(), Keys: m.dir.Keys(),
-		Facility: func(ctx context.Context, id futago.FacilityID) (bool, error) {
-			x, err := ses.repository(ctx)
-			if err != nil {
-				return false, err
-			}
-			_, node := x.Node(id)
-			_, scope := x.Scope(id)
-			return node || scope, nil
-		},
+func (s service) catalog() (resource.Catalog, error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return resource.Catalog{}, err
 	}
+	return catalog.Of(ses.replica, s.m.dir.Keys()), nil
+}
+
+func (s service) editor(a httpapi.Actor) (catalog.Editor, error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return catalog.Editor{}, err
+	}
+	return catalog.Editor{
+		Replica: ses.replica, Keys: s.m.dir.Keys(), Now: s.m.now, Turn: s.m.editing, ID: a.Proposal, Require: s.m.requireVersion,
+		Propose: func(ctx context.Context, id command.ID, p command.Proposal) error {
+			return s.propose(ctx, p, httpapi.Actor{Name: a.Name, Local: a.Local, Proposal: id})
+		},
+	}, nil
 }
 
 func (s service) ListObjects(ctx context.Context, k resource.Kind, r record.Range) ([]resource.Object, error) {
-	ses, err := s.m.session()
+	c, err := s.catalog()
 	if err != nil {
 		return nil, err
 	}
-	return s.m.catalog(ses).List(ctx, k, r)
+	return c.List(ctx, k, r)
 }
 
 func (s service) GetObject(ctx context.Context, k resource.Kind, name string) (resource.Object, error) {
-	ses, err := s.m.session()
+	c, err := s.catalog()
 	if err != nil {
 		return resource.Object{}, err
 	}
-	return s.m.catalog(ses).Get(ctx, k, name)
+	return c.Get(ctx, k, name)
 }
 
-// ChangeObjects plans a change and proposes it, and plans again if another came first.
+// References returns the references to an object, or without a kind those that lead nowhere.
+func (s service) References(ctx context.Context, k resource.Kind, name string) ([]resource.Link, error) {
+	c, err := s.catalog()
+	if err != nil {
+		return nil, err
+	} else if k == nil {
+		return c.Dangling(ctx)
+	}
+	return c.Users(ctx, k, name)
+}
+
 func (s service) ChangeObjects(ctx context.Context, a httpapi.Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {
-	ses, err := s.m.session()
+	e, err := s.editor(a)
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
-	defer cancel()
-	select {
-	case s.m.editing <- struct{}{}:
-		defer func() { <-s.m.editing }()
-	case <-ctx.Done():
-		return nil, futago.Errorf(futago.CodeUnavailable, "too many configuration changes are waiting").WithAction("try again")
-	}
-	repeated, err := ses.store.Remembered(ctx, private.Key{}, a.Proposal)
-	if err != nil || repeated && c.Remove != "" {
-		return nil, err
-	}
-	if repeated { // it has taken effect, so only the reply is needed
-		c = resource.Change{Set: c.Set, DryRun: true}
-	}
-	for {
-		b, objects, err := s.m.catalog(ses).Plan(ctx, k, c)
-		if err == nil {
-			err = eventrule.Complete(ctx, ses.replica.Records(), &b, eventrule.Start{Event: ses.machine.Applied().NextEvent, Changed: s.m.now().UTC()})
-		}
-		if err != nil || c.DryRun {
-			return objects, err
-		}
-		if k == kinds.Calendars && ses.machine.Version(private.Key{}) < (entry.WriteRecords{}).MinVersion() {
-			return objects, s.writeCalendarsV1(ctx, a, b.Writes)
-		}
-		err = s.propose(ctx, command.Of(entry.WriteRecords(b)), a)
-		if futago.CodeOf(err) != futago.CodeConflict {
-			return objects, err
-		}
-		if task.Sleep(ctx, task.MinWait); ctx.Err() != nil {
-			return nil, err
-		}
-	}
+	out, err := e.Change(ctx, k, func(context.Context) (resource.Change, error) { return c, nil })
+	return out.Objects, err
 }
 
-// writeCalendarsV1 uses the entries of cluster version 1, one for each calendar.
-func (s service) writeCalendarsV1(ctx context.Context, a httpapi.Actor, writes []record.Doc) error {
-	var parts []command.Proposal
-	for _, w := range writes {
-		if len(w.Value) == 0 {
-			return s.propose(ctx, &command.DeleteCalendar{Name: w.Name}, a)
-		}
-		p := &command.PutCalendar{}
-		if err := json.Unmarshal(w.Value, &p.Calendar); err != nil {
-			return err
-		}
-		parts = append(parts, p)
+func removeObject(ctx context.Context, s service, a httpapi.Actor, k resource.Kind, name string) error {
+	_, err := s.ChangeObjects(ctx, a, k, resource.Change{Remove: name})
+	return err
+}
+
+// setObjects sets the objects that prepare returns. It runs while no other change does, so
+// it may read what is stored, such as the secrets that came back masked.
+func setObjects[T any](ctx context.Context, s service, a httpapi.Actor, k *resource.Declaration[T], prepare func(context.Context) ([]T, error)) error {
+	e, err := s.editor(a)
+	if err != nil {
+		return err
 	}
-	return s.proposeEach(ctx, a, parts)
+	_, err = e.Change(ctx, k, func(ctx context.Context) (c resource.Change, _ error) {
+		list, err := prepare(ctx)
+		c.Set = make([]json.RawMessage, len(list))
+		for i := 0; err == nil && i < len(list); i++ {
+			if c.Set[i], err = json.Marshal(list[i]); err != nil {
+				err = futago.Errorf(futago.CodeInvalid, "a value cannot be stored").Wrap(err)
+			}
+		}
+		return c, err
+	})
+	return err
+}
+
+// given is the preparation of objects that need none.
+func given[T any](list ...T) func(context.Context) ([]T, error) {
+	return func(context.Context) ([]T, error) { return list, nil }
 }
 
 // writeRecords commits a client's batch, and fills it again if another came first.

@@ -68,7 +68,12 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 			add("days until the disk of %s is full, at the recent rate: %d", name(ms.Member), l.DaysUntilFull)
 		}
 	}
-	if s, err := m.session(); err == nil && st.ClusterVersion >= clusterversion.V2 {
+	s, err := m.session()
+	if err != nil {
+		return
+	}
+	st.Advice = append(st.Advice, m.dangling.Report(ctx, s.replica)...)
+	if st.ClusterVersion >= clusterversion.V2 {
 		if _, set, err := expiry.Policy(ctx, s.replica); err == nil && !set {
 			add("no retention policy is set, so events are kept until the disk is full: see futago retention set --help")
 		}

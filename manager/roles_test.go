@@ -49,7 +49,7 @@ func (r remote) await(path, text string) (reply string) {
 }
 
 // builtInOnly matches the routes below admin that deliberately have no permission.
-var builtInOnly = regexp.MustCompile(`^/api/v1/(certificates|destinations|directories|guest-status|guests|milestones|replays|retention-policies|roles|tzdata-releases|whoami|winrm-operations)(/|$)`)
+var builtInOnly = regexp.MustCompile(`^/api/v1/(certificates|destinations|directories|guest-status|guests|milestones|references|replays|retention-policies|roles|tzdata-releases|whoami|winrm-operations)(/|$)`)
 
 // TestEveryRouteForCustomRoles takes the routes from the OpenAPI document, so it covers new ones.
 func TestEveryRouteForCustomRoles(t *testing.T) {

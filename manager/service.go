@@ -8,6 +8,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )
@@ -115,10 +118,6 @@ func (s service) RunChanges() uint64 {
 
 // propose sends a change through the log. A standby refuses and names the leader.
 func (s service) propose(ctx context.Context, p command.Proposal, a httpapi.Actor) error {
-	if parts, ok := ctx.Value(collectKey{}).(*[]command.Proposal); ok {
-		*parts = append(*parts, p)
-		return nil
-	}
 	ses, err := s.m.session()
 	if err != nil {
 		return err
@@ -134,9 +133,7 @@ func (s service) propose(ctx context.Context, p command.Proposal, a httpapi.Acto
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	res, err := ses.raft.Propose(ctx, p)
-	if err == nil {
-		ses.await(ctx, res.Index)
-	}
+	ses.await(ctx, res.Index)
 	return err
 }
 
@@ -190,20 +187,20 @@ func (s service) IntakeSettings(ctx context.Context) (futago.IntakeSettings, err
 }
 
 func (s service) PutIntakeSettings(ctx context.Context, a httpapi.Actor, want futago.IntakeSettings) (futago.IntakeSettings, error) {
-	present, err := s.IntakeSettings(ctx)
-	if err != nil {
-		return futago.IntakeSettings{}, err
-	}
 	if err := want.Validate(); err != nil {
 		return futago.IntakeSettings{}, err
 	}
-	if err := s.seal(&want, present); err != nil {
+	err := setObjects(ctx, s, a, kinds.IntakeSettings, func(ctx context.Context) ([]futago.IntakeSettings, error) {
+		present, err := s.IntakeSettings(ctx)
+		if err == nil {
+			err = s.seal(&want, present)
+		}
+		return []futago.IntakeSettings{want}, err
+	})
+	if err != nil {
 		return futago.IntakeSettings{}, err
 	}
 	want.Revision++
-	if err := s.propose(ctx, &command.PutIntakeSettings{Settings: want}, a); err != nil {
-		return futago.IntakeSettings{}, err
-	}
 	return want, nil
 }
 
@@ -258,11 +255,19 @@ func (s service) User(ctx context.Context, name string) (futago.User, error) {
 
 func (s service) PutUser(ctx context.Context, a httpapi.Actor, u futago.User, create bool) error {
 	u.CreatedAt = s.m.now().UTC()
-	return s.propose(ctx, &command.PutUser{User: u, Create: create}, a)
+	return setObjects(ctx, s, a, kinds.Users, func(ctx context.Context) ([]futago.User, error) {
+		_, err := s.User(ctx, u.Name)
+		if create && err == nil {
+			err = futago.Errorf(futago.CodeConflict, "user %q exists already", u.Name)
+		} else if create && futago.CodeOf(err) == futago.CodeNotFound {
+			err = nil
+		}
+		return []futago.User{u}, err
+	})
 }
 
 func (s service) DeleteUser(ctx context.Context, a httpapi.Actor, name string) error {
-	return s.propose(ctx, &command.DeleteUser{Name: name}, a)
+	return removeObject(ctx, s, a, kinds.Users, name)
 }
 
 func (s service) Tokens(ctx context.Context) ([]futago.Token, error) {
@@ -288,11 +293,14 @@ func (s service) Token(_ context.Context, id string) (futago.Token, error) {
 
 func (s service) PutToken(ctx context.Context, a httpapi.Actor, t futago.Token) error {
 	t.CreatedAt, t.CreatedBy = s.m.now().UTC(), a.Name
-	return s.propose(ctx, &command.PutToken{Token: t}, a)
+	if access.BuiltIn(t.Role) && !resource.RequestOf(ctx).DryRun { // it is new and refers to nothing, so it need not wait its turn
+		return s.propose(ctx, &command.PutToken{Token: t}, a)
+	}
+	return setObjects(ctx, s, a, kinds.Tokens, given(t))
 }
 
 func (s service) DeleteToken(ctx context.Context, a httpapi.Actor, id string) error {
-	return s.propose(ctx, &command.DeleteToken{TokenID: id}, a)
+	return removeObject(ctx, s, a, kinds.Tokens, id)
 }
 
 func (s service) IssueJoinToken(ctx context.Context, id futago.MemberID, ttl time.Duration) (string, error) {

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -36,12 +35,31 @@ func secretNamesOf(units []futago.JobUnit) secretNames {
 	return names
 }
 
-func (s service) storedUnits(ctx context.Context) ([]futago.JobUnit, error) {
-	ses, err := s.m.session()
-	if err != nil {
-		return nil, err
+// startedSecrets returns the secret variables of the units that are started. A pending
+// definition replaces the stored one.
+func (s service) startedSecrets(ctx context.Context, pending []futago.JobUnit, starts ...futago.JobStart) (secretNames, error) {
+	var units []futago.JobUnit
+	for _, start := range starts {
+		is := func(u futago.JobUnit) bool { return u.ID == start.Unit }
+		if slices.ContainsFunc(units, is) {
+			continue
+		} else if i := slices.IndexFunc(pending, is); i >= 0 {
+			units = append(units, pending[i])
+		} else if u, err := s.sealedUnit(ctx, start.Unit); err == nil {
+			units = append(units, u)
+		} else if futago.CodeOf(err) != futago.CodeNotFound {
+			return nil, err
+		}
 	}
-	return ses.store.JobUnits(ctx)
+	return secretNamesOf(units), nil
+}
+
+func startsOf(net futago.Job) (starts []futago.JobStart) {
+	mapStarts(net, func(_ futago.JobID, start futago.JobStart) futago.JobStart {
+		starts = append(starts, start)
+		return start
+	})
+	return starts
 }
 
 // mask hides the secrets of a start, sealed or not. Mere references to variables stay visible.
@@ -145,47 +163,15 @@ func (s service) sealTrigger(ctx context.Context, n secretNames, t futago.Trigge
 	return s.m.sealStart(n, t.Start, stored.Start)
 }
 
-func (s service) proposeUnit(ctx context.Context, a httpapi.Actor, p *command.PutJobUnit) error {
-	if ctx.Value(collectKey{}) == nil { // otherwise Define seals all units together
-		if err := s.sealDefinitions(ctx, p); err != nil {
-			return err
-		}
-	}
-	return s.propose(ctx, p, a)
-}
-
-// sealDefinitions seals the starts of units that are set together, and may start each other.
-func (s service) sealDefinitions(ctx context.Context, parts ...command.Proposal) error {
-	units, err := s.storedUnits(ctx)
-	if err != nil {
-		return err
-	}
-	stored := map[futago.JobID]futago.Job{}
-	for i := range units {
-		stored[units[i].ID] = units[i].Job
-	}
-	var changed []*futago.JobUnit
-	for _, part := range parts {
-		if p, ok := part.(*command.PutJobUnit); ok {
-			units, changed = append(units, p.Unit), append(changed, &p.Unit)
-		}
-	}
-	names := secretNamesOf(units)
-	for _, u := range changed {
-		if u.Job, err = s.m.sealStarts(names, u.Job, stored[u.ID]); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // maskRuns hides the secrets that runs passed to the sessions they started.
 func (s service) maskRuns(ctx context.Context, runs []futago.SessionRun) error {
-	if !slices.ContainsFunc(runs, func(r futago.SessionRun) bool { return r.Start != nil && len(r.Start.Variables) > 0 }) {
-		return nil
+	var starts []futago.JobStart
+	for _, r := range runs {
+		if r.Start != nil && len(r.Start.Variables) > 0 {
+			starts = append(starts, *r.Start)
+		}
 	}
-	units, err := s.storedUnits(ctx)
-	names := secretNamesOf(units)
+	names, err := s.startedSecrets(ctx, nil, starts...)
 	for i := range runs {
 		if start := runs[i].Start; start != nil {
 			runs[i].Start = new(names.mask(*start))

@@ -3,6 +3,7 @@ package manager
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -10,7 +11,7 @@ import (
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/triggers"
 )
@@ -43,8 +44,8 @@ func (s service) surroundings(ctx context.Context) (w surroundings, err error) {
 	return w, err
 }
 
-// arm makes a trigger ready, and says what would keep it from starting anything.
-func (w *surroundings) arm(t futago.Trigger) (*triggers.Trigger, error) {
+// fit makes a trigger ready, and checks it against its unit.
+func (w *surroundings) fit(t futago.Trigger) (*triggers.Trigger, error) {
 	x, err := triggers.New(t, w.calendars)
 	if err != nil {
 		return nil, err
@@ -53,7 +54,13 @@ func (w *surroundings) arm(t futago.Trigger) (*triggers.Trigger, error) {
 	if i < 0 {
 		return x, futago.Errorf(futago.CodeInvalid, "start: unit %q does not exist", t.Start.Unit).WithAction("create it first (futago jobs set)")
 	}
-	if err := x.Fits(w.units[i]); err != nil {
+	return x, x.Fits(w.units[i])
+}
+
+// arm makes a trigger ready, and says what would keep it from starting anything.
+func (w *surroundings) arm(t futago.Trigger) (*triggers.Trigger, error) {
+	x, err := w.fit(t)
+	if err != nil {
 		return x, err
 	}
 	var nodes []futago.FacilityID
@@ -112,37 +119,53 @@ func (s service) Trigger(ctx context.Context, name string) (t futago.Trigger, er
 	if err != nil {
 		return t, err
 	}
-	units, err := ses.store.JobUnits(ctx)
-	if err != nil {
+	if t, err = ses.store.Trigger(ctx, name); err != nil {
 		return t, err
 	}
-	t, err = ses.store.Trigger(ctx, name)
-	t.Start = secretNamesOf(units).mask(t.Start)
-	return t, err
+	names, err := s.startedSecrets(ctx, nil, t.Start)
+	if err != nil {
+		return futago.Trigger{}, err
+	}
+	t.Start = names.mask(t.Start)
+	return t, nil
 }
 
 func (s service) PutTrigger(ctx context.Context, a httpapi.Actor, t futago.Trigger) error {
-	w, err := s.surroundings(ctx)
-	if err != nil {
-		return err
-	}
-	if t.Start, err = s.sealTrigger(ctx, secretNamesOf(w.units), t); err != nil {
+	_, err := s.SetTriggers(ctx, a, []futago.Trigger{t})
+	return err
+}
+
+// SetTriggers sets triggers, all or none.
+func (s service) SetTriggers(ctx context.Context, a httpapi.Actor, list []futago.Trigger) ([]string, error) {
+	return nil, setObjects(ctx, s, a, kinds.Triggers, func(ctx context.Context) ([]futago.Trigger, error) {
+		w, err := s.surroundings(ctx)
+		sealed, names := slices.Clone(list), secretNamesOf(w.units)
+		for i := 0; err == nil && i < len(list); i++ {
+			if err = s.prepareTrigger(ctx, &w, names, &sealed[i]); err != nil {
+				err = fmt.Errorf("trigger %s: %w", list[i].Name, err)
+			}
+		}
+		return sealed, err
+	})
+}
+
+// prepareTrigger seals a trigger's secrets and validates it.
+func (s service) prepareTrigger(ctx context.Context, w *surroundings, names secretNames, t *futago.Trigger) (err error) {
+	if t.Start, err = s.sealTrigger(ctx, names, *t); err != nil {
 		return err
 	}
 	// One can be disabled also when it fits its unit no more.
-	if x, err := w.arm(t); err != nil && (x == nil || !t.Disabled) {
+	if x, err := w.fit(*t); err != nil && (x == nil || !t.Disabled) {
 		return err
 	}
 	if t.Schedule != nil && usesQuartzSyntax(t.Schedule.Cron) {
-		if err := s.m.requireVersion(ctx, clusterversion.V2); err != nil {
-			return err
-		}
+		return s.m.requireVersion(ctx, clusterversion.V2)
 	}
-	return s.proposeDefinition(ctx, &command.PutTrigger{Trigger: t}, a)
+	return nil
 }
 
 func (s service) DeleteTrigger(ctx context.Context, a httpapi.Actor, name string) error {
-	return s.propose(ctx, &command.DeleteTrigger{Name: name}, a)
+	return removeObject(ctx, s, a, kinds.Triggers, name)
 }
 
 // maxPlan bounds a part of a plan.

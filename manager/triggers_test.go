@@ -152,7 +152,7 @@ func TestTriggers_Misfire(t *testing.T) {
 	s.set(a, "{id: u, variables: [{name: WHAT, ask: What}], jobs: [{id: ask, approval: {question: '{{WHAT}}?'}}]}")
 	for want, text := range map[string]string{
 		"WHAT":                                 "{name: x, start: {unit: u}, schedule: {cron: '@daily'}}",
-		`there is no node or scope "web1"`:     "{name: x, start: {unit: u, variables: {WHAT: x}}, file: {on: web1, path: /in/x}}",
+		`node or scope "web1" does not exist`:  "{name: x, start: {unit: u, variables: {WHAT: x}}, file: {on: web1, path: /in/x}}",
 		"{{trigger.due}}, which this trigger ": "{name: x, start: {unit: u, variables: {WHAT: '{{trigger.due}}'}}, event: {}}",
 	} {
 		if err := s.arm(a, text); futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), want) {
@@ -180,7 +180,7 @@ func TestTriggers_Misfire(t *testing.T) {
 	err := s.client(a, func(c *client.Client) error {
 		return c.Do(t.Context(), http.MethodDelete, client.JobsPath+"/u", newKey(), nil, nil)
 	})
-	if futago.CodeOf(err) != futago.CodeConflict || !strings.Contains(err.Error(), `trigger "often" needs unit "u"`) {
+	if futago.CodeOf(err) != futago.CodeConflict || !strings.Contains(err.Error(), `trigger "often", trigger "spoken" and trigger "where" still use job unit "u"`) {
 		t.Errorf("removing what a trigger needs: %v", err)
 	}
 	s.mustStop(a)

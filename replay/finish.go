@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/intake/snmptrap"
 	"github.com/futago/futago/intake/spool"
 	"github.com/futago/futago/intake/syslog"
+	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
@@ -78,6 +79,13 @@ func (h *History) note(ctx context.Context, changes map[string]Change, e machine
 // changed tells what a proposal is about, nothing when it is no change of settings.
 func changed(p command.Proposal) (what []string) {
 	switch p := p.(type) {
+	case entry.Of[entry.Define]:
+		for _, data := range p.Content().Parts {
+			part, _ := command.Decode(data) // apply has accepted it
+			if part, ok := part.(command.Proposal); ok {
+				what = append(what, changed(part)...)
+			}
+		}
 	case *command.PutIntakeSettings:
 		return []string{whatSettings}
 	case *command.PutUser:

@@ -184,7 +184,9 @@ func (e *Edit) Remove(id futago.FacilityID) error {
 		return invalid("%s is built in and cannot be removed", id)
 	}
 	if e.node(id) != nil {
-		e.join(id, nil)
+		if len(e.scopes) > 0 || len(e.x.listed.get(id)) > 0 {
+			e.join(id, nil)
+		}
 		e.nodes[id] = nil
 	}
 	if e.scope(id) != nil {

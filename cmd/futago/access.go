@@ -72,6 +72,7 @@ type tokenShowCmd struct {
 func (c *tokenShowCmd) Run(e *env) error { return showYAML[httpapi.TokenView](e, "tokens", c.ID) }
 
 type userSetCmd struct {
+	dryRunFlag
 	Name string `arg:"" help:"Name of the user."`
 	Role string `required:"" help:"admin, operator, viewer or a custom role."`
 }
@@ -79,6 +80,12 @@ type userSetCmd struct {
 // Run changes the user's role.
 func (c *userSetCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *httpapi.UserView) error {
-		return cl.Do(e.ctx, http.MethodPut, "/api/v1/users/"+url.PathEscape(c.Name), newKey(), userRequest{Role: c.Role}, out)
-	}, func(t *tabwriter.Writer, _ httpapi.UserView) { row(t, "User "+c.Name+" has the role "+c.Role+".") })
+		return cl.Do(e.ctx, http.MethodPut, "/api/v1/users/"+url.PathEscape(c.Name)+dryRunQuery(c.DryRun), newKey(), userRequest{Role: c.Role}, out)
+	}, func(t *tabwriter.Writer, _ httpapi.UserView) {
+		has := " has"
+		if c.DryRun {
+			has = " would have"
+		}
+		row(t, "User "+c.Name+has+" the role "+c.Role+".")
+	})
 }

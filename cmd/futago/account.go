@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -41,6 +42,7 @@ func (*userListCmd) Run(e *env) error {
 }
 
 type userAddCmd struct {
+	dryRunFlag
 	Name string `arg:"" help:"Name of the user."`
 	Role string `help:"admin, operator, viewer or a custom role." default:"viewer"`
 }
@@ -63,12 +65,13 @@ func (c *userAddCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodPost, "/api/v1/users", newKey(), userRequest{c.Name, c.Role, pw}, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "User "+c.Name+" added.") })
+	return call(e, func(cl *client.Client, out *struct{}) error {
+		return cl.Do(e.ctx, http.MethodPost, "/api/v1/users"+dryRunQuery(c.DryRun), newKey(), userRequest{c.Name, c.Role, pw}, out)
+	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "User "+c.Name+" "+c.outcome("added")+".") })
 }
 
 type userPasswordCmd struct {
+	dryRunFlag
 	Name string `arg:"" help:"Name of the user."`
 }
 
@@ -78,9 +81,9 @@ func (c *userPasswordCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodPut, "/api/v1/users/"+url.PathEscape(c.Name), newKey(), userRequest{Password: pw}, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "Password of "+c.Name+" set.") })
+	return call(e, func(cl *client.Client, out *struct{}) error {
+		return cl.Do(e.ctx, http.MethodPut, "/api/v1/users/"+url.PathEscape(c.Name)+dryRunQuery(c.DryRun), newKey(), userRequest{Password: pw}, out)
+	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "Password of "+c.Name+" "+c.outcome("set")+".") })
 }
 
 // readPassword asks twice at a terminal, and takes one line of anything else.
@@ -118,14 +121,13 @@ func askAgain(e *env, first string) error {
 }
 
 type userRemoveCmd struct {
+	dryRunFlag
 	Name string `arg:"" help:"Name of the user."`
 }
 
 // Run removes the user.
 func (c *userRemoveCmd) Run(e *env) error {
-	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodDelete, "/api/v1/users/"+url.PathEscape(c.Name), newKey(), nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "User "+c.Name+" removed.") })
+	return removeFlags{DryRun: c.DryRun}.remove(e, "/api/v1/users/"+url.PathEscape(c.Name), "User "+c.Name, "removed")
 }
 
 type tokenCmd struct {
@@ -156,6 +158,7 @@ func (*tokenListCmd) Run(e *env) error {
 }
 
 type tokenCreateCmd struct {
+	dryRunFlag
 	Name    string        `arg:"" help:"Name that describes the token's purpose."`
 	Role    string        `help:"admin, operator, viewer or a custom role." default:"viewer"`
 	Expires time.Duration `help:"Validity period; 0 never expires." default:"0"`
@@ -181,19 +184,18 @@ func (c *tokenCreateCmd) Run(e *env) error {
 		ID    string `json:"id"`
 	}
 	return call(e, func(cl *client.Client, out *created) error {
-		return cl.Do(e.ctx, http.MethodPost, "/api/v1/tokens", newKey(), in, out)
-	}, func(t *tabwriter.Writer, k created) { row(t, k.Token) })
+		return cl.Do(e.ctx, http.MethodPost, "/api/v1/tokens"+dryRunQuery(c.DryRun), newKey(), in, out)
+	}, func(t *tabwriter.Writer, k created) { row(t, cmp.Or(k.Token, "The token would be created.")) })
 }
 
 type tokenRemoveCmd struct {
+	dryRunFlag
 	ID string `arg:"" help:"ID of the token, from futago token list."`
 }
 
 // Run removes the token.
 func (c *tokenRemoveCmd) Run(e *env) error {
-	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodDelete, "/api/v1/tokens/"+url.PathEscape(c.ID), newKey(), nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "Token "+c.ID+" removed.") })
+	return removeFlags{DryRun: c.DryRun}.remove(e, "/api/v1/tokens/"+url.PathEscape(c.ID), "Token "+c.ID, "removed")
 }
 
 type tokenJoinCmd struct {

@@ -97,6 +97,8 @@ type cli struct {
 	Export exportCmd `cmd:"" help:"Write the whole configuration to a directory."`
 	Apply  applyCmd  `cmd:"" help:"Make the configuration match a directory, and print the diff."`
 
+	References referencesCmd `cmd:"" help:"List the references that lead nowhere, or what uses an object."`
+
 	Sambamon monitorCmd `cmd:"" passthrough:"" help:"Monitor a Samba share, and exit when it fails."`
 	Nfsmon   monitorCmd `cmd:"" passthrough:"" help:"Monitor an NFS export, and exit when it fails."`
 

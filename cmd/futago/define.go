@@ -10,18 +10,6 @@ import (
 	"github.com/futago/futago/httpapi"
 )
 
-type dryRunFlag struct {
-	DryRun bool `help:"Validate without changing anything."`
-}
-
-// outcome returns done, or what a dry run says instead.
-func (f dryRunFlag) outcome(done string) string {
-	if f.DryRun {
-		return "would be set"
-	}
-	return done
-}
-
 // define sets job units, triggers or groups, all or none, and returns the warnings. A single
 // one, named first, goes by the route that every release has.
 func define[T any](e *env, cl *client.Client, f dryRunFlag, path, first string, list []T) ([]string, error) {
@@ -30,10 +18,8 @@ func define[T any](e *env, cl *client.Client, f dryRunFlag, path, first string, 
 		err := cl.Do(e.ctx, http.MethodPost, path+dryRunQuery(f.DryRun), newKey(), list, &done)
 		return done.Doubts, err
 	}
-	if err := cl.Do(e.ctx, http.MethodPut, path+"/"+url.PathEscape(first), newKey(), list[0], &done); err != nil {
-		return nil, fmt.Errorf("%s: %w", first, err)
-	}
-	return done.Doubts, nil
+	err := cl.Do(e.ctx, http.MethodPut, path+"/"+url.PathEscape(first), newKey(), list[0], &done)
+	return done.Doubts, err
 }
 
 // noteSchedules prints the warnings about triggers that were just set.

@@ -381,13 +381,14 @@ func (c *groupsExportCmd) Run(e *env) error {
 	})
 }
 
-type groupsDeleteCmd struct{ groupArg }
+type groupsDeleteCmd struct {
+	groupArg
+	removeFlags
+}
 
 // Run removes the group.
 func (c *groupsDeleteCmd) Run(e *env) error {
-	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodDelete, groupPath(c.Name), newKey(), nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, fmt.Sprintf("Group %s is removed.", c.Name)) })
+	return c.remove(e, groupPath(c.Name), "Group "+c.Name, "is removed")
 }
 
 // hostArg names the host of a manager.

@@ -112,7 +112,7 @@ func (c *jobsSetCmd) Run(e *env) error {
 		fmt.Fprintf(e.err, "Warning: %s\n", printable(w))
 	}
 	if len(warnings) > 0 {
-		fmt.Fprintln(e.err, "These jobs cannot run in the current configuration; see futago nodes and futago agents.")
+		fmt.Fprintln(e.err, "These jobs cannot run in the current configuration; see futago nodes, futago agents and futago references.")
 	}
 	return nil
 }
@@ -132,14 +132,13 @@ func readUnits(name string) ([]futago.JobUnit, error) {
 }
 
 type jobsRemoveCmd struct {
+	removeFlags
 	Unit futago.JobID `arg:"" help:"Id of the unit."`
 }
 
 // Run removes the unit.
 func (c *jobsRemoveCmd) Run(e *env) error {
-	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodDelete, client.JobsPath+"/"+url.PathEscape(string(c.Unit)), newKey(), nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, fmt.Sprintf("Unit %s removed.", c.Unit)) })
+	return c.remove(e, client.JobsPath+"/"+url.PathEscape(string(c.Unit)), "Unit "+string(c.Unit), "removed")
 }
 
 // startArgs say what a session is of.
@@ -231,6 +230,8 @@ type jobsQueueCmd struct {
 	Name   string `arg:"" optional:"" help:"Name of the queue."`
 	Places *int   `arg:"" optional:"" help:"Number of concurrent jobs; 0 is unlimited."`
 	Remove bool   `help:"Remove it."`
+	Force  bool   `help:"Remove it although it is in use."`
+	dryRunFlag
 }
 
 // Help shows examples.
@@ -258,14 +259,16 @@ func (c *jobsQueueCmd) Run(e *env) error {
 	case c.Remove == (c.Places != nil):
 		return futago.Errorf(futago.CodeInvalid, "no change was given for queue %q", c.Name).WithAction("give its number of slots, or --remove")
 	case c.Remove:
-		return call(e, func(cl *client.Client, _ *struct{}) error {
-			return cl.Do(e.ctx, http.MethodDelete, path, newKey(), nil, nil)
-		}, func(t *tabwriter.Writer, _ struct{}) { row(t, fmt.Sprintf("Queue %s removed.", c.Name)) })
+		return removeFlags{c.DryRun, c.Force}.remove(e, path, "Queue "+c.Name, "removed")
 	default:
-		return call(e, func(cl *client.Client, _ *struct{}) error {
-			return cl.Do(e.ctx, http.MethodPut, path, newKey(), httpapi.QueuePlaces{Places: *c.Places}, nil)
+		return call(e, func(cl *client.Client, out *struct{}) error {
+			return cl.Do(e.ctx, http.MethodPut, path+dryRunQuery(c.DryRun), newKey(), httpapi.QueuePlaces{Places: *c.Places}, out)
 		}, func(t *tabwriter.Writer, _ struct{}) {
-			row(t, fmt.Sprintf("Queue %s has %d slots.", c.Name, *c.Places))
+			has := "has"
+			if c.DryRun {
+				has = "would have"
+			}
+			row(t, fmt.Sprintf("Queue %s %s %d slots.", c.Name, has, *c.Places))
 		})
 	}
 }

@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cmd/internal/agentcmd"
 	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/internal/warning"
 )
 
 func main() {
@@ -38,6 +40,7 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 	return program.Run(ctx, l, func(k *kong.Context) error {
 		c.settle()
 		e := &env{ctx: ctx, out: out, err: errw, global: &c.globals}
+		e.ctx = warning.WithReceiver(ctx, func(w string) { fmt.Fprintf(e.err, "Warning: %s\n", printable(w)) })
 		defer showElapsed(e, program.Path(k.Selected()))()
 		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals})
 		// Exit code 5 promises that nothing was changed.

@@ -111,6 +111,7 @@ func (c *nodeShowCmd) Run(e *env) error {
 }
 
 type nodeSetCmd struct {
+	dryRunFlag
 	ID          string            `arg:"" help:"Id of the node."`
 	Name        *string           `help:"Display name."`
 	Description *string           `help:"Description."`
@@ -147,7 +148,7 @@ func (c *nodeSetCmd) Run(e *env) error {
 		if err := c.apply(&n); err != nil {
 			return err
 		}
-		return cl.Do(e.ctx, http.MethodPut, path, newKey(), n, out)
+		return cl.Do(e.ctx, http.MethodPut, path+dryRunQuery(c.DryRun), newKey(), n, out)
 	})
 }
 
@@ -210,14 +211,16 @@ func facilities(list []string) []futago.FacilityID {
 }
 
 type nodeRemoveCmd struct {
+	removeFlags
 	ID string `arg:"" help:"Id of the node."`
 }
 
-// Run removes the node.
-func (c *nodeRemoveCmd) Run(e *env) error { return remove(e, nodesPath, "Node", c.ID) }
+// Help says what goes with the node.
+func (*nodeRemoveCmd) Help() string {
+	return "The node leaves every list that names it. Its overrides go with it, and so do the monitors,\nrules, routes, silences and dependencies for only this node. Its alerts close as removed."
+}
 
-func remove(e *env, path, what, id string) error {
-	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodDelete, path+"/"+url.PathEscape(id), newKey(), nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, what+" "+id+" removed.") })
+// Run removes the node.
+func (c *nodeRemoveCmd) Run(e *env) error {
+	return c.remove(e, nodesPath+"/"+url.PathEscape(c.ID), "Node "+c.ID, "removed")
 }

@@ -88,6 +88,7 @@ type repositoryImportCmd struct {
 	Format string `help:"${enum}; by the file's name, or yaml." enum:"yaml,csv,json," default:"" placeholder:"FORMAT"`
 	DryRun bool   `help:"Show what would change, and change nothing."`
 	Prune  bool   `help:"Remove the nodes and scopes that are not in the file."`
+	Force  bool   `help:"Prune them even if they are in use."`
 }
 
 // Help tells how to change many nodes.
@@ -104,7 +105,7 @@ func (c *repositoryImportCmd) Run(e *env) error {
 	}
 	kind := map[string]string{"yaml": "application/yaml", "json": "application/json", "csv": "text/csv"}[formatOf(c.Format, c.File)]
 	q := url.Values{}
-	for name, on := range map[string]bool{"dry_run": c.DryRun, "prune": c.Prune} {
+	for name, on := range map[string]bool{"dry_run": c.DryRun, "prune": c.Prune, "force": c.Force} {
 		if on {
 			q.Set(name, "true")
 		}
@@ -183,6 +184,7 @@ func (*rulesShowCmd) Run(e *env) error {
 }
 
 type rulesApplyCmd struct {
+	dryRunFlag
 	File string `arg:"" help:"YAML as futago repository rules prints it; - is standard input."`
 }
 
@@ -211,8 +213,12 @@ func (c *rulesApplyCmd) Run(e *env) error {
 		r.Rules = []futago.RegistrationRule{}
 	}
 	return call(e, func(cl *client.Client, out *futago.Registration) error {
-		return cl.Do(e.ctx, http.MethodPut, registrationPath, newKey(), r, out)
+		return cl.Do(e.ctx, http.MethodPut, registrationPath+dryRunQuery(c.DryRun), newKey(), r, out)
 	}, func(t *tabwriter.Writer, r futago.Registration) {
+		if c.DryRun {
+			row(t, fmt.Sprintf("%d rules would be set.", len(r.Rules)))
+			return
+		}
 		row(t, fmt.Sprintf("%d rules, revision %d.", len(r.Rules), r.Revision))
 	})
 }

@@ -152,17 +152,12 @@ func withLine(err error, file []byte) error {
 }
 
 type kindRemoveCmd[T any] struct {
-	Name   string `arg:"" help:"Name of the ${kind}."`
-	DryRun bool   `help:"Check that it can be removed without changing anything."`
+	removeFlags
+	Name string `arg:"" help:"Name of the ${kind}."`
 }
 
 // Run removes the object.
 func (c *kindRemoveCmd[T]) Run(e *env) error {
-	k, outcome := kinds.Of[T]().Info, " removed."
-	if c.DryRun {
-		outcome = " would be removed."
-	}
-	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodDelete, objectPath(k, c.Name)+dryRunQuery(c.DryRun), newKey(), nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, objectTitle(k, c.Name)+outcome) })
+	k := kinds.Of[T]().Info
+	return c.remove(e, objectPath(k, c.Name), objectTitle(k, c.Name), "removed")
 }

@@ -56,6 +56,7 @@ func (c *scopeShowCmd) Run(e *env) error {
 }
 
 type scopeSetCmd struct {
+	dryRunFlag
 	ID          string   `arg:"" help:"Id of the scope."`
 	Name        *string  `help:"Display name."`
 	Description *string  `help:"Description."`
@@ -85,13 +86,16 @@ func (c *scopeSetCmd) Run(e *env) error {
 		s.Nodes = slices.DeleteFunc(append(s.Nodes, facilities(c.Add)...), func(id futago.FacilityID) bool {
 			return slices.Contains(c.Drop, string(id))
 		})
-		return cl.Do(e.ctx, http.MethodPut, path, newKey(), s, out)
+		return cl.Do(e.ctx, http.MethodPut, path+dryRunQuery(c.DryRun), newKey(), s, out)
 	})
 }
 
 type scopeRemoveCmd struct {
+	removeFlags
 	ID string `arg:"" help:"Id of the scope."`
 }
 
 // Run removes the scope.
-func (c *scopeRemoveCmd) Run(e *env) error { return remove(e, scopesPath, "Scope", c.ID) }
+func (c *scopeRemoveCmd) Run(e *env) error {
+	return c.remove(e, scopesPath+"/"+url.PathEscape(c.ID), "Scope "+c.ID, "removed")
+}

@@ -59,6 +59,7 @@ func describe(r *futago.DedupRule) string {
 }
 
 type settingsApplyCmd struct {
+	dryRunFlag
 	File string `arg:"" help:"JSON as settings show -o json prints it. Masked secrets stay as they are."`
 }
 
@@ -78,8 +79,8 @@ func (c *settingsApplyCmd) Run(e *env) error {
 		return futago.Errorf(futago.CodeInvalid, "%s is not a valid JSON document", c.File).Wrap(err)
 	}
 	return call(e, func(cl *client.Client, out *futago.IntakeSettings) error {
-		return cl.Do(e.ctx, http.MethodPut, settingsPath, newKey(), doc, out)
+		return cl.Do(e.ctx, http.MethodPut, settingsPath+dryRunQuery(c.DryRun), newKey(), doc, out)
 	}, func(t *tabwriter.Writer, s futago.IntakeSettings) {
-		row(t, "Settings replaced; revision", s.Revision)
+		row(t, "Settings "+c.outcome("replaced")+"; revision", s.Revision)
 	})
 }

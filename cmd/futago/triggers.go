@@ -154,13 +154,14 @@ func putTrigger(e *env, x futago.Trigger, done string) error {
 	}, func(t *tabwriter.Writer, _ struct{}) { row(t, fmt.Sprintf("Trigger %s is %s.", x.Name, done)) })
 }
 
-type triggerRemoveCmd struct{ triggerArg }
+type triggerRemoveCmd struct {
+	triggerArg
+	removeFlags
+}
 
 // Run removes the trigger.
 func (c *triggerRemoveCmd) Run(e *env) error {
-	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodDelete, triggerPath(c.Name), newKey(), nil, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, fmt.Sprintf("Trigger %s is removed.", c.Name)) })
+	return c.remove(e, triggerPath(c.Name), "Trigger "+c.Name, "is removed")
 }
 
 type triggerEnableCmd struct{ triggerArg }

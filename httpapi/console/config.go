@@ -26,7 +26,7 @@ func editables() []editable {
 		{"triggers", "trigger", "A trigger starts a job unit by schedule, event or file."},
 		{"users", "user", "A user signs in with a password and has one role."},
 	}
-	for _, k := range kinds.All {
+	for _, k := range kinds.Generic {
 		if i := k.Describe(); k != mib.Modules && k != tzdata.Releases { // these are compiled from files
 			list = append(list, editable{i.Plural, i.Name, i.Doc})
 		}

@@ -406,6 +406,7 @@ components:
             - warning
             - unknown
             - ok
+            - removed
           type: string
         problem:
           $ref: "#/components/schemas/AlertProblem"
@@ -5875,6 +5876,24 @@ components:
         - now
         - parts
       type: object
+    ResourceLink:
+      properties:
+        field:
+          type: string
+        kind:
+          description: The kind of the object that has the reference.
+          type: string
+        object:
+          description: Its name.
+          type: string
+        to:
+          $ref: "#/components/schemas/ResourceTarget"
+      required:
+        - kind
+        - object
+        - field
+        - to
+      type: object
     ResourceObject:
       properties:
         effect:
@@ -5918,6 +5937,16 @@ components:
         - name
         - phase
         - since
+      type: object
+    ResourceTarget:
+      properties:
+        class:
+          type: string
+        name:
+          type: string
+      required:
+        - class
+        - name
       type: object
     RetentionAgeRule:
       additionalProperties: false
@@ -8147,12 +8176,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -8211,7 +8245,7 @@ paths:
       x-futago-role: operator
   /api/v1/calendars/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role operator.
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-calendar
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -8221,6 +8255,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -8235,13 +8279,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -8341,6 +8378,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -8361,13 +8410,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -8573,12 +8615,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -8636,7 +8683,7 @@ paths:
       x-futago-role: admin
   /api/v1/certificates/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role admin.
+      description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-certificate
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -8646,6 +8693,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -8660,13 +8717,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -8764,6 +8814,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -8784,13 +8846,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -8928,12 +8983,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -8992,7 +9052,7 @@ paths:
       x-futago-role: operator
   /api/v1/channels/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role operator.
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-channel
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -9002,6 +9062,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -9016,13 +9086,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -9122,6 +9185,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -9142,13 +9217,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -9337,12 +9405,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -9401,7 +9474,7 @@ paths:
       x-futago-role: operator
   /api/v1/dependencies/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role operator.
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-dependency
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -9411,6 +9484,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -9425,13 +9508,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -9531,6 +9607,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -9551,13 +9639,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -9695,12 +9776,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -9758,7 +9844,7 @@ paths:
       x-futago-role: admin
   /api/v1/destinations/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role admin.
+      description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-destination
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -9768,6 +9854,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -9782,13 +9878,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -9886,6 +9975,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -9906,13 +10007,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -10131,12 +10225,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -10194,7 +10293,7 @@ paths:
       x-futago-role: admin
   /api/v1/directories/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role admin.
+      description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-directory
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -10204,6 +10303,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -10218,13 +10327,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -10322,6 +10424,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -10342,13 +10456,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -11165,12 +11272,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -11236,6 +11348,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -11352,6 +11474,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -11633,12 +11767,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -11696,7 +11835,7 @@ paths:
       x-futago-role: admin
   /api/v1/guests/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role admin.
+      description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-guest
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -11706,6 +11845,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -11720,13 +11869,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -11824,6 +11966,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -11844,13 +11998,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -12111,6 +12258,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -12228,6 +12385,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -12367,12 +12536,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -12439,6 +12613,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -12558,6 +12742,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -13030,12 +13226,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -13094,7 +13295,7 @@ paths:
       x-futago-role: operator
   /api/v1/mibs/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role operator.
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-mib
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -13104,6 +13305,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -13118,13 +13329,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -13224,6 +13428,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -13244,13 +13460,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -13578,12 +13787,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -13642,7 +13856,7 @@ paths:
       x-futago-role: operator
   /api/v1/monitors/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role operator.
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-monitor
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -13652,6 +13866,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -13666,13 +13890,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -13772,6 +13989,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -13792,13 +14021,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -13927,7 +14149,7 @@ paths:
       x-futago-role: viewer
   /api/v1/nodes/{id}:
     delete:
-      description: It leaves its scopes, too. Its events stay. Requires the role operator.
+      description: It leaves its scopes and the lists that name it, and the monitors, rules and overrides for only this node go with it. Its events stay. Requires the role operator.
       operationId: delete-node
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -13937,6 +14159,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -14050,6 +14282,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -14175,6 +14419,61 @@ paths:
       tags:
         - events
       x-futago-role: admin
+  /api/v1/references:
+    get:
+      description: The references to one object, or without one all references whose target does not exist. Requires the role viewer.
+      operationId: list-references
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: An object as COLLECTION/NAME, such as scopes/WEB.
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: An object as COLLECTION/NAME, such as scopes/WEB.
+            maxLength: 128
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceLink"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List references between objects
+      tags:
+        - settings
+      x-futago-role: viewer
   /api/v1/replays:
     get:
       description: How far futago replay has imported each one, and what it added. Requires the role viewer.
@@ -14370,6 +14669,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -14386,13 +14695,6 @@ paths:
           schema:
             description: application/json, application/yaml or text/csv.
             type: string
-        - description: Report what would change, and change nothing.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Report what would change, and change nothing.
-            type: boolean
         - description: Remove nodes and scopes that are not in the body. Not for CSV.
           explode: false
           in: query
@@ -14448,6 +14750,85 @@ paths:
         "507":
           $ref: "#/components/responses/Problem"
       summary: Import nodes and scopes
+      tags:
+        - repository
+      x-futago-permission: nodes:write
+      x-futago-role: operator
+  /api/v1/repository/removals:
+    post:
+      description: Removes all of them or none. Requires the role operator.
+      operationId: remove-facilities
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                description: Id of a node or a scope.
+                pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+                x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+                type: string
+              maxItems: 10000
+              minItems: 1
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Imported"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove several nodes and scopes
       tags:
         - repository
       x-futago-permission: nodes:write
@@ -14534,12 +14915,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -14597,7 +14983,7 @@ paths:
       x-futago-role: admin
   /api/v1/retention-policies/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role admin.
+      description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-retention
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -14607,6 +14993,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -14621,13 +15017,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -14725,6 +15114,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -14745,13 +15146,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -14888,12 +15282,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -14951,7 +15350,7 @@ paths:
       x-futago-role: admin
   /api/v1/roles/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role admin.
+      description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-role
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -14961,6 +15360,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -14975,13 +15384,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -15079,6 +15481,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -15099,13 +15513,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -15243,12 +15650,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -15307,7 +15719,7 @@ paths:
       x-futago-role: operator
   /api/v1/routes/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role operator.
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-route
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15317,6 +15729,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -15331,13 +15753,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -15437,6 +15852,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -15457,13 +15884,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -15662,12 +16082,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -15726,7 +16151,7 @@ paths:
       x-futago-role: operator
   /api/v1/rules/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role operator.
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-rule
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15736,6 +16161,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -15750,13 +16185,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -15856,6 +16284,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -15876,13 +16316,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -16339,6 +16772,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -16452,6 +16895,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -16903,6 +17358,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -17021,6 +17488,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -17164,12 +17643,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -17228,7 +17712,7 @@ paths:
       x-futago-role: operator
   /api/v1/silences/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role operator.
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-silence
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -17238,6 +17722,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -17252,13 +17746,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -17358,6 +17845,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -17378,13 +17877,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -17756,6 +18248,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -17815,6 +18319,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -18048,12 +18562,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -18120,6 +18639,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -18237,6 +18766,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -18383,12 +18924,17 @@ paths:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
         - description: Validate without changing anything.
-          explode: false
           in: query
           name: dry_run
           schema:
-            description: Validate without changing anything.
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -18446,7 +18992,7 @@ paths:
       x-futago-role: operator
   /api/v1/tzdata-releases/{name}:
     delete:
-      description: Refused while another object refers to it. Requires the role operator.
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-tzdata-release
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -18456,6 +19002,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -18470,13 +19026,6 @@ paths:
           schema:
             description: Remove only this revision.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       responses:
         "204":
           description: No Content
@@ -18574,6 +19123,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - in: path
           name: name
           required: true
@@ -18594,13 +19155,6 @@ paths:
           schema:
             description: With *, create but never replace.
             type: string
-        - description: Validate without changing anything.
-          explode: false
-          in: query
-          name: dry_run
-          schema:
-            description: Validate without changing anything.
-            type: boolean
       requestBody:
         content:
           application/json:
@@ -18728,6 +19282,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -18791,6 +19357,16 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -18904,6 +19480,18 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match

@@ -50,9 +50,7 @@ var Directories = &resource.Declaration[Directory]{
 	Validate: (*Directory).validate,
 	References: func(d *Directory) (refs []resource.Ref) {
 		for _, g := range d.Groups {
-			if !BuiltIn(g.Role) {
-				refs = append(refs, resource.Ref{Field: "groups", Class: Roles.Class, Name: string(g.Role)})
-			}
+			refs = append(refs, RoleRefs("groups", g.Role)...)
 		}
 		return refs
 	},

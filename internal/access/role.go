@@ -57,16 +57,21 @@ var Roles = &resource.Declaration[Role]{
 		Example: "name: web-team\npermissions: {alerts: operate, nodes: read, runs: operate, jobs: write}\nscopes: [WEB]\nunits: [web-*]\nrun_as: [deploy]",
 	},
 	Validate: (*Role).validate,
-	References: func(r *Role) (refs []resource.Ref) {
-		for _, id := range r.Scopes {
-			refs = append(refs, resource.Ref{Field: "scopes", Class: resource.ClassFacility, Name: string(id)})
-		}
-		return refs
+	References: func(r *Role) []resource.Ref {
+		return append(resource.Each(resource.Ref{Field: "scopes", Class: resource.ClassFacility}, &r.Scopes), resource.Patterns("units", resource.ClassJobUnit, r.Units)...)
 	},
 	Columns: []string{"scopes", "units", "run as", "description"},
 	Row: func(r *Role) []string {
 		return []string{strings.Trim(fmt.Sprint(r.Scopes), "[]"), strings.Join(r.Units, " "), strings.Join(r.RunAs, " "), r.Description}
 	},
+}
+
+// RoleRefs returns the reference to a custom role. One that does not exist allows nothing.
+func RoleRefs(field string, r futago.Role) []resource.Ref {
+	if BuiltIn(r) {
+		return nil
+	}
+	return []resource.Ref{{Field: field, Class: Roles.Class, Name: string(r)}}
 }
 
 // BuiltIn reports whether a role is admin, operator or viewer.

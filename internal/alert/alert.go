@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/record"
 )
 
@@ -24,9 +25,22 @@ const (
 	Warning  Priority = "warning"
 	Unknown  Priority = "unknown"
 	OK       Priority = "ok"
+	// Removed closes an alert without a recovery: what it was about is no longer monitored.
+	Removed Priority = "removed"
 )
 
-// Rank orders priorities from 0 for OK to 3 for Critical. An invalid one has -1.
+// Closes reports whether the priority ends an alert.
+func (p Priority) Closes() bool { return p == OK || p == Removed }
+
+// MinVersion implements [clusterversion.Gated].
+func (p Priority) MinVersion() clusterversion.Version {
+	if p == Removed {
+		return clusterversion.V3
+	}
+	return clusterversion.V1
+}
+
+// Rank orders priorities from 0 for OK to 3 for Critical. Removed, like an invalid one, has -1.
 func (p Priority) Rank() int { return slices.Index([]Priority{OK, Unknown, Warning, Critical}, p) }
 
 // Source is the kind of thing that raises an alert.
@@ -68,7 +82,7 @@ func (s Subject) Clipped() Subject {
 	return s
 }
 
-// Signal reports the current state of a subject. OK without an open alert does nothing.
+// Signal reports the current state of a subject. OK or Removed without an open alert does nothing.
 type Signal struct {
 	Subject
 	Priority Priority
@@ -114,7 +128,7 @@ type Sink interface {
 type Alert struct {
 	ID uint64 `json:"id"`
 	Subject
-	Priority Priority `json:"priority" enum:"critical,warning,unknown,ok"`
+	Priority Priority `json:"priority" enum:"critical,warning,unknown,ok,removed"`
 	Message  string   `json:"message"`
 	NoData   bool     `json:"no_data,omitempty"`
 	Event    uint64   `json:"event,omitempty"`
@@ -176,15 +190,23 @@ type Entry struct {
 	Request string `json:"request,omitempty"`
 }
 
-// Open reports whether the alert is not resolved.
-func (a *Alert) Open() bool { return a.Priority != OK }
+// Open reports whether the alert is neither resolved nor removed.
+func (a *Alert) Open() bool { return !a.Priority.Closes() }
+
+// ending is the reason and status of the notification of a closed alert.
+func (a *Alert) ending() string {
+	if a.Priority == Removed {
+		return string(Removed)
+	}
+	return Resolved
+}
 
 // Status summarises how the alert is being handled.
 func (a *Alert) Status() string {
 	status := "pending"
 	switch {
 	case !a.Open():
-		return "resolved after " + a.ChangedAt.Sub(a.Since).Round(time.Second).String()
+		return a.ending() + " after " + a.ChangedAt.Sub(a.Since).Round(time.Second).String()
 	case a.Ack != nil:
 		status = "acknowledged by " + a.Ack.Owner
 	case a.Withheld != "":
@@ -213,7 +235,7 @@ func (a *Alert) LastProblem() Problem {
 type Message struct {
 	// ID is the same in every attempt, on either manager.
 	ID      string    `json:"id"`
-	Status  string    `json:"status" enum:"firing,resolved"`
+	Status  string    `json:"status" enum:"firing,resolved,removed"`
 	Route   string    `json:"route"`
 	Channel string    `json:"channel"`
 	At      time.Time `json:"at"`
@@ -222,7 +244,7 @@ type Message struct {
 	Alerts []Notice `json:"alerts"`
 }
 
-// The statuses of a message. It is Resolved if all its alerts are.
+// The statuses of a message. It is Resolved if all its alerts are, and "removed" if they are closed but not all resolved.
 const (
 	Firing   = "firing"
 	Resolved = "resolved"
@@ -237,7 +259,7 @@ type Notice struct {
 	Previous Priority  `json:"previous,omitempty"`
 	Message  string    `json:"message"`
 	Since    time.Time `json:"since"`
-	Reason   string    `json:"reason" enum:"new,changed,reminder,escalation,resolved"`
+	Reason   string    `json:"reason" enum:"new,changed,reminder,escalation,resolved,removed"`
 	NoData   bool      `json:"no_data,omitempty"`
 	Flapping bool      `json:"flapping,omitempty"`
 }

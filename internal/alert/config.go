@@ -52,15 +52,19 @@ func matchesName(patterns []string, name string) bool {
 	})
 }
 
-func (s *Selector) references() []resource.Ref {
-	return append(refs("on", resource.ClassFacility, s.On), resource.Ref{Field: "calendar", Class: resource.ClassCalendar, Name: s.Calendar})
+// references takes the Detach of the calendar, because a missing one always operates.
+func (s *Selector) references(calendar func() resource.Effect) []resource.Ref {
+	return append(append(placeRefs("on", &s.On), alertRefs(s.Alerts)...), resource.Ref{Field: "calendar", Class: resource.ClassCalendar, Name: s.Calendar, Detach: calendar})
 }
 
-func refs[S ~string](field, class string, names []S) (list []resource.Ref) {
-	for _, n := range names {
-		list = append(list, resource.Ref{Field: field, Class: class, Name: string(n)})
-	}
-	return list
+func placeRefs(field string, list *[]futago.FacilityID) []resource.Ref {
+	return resource.Each(resource.Ref{Field: field, Class: resource.ClassFacility, Owner: true}, list)
+}
+
+func alertRefs(patterns []string) []resource.Ref {
+	return resource.Patterns("alerts", resource.ClassAlert, slices.DeleteFunc(slices.Clone(patterns), func(p string) bool {
+		return slices.ContainsFunc(BuiltIn, func(name string) bool { return matchesName([]string{p}, name) })
+	}))
 }
 
 func cell[S ~string](list []S) string {
@@ -148,10 +152,11 @@ var Routes = &resource.Declaration[Route]{
 	},
 	Validate: (*Route).check,
 	References: func(r *Route) []resource.Ref {
-		list := r.references()
-		for _, s := range r.steps() {
-			list = append(list, refs("channels", ClassChannel, s.Channels)...)
-			list = append(list, resource.Ref{Field: "escalate", Class: resource.ClassCalendar, Name: s.Calendar})
+		channel := resource.Ref{Field: "channels", Class: ClassChannel}
+		list := append(r.references(nil), resource.Each(channel, &r.Channels)...)
+		for i := range r.Escalate {
+			list = append(list, resource.Each(channel, &r.Escalate[i].Channels)...)
+			list = append(list, resource.Ref{Field: "escalate", Class: resource.ClassCalendar, Name: r.Escalate[i].Calendar})
 		}
 		return list
 	},
@@ -188,7 +193,7 @@ var Silences = &resource.Declaration[Silence]{
 		}
 		return s.validate()
 	},
-	References: func(s *Silence) []resource.Ref { return s.references() },
+	References: func(s *Silence) []resource.Ref { return s.references(resource.Remove) },
 	Columns:    []string{"on", "alerts", "until", "calendar", "comment"},
 	Row: func(s *Silence) []string {
 		row := []string{cell(s.On), cell(s.Alerts), "", s.Calendar, s.Comment}
@@ -230,7 +235,7 @@ var Dependencies = &resource.Declaration[Dependency]{
 		return validatePatterns(d.Alerts)
 	},
 	References: func(d *Dependency) []resource.Ref {
-		return append(refs("on", resource.ClassFacility, d.On), refs("parents", resource.ClassFacility, d.Parents)...)
+		return slices.Concat(placeRefs("on", &d.On), placeRefs("parents", &d.Parents), alertRefs(d.Alerts))
 	},
 	Columns: []string{"on", "parents", "wait"},
 	Row:     func(d *Dependency) []string { return []string{cell(d.On), cell(d.Parents), d.wait().String()} },

@@ -82,11 +82,14 @@ func ripeGroups(now time.Time, list []due) (groups [][]due) {
 		id         uint64
 		name, node string
 		priority   Priority
-		resolved   bool
+		ending     string
 	}
 	index := map[key]int{}
 	for _, d := range list {
-		k := key{resolved: d.reason == Resolved}
+		var k key
+		if d.ends() {
+			k.ending = d.reason
+		}
 		if d.route.wait() == 0 {
 			k.id = d.alert.ID
 		}
@@ -117,13 +120,15 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 	}}
 	for _, d := range group {
 		a := d.alert
-		n := Notice{ID: a.ID, Subject: a.Subject, Priority: OK, Message: a.Message, Since: a.Since, Reason: d.reason, NoData: a.NoData, Flapping: a.Flapping}
+		n := Notice{ID: a.ID, Subject: a.Subject, Priority: a.Priority, Message: a.Message, Since: a.Since, Reason: d.reason, NoData: a.NoData, Flapping: a.Flapping}
 		if i := a.notified(m.Channel); i >= 0 {
 			n.Previous = a.Notified[i].Priority
 			a.Notified = slices.Delete(a.Notified, i, i+1)
 		}
-		if d.reason == Resolved {
-			a.Closed = append(a.Closed, m.Channel)
+		if d.ends() {
+			if a.Closed = append(a.Closed, m.Channel); m.Status == Resolved {
+				m.Status = d.reason
+			}
 		} else {
 			m.Status, n.Priority, n.Message = Firing, a.LastProblem().Priority, a.LastProblem().Message
 			a.Notified = append(a.Notified, Notified{m.Channel, m.Route, n.Priority, now})
@@ -185,7 +190,7 @@ func (s *State) Record(now time.Time, r Attempt) {
 	failed := r.Error != "" && !r.Removed
 	switch {
 	case r.Removed:
-		s.signal(now, Signal{Subject: failingChannel(r.Channel), Priority: OK, Message: "the channel was removed"})
+		s.signal(now, Signal{Subject: failingChannel(r.Channel), Priority: Removed, Message: "the channel was removed"})
 	case !failed:
 		s.signal(now, Signal{Subject: failingChannel(r.Channel), Priority: OK, Message: "a message was delivered"})
 	case d.Attempts >= failingAfter || r.Partial:

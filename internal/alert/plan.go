@@ -19,6 +19,9 @@ type due struct {
 	at      time.Time // when its group must be sent at the latest
 }
 
+// ends reports whether it is the notification of a closed alert's end.
+func (d due) ends() bool { return d.reason == Resolved || d.reason == string(Removed) }
+
 // Plan expires what has timed out and queues the messages that are due. It reports whether
 // there is more to do once the changes are committed.
 func (s *State) Plan(now time.Time, c *Config) (more bool) {
@@ -81,7 +84,7 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 		r := p.route(n.Route)
 		switch {
 		case !a.Open(): // regardless of silences and calendars
-			list = append(list, due{a, r, n.Channel, Resolved, a.ChangedAt.Add(r.wait())})
+			list = append(list, due{a, r, n.Channel, a.ending(), a.ChangedAt.Add(r.wait())})
 		case withheld != "" || !p.operates(r.Calendar):
 		case n.Priority != a.Priority:
 			list = append(list, due{a, r, n.Channel, "changed", a.ChangedAt.Add(r.wait())})

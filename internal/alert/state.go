@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/record"
 )
 
@@ -32,6 +33,9 @@ const classCounters record.Class[counters] = "alert counters"
 // State is all live alerts and the outbox. Its methods collect changes, which [State.Flush]
 // returns. If those are not committed, the state must be loaded again.
 type State struct {
+	// Version is the cluster version, which limits what may be stored.
+	Version clusterversion.Version
+
 	nonce    string
 	counters counters
 	live     map[uint64]*Alert
@@ -54,7 +58,7 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 		return nil, err
 	}
 	s := &State{
-		nonce: nonce, batch: batch, live: map[uint64]*Alert{}, open: map[Subject]*Alert{}, critical: map[string]map[Subject]bool{},
+		Version: clusterversion.Supported, nonce: nonce, batch: batch, live: map[uint64]*Alert{}, open: map[Subject]*Alert{}, critical: map[string]map[Subject]bool{},
 		outbox: map[string][]*Delivery{}, usage: map[string]usage{}, raised: map[Subject][]time.Time{},
 		active: map[uint64]bool{}, dirty: map[uint64]bool{},
 	}
@@ -112,12 +116,15 @@ var overflow = Subject{Source: FromSystem, Name: "too-many-alerts"}
 
 func (s *State) signal(now time.Time, sig Signal) {
 	sig.Subject, sig.Message = sig.Clipped(), clip(sig.Message, MaxText)
-	if sig.NoData || sig.Priority.Rank() < 0 {
+	if sig.NoData || sig.Priority.Rank() < 0 && sig.Priority != Removed {
 		sig.Priority = Unknown
 	}
 	a := s.open[sig.Subject]
 	switch {
-	case sig.Priority == OK && a == nil:
+	case sig.Priority.Closes() && a == nil:
+		return
+	case sig.Priority == Removed && s.Version >= Removed.MinVersion():
+		s.close(a, now, Removed, sig.Message)
 		return
 	case sig.Priority == OK && a.Flapping:
 		if a.ExpiresAt.IsZero() || a.ExpiresAt.After(now.Add(flapQuiet)) {
@@ -125,7 +132,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 			s.log(a, now, "healthy, but flapping: "+sig.Message)
 		}
 		return
-	case sig.Priority == OK:
+	case sig.Priority.Closes():
 		s.resolve(a, now, sig.Message)
 		return
 	case a == nil && len(s.live) >= capacity(sig.Source) && sig.Subject != overflow:
@@ -198,12 +205,14 @@ func since(times []time.Time, t time.Time) []time.Time {
 	return times
 }
 
-func (s *State) resolve(a *Alert, now time.Time, message string) {
+func (s *State) resolve(a *Alert, now time.Time, message string) { s.close(a, now, OK, message) }
+
+func (s *State) close(a *Alert, now time.Time, as Priority, message string) {
 	a.Exceeded = nil
 	a.Problem = &Problem{a.Priority, a.Message}
-	a.Priority, a.Message, a.NoData, a.ChangedAt, a.ExpiresAt = OK, message, false, now, time.Time{}
+	a.Priority, a.Message, a.NoData, a.ChangedAt, a.ExpiresAt = as, message, false, now, time.Time{}
 	s.index(a)
-	s.log(a, now, "ok: "+message)
+	s.log(a, now, string(as)+": "+message)
 }
 
 // index updates the look-up tables for a subject's newest alert.

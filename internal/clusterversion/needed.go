@@ -3,6 +3,7 @@ package clusterversion
 import (
 	"math"
 	"reflect"
+	"sync"
 )
 
 // Gated is a log entry, or a part of one, that has a minimum cluster version.
@@ -21,7 +22,7 @@ func needed(v reflect.Value) Version {
 		return needed(v.Elem())
 	}
 	need := V1
-	if !v.IsValid() {
+	if !v.IsValid() || !gates(v.Type()) {
 		return need
 	}
 	if v.CanInterface() {
@@ -42,6 +43,38 @@ func needed(v reflect.Value) Version {
 	default:
 	}
 	return need
+}
+
+var gatingTypes sync.Map // reflect.Type to bool
+
+// gates reports whether any value of a type can need more than [V1], so that others are not walked.
+func gates(t reflect.Type) bool {
+	known, found := gatingTypes.Load(t)
+	if !found {
+		known, _ = gatingTypes.LoadOrStore(t, hasGate(t, map[reflect.Type]bool{}))
+	}
+	return known == true
+}
+
+func hasGate(t reflect.Type, seen map[reflect.Type]bool) bool {
+	if seen[t] {
+		return false
+	}
+	if seen[t] = true; t.Kind() == reflect.Interface || t.Implements(reflect.TypeFor[Gated]()) {
+		return true
+	}
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+		return hasGate(t.Elem(), seen)
+	case reflect.Struct:
+		for f := range t.Fields() {
+			if (f.IsExported() || f.Anonymous) && (f.Tag.Get("since") != "" || hasGate(f.Type, seen)) {
+				return true
+			}
+		}
+	default:
+	}
+	return false
 }
 
 func neededByFields(v reflect.Value) Version {

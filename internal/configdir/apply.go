@@ -7,13 +7,22 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/url"
 	"reflect"
 	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/warning"
+)
+
+// Half of a request's limits is left for what the manager adds.
+const (
+	batchBytes   = record.MaxBytes / 2
+	batchObjects = record.MaxWrites / 2
 )
 
 type step struct {
@@ -23,9 +32,15 @@ type step struct {
 
 // Apply writes in dependency order, then removes in the reverse order. It stops at the first error.
 func (p *Plan) Apply(ctx context.Context) error {
-	removals := slices.Clone(p.removals)
-	slices.Reverse(removals)
-	for i, s := range slices.Concat(p.writes, removals) {
+	steps := slices.Clone(p.writes)
+	if len(p.removals) > 0 {
+		steps = append(steps, step{"pruning", p.remove})
+	}
+	for i, s := range append(steps, p.facilityRemovals...) {
+		ctx := ctx
+		if i < len(p.writes) {
+			ctx = withoutWarnings(ctx) // the validation gave them, and knew what was to come
+		}
 		if err := s.run(ctx); err != nil && i > 0 {
 			return fmt.Errorf("the directory is partly applied; it stopped at %s: %w", s.file, err)
 		} else if err != nil {
@@ -35,77 +50,114 @@ func (p *Plan) Apply(ctx context.Context) error {
 	return nil
 }
 
+func withoutWarnings(ctx context.Context) context.Context {
+	return warning.WithReceiver(ctx, func(string) {})
+}
+
 func newKey() string {
 	var b [16]byte
 	_, _ = rand.Read(b[:]) // never fails
 	return hex.EncodeToString(b[:])
 }
 
-// batches splits objects into requests. Half of the limits is left for what the manager adds.
-func (s section) batches(objects []object) (all [][]object) {
-	size := 0
-	for i, o := range objects {
-		if size += len(o.doc); i == 0 || s.method == queue || size > record.MaxBytes/2 || len(all[len(all)-1]) == record.MaxWrites/2 {
-			all, size = append(all, nil), len(o.doc)
+// batch is the objects of one request, and the missing targets that they may refer to.
+type batch struct {
+	objects []object
+	assumed []resource.Target
+	size    int
+}
+
+func (s section) batches(objects []object, assume targets) (all []batch) {
+	for _, o := range objects {
+		assumed := assume.named(o.refs)
+		if n := len(all) - 1; n < 0 || s.kind == kinds.JobQueues || !all[n].fits(o, assumed) {
+			all = append(all, batch{})
 		}
-		all[len(all)-1] = append(all[len(all)-1], o)
+		b := &all[len(all)-1]
+		b.objects, b.assumed, b.size = append(b.objects, o), append(b.assumed, b.lacks(assumed)...), b.size+len(o.doc)
 	}
 	return all
 }
 
-// dryRun validates a batch and returns the objects that would change.
-func (s section) dryRun(ctx context.Context, c *client.Client, batch []object) (changed []object, err error) {
-	route := s.route + "?dry_run=true"
-	switch s.method {
-	case definition:
-		return batch, c.Do(ctx, http.MethodPost, route, newKey(), docsOf(batch), nil)
-	case declared:
+func (b *batch) lacks(assumed []resource.Target) []resource.Target {
+	return slices.DeleteFunc(slices.Clone(assumed), func(t resource.Target) bool { return slices.Contains(b.assumed, t) })
+}
+
+func (b *batch) fits(o object, assumed []resource.Target) bool {
+	more := len(b.lacks(assumed))
+	return b.size+len(o.doc) <= batchBytes && len(b.objects) < batchObjects && (more == 0 || len(b.assumed)+more <= maxAssumed)
+}
+
+// send writes a batch, or validates it, and returns the objects that it changes.
+func (s section) send(ctx context.Context, c *client.Client, b batch, dryRun bool) (changed []object, err error) {
+	q := url.Values{}
+	for _, t := range b.assumed {
+		q.Add("assume", t.Class+":"+t.Name)
+	}
+	if dryRun {
+		q.Set("dry_run", "true")
+	}
+	switch o, query := b.objects[0], "?"+q.Encode(); {
+	case s.kind == kinds.JobQueues:
+		var queue struct {
+			Places int `json:"places"`
+		}
+		if err := json.Unmarshal(o.doc, &queue); err != nil {
+			return nil, err
+		}
+		return b.objects, c.Do(ctx, http.MethodPut, s.pathOf(o.name)+query, newKey(), queue, nil)
+	case s.singleton():
+		doc, err := s.edit(o.doc, func(v reflect.Value) { v.FieldByName("Revision").SetUint(o.revision) })
+		if err != nil {
+			return nil, err
+		}
+		return b.objects, c.Do(ctx, http.MethodPut, s.info.Path()+query, newKey(), doc, nil)
+	case s.info.OwnRoutes:
+		var reply struct{ Doubts []string }
+		err = c.Do(ctx, http.MethodPost, s.info.Path()+query, newKey(), docsOf(b.objects), &reply)
+		if len(b.assumed) == 0 { // otherwise they report nodes that are yet to be added
+			warning.Deliver(ctx, http.Header{warning.Header: reply.Doubts})
+		}
+		return b.objects, err
+	default:
 		var effects []resource.Object
-		err = c.Do(ctx, http.MethodPost, route, newKey(), docsOf(batch), &effects)
-		for i, o := range batch {
+		err = c.Do(ctx, http.MethodPost, s.info.Path()+query, newKey(), docsOf(b.objects), &effects)
+		for i, o := range b.objects {
 			if i >= len(effects) || effects[i].Effect != "unchanged" {
 				changed = append(changed, o)
 			}
 		}
 		return changed, err
-	default:
-		return batch, nil
 	}
 }
 
-func (s section) write(ctx context.Context, c *client.Client, batch []object) error {
-	switch o := batch[0]; s.method {
-	case queue:
-		var q struct {
-			Places int `json:"places"`
+// remove retries objects that are in use, because their users may be later in the list.
+// Objects that only use each other are removed by force.
+func (p *Plan) remove(ctx context.Context) error {
+	list := slices.Clone(p.removals)
+	slices.Reverse(list)
+	for len(list) > 0 {
+		var inUse []removal
+		var refusal error
+		for _, r := range list {
+			switch err := p.client.Do(ctx, http.MethodDelete, r.pathOf(r.name), newKey(), nil, nil); futago.CodeOf(err) {
+			case "", futago.CodeNotFound:
+			case futago.CodeConflict:
+				inUse, refusal = append(inUse, r), err
+			default:
+				return err
+			}
 		}
-		if err := json.Unmarshal(o.doc, &q); err != nil {
-			return err
+		if len(inUse) == len(list) {
+			if slices.ContainsFunc(list, func(r removal) bool { return !r.onlyUsedBy(ctx, p.client, list) }) {
+				return refusal
+			}
+			if err := p.client.Do(withoutWarnings(ctx), http.MethodDelete, list[0].pathOf(list[0].name)+"?force=true", newKey(), nil, nil); err != nil {
+				return err
+			}
+			inUse = inUse[1:]
 		}
-		return c.Do(ctx, http.MethodPut, s.pathOf(o.name), newKey(), q, nil)
-	case singleton:
-		doc, err := s.edit(o.doc, func(v reflect.Value) { v.FieldByName("Revision").SetUint(o.revision) })
-		if err != nil {
-			return err
-		}
-		return c.Do(ctx, http.MethodPut, s.route, newKey(), doc, nil)
-	default:
-		return c.Do(ctx, http.MethodPost, s.route, newKey(), docsOf(batch), nil)
+		list = inUse
 	}
-}
-
-// remove retries objects that are in use, because they may be used by others in the list.
-func (s section) remove(ctx context.Context, c *client.Client, names []string) (err error) {
-	var inUse []string
-	for _, name := range names {
-		if err = c.Do(ctx, http.MethodDelete, s.pathOf(name), newKey(), nil, nil); futago.CodeOf(err) == futago.CodeConflict {
-			inUse = append(inUse, name)
-		} else if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
-			return err
-		}
-	}
-	if len(inUse) == len(names) {
-		return err
-	}
-	return s.remove(ctx, c, inUse)
+	return nil
 }

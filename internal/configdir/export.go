@@ -2,9 +2,12 @@ package configdir
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -38,8 +41,18 @@ func Export(ctx context.Context, c *client.Client, dir string) ([]string, error)
 			return nil, fmt.Errorf("%s: %w", s.name(), err)
 		}
 	}
-	if err := os.MkdirAll(dir, 0o750); err != nil {
+	missing, err := missingTargets(ctx, c)
+	if err == nil && len(missing) > 0 {
+		files[missingFile] = bytes.NewBufferString("# The other files name these objects, which do not exist. futago apply accepts that.\n")
+		err = yamljson.Write(files[missingFile], missing)
+	}
+	if err = cmp.Or(err, os.MkdirAll(dir, 0o750)); err != nil {
 		return nil, err
+	}
+	if files[missingFile] == nil {
+		if err := os.Remove(filepath.Join(dir, missingFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
 	}
 	for name, content := range files {
 		if err := atomicfile.Write(filepath.Join(dir, name), bytes.TrimPrefix(content.Bytes(), []byte("revision: 0\n")), 0o640); err != nil {
@@ -51,7 +64,7 @@ func Export(ctx context.Context, c *client.Client, dir string) ([]string, error)
 
 func (s section) export(ctx context.Context, c *client.Client, to *bytes.Buffer) error {
 	stored, err := s.fetch(ctx, c)
-	if err == nil && s.method == singleton {
+	if err == nil && s.singleton() {
 		stored[0].doc, err = s.edit(stored[0].doc, masker{}.mask)
 	}
 	if err != nil || len(stored) == 0 {

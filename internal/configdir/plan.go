@@ -2,6 +2,7 @@ package configdir
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -11,12 +12,15 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/yamljson"
 )
@@ -35,10 +39,19 @@ type Plan struct {
 	// Unchecked are the files that the manager can validate only after earlier additions.
 	Unchecked []string `json:"unchecked,omitempty"`
 
-	client           *client.Client
-	prune            bool
-	secrets          masker
-	writes, removals []step
+	client  *client.Client
+	prune   bool
+	secrets masker
+	// pending is what the plan adds, pruned what it removes, and provided what the files define.
+	pending, pruned, provided targets
+	// missing is what the objects may name although it does not exist.
+	missing targets
+	// differing has the objects of each kind that may have changed.
+	differing map[resource.Kind][]object
+
+	writes           []step
+	removals         []removal
+	facilityRemovals []step
 }
 
 // NewPlan reads and validates a directory, and compares it with the cluster. A kind without
@@ -48,16 +61,29 @@ func NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Pl
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{Changes: []Change{}, client: c, prune: prune, secrets: masker{}}
+	p := &Plan{
+		Changes: []Change{}, client: c, prune: prune, secrets: masker{},
+		pending: targets{}, pruned: targets{}, provided: targets{}, missing: targets{}, differing: map[resource.Kind][]object{},
+	}
+	missing, err := yamljson.Read[resource.Target](files[missingFile])
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", missingFile, err)
+	}
+	for _, t := range missing {
+		p.missing[t], p.pending[t] = true, true
+	}
 	if text, ok := files[repositoryFile]; ok {
 		if err := p.addRepository(ctx, text); err != nil {
 			return nil, fmt.Errorf("%s: %w", repositoryFile, err)
 		}
 	}
+	// Objects may name those of later files, so all are compared before any is validated.
+	var all []comparison
 	for _, s := range sections() {
 		if text, ok := files[s.file()]; ok {
-			err = p.addSection(ctx, s, text)
-		} else if s.route == jobsRoute { // for the names of its secrets
+			all = append(all, comparison{section: s})
+			err = p.compareSection(ctx, &all[len(all)-1], text)
+		} else if s.kind == kinds.JobUnits { // for the names of its secrets
 			var units []object
 			units, err = s.fetch(ctx, c)
 			p.learnSecrets(s, units)
@@ -66,11 +92,16 @@ func NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Pl
 			return nil, fmt.Errorf("%s: %w", s.file(), err)
 		}
 	}
+	for _, c := range all {
+		if err := p.addSection(ctx, c); err != nil {
+			return nil, fmt.Errorf("%s: %w", c.file(), err)
+		}
+	}
 	return p, nil
 }
 
 func readDir(dir string) (map[string][]byte, error) {
-	known := []string{repositoryFile}
+	known := []string{repositoryFile, missingFile}
 	for _, s := range sections() {
 		known = append(known, s.file())
 	}
@@ -96,13 +127,13 @@ func readDir(dir string) (map[string][]byte, error) {
 }
 
 func (s section) parse(text []byte) (wanted []object, _ error) {
-	list := reflect.New(reflect.SliceOf(s.object)).Elem()
+	list := reflect.New(reflect.SliceOf(s.kind.Type())).Elem()
 	if err := yamljson.ReadList(private.Key{}, text, list); err != nil {
 		return nil, err
 	}
 	seen := map[string]bool{}
 	for i := range list.Len() {
-		doc, err := json.Marshal(list.Index(i).Addr().Interface())
+		doc, err := encode(list.Index(i).Addr())
 		if err != nil {
 			return nil, err
 		}
@@ -110,88 +141,131 @@ func (s section) parse(text []byte) (wanted []object, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		if seen[o.name] || s.method != singleton && !futago.FacilityID(o.name).Valid() {
+		if seen[o.name] || !s.singleton() && !futago.FacilityID(o.name).Valid() {
 			return nil, futago.Errorf(futago.CodeInvalid, "document %d: the name %q is invalid or defined twice", i+1, o.name)
+		}
+		if o.refs, err = s.kind.Refs(o.doc); err != nil {
+			return nil, err
 		}
 		seen[o.name], wanted = true, append(wanted, o)
 	}
 	return wanted, nil
 }
 
-func (p *Plan) addSection(ctx context.Context, s section, text []byte) error {
-	wanted, err := s.parse(text)
+// comparison is a file beside the stored objects of its kind.
+type comparison struct {
+	section
+	wanted []object
+	stored map[string]object
+	extra  []string // to prune
+}
+
+func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (err error) {
+	if c.wanted, err = c.parse(text); err != nil {
+		return err
+	}
+	list, err := c.fetch(ctx, p.client)
 	if err != nil {
 		return err
 	}
-	list, err := s.fetch(ctx, p.client)
-	if err != nil {
-		return err
-	}
-	p.learnSecrets(s, slices.Concat(list, wanted))
-	stored := map[string]object{}
+	p.learnSecrets(c.section, slices.Concat(list, c.wanted))
+	c.stored = map[string]object{}
+	exists := targets{}
 	for _, o := range list {
-		stored[o.name] = o
+		c.stored[o.name] = o
+		if err := exists.add(c.kind, o); err != nil {
+			return err
+		}
 	}
-	extra := maps.Clone(stored)
-	var differing []object
-	for _, o := range wanted {
+	extra, defined := maps.Clone(c.stored), targets{}
+	for _, o := range c.wanted {
 		delete(extra, o.name)
-		if o.doc, err = s.edit(o.doc, keepCommunities(stored[o.name].doc)); err != nil {
+		o.doc, err = c.edit(o.doc, keepCommunities(c.stored[o.name].doc))
+		if err = cmp.Or(err, defined.add(c.kind, o)); err != nil {
 			return err
 		}
-		if o.revision = stored[o.name].revision; !bytes.Equal(o.doc, stored[o.name].doc) {
-			differing = append(differing, o)
+		if o.revision = c.stored[o.name].revision; !bytes.Equal(o.doc, c.stored[o.name].doc) {
+			p.differing[c.kind] = append(p.differing[c.kind], o)
 		}
 	}
-	for _, batch := range s.batches(differing) {
-		if batch, err = p.validate(ctx, s, batch); err != nil {
+	for t := range defined {
+		if p.provided[t] = true; !exists[t] {
+			p.pending[t] = true
+		}
+	}
+	if p.prune && !c.singleton() {
+		c.extra = slices.Sorted(maps.Keys(extra))
+	}
+	for i := 0; err == nil && i < len(c.extra); i++ {
+		err = p.pruned.add(c.kind, extra[c.extra[i]])
+	}
+	return err
+}
+
+func (p *Plan) addSection(ctx context.Context, c comparison) error {
+	for _, o := range c.wanted {
+		if err := p.checkPruned(c.section, o); err != nil {
 			return err
-		} else if len(batch) == 0 {
-			continue
 		}
-		for _, o := range batch {
-			p.note(s, o.name, stored[o.name].doc, o.doc)
-		}
-		p.writes = append(p.writes, step{s.file(), func(ctx context.Context) error { return s.write(ctx, p.client, batch) }})
 	}
-	if names := slices.Sorted(maps.Keys(extra)); p.prune && s.method != singleton && len(names) > 0 {
-		for _, name := range names {
-			p.note(s, name, extra[name].doc, nil)
+	var changed []object
+	for _, b := range c.batches(c.inOrder(p.differing[c.kind]), p.pending) {
+		objects, err := p.validate(ctx, c.section, b)
+		if err != nil {
+			return err
 		}
-		p.removals = append(p.removals, step{s.file(), func(ctx context.Context) error { return s.remove(ctx, p.client, names) }})
+		changed = append(changed, objects...)
+	}
+	for _, o := range changed {
+		p.note(c.section, o.name, c.stored[o.name].doc, o.doc)
+	}
+	for _, b := range c.batches(changed, p.missing) {
+		p.writes = append(p.writes, step{c.file(), func(ctx context.Context) error {
+			_, err := c.send(ctx, p.client, b, false)
+			return err
+		}})
+	}
+	for _, name := range c.extra {
+		p.note(c.section, name, c.stored[name].doc, nil)
+		p.removals = append(p.removals, removal{c.section, name})
 	}
 	return nil
 }
 
 func (p *Plan) learnSecrets(s section, objects []object) {
-	for i := 0; s.route == jobsRoute && i < len(objects); i++ {
+	for i := 0; s.kind == kinds.JobUnits && i < len(objects); i++ {
 		_, _ = s.edit(objects[i].doc, p.secrets.mask) // canonical documents decode
 	}
 }
 
 // validate returns the objects that would change.
-func (p *Plan) validate(ctx context.Context, s section, batch []object) ([]object, error) {
-	changed, err := s.dryRun(ctx, p.client, batch)
-	if err != nil && slices.ContainsFunc(p.Changes, func(c Change) bool { return c.resolves(err) }) {
-		p.Unchecked = slices.Compact(append(p.Unchecked, s.file()))
-		return batch, nil
+func (p *Plan) validate(ctx context.Context, s section, b batch) (changed []object, err error) {
+	changed, err = s.send(ctx, p.client, b, true)
+	if futago.CodeOf(err) != futago.CodeInvalid || !p.needsPendingContent(s, b) {
+		return changed, err
 	}
-	return changed, err
+	p.Unchecked = slices.Compact(append(p.Unchecked, s.file()))
+	return b.objects, nil
 }
 
-// resolves reports whether a validation error may be due to this change being pending.
-func (c Change) resolves(err error) bool {
-	if code := futago.CodeOf(err); code != futago.CodeInvalid && code != futago.CodeNotFound || c.Effect == repository.Removed {
+// needsPendingContent reports whether validation reads other objects that the plan changes.
+// For a mere reference, it is enough to assume that the target exists.
+func (p *Plan) needsPendingContent(s section, b batch) bool {
+	if s.kind == eventrule.Rules {
+		return len(p.differing[mib.Modules]) > 0
+	} else if s.kind != kinds.Triggers && s.kind != kinds.Calendars {
 		return false
 	}
-	switch kind, name := path.Split(c.Object); kind {
-	case "mibs/":
-		return strings.HasPrefix(err.Error(), "rule ")
-	case "jobs/": // a trigger may use a new job or variable of the unit
-		return strings.HasPrefix(err.Error(), "trigger ") || strings.Contains(err.Error(), strconv.Quote(name))
-	default:
-		return c.Effect == repository.Added && strings.Contains(err.Error(), strconv.Quote(name))
+	changing := targets{}
+	for _, k := range []resource.Kind{kinds.JobUnits, kinds.Calendars} {
+		for _, o := range p.differing[k] {
+			changing[resource.Target{Class: k.Describe().Class, Name: o.name}] = true
+		}
 	}
+	for _, o := range b.objects {
+		delete(changing, resource.Target{Class: s.info.Class, Name: o.name})
+	}
+	return slices.ContainsFunc(b.objects, func(o object) bool { return len(changing.named(o.refs)) > 0 })
 }
 
 func (p *Plan) note(s section, name string, before, after json.RawMessage) {

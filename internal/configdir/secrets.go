@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"reflect"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/community"
@@ -14,10 +16,9 @@ import (
 // mask them where they are passed to a unit too.
 type masker map[string]bool
 
-func (m masker) mask(v reflect.Value) {
-	if !v.CanSet() {
-		return
-	}
+func (m masker) mask(v reflect.Value) { walk(v, m.visit) }
+
+func (m masker) visit(v reflect.Value) {
 	switch x := v.Addr().Interface().(type) {
 	case *futago.Secret, *resource.Secret:
 		if v.Len() > 0 {
@@ -38,26 +39,53 @@ func (m masker) mask(v reflect.Value) {
 			}
 		}
 	}
+}
+
+// walk visits v and every value in it that can be set.
+func walk(v reflect.Value, visit func(reflect.Value)) {
+	if !v.CanSet() {
+		return
+	}
+	visit(v)
 	switch v.Kind() {
 	case reflect.Pointer:
-		m.mask(v.Elem())
+		walk(v.Elem(), visit)
 	case reflect.Struct:
 		for _, field := range v.Fields() {
-			m.mask(field)
+			walk(field, visit)
 		}
 	case reflect.Slice:
 		for i := range v.Len() {
-			m.mask(v.Index(i))
+			walk(v.Index(i), visit)
 		}
 	case reflect.Map:
 		for _, key := range v.MapKeys() {
 			value := reflect.New(v.Type().Elem()).Elem() // map values are not addressable
 			value.Set(v.MapIndex(key))
-			m.mask(value)
+			walk(value, visit)
 			v.SetMapIndex(key, value)
 		}
 	default:
 	}
+}
+
+// encode returns the JSON of what v points to with its secrets in plain text, and spoils
+// the value. A futago.Secret would mask itself, which the manager takes for "unchanged".
+func encode(v reflect.Value) (json.RawMessage, error) {
+	var pairs []string
+	walk(v.Elem(), func(v reflect.Value) {
+		if s, ok := reflect.TypeAssert[futago.Secret](v); ok && s != "" && s != futago.Masked {
+			placeholder := futago.SealedPrefix + newKey()
+			plain, _ := json.Marshal(s.Reveal()) // strings always encode
+			pairs = append(pairs, strconv.Quote(placeholder), string(plain))
+			v.SetString(placeholder)
+		}
+	})
+	doc, err := json.Marshal(v.Interface())
+	if err != nil || pairs == nil {
+		return doc, err
+	}
+	return json.RawMessage(strings.NewReplacer(pairs...).Replace(string(doc))), nil
 }
 
 // keepCommunities replaces masked SNMP communities with the stored ones, which the API

@@ -16,50 +16,32 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/monitoring"
-)
-
-// method is how the API writes the objects of a section.
-type method int
-
-const (
-	declared   method = iota // POST of a list; the reply has each object's effect
-	definition               // POST of a list
-	queue                    // PUT of each
-	singleton                // PUT with the revision
+	"github.com/futago/futago/internal/resource"
 )
 
 // section is one file with all objects of a kind.
 type section struct {
-	route  string
-	object reflect.Type
-	method method
+	kind resource.Kind
+	info resource.Info
 }
 
-func (s section) name() string { return path.Base(s.route) }
-func (s section) file() string { return s.name() + ".yaml" }
+func (s section) name() string    { return path.Base(s.info.Plural) }
+func (s section) file() string    { return s.name() + ".yaml" }
+func (s section) singleton() bool { return s.info.Only != "" }
 
-func (s section) pathOf(name string) string { return path.Join(s.route, url.PathEscape(name)) }
+func (s section) pathOf(name string) string { return path.Join(s.info.Path(), url.PathEscape(name)) }
 
-const (
-	repositoryRoute, repositoryFile = "/api/v1/repository", "repository.yaml"
-	jobsRoute                       = "/api/v1/jobs"
-)
+const repositoryRoute, repositoryFile = "/api/v1/repository", "repository.yaml"
 
-// sections is in dependency order. Nodes and scopes precede them all.
+// sections is in dependency order. Nodes and scopes precede them all, in one file, and
+// accounts are not exported.
 func sections() (all []section) {
 	for _, k := range kinds.All {
-		if all = append(all, section{k.Describe().Path(), k.Type(), declared}); k == monitoring.Monitors {
-			all = append(all,
-				section{"/api/v1/job-queues", reflect.TypeFor[futago.JobQueue](), queue},
-				section{client.GroupsPath, reflect.TypeFor[futago.Group](), definition},
-				section{jobsRoute, reflect.TypeFor[futago.JobUnit](), definition})
+		if k != kinds.Nodes && k != kinds.Scopes && k != kinds.Users && k != kinds.Tokens {
+			all = append(all, section{k, k.Describe()})
 		}
 	}
-	return append(all,
-		section{client.TriggersPath, reflect.TypeFor[futago.Trigger](), definition},
-		section{"/api/v1/settings/intake", reflect.TypeFor[futago.IntakeSettings](), singleton},
-		section{"/api/v1/settings/registration", reflect.TypeFor[futago.Registration](), singleton})
+	return all
 }
 
 // object is a document in canonical form, without its revision.
@@ -67,16 +49,17 @@ type object struct {
 	name     string
 	revision uint64
 	doc      json.RawMessage
+	refs     []resource.Ref
 }
 
 // edit decodes a document into the section's type, and encodes it again after f.
 func (s section) edit(doc json.RawMessage, f func(reflect.Value)) (json.RawMessage, error) {
-	v := reflect.New(s.object)
+	v := reflect.New(s.kind.Type())
 	if err := json.Unmarshal(doc, v.Interface()); err != nil {
 		return nil, err
 	}
 	f(v.Elem())
-	return json.Marshal(v.Interface())
+	return encode(v)
 }
 
 func (s section) canonical(doc json.RawMessage) (o object, err error) {
@@ -86,7 +69,7 @@ func (s section) canonical(doc json.RawMessage) (o object, err error) {
 	}
 	o.name = cmp.Or(head.ID, head.Name)
 	o.doc, err = s.edit(doc, func(v reflect.Value) {
-		if r := v.FieldByName("Revision"); s.method != declared && r.IsValid() {
+		if r := v.FieldByName("Revision"); s.info.OwnRoutes && r.IsValid() {
 			o.revision = r.Uint()
 			r.SetZero()
 		}
@@ -116,10 +99,10 @@ var alertSilence = regexp.MustCompile(`^alert-\d+$`)
 // fetch returns the stored objects, with masked secrets.
 func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, err error) {
 	docs := make([]json.RawMessage, 1)
-	if s.method == singleton {
-		err = c.Get(ctx, s.route, nil, &docs[0])
+	if s.singleton() {
+		err = c.Get(ctx, s.info.Path(), nil, &docs[0])
 	} else {
-		err = c.Get(ctx, s.route, nil, &docs)
+		err = c.Get(ctx, s.info.Path(), nil, &docs)
 	}
 	if err != nil {
 		return nil, err
@@ -132,10 +115,10 @@ func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, 
 		if err := json.Unmarshal(doc, &head); err != nil {
 			return nil, err
 		}
-		if head.BuiltIn || s.route == alert.Silences.Path() && alertSilence.MatchString(head.Name) {
+		if head.BuiltIn || s.kind == alert.Silences && alertSilence.MatchString(head.Name) {
 			continue
 		}
-		if s.method == definition || s.route == kinds.Calendars.Path() { // their lists show status
+		if s.kind == kinds.JobUnits || s.kind == kinds.Triggers || s.kind == kinds.Groups || s.kind == kinds.Calendars { // their lists show status
 			if err := c.Get(ctx, s.pathOf(cmp.Or(head.ID, head.Name)), nil, &doc); err != nil {
 				return nil, err
 			}

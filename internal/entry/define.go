@@ -1,6 +1,9 @@
 package entry
 
-import "github.com/futago/futago/internal/clusterversion"
+import (
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/record"
+)
 
 // TypeDefine is the entry type of Define.
 const TypeDefine = 42
@@ -10,6 +13,9 @@ type Define struct {
 	Parts [][]byte `json:"parts"`
 	// DryRun only reports whether they would be accepted.
 	DryRun bool `json:"dry_run,omitempty"`
+	// Records is applied with the parts, and makes them a step of its sequence. The parts
+	// may then set or remove objects of any kind.
+	Records *record.Batch `json:"records,omitzero" since:"3"`
 }
 
 // Type implements [Payload].

@@ -47,7 +47,7 @@ type WriteRecords record.Batch
 func (WriteRecords) Type() Number { return TypeWriteRecords }
 
 // MinVersion implements [Payload].
-func (WriteRecords) MinVersion() clusterversion.Version { return clusterversion.V2 }
+func (w WriteRecords) MinVersion() clusterversion.Version { return record.Batch(w).MinVersion() }
 
 // These name the revisions of objects that have entry types of their own.
 const (

@@ -33,14 +33,13 @@ func Starts(ctx context.Context, r record.Reader) (map[string]Start, error) {
 	return starts, err
 }
 
-// Complete finishes a planned change of one kind. It records where changed rules start,
-// and refuses a change of rules or MIBs that would leave a rule with an undefined name.
+// Complete finishes a planned change. It records where changed rules start, and refuses a
+// change of rules or MIBs that would leave a rule with an undefined name.
 func Complete(ctx context.Context, r record.Reader, b *record.Batch, now Start) error {
 	switch {
-	case len(b.Writes) == 0:
-	case b.Writes[0].Class == Rules.Class:
+	case slices.ContainsFunc(b.Writes, func(w record.Doc) bool { return w.Class == Rules.Class }):
 		return startRules(ctx, r, b, now)
-	case b.Writes[0].Class == mib.Modules.Class:
+	case len(b.Writes) > 0 && b.Writes[0].Class == mib.Modules.Class:
 		return checkModules(ctx, r, b.Writes)
 	}
 	return nil
@@ -53,6 +52,9 @@ func startRules(ctx context.Context, r record.Reader, b *record.Batch, now Start
 		return err
 	}
 	for _, w := range b.Writes {
+		if w.Class != Rules.Class {
+			continue
+		}
 		var rule Rule
 		if len(w.Value) > 0 {
 			if err := json.Unmarshal(w.Value, &rule); err != nil {

@@ -68,7 +68,7 @@ const (
 // Rules declares event rules.
 var Rules = &resource.Declaration[Rule]{
 	Info: resource.Info{
-		Name: "rule", Plural: "rules", Class: "event rule", Write: futago.RoleOperator, Limit: 5000,
+		Name: "rule", Plural: "rules", Class: "event rule", Write: futago.RoleOperator, Limit: 5000, Alias: resource.ClassAlert,
 		Doc:     "An event rule raises and clears alerts from syslog messages, traps and log lines.",
 		Example: "name: link\npriority: critical\nevent: {trap: linkDown}\nclear: {trap: linkUp}",
 	},
@@ -76,10 +76,8 @@ var Rules = &resource.Declaration[Rule]{
 		_, err := compile(*r)
 		return err
 	},
-	References: func(r *Rule) []resource.Ref {
-		return []resource.Ref{{Field: "on", Class: resource.ClassFacility, Name: string(r.On)}, {Field: "calendar", Class: resource.ClassCalendar, Name: r.Calendar}}
-	},
-	Columns: []string{"order", "on", "effect", "event"},
+	References: func(r *Rule) []resource.Ref { return resource.Scheduled(r.On, r.Calendar, &r.Disabled) },
+	Columns:    []string{"order", "on", "effect", "event"},
 	Row: func(r *Rule) []string {
 		m := r.Event
 		event := strings.Fields(strings.Join([]string{m.Severity, m.Source, m.Tag, m.Trap, string(m.Pattern)}, " "))

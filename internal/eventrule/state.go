@@ -135,9 +135,9 @@ func (s *State) setPriority(subject alert.Subject, p alert.Priority) (changed bo
 	subject.Key = ""
 	old := cmp.Or(s.open[subject][key], alert.OK)
 	switch {
-	case old == p:
+	case old == p || old == alert.OK && p.Closes():
 		return false
-	case p == alert.OK:
+	case p.Closes():
 		s.raised--
 		if delete(s.open[subject], key); len(s.open[subject]) == 0 {
 			delete(s.open, subject)
@@ -156,7 +156,7 @@ func (s *State) setPriority(subject alert.Subject, p alert.Priority) (changed bo
 func (s *State) emit(sig alert.Signal) {
 	changed := s.setPriority(sig.Subject, sig.Priority)
 	switch i, queued := s.last[sig.Subject]; {
-	case !changed && sig.Priority == alert.OK:
+	case !changed && sig.Priority.Closes():
 	case !changed && queued:
 		s.signals[i] = sig
 	default:
@@ -232,7 +232,7 @@ func (s *State) apply(h Hit) (effect string) {
 // only when all events up to now are applied, and again if the state is full afterwards.
 func (s *State) Sweep(set *Set, now time.Time) {
 	obsolete := func(subject alert.Subject) alert.Signal {
-		return alert.Signal{Subject: subject, Priority: alert.OK, Message: "the rule no longer applies"}
+		return alert.Signal{Subject: subject, Priority: alert.Removed, Message: "the rule no longer applies"}
 	}
 	for subject := range s.open {
 		if r := set.byName[subject.Name]; subject.Source == alert.FromRule && (r == nil || r.Ignore) && !s.Full() {

@@ -1,13 +1,8 @@
 package kinds
 
 import (
-	"context"
-	"slices"
-	"strings"
-
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/textfile"
 )
@@ -32,42 +27,7 @@ var Calendars = &resource.Declaration[futago.Calendar]{
 		_, err := calendar.Compile(all)
 		return err
 	},
-	InUse: calendarInUse,
-}
-
-// calendarInUse checks calendars, job units and triggers, which declare no references.
-func calendarInUse(ctx context.Context, r record.Reader, name string) error {
-	calendars, err := record.Class[futago.Calendar](resource.ClassCalendar).Scan(ctx, r, record.Range{})
-	if err != nil {
-		return err
-	}
-	var users []string
-	for _, c := range calendars {
-		if slices.Contains(c.Holidays, name) {
-			users = append(users, c.Name)
-		}
-	}
-	if users != nil {
-		return futago.Errorf(futago.CodeConflict, "calendar %q has the holidays of %s", name, strings.Join(users, ", ")).WithAction("change those calendars first")
-	}
-	units, err := record.Class[futago.JobUnit](resource.ClassJobUnit).Scan(ctx, r, record.Range{})
-	if err != nil {
-		return err
-	}
-	for _, u := range units {
-		if usesCalendar(u.Job, name) {
-			return resource.InUseError("job unit", string(u.ID), "calendar", name)
-		}
-	}
-	triggers, err := record.Class[futago.Trigger]("trigger").Scan(ctx, r, record.Range{})
-	for _, t := range triggers {
-		if t.Schedule != nil && t.Schedule.Calendar == name {
-			return futago.Errorf(futago.CodeConflict, "trigger %q needs calendar %q", t.Name, name).WithAction("change or remove the trigger first")
-		}
-	}
-	return err
-}
-
-func usesCalendar(j futago.Job, name string) bool {
-	return j.Calendar == name || slices.ContainsFunc(j.Jobs, func(j futago.Job) bool { return usesCalendar(j, name) })
+	References: func(c *futago.Calendar) []resource.Ref {
+		return resource.Members(resource.Ref{Field: "holidays", Class: resource.ClassCalendar}, &c.Holidays)
+	},
 }

@@ -20,7 +20,7 @@ var Guests = &resource.Declaration[guest.Guest]{
 	Validate: (*guest.Guest).Validate,
 	References: func(g *guest.Guest) []resource.Ref {
 		return []resource.Ref{
-			{Field: "name", Class: resource.ClassFacility, Name: g.Name},
+			{Field: "name", Class: resource.ClassFacility, Name: g.Name, Owner: true},
 			{Field: "hypervisor", Class: resource.ClassFacility, Name: string(g.Hypervisor)},
 		}
 	},

@@ -2,6 +2,8 @@
 package kinds
 
 import (
+	"slices"
+
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/destination"
@@ -14,15 +16,22 @@ import (
 	"github.com/futago/futago/internal/tzdata"
 )
 
-// All is in dependency order: a kind follows those that it refers to.
+// All is in dependency order: a kind follows those that it requires.
 var All = []resource.Kind{
+	Nodes,
+	Scopes,
 	access.Roles,
+	Users,
+	Tokens,
 	access.Directories,
 	access.Certificates,
 	tzdata.Releases,
 	retention.Policies,
 	Calendars,
 	monitoring.Monitors,
+	JobQueues,
+	Groups,
+	JobUnits,
 	notify.Channels,
 	alert.Routes,
 	alert.Silences,
@@ -31,6 +40,20 @@ var All = []resource.Kind{
 	eventrule.Rules,
 	Guests,
 	destination.Destinations,
+	Triggers,
+	IntakeSettings,
+	Registration,
+}
+
+// Generic are the kinds whose routes and commands derive from their declaration.
+var Generic = slices.DeleteFunc(slices.Clone(All), func(k resource.Kind) bool { return k.Describe().OwnRoutes })
+
+// At returns the kind whose collection has a REST path, or nil.
+func At(path string) resource.Kind {
+	if i := slices.IndexFunc(All, func(k resource.Kind) bool { return k.Describe().Path() == path }); i >= 0 {
+		return All[i]
+	}
+	return nil
 }
 
 // Of returns the declaration of the kind whose objects are of type T.

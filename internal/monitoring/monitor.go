@@ -98,15 +98,18 @@ func (m *Monitor) Validate() error {
 // Monitors declares monitors. They can run commands on agents.
 var Monitors = &resource.Declaration[Monitor]{
 	Info: resource.Info{
-		Name: "monitor", Plural: "monitors", Class: "monitor", Write: futago.RoleOperator,
+		Name: "monitor", Plural: "monitors", Class: "monitor", Write: futago.RoleOperator, Alias: resource.ClassAlert,
 		Doc:     "A monitor runs one check at an interval on a node or on each node of a scope.",
 		Example: "name: shop\non: web1\nevery: 30s\nhttp: {url: \"http://{{node.address}}/\"}\nthresholds:\n  latency_ms: {warning: 500, critical: 2000}",
 	},
 	Validate: (*Monitor).Validate,
 	References: func(m *Monitor) []resource.Ref {
-		refs := []resource.Ref{{Field: "on", Class: resource.ClassFacility, Name: string(m.On)}, {Field: "calendar", Class: resource.ClassCalendar, Name: m.Calendar}}
+		refs := resource.Scheduled(m.On, m.Calendar, &m.Disabled)
 		for _, o := range m.Overrides {
-			refs = append(refs, resource.Ref{Field: "overrides", Class: resource.ClassFacility, Name: string(o.On)})
+			refs = append(refs, resource.Ref{Field: "overrides", Class: resource.ClassFacility, Name: string(o.On), Detach: func() resource.Effect {
+				m.Overrides = slices.DeleteFunc(m.Overrides, func(other Override) bool { return other.On == o.On })
+				return resource.Dropped
+			}})
 		}
 		return refs
 	},

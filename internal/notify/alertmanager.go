@@ -33,7 +33,7 @@ func (a *Alertmanager) send(ctx context.Context, _ *Sender, l *letter) error {
 		if n.Previous != "" && n.Previous != n.Priority {
 			add(n.Previous, l.At)
 		}
-		if n.Priority != alert.OK { // without an end it would resolve after five minutes
+		if !n.Priority.Closes() { // without an end it would resolve after five minutes
 			add(n.Priority, l.At.AddDate(1, 0, 0))
 		}
 	}

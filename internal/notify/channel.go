@@ -108,7 +108,7 @@ var Channels = &resource.Declaration[Channel]{
 		if c.Job == nil {
 			return nil
 		}
-		return []resource.Ref{{Field: "job.unit", Class: resource.ClassJobUnit, Name: string(c.Job.Unit)}}
+		return resource.JobRefs(resource.Ref{Field: "job.unit", Class: resource.ClassJobUnit, Name: string(c.Job.Unit)}, c.Job.Job)
 	},
 	Columns: []string{"type", "description"},
 	Row: func(c *Channel) []string {

@@ -25,7 +25,7 @@ func (j *Job) validate() error {
 
 func (j *Job) send(ctx context.Context, s *Sender, l *letter) error {
 	for _, n := range l.Alerts {
-		if n.Priority == alert.OK && !j.OnRecovery {
+		if n.Priority == alert.Removed || n.Priority == alert.OK && !j.OnRecovery {
 			continue
 		}
 		err := s.StartJob(ctx, fmt.Sprint(l.ID, "/", n.ID), futago.JobStart{Unit: j.Unit, Job: j.Job},

@@ -30,7 +30,7 @@ func (s *Syslog) validate() error {
 	return nil
 }
 
-var syslogSeverity = map[alert.Priority]int{alert.Critical: 2, alert.Unknown: 3, alert.Warning: 4, alert.OK: 6}
+var syslogSeverity = map[alert.Priority]int{alert.Critical: 2, alert.Unknown: 3, alert.Warning: 4, alert.Removed: 5, alert.OK: 6}
 
 func (s *Syslog) send(ctx context.Context, _ *Sender, l *letter) error {
 	protocol := cmp.Or(s.Protocol, "udp")

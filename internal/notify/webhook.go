@@ -114,7 +114,7 @@ func (w *Webhook) page(ctx context.Context, l *letter) error {
 	}
 	for _, n := range l.Alerts {
 		e := event{string(w.RoutingKey), "resolve", fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", n.Subject))), nil}
-		if n.Priority != alert.OK {
+		if !n.Priority.Closes() {
 			severity := strings.Replace(string(n.Priority), string(alert.Unknown), "error", 1)
 			e.Action, e.Payload = "trigger", &payload{cut(n.Title()+": "+n.Message, 1024), cmp.Or(n.Node, "futago"), severity, n}
 		}

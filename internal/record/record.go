@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
 )
 
 // Limits of one batch. They bound the time that apply takes.
@@ -50,7 +51,20 @@ type Batch struct {
 	Step     uint64  `json:"step"`
 	Writes   []Doc   `json:"writes,omitempty"`
 	Events   []Event `json:"events,omitempty"`
+	// Needs is the cluster version that the documents need, if it is above 2. They are opaque
+	// to apply, so an older manager would accept them and ignore their new fields.
+	Needs clusterversion.Version `json:"needs,omitzero"`
 }
+
+// Require raises the cluster version that the batch needs.
+func (b *Batch) Require(v clusterversion.Version) {
+	if v > clusterversion.V2 {
+		b.Needs = max(b.Needs, v)
+	}
+}
+
+// MinVersion implements [clusterversion.Gated].
+func (b Batch) MinVersion() clusterversion.Version { return max(b.Needs, clusterversion.V2) }
 
 // Configuration is the sequence of all declared kinds. Only its batches are remembered
 // for Idempotency-Key; the others leave nothing behind but their documents.
@@ -140,13 +154,14 @@ func (c Class[T]) Scan(ctx context.Context, r Reader, within Range) ([]T, error)
 	return list, nil
 }
 
-// Put adds a document to a batch.
+// Put adds a document to a batch, with the cluster version that its fields need.
 func (c Class[T]) Put(b *Batch, name string, v T) error {
 	value, err := json.Marshal(v)
 	if err != nil {
 		return fmt.Errorf("%s %q: %w", c, name, err)
 	}
 	b.Writes = append(b.Writes, Doc{string(c), name, value})
+	b.Require(clusterversion.Needed(&v))
 	return nil
 }
 

@@ -2,6 +2,7 @@ package resource
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -27,6 +28,20 @@ type Change struct {
 	// IfMatch and IfNoneMatch are the HTTP headers of these names.
 	IfMatch, IfNoneMatch string
 	DryRun               bool
+	// Force removes an object that is in use.
+	Force bool
+	// Assumed are targets that count as existing.
+	Assumed []Target
+	// MayWrite, if set, refuses kinds that a forced removal would affect.
+	MayWrite func(Info) error
+}
+
+// Outcome is what a planned change does.
+type Outcome struct {
+	// Objects are those that are set, as they will be.
+	Objects []Object
+	// Notes are warnings, and effects on other objects.
+	Notes []string
 }
 
 // ErrPrecondition is the error of a change whose If-Match or If-None-Match failed.
@@ -74,155 +89,160 @@ func shown(k Kind, name string, stored json.RawMessage) (Object, error) {
 	return Object{Name: name, Revision: Revision(stored), Value: masked}, err
 }
 
-// Plan validates a change and returns the batch that makes it, with the objects as they
-// will be. Apply rejects the batch if any configuration has changed since.
-func (c Catalog) Plan(ctx context.Context, k Kind, change Change) (record.Batch, []Object, error) {
-	b, err := record.Begin(ctx, c.Reader, record.Configuration)
-	if err != nil {
-		return b, nil, err
+// Plan validates a change and returns the batch that makes it. Apply rejects the batch if
+// any configuration has changed since. The batch also lists the objects of kinds with
+// entries of their own, which the proposer must take out.
+func (c Catalog) Plan(ctx context.Context, k Kind, change Change) (b record.Batch, out Outcome, err error) {
+	if b, err = record.Begin(ctx, c.Reader, record.Configuration); err != nil {
+		return b, out, err
 	}
-	info := k.Describe()
 	if change.Remove != "" {
-		b.Writes = []record.Doc{{Class: info.Class, Name: change.Remove}}
-		return b, nil, c.checkRemoval(ctx, k, change)
+		b.Writes, out.Notes, err = c.planRemoval(ctx, k, change)
+	} else {
+		b.Writes, out, err = c.planSet(ctx, k, change)
 	}
-	var objects []Object
-	named := map[string]bool{}
-	for _, doc := range change.Set {
-		name, err := NameOf(doc)
-		if err != nil {
-			return b, nil, err
-		}
-		if named[name] {
-			return b, nil, futago.Errorf(futago.CodeInvalid, "%s %q is defined twice", info.Name, name).WithAction("remove or rename one")
-		}
-		named[name] = true
-		o, err := c.planOne(ctx, &b, k, name, doc, change)
-		if err != nil {
-			return b, nil, fmt.Errorf("%s %q: %w", info.Name, name, err)
-		}
-		objects = append(objects, o)
-	}
-	if err := b.Check(); err != nil {
-		return b, nil, err
-	}
-	for _, w := range b.Writes {
-		if err := c.checkReferences(ctx, k, w.Value, named); err != nil {
-			return b, nil, fmt.Errorf("%s %q: %w", info.Name, w.Name, err)
-		}
-	}
-	before, err := c.Reader.Scan(ctx, info.Class, record.Range{})
 	if err != nil {
-		return b, nil, err
+		return b, out, err
 	}
-	all := slices.Concat(b.Writes, slices.DeleteFunc(before, func(d record.Doc) bool { return named[d.Name] }))
-	if len(all) > max(info.Limit, len(before)) {
-		return b, nil, futago.Errorf(futago.CodeInvalid, "there would be %d %s; the limit is %d", len(all), info.Plural, info.Limit)
-	}
-	return b, objects, k.validateAll(all)
+	return b, out, c.gate(&b)
 }
 
-func (c Catalog) planOne(ctx context.Context, b *record.Batch, k Kind, name string, doc json.RawMessage, change Change) (Object, error) {
-	if len(doc) > MaxObjectBytes {
-		return Object{}, futago.Errorf(futago.CodeInvalid, "it has %d bytes; the limit is %d", len(doc), MaxObjectBytes)
+// gate records the cluster version that the batch's objects need.
+func (c Catalog) gate(b *record.Batch) error {
+	for _, w := range b.Writes {
+		if k := c.KindOf(w); k != nil && w.Value != nil {
+			v, err := k.needs(w.Value)
+			if err != nil {
+				return err
+			}
+			b.Require(v)
+		}
 	}
-	class := k.Describe().Class
-	old, err := c.Reader.Get(ctx, class, name)
+	return nil
+}
+
+// KindOf returns the kind of a document, or nil.
+func (c Catalog) KindOf(d record.Doc) Kind {
+	for _, k := range c.Kinds {
+		if k.Describe().Stores(d.Class, d.Name) {
+			return k
+		}
+	}
+	return nil
+}
+
+func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []record.Doc, out Outcome, _ error) {
+	info, before := k.Describe(), map[string]json.RawMessage{}
+	added := 0
+	for _, doc := range change.Set {
+		name, err := info.NameOf(doc)
+		if err != nil {
+			return nil, out, err
+		}
+		if _, twice := before[name]; twice {
+			return nil, out, futago.Errorf(futago.CodeInvalid, "%s %q is defined twice", info.Name, name).WithAction("remove or rename one")
+		}
+		if before[name], err = c.Reader.Get(ctx, info.Class, name); err != nil {
+			return nil, out, err
+		}
+		if doc, err = c.planOne(ctx, k, doc, before[name], change); err != nil {
+			return nil, out, fmt.Errorf("%s %q: %w", info.Name, name, err)
+		}
+		o, err := shown(k, name, doc)
+		switch {
+		case err != nil:
+			return nil, out, err
+		case before[name] == nil:
+			o.Effect = "added"
+			added++
+		case bytes.Equal(before[name], doc):
+			o.Effect = "unchanged"
+		default:
+			o.Effect = "changed"
+		}
+		writes, out.Objects = append(writes, record.Doc{Class: info.Class, Name: name, Value: doc}), append(out.Objects, o)
+	}
+	after := c.view(writes...)
+	after.assumed = change.Assumed
+	for _, w := range writes {
+		warnings, err := after.checkReferences(ctx, k, w, before[w.Name])
+		if err != nil {
+			return nil, out, fmt.Errorf("%s %q: %w", info.Name, w.Name, err)
+		}
+		out.Notes = append(out.Notes, warnings...)
+	}
+	broken, err := c.brokenBy(ctx, k, writes)
+	if out.Notes = append(out.Notes, broken...); err != nil || (added == 0 || info.Limit == Unlimited) && !k.validatesAll() {
+		return writes, out, err
+	}
+	all, err := after.docs(ctx, k)
 	if err != nil {
-		return Object{}, err
+		return nil, out, err
+	}
+	if added > 0 && len(all) > info.Limit {
+		return nil, out, futago.Errorf(futago.CodeInvalid, "there would be %d %s; the limit is %d", len(all), info.Plural, info.Limit)
+	}
+	return writes, out, k.validateAll(all)
+}
+
+// planOne returns an object as it will be stored.
+func (c Catalog) planOne(ctx context.Context, k Kind, doc, old json.RawMessage, change Change) (_ json.RawMessage, err error) {
+	if len(doc) > MaxObjectBytes && !k.Describe().OwnRoutes { // those limit their request bodies
+		return nil, futago.Errorf(futago.CodeInvalid, "it has %d bytes; the limit is %d", len(doc), MaxObjectBytes)
 	}
 	if !change.allows(old) {
-		return Object{}, ErrPrecondition
+		return nil, ErrPrecondition
 	}
 	if doc, err = k.prepare(doc, old, c.Keys); err != nil {
-		return Object{}, err
+		return nil, err
 	}
-	b.Writes = append(b.Writes, record.Doc{Class: class, Name: name, Value: doc})
-	o, err := shown(k, name, doc)
-	switch {
-	case old == nil:
-		o.Effect = "added"
-	case bytes.Equal(old, doc):
-		o.Effect = "unchanged"
-	default:
-		o.Effect = "changed"
-	}
-	return o, err
+	return doc, k.check(ctx, c.Reader, old, doc)
 }
 
-// allows evaluates the preconditions of RFC 9110, section 13.1.
 func (c Change) allows(stored json.RawMessage) bool {
+	if stored == nil {
+		return c.Allows("")
+	}
+	return c.Allows(Revision(stored))
+}
+
+// Allows evaluates the preconditions of RFC 9110, section 13.1. A missing object has no revision.
+func (c Change) Allows(revision string) bool {
 	matches := func(header string) bool {
-		return stored != nil && slices.ContainsFunc(strings.Split(header, ","), func(tag string) bool {
+		return revision != "" && slices.ContainsFunc(strings.Split(header, ","), func(tag string) bool {
 			tag = strings.Trim(tag, ` "`)
-			return tag == "*" || tag == Revision(stored)
+			return tag == "*" || tag == revision
 		})
 	}
 	return (c.IfMatch == "" || matches(c.IfMatch)) && !matches(strings.ReplaceAll(c.IfNoneMatch, "W/", ""))
 }
 
-func (c Catalog) checkReferences(ctx context.Context, k Kind, doc json.RawMessage, inChange map[string]bool) error {
-	refs, err := k.references(doc)
-	if err != nil {
-		return err
+// checkReferences refuses a new reference that leads nowhere, and warns of the others: an
+// object must stay editable after its target was removed by force or by an earlier release.
+func (v *view) checkReferences(ctx context.Context, k Kind, d record.Doc, old json.RawMessage) (warnings []string, _ error) {
+	refs, errNew := k.Refs(d.Value)
+	stored, errOld := k.Refs(old)
+	if err := cmp.Or(errNew, errOld); err != nil {
+		return nil, err
 	}
+	missing := map[Target]bool{}
 	for _, r := range refs {
-		if r.Name == "" || r.Class == k.Describe().Class && inChange[r.Name] {
+		t := r.Target()
+		if _, known := missing[t]; known && r.Optional || t.Class == ClassJob && missing[unitOf(t)] {
 			continue
 		}
-		if found, err := c.exists(ctx, r); err != nil {
-			return err
-		} else if !found {
-			return futago.Errorf(futago.CodeInvalid, "%s: %s %q does not exist", r.Field, r.Class, r.Name).WithAction("create it first")
+		found, err := v.resolves(ctx, r)
+		switch missing[t] = !found; {
+		case err != nil:
+			return nil, err
+		case found || r.Quiet:
+		case r.Pattern:
+			warnings = append(warnings, fmt.Sprintf("%s %q: %s: no %s matches %q", k.Describe().Name, d.Name, r.Field, r.Class, r.Name))
+		case r.Optional || slices.ContainsFunc(stored, func(s Ref) bool { return s.Target() == t }):
+			warnings = append(warnings, Link{k.Describe().Name, d.Name, r.Field, t}.Missing())
+		default:
+			return nil, futago.Errorf(cmp.Or(r.Code, futago.CodeInvalid), "%s: %s does not exist", r.Field, t).WithAction("create it first")
 		}
 	}
-	return nil
-}
-
-func (c Catalog) exists(ctx context.Context, r Ref) (bool, error) {
-	if r.Class == ClassFacility {
-		return c.Facility(ctx, futago.FacilityID(r.Name))
-	}
-	doc, err := c.Reader.Get(ctx, r.Class, r.Name)
-	return doc != nil, err
-}
-
-func (c Catalog) checkRemoval(ctx context.Context, k Kind, change Change) error {
-	old, err := c.stored(ctx, k, change.Remove)
-	if err != nil {
-		return err
-	}
-	if !change.allows(old) {
-		return fmt.Errorf("%s %q: %w", k.Describe().Name, change.Remove, ErrPrecondition)
-	}
-	if err := k.inUse(ctx, c.Reader, change.Remove); err != nil {
-		return err
-	}
-	return c.Unreferenced(ctx, k.Describe().Class, change.Remove)
-}
-
-// Unreferenced fails with CodeConflict if an object refers to the named one.
-func (c Catalog) Unreferenced(ctx context.Context, class, name string) error {
-	for _, k := range c.Kinds {
-		docs, err := c.Reader.Scan(ctx, k.Describe().Class, record.Range{})
-		if err != nil {
-			return err
-		}
-		for _, d := range docs {
-			refs, err := k.references(d.Value)
-			if err != nil {
-				return err
-			}
-			self := d.Class == class && d.Name == name
-			if !self && slices.ContainsFunc(refs, func(r Ref) bool { return r.Class == class && r.Name == name }) {
-				return InUseError(k.Describe().Name, d.Name, class, name)
-			}
-		}
-	}
-	return nil
-}
-
-// InUseError refuses to remove an object that another one uses.
-func InUseError(userKind, user, kind, name string) error {
-	return futago.Errorf(futago.CodeConflict, "%s %q still uses %s %q", userKind, user, kind, name).WithAction("change or remove the %s first", userKind)
+	return warnings, nil
 }

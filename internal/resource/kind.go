@@ -11,10 +11,13 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"math"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/record"
 )
 
@@ -22,6 +25,8 @@ import (
 const (
 	DefaultLimit   = 10_000  // objects of one kind
 	MaxObjectBytes = 1 << 20 // JSON of one object
+	// Unlimited is the Limit of a kind that was released without one.
+	Unlimited = math.MaxInt
 )
 
 // Info describes a kind.
@@ -40,6 +45,46 @@ type Info struct {
 	Limit int
 	// Example is a YAML document for the CLI's help.
 	Example string
+	// Since is the cluster version that introduced the kind, if it is above 2.
+	Since clusterversion.Version
+	// Alias is a second class under which references find the objects, or their Parts.
+	Alias string
+
+	// OwnRoutes marks a kind of the first release. It has its own routes, commands and log
+	// entries, and masks its own secrets.
+	OwnRoutes bool
+	// Key is the JSON field with the name, if that is not "name".
+	Key string
+	// Only is the stored name of a kind that has exactly one object.
+	Only string
+}
+
+// Stores reports whether a document is an object of the kind.
+func (i Info) Stores(class, name string) bool {
+	return class == i.Class && (i.Only == "" || name == i.Only)
+}
+
+// NameOf returns the name in an object's JSON.
+func (i Info) NameOf(doc json.RawMessage) (string, error) {
+	if i.Only != "" {
+		return i.Only, nil
+	}
+	var v struct{ ID, Name json.RawMessage }
+	var name string
+	err := json.Unmarshal(doc, &v)
+	if i.Key == "id" {
+		v.Name = v.ID
+	}
+	if err == nil && v.Name != nil {
+		err = json.Unmarshal(v.Name, &name)
+	}
+	if key := cmp.Or(i.Key, "name"); err != nil {
+		return "", invalid(fmt.Errorf("%s: %w", key, err))
+	} else if !futago.FacilityID(name).Valid() {
+		return "", futago.Errorf(futago.CodeInvalid, "%s: %q is not a valid name", key, name).
+			WithAction("use 1 to 64 letters, digits and . _ @ -, a letter or digit first")
+	}
+	return name, nil
 }
 
 // Path is the REST path of the collection.
@@ -59,21 +104,8 @@ func (i Info) RoleFor(docs ...json.RawMessage) futago.Role {
 	return i.Write
 }
 
-// Ref is a reference from a field to another object. The target must exist, and cannot
-// be removed while the reference does. A Ref without a Name is ignored.
-type Ref struct{ Field, Class, Name string }
-
-// Classes that a Ref can name besides those of declared kinds.
-const (
-	ClassCalendar = "calendar"
-	ClassJobUnit  = "job unit"
-	// ClassFacility is a node or scope. It is checked when the reference is set, but does
-	// not keep the node or scope from being removed.
-	ClassFacility = "node or scope"
-)
-
 // Declaration declares the kind whose objects are of type T. T is a struct with a JSON
-// field "name". Its fields of type [Secret] are sealed in the log and masked in replies.
+// field "name", or the one that Key names. Its fields of type [Secret] are sealed in the log and masked in replies.
 // All functions are optional.
 type Declaration[T any] struct {
 	Info
@@ -83,8 +115,11 @@ type Declaration[T any] struct {
 	// changed ones first. Secrets are sealed.
 	ValidateAll func([]T) error
 	References  func(*T) []Ref
-	// InUse refuses a removal for reasons that References cannot express.
-	InUse func(ctx context.Context, r record.Reader, name string) error
+	// Parts returns an object's names in the class Alias. The default is its own name.
+	Parts func(*T) []string
+	// Check refuses a change because of other stored state. It gets nil as the old value of
+	// a new object, and as the next value of a removed one.
+	Check func(ctx context.Context, r record.Reader, old, next *T) error
 	// Columns and Row are the CLI's table, after the name.
 	Columns []string
 	Row     func(*T) []string
@@ -94,11 +129,18 @@ type Declaration[T any] struct {
 type Kind interface {
 	Describe() Info
 	Type() reflect.Type
+	// Refs returns the references of an object.
+	Refs(doc json.RawMessage) ([]Ref, error)
+	// Provides returns the object as a target, followed by its aliases.
+	Provides(name string, doc json.RawMessage) ([]Target, error)
 
 	prepare(doc, stored json.RawMessage, keys Keys) (json.RawMessage, error)
 	validateAll(docs []record.Doc) error
-	references(doc json.RawMessage) ([]Ref, error)
-	inUse(ctx context.Context, r record.Reader, name string) error
+	validatesAll() bool
+	refers() bool
+	detach(doc json.RawMessage, visit func(Ref)) (json.RawMessage, error)
+	check(ctx context.Context, r record.Reader, old, next json.RawMessage) error
+	needs(doc json.RawMessage) (clusterversion.Version, error)
 	mask(doc json.RawMessage) (json.RawMessage, error)
 }
 
@@ -161,22 +203,79 @@ func (d *Declaration[T]) validateAll(docs []record.Doc) error {
 	return invalid(d.ValidateAll(all))
 }
 
-func (d *Declaration[T]) references(doc json.RawMessage) ([]Ref, error) {
+func (d *Declaration[T]) validatesAll() bool { return d.ValidateAll != nil }
+
+func (d *Declaration[T]) refers() bool { return d.References != nil }
+
+// decode returns nil for a missing document.
+func decode[T any](doc json.RawMessage) (v *T, err error) {
+	if doc != nil {
+		err = json.Unmarshal(doc, &v)
+	}
+	return v, err
+}
+
+func (d *Declaration[T]) refs(v *T) []Ref {
+	return slices.DeleteFunc(d.References(v), func(r Ref) bool { return r.Name == "" })
+}
+
+// Refs implements Kind.
+func (d *Declaration[T]) Refs(doc json.RawMessage) ([]Ref, error) {
 	if d.References == nil {
 		return nil, nil
 	}
-	var v T
-	if err := json.Unmarshal(doc, &v); err != nil {
+	v, err := decode[T](doc)
+	if v == nil || err != nil {
 		return nil, err
 	}
-	return d.References(&v), nil
+	return d.refs(v), nil
 }
 
-func (d *Declaration[T]) inUse(ctx context.Context, r record.Reader, name string) error {
-	if d.InUse == nil {
+// Provides implements Kind.
+func (d *Declaration[T]) Provides(name string, doc json.RawMessage) ([]Target, error) {
+	targets := []Target{{d.Class, name}}
+	if d.Alias == "" {
+		return targets, nil
+	} else if d.Parts == nil {
+		return append(targets, Target{d.Alias, name}), nil
+	}
+	v, err := decode[T](doc)
+	if err != nil {
+		return nil, err
+	}
+	for _, part := range d.Parts(v) {
+		targets = append(targets, Target{d.Alias, part})
+	}
+	return targets, nil
+}
+
+// detach returns an object as it is after visit has called Detach on some of its references.
+func (d *Declaration[T]) detach(doc json.RawMessage, visit func(Ref)) (json.RawMessage, error) {
+	v, err := decode[T](doc)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range d.refs(v) {
+		visit(r)
+	}
+	return json.Marshal(v)
+}
+
+func (d *Declaration[T]) check(ctx context.Context, r record.Reader, old, next json.RawMessage) error {
+	if d.Check == nil {
 		return nil
 	}
-	return d.InUse(ctx, r, name)
+	before, errOld := decode[T](old)
+	after, errNext := decode[T](next)
+	if err := cmp.Or(errOld, errNext); err != nil {
+		return err
+	}
+	return d.Check(ctx, r, before, after)
+}
+
+func (d *Declaration[T]) needs(doc json.RawMessage) (clusterversion.Version, error) {
+	v, err := decode[T](doc)
+	return max(d.Since, clusterversion.Needed(v)), err
 }
 
 func (*Declaration[T]) mask(doc json.RawMessage) (json.RawMessage, error) {
@@ -196,20 +295,8 @@ func invalid(err error) error {
 	return futago.Errorf(futago.CodeInvalid, "%v", err)
 }
 
-// NameOf returns the name in an object's JSON.
-func NameOf(doc json.RawMessage) (string, error) {
-	var v struct {
-		Name string `json:"name"`
-	}
-	if err := json.Unmarshal(doc, &v); err != nil {
-		return "", invalid(fmt.Errorf("name: %w", err))
-	}
-	if !futago.FacilityID(v.Name).Valid() {
-		return "", futago.Errorf(futago.CodeInvalid, "name: %q is not a valid name", v.Name).
-			WithAction("use 1 to 64 letters, digits and . _ @ -, a letter or digit first")
-	}
-	return v.Name, nil
-}
+// NameOf is [Info.NameOf] for a kind whose objects have the field "name".
+func NameOf(doc json.RawMessage) (string, error) { return Info{}.NameOf(doc) }
 
 // Revision identifies the content of a stored object. It is the same on both managers.
 func Revision(stored json.RawMessage) string {

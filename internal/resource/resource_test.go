@@ -72,10 +72,10 @@ func TestCatalog(t *testing.T) {
 		{resource.Change{Remove: "b", IfMatch: `"old"`}, `conflict thing "b": its revision`},
 		{set(`{"name":"b","headers":{"key":"sealed:1/7077"}}`), "changed"},
 	} {
-		b, objects, err := c.Plan(t.Context(), things, step.change)
+		b, out, err := c.Plan(t.Context(), things, step.change)
 		got := fmt.Sprint(futago.CodeOf(err), " ", err)
 		if err == nil {
-			last := objects[len(objects)-1]
+			last := out.Objects[len(out.Objects)-1]
 			got = last.Effect + " " + string(last.Value)
 			if err := log.Write(t.Context(), b); err != nil {
 				t.Fatal(err)

@@ -7,21 +7,55 @@ import (
 	"github.com/futago/futago/raftfsm/command"
 )
 
-// define applies several definitions atomically. They change only the database, so a
-// savepoint undoes them.
+// define applies several changes of configuration atomically. A savepoint undoes the
+// database, but not the machine's memory, so a part that changes memory must be the last.
 func (t *transaction) define(e *Entry, meta *command.Meta, d entry.Define, res *Result) (refused *futago.Error, err error) {
 	err = t.tx.Savepoint(private.Key{}, func() (keep bool, err error) {
-		for i := 0; i < len(d.Parts) && refused == nil && err == nil; i++ {
-			part, _ := command.Decode(d.Parts[i])
-			switch p, _ := part.(command.Proposal); p.(type) {
-			case *command.PutJobUnit, *command.PutTrigger, *command.PutGroup:
-				*p.Header() = *meta
-				refused, err = t.perform(e, p, res)
-			default:
-				refused = futago.Errorf(futago.CodeInvalid, "part %d is not a definition", i)
-			}
-		}
+		refused, err = t.defineParts(e, meta, d, res)
 		return refused == nil && !d.DryRun, err
 	})
 	return refused, err
+}
+
+func (t *transaction) defineParts(e *Entry, meta *command.Meta, d entry.Define, res *Result) (refused *futago.Error, err error) {
+	// A change with records may combine every kind, and is made in earnest.
+	full := d.Records != nil && !d.DryRun
+	if full {
+		if refused, err := t.checkStep(*d.Records); refused != nil || err != nil {
+			return refused, err
+		}
+	}
+	var last command.Proposal
+	for i := range d.Parts {
+		part, _ := command.Decode(d.Parts[i])
+		p, _ := part.(command.Proposal)
+		allowed := full
+		switch p.(type) {
+		case *command.PutJobUnit, *command.PutTrigger, *command.PutGroup:
+			allowed = true
+		case *command.DeleteJobUnit, *command.DeleteTrigger, *command.DeleteGroup, *command.PutUser, *command.DeleteUser, *command.PutRegistration:
+		case *command.PutJobQueue, *command.DeleteJobQueue, *command.PutToken, *command.DeleteToken, *command.PutIntakeSettings, *command.ChangeRepository:
+			allowed, last = full && i == len(d.Parts)-1, p
+		default:
+			allowed = false
+		}
+		if !allowed {
+			return futago.Errorf(futago.CodeInvalid, "part %d is not a definition", i), nil
+		}
+		if *p.Header() = *meta; last == nil {
+			if refused, err := t.perform(e, p, res); refused != nil || err != nil {
+				return refused, err
+			}
+		}
+	}
+	if !full {
+		return nil, nil
+	}
+	if refused, err = t.checkCalendars(*d.Records); refused == nil && err == nil && last != nil {
+		refused, err = t.perform(e, last, res)
+	}
+	if refused != nil || err != nil {
+		return refused, err
+	}
+	return nil, t.putRecords(meta, *d.Records)
 }

@@ -27,6 +27,11 @@ func selfEvident(p command.Proposal) bool {
 	}
 }
 
+func hasBatch(p command.Proposal) bool {
+	d, define := p.(entry.Of[entry.Define])
+	return p.EntryType() == entry.TypeWriteRecords || define && d.Content().Records != nil
+}
+
 // proposal applies an entry that has an id: once, however often it comes.
 func (t *transaction) proposal(e *Entry, p command.Proposal) (Result, error) {
 	m, id := t.m, p.Header().ID
@@ -55,7 +60,7 @@ func (t *transaction) proposal(e *Entry, p command.Proposal) (Result, error) {
 		m.buf = appendBytes(m.buf, e.Data)
 	}
 	// A refused batch is planned again under the same ID.
-	if evident || refused != nil && p.EntryType() == entry.TypeWriteRecords {
+	if evident || refused != nil && hasBatch(p) {
 		return res, nil
 	}
 	b, err := json.Marshal(res)

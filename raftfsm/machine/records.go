@@ -21,40 +21,58 @@ func (t *transaction) position(sequence string) (at record.Position, err error) 
 
 // writeRecords applies a batch if its sequence is still at the step that the writer read.
 func (t *transaction) writeRecords(meta *command.Meta, b record.Batch) (refused *futago.Error, err error) {
-	tx := t.tx.Records(private.Key{})
-	at, err := t.position(b.Sequence)
-	if err != nil || at.Proposal == meta.ID.String() {
+	if at, err := t.position(b.Sequence); err != nil || at.Proposal == meta.ID.String() {
 		return nil, err
 	}
-	if at.Step != b.Step {
-		return futago.Errorf(futago.CodeConflict, "another change to %s came first", b.Sequence).WithAction("repeat the change"), nil
+	if refused, err = t.checkStep(b); refused == nil && err == nil {
+		refused, err = t.checkCalendars(b)
 	}
+	if refused != nil || err != nil {
+		return refused, err
+	}
+	return nil, t.putRecords(meta, b)
+}
+
+func (t *transaction) checkStep(b record.Batch) (refused *futago.Error, err error) {
+	at, err := t.position(b.Sequence)
+	if err == nil && at.Step != b.Step {
+		refused = futago.Errorf(futago.CodeConflict, "another change to %s came first", b.Sequence).WithAction("repeat the change")
+	}
+	return refused, err
+}
+
+// checkCalendars refuses to remove a calendar that a trigger uses.
+func (t *transaction) checkCalendars(b record.Batch) (refused *futago.Error, err error) {
 	for _, w := range b.Writes {
 		if w.Class != resource.ClassCalendar || len(w.Value) > 0 {
 			continue
 		}
-		// Triggers are written outside the sequence, so one may have been added since.
+		// Below cluster version 3, triggers are written outside the sequence, so one may have been added since.
 		uses := func(x *futago.Trigger) bool { return x.Schedule != nil && x.Schedule.Calendar == w.Name }
 		if refused, err := t.startedBy(uses, "calendar "+w.Name); refused != nil || err != nil {
 			return refused, err
 		}
 	}
-	if err := record.Positions.Put(&b, b.Sequence, record.Position{Step: at.Step + 1, Proposal: meta.ID.String()}); err != nil {
-		return nil, err
+	return nil, nil
+}
+
+func (t *transaction) putRecords(meta *command.Meta, b record.Batch) error {
+	if err := record.Positions.Put(&b, b.Sequence, record.Position{Step: b.Step + 1, Proposal: meta.ID.String()}); err != nil {
+		return err
 	}
 	for _, w := range b.Writes {
 		if w.Class == tzdata.Releases.Class {
 			t.zones = &w.Value
 		}
 		t.touch(w.Class)
-		if err := tx.Write(w); err != nil {
-			return nil, err
+		if err := t.tx.Records(private.Key{}).Write(w); err != nil {
+			return err
 		}
 	}
 	for _, e := range b.Events {
 		if err := t.recordEvent(meta.At, e); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return nil, nil
+	return nil
 }

@@ -6,12 +6,14 @@
   const key = plural === "nodes" || plural === "scopes" ? "id" : "name", list = `/config?kind=${plural}`;
   const pathOf = (name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
   const pageSize = 200;
+  const warnings = [];
   let form;
 
   async function call(method, path, body, headers) {
     const r = await fetch(path, { method, body: body && JSON.stringify(body), headers: { "Content-Type": "application/json", ...headers } });
     const text = await r.text(), reply = text ? JSON.parse(text) : null;
     if (!r.ok) throw Object.assign(new Error(reply.detail + (reply.action ? `; ${reply.action}` : "")), { status: r.status, errors: reply.errors });
+    if (r.headers.has("Futago-Warning")) warnings.push(r.headers.get("Futago-Warning"));
     return { reply, etag: r.headers.get("ETag"), more: r.headers.has("Link") };
   }
   const report = (...lines) => outcome.replaceChildren(...lines.map((line) => h("p", { className: "note" }, line)));
@@ -36,7 +38,7 @@
     report(t("Working…"));
     try { await work(); } catch (e) { showError(e); } finally { root.ariaBusy = null; }
   };
-  const done = (message) => { sessionStorage.setItem("outcome", message); location.assign(list); };
+  const done = (message) => { sessionStorage.setItem("outcome", [message, ...warnings].join(" ")); location.assign(list); };
 
   const tests = {
     async monitors(monitor) {

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -104,6 +105,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 		if cfg, err = e.refresh(ctx, replica, cfg, state); err != nil {
 			return err
 		}
+		state.Version = replica.Machine.Version(private.Key{})
 		for _, a := range e.attempts {
 			state.Record(e.now(), a)
 		}

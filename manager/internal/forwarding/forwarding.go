@@ -84,7 +84,7 @@ func (r Runner) open(ctx context.Context, replica *task.Replica, docs []record.D
 	for _, c := range cursors {
 		if !slices.ContainsFunc(docs, func(d record.Doc) bool { return d.Name == c.Name }) {
 			destination.Cursors.Delete(&b, c.Name)
-			if err := r.Alerts.Submit(ctx, failure(c.Name, alert.OK, "the destination was removed")); err != nil {
+			if err := r.Alerts.Submit(ctx, failure(c.Name, alert.Removed, "the destination was removed")); err != nil {
 				return nil, err
 			}
 		}

@@ -72,10 +72,10 @@ func (e *Engine) storePorts(in *instance, ports []string) {
 	e.writes = append(e.writes, doc)
 }
 
-// retire resolves the alerts of an instance that was removed. The caller holds mu.
+// retire closes the alerts of an instance that was removed. The caller holds mu.
 func (e *Engine) retire(in *instance) {
 	for _, v := range in.state.Observe(in.policy, nil) {
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: alert.OK, Message: retired})
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: alert.Removed, Message: retired})
 	}
 	e.storePorts(in, nil)
 }
@@ -172,7 +172,7 @@ func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error 
 		if in := c.find(t); in != nil {
 			in.state.Adopt(in.policy, a)
 		} else {
-			e.signals = append(e.signals, alert.Signal{Subject: a.Subject, Priority: alert.OK, Message: retired})
+			e.signals = append(e.signals, alert.Signal{Subject: a.Subject, Priority: alert.Removed, Message: retired})
 		}
 	}))
 }

@@ -10,9 +10,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/entry"
-	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
@@ -87,19 +84,8 @@ func (c *Client) Write(sequence string, fill func(*record.Batch) error) {
 
 // Change validates and commits a change of declared objects, as the API does.
 func (c *Client) Change(k resource.Kind, change resource.Change) error {
-	return c.write(func(r *task.Replica) (record.Batch, error) {
-		catalog := resource.Catalog{Kinds: kinds.All, Reader: r.Records(), Keys: Keys{}, Facility: func(_ context.Context, id futago.FacilityID) (bool, error) {
-			x := r.Machine.Index(private.Key{})
-			_, node := x.Node(id)
-			_, scope := x.Scope(id)
-			return node || scope, nil
-		}}
-		b, _, err := catalog.Plan(c.Context(), k, change)
-		if err == nil {
-			err = eventrule.Complete(c.Context(), r.Records(), &b, eventrule.Start{Event: r.Machine.Applied().NextEvent, Changed: c.Now().UTC()})
-		}
-		return b, err
-	})
+	_, err := c.Editor().Change(c.Context(), k, func(context.Context) (resource.Change, error) { return change, nil })
+	return err
 }
 
 // Set adds or replaces a declared object, given as formatted JSON.
@@ -117,12 +103,8 @@ func (c *Client) Remove(k resource.Kind, name string) {
 // Edit changes nodes and scopes.
 func (c *Client) Edit(edit func(*repository.Edit) error) {
 	c.Helper()
-	x := c.Replica().Machine.Index(private.Key{})
-	e := x.Edit()
-	c.Must(edit(e))
-	change, err := e.Change()
+	_, err := c.Editor().ChangeRepository(c.Context(), edit)
 	c.Must(err)
-	c.Must(c.Propose(&command.ChangeRepository{Revision: x.Revision(private.Key{}), Change: change}))
 }
 
 // AddNodes adds Linux nodes, which are all in the scope "linux".

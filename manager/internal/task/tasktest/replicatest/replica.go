@@ -90,10 +90,15 @@ type Solo struct {
 
 // NewSolo returns an empty replica at the newest cluster version.
 func NewSolo(tb testing.TB, clock time.Time) *Solo {
+	return NewSoloAt(tb, clock, clusterversion.Supported)
+}
+
+// NewSoloAt is [NewSolo] at a cluster version.
+func NewSoloAt(tb testing.TB, clock time.Time, v clusterversion.Version) *Solo {
 	s := &Solo{Client: &Client{TB: tb}, Clock: clock}
 	r := s.open()
 	s.Replica, s.Now, s.Commit = func() *task.Replica { return r }, func() time.Time { return s.Clock }, s.apply
-	s.Must(s.Propose(command.Of(entry.RaiseVersion{To: clusterversion.Supported})))
+	s.Must(s.Propose(command.Of(entry.RaiseVersion{To: v})))
 	return s
 }
 

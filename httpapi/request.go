@@ -1,0 +1,166 @@
+package httpapi
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humachi"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/warning"
+)
+
+// configures reports whether an operation changes configuration objects.
+func configures(op *huma.Operation) bool {
+	return op.Method != http.MethodGet && (kinds.At(collectionOf(op.Path)) != nil || strings.HasPrefix(op.Path, repositoryPath))
+}
+
+// withRequest gives every change of configuration its options and warnings. The handler
+// passes them on in its context, as a [resource.Request].
+func withRequest[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[I, O] {
+	if !configures(op) {
+		return f
+	}
+	a.addOptions(op)
+	return func(ctx context.Context, in *I) (*O, error) {
+		x := exchangeOf(ctx)
+		r, _ := humachi.Unwrap(x)
+		request := resource.RequestOf(ctx)
+		request.MayWrite = callerOf(ctx).mayWrite
+		if conditional(r) && singleObject(op.Path) {
+			request.Precondition = a.precondition
+		}
+		if _, declared := a.o.Backend.(objectBackend); !declared {
+			// Another program's Backend does not read the request.
+			if request.Force || request.DryRun && op.Path != repositoryPath {
+				return nil, errUnsupported
+			}
+			a.foreignWrites.Lock()
+			defer a.foreignWrites.Unlock()
+			if request.Precondition != nil {
+				if err := request.Precondition(ctx); err != nil {
+					return nil, err
+				}
+			}
+		}
+		out, err := f(ctx, in)
+		for _, w := range warning.Values(request.Notes) {
+			x.AppendHeader(warning.Header, w)
+		}
+		return out, err
+	}
+}
+
+// addOptions documents an operation's options, and hides them from the framework, which
+// rejects parameters that are not in the handler's input.
+func (a *API) addOptions(op *huma.Operation) {
+	var names []string
+	op.Middlewares = append(op.Middlewares, func(ctx huma.Context, next func(huma.Context)) {
+		r, _ := humachi.Unwrap(ctx)
+		q := r.URL.Query()
+		request, err := requestOf(q)
+		if err != nil {
+			a.refuse(ctx, err)
+			return
+		}
+		for _, name := range names {
+			q.Del(name)
+		}
+		r.URL.RawQuery = q.Encode()
+		next(huma.WithContext(ctx, resource.WithRequest(ctx.Context(), request)))
+	})
+	query := func(name string, schema *huma.Schema, doc string) {
+		names = append(names, name)
+		op.Parameters = append(op.Parameters, &huma.Param{Name: name, In: "query", Schema: schema, Description: doc})
+	}
+	query("dry_run", &huma.Schema{Type: huma.TypeBoolean}, "Validate without changing anything.")
+	if op.Method == http.MethodDelete || strings.HasPrefix(op.Path, repositoryPath) {
+		query("force", &huma.Schema{Type: huma.TypeBoolean}, "Remove what is in use. The "+warning.Header+" headers say what that does to its users.")
+	} else {
+		query("assume", &huma.Schema{Type: huma.TypeArray, Items: text("")}, "CLASS:NAME of an object that the body may refer to although it does not exist.")
+	}
+	if singleObject(op.Path) {
+		errorsOf(op, http.StatusPreconditionFailed)
+		op.Parameters = append(op.Parameters,
+			&huma.Param{Name: "If-Match", In: "header", Schema: text(""), Description: "Change only the object with this ETag."},
+			&huma.Param{Name: "If-None-Match", In: "header", Schema: text(""), Description: "With *, create but never replace."})
+	}
+}
+
+func requestOf(q url.Values) (*resource.Request, error) {
+	r := &resource.Request{}
+	for name, option := range map[string]*bool{"dry_run": &r.DryRun, "force": &r.Force} {
+		var err error
+		if *option, err = strconv.ParseBool(q.Get(name)); err != nil && q.Has(name) {
+			return nil, futago.Errorf(futago.CodeInvalid, "query.%s: %.64q is not true or false", name, q.Get(name))
+		}
+	}
+	for _, value := range q["assume"] {
+		class, name, ok := strings.Cut(value, ":")
+		if !ok {
+			return nil, futago.Errorf(futago.CodeInvalid, "query.assume: %.64q is not CLASS:NAME", value)
+		}
+		r.Assumed = append(r.Assumed, resource.Target{Class: class, Name: name})
+	}
+	return r, nil
+}
+
+// mayWrite refuses a kind that the caller cannot change without limits.
+func (c caller) mayWrite(k resource.Info) error {
+	if c.custom == nil {
+		return allows(c, k.Write)
+	}
+	kind, _, _ := strings.Cut(k.Plural, "/")
+	if role := c.custom.role; role.Limited() || !role.Grants(kind, access.Write) {
+		return role.Deny("write all %s", kind)
+	}
+	return nil
+}
+
+func conditional(r *http.Request) bool {
+	return r.Header.Get("If-Match") != "" || r.Header.Get("If-None-Match") != ""
+}
+
+// singleObject reports whether a route names one object of snapshots.
+func singleObject(route string) bool {
+	c := collectionOf(route)
+	return snapshots[c] != nil && (c != route || slices.Contains([]string{settingsPath, registrationPath, repositoryPath}, c))
+}
+
+// withETag adds the ETag to a GET of one object of snapshots.
+func withETag[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[I, O] {
+	if op.Method != http.MethodGet || !singleObject(op.Path) {
+		return f
+	}
+	current := snapshots[collectionOf(op.Path)]
+	return func(ctx context.Context, in *I) (*O, error) {
+		o, failure := current(ctx, a.o.Backend, objectName(exchangeOf(ctx))) // first, because a tag newer than the body could lose an update
+		out, err := f(ctx, in)
+		if err == nil && failure == nil && o.Value != nil {
+			exchangeOf(ctx).SetHeader("ETag", strconv.Quote(o.Revision))
+		}
+		return out, err
+	}
+}
+
+// precondition evaluates If-Match and If-None-Match for an object of snapshots.
+func (a *API) precondition(ctx context.Context) error {
+	if err := a.o.Backend.VerifyRead(ctx); err != nil {
+		return err
+	}
+	x := exchangeOf(ctx)
+	o, err := snapshots[collectionOf(x.Operation().Path)](ctx, a.o.Backend, objectName(x))
+	if err == nil && !(resource.Change{IfMatch: x.Header("If-Match"), IfNoneMatch: x.Header("If-None-Match")}).Allows(o.Revision) {
+		return fmt.Errorf("%s: %w", x.URL().Path, resource.ErrPrecondition)
+	}
+	return err
+}

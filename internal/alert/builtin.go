@@ -1,0 +1,29 @@
+package alert
+
+// BuiltIn names the alerts that Futago raises without a monitor or rule. A route that names
+// any other alert gets a warning. docs/alerts.md describes each.
+var BuiltIn = []string{
+	"agent-connection",
+	"archive-failed",
+	"certificate-expiry",
+	"channel-failing",
+	"destination-failed",
+	"destination-gap",
+	"disk-space",
+	"failover",
+	"group-down",
+	"group-failover",
+	"job-failed",
+	"job-late",
+	"job-waiting",
+	"no-quorum",
+	"real-server-down",
+	"redundancy",
+	"too-many-alerts",
+	"too-many-monitors",
+	"too-many-rule-keys",
+	"too-many-series",
+	"traps-dropped",
+	"virtual-service-down",
+	"virtual-service-warning",
+}

@@ -1,0 +1,300 @@
+package resource
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/record"
+)
+
+const (
+	// maxNamed is how many users a refusal names.
+	maxNamed = 10
+	// maxNeedles is up to how many lost names are searched in the JSON before decoding it.
+	maxNeedles = 16
+)
+
+// loss is an object that a change removes.
+type loss struct {
+	what Target // as a message names it
+	// decommissioned marks a node. What serves only that node goes with it, without force.
+	decommissioned bool
+}
+
+// consequence is what lost targets do to one object that refers to them.
+type consequence struct {
+	kind   Kind
+	doc    record.Doc // afterwards
+	effect Effect
+	// link is the reference that decided the effect.
+	link   Link
+	forced bool
+}
+
+func (c consequence) String() string {
+	switch l := c.link; c.effect {
+	case Dropped:
+		return fmt.Sprintf("this removes %s from %s (%s)", l.To, l.user(), l.Field)
+	case Disabled:
+		return fmt.Sprintf("this disables %s, which uses %s", l.user(), l.To)
+	case Removed:
+		return fmt.Sprintf("this removes %s, which uses %s", l.user(), l.To)
+	default:
+		return fmt.Sprintf("this breaks %s, which still uses %s (%s)", l.user(), l.To, l.Field)
+	}
+}
+
+// removal works out the consequences of removing objects.
+type removal struct {
+	Catalog
+	deletions []record.Doc
+	lost      map[Target]loss
+}
+
+// lose adds an object, and those of its aliases that no other object provides.
+func (r *removal) lose(ctx context.Context, objects []consequence) error {
+	var provided [][]Target
+	for _, o := range objects {
+		old, err := r.stored(ctx, o.kind, o.doc.Name)
+		if err != nil {
+			return err
+		}
+		targets, err := o.kind.Provides(o.doc.Name, old)
+		if err != nil {
+			return err
+		}
+		provided, r.deletions = append(provided, targets), append(r.deletions, o.doc)
+	}
+	after := r.view(r.deletions...)
+	for i, o := range objects {
+		for _, t := range provided[i] {
+			if found, err := after.exists(ctx, t); err != nil {
+				return err
+			} else if !found {
+				r.lost[t] = loss{what: Target{o.kind.Describe().Name, o.doc.Name}}
+			}
+		}
+	}
+	return nil
+}
+
+// mayRefer is a quick test that spares decoding most objects.
+func (r *removal) mayRefer() func(doc []byte) bool {
+	var needles [][]byte
+	for t := range r.lost {
+		name, _, _ := strings.Cut(t.Name, "/")
+		if needle := []byte(name); !slices.ContainsFunc(needles, func(n []byte) bool { return bytes.Equal(n, needle) }) {
+			needles = append(needles, needle)
+		}
+		if len(needles) > maxNeedles {
+			return func([]byte) bool { return true }
+		}
+	}
+	return func(doc []byte) bool {
+		return slices.ContainsFunc(needles, func(n []byte) bool { return bytes.Contains(doc, n) })
+	}
+}
+
+// affected returns the objects that refer to a lost target.
+func (r *removal) affected(ctx context.Context) (list []consequence, _ error) {
+	mayRefer := r.mayRefer()
+	err := r.view(r.deletions...).eachReferrer(ctx, func(k Kind, d record.Doc) (err error) {
+		if !mayRefer(d.Value) {
+			return nil
+		}
+		c := consequence{kind: k, doc: d, effect: -1}
+		c.doc.Value, err = k.detach(d.Value, func(ref Ref) {
+			if l, lost := r.lost[ref.Target()]; lost && !ref.Pattern {
+				c.add(ref, l)
+			}
+		})
+		if c.effect == Removed {
+			c.doc.Value = nil
+		} else if bytes.Equal(c.doc.Value, d.Value) {
+			c.doc = record.Doc{}
+		}
+		if c.effect >= 0 {
+			list = append(list, c)
+		}
+		return err
+	})
+	return list, err
+}
+
+func (c *consequence) add(ref Ref, l loss) {
+	effect := Broken
+	if ref.Detach != nil {
+		effect = ref.Detach()
+	}
+	owned := l.decommissioned && ref.Owner && effect != Dropped
+	if owned {
+		effect = Removed
+	}
+	forced := !owned && (!l.decommissioned || effect != Dropped)
+	if c.effect == Removed && !c.forced {
+		return // it goes with its node anyway
+	}
+	if owned || effect > c.effect || forced && !c.forced {
+		c.link = Link{c.kind.Describe().Name, c.doc.Name, ref.Field, l.what}
+	}
+	c.effect, c.forced = max(c.effect, effect), !owned && (c.forced || forced)
+}
+
+// plan returns the writes, with the objects that refer to others first, and what they do.
+func (r *removal) plan(ctx context.Context, change Change) (writes []record.Doc, notes []string, _ error) {
+	roots := slices.Clone(r.deletions)
+	var done []consequence
+	for {
+		list, err := r.affected(ctx)
+		if err != nil {
+			return nil, nil, err
+		}
+		removed := slices.DeleteFunc(slices.Clone(list), func(c consequence) bool { return c.effect != Removed || c.forced && !change.Force })
+		if len(removed) == 0 {
+			done = append(done, list...)
+			break
+		}
+		if err := r.lose(ctx, removed); err != nil {
+			return nil, nil, err
+		}
+		done = append(done, removed...)
+	}
+	forced := slices.DeleteFunc(slices.Clone(done), func(c consequence) bool { return !c.forced })
+	if len(forced) > 0 && !change.Force {
+		return nil, nil, inUse(forced)
+	}
+	for _, c := range forced {
+		if change.MayWrite != nil {
+			if err := change.MayWrite(c.kind.Describe()); err != nil {
+				return nil, nil, fmt.Errorf("%s uses %s: %w", c.link.user(), c.link.To, err)
+			}
+		}
+	}
+	slices.SortStableFunc(done, func(a, b consequence) int { return int(b.effect - a.effect) })
+	for _, c := range done {
+		if notes = append(notes, c.String()); c.doc.Class != "" {
+			writes = append(writes, c.doc)
+		}
+	}
+	return append(writes, roots...), notes, r.validateDependents(ctx, done)
+}
+
+func (r *removal) validateDependents(ctx context.Context, done []consequence) error {
+	for _, k := range r.Kinds {
+		var writes []record.Doc
+		for _, c := range done {
+			if c.kind == k && c.doc.Value != nil {
+				writes = append(writes, c.doc)
+			}
+		}
+		if len(writes) == 0 || !k.validatesAll() {
+			continue
+		}
+		all, err := r.view(slices.Concat(writes, r.deletions)...).docs(ctx, k)
+		if err != nil {
+			return err
+		}
+		if err := k.validateAll(all); err != nil {
+			return fmt.Errorf("its users cannot do without it: %w", err)
+		}
+	}
+	return nil
+}
+
+// inUse refuses a removal, and names the users of the first object that has any.
+func inUse(list []consequence) error {
+	target := list[0].link.To
+	var users []string
+	for _, c := range list {
+		if c.link.To == target && len(users) < maxNamed {
+			users = append(users, c.link.user())
+		}
+	}
+	text, action := users[0]+" still uses "+target.String(), "change or remove the "+list[0].link.Kind
+	if n := len(users) - 1; n > 0 {
+		text = strings.Join(users[:n], ", ") + " and " + users[n] + " still use " + target.String()
+	}
+	if len(list) > 1 {
+		action = "change or remove them"
+	}
+	if more := len(list) - len(users); more > 0 {
+		text += fmt.Sprintf(" (%d more objects prevent this removal)", more)
+	}
+	return futago.Errorf(futago.CodeConflict, "%s", text).WithAction("%s first, or use --force (with --dry-run to see its effects)", action)
+}
+
+func (c Catalog) planRemoval(ctx context.Context, k Kind, change Change) ([]record.Doc, []string, error) {
+	old, err := c.stored(ctx, k, change.Remove)
+	if err != nil {
+		return nil, nil, err
+	}
+	if !change.allows(old) {
+		return nil, nil, fmt.Errorf("%s %q: %w", k.Describe().Name, change.Remove, ErrPrecondition)
+	}
+	if err := k.check(ctx, c.Reader, old, nil); err != nil {
+		return nil, nil, err
+	}
+	r := removal{Catalog: c, lost: map[Target]loss{}}
+	if err := r.lose(ctx, []consequence{{kind: k, doc: record.Doc{Class: k.Describe().Class, Name: change.Remove}}}); err != nil {
+		return nil, nil, err
+	}
+	return r.plan(ctx, change)
+}
+
+// PlanFacilityRemoval plans what removing nodes and scopes does to the objects that use them.
+func (c Catalog) PlanFacilityRemoval(ctx context.Context, nodes, scopes []futago.FacilityID, change Change) (b record.Batch, out Outcome, err error) {
+	if b, err = record.Begin(ctx, c.Reader, record.Configuration); err != nil {
+		return b, out, err
+	}
+	r := removal{Catalog: c, lost: map[Target]loss{}}
+	for _, id := range nodes {
+		r.lost[Target{ClassFacility, string(id)}] = loss{Target{"node", string(id)}, true}
+	}
+	for _, id := range scopes {
+		r.lost[Target{ClassFacility, string(id)}] = loss{what: Target{"scope", string(id)}}
+	}
+	if b.Writes, out.Notes, err = r.plan(ctx, change); err != nil {
+		return b, out, err
+	}
+	return b, out, c.gate(&b)
+}
+
+// brokenBy describes the references to parts of objects, such as jobs, that writes take away.
+func (c Catalog) brokenBy(ctx context.Context, k Kind, writes []record.Doc) (notes []string, _ error) {
+	lost := map[Target]bool{}
+	for i := 0; k.Describe().Alias != "" && i < len(writes); i++ {
+		w := writes[i]
+		old, err := c.Reader.Get(ctx, w.Class, w.Name)
+		if err != nil {
+			return nil, err
+		} else if old == nil {
+			continue
+		}
+		for _, doc := range []struct {
+			value []byte
+			lost  bool
+		}{{old, true}, {w.Value, false}} {
+			targets, err := k.Provides(w.Name, doc.value)
+			if err != nil {
+				return nil, err
+			}
+			for _, t := range targets {
+				if lost[t] = true; !doc.lost {
+					delete(lost, t)
+				}
+			}
+		}
+	}
+	if len(lost) == 0 {
+		return nil, nil
+	}
+	links, err := c.view(writes...).links(ctx, func(t Target) (bool, error) { return lost[t], nil })
+	for _, l := range links {
+		notes = append(notes, consequence{effect: Broken, link: l}.String())
+	}
+	return notes, err
+}

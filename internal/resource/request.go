@@ -1,0 +1,36 @@
+package resource
+
+import "context"
+
+// Request is how a client asked for a change, and collects what the change has to report.
+// It travels in the context, because the methods of httpapi.Backend are released and cannot
+// take further arguments.
+type Request struct {
+	DryRun, Force bool
+	// Assumed are targets that count as existing.
+	Assumed []Target
+	// MayWrite refuses a kind whose objects the client may not change by force.
+	MayWrite func(Info) error
+	// Precondition is evaluated before each attempt, while no other change is in progress.
+	Precondition func(context.Context) error
+	// Writing is called for each object before it is written.
+	Writing func(ctx context.Context, k Kind, name string)
+
+	// Notes are the warnings and side effects of the change.
+	Notes []string
+}
+
+type requestKey struct{}
+
+// WithRequest attaches r to the changes that are made with the returned context.
+func WithRequest(ctx context.Context, r *Request) context.Context {
+	return context.WithValue(ctx, requestKey{}, r)
+}
+
+// RequestOf returns the context's request, or an empty one.
+func RequestOf(ctx context.Context) *Request {
+	if r, ok := ctx.Value(requestKey{}).(*Request); ok {
+		return r
+	}
+	return &Request{}
+}

@@ -1,0 +1,145 @@
+// Package catalog commits changes of configuration objects, of every kind in package kinds.
+// It plans a change against the local replica, turns the plan into log entries, and plans
+// again if another change came first.
+package catalog
+
+import (
+	"context"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// editTimeout bounds the wait for a turn and all attempts.
+const editTimeout = 20 * time.Second
+
+// Of returns the catalog of a replica.
+func Of(r *task.Replica, keys resource.Keys) resource.Catalog {
+	return resource.Catalog{
+		Kinds: kinds.All, Reader: r.Records(), Keys: keys,
+		Facility: func(_ context.Context, id futago.FacilityID) (bool, error) {
+			x := r.Machine.Index(private.Key{})
+			_, node := x.Node(id)
+			_, scope := x.Scope(id)
+			return node || scope, nil
+		},
+	}
+}
+
+// Editor makes the change of one request. It takes its options from [resource.RequestOf].
+type Editor struct {
+	Replica *task.Replica
+	Keys    resource.Keys
+	Now     func() time.Time
+	// Turn has one slot, which a manager's editors hold one at a time.
+	Turn chan struct{}
+	// ID identifies the request. A change that was applied under it is not made again.
+	ID command.ID
+	// Propose returns once the entry is applied here, also if apply refused it.
+	Propose func(context.Context, command.ID, command.Proposal) error
+	// Require fails, naming the manager to upgrade, unless the cluster has a version.
+	Require func(context.Context, clusterversion.Version) error
+}
+
+// Change commits the change that build returns, which it calls for each attempt.
+func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.Context) (resource.Change, error)) (out resource.Outcome, _ error) {
+	request := resource.RequestOf(ctx)
+	err := e.edit(ctx, func(ctx context.Context, repeated bool) (p plan, _ error) {
+		if repeated && k.Describe().OwnRoutes {
+			return p, nil
+		}
+		c, err := build(ctx)
+		if err != nil || repeated && c.Remove != "" {
+			return p, err
+		}
+		if repeated { // only the reply is needed
+			c = resource.Change{Set: c.Set, DryRun: true}
+		}
+		c.Force, c.Assumed, c.MayWrite, p.dryRun = request.Force, request.Assumed, request.MayWrite, c.DryRun
+		p.batch, out, err = Of(e.Replica, e.Keys).Plan(ctx, k, c)
+		p.notes = out.Notes
+		return p, err
+	})
+	return out, err
+}
+
+// plan is one attempt's change.
+type plan struct {
+	batch      record.Batch
+	repository *command.ChangeRepository
+	notes      []string
+	dryRun     bool
+}
+
+// stamp changes with everything that makes apply refuse a plan as outdated.
+type stamp struct{ step, repository uint64 }
+
+func stampOf(ctx context.Context, r *task.Replica) (stamp, error) {
+	b, err := record.Begin(ctx, r.Records(), record.Configuration)
+	return stamp{b.Step, r.Machine.Index(private.Key{}).Revision(private.Key{})}, err
+}
+
+func (e Editor) edit(ctx context.Context, prepare func(ctx context.Context, repeated bool) (plan, error)) error {
+	ctx, cancel := context.WithTimeout(ctx, editTimeout)
+	defer cancel()
+	select {
+	case e.Turn <- struct{}{}:
+		defer func() { <-e.Turn }()
+	case <-ctx.Done():
+		return futago.Errorf(futago.CodeUnavailable, "too many configuration changes are waiting").WithAction("try again")
+	}
+	request := resource.RequestOf(ctx)
+	repeated, err := e.Replica.Store.Remembered(ctx, private.Key{}, e.ID)
+	if err != nil {
+		return err
+	}
+	for try := byte(0); ; try++ {
+		before, err := stampOf(ctx, e.Replica)
+		if err == nil && request.Precondition != nil && !repeated {
+			err = request.Precondition(ctx)
+		}
+		if err != nil {
+			return err
+		}
+		p, err := prepare(ctx, repeated)
+		if err != nil || repeated {
+			return err
+		}
+		p.batch.Step, p.dryRun = before.step, p.dryRun || request.DryRun
+		start := eventrule.Start{Event: e.Replica.Machine.Applied().NextEvent, Changed: e.Now().UTC()}
+		if err := eventrule.Complete(ctx, e.Replica.Records(), &p.batch, start); err != nil {
+			return err
+		}
+		if err = e.commit(ctx, p, try); err == nil {
+			request.Notes = append(request.Notes, p.notes...)
+		}
+		if futago.CodeOf(err) != futago.CodeConflict {
+			return err
+		}
+		// The first refusal may be the remembered one of an earlier request with this ID.
+		if after, failure := stampOf(ctx, e.Replica); failure != nil || after == before && try > 0 {
+			return err
+		}
+	}
+}
+
+// Rewrite commits documents of one kind without validating them again, and advances b for
+// the next call. It fails with CodeConflict if the configuration has changed since b began.
+func (e Editor) Rewrite(ctx context.Context, b *record.Batch) error {
+	if err := e.commit(ctx, plan{batch: *b}, 0); err != nil {
+		return err
+	}
+	at, _, err := record.Positions.Get(ctx, e.Replica.Records(), record.Configuration)
+	if at.Proposal == e.ID.String() { // below cluster version 3, not every kind takes a step
+		b.Step = at.Step
+	}
+	return err
+}

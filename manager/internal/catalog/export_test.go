@@ -1,0 +1,16 @@
+package catalog
+
+import (
+	"context"
+	"time"
+
+	"github.com/futago/futago/manager/internal/task"
+)
+
+// Await is Report on a machine of any speed.
+func (d *Dangling) Await(ctx context.Context, r *task.Replica) []string {
+	d.notBefore = time.Time{}
+	d.Report(ctx, r)
+	<-d.done
+	return d.Report(ctx, r)
+}

@@ -1,0 +1,122 @@
+package catalog_test
+
+import (
+	"context"
+	"encoding/json"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/catalog"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/repository"
+)
+
+// objects uses every field that can name another object, by collection. Each name begins
+// with x- and occurs nowhere else, so a text search finds the users without the declarations.
+var objects = map[string]string{
+	"nodes":  `[{"id":"x-web1"}, {"id":"x-web2"}, {"id":"x-old"}, {"id":"x-router"}, {"id":"x-vm"}, {"id":"x-host"}, {"id":"x-batch"}]`,
+	"scopes": `[{"id":"x-WEB","nodes":["x-web1","x-web2","x-old"]}, {"id":"x-LAB"}]`,
+	"roles":  `[{"name":"x-team","permissions":{"jobs":"read"},"scopes":["x-LAB"],"units":["x-child"]}, {"name":"x-wide","permissions":{},"scopes":["x-WEB","x-old"]}]`,
+	"users":  `[{"name":"x-user","role":"x-team"}]`,
+	"tokens": `[{"id":"x-token","role":"x-team"}]`,
+	"directories": `[{"name":"x-corp","urls":["ldaps://ldap.example.com"],"bind_dn":"cn=a","bind_password":"p","base_dn":"dc=a",
+		"groups":[{"dn":"cn=ops","role":"x-wide"}]}]`,
+	"calendars": `[{"name":"x-office","time_zone":"UTC","holidays":["x-closed"],"rules":[{}]}, {"name":"x-closed","time_zone":"UTC","rules":[{}]}]`,
+	"monitors": `[{"name":"x-ping","on":"x-WEB","calendar":"x-office","ping":{},"overrides":[{"on":"x-old","disabled":true},{"on":"x-LAB","disabled":true}]},
+		{"name":"x-own","on":"x-old","ping":{}}, {"name":"x-uplink","on":"x-router","ping":{}}]`,
+	"job-queues": `[{"name":"x-tapes","places":1}]`,
+	"groups": `[{"name":"x-front","apart":["x-back"],"manual":true,
+		"resources":[{"name":"vs","virtual_service":{"address":"192.0.2.1","port":80,"scope":"x-WEB"}}],
+		"monitors":[{"name":"m","guest_probe":{"guests":["x-vm"]}}]},
+		{"name":"x-back","apart":["x-front"],"manual":true,"resources":[{"name":"s","exec":{"start":"true"}}]}]`,
+	"jobs": `[{"id":"x-parent","jobs":[
+			{"id":"a","on":"x-batch","queue":"x-tapes","calendar":"x-office","run":{"command":"true"}},
+			{"id":"b","on":"x-web1","monitor":{"name":"x-ping"},"when":{"any":[{"unit":"x-other","job":"j"}]}},
+			{"id":"c","on":"x-web1","lb":{"drain":"x-front/vs"}},
+			{"id":"d","on":"x-web1","transfer":{"from":"x-web2","path":"/a","directory":"/b"}},
+			{"id":"e","start":{"unit":"x-child","job":"j"}}]},
+		{"id":"x-child","jobs":[{"id":"j","approval":{"question":"q"}}]}, {"id":"x-other","jobs":[{"id":"j","approval":{"question":"q"}}]}]`,
+	"channels": `[{"name":"x-repair","job":{"unit":"x-child","job":"j"}}, {"name":"x-hook","webhook":{"url":"http://192.0.2.1/"}}]`,
+	"routes": `[{"name":"x-route","on":["x-WEB","x-old"],"alerts":["x-ping","x-link"],"calendar":"x-office","channels":["x-repair","x-hook"],
+		"escalate":[{"after":"1m","channels":["x-hook"],"calendar":"x-closed"}]}]`,
+	"silences":     `[{"name":"x-window","on":["x-old"],"alerts":["x-own"],"calendar":"x-office"}]`,
+	"dependencies": `[{"name":"x-branch","on":["x-WEB"],"parents":["x-router"],"alerts":["x-uplink"]}]`,
+	"rules":        `[{"name":"x-link","on":"x-LAB","calendar":"x-office","event":{"pattern":"down"}}, {"name":"x-noise","on":"x-old","event":{"pattern":"up"}}]`,
+	"guests":       `[{"name":"x-vm","hypervisor":"x-host","probes":[{"name":"memory","memory":{}}]}]`,
+	"triggers": `[{"name":"x-night","start":{"unit":"x-parent","job":"a"},"schedule":{"cron":"0 0 * * *","calendar":"x-office"}},
+		{"name":"x-event","start":{"unit":"x-other"},"event":{"from":["x-LAB","x-old"]}},
+		{"name":"x-file","start":{"unit":"x-other"},"file":{"on":"x-batch","path":"/in/*"}}]`,
+	"settings/registration": `[{"revision":0,"rules":[{"subnet":"192.0.2.0/24","scopes":["x-LAB"]}]}]`,
+}
+
+type site struct{ *replicatest.Solo }
+
+func decode[T any](tb testing.TB, text string) (v T) {
+	tb.Helper()
+	if err := json.Unmarshal([]byte(text), &v); err != nil {
+		tb.Fatalf("%v: %s", err, text)
+	}
+	return v
+}
+
+func newSite(t *testing.T, v clusterversion.Version) site {
+	s := site{replicatest.NewSoloAt(t, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), v)}
+	_, err := s.Editor().ChangeRepository(t.Context(), func(e *repository.Edit) error {
+		return e.Import(futago.Repository{Nodes: decode[[]futago.Node](t, objects["nodes"]), Scopes: decode[[]futago.Scope](t, objects["scopes"])}, false)
+	})
+	s.Must(err)
+	for _, k := range kinds.All {
+		if text := objects[k.Describe().Plural]; text != "" && k != kinds.Nodes && k != kinds.Scopes {
+			s.Must(s.set(&resource.Request{}, k, text))
+		}
+	}
+	return s
+}
+
+func (s site) change(e catalog.Editor, r *resource.Request, k resource.Kind, c resource.Change) error {
+	_, err := e.Change(resource.WithRequest(s.Context(), r), k, func(context.Context) (resource.Change, error) { return c, nil })
+	return err
+}
+
+func (s site) set(r *resource.Request, k resource.Kind, list string) error {
+	return s.change(s.Editor(), r, k, resource.Change{Set: decode[[]json.RawMessage](s, list)})
+}
+
+func (s site) remove(r *resource.Request, k resource.Kind, name string) error {
+	if k != kinds.Nodes && k != kinds.Scopes {
+		return s.change(s.Editor(), r, k, resource.Change{Remove: name})
+	}
+	_, err := s.Editor().ChangeRepository(resource.WithRequest(s.Context(), r), func(e *repository.Edit) error { return e.Remove(futago.FacilityID(name)) })
+	return err
+}
+
+type object struct {
+	kind resource.Kind
+	name string
+}
+
+// stored returns the text of every object.
+func (s site) stored() map[object]string {
+	all := map[object]string{}
+	for _, k := range kinds.All {
+		docs, err := s.Records().Scan(s.Context(), k.Describe().Class, record.Range{})
+		s.Must(err)
+		for _, d := range docs {
+			if k.Describe().Stores(d.Class, d.Name) {
+				all[object{k, d.Name}] = string(d.Value)
+			}
+		}
+	}
+	return all
+}
+
+func (s site) dangling() []resource.Link {
+	links, err := catalog.Of(s.Replica(), nil).Dangling(s.Context())
+	s.Must(err)
+	return links
+}

@@ -1,0 +1,25 @@
+package replicatest
+
+import (
+	"context"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/manager/internal/catalog"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// Editor returns the editor of one request. It never raises the cluster version.
+func (c *Client) Editor() catalog.Editor {
+	return catalog.Editor{
+		Replica: c.Replica(), Keys: Keys{}, Now: c.Now, Turn: make(chan struct{}, 1), ID: task.NewID(),
+		Propose: func(_ context.Context, id command.ID, p command.Proposal) error {
+			*p.Header() = command.Meta{ID: id, At: c.Now().UTC(), By: "test"}
+			return c.commit(p)
+		},
+		Require: func(_ context.Context, v clusterversion.Version) error {
+			return futago.Errorf(futago.CodeIncompatible, "this change needs cluster version %d", v)
+		},
+	}
+}
