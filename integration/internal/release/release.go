@@ -63,10 +63,11 @@ func (r Release) Source(tb testing.TB) string {
 }
 
 // Build compiles cmd/name in a source directory and returns the binary's path.
-func Build(tb testing.TB, source, name, tags string) string {
+func Build(tb testing.TB, source, name, tags string, flags ...string) string {
 	tb.Helper()
 	bin := filepath.Join(tb.TempDir(), name)
-	run(tb, source, "go", "build", "-buildvcs=false", "-pgo=off", "-tags="+tags, "-o", bin, "./cmd/"+name)
+	args := append([]string{"build", "-buildvcs=false", "-pgo=off", "-tags=" + tags, "-o", bin}, flags...)
+	run(tb, source, "go", append(args, "./cmd/"+name)...)
 	return bin
 }
 
