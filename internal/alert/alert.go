@@ -242,6 +242,8 @@ type Message struct {
 	// Digest says that a rate limit or a backlog has merged several notifications.
 	Digest bool     `json:"digest,omitempty"`
 	Alerts []Notice `json:"alerts"`
+	// Done names the parts that earlier attempts finished, such as a mail's recipients.
+	Done []string `json:"-"`
 }
 
 // The statuses of a message. It is Resolved if all its alerts are, and "removed" if they are closed but not all resolved.

@@ -124,7 +124,10 @@ type Failure struct {
 	// Permanent says that the receiver will never take this message.
 	Permanent bool
 	// Partial says that some recipients have it, so it must not be sent again.
-	Partial    bool
+	Partial bool
+	// Done names the parts that were accepted so far. The next attempt gets them as
+	// Message.Done, and leaves them out.
+	Done       []string
 	RetryAfter time.Duration
 }
 
