@@ -355,6 +355,16 @@ components:
           format: int64
           minimum: 0
           type: integer
+        detail:
+          description: Longer text about the problem, such as a job's last lines.
+          type: string
+        earlier:
+          description: The occurrences before the latest whose notifications may still be due.
+          items:
+            $ref: "#/components/schemas/AlertOccurrence"
+          type:
+            - array
+            - "null"
         event:
           format: int64
           minimum: 0
@@ -407,9 +417,15 @@ components:
             - unknown
             - ok
             - removed
+            - info
           type: string
         problem:
           $ref: "#/components/schemas/AlertProblem"
+        repeats:
+          description: Further occurrences that are each notified, such as failed sessions.
+          format: int64
+          minimum: 0
+          type: integer
         since:
           format: date-time
           type: string
@@ -418,6 +434,9 @@ components:
             - monitor
             - rule
             - system
+          type: string
+        unit:
+          description: The job unit that the alert is about.
           type: string
         withheld:
           type: string
@@ -494,6 +513,52 @@ components:
         - at
         - text
       type: object
+    AlertExclusion:
+      additionalProperties: false
+      properties:
+        alerts:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        keys:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        "on":
+          items:
+            description: Id of a node or a scope.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        priorities:
+          items:
+            enum:
+              - critical
+              - warning
+              - unknown
+              - info
+            type: string
+          type:
+            - array
+            - "null"
+        units:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        variables:
+          additionalProperties:
+            type: string
+          type: object
+      type: object
     AlertNotified:
       properties:
         at:
@@ -503,6 +568,10 @@ components:
           type: string
         priority:
           type: string
+        repeats:
+          format: int64
+          minimum: 0
+          type: integer
         route:
           type: string
       required:
@@ -510,6 +579,23 @@ components:
         - route
         - priority
         - at
+      type: object
+    AlertOccurrence:
+      properties:
+        detail:
+          type: string
+        message:
+          type: string
+        priority:
+          type: string
+        repeats:
+          format: int64
+          minimum: 0
+          type: integer
+      required:
+        - repeats
+        - priority
+        - message
       type: object
     AlertOperation:
       additionalProperties: false
@@ -623,6 +709,13 @@ components:
           type:
             - array
             - "null"
+        except:
+          description: Leaves out the alerts that any of these selects.
+          items:
+            $ref: "#/components/schemas/AlertExclusion"
+          type:
+            - array
+            - "null"
         group_by:
           description: Alerts share a message only if these are equal.
           items:
@@ -641,6 +734,13 @@ components:
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
+        keys:
+          description: Keys, such as ports or mount points; * and ? are wildcards.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         limit:
           $ref: "#/components/schemas/AlertRateLimit"
         name:
@@ -656,11 +756,13 @@ components:
             - array
             - "null"
         priorities:
+          description: A route sends info only if it is listed.
           items:
             enum:
               - critical
               - warning
               - unknown
+              - info
             type: string
           type:
             - array
@@ -672,6 +774,18 @@ components:
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
+        units:
+          description: Job units; * and ? are wildcards.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        variables:
+          additionalProperties:
+            type: string
+          description: Variables that the node must all have; * and ? are wildcards in values.
+          type: object
       required:
         - name
         - channels
@@ -710,9 +824,23 @@ components:
           type: string
         comment:
           type: string
+        except:
+          description: Leaves out the alerts that any of these selects.
+          items:
+            $ref: "#/components/schemas/AlertExclusion"
+          type:
+            - array
+            - "null"
         from:
           format: date-time
           type: string
+        keys:
+          description: Keys, such as ports or mount points; * and ? are wildcards.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         name:
           type: string
         "on":
@@ -726,11 +854,13 @@ components:
             - array
             - "null"
         priorities:
+          description: A route sends info only if it is listed.
           items:
             enum:
               - critical
               - warning
               - unknown
+              - info
             type: string
           type:
             - array
@@ -738,9 +868,21 @@ components:
         subject:
           $ref: "#/components/schemas/AlertSubject"
           description: Only exactly this subject.
+        units:
+          description: Job units; * and ? are wildcards.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         until:
           format: date-time
           type: string
+        variables:
+          additionalProperties:
+            type: string
+          description: Variables that the node must all have; * and ? are wildcards in values.
+          type: object
       required:
         - name
       type: object
@@ -7795,14 +7937,17 @@ paths:
           schema:
             description: Monitor, rule or built-in alert; * and ? are wildcards.
             type: string
-        - explode: false
+        - description: Notifications with info are listed only among resolved alerts, and only with this filter.
+          explode: false
           in: query
           name: priority
           schema:
+            description: Notifications with info are listed only among resolved alerts, and only with this filter.
             enum:
               - critical
               - warning
               - unknown
+              - info
             type: string
         - description: The previous page's next.
           explode: false

@@ -27,6 +27,8 @@ const (
 	OK       Priority = "ok"
 	// Removed closes an alert without a recovery: what it was about is no longer monitored.
 	Removed Priority = "removed"
+	// Info reports something once, through the routes that list it. It opens no alert and has no recovery.
+	Info Priority = "info"
 )
 
 // Closes reports whether the priority ends an alert.
@@ -34,13 +36,13 @@ func (p Priority) Closes() bool { return p == OK || p == Removed }
 
 // MinVersion implements [clusterversion.Gated].
 func (p Priority) MinVersion() clusterversion.Version {
-	if p == Removed {
+	if p == Removed || p == Info {
 		return clusterversion.V3
 	}
 	return clusterversion.V1
 }
 
-// Rank orders priorities from 0 for OK to 3 for Critical. Removed, like an invalid one, has -1.
+// Rank orders priorities from 0 for OK to 3 for Critical. Removed and Info, like an invalid one, have -1.
 func (p Priority) Rank() int { return slices.Index([]Priority{OK, Unknown, Warning, Critical}, p) }
 
 // Source is the kind of thing that raises an alert.
@@ -96,6 +98,13 @@ type Signal struct {
 	Expire time.Duration
 	// Exceeded is stored in the alert; see [Alert].
 	Exceeded []string
+	// Again says that this is a further occurrence, which is notified although the alert is
+	// open and its priority unchanged.
+	Again bool
+	// Detail is longer text, such as a job's last lines. Its last MaxDetail bytes are kept.
+	Detail string
+	// Unit is the job unit that routes and silences select by.
+	Unit string
 }
 
 // Limits.
@@ -104,7 +113,9 @@ const (
 	MaxExtras  = 500    // Writes and Events in one Input; together at most 1 MiB
 	MaxLive    = 50_000 // open alerts, and resolved ones with notifications still due
 	MaxText    = 1024   // bytes of a message or comment
+	MaxDetail  = 4096   // bytes
 
+	maxEarlier = 10 // occurrences of one alert that wait for their notification
 	maxKey     = 256
 	maxHistory = 10 << 10 // bytes
 )
@@ -128,7 +139,7 @@ type Sink interface {
 type Alert struct {
 	ID uint64 `json:"id"`
 	Subject
-	Priority Priority `json:"priority" enum:"critical,warning,unknown,ok,removed"`
+	Priority Priority `json:"priority" enum:"critical,warning,unknown,ok,removed,info"`
 	Message  string   `json:"message"`
 	NoData   bool     `json:"no_data,omitempty"`
 	Event    uint64   `json:"event,omitempty"`
@@ -136,7 +147,11 @@ type Alert struct {
 	// leader drops the field when it rewrites the alert, so it is never out of date.
 	Exceeded []string `json:"exceeded,omitzero" doc:"The metrics of a monitor that are beyond a threshold and have not recovered."`
 	// Count is the number of problem signals.
-	Count uint64 `json:"count"`
+	Count   uint64       `json:"count"`
+	Detail  string       `json:"detail,omitzero" since:"3" doc:"Longer text about the problem, such as a job's last lines."`
+	Unit    string       `json:"unit,omitzero" since:"3" doc:"The job unit that the alert is about."`
+	Repeats uint64       `json:"repeats,omitzero" since:"3" doc:"Further occurrences that are each notified, such as failed sessions."`
+	Earlier []Occurrence `json:"earlier,omitzero" since:"3" doc:"The occurrences before the latest whose notifications may still be due."`
 
 	Since     time.Time `json:"since"`
 	ChangedAt time.Time `json:"changed_at"`
@@ -164,6 +179,14 @@ type Problem struct {
 	Message  string   `json:"message"`
 }
 
+// Occurrence is what an alert reported before it occurred again.
+type Occurrence struct {
+	Problem
+	Detail string `json:"detail,omitempty"`
+	// Repeats is the alert's at that time.
+	Repeats uint64 `json:"repeats"`
+}
+
 // Ack is an acknowledgement. It stops reminders and escalation until it expires or the
 // alert gets worse.
 type Ack struct {
@@ -178,6 +201,8 @@ type Notified struct {
 	Route    string    `json:"route"`
 	Priority Priority  `json:"priority"`
 	At       time.Time `json:"at"`
+	// Repeats says which occurrence it was about.
+	Repeats uint64 `json:"repeats,omitzero" since:"3"`
 }
 
 // Entry is one line of an alert's history.
@@ -190,8 +215,8 @@ type Entry struct {
 	Request string `json:"request,omitempty"`
 }
 
-// Open reports whether the alert is neither resolved nor removed.
-func (a *Alert) Open() bool { return !a.Priority.Closes() }
+// Open reports whether the alert is a problem that is neither resolved nor removed.
+func (a *Alert) Open() bool { return !a.Priority.Closes() && a.Priority != Info }
 
 // ending is the reason and status of the notification of a closed alert.
 func (a *Alert) ending() string {
@@ -205,6 +230,8 @@ func (a *Alert) ending() string {
 func (a *Alert) Status() string {
 	status := "pending"
 	switch {
+	case a.Priority == Info:
+		return string(Info)
 	case !a.Open():
 		return a.ending() + " after " + a.ChangedAt.Sub(a.Since).Round(time.Second).String()
 	case a.Ack != nil:
@@ -231,11 +258,19 @@ func (a *Alert) LastProblem() Problem {
 	return Problem{a.Priority, a.Message}
 }
 
+// occurrence returns the oldest occurrence that is kept from a number on, or else the latest.
+func (a *Alert) occurrence(from uint64) Occurrence {
+	if i := slices.IndexFunc(a.Earlier, func(o Occurrence) bool { return o.Repeats >= from }); i >= 0 {
+		return a.Earlier[i]
+	}
+	return Occurrence{a.LastProblem(), a.Detail, a.Repeats}
+}
+
 // Message is one notification, and the default body of a webhook.
 type Message struct {
 	// ID is the same in every attempt, on either manager.
 	ID      string    `json:"id"`
-	Status  string    `json:"status" enum:"firing,resolved,removed"`
+	Status  string    `json:"status" enum:"firing,resolved,removed,info"`
 	Route   string    `json:"route"`
 	Channel string    `json:"channel"`
 	At      time.Time `json:"at"`
@@ -246,7 +281,8 @@ type Message struct {
 	Done []string `json:"-"`
 }
 
-// The statuses of a message. It is Resolved if all its alerts are, and "removed" if they are closed but not all resolved.
+// The statuses of a message. It is Resolved if all its alerts are, "removed" if they are closed but not all resolved,
+// and "info" if none is a problem or its end.
 const (
 	Firing   = "firing"
 	Resolved = "resolved"
@@ -261,9 +297,13 @@ type Notice struct {
 	Previous Priority  `json:"previous,omitempty"`
 	Message  string    `json:"message"`
 	Since    time.Time `json:"since"`
-	Reason   string    `json:"reason" enum:"new,changed,reminder,escalation,resolved,removed"`
+	Reason   string    `json:"reason" enum:"new,changed,again,reminder,escalation,resolved,removed,info"`
 	NoData   bool      `json:"no_data,omitempty"`
 	Flapping bool      `json:"flapping,omitempty"`
+	Detail   string    `json:"detail,omitzero" since:"3"`
+	Unit     string    `json:"unit,omitzero" since:"3"`
+	// EndedAt is set in a recovery or removal, and if the problem is already over.
+	EndedAt time.Time `json:"ended_at,omitzero" since:"3"`
 }
 
 // The stored classes. Documents are named by [DocName].
@@ -283,6 +323,19 @@ func clip(s string, limit int) string {
 		if limit -= jsonSize(r); limit < 0 {
 			return s[:i] + "…"
 		}
+	}
+	return s
+}
+
+// clipStart is clip for text whose end matters most.
+func clipStart(s string, limit int) string {
+	s = strings.ToValidUTF8(s, "\uFFFD")
+	for end := len(s); end > 0; {
+		r, size := utf8.DecodeLastRuneInString(s[:end])
+		if limit -= jsonSize(r); limit < 0 {
+			return "…" + s[end:]
+		}
+		end -= size
 	}
 	return s
 }

@@ -2,7 +2,6 @@ package alert
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -10,62 +9,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
 )
-
-// Selector selects alerts. An empty field selects all.
-type Selector struct {
-	On         []futago.FacilityID `json:"on,omitempty" doc:"Nodes and scopes."`
-	Alerts     []string            `json:"alerts,omitempty" doc:"Names of monitors, rules or built-in alerts; * and ? are wildcards."`
-	Priorities []Priority          `json:"priorities,omitempty" enum:"critical,warning,unknown"`
-	Calendar   string              `json:"calendar,omitempty" doc:"Applies only while this calendar operates."`
-}
-
-const maxList = 100
-
-func (s *Selector) validate() error {
-	if len(s.On) > maxList {
-		return invalidf("on: has more than %d entries", maxList).WithAction("use a scope")
-	}
-	for _, p := range s.Priorities {
-		if p.Rank() < 1 {
-			return invalidf("priorities: %q is not critical, warning or unknown", p)
-		}
-	}
-	return validatePatterns(s.Alerts)
-}
-
-func validatePatterns(list []string) error {
-	if len(list) > maxList {
-		return invalidf("alerts: has more than %d entries", maxList)
-	}
-	for _, p := range list {
-		if _, err := path.Match(p, ""); err != nil {
-			return invalidf("alerts: %q is not a valid wildcard pattern", p)
-		}
-	}
-	return nil
-}
-
-func matchesName(patterns []string, name string) bool {
-	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(p string) bool {
-		ok, _ := path.Match(p, name)
-		return ok
-	})
-}
-
-// references takes the Detach of the calendar, because a missing one always operates.
-func (s *Selector) references(calendar func() resource.Effect) []resource.Ref {
-	return append(append(placeRefs("on", &s.On), alertRefs(s.Alerts)...), resource.Ref{Field: "calendar", Class: resource.ClassCalendar, Name: s.Calendar, Detach: calendar})
-}
-
-func placeRefs(field string, list *[]futago.FacilityID) []resource.Ref {
-	return resource.Each(resource.Ref{Field: field, Class: resource.ClassFacility, Owner: true}, list)
-}
-
-func alertRefs(patterns []string) []resource.Ref {
-	return resource.Patterns("alerts", resource.ClassAlert, slices.DeleteFunc(slices.Clone(patterns), func(p string) bool {
-		return slices.ContainsFunc(BuiltIn, func(name string) bool { return matchesName([]string{p}, name) })
-	}))
-}
 
 func cell[S ~string](list []S) string {
 	if len(list) == 0 {
@@ -232,10 +175,10 @@ var Dependencies = &resource.Declaration[Dependency]{
 		case d.wait() < 0 || d.wait() > time.Hour:
 			return invalidf("wait: must be between 0s and 1h")
 		}
-		return validatePatterns(d.Alerts)
+		return validatePatterns("alerts", d.Alerts)
 	},
 	References: func(d *Dependency) []resource.Ref {
-		return slices.Concat(placeRefs("on", &d.On), placeRefs("parents", &d.Parents), alertRefs(d.Alerts))
+		return slices.Concat(placeRefs("on", &d.On), placeRefs("parents", &d.Parents), alertRefs("alerts", d.Alerts))
 	},
 	Columns: []string{"on", "parents", "wait"},
 	Row:     func(d *Dependency) []string { return []string{cell(d.On), cell(d.Parents), d.wait().String()} },

@@ -87,7 +87,7 @@ func ripeGroups(now time.Time, list []due) (groups [][]due) {
 	index := map[key]int{}
 	for _, d := range list {
 		var k key
-		if d.ends() {
+		if d.ends() || d.alert.Priority == Info {
 			k.ending = d.reason
 		}
 		if d.route.wait() == 0 {
@@ -116,22 +116,32 @@ func ripeGroups(now time.Time, list []due) (groups [][]due) {
 func (s *State) queue(now time.Time, group []due, digest bool) {
 	s.counters.Messages++
 	m := &Delivery{Number: s.counters.Messages, Message: Message{
-		ID: fmt.Sprintf("%s-%d", s.nonce, s.counters.Messages), Status: Resolved, Route: group[0].route.Name, Channel: group[0].channel, At: now, Digest: digest,
+		ID: fmt.Sprintf("%s-%d", s.nonce, s.counters.Messages), Status: string(Info), Route: group[0].route.Name, Channel: group[0].channel, At: now, Digest: digest,
 	}}
 	for _, d := range group {
 		a := d.alert
 		n := Notice{ID: a.ID, Subject: a.Subject, Priority: a.Priority, Message: a.Message, Since: a.Since, Reason: d.reason, NoData: a.NoData, Flapping: a.Flapping}
+		o := a.occurrence(a.Repeats)
+		if d.reason == "new" {
+			o = a.occurrence(0)
+		}
+		if n.Unit = a.Unit; a.Priority.Closes() && s.v3() {
+			n.EndedAt = a.ChangedAt
+		}
 		if i := a.notified(m.Channel); i >= 0 {
-			n.Previous = a.Notified[i].Priority
+			n.Previous, o = a.Notified[i].Priority, a.occurrence(a.Notified[i].Repeats+1)
 			a.Notified = slices.Delete(a.Notified, i, i+1)
 		}
-		if d.ends() {
-			if a.Closed = append(a.Closed, m.Channel); m.Status == Resolved {
+		switch {
+		case a.Priority == Info:
+			a.Closed, n.Detail = append(a.Closed, m.Channel), a.Detail
+		case d.ends():
+			if a.Closed = append(a.Closed, m.Channel); m.Status == Resolved || m.Status == string(Info) {
 				m.Status = d.reason
 			}
-		} else {
-			m.Status, n.Priority, n.Message = Firing, a.LastProblem().Priority, a.LastProblem().Message
-			a.Notified = append(a.Notified, Notified{m.Channel, m.Route, n.Priority, now})
+		default:
+			m.Status, n.Priority, n.Message, n.Detail = Firing, o.Priority, o.Message, o.Detail
+			a.Notified = append(a.Notified, Notified{m.Channel, m.Route, n.Priority, now, o.Repeats})
 		}
 		m.Alerts = append(m.Alerts, n)
 		s.log(a, now, fmt.Sprintf("notification (%s) to channel %s by route %s", d.reason, m.Channel, m.Route)).Delivery = m.Number

@@ -47,6 +47,9 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 		if len(list) > 0 {
 			continue
 		}
+		if len(a.Earlier) > 0 && !waiting {
+			a.Earlier, s.dirty[id] = nil, true
+		}
 		if delete(s.active, id); !a.Open() && !waiting {
 			s.archive(a)
 		}
@@ -83,6 +86,8 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 	for _, n := range a.Notified {
 		r := p.route(n.Route)
 		switch {
+		case n.Repeats < a.Repeats && withheld == "" && p.operates(r.Calendar):
+			list = append(list, due{a, r, n.Channel, "again", a.ChangedAt.Add(r.wait())})
 		case !a.Open(): // regardless of silences and calendars
 			list = append(list, due{a, r, n.Channel, a.ending(), a.ChangedAt.Add(r.wait())})
 		case withheld != "" || !p.operates(r.Calendar):
@@ -139,7 +144,7 @@ func (p *policy) firstNotices(a *Alert) (list []due, withheld string) {
 	}
 	for i := range p.Routes {
 		r := &p.Routes[i]
-		if !p.selects(&r.Selector, a) {
+		if !p.routes(r, a) {
 			continue
 		}
 		if !p.operates(r.Calendar) {
@@ -148,6 +153,9 @@ func (p *policy) firstNotices(a *Alert) (list []due, withheld string) {
 		}
 		for n, step := range r.steps() {
 			d := due{alert: a, route: r, reason: "new", at: a.Since.Add(r.wait())}
+			if a.Priority == Info {
+				d.reason = string(Info)
+			}
 			if n > 0 {
 				if age < step.After.D() || !p.operates(step.Calendar) {
 					continue

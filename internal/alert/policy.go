@@ -36,7 +36,7 @@ func (c *Config) at(now time.Time, critical map[string]map[Subject]bool) *policy
 func (c *Config) Channels(now time.Time, a *Alert) (channels []string) {
 	p := c.at(now, nil)
 	for i := range c.Routes {
-		if r := &c.Routes[i]; p.selects(&r.Selector, a) && p.operates(r.Calendar) && p.silence(a) == "" {
+		if r := &c.Routes[i]; p.routes(r, a) && p.operates(r.Calendar) && p.silence(a) == "" {
 			channels = append(channels, r.Channels...)
 		}
 	}
@@ -65,12 +65,6 @@ func (p *policy) within(node string, facilities []futago.FacilityID) bool {
 		}
 	}
 	return slices.ContainsFunc(p.scopes[node], func(id futago.FacilityID) bool { return slices.Contains(facilities, id) })
-}
-
-// selects ignores the selector's calendar.
-func (p *policy) selects(s *Selector, a *Alert) bool {
-	return (len(s.Priorities) == 0 || slices.Contains(s.Priorities, a.LastProblem().Priority)) &&
-		matchesName(s.Alerts, a.Name) && (len(s.On) == 0 || p.within(a.Node, s.On))
 }
 
 // silence returns the reason why an alert is silenced, or "".

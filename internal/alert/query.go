@@ -17,7 +17,7 @@ type Query struct {
 	Resolved bool     `query:"resolved" doc:"List resolved alerts, newest first, instead of open ones, worst first."`
 	On       string   `query:"on" doc:"A node or scope."`
 	Name     string   `query:"name" doc:"Monitor, rule or built-in alert; * and ? are wildcards."`
-	Priority Priority `query:"priority" enum:"critical,warning,unknown"`
+	Priority Priority `query:"priority" enum:"critical,warning,unknown,info" doc:"Notifications with info are listed only among resolved alerts, and only with this filter."`
 	Cursor   uint64   `query:"cursor" doc:"The previous page's next."`
 	Limit    int      `query:"limit" minimum:"1" maximum:"1000" default:"100"`
 }
@@ -74,7 +74,7 @@ func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query
 			page.Next = list[i-1].cursor()
 			break
 		}
-		if a.History = nil; p.selects(&filter, &a) {
+		if a.History = nil; p.selects(&filter, &a) && (a.Priority != Info || q.Priority == Info) {
 			page.Alerts = append(page.Alerts, a)
 		}
 	}
@@ -82,7 +82,7 @@ func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query
 }
 
 // cursor sorts by priority, then by ID. It is exact as a JSON number.
-func (a *Alert) cursor() uint64 { return uint64(a.Priority.Rank())<<48 | a.ID }
+func (a *Alert) cursor() uint64 { return uint64(max(a.Priority.Rank(), 0))<<48 | a.ID }
 
 func (q Query) selector(nodes *repository.Index) (s Selector, err error) {
 	if id := futago.FacilityID(q.On); id != "" {

@@ -116,11 +116,18 @@ var overflow = Subject{Source: FromSystem, Name: "too-many-alerts"}
 
 func (s *State) signal(now time.Time, sig Signal) {
 	sig.Subject, sig.Message = sig.Clipped(), clip(sig.Message, MaxText)
-	if sig.NoData || sig.Priority.Rank() < 0 && sig.Priority != Removed {
+	sig.Detail, sig.Unit = clipStart(sig.Detail, MaxDetail), clip(sig.Unit, maxKey)
+	if !s.v3() {
+		sig.Again, sig.Detail, sig.Unit = false, "", ""
+	}
+	if sig.NoData || sig.Priority.Rank() < 0 && sig.Priority != Removed && sig.Priority != Info {
 		sig.Priority = Unknown
 	}
 	a := s.open[sig.Subject]
 	switch {
+	case sig.Priority == Info:
+		s.inform(now, sig)
+		return
 	case sig.Priority.Closes() && a == nil:
 		return
 	case sig.Priority == Removed && s.Version >= Removed.MinVersion():
@@ -136,19 +143,22 @@ func (s *State) signal(now time.Time, sig Signal) {
 		s.resolve(a, now, sig.Message)
 		return
 	case a == nil && len(s.live) >= capacity(sig.Source) && sig.Subject != overflow:
-		s.signal(now, Signal{
-			Subject: overflow, Priority: Critical, Expire: time.Hour,
-			Message: fmt.Sprintf("%d alerts are open, so new ones are dropped; the last was %s", len(s.live), sig.Title()),
-		})
+		s.drop(now, sig)
 		return
 	case a == nil:
-		a = s.raise(now, sig.Subject)
+		a, sig.Again = s.raise(now, sig.Subject), false
+	case sig.Again:
+		a.Earlier = append(a.Earlier[max(0, len(a.Earlier)+1-maxEarlier):], Occurrence{a.LastProblem(), clipStart(a.Detail, MaxText), a.Repeats})
+		a.Repeats++
 	}
 	worse := sig.Priority.Rank() > a.Priority.Rank()
 	if worse || sig.Priority != a.Priority && !sig.NoData && !a.Flapping {
 		a.Priority, a.ChangedAt = sig.Priority, now
 		s.log(a, now, string(sig.Priority)+": "+sig.Message)
 		s.index(a)
+	} else if sig.Again {
+		a.ChangedAt = now
+		s.log(a, now, "again: "+sig.Message)
 	} else if sig.NoData && !a.NoData {
 		s.log(a, now, "no data: "+sig.Message)
 	}
@@ -160,11 +170,34 @@ func (s *State) signal(now time.Time, sig Signal) {
 		}
 	}
 	a.Message, a.NoData, a.Event, a.ExpiresAt = sig.Message, sig.NoData, sig.Event, time.Time{}
-	a.Exceeded = sig.Exceeded
+	a.Exceeded, a.Detail, a.Unit = sig.Exceeded, sig.Detail, sig.Unit
 	if a.Count++; sig.Expire > 0 {
 		a.ExpiresAt = now.Add(sig.Expire)
 	}
 	s.touch(a)
+}
+
+// v3 reports whether the fields and values of cluster version 3 may be stored.
+func (s *State) v3() bool { return s.Version >= clusterversion.V3 }
+
+func (s *State) drop(now time.Time, sig Signal) {
+	s.signal(now, Signal{
+		Subject: overflow, Priority: Critical, Expire: time.Hour,
+		Message: fmt.Sprintf("%d alerts are open, so new ones are dropped; the last was %s", len(s.live), sig.Title()),
+	})
+}
+
+// inform records an Info signal as an alert that is never open.
+func (s *State) inform(now time.Time, sig Signal) {
+	switch {
+	case !s.v3(): // no route can select it
+	case len(s.live) >= capacity(FromRule):
+		s.drop(now, sig)
+	default:
+		a := s.raise(now, sig.Subject)
+		a.Priority, a.Message, a.Detail, a.Unit, a.Event, a.ChangedAt = Info, sig.Message, sig.Detail, sig.Unit, sig.Event, now
+		s.log(a, now, string(Info)+": "+sig.Message)
+	}
 }
 
 // capacity keeps a flood of events from crowding out monitors and Futago's own alerts.
@@ -217,6 +250,9 @@ func (s *State) close(a *Alert, now time.Time, as Priority, message string) {
 
 // index updates the look-up tables for a subject's newest alert.
 func (s *State) index(a *Alert) {
+	if a.Priority == Info {
+		return
+	}
 	if s.open[a.Subject] = a; !a.Open() {
 		delete(s.open, a.Subject)
 	}

@@ -43,7 +43,7 @@ func newWorld(t *testing.T, config string) *world {
 	w := &world{t: t, now: time.Date(2027, 1, 4, 8, 0, 0, 0, time.UTC), config: alert.Config{
 		Routes: c.Routes, Silences: c.Silences, Dependencies: c.Dependencies,
 		Calendars: must(calendar.Compile([]futago.Calendar{{Name: "nine", TimeZone: "UTC", Rules: []futago.CalendarRule{{Hours: []string{"09:00-10:00"}}}}})),
-		Nodes:     repository.New([]futago.Node{{ID: "a"}, {ID: "b"}, {ID: "gw"}, {ID: "gw2"}}, []futago.Scope{{ID: "site", Nodes: []futago.FacilityID{"a", "gw"}}}),
+		Nodes:     repository.New([]futago.Node{{ID: "a"}, {ID: "b", Variables: map[string]string{"team": "db-east"}}, {ID: "gw"}, {ID: "gw2"}}, []futago.Scope{{ID: "site", Nodes: []futago.FacilityID{"a", "gw"}}}),
 	}}
 	w.failover()
 	return w
@@ -82,6 +82,10 @@ func (w *world) step(words string) string {
 	for word := range strings.FieldsSeq(words) {
 		if node, p, ok := strings.Cut(word, "="); ok {
 			s := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "ping", Node: node}, Priority: alert.Priority(p), NoData: p == "nodata"}
+			if p == "again" {
+				s.Priority, s.Again = alert.Critical, true
+			}
+			s.Node, s.Key, _ = strings.Cut(node, "#")
 			w.Accept(w.now, alert.Input{Signals: []alert.Signal{s}})
 		} else if d, err := time.ParseDuration(word); err == nil {
 			w.now = w.now.Add(d)
@@ -132,6 +136,22 @@ func TestNotifications(t *testing.T) {
 			"routes: [{name: r, channels: ops, group_wait: 0s, on: site, priorities: critical}]",
 			"b=critical a=warning; a=critical > ops:a=critical; a=warning > ops:a=warning; a=ok b=ok > ops:a=ok",
 		},
+		"info": {
+			"routes: [{name: r, channels: ops, group_wait: 0s}, {name: i, channels: log, priorities: info, group_wait: 0s, repeat: 1m}]",
+			"a=critical > ops:a=critical; a=info a=info > log:a=info log:a=info; 1h; a=ok > ops:a=ok",
+		},
+		"again": {
+			"routes: [{name: r, channels: ops}]",
+			"a=again; a=again; 30s > ops:a=critical ops:a=critical; 1h; a=again a=ok; 30s > ops:a=critical ops:a=ok",
+		},
+		"keys and variables": {
+			`routes: [{name: r, channels: ops, group_wait: 0s, keys: ["/var*", 'C:\']}, {name: v, channels: db, group_wait: 0s, variables: {team: "db-*"}}]`,
+			`a=warning a#/=warning; a#/var/log=warning > ops:a/var/log=warning; a#C:\=warning > ops:aC:\=warning; b=warning > db:b=warning`,
+		},
+		"exclusions": {
+			"routes: [{name: r, channels: ops, group_wait: 0s, except: [{on: site, priorities: warning}, {keys: tmp}]}]",
+			"a=warning b#tmp=critical; b=warning > ops:b=warning; a=critical > ops:a=critical",
+		},
 		"calendar": {
 			"routes: [{name: r, channels: ops, group_wait: 0s, calendar: nine}]",
 			"a=critical b=critical; b=ok; 1h > ops:a=critical; 2h a=ok > ops:a=ok",
@@ -167,6 +187,26 @@ func TestNotifications(t *testing.T) {
 	} {
 		for _, failover := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, "/failover=", failover), func(t *testing.T) { newWorld(t, c.config).play(c.script, failover) })
+		}
+	}
+}
+
+func TestJobSignals(t *testing.T) {
+	for _, version := range []uint32{2, 3} {
+		w := newWorld(t, "routes: [{name: r, channels: ops, group_wait: 0s, units: 'night*'}]")
+		w.Version = version
+		for _, key := range []string{"nightly/dump", "nightly/dump", "daily"} {
+			w.Accept(w.now, alert.Input{Signals: []alert.Signal{{
+				Subject: alert.Subject{Source: alert.FromSystem, Name: "job-failed", Key: key}, Priority: alert.Critical,
+				Again: true, Detail: strings.Repeat("line\n", 2000) + "the end",
+			}}})
+			w.settle()
+		}
+		if len(w.sent) != int(version)-1 {
+			t.Fatalf("version %d sent %+v", version, w.sent)
+		}
+		if d := w.sent[0].Alerts[0].Detail; strings.HasSuffix(d, "the end") != (version == 3) || len(d) > alert.MaxDetail {
+			t.Errorf("version %d has the detail %q", version, d)
 		}
 	}
 }

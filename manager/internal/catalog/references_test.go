@@ -34,8 +34,8 @@ func usersOf(all map[object]string, target object) (users []object) {
 
 // TestRemoveEachObject removes every object of the site, with and without force.
 func TestRemoveEachObject(t *testing.T) {
-	for o := range newSite(t, clusterversion.Supported).stored() {
-		for _, v := range []clusterversion.Version{clusterversion.V2, clusterversion.V3} {
+	for _, v := range []clusterversion.Version{clusterversion.V2, clusterversion.V3} {
+		for o := range newSite(t, v).stored() {
 			if o.kind.Describe().Only != "" {
 				continue
 			}

@@ -54,6 +54,12 @@ var objects = map[string]string{
 	"settings/registration": `[{"revision":0,"rules":[{"subnet":"192.0.2.0/24","scopes":["x-LAB"]}]}]`,
 }
 
+// sinceV3 are further objects, with fields of cluster version 3.
+var sinceV3 = map[string]string{
+	"routes":   `[{"name":"x-owners","units":["x-other"],"channels":["x-hook"],"except":[{"on":["x-web1","x-web2"],"alerts":["x-link"]}]}]`,
+	"silences": `[{"name":"x-rerun","units":["x-other"],"calendar":"x-office"}]`,
+}
+
 type site struct{ *replicatest.Solo }
 
 func decode[T any](tb testing.TB, text string) (v T) {
@@ -72,6 +78,11 @@ func newSite(t *testing.T, v clusterversion.Version) site {
 	s.Must(err)
 	for _, k := range kinds.All {
 		if text := objects[k.Describe().Plural]; text != "" && k != kinds.Nodes && k != kinds.Scopes {
+			s.Must(s.set(&resource.Request{}, k, text))
+		}
+	}
+	for _, k := range kinds.All {
+		if text := sinceV3[k.Describe().Plural]; text != "" && v >= clusterversion.V3 {
 			s.Must(s.set(&resource.Request{}, k, text))
 		}
 	}

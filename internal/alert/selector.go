@@ -1,0 +1,163 @@
+package alert
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource"
+)
+
+// Selector selects alerts. An empty field selects all.
+type Selector struct {
+	On         []futago.FacilityID `json:"on,omitempty" doc:"Nodes and scopes."`
+	Alerts     []string            `json:"alerts,omitempty" doc:"Names of monitors, rules or built-in alerts; * and ? are wildcards."`
+	Priorities []Priority          `json:"priorities,omitempty" enum:"critical,warning,unknown,info" doc:"A route sends info only if it is listed."`
+	Calendar   string              `json:"calendar,omitempty" doc:"Applies only while this calendar operates."`
+
+	Keys      []string          `json:"keys,omitzero" since:"3" doc:"Keys, such as ports or mount points; * and ? are wildcards."`
+	Units     []string          `json:"units,omitzero" since:"3" doc:"Job units; * and ? are wildcards."`
+	Variables map[string]string `json:"variables,omitzero" since:"3" doc:"Variables that the node must all have; * and ? are wildcards in values."`
+	Except    []Exclusion       `json:"except,omitzero" since:"3" doc:"Leaves out the alerts that any of these selects."`
+}
+
+// Exclusion selects the alerts that match all of its fields.
+type Exclusion struct {
+	On         []futago.FacilityID `json:"on,omitempty"`
+	Alerts     []string            `json:"alerts,omitempty"`
+	Priorities []Priority          `json:"priorities,omitempty" enum:"critical,warning,unknown,info"`
+	Keys       []string            `json:"keys,omitempty"`
+	Units      []string            `json:"units,omitempty"`
+	Variables  map[string]string   `json:"variables,omitempty"`
+}
+
+func (x *Exclusion) selector() *Selector {
+	return &Selector{On: x.On, Alerts: x.Alerts, Priorities: x.Priorities, Keys: x.Keys, Units: x.Units, Variables: x.Variables}
+}
+
+const maxList = 100
+
+func (s *Selector) validate() error {
+	if len(s.On) > maxList {
+		return invalidf("on: has more than %d entries", maxList).WithAction("use a scope")
+	}
+	for _, p := range s.Priorities {
+		if p.Rank() < 1 && p != Info {
+			return invalidf("priorities: %q is not critical, warning, unknown or info", p)
+		}
+	}
+	if max(len(s.Keys), len(s.Variables), len(s.Except)) > maxList {
+		return invalidf("keys, variables and except may each have %d entries", maxList)
+	}
+	for i, x := range s.Except {
+		if len(x.On)+len(x.Alerts)+len(x.Priorities)+len(x.Keys)+len(x.Units)+len(x.Variables) == 0 {
+			return invalidf("except[%d]: is empty, and would leave out every alert", i)
+		}
+		if err := x.selector().validate(); err != nil {
+			return invalidf("except[%d].%v", i, err)
+		}
+	}
+	return cmp.Or(validatePatterns("alerts", s.Alerts), validatePatterns("units", s.Units))
+}
+
+func validatePatterns(field string, list []string) error {
+	if len(list) > maxList {
+		return invalidf("%s: has more than %d entries", field, maxList)
+	}
+	for _, p := range list {
+		if _, err := path.Match(p, ""); err != nil {
+			return invalidf("%s: %q is not a valid wildcard pattern", field, p)
+		}
+	}
+	return nil
+}
+
+func matchesName(patterns []string, name string) bool {
+	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(p string) bool {
+		ok, _ := path.Match(p, name)
+		return ok
+	})
+}
+
+// references takes the Detach of the calendar, because a missing one always operates.
+func (s *Selector) references(calendar func() resource.Effect) []resource.Ref {
+	list := slices.Concat(placeRefs("on", &s.On), alertRefs("alerts", s.Alerts), resource.Patterns("units", resource.ClassJobUnit, s.Units))
+	for i := range s.Except {
+		x := &s.Except[i]
+		list = slices.Concat(list, resource.Each(resource.Ref{Field: "except", Class: resource.ClassFacility}, &x.On),
+			alertRefs("except", x.Alerts), resource.Patterns("except", resource.ClassJobUnit, x.Units))
+	}
+	return append(list, resource.Ref{Field: "calendar", Class: resource.ClassCalendar, Name: s.Calendar, Detach: calendar})
+}
+
+func placeRefs(field string, list *[]futago.FacilityID) []resource.Ref {
+	return resource.Each(resource.Ref{Field: field, Class: resource.ClassFacility, Owner: true}, list)
+}
+
+func alertRefs(field string, patterns []string) []resource.Ref {
+	return resource.Patterns(field, resource.ClassAlert, slices.DeleteFunc(slices.Clone(patterns), func(p string) bool {
+		return slices.ContainsFunc(BuiltIn, func(name string) bool { return matchesName([]string{p}, name) })
+	}))
+}
+
+// routes reports whether a route selects an alert, whatever its calendar.
+func (p *policy) routes(r *Route, a *Alert) bool {
+	return (a.Priority != Info || len(r.Priorities) > 0) && p.selects(&r.Selector, a)
+}
+
+// selects ignores the selector's calendar.
+func (p *policy) selects(s *Selector, a *Alert) bool {
+	return (len(s.Priorities) == 0 || slices.Contains(s.Priorities, a.LastProblem().Priority)) &&
+		matchesName(s.Alerts, a.Name) && (len(s.On) == 0 || p.within(a.Node, s.On)) &&
+		(len(s.Keys) == 0 || slices.ContainsFunc(s.Keys, func(k string) bool { return matchesText(k, a.Key) })) &&
+		(len(s.Units) == 0 || a.unit() != "" && matchesName(s.Units, a.unit())) &&
+		p.hasVariables(a.Node, s.Variables) &&
+		!slices.ContainsFunc(s.Except, func(x Exclusion) bool { return p.selects(x.selector(), a) })
+}
+
+// unit returns the job unit of an alert, or "". The key of a job's alert is UNIT or UNIT/....
+func (a *Alert) unit() string {
+	if a.Unit != "" || a.Source != FromSystem || !strings.HasPrefix(a.Name, "job-") {
+		return a.Unit
+	}
+	unit, _, _ := strings.Cut(a.Key, "/")
+	return unit
+}
+
+func (p *policy) hasVariables(node string, want map[string]string) bool {
+	for name, pattern := range want {
+		n, _ := p.Nodes.Node(futago.FacilityID(node))
+		if value, set := n.Variables[name]; !set || !matchesText(pattern, value) {
+			return false
+		}
+	}
+	return true
+}
+
+// matchesText knows only the wildcards * and ?. Unlike in path.Match, they also match a slash,
+// and brackets and backslashes are literal, because keys are often paths.
+func matchesText(pattern, text string) bool {
+	var afterStar, retry string
+	for starred := false; text != ""; {
+		_, size := utf8.DecodeRuneInString(text)
+		switch {
+		case strings.HasPrefix(pattern, "*"):
+			pattern = pattern[1:]
+			starred, afterStar, retry = true, pattern, text
+		case strings.HasPrefix(pattern, "?"):
+			pattern, text = pattern[1:], text[size:]
+		case strings.HasPrefix(pattern, text[:size]):
+			pattern, text = pattern[size:], text[size:]
+		case starred:
+			_, size = utf8.DecodeRuneInString(retry)
+			retry = retry[size:]
+			pattern, text = afterStar, retry
+		default:
+			return false
+		}
+	}
+	return strings.Trim(pattern, "*") == ""
+}
