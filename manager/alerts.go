@@ -16,7 +16,9 @@ import (
 )
 
 func (m *Manager) courier() alerting.Courier {
-	return alerting.Courier{Keys: m.dir.Keys(), Sender: m.sender()}
+	return alerting.Courier{Keys: m.dir.Keys(), Sender: m.sender(), Replica: m.taskEnv().Replica, Console: func() string {
+		return consoleURL(&m.cfg, m.dir.Node().Members[m.node.Member].API, m.acting())
+	}}
 }
 
 func (m *Manager) alertGauge(name, help string, read func(*alerting.Engine) int64) prometheus.Collector {

@@ -2,9 +2,12 @@ package manager
 
 import (
 	"context"
+	"net"
+	"net/netip"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
 )
@@ -15,6 +18,20 @@ const channelTestTimeout = 12 * time.Second
 // sender returns what sends notifications from this manager.
 func (m *Manager) sender() *notify.Sender {
 	return &notify.Sender{StartJob: m.jobScheduler().StartOnce}
+}
+
+// consoleURL is where the links in messages lead: to the floating address, which outlives
+// this manager, if it leads and serves the console there.
+func consoleURL(c *config.Config, own string, leads bool) string {
+	host, _, _ := net.SplitHostPort(c.APIListen)
+	_, port, err := net.SplitHostPort(own)
+	if err != nil || c.APIListen == "" {
+		return ""
+	}
+	if a, _ := netip.ParseAddr(host); leads && len(c.Floating.Addresses) > 0 && (host == "" || a.IsUnspecified()) {
+		own = net.JoinHostPort(c.Floating.Addresses[0].Addr().String(), port)
+	}
+	return "https://" + own
 }
 
 // TestChannel sends a test message from this manager, bypassing the outbox.
@@ -34,7 +51,7 @@ func (s service) TestChannel(ctx context.Context, name string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, channelTestTimeout)
 	defer cancel()
-	if err := s.m.sender().Test(ctx, &c); err != nil {
+	if err := s.m.courier().Test(ctx, &c); err != nil {
 		return futago.Errorf(futago.CodeConflict, "channel %q failed from manager %s: %v", name, s.Member(), err)
 	}
 	return nil

@@ -158,9 +158,10 @@ type Alert struct {
 	// ExpiresAt is when the alert resolves unless another problem signal arrives.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
 	// Problem is the last state before the recovery.
-	Problem  *Problem `json:"problem,omitempty"`
-	Flapping bool     `json:"flapping,omitempty"`
-	Ack      *Ack     `json:"acknowledged,omitempty"`
+	Problem    *Problem `json:"problem,omitempty"`
+	Flapping   bool     `json:"flapping,omitempty"`
+	Ack        *Ack     `json:"acknowledged,omitempty"`
+	Registered bool     `json:"registered,omitzero" since:"3" doc:"Its node is a registered one, whose removal closes the alert."`
 	// Withheld says why no notification is sent now.
 	Withheld string `json:"withheld,omitempty"`
 	// Blocked says that the node's parents are down; HoldUntil is the end of the wait after that.
@@ -304,6 +305,7 @@ type Notice struct {
 	Unit     string    `json:"unit,omitzero" since:"3"`
 	// EndedAt is set in a recovery or removal, and if the problem is already over.
 	EndedAt time.Time `json:"ended_at,omitzero" since:"3"`
+	Context
 }
 
 // The stored classes. Documents are named by [DocName].

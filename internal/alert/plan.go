@@ -35,6 +35,7 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 			break
 		}
 		a := s.live[id]
+		s.followNode(now, a, c.Nodes)
 		s.expire(a, now)
 		list, waiting := s.evaluate(p, a)
 		for _, d := range list {

@@ -59,8 +59,10 @@ type ClickHouse struct {
 
 // SyslogReceiver is a syslog server.
 type SyslogReceiver struct {
-	Address string `json:"address" doc:"host:port"`
-	TLS     bool   `json:"tls,omitempty"`
+	Address  string `json:"address" doc:"host:port"`
+	TLS      bool   `json:"tls,omitempty"`
+	Framing  string `json:"framing,omitzero" since:"3" enum:"octet-counting,newline" doc:"Default octet-counting."`
+	Original bool   `json:"original,omitzero" since:"3" doc:"Forward syslog events with their own facility, time, host, application and structured data."`
 }
 
 // Destinations is the declared kind.
@@ -103,6 +105,9 @@ func (d *Destination) validate() error {
 		host, port, _ := net.SplitHostPort(d.Syslog.Address)
 		if n, err := strconv.ParseUint(port, 10, 16); host == "" || n == 0 || err != nil {
 			return fmt.Errorf("syslog.address: %.64q is not a valid host:port", d.Syslog.Address)
+		}
+		if !matches(`^(octet-counting|newline)?$`, d.Syslog.Framing) {
+			return fmt.Errorf("syslog.framing: %.64q is not octet-counting or newline", d.Syslog.Framing)
 		}
 		return nil
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/proxyerr"
 	"github.com/futago/futago/internal/trapview"
 	"github.com/futago/futago/version"
 )
@@ -65,14 +66,14 @@ func (c *Client) post(ctx context.Context, s *Server, header http.Header, body [
 	}
 	res, err := c.http.Do(req)
 	if err != nil {
-		return 0, err
+		return 0, proxyerr.Wrap(c.http, req, err)
 	}
 	defer res.Body.Close()
 	reply, _ := io.ReadAll(io.LimitReader(res.Body, 300)) // the status decides
 	if res.StatusCode/100 != 2 {
 		err = fmt.Errorf("status %d: %s", res.StatusCode, strings.Join(strings.Fields(strings.ToValidUTF8(string(reply), "")), " "))
 	}
-	return res.StatusCode, err
+	return res.StatusCode, proxyerr.Wrap(c.http, req, err)
 }
 
 // SendSamples posts a remote write request. Unlike Prometheus, it treats only the replies

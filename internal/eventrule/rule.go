@@ -19,6 +19,7 @@ import (
 type Rule struct {
 	Name        string            `json:"name"`
 	Description string            `json:"description,omitempty"`
+	Runbook     string            `json:"runbook,omitzero" since:"3" doc:"What to do, or a link to it. Messages show it."`
 	Disabled    bool              `json:"disabled,omitempty"`
 	Order       int               `json:"order,omitempty" doc:"Rules are tried by order, then by name. The first match wins."`
 	On          futago.FacilityID `json:"on,omitempty" doc:"A node or scope. Default: every sender."`
@@ -123,6 +124,8 @@ func (r *Rule) validate() error {
 		return errors.New("count: needs at least 1 event, within 1s to 768h")
 	case max(len(r.Key), len(r.Message), len(r.Description)) > maxPattern || t != nil && len(t.Value) > maxPattern:
 		return fmt.Errorf("the description and templates are limited to %d bytes each", maxPattern)
+	case len(r.Runbook) > alert.MaxRunbook:
+		return fmt.Errorf("runbook: is longer than %d bytes", alert.MaxRunbook)
 	case t == nil:
 	case r.Priority != "":
 		return errors.New("priority: cannot be combined with threshold, which sets it")

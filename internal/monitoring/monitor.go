@@ -29,6 +29,7 @@ const (
 type Monitor struct {
 	Name        string            `json:"name"`
 	Description string            `json:"description,omitempty"`
+	Runbook     string            `json:"runbook,omitzero" since:"3" doc:"What to do, or a link to it. Messages show it."`
 	On          futago.FacilityID `json:"on" doc:"A node or scope."`
 	Disabled    bool              `json:"disabled,omitempty" doc:"Only jobs and tests run a disabled monitor."`
 	Every       futago.Duration   `json:"every,omitempty" doc:"1s to 24h. Default 1m; 1s for log files."`
@@ -78,6 +79,8 @@ func (m *Monitor) Validate() error {
 		return invalidf("confirm: must be between 1 and 100")
 	case m.Failure != "" && m.Failure.Rank() < 1:
 		return invalidf("failure: %q is not critical, warning or unknown", m.Failure)
+	case len(m.Runbook) > alert.MaxRunbook:
+		return invalidf("runbook: is longer than %d bytes", alert.MaxRunbook)
 	case len(m.Overrides) > maxOverrides:
 		return invalidf("overrides: has more than %d entries", maxOverrides)
 	case len(types) != 1:

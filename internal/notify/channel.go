@@ -11,10 +11,12 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/resource"
 )
@@ -27,6 +29,9 @@ type Channel struct {
 	Text        string          `json:"text,omitempty" doc:"Go template of the text."`
 	Timeout     futago.Duration `json:"timeout,omitempty" doc:"Of one attempt. Default 30s."`
 	CA          string          `json:"ca,omitempty" doc:"PEM certificates to trust besides the system's."`
+	Language    string          `json:"language,omitzero" since:"3" enum:"en,ja" doc:"Of the default subject and text. Default en."`
+	TimeZone    string          `json:"time_zone,omitzero" since:"3" doc:"Of the times in the text, such as Asia/Tokyo. Default: the manager's."`
+	ConsoleURL  string          `json:"console_url,omitzero" since:"3" doc:"The start of links. Default: the floating address, or the manager's own."`
 
 	Mail         *Mail         `json:"mail,omitempty"`
 	Webhook      *Webhook      `json:"webhook,omitempty"`
@@ -75,6 +80,13 @@ func (c *Channel) validate() error {
 		return errors.New("timeout: must be between 0s and 5m")
 	case c.CA != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(c.CA)):
 		return errors.New("ca: contains no PEM certificate")
+	case languages[cmp.Or(c.Language, "en")].text == "":
+		return fmt.Errorf("language: %q is not en or ja", c.Language)
+	case c.ConsoleURL != "" && (!validURL(c.ConsoleURL) || strings.ContainsAny(c.ConsoleURL, "?#<>| ") || len(c.ConsoleURL) > 200):
+		return errors.New("console_url: is not a valid http or https URL of at most 200 bytes, without a query")
+	}
+	if _, err := zone.Load(c.TimeZone); err != nil && c.TimeZone != "" {
+		return fmt.Errorf("time_zone: %q is not a known time zone", c.TimeZone)
 	}
 	if err := t.validate(); err != nil {
 		return fmt.Errorf("%s.%w", name, err)
@@ -152,9 +164,12 @@ func (s *Sender) Send(ctx context.Context, c *Channel, m alert.Message) error {
 	if t == nil {
 		return errTransport
 	}
+	if c.Webhook != nil && c.Webhook.Preset == slack {
+		m = escaped(m, slackEscaper.Replace)
+	}
 	l, err := c.compose(m)
 	if err != nil { // a faulty template must not cost the alert
-		l, _ = new(Channel).compose(m)
+		l, _ = (&Channel{Language: c.Language, TimeZone: c.TimeZone}).compose(m)
 		l.channel, l.Text = c, l.Text+"\nThe channel's template failed: "+err.Error()
 	}
 	l.sender = s
@@ -164,8 +179,9 @@ func (s *Sender) Send(ctx context.Context, c *Channel, m alert.Message) error {
 }
 
 // Test sends a test message. Where that opens an incident, it also resolves it.
-func (s *Sender) Test(ctx context.Context, c *Channel) error {
+func (s *Sender) Test(ctx context.Context, c *Channel, link string) error {
 	m := sample(c.Name)
+	m.Alerts[0].Link = link
 	err := s.Send(ctx, c, m)
 	if err != nil || c.Alertmanager == nil && (c.Webhook == nil || c.Webhook.Preset != pagerDuty) {
 		return err

@@ -6,13 +6,19 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
+	"unicode/utf8"
 
 	"golang.org/x/net/http/httpguts"
 
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/proxyerr"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -64,21 +70,70 @@ func post[T any](ctx context.Context, e Endpoint, l *letter, payload T) error {
 	for name, value := range e.Headers {
 		req.Header.Set(name, string(value))
 	}
-	res, err := l.sender.httpClient(l.channel).Do(req)
+	client := l.sender.httpClient(l.channel)
+	res, err := client.Do(req)
 	if err != nil {
-		return errors.Unwrap(err) // the *url.Error quotes the URL
+		return proxyerr.Wrap(client, req, errors.Unwrap(err)) // the *url.Error quotes the URL
 	}
 	defer res.Body.Close()
 	code := res.StatusCode
 	if code/100 == 2 {
 		return nil
 	}
-	// The reply's body is left out, because error pages repeat the URL.
+	reply, _ := io.ReadAll(io.LimitReader(res.Body, maxReply)) // the status decides
+	secrets := e.secrets()
+	if w := l.channel.Webhook; w != nil {
+		secrets = append(secrets, string(w.RoutingKey))
+	}
 	return &Failure{
-		Err:        fmt.Errorf("the receiver replied %d %s", code, http.StatusText(code)),
+		Err:        proxyerr.Wrap(client, req, fmt.Errorf("the receiver replied %d %s%s", code, http.StatusText(code), causeOf(string(reply), secrets...))),
 		Permanent:  code == http.StatusBadRequest || code == http.StatusRequestEntityTooLarge || code == http.StatusUnprocessableEntity,
 		RetryAfter: retryAfter(res.Header.Get("Retry-After")),
 	}
+}
+
+const (
+	maxReply = 16 << 10
+	maxCause = 300
+	// minToken is the length from which a part of a URL or header is taken for a credential.
+	minToken = 10
+)
+
+// secrets returns what a reply must not repeat.
+func (e Endpoint) secrets() []string {
+	u, _ := url.Parse(string(e.URL)) // the request was made with it
+	password, _ := u.User.Password()
+	list := []string{u.RawQuery, password}
+	if len(u.Path) > 1 {
+		list = append(list, u.Path, u.EscapedPath())
+	}
+	parts := strings.Split(u.Path, "/")
+	for _, values := range u.Query() {
+		parts = append(parts, values...)
+	}
+	for _, value := range e.Headers {
+		words := strings.Fields(string(value))
+		list = append(append(list, string(value)), words[min(1, len(words)):]...) // without a scheme such as Bearer
+	}
+	return append(list, slices.DeleteFunc(parts, func(s string) bool { return len(s) < minToken })...)
+}
+
+// causeOf returns the start of an error reply for a message. Chat services and PagerDuty give
+// the cause only there. Pages are left out, because they repeat the request in unknown encodings.
+func causeOf(reply string, secrets ...string) string {
+	reply = strings.TrimSpace(reply)
+	if reply == "" || reply[0] == '<' || !utf8.ValidString(reply) {
+		return ""
+	}
+	reply = strings.ReplaceAll(reply, `\/`, "/")
+	slices.SortFunc(secrets, func(a, b string) int { return len(b) - len(a) })
+	var pairs []string
+	for _, s := range secrets {
+		if s != "" {
+			pairs = append(pairs, s, futago.Masked, url.QueryEscape(s), futago.Masked)
+		}
+	}
+	return ": " + cut(oneLine(strings.NewReplacer(pairs...).Replace(reply)), maxCause)
 }
 
 func retryAfter(header string) time.Duration {

@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"net/netip"
+	"os"
+	"regexp"
+	"slices"
 	"strings"
-	"time"
 
 	"github.com/wneessen/go-mail"
 
@@ -20,6 +20,8 @@ type Mail struct {
 	Servers  []string        `json:"servers" doc:"host:port. The next one is tried when one fails."`
 	From     string          `json:"from"`
 	To       []string        `json:"to"`
+	CC       []string        `json:"cc,omitzero" since:"3"`
+	HELO     string          `json:"helo,omitzero" since:"3" doc:"The name in the SMTP greeting. Default: the host's name, completed with the sender's domain."`
 	Security string          `json:"security,omitempty" enum:"starttls,tls,none" doc:"Default: tls on port 465, none on loopback, otherwise starttls."`
 	User     string          `json:"user,omitempty"`
 	Password resource.Secret `json:"password,omitempty"`
@@ -32,6 +34,10 @@ func (m *Mail) validate() error {
 		return errors.New("servers: needs 1 to 4 entries")
 	case len(m.To) == 0 || len(m.To) > 100:
 		return errors.New("to: needs 1 to 100 addresses")
+	case len(m.CC) > 100:
+		return errors.New("cc: has more than 100 addresses")
+	case m.HELO != "" && !heloName.MatchString(m.HELO):
+		return errors.New("helo: is not a valid host name or [address]")
 	case m.Password != "" && m.OAuth2 != nil, (m.User != "") != (m.Password != "" || m.OAuth2 != nil):
 		return errors.New("user: goes together with either password or oauth2")
 	case m.User != "" && m.Security == "none":
@@ -44,112 +50,84 @@ func (m *Mail) validate() error {
 			return fmt.Errorf("servers: %w", err)
 		}
 	}
-	_, err := m.message(&letter{}, m.To...)
+	_, err := m.message(&letter{})
 	return err
 }
 
-func (m *Mail) message(l *letter, to ...string) (*mail.Msg, error) {
+var heloName = regexp.MustCompile(`^([A-Za-z0-9.-]{1,253}|\[[\w.:]{1,60}\])$`)
+
+func domainOf(msg *mail.Msg) string {
+	from := msg.GetFrom()[0].Address
+	return from[strings.LastIndexByte(from, '@')+1:]
+}
+
+func (m *Mail) message(l *letter) (*mail.Msg, error) {
 	msg := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	if err := msg.From(m.From); err != nil {
 		return nil, fmt.Errorf("from: %w", err)
 	}
-	if err := msg.To(to...); err != nil {
+	if err := msg.To(m.To...); err != nil {
 		return nil, fmt.Errorf("to: %w", err)
 	}
-	from := msg.GetFrom()[0].Address
-	msg.SetMessageIDWithValue(l.ID + from[strings.LastIndexByte(from, '@'):])
-	msg.SetDateWithValue(l.At)
+	if err := msg.Cc(m.CC...); err != nil {
+		return nil, fmt.Errorf("cc: %w", err)
+	}
+	msg.SetMessageIDWithValue(l.ID + "@" + domainOf(msg))
+	var earlier []string
+	for _, n := range l.Alerts {
+		if id := "<" + n.FirstMessage + "@" + domainOf(msg) + ">"; n.FirstMessage != "" && !slices.Contains(earlier, id) {
+			earlier = append(earlier, id)
+		}
+	}
+	if len(earlier) > 0 {
+		msg.SetGenHeader(mail.HeaderInReplyTo, earlier[len(earlier)-1])
+		msg.SetGenHeader(mail.HeaderReferences, strings.Join(earlier, " "))
+	}
+	msg.SetDateWithValue(l.At.In(l.zone()))
 	msg.SetGenHeader("Auto-Submitted", "auto-generated")
 	msg.Subject(strings.ReplaceAll(l.Subject, "=?", "= ?")) // event text must not pass for an encoded word
 	msg.SetBodyString(mail.TypeTextPlain, l.Text)
 	return msg, nil
 }
 
+// qualified completes a host name without a dot, because many servers refuse such a greeting.
+func qualified(host, domain string) string {
+	if strings.Contains(host, ".") {
+		return host
+	}
+	return cmp.Or(host, "futago") + "." + domain
+}
+
 func (m *Mail) send(ctx context.Context, s *Sender, l *letter) error {
-	options := []mail.Option{mail.WithUsername(m.User), mail.WithPassword(string(m.Password)), mail.WithTimeout(l.channel.timeout())}
+	msg, err := m.message(l)
+	if err != nil {
+		return err
+	}
+	to, err := msg.GetRecipients()
+	if err != nil {
+		return err
+	}
+	host, _ := os.Hostname()
+	attempt := mailing{Mail: m, letter: l, msg: msg, done: slices.Clone(l.Done), options: []mail.Option{
+		mail.WithUsername(m.User), mail.WithPassword(string(m.Password)), mail.WithTimeout(l.channel.timeout()),
+		mail.WithHELO(cmp.Or(m.HELO, qualified(host, domainOf(msg)))),
+	}}
+	for _, address := range to {
+		if !slices.Contains(l.Done, address) && !slices.Contains(attempt.pending, address) {
+			attempt.pending = append(attempt.pending, address)
+		}
+	}
 	if m.OAuth2 != nil {
 		token, err := s.token(ctx, l.channel, m.OAuth2)
 		if err != nil {
-			return err
+			return &Failure{Err: err, Done: l.Done}
 		}
-		options = append(options, mail.WithSMTPAuth(mail.SMTPAuthXOAUTH2), mail.WithPassword(token))
+		attempt.options = append(attempt.options, mail.WithSMTPAuth(mail.SMTPAuthXOAUTH2), mail.WithPassword(token))
 	} else if m.User != "" {
-		options = append(options, mail.WithOpportunisticSMTPAuth(mail.SMTPAuthPlain, mail.SMTPAuthLogin, mail.SMTPAuthCramMD5))
+		attempt.options = append(attempt.options, mail.WithOpportunisticSMTPAuth(mail.SMTPAuthPlain, mail.SMTPAuthLogin, mail.SMTPAuthCramMD5))
 	}
-	failure := &Failure{Permanent: true}
-	deadline, _ := ctx.Deadline()
-	for i, server := range m.Servers {
-		// A server that hangs leaves time for the next.
-		share, cancel := context.WithTimeout(ctx, time.Until(deadline)/time.Duration(len(m.Servers)-i))
-		delivered, err := m.sendTo(share, server, options, l)
-		if err != nil && share.Err() != nil {
-			err = errors.New("timed out")
-		}
-		cancel()
-		if err == nil {
-			return nil
-		}
-		failure.Err = errors.Join(failure.Err, fmt.Errorf("%s: %w", server, err))
-		failure.Permanent = failure.Permanent && rejected(err, mail.ErrSMTPDataClose)
-		if failure.Partial = delivered; delivered {
-			break
-		}
+	if err = attempt.deliver(ctx); attempt.loginRefused {
+		s.dropToken(l.channel)
 	}
-	return failure
-}
-
-// rejected reports whether the server gave a 5xx reply at a step.
-func rejected(err error, step mail.SendErrReason) bool {
-	e, ok := errors.AsType[*mail.SendError](err)
-	return ok && e.Reason == step && e.ErrorCode() >= 500
-}
-
-func (m *Mail) security(host string, port int) string {
-	if port == 465 {
-		return cmp.Or(m.Security, "tls")
-	}
-	if a, _ := netip.ParseAddr(host); m.User == "" && (a.IsLoopback() || host == "localhost") {
-		return cmp.Or(m.Security, "none")
-	}
-	return cmp.Or(m.Security, "starttls")
-}
-
-// sendTo reports whether any recipient got the message.
-func (m *Mail) sendTo(ctx context.Context, server string, options []mail.Option, l *letter) (delivered bool, err error) {
-	host, port, _ := hostPort(server)
-	protocol, policy := "tcp", mail.NoTLS
-	switch m.security(host, port) {
-	case "tls":
-		protocol = "tls"
-	case "starttls":
-		policy = mail.TLSMandatory
-	}
-	// go-mail applies its context only to dialling, so the connection is tied to ours.
-	dial := func(context.Context, string, string) (net.Conn, error) { return l.dial(ctx, protocol, server) }
-	client, err := mail.NewClient(host, append(options, mail.WithTLSPolicy(policy), mail.WithTLSConfig(l.channel.tlsConfig(host)), mail.WithDialContextFunc(dial))...)
-	if err != nil {
-		return false, err
-	}
-	if err := client.DialWithContext(ctx); err != nil {
-		return false, err
-	}
-	defer client.Close()
-	deliver := func(to ...string) error {
-		msg, err := m.message(l, to...)
-		if err != nil {
-			return err
-		}
-		if err := client.Send(msg); !msg.IsDelivered() {
-			return err
-		}
-		delivered = true
-		return nil
-	}
-	if err = deliver(m.To...); len(m.To) > 1 && rejected(err, mail.ErrSMTPRcptTo) {
-		err = nil // one wrong address must not keep the alert from the others
-		for _, to := range m.To {
-			err = errors.Join(err, deliver(to))
-		}
-	}
-	return delivered, err
+	return err
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -100,7 +101,7 @@ func TestWebhook(t *testing.T) {
 		}
 	}
 
-	if err := new(Sender).Test(t.Context(), channel(t, hook("/", "preset: pagerduty, routing_key: k"))); err != nil {
+	if err := new(Sender).Test(t.Context(), channel(t, hook("/", "preset: pagerduty, routing_key: k")), ""); err != nil {
 		t.Fatal(err)
 	}
 	var first, second map[string]any
@@ -156,7 +157,7 @@ func TestSyslog(t *testing.T) {
 }
 
 func FuzzRenderJSON(f *testing.F) {
-	f.Add(teamsBody, hostile)
+	f.Add(fmt.Sprintf(teamsBody, teamsLink), hostile)
 	f.Add(`["\\","{{define \"x\"}}{{end}}",""]`, "")
 	f.Fuzz(func(t *testing.T, doc, text string) {
 		if out, err := (&letter{Text: text}).renderJSON(doc); err == nil && !json.Valid(out) {

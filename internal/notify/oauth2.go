@@ -1,14 +1,18 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"reflect"
+	"strings"
 
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
 
+	"github.com/futago/futago/internal/proxyerr"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -42,9 +46,12 @@ func (s *Sender) token(ctx context.Context, c *Channel, o *OAuth2) (string, erro
 	}
 	token, err := source.Token()
 	if e, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
-		return "", fmt.Errorf("the OAuth2 server replied %d %s", e.Response.StatusCode, e.ErrorCode)
-	} else if err != nil {
-		return "", err
+		cause := cmp.Or(strings.TrimSuffix(e.ErrorCode+": "+e.ErrorDescription, ": "), string(e.Body))
+		err = fmt.Errorf("the OAuth2 server replied %d%s", e.Response.StatusCode, causeOf(cause, secret, string(o.RefreshToken), cached.token.RefreshToken))
+	}
+	if err != nil {
+		req, _ := http.NewRequestWithContext(ctx, http.MethodPost, o.TokenURL, nil) // the URL is valid
+		return "", proxyerr.Wrap(s.httpClient(c), req, err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -53,4 +60,13 @@ func (s *Sender) token(ctx context.Context, c *Channel, o *OAuth2) (string, erro
 	}
 	s.tokens[c.Name] = cachedToken{o, token}
 	return token.AccessToken, nil
+}
+
+// dropToken forgets an access token that a server has refused. A rotated refresh token stays.
+func (s *Sender) dropToken(c *Channel) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if cached, ok := s.tokens[c.Name]; ok {
+		s.tokens[c.Name] = cachedToken{cached.settings, &oauth2.Token{RefreshToken: cached.token.RefreshToken}}
+	}
 }

@@ -35,6 +35,20 @@ func peer(t *testing.T, content string, args ...string) *bufio.Scanner {
 	return bufio.NewScanner(out)
 }
 
+// smtpd starts aiosmtpd with the certificate of a test server. It listens in plain text, with
+// STARTTLS and with TLS, and prints a line for each mail.
+func smtpd(t *testing.T, issuer *httptest.Server) (string, []string, *bufio.Scanner) {
+	ca := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: issuer.Certificate().Raw}))
+	key := string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: must(x509.MarshalPKCS8PrivateKey(issuer.TLS.Certificates[0].PrivateKey))}))
+	out := peer(t, ca+key, "/usr/bin/python3", "-u", "testdata/smtpd.py", "")
+	out.Scan()
+	ports := strings.Fields(out.Text())
+	if len(ports) != 3 {
+		t.Fatal("aiosmtpd did not start")
+	}
+	return ca, ports, out
+}
+
 func TestMail(t *testing.T) {
 	tier.Lab(t)
 	var grants atomic.Int32
@@ -44,14 +58,7 @@ func TestMail(t *testing.T) {
 		fmt.Fprint(w, `{"access_token":"tok","expires_in":3600}`)
 	}))
 	defer issuer.Close()
-	ca := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: issuer.Certificate().Raw}))
-	key := string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: must(x509.MarshalPKCS8PrivateKey(issuer.TLS.Certificates[0].PrivateKey))}))
-	out := peer(t, ca+key, "/usr/bin/python3", "-u", "testdata/smtpd.py", "")
-	out.Scan()
-	ports := strings.Fields(out.Text())
-	if len(ports) != 3 {
-		t.Fatal("aiosmtpd did not start")
-	}
+	ca, ports, out := smtpd(t, issuer)
 	names := strings.NewReplacer("PLAIN", ports[0], "STARTTLS", ports[1], "TLS", ports[2], "HANGS", listen(t).Addr().String(), "ISSUER", issuer.URL)
 	var sender Sender
 	for _, c := range []struct{ settings, login, failure string }{

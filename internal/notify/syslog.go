@@ -6,9 +6,12 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"strconv"
+	"strings"
+	"time"
 
 	"github.com/futago/futago/internal/alert"
 )
@@ -18,6 +21,7 @@ type Syslog struct {
 	Address  string `json:"address" doc:"host:port"`
 	Protocol string `json:"protocol,omitempty" enum:"udp,tcp,tls" doc:"Default udp."`
 	Facility int    `json:"facility,omitempty" doc:"1 to 23. Default 16 (local0)."`
+	Framing  string `json:"framing,omitzero" since:"3" enum:"octet-counting,newline" doc:"Over tcp and tls. Default octet-counting."`
 }
 
 func (s *Syslog) validate() error {
@@ -26,6 +30,9 @@ func (s *Syslog) validate() error {
 	}
 	if s.Facility < 0 || s.Facility > 23 {
 		return errors.New("facility: must be between 1 and 23")
+	}
+	if s.Framing != "" && s.Framing != "octet-counting" && s.Framing != "newline" {
+		return fmt.Errorf("framing: %q is not octet-counting or newline", s.Framing)
 	}
 	return nil
 }
@@ -43,15 +50,35 @@ func (s *Syslog) send(ctx context.Context, _ *Sender, l *letter) error {
 	for _, n := range l.Alerts {
 		line := fmt.Sprintf("<%d>1 %s %s futago - %s - %s", cmp.Or(s.Facility, 16)*8+syslogSeverity[n.Priority],
 			l.At.Format("2006-01-02T15:04:05.000Z07:00"), cmp.Or(host, "-"), l.ID[:min(len(l.ID), 32)],
-			oneLine(fmt.Sprintf("%s: %s: %s", n.Priority, n.Title(), n.Message)))
-		if protocol != "udp" { // octet counting, RFC 6587
+			strings.TrimSpace(oneLine(fmt.Sprintf("%s: %s: %s %s", n.Priority, n.Title(), n.Message, n.Link))))
+		if protocol != "udp" && s.Framing == "newline" { // RFC 6587
+			line += "\n"
+		} else if protocol != "udp" {
 			line = fmt.Sprint(len(line), " ", line)
 		}
 		if _, err := conn.Write([]byte(line)); err != nil {
 			return err
 		}
 	}
-	return nil
+	return refusal(conn)
+}
+
+// refusalWait is how long a receiver gets to show that it does not take the messages.
+const refusalWait = 300 * time.Millisecond
+
+// refusal returns the only evidence that syslog gives: a closed UDP port, or a TCP server that
+// resets the connection because it has not read everything.
+func refusal(conn net.Conn) (err error) {
+	if half, ok := conn.(interface{ CloseWrite() error }); ok {
+		err = half.CloseWrite()
+	}
+	if err = cmp.Or(err, conn.SetReadDeadline(time.Now().Add(refusalWait))); err == nil {
+		_, err = io.Copy(io.Discard, conn)
+	}
+	if errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, io.ErrUnexpectedEOF) { // a TLS server may close without its alert
+		return nil
+	}
+	return err
 }
 
 func hostPort(address string) (host string, port int, err error) {

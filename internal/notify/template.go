@@ -10,16 +10,11 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/alert"
 )
 
 const (
-	defaultSubject = `[{{upper .Alert.Priority}}] {{.Alert.Title}}{{with slice .Alerts 1}} and {{len .}} more{{end}}`
-	defaultText    = `{{range .Alerts}}{{upper .Priority}}: {{.Title}}{{if .Flapping}} (flapping){{end}}{{if .NoData}} (no data){{end}}
-{{.Message}}
-{{with .ID}}Alert {{.}}, {{end}}{{.Reason}}, since {{time .Since}}
-
-{{end}}`
 	maxRendered = 1 << 20
 	maxSubject  = 400
 )
@@ -36,18 +31,33 @@ type letter struct {
 
 func (c *Channel) compose(m alert.Message) (*letter, error) {
 	l := &letter{Message: m, Alert: m.Alerts[0], channel: c}
-	subject, err := l.render("subject", cmp.Or(c.Subject, defaultSubject))
+	subject, err := l.render("subject", cmp.Or(c.Subject, l.language().subject))
 	if err != nil {
 		return nil, err
 	}
 	l.Subject = cut(oneLine(subject), maxSubject)
-	l.Text, err = l.render("text", cmp.Or(c.Text, defaultText))
+	l.Text, err = l.render("text", cmp.Or(c.Text, l.language().text))
 	return l, err
+}
+
+func (l *letter) language() language {
+	if l.channel == nil {
+		return languages["en"]
+	}
+	return languages[cmp.Or(l.channel.Language, "en")]
+}
+
+func (l *letter) zone() *time.Location {
+	if l.channel != nil && l.channel.TimeZone != "" {
+		if z, err := zone.Load(l.channel.TimeZone); err == nil {
+			return z
+		}
+	}
+	return time.Local
 }
 
 var templateFuncs = template.FuncMap{
 	"upper": func(p alert.Priority) string { return strings.ToUpper(string(p)) },
-	"time":  func(t time.Time) string { return t.Local().Format("2006-01-02 15:04:05 MST") },
 
 	"print": bounded(fmt.Sprint), "println": bounded(fmt.Sprintln),
 	"html": bounded(template.HTMLEscaper), "js": bounded(template.JSEscaper), "urlquery": bounded(template.URLQueryEscaper),
@@ -76,7 +86,10 @@ func bounded(f func(...any) string) func(...any) (string, error) {
 }
 
 func (l *letter) render(name, text string) (string, error) {
-	t, err := template.New(name).Funcs(templateFuncs).Parse(text)
+	in, words := l.zone(), l.language()
+	t, err := template.New(name).Funcs(templateFuncs).Funcs(template.FuncMap{
+		"time": func(t time.Time) string { return t.In(in).Format("2006-01-02 15:04:05 MST") }, "duration": words.duration, "word": words.word,
+	}).Parse(text)
 	if err != nil {
 		return "", err
 	}

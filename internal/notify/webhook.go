@@ -24,6 +24,7 @@ type Webhook struct {
 
 const (
 	pagerDuty = "pagerduty"
+	slack     = "slack"
 	// maxChatText stays below the size limits of Slack and Teams.
 	maxChatText = 4000
 
@@ -31,9 +32,13 @@ const (
 	teamsBody = `{"type":"message","attachments":[{"contentType":"application/vnd.microsoft.card.adaptive","contentUrl":null,"content":{
 		"$schema":"http://adaptivecards.io/schemas/adaptive-card.json","type":"AdaptiveCard","version":"1.2","body":[
 		{"type":"RichTextBlock","inlines":[{"type":"TextRun","weight":"Bolder","text":"{{.Subject}}"}]},
-		{"type":"RichTextBlock","inlines":[{"type":"TextRun","text":"{{.Text}}"}]}]}}]}`
-	slackBody = `{"text":"{{.Text}}","mrkdwn":false,"unfurl_links":false}`
+		{"type":"RichTextBlock","inlines":[{"type":"TextRun","text":"{{.Text}}"}]}]%s}}]}`
+	teamsLink = `,"actions":[{"type":"Action.OpenUrl","title":"Open in Futago","url":"{{.Alert.Link}}"}]`
+	slackBody = `{"text":"{{.Text}}","mrkdwn":%t,"unfurl_links":false}`
 )
+
+// slackEscaper keeps an alert's values from making links and mentions. A template may make them.
+var slackEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
 
 func (w *Webhook) validate() error {
 	switch {
@@ -56,9 +61,11 @@ func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
 	case pagerDuty:
 		return w.page(ctx, l)
 	case "teams":
-		body, l.Text = teamsBody, cut(l.Text, maxChatText)
-	case "slack": // these characters would make links and mentions
-		body, l.Text = slackBody, strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace(cut(l.Subject+"\n"+l.Text, maxChatText))
+		if body, l.Text = fmt.Sprintf(teamsBody, ""), cut(l.Text, maxChatText); l.Alert.Link != "" {
+			body = fmt.Sprintf(teamsBody, teamsLink)
+		}
+	case slack:
+		body, l.Text = fmt.Sprintf(slackBody, l.channel.Subject+l.channel.Text != ""), cut(l.Subject+"\n"+l.Text, maxChatText)
 	}
 	if body == "" {
 		return post(ctx, w.Endpoint, l, l.Message)

@@ -9,6 +9,8 @@ from aiosmtpd.smtp import SMTP, AuthResult
 
 
 class Handler:
+    full = {"full@example.com"}
+
     async def auth_XOAUTH2(self, server, args):
         ok = base64.b64decode(args[1]) == b"user=u\x01auth=Bearer tok\x01\x01"
         return AuthResult(success=ok, handled=False, auth_data="token")
@@ -16,6 +18,11 @@ class Handler:
     async def handle_RCPT(self, server, session, envelope, address, options):
         if address.startswith("gone@"):
             return "550 no such user"
+        if address in self.full:
+            self.full.remove(address)
+            return "452 mailbox full"
+        if address.startswith("strict@") and "." not in session.host_name:
+            return "504 need a fully qualified host name"
         envelope.rcpt_tos.append(address)
         return "250 OK"
 

@@ -2,13 +2,10 @@ package alerting
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -40,21 +37,4 @@ func watchConfig() *task.View[*config] {
 		}
 		return c, nil
 	}, routes, silences, dependencies, calendars, channels, task.Nodes)
-}
-
-// Courier sends messages through stored channels.
-type Courier struct {
-	Keys   resource.Keys
-	Sender *notify.Sender
-}
-
-func (c Courier) send(ctx context.Context, stored []byte, m alert.Message) error {
-	var channel notify.Channel
-	if err := json.Unmarshal(stored, &channel); err != nil {
-		return err
-	}
-	if err := resource.Open(&channel, c.Keys); err != nil {
-		return err
-	}
-	return c.Sender.Send(ctx, &channel, m)
 }

@@ -82,7 +82,10 @@ func (p *process) scheduler() *scheduler.Scheduler {
 }
 
 func (p *process) courier() alerting.Courier {
-	return alerting.Courier{Keys: replicatest.Keys{}, Sender: &notify.Sender{StartJob: p.scheduler().StartOnce, Dial: p.dial}}
+	return alerting.Courier{
+		Keys: replicatest.Keys{}, Sender: &notify.Sender{StartJob: p.scheduler().StartOnce, Dial: p.dial},
+		Replica: p.env.Replica, Console: func() string { return "https://futago.example" },
+	}
 }
 
 // run starts the tasks of every manager, and those of the leader while this one leads.

@@ -1,0 +1,40 @@
+package alert
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// Context is what a person needs besides the alert to act on it. It is looked up when a
+// message is sent, and never stored.
+type Context struct {
+	// Link is the alert's page in the console.
+	Link string `json:"link,omitempty"`
+	// NodeName and Address are the display name and the first address or host name of the node.
+	NodeName string `json:"node_name,omitempty"`
+	Address  string `json:"address,omitempty"`
+	// Description and Runbook are those of the monitor or rule.
+	Description string `json:"description,omitempty"`
+	Runbook     string `json:"runbook,omitempty"`
+	// FirstMessage is the ID of the channel's first message about the alert, if this is a later one.
+	FirstMessage string `json:"-"`
+}
+
+// MaxRunbook limits the runbook of a monitor or rule, in bytes.
+const MaxRunbook = 2048
+
+// Where names the node with its display name and address, or is empty.
+func (n Notice) Where() string {
+	more := slices.DeleteFunc([]string{n.NodeName, n.Address}, func(s string) bool { return s == "" || s == n.Node })
+	if len(more) == 0 {
+		return n.Node
+	}
+	return n.Node + " (" + strings.Join(more, ", ") + ")"
+}
+
+// Over reports whether the notice tells of a problem that has already ended.
+func (n Notice) Over() bool { return !n.EndedAt.IsZero() && n.Priority.Rank() > 0 }
+
+// Lasted is the duration of an alert that has ended.
+func (n Notice) Lasted() time.Duration { return max(0, n.EndedAt.Sub(n.Since)) }

@@ -1,0 +1,23 @@
+package alert
+
+import (
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/repository"
+)
+
+// followNode closes the alert of a node that was removed, whatever raised it. An alert of an
+// unregistered sender has no node to lose.
+func (s *State) followNode(now time.Time, a *Alert, nodes *repository.Index) {
+	if a.Node == "" || !a.Open() || s.Version < Removed.MinVersion() {
+		return
+	}
+	switch _, exists := nodes.Node(futago.FacilityID(a.Node)); {
+	case exists && !a.Registered:
+		a.Registered = true
+		s.touch(a)
+	case !exists && a.Registered:
+		s.close(a, now, Removed, "the node was removed")
+	}
+}

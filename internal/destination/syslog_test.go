@@ -1,0 +1,27 @@
+package destination
+
+import (
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+)
+
+func TestSyslogFrame(t *testing.T) {
+	at := time.Date(2026, 12, 26, 9, 0, 0, 0, time.UTC)
+	e := futago.Event{ID: 7, At: at.Add(time.Minute), Trap: futago.Trap{
+		Kind: futago.KindSyslog, Severity: futago.SeverityInfo, Host: "web1", Message: "Accepted\n<0>1 forged",
+		Syslog: &futago.SyslogFields{
+			Facility: 10, Timestamp: at, App: "sshd", ProcID: "4711",
+			StructuredData: []futago.SDElement{{ID: "a@1", Params: []futago.SDParam{{Name: "k", Value: `"]`}}}},
+		},
+	}}
+	for want, r := range map[string]SyslogReceiver{
+		"92 <134>1 2026-12-26T09:01:00.000000Z web1 futago-syslog - 7 - sshd[4711]: Accepted\n<0>1 forged": {},
+		`<86>1 2026-12-26T09:00:00Z web1 sshd 4711 - [a@1 k="\"\]"] Accepted#012<0>1 forged` + "\n":        {Framing: "newline", Original: true},
+	} {
+		if got := r.frame(&e); got != want {
+			t.Errorf("got  %q\nwant %q", got, want)
+		}
+	}
+}

@@ -1,0 +1,87 @@
+package notify
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/futago/futago/internal/alert"
+)
+
+// language has the default templates of a channel, and the words that they use.
+type language struct {
+	subject, text string
+	// words translates priorities and reasons. Others stay as they are.
+	words map[string]string
+	units [4]string // of days, hours, minutes and seconds
+}
+
+var languages = map[string]language{
+	"en": {
+		subject: `[{{upper .Alert.Priority}}{{if .Alert.Over}}, OVER{{end}}] {{.Alert.Title}}{{with slice .Alerts 1}} and {{len .}} more{{end}}`,
+		text: `{{range .Alerts}}{{upper .Priority}}{{if .Over}} (already over){{end}}: {{.Title}}{{if .Flapping}} (flapping){{end}}{{if .NoData}} (no data){{end}}
+{{.Message}}
+{{with .Detail}}{{.}}
+{{end}}{{with .Where}}Node: {{.}}
+{{end}}Since: {{time .Since}}
+{{if not .EndedAt.IsZero}}Ended: {{time .EndedAt}}, after {{duration .Lasted}}
+{{end}}{{with .Description}}About: {{.}}
+{{end}}{{with .Runbook}}Runbook: {{.}}
+{{end}}{{with .ID}}Alert {{.}}, {{end}}{{.Reason}}{{with .Link}}: {{.}}{{end}}
+
+{{end}}`,
+		units: [4]string{"d ", "h ", "m ", "s "},
+	},
+	"ja": {
+		subject: `【{{word .Alert.Priority}}{{if .Alert.Over}}・終了済み{{end}}】{{with .Alert.Node}}{{.}}: {{end}}{{.Alert.Name}}{{with .Alert.Key}} [{{.}}]{{end}}{{with slice .Alerts 1}} ほか{{len .}}件{{end}}`,
+		text: `{{range .Alerts}}{{word .Priority}}{{if .Over}}（すでに終了）{{end}}: {{.Name}}{{with .Key}} [{{.}}]{{end}}{{if .Flapping}}（状態が不安定）{{end}}{{if .NoData}}（データなし）{{end}}
+{{.Message}}
+{{with .Detail}}{{.}}
+{{end}}{{with .Where}}ノード: {{.}}
+{{end}}発生: {{time .Since}}
+{{if not .EndedAt.IsZero}}終了: {{time .EndedAt}}（継続時間 {{duration .Lasted}}）
+{{end}}{{with .Description}}説明: {{.}}
+{{end}}{{with .Runbook}}対応手順: {{.}}
+{{end}}{{with .ID}}アラート {{.}}、{{end}}{{word .Reason}}{{with .Link}}: {{.}}{{end}}
+
+{{end}}`,
+		words: map[string]string{
+			"critical": "危険", "warning": "警告", "unknown": "不明", "info": "情報", "ok": "復旧", "removed": "監視終了",
+			"new": "新規", "changed": "重要度の変更", "reminder": "再通知", "escalation": "エスカレーション", "resolved": "復旧", "again": "再発",
+		},
+		units: [4]string{"日", "時間", "分", "秒"},
+	},
+}
+
+// word takes a priority or a reason, which templates have as different types.
+func (l language) word(v any) string {
+	if w, ok := l.words[fmt.Sprint(v)]; ok {
+		return w
+	}
+	return fmt.Sprint(v)
+}
+
+// duration writes the two largest units.
+func (l language) duration(d time.Duration) string {
+	s := max(0, int64(d.Round(time.Second).Seconds()))
+	parts := [4]int64{s / 86400, s / 3600 % 24, s / 60 % 60, s % 60}
+	for i, n := range parts[:3] {
+		if n > 0 {
+			return strings.TrimSpace(fmt.Sprintf("%d%s%d%s", n, l.units[i], parts[i+1], l.units[i+1]))
+		}
+	}
+	return strings.TrimSpace(fmt.Sprintf("%d%s", s, l.units[3]))
+}
+
+// escaped returns a message in which escape has replaced every text that may come from a device.
+func escaped(m alert.Message, escape func(string) string) alert.Message {
+	list := make([]alert.Notice, len(m.Alerts))
+	for i, n := range m.Alerts {
+		for _, s := range []*string{&n.Name, &n.Node, &n.Key, &n.Message, &n.Detail, &n.NodeName, &n.Address, &n.Description, &n.Runbook} {
+			*s = escape(*s)
+		}
+		list[i] = n
+	}
+	m.Alerts = list
+	return m
+}

@@ -1,0 +1,113 @@
+package alerting
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+// maxThreads is for how many of a mail's alerts it names the earlier mail.
+const maxThreads = 10
+
+// Courier sends messages through stored channels.
+type Courier struct {
+	Keys   resource.Keys
+	Sender *notify.Sender
+	// Replica is read for each alert's context. A message is sent without what cannot be read.
+	Replica func() (*task.Replica, error)
+	// Console returns the console's URL, for channels without their own.
+	Console func() string
+}
+
+func (c Courier) send(ctx context.Context, stored []byte, m alert.Message) error {
+	var channel notify.Channel
+	if err := json.Unmarshal(stored, &channel); err != nil {
+		return err
+	}
+	if err := resource.Open(&channel, c.Keys); err != nil {
+		return err
+	}
+	m.Alerts = slices.Clone(m.Alerts)
+	for i := range m.Alerts {
+		m.Alerts[i].Link = c.link(&channel, m.Alerts[i].ID)
+	}
+	if replica, err := c.Replica(); err == nil {
+		describe(ctx, replica, &m, channel.Mail != nil)
+	}
+	return c.Sender.Send(ctx, &channel, m)
+}
+
+// Test sends a test message through a channel whose secrets are open.
+func (c Courier) Test(ctx context.Context, channel *notify.Channel) error {
+	return c.Sender.Test(ctx, channel, c.link(channel, 0))
+}
+
+func (c Courier) link(channel *notify.Channel, id uint64) string {
+	base := strings.TrimSuffix(cmp.Or(channel.ConsoleURL, c.Console()), "/")
+	if base == "" || id == 0 {
+		return base
+	}
+	return fmt.Sprintf("%s/alerts/%d", base, id)
+}
+
+func describe(ctx context.Context, replica *task.Replica, m *alert.Message, threads bool) {
+	type help struct{ description, runbook string }
+	r, nodes, known := replica.Records(), replica.Machine.Index(private.Key{}), map[alert.Subject]help{}
+	for i := range m.Alerts {
+		n := &m.Alerts[i]
+		source := alert.Subject{Source: n.Source, Name: n.Name}
+		if _, read := known[source]; !read && n.Source == alert.FromMonitor {
+			v, _, _ := monitoring.Monitors.Records().Get(ctx, r, n.Name)
+			known[source] = help{v.Description, v.Runbook}
+		} else if !read && n.Source == alert.FromRule {
+			v, _, _ := eventrule.Rules.Records().Get(ctx, r, n.Name)
+			known[source] = help{v.Description, v.Runbook}
+		}
+		n.Description, n.Runbook = shorten(known[source].description), known[source].runbook
+		if node, found := nodes.Node(futago.FacilityID(n.Node)); found {
+			if n.NodeName = node.Name; len(node.Addresses) > 0 {
+				n.Address = node.Addresses[0].String()
+			} else if len(node.HostNames) > 0 {
+				n.Address = node.HostNames[0]
+			}
+		}
+		if threads && i < maxThreads && n.Previous != "" {
+			n.FirstMessage = firstMessage(ctx, r, n.ID, m)
+		}
+	}
+}
+
+// firstMessage returns the ID of the first message about an alert that m's channel accepted.
+func firstMessage(ctx context.Context, r record.Reader, id uint64, m *alert.Message) string {
+	a, _ := alert.Get(ctx, r, id)
+	for _, e := range a.History {
+		if e.Delivery == 0 {
+			continue
+		}
+		if d, _, _ := alert.Sent.Get(ctx, r, alert.DocName(e.Delivery)); d.Channel == m.Channel && d.ID != m.ID {
+			return d.ID
+		}
+	}
+	return ""
+}
+
+// shorten bounds a description, which a monitor does not limit, for messages of 200 alerts.
+func shorten(s string) string {
+	if len(s) > alert.MaxRunbook {
+		return strings.ToValidUTF8(s[:alert.MaxRunbook], "") + "…"
+	}
+	return s
+}
