@@ -118,6 +118,7 @@ func (a *API) operations(api huma.API) {
 	a.alertOperations(api)
 	a.calendarOperations(api)
 	a.userOperations(api)
+	a.directoryOperation(api)
 	a.auditOperation(api)
 	a.secretKeyOperations(api)
 	a.tokenOperations(api)

@@ -90,6 +90,17 @@ func TestDirectorySignIn(t *testing.T) {
 		as("ALICE:pw-alice").await("whoami", `"name":"alice@corp","role":"operator"`)
 		as("bob@corp:pw-bob").await("whoami", `"role":"staff"`)
 	}
+	for trial, want := range map[string]string{
+		`{}`:                                  `"step":"group","ok":false,"detail":"cn=gone,o=test: it does not exist`,
+		`{"user":"dave"}`:                     `"step":"user","ok":false,"detail":"(\u0026(uid=dave)): 0 entries match`,
+		`{"user":"carol"}`:                    `the user is in none of the groups`,
+		`{"user":"corp\\bob","password":"x"}`: `"step":"role","ok":true,"detail":"staff"},{"server":"ldaps://` + s.hosts[futago.MemberW] + `:3636","step":"password","ok":false`,
+	} {
+		if got, _ := admin.do(200, "POST", "directories/corp/test", trial); !strings.Contains(strings.ReplaceAll(got, "&", `\u0026`), want) {
+			t.Errorf("%s: %s", trial, got)
+		}
+	}
+	as(`CORP\bob:pw-bob`).await("whoami", `"name":"bob@corp"`)
 	for _, wrong := range []string{"alice:x", "alice:", "ali*:pw-alice", "carol:pw-carol"} {
 		as(wrong).do(401, "GET", "whoami", "")
 	}

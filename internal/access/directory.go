@@ -31,6 +31,7 @@ type Directory struct {
 	UserFilter    string          `json:"user_filter,omitempty" doc:"A further condition on users."`
 	GroupFilter   string          `json:"group_filter,omitempty" doc:"Matches a group that has {dn} or {user} as a member."`
 	Groups        []GroupRole     `json:"groups" doc:"The first group that has the user decides the role."`
+	Domains       []string        `json:"domains,omitzero" since:"3" doc:"Further names for USER@DOMAIN and DOMAIN\\USER, besides the domain in base_dn."`
 }
 
 // GroupRole gives a role to the members of a directory group.
@@ -71,6 +72,8 @@ func (d *Directory) validate() error {
 		return errors.New("urls: list 1 to 3 servers")
 	case len(d.Groups) < 1 || len(d.Groups) > maxListed:
 		return fmt.Errorf("groups: list 1 to %d groups", maxListed)
+	case len(d.Domains) > maxListed || slices.Contains(d.Domains, ""):
+		return fmt.Errorf("domains: list at most %d names", maxListed)
 	case d.BindDN == "" || d.BindPassword == "" || d.BaseDN == "":
 		return errors.New("bind_dn, bind_password and base_dn are required")
 	case d.CA != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(d.CA)):
@@ -108,10 +111,36 @@ func (d *Directory) groupFilter(user, dn string) string {
 // ErrCredentials does not reveal whether the user exists.
 var ErrCredentials error = futago.Errorf(futago.CodeUnauthorized, "wrong user or password")
 
-// FindDirectory splits USER@DIRECTORY. The suffix is optional if there is only one directory.
+// domains returns the other names of the directory: the DNS domain in its base, that
+// domain's first label, which is the usual NetBIOS name, and the configured ones.
+func (d *Directory) domains() (names []string) {
+	if base, err := ldap.ParseDN(d.BaseDN); err == nil {
+		for _, rdn := range base.RDNs {
+			if len(rdn.Attributes) == 1 && strings.EqualFold(rdn.Attributes[0].Type, "dc") {
+				names = append(names, rdn.Attributes[0].Value)
+			}
+		}
+	}
+	if len(names) > 1 {
+		names = []string{strings.Join(names, "."), names[0]}
+	}
+	return append(names, d.Domains...)
+}
+
+// FindDirectory splits USER@DOMAIN or DOMAIN\USER. The domain is a directory's name, or one of
+// the domains of exactly one directory. It is optional if there is only one directory.
 func FindDirectory(all []Directory, name string) (d *Directory, user string) {
-	user, suffix, qualified := strings.Cut(strings.ToLower(name), "@")
-	i := slices.IndexFunc(all, func(d Directory) bool { return strings.EqualFold(d.Name, suffix) || !qualified && len(all) == 1 })
+	user, domain, qualified := strings.Cut(strings.ToLower(name), "@")
+	if before, after, ok := strings.Cut(user, `\`); ok && !qualified {
+		user, domain, qualified = after, before, true
+	}
+	is := func(s string) bool { return strings.EqualFold(s, domain) }
+	i := slices.IndexFunc(all, func(d Directory) bool { return is(d.Name) || !qualified && len(all) == 1 })
+	if has := func(d Directory) bool { return slices.ContainsFunc(d.domains(), is) }; i < 0 && qualified {
+		if i = slices.IndexFunc(all, has); slices.ContainsFunc(all[i+1:], has) {
+			return nil, ""
+		}
+	}
 	// Directories ignore some characters when they compare, which would give one user many names.
 	if i < 0 || !futago.FacilityID(user).Valid() {
 		return nil, ""
@@ -147,30 +176,43 @@ func (d *Directory) ask(ctx context.Context, server, user string, password *stri
 	if err := c.Bind(d.BindDN, string(d.BindPassword)); err != nil {
 		return "", fmt.Errorf("bind as %s: %w", d.BindDN, err)
 	}
-	search := func(base string, scope int, filter string) (*ldap.SearchResult, error) {
-		return c.Search(&ldap.SearchRequest{BaseDN: base, Scope: scope, SizeLimit: 2, Filter: filter, Attributes: []string{"1.1"}})
+	var g GroupRole
+	dn, err := d.findUser(c, user)
+	if err == nil {
+		g, err = d.findGroup(c, user, dn)
 	}
-	found, err := search(d.BaseDN, ldap.ScopeWholeSubtree, d.userFilter(user))
+	if err == nil && password != nil {
+		err = c.Bind(dn, *password)
+	}
+	if futago.CodeOf(err) == futago.CodeUnauthorized || ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidCredentials) {
+		err = ErrCredentials
+	}
+	return g.Role, err
+}
+
+func search(c *ldap.Conn, base string, scope int, filter string) (*ldap.SearchResult, error) {
+	return c.Search(&ldap.SearchRequest{BaseDN: base, Scope: scope, SizeLimit: 2, Filter: filter, Attributes: []string{"1.1"}})
+}
+
+func (d *Directory) findUser(c *ldap.Conn, user string) (dn string, _ error) {
+	found, err := search(c, d.BaseDN, ldap.ScopeWholeSubtree, d.userFilter(user))
 	if err != nil {
 		return "", err
 	} else if len(found.Entries) != 1 {
-		return "", ErrCredentials
+		return "", futago.Errorf(futago.CodeUnauthorized, "%d entries match, not one", len(found.Entries))
 	}
-	dn := found.Entries[0].DN
+	return found.Entries[0].DN, nil
+}
+
+func (d *Directory) findGroup(c *ldap.Conn, user, dn string) (GroupRole, error) {
 	for _, g := range d.Groups {
-		group, err := search(g.DN, ldap.ScopeBaseObject, d.groupFilter(user, dn))
-		if ldap.IsErrorWithCode(err, ldap.LDAPResultNoSuchObject) || err == nil && len(group.Entries) == 0 {
-			continue
+		group, err := search(c, g.DN, ldap.ScopeBaseObject, d.groupFilter(user, dn))
+		if !ldap.IsErrorWithCode(err, ldap.LDAPResultNoSuchObject) && (err != nil || len(group.Entries) > 0) {
+			return g, err
 		}
-		if err == nil && password != nil {
-			err = c.Bind(dn, *password)
-		}
-		if ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidCredentials) {
-			err = ErrCredentials
-		}
-		return g.Role, err
 	}
-	return "", ErrCredentials
+	return GroupRole{}, futago.Errorf(futago.CodeUnauthorized, "the user is in none of the groups").
+		WithAction("in Active Directory, a primary group such as Domain Users does not list its members: use another")
 }
 
 // connect returns an encrypted connection that fails once ctx is done.
