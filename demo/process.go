@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -16,12 +17,20 @@ import (
 	"github.com/futago/futago"
 )
 
+// environment leaves out the variables that would point a command at another cluster.
+func environment() []string {
+	return slices.DeleteFunc(os.Environ(), func(v string) bool {
+		name, _, _ := strings.Cut(v, "=")
+		return slices.Contains([]string{"FUTAGO_DIR", "FUTAGO_API", "FUTAGO_CA", "FUTAGO_TOKEN"}, name)
+	})
+}
+
 // futago runs the product's own command and returns what it printed. Its exit
 // code says whether a repetition may help.
 func (d *demo) futago(ctx context.Context, args ...string) (string, error) {
 	var out, errw bytes.Buffer
 	cmd := exec.CommandContext(ctx, d.exe, args...)
-	cmd.Stdout, cmd.Stderr = &out, &errw
+	cmd.Stdout, cmd.Stderr, cmd.Env = &out, &errw, environment()
 	err := cmd.Run()
 	if err == nil {
 		return out.String(), nil
@@ -73,7 +82,7 @@ func (d *demo) supervise(ctx context.Context, name string, args ...string) {
 // runOnce runs a part to its end. pidFile is for kill $(cat …).
 func (d *demo) runOnce(ctx context.Context, pidFile string, log *os.File, args []string) error {
 	cmd := exec.CommandContext(ctx, d.exe, args...)
-	cmd.Stdout, cmd.Stderr = log, log
+	cmd.Stdout, cmd.Stderr, cmd.Env = log, log, environment()
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = stopLimit
 	cmd.SysProcAttr = &syscall.SysProcAttr{

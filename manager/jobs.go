@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
@@ -74,6 +75,15 @@ func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago
 	}
 	for i := range list {
 		doubts = append(doubts, s.doubts(ctx, &list[i])...)
+	}
+	if c, err := s.catalog(); err == nil {
+		unfit, err := catalog.Unfit(ctx, c.Reader, list...)
+		if err != nil {
+			doubts = append(doubts, "cannot check its triggers: "+err.Error())
+		}
+		for _, l := range unfit {
+			doubts = append(doubts, "this breaks "+l.Missing())
+		}
 	}
 	// These routes have their warnings in the body.
 	request := resource.RequestOf(ctx)

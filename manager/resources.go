@@ -54,13 +54,13 @@ func (s service) GetObject(ctx context.Context, k resource.Kind, name string) (r
 
 // References returns the references to an object, or without a kind those that lead nowhere.
 func (s service) References(ctx context.Context, k resource.Kind, name string) ([]resource.Link, error) {
-	c, err := s.catalog()
+	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
 	} else if k == nil {
-		return c.Dangling(ctx)
+		return catalog.Broken(ctx, ses.replica)
 	}
-	return c.Users(ctx, k, name)
+	return catalog.Of(ses.replica, nil).Users(ctx, k, name)
 }
 
 func (s service) ChangeObjects(ctx context.Context, a httpapi.Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {

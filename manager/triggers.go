@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/triggers"
 )
@@ -155,7 +156,10 @@ func (s service) prepareTrigger(ctx context.Context, w *surroundings, names secr
 		return err
 	}
 	// One can be disabled also when it fits its unit no more.
-	if x, err := w.fit(*t); err != nil && (x == nil || !t.Disabled) {
+	assumed := slices.ContainsFunc(resource.RequestOf(ctx).Assumed, func(a resource.Target) bool {
+		return a == kinds.FittingUnit(t.Start.Unit) || a == resource.Target{Class: resource.ClassJob, Name: string(t.Start.Unit + "/" + t.Start.Job)}
+	})
+	if x, err := w.fit(*t); err != nil && (x == nil || !t.Disabled && !assumed) {
 		return err
 	}
 	if t.Schedule != nil && usesQuartzSyntax(t.Schedule.Cron) {

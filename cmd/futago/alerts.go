@@ -143,7 +143,7 @@ type alertOperateCmd struct {
 	All     bool            `help:"All open alerts."`
 	Owner   string          `help:"Who takes care of it. Default: you."`
 	Comment string          `short:"m" help:"A comment for the alert's history."`
-	For     futago.Duration `help:"How long the acknowledgement or silence lasts." placeholder:"2h"`
+	For     futago.Duration `help:"How long the acknowledgement or silence lasts. A silence needs it." placeholder:"DURATION"`
 }
 
 // Run applies the action that the subcommand is named after.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -74,7 +75,7 @@ func (c *referencesCmd) Run(e *env) error {
 			row(t, fmt.Sprintf("Nothing uses %s.", printable(c.Object)))
 		}
 		for _, l := range links {
-			row(t, l.Kind, l.Object, printable(l.Field), printable(l.To.Class+" "+l.To.Name))
+			row(t, l.Kind, l.Object, printable(l.Field), printable(cmp.Or(l.Problem, l.To.Class+" "+l.To.Name)))
 		}
 	})
 }

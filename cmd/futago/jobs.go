@@ -112,7 +112,7 @@ func (c *jobsSetCmd) Run(e *env) error {
 		fmt.Fprintf(e.err, "Warning: %s\n", printable(w))
 	}
 	if len(warnings) > 0 {
-		fmt.Fprintln(e.err, "These jobs cannot run in the current configuration; see futago nodes, futago agents and futago references.")
+		fmt.Fprintln(e.err, "What the warnings name cannot run in the current configuration; see futago nodes, futago agents and futago references.")
 	}
 	return nil
 }

@@ -61,7 +61,13 @@ func clusterVersion(s futago.ClusterStatus) string {
 	if s.ClusterVersion == 0 {
 		return ""
 	}
-	return fmt.Sprintf("cluster version %d", s.ClusterVersion)
+	text := fmt.Sprintf("cluster version %d", s.ClusterVersion)
+	for _, m := range s.Members {
+		if m.Local.Version != "" {
+			text += fmt.Sprintf(", %s %s", m.Member, printable(m.Local.Version))
+		}
+	}
+	return text
 }
 
 // transfers says what files jobs have under way, if there are any.

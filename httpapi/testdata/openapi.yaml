@@ -57,6 +57,13 @@ components:
         ca:
           description: "PEM. Default: the system's CAs."
           type: string
+        domains:
+          description: Further names for USER@DOMAIN and DOMAIN\USER, besides the domain in base_dn.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         group_filter:
           description: Matches a group that has {dn} or {user} as a member.
           type: string
@@ -209,6 +216,44 @@ components:
       required:
         - name
         - permissions
+      type: object
+    AccessStep:
+      properties:
+        detail:
+          type: string
+        ok:
+          type: boolean
+        server:
+          type: string
+        step:
+          enum:
+            - connect
+            - bind
+            - base
+            - group
+            - user
+            - role
+            - password
+          type: string
+      required:
+        - server
+        - step
+        - ok
+        - detail
+      type: object
+    AccessTrial:
+      additionalProperties: false
+      properties:
+        password:
+          description: Without it, only the user's role is looked up.
+          format: password
+          maxLength: 1024
+          type: string
+          writeOnly: true
+        user:
+          description: As typed at the sign-in.
+          maxLength: 256
+          type: string
       type: object
     AddressStatus:
       properties:
@@ -421,6 +466,9 @@ components:
           type: string
         problem:
           $ref: "#/components/schemas/AlertProblem"
+        registered:
+          description: Its node is a registered one, whose removal closes the alert.
+          type: boolean
         repeats:
           description: Further occurrences that are each notified, such as failed sessions.
           format: int64
@@ -1364,6 +1412,15 @@ components:
         address:
           description: host:port
           type: string
+        framing:
+          description: Default octet-counting.
+          enum:
+            - octet-counting
+            - newline
+          type: string
+        original:
+          description: Forward syslog events with their own facility, time, host, application and structured data.
+          type: boolean
         tls:
           type: boolean
       required:
@@ -1800,6 +1857,9 @@ components:
             - critical
             - warning
             - unknown
+          type: string
+        runbook:
+          description: What to do, or a link to it. Messages show it.
           type: string
         threshold:
           $ref: "#/components/schemas/EventruleThreshold"
@@ -4359,6 +4419,9 @@ components:
           $ref: "#/components/schemas/MonitoringPrometheus"
         promql:
           $ref: "#/components/schemas/MonitoringPromQL"
+        runbook:
+          description: What to do, or a link to it. Messages show it.
+          type: string
         samba:
           $ref: "#/components/schemas/MonitoringSamba"
         snmp:
@@ -5079,10 +5142,19 @@ components:
           type: string
         command:
           $ref: "#/components/schemas/NotifyCommand"
+        console_url:
+          description: "The start of links. Default: the floating address, or the manager's own."
+          type: string
         description:
           type: string
         job:
           $ref: "#/components/schemas/NotifyJob"
+        language:
+          description: Of the default subject and text. Default en.
+          enum:
+            - en
+            - ja
+          type: string
         mail:
           $ref: "#/components/schemas/NotifyMail"
         name:
@@ -5094,6 +5166,9 @@ components:
           $ref: "#/components/schemas/NotifySyslog"
         text:
           description: Go template of the text.
+          type: string
+        time_zone:
+          description: "Of the times in the text, such as Asia/Tokyo. Default: the manager's."
           type: string
         timeout:
           description: Of one attempt. Default 30s.
@@ -5143,7 +5218,16 @@ components:
     NotifyMail:
       additionalProperties: false
       properties:
+        cc:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         from:
+          type: string
+        helo:
+          description: "The name in the SMTP greeting. Default: the host's name, completed with the sender's domain."
           type: string
         oauth2:
           $ref: "#/components/schemas/NotifyOAuth2"
@@ -5213,6 +5297,12 @@ components:
           description: 1 to 23. Default 16 (local0).
           format: int64
           type: integer
+        framing:
+          description: Over tcp and tls. Default octet-counting.
+          enum:
+            - octet-counting
+            - newline
+          type: string
         protocol:
           description: Default udp.
           enum:
@@ -6027,6 +6117,9 @@ components:
           type: string
         object:
           description: Its name.
+          type: string
+        problem:
+          description: Why a target that exists is unsuitable.
           type: string
         to:
           $ref: "#/components/schemas/ResourceTarget"
@@ -10654,6 +10747,62 @@ paths:
       summary: Create or replace one directory
       tags:
         - settings
+      x-futago-role: admin
+  /api/v1/directories/{name}/test:
+    post:
+      description: Takes the steps of a sign-in on each server, from this manager, and returns the result of each. Requires the role admin.
+      operationId: test-directory
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/AccessTrial"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/AccessStep"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Test a directory
+      tags:
+        - accounts
       x-futago-role: admin
   /api/v1/drill:
     post:

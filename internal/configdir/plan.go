@@ -147,6 +147,10 @@ func (s section) parse(text []byte) (wanted []object, _ error) {
 		if o.refs, err = s.kind.Refs(o.doc); err != nil {
 			return nil, err
 		}
+		if t, ok := reflect.TypeAssert[futago.Trigger](list.Index(i)); ok {
+			fit := kinds.FittingUnit(t.Start.Unit)
+			o.refs = append(o.refs, resource.Ref{Class: fit.Class, Name: fit.Name})
+		}
 		seen[o.name], wanted = true, append(wanted, o)
 	}
 	return wanted, nil

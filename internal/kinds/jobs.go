@@ -118,6 +118,11 @@ var Triggers = &resource.Declaration[futago.Trigger]{
 	},
 }
 
+// FittingUnit is what a trigger lacks if its unit exists, but no longer takes its variables.
+func FittingUnit(id futago.JobID) resource.Target {
+	return resource.Target{Class: "fitting job unit", Name: string(id)}
+}
+
 // checkRevision refuses a change that was made from another revision. Revision 0 replaces any.
 func checkRevision[T any](old, next *T, revision func(*T) uint64) error {
 	if next == nil || revision(next) == 0 {

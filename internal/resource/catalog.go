@@ -239,7 +239,7 @@ func (v *view) checkReferences(ctx context.Context, k Kind, d record.Doc, old js
 		case r.Pattern:
 			warnings = append(warnings, fmt.Sprintf("%s %q: %s: no %s matches %q", k.Describe().Name, d.Name, r.Field, r.Class, r.Name))
 		case r.Optional || slices.ContainsFunc(stored, func(s Ref) bool { return s.Target() == t }):
-			warnings = append(warnings, Link{k.Describe().Name, d.Name, r.Field, t}.Missing())
+			warnings = append(warnings, Link{Kind: k.Describe().Name, Object: d.Name, Field: r.Field, To: t}.Missing())
 		default:
 			return nil, futago.Errorf(cmp.Or(r.Code, futago.CodeInvalid), "%s: %s does not exist", r.Field, t).WithAction("create it first")
 		}

@@ -143,15 +143,19 @@ const ReferencesPath = "/api/v1/references"
 
 // Link is a stored reference.
 type Link struct {
-	Kind   string `json:"kind" doc:"The kind of the object that has the reference."`
-	Object string `json:"object" doc:"Its name."`
-	Field  string `json:"field"`
-	To     Target `json:"to"`
+	Kind    string `json:"kind" doc:"The kind of the object that has the reference."`
+	Object  string `json:"object" doc:"Its name."`
+	Field   string `json:"field"`
+	To      Target `json:"to"`
+	Problem string `json:"problem,omitempty" doc:"Why a target that exists is unsuitable."`
 }
 
 func (l Link) user() string { return fmt.Sprintf("%s %q", l.Kind, l.Object) }
 
-// Missing describes a link whose target does not exist.
+// Missing describes a link whose target does not exist or is unsuitable.
 func (l Link) Missing() string {
+	if l.Problem != "" {
+		return l.user() + ": " + l.Problem
+	}
 	return fmt.Sprintf("%s: %s: %s does not exist", l.user(), l.Field, l.To)
 }

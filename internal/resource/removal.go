@@ -53,6 +53,8 @@ type removal struct {
 	Catalog
 	deletions []record.Doc
 	lost      map[Target]loss
+	// cause has what takes each object along that was not named in the change.
+	cause map[Target]Target
 }
 
 // lose adds an object, and those of its aliases that no other object provides.
@@ -139,7 +141,7 @@ func (c *consequence) add(ref Ref, l loss) {
 		return // it goes with its node anyway
 	}
 	if owned || effect > c.effect || forced && !c.forced {
-		c.link = Link{c.kind.Describe().Name, c.doc.Name, ref.Field, l.what}
+		c.link = Link{Kind: c.kind.Describe().Name, Object: c.doc.Name, Field: ref.Field, To: l.what}
 	}
 	c.effect, c.forced = max(c.effect, effect), !owned && (c.forced || forced)
 }
@@ -161,14 +163,17 @@ func (r *removal) plan(ctx context.Context, change Change) (writes []record.Doc,
 		if err := r.lose(ctx, removed); err != nil {
 			return nil, nil, err
 		}
+		for _, c := range removed {
+			r.cause[Target{c.link.Kind, c.link.Object}] = c.link.To
+		}
 		done = append(done, removed...)
 	}
 	forced := slices.DeleteFunc(slices.Clone(done), func(c consequence) bool { return !c.forced })
 	if len(forced) > 0 && !change.Force {
-		return nil, nil, inUse(forced)
+		return nil, nil, r.inUse(forced)
 	}
-	for _, c := range forced {
-		if change.MayWrite != nil {
+	for _, c := range done {
+		if change.MayWrite != nil && (c.forced || c.effect == Removed) {
 			if err := change.MayWrite(c.kind.Describe()); err != nil {
 				return nil, nil, fmt.Errorf("%s uses %s: %w", c.link.user(), c.link.To, err)
 			}
@@ -205,26 +210,36 @@ func (r *removal) validateDependents(ctx context.Context, done []consequence) er
 	return nil
 }
 
-// inUse refuses a removal, and names the users of the first object that has any.
-func inUse(list []consequence) error {
-	target := list[0].link.To
-	var users []string
-	for _, c := range list {
-		if c.link.To == target && len(users) < maxNamed {
-			users = append(users, c.link.user())
+// inUse refuses a removal, and names the users of each object that it would take away.
+func (r *removal) inUse(list []consequence) error {
+	var targets []Target
+	users := map[Target][]string{}
+	for _, c := range list[:min(len(list), maxNamed)] {
+		if users[c.link.To] == nil {
+			targets = append(targets, c.link.To)
 		}
+		users[c.link.To] = append(users[c.link.To], c.link.user())
 	}
-	text, action := users[0]+" still uses "+target.String(), "change or remove the "+list[0].link.Kind
-	if n := len(users) - 1; n > 0 {
-		text = strings.Join(users[:n], ", ") + " and " + users[n] + " still use " + target.String()
+	var parts []string
+	for _, t := range targets {
+		names := users[t]
+		text := names[0] + " still uses " + t.String()
+		if n := len(names) - 1; n > 0 {
+			text = strings.Join(names[:n], ", ") + " and " + names[n] + " still use " + t.String()
+		}
+		if cause, follows := r.cause[t]; follows {
+			text += ", which goes with " + cause.String()
+		}
+		parts = append(parts, text)
 	}
+	if more := len(list) - maxNamed; more > 0 {
+		parts = append(parts, fmt.Sprintf("%d more objects are affected", more))
+	}
+	action := "change or remove the " + list[0].link.Kind
 	if len(list) > 1 {
 		action = "change or remove them"
 	}
-	if more := len(list) - len(users); more > 0 {
-		text += fmt.Sprintf(" (%d more objects prevent this removal)", more)
-	}
-	return futago.Errorf(futago.CodeConflict, "%s", text).WithAction("%s first, or use --force (with --dry-run to see its effects)", action)
+	return futago.Errorf(futago.CodeConflict, "%s", strings.Join(parts, "; ")).WithAction("%s first, or use --force (with --dry-run to see its effects)", action)
 }
 
 func (c Catalog) planRemoval(ctx context.Context, k Kind, change Change) ([]record.Doc, []string, error) {
@@ -238,7 +253,7 @@ func (c Catalog) planRemoval(ctx context.Context, k Kind, change Change) ([]reco
 	if err := k.check(ctx, c.Reader, old, nil); err != nil {
 		return nil, nil, err
 	}
-	r := removal{Catalog: c, lost: map[Target]loss{}}
+	r := removal{Catalog: c, lost: map[Target]loss{}, cause: map[Target]Target{}}
 	if err := r.lose(ctx, []consequence{{kind: k, doc: record.Doc{Class: k.Describe().Class, Name: change.Remove}}}); err != nil {
 		return nil, nil, err
 	}
@@ -250,7 +265,7 @@ func (c Catalog) PlanFacilityRemoval(ctx context.Context, nodes, scopes []futago
 	if b, err = record.Begin(ctx, c.Reader, record.Configuration); err != nil {
 		return b, out, err
 	}
-	r := removal{Catalog: c, lost: map[Target]loss{}}
+	r := removal{Catalog: c, lost: map[Target]loss{}, cause: map[Target]Target{}}
 	for _, id := range nodes {
 		r.lost[Target{ClassFacility, string(id)}] = loss{Target{"node", string(id)}, true}
 	}

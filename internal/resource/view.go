@@ -139,7 +139,7 @@ func (v *view) links(ctx context.Context, keep func(Target) (bool, error)) (list
 			if kept, err := keep(t); err != nil {
 				return err
 			} else if kept {
-				seen[t], list = true, append(list, Link{k.Describe().Name, d.Name, r.Field, t})
+				seen[t], list = true, append(list, Link{Kind: k.Describe().Name, Object: d.Name, Field: r.Field, To: t})
 			}
 		}
 		return nil

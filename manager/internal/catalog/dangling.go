@@ -59,7 +59,7 @@ func (d *Dangling) Report(ctx context.Context, r *task.Replica) []string {
 }
 
 func (d *Dangling) scan(ctx context.Context, r *task.Replica) {
-	links, err := Of(r, nil).Dangling(ctx)
+	links, err := Broken(ctx, r)
 	var lines []string
 	for _, l := range links[:min(len(links), maxReported)] {
 		lines = append(lines, l.Missing())

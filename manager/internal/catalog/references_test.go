@@ -175,6 +175,15 @@ func TestForceNeverWidens(t *testing.T) {
 	}
 }
 
+func TestRefusalExplainsIndirectUse(t *testing.T) {
+	s := newSite(t, clusterversion.Supported)
+	s.Must(s.set(&resource.Request{}, alert.Routes, `[{"name":"r","alerts":["x-own"],"channels":["x-hook"]}]`))
+	const want = `route "r" still uses monitor "x-own", which goes with node "x-old"; change or remove the route first`
+	if err := s.remove(&resource.Request{}, kinds.Nodes, "x-old"); !strings.HasPrefix(fmt.Sprint(err), want) {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestForceNeedsPermission(t *testing.T) {
 	s := newSite(t, clusterversion.Supported)
 	operator := func(k resource.Info) error {
@@ -185,6 +194,10 @@ func TestForceNeedsPermission(t *testing.T) {
 	}
 	if err := s.remove(&resource.Request{Force: true, MayWrite: operator}, kinds.Scopes, "x-LAB"); futago.CodeOf(err) != futago.CodeForbidden {
 		t.Errorf("a scope that a role uses: %v", err)
+	}
+	onlyNodes := func(resource.Info) error { return futago.Errorf(futago.CodeForbidden, "only nodes") }
+	if err := s.remove(&resource.Request{MayWrite: onlyNodes}, kinds.Nodes, "x-old"); futago.CodeOf(err) != futago.CodeForbidden {
+		t.Errorf("a node with monitors of its own: %v", err)
 	}
 	s.Must(s.remove(&resource.Request{MayWrite: operator}, kinds.Nodes, "x-old"))
 }
