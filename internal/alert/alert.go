@@ -98,6 +98,8 @@ type Signal struct {
 	Expire time.Duration
 	// Exceeded is stored in the alert; see [Alert].
 	Exceeded []string
+	// Refresh only replaces the message of an open alert. It is not a new occurrence.
+	Refresh bool
 	// Again says that this is a further occurrence, which is notified although the alert is
 	// open and its priority unchanged.
 	Again bool

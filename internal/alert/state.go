@@ -128,7 +128,11 @@ func (s *State) signal(now time.Time, sig Signal) {
 	case sig.Priority == Info:
 		s.inform(now, sig)
 		return
-	case sig.Priority.Closes() && a == nil:
+	case (sig.Priority.Closes() || sig.Refresh) && a == nil:
+		return
+	case sig.Refresh:
+		a.Message = sig.Message
+		s.touch(a)
 		return
 	case sig.Priority == Removed && s.Version >= Removed.MinVersion():
 		s.close(a, now, Removed, sig.Message)
