@@ -61,7 +61,8 @@ type guestStatusReply struct {
 	Guests []guest.Status `json:"guests"`
 }
 
-var guestsQuery = leaderQuery[guestStatusReply]{guest.MemberPath, "the status of guests",
+var guestsQuery = leaderQuery[guestStatusReply]{
+	guest.MemberPath, "the status of guests",
 	func(ctx context.Context, m *Manager, params url.Values) (guestStatusReply, error) {
 		l := m.leadership.Load()
 		if l == nil {

@@ -67,7 +67,8 @@ func (s service) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monit
 	return e.Test(ctx, &m)
 }
 
-var monitorsQuery = leaderQuery[monitoring.Page]{"/peer/v1/monitor-status", "the status of monitors",
+var monitorsQuery = leaderQuery[monitoring.Page]{
+	"/peer/v1/monitor-status", "the status of monitors",
 	func(ctx context.Context, m *Manager, params url.Values) (monitoring.Page, error) {
 		e, err := service{m}.monitors()
 		if err != nil {

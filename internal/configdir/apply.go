@@ -1,6 +1,7 @@
 package configdir
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -10,6 +11,7 @@ import (
 	"net/url"
 	"reflect"
 	"slices"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
@@ -27,7 +29,33 @@ const (
 
 type step struct {
 	file string
-	run  func(context.Context) error
+	// run may be repeated with the same idempotency key.
+	run func(ctx context.Context, key string) error
+}
+
+const (
+	attempts   = 4
+	retryPause = time.Second
+)
+
+// persist repeats a step whose reply was lost, as in a failover. It takes effect at most once.
+func (s step) persist(ctx context.Context) (err error) {
+	key, unknown := newKey(), error(nil)
+	for range attempts {
+		switch err = s.run(ctx, key); futago.CodeOf(err) {
+		case futago.CodeUnknown:
+			unknown = err
+		case futago.CodeUnavailable:
+		default:
+			return err
+		}
+		select {
+		case <-time.After(retryPause):
+		case <-ctx.Done():
+			return cmp.Or(unknown, err)
+		}
+	}
+	return cmp.Or(unknown, err)
 }
 
 // Apply writes in dependency order, then removes in the reverse order. It stops at the first error.
@@ -41,7 +69,7 @@ func (p *Plan) Apply(ctx context.Context) error {
 		if i < len(p.writes) {
 			ctx = withoutWarnings(ctx) // the validation gave them, and knew what was to come
 		}
-		if err := s.run(ctx); err != nil && i > 0 {
+		if err := s.persist(ctx); err != nil && i > 0 {
 			return fmt.Errorf("the directory is partly applied; it stopped at %s: %w", s.file, err)
 		} else if err != nil {
 			return fmt.Errorf("%s: %w", s.file, err)
@@ -89,7 +117,7 @@ func (b *batch) fits(o object, assumed []resource.Target) bool {
 }
 
 // send writes a batch, or validates it, and returns the objects that it changes.
-func (s section) send(ctx context.Context, c *client.Client, b batch, dryRun bool) (changed []object, err error) {
+func (s section) send(ctx context.Context, c *client.Client, key string, b batch, dryRun bool) (changed []object, err error) {
 	q := url.Values{}
 	for _, t := range b.assumed {
 		q.Add("assume", t.Class+":"+t.Name)
@@ -105,23 +133,23 @@ func (s section) send(ctx context.Context, c *client.Client, b batch, dryRun boo
 		if err := json.Unmarshal(o.doc, &queue); err != nil {
 			return nil, err
 		}
-		return b.objects, c.Do(ctx, http.MethodPut, s.pathOf(o.name)+query, newKey(), queue, nil)
+		return b.objects, c.Do(ctx, http.MethodPut, s.pathOf(o.name)+query, key, queue, nil)
 	case s.singleton():
 		doc, err := s.edit(o.doc, func(v reflect.Value) { v.FieldByName("Revision").SetUint(o.revision) })
 		if err != nil {
 			return nil, err
 		}
-		return b.objects, c.Do(ctx, http.MethodPut, s.info.Path()+query, newKey(), doc, nil)
+		return b.objects, c.Do(ctx, http.MethodPut, s.info.Path()+query, key, doc, nil)
 	case s.info.OwnRoutes:
 		var reply struct{ Doubts []string }
-		err = c.Do(ctx, http.MethodPost, s.info.Path()+query, newKey(), docsOf(b.objects), &reply)
+		err = c.Do(ctx, http.MethodPost, s.info.Path()+query, key, docsOf(b.objects), &reply)
 		if len(b.assumed) == 0 { // otherwise they report nodes that are yet to be added
 			warning.Deliver(ctx, http.Header{warning.Header: reply.Doubts})
 		}
 		return b.objects, err
 	default:
 		var effects []resource.Object
-		err = c.Do(ctx, http.MethodPost, s.info.Path()+query, newKey(), docsOf(b.objects), &effects)
+		err = c.Do(ctx, http.MethodPost, s.info.Path()+query, key, docsOf(b.objects), &effects)
 		for i, o := range b.objects {
 			if i >= len(effects) || effects[i].Effect != "unchanged" {
 				changed = append(changed, o)
@@ -133,7 +161,7 @@ func (s section) send(ctx context.Context, c *client.Client, b batch, dryRun boo
 
 // remove retries objects that are in use, because their users may be later in the list.
 // Objects that only use each other are removed by force.
-func (p *Plan) remove(ctx context.Context) error {
+func (p *Plan) remove(ctx context.Context, _ string) error {
 	list := slices.Clone(p.removals)
 	slices.Reverse(list)
 	for len(list) > 0 {

@@ -25,6 +25,26 @@ type inventory struct {
 	Scopes []futago.Scope `json:"scopes"`
 }
 
+// write writes the nodes in parts, because the YAML encoder needs 15 KB for each.
+func (r inventory) write(to *bytes.Buffer) error {
+	type part struct {
+		Nodes  []futago.Node  `json:"nodes,omitempty"`
+		Scopes []futago.Scope `json:"scopes,omitzero"`
+	}
+	if len(r.Nodes) == 0 {
+		return yamljson.Write(to, []inventory{r})
+	}
+	to.WriteString("nodes:\n")
+	for nodes := range slices.Chunk(r.Nodes, 1000) {
+		var text bytes.Buffer
+		if err := yamljson.Write(&text, []part{{Nodes: nodes}}); err != nil {
+			return err
+		}
+		to.Write(bytes.TrimPrefix(text.Bytes(), []byte("nodes:\n")))
+	}
+	return yamljson.Write(to, []part{{Scopes: append([]futago.Scope{}, r.Scopes...)}})
+}
+
 // Export replaces the configuration files in dir, after it has read everything, and returns their names.
 func Export(ctx context.Context, c *client.Client, dir string) ([]string, error) {
 	var r inventory
@@ -32,7 +52,7 @@ func Export(ctx context.Context, c *client.Client, dir string) ([]string, error)
 		return nil, err
 	}
 	files := map[string]*bytes.Buffer{repositoryFile: {}}
-	if err := yamljson.Write(files[repositoryFile], []inventory{r}); err != nil {
+	if err := r.write(files[repositoryFile]); err != nil {
 		return nil, err
 	}
 	for _, s := range sections() {

@@ -224,8 +224,8 @@ func (p *Plan) addSection(ctx context.Context, c comparison) error {
 		p.note(c.section, o.name, c.stored[o.name].doc, o.doc)
 	}
 	for _, b := range c.batches(changed, p.missing) {
-		p.writes = append(p.writes, step{c.file(), func(ctx context.Context) error {
-			_, err := c.send(ctx, p.client, b, false)
+		p.writes = append(p.writes, step{c.file(), func(ctx context.Context, key string) error {
+			_, err := c.send(ctx, p.client, key, b, false)
 			return err
 		}})
 	}
@@ -244,7 +244,7 @@ func (p *Plan) learnSecrets(s section, objects []object) {
 
 // validate returns the objects that would change.
 func (p *Plan) validate(ctx context.Context, s section, b batch) (changed []object, err error) {
-	changed, err = s.send(ctx, p.client, b, true)
+	changed, err = s.send(ctx, p.client, newKey(), b, true)
 	if futago.CodeOf(err) != futago.CodeInvalid || !p.needsPendingContent(s, b) {
 		return changed, err
 	}

@@ -97,10 +97,12 @@ func (p *Plan) compare(x *repository.Index, wanted futago.Repository) (futago.Re
 func (p *Plan) noteFacility(d repository.Difference) {
 	c, t := access.ImportChange(d), resource.Target{Class: resource.ClassFacility, Name: string(d.ID)}
 	p.Changes = append(p.Changes, Change{c.Object, d.Effect, c.Before, c.After})
-	if d.Effect == repository.Added {
+	switch d.Effect {
+	case repository.Added:
 		p.pending[t] = true
-	} else if d.Effect == repository.Removed {
+	case repository.Removed:
 		p.pruned[t] = true
+	case repository.Changed:
 	}
 }
 
@@ -112,8 +114,8 @@ func (p *Plan) addFacilityWrites(changed futago.Repository) error {
 		Scopes   []json.RawMessage `json:"scopes,omitempty"`
 	}
 	put := func(route string, body []byte) {
-		p.writes = append(p.writes, step{repositoryFile, func(ctx context.Context) error {
-			return p.client.Upload(ctx, http.MethodPut, route, newKey(), "application/json", body, nil)
+		p.writes = append(p.writes, step{repositoryFile, func(ctx context.Context, key string) error {
+			return p.client.Upload(ctx, http.MethodPut, route, key, "application/json", body, nil)
 		}})
 	}
 	r, size := request{Revision: changed.Revision}, 0
@@ -180,8 +182,8 @@ func (p *Plan) pruneFacilities(stored, wanted futago.Repository) error {
 	}
 	batches := slices.AppendSeq(slices.Collect(slices.Chunk(scopes, batchFacilities)), slices.Chunk(nodes, batchFacilities))
 	for _, ids := range batches {
-		p.facilityRemovals = append(p.facilityRemovals, step{repositoryFile, func(ctx context.Context) error {
-			return p.client.Do(ctx, http.MethodPost, repositoryRoute+"/removals", newKey(), ids, nil)
+		p.facilityRemovals = append(p.facilityRemovals, step{repositoryFile, func(ctx context.Context, key string) error {
+			return p.client.Do(ctx, http.MethodPost, repositoryRoute+"/removals", key, ids, nil)
 		}})
 	}
 	return nil

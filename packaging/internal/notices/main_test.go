@@ -44,8 +44,12 @@ func TestLicenceRequired(t *testing.T) {
 		file, text string
 		ok         bool
 	}{
-		{"LICENSE", "terms", true}, {"COPYING", "terms", true}, {"licence.md", "terms", true},
-		{"LICENSE", "\n", false}, {"NOTICE", "terms", false}, {"license.go", "package m", false},
+		{"LICENSE", "terms", true},
+		{"COPYING", "terms", true},
+		{"licence.md", "terms", true},
+		{"LICENSE", "\n", false},
+		{"NOTICE", "terms", false},
+		{"license.go", "package m", false},
 	} {
 		dir := t.TempDir()
 		if err := os.WriteFile(filepath.Join(dir, c.file), []byte(c.text), 0o600); err != nil {
