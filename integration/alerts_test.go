@@ -166,6 +166,9 @@ func alertsUnderFaults(t *testing.T, random *rand.Rand) {
 	}
 	last, seen, repeats := map[string]alert.Message{}, map[string]bool{}, 0
 	for _, m := range p.pages() {
+		for i := range m.Alerts {
+			m.Alerts[i].EndedAt = time.Time{} // a repeat says if the problem has ended meanwhile
+		}
 		if seen[m.ID] {
 			if repeats++; !reflect.DeepEqual(last[m.Channel], m.Message) {
 				t.Errorf("message %s was repeated after it was recorded, or with other content", m.ID)

@@ -216,7 +216,7 @@ func (m *Manager) Run(ctx context.Context) error {
 		inner.Go(func() { m.writeAudit(membership) })
 		inner.Go(func() { m.tellAgents(membership) })
 		inner.Go(func() { m.transfers.Run(membership) })
-		inner.Go(func() { alerting.WatchQuorum(membership, m.taskEnv(), m.courier()) })
+		inner.Go(func() { alerting.WatchQuorum(membership, m.taskEnv(), m.courier(), m.dir.Path(alerting.AlarmFile)) })
 		g.Go(func() error { return m.api.run(ctx) })
 	}
 	err := g.Wait()

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -130,6 +131,15 @@ func (c *alertWhyCmd) Run(e *env) error {
 		return cl.Get(e.ctx, fmt.Sprint(alertsPath, "/", c.ID), nil, out)
 	}, func(t *tabwriter.Writer, a alert.Alert) {
 		rowsOf(t, fmt.Sprint("Alert ", a.ID), a.Title(), "Priority", string(a.Priority), "State", a.Status(), "Message", a.Message)
+		for _, o := range a.Outcomes {
+			rowsOf(t, "Channel "+o.Channel, strings.TrimSuffix(o.State+": "+o.Error, ": "))
+		}
+		if a.Detail != "" {
+			row(t)
+			for line := range strings.SplitSeq(strings.TrimSpace(a.Detail), "\n") {
+				row(t, printable(line))
+			}
+		}
 		row(t)
 		for _, h := range a.History {
 			row(t, h.At.Local().Format(time.DateTime), printable(h.Text))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/repository"
@@ -69,12 +70,30 @@ func (c *monitorAddCmd) Run(e *env) error {
 		if *added, err = c.join(e, cl, scope); err != nil || installed {
 			return err
 		}
-		return cl.Do(e.ctx, http.MethodPost, monitoring.Monitors.Path(), newKey(), monitors, nil)
+		if err := cl.Do(e.ctx, http.MethodPost, monitoring.Monitors.Path(), newKey(), monitors, nil); err != nil {
+			return err
+		}
+		return c.addDependencies(e, cl, scope)
 	}, func(t *tabwriter.Writer, added []futago.FacilityID) {
 		for _, id := range added {
 			row(t, fmt.Sprintf("Node %s is monitored as %s. See futago monitor status --on %[1]s.", id, c.Template))
 		}
 	})
+}
+
+// addDependencies leaves one of the same name as it is.
+func (c *monitorAddCmd) addDependencies(e *env, cl *client.Client, scope futago.FacilityID) error {
+	for _, d := range templates.Dependencies(c.Template, scope) {
+		path := objectPath(alert.Dependencies.Info, d.Name)
+		err := cl.Get(e.ctx, path, nil, new(alert.Dependency))
+		if futago.CodeOf(err) == futago.CodeNotFound {
+			err = cl.Do(e.ctx, http.MethodPut, path, newKey(), d, nil)
+		}
+		if err != nil {
+			return fmt.Errorf("the monitors run, but dependency %s was not created: %w", d.Name, err)
+		}
+	}
+	return nil
 }
 
 // join changes the nodes and the scope atomically.

@@ -390,6 +390,13 @@ components:
         changed_at:
           format: date-time
           type: string
+        clocks:
+          description: The time that counts for each route's escalation.
+          items:
+            $ref: "#/components/schemas/AlertClock"
+          type:
+            - array
+            - "null"
         closed:
           items:
             type: string
@@ -400,6 +407,9 @@ components:
           format: int64
           minimum: 0
           type: integer
+        delayed:
+          description: Why a notification that is due waits, such as a route's limit.
+          type: string
         detail:
           description: Longer text about the problem, such as a job's last lines.
           type: string
@@ -455,6 +465,13 @@ components:
           type:
             - array
             - "null"
+        outcomes:
+          description: What became of the latest message on each channel.
+          items:
+            $ref: "#/components/schemas/AlertOutcome"
+          type:
+            - array
+            - "null"
         priority:
           enum:
             - critical
@@ -499,6 +516,21 @@ components:
         - name
         - node
         - key
+      type: object
+    AlertClock:
+      properties:
+        counted:
+          description: Nanoseconds.
+          format: int64
+          type: integer
+        route:
+          type: string
+        since:
+          format: date-time
+          type: string
+      required:
+        - route
+        - counted
       type: object
     AlertDependency:
       additionalProperties: false
@@ -607,6 +639,16 @@ components:
             type: string
           type: object
       type: object
+    AlertLoss:
+      properties:
+        error:
+          type: string
+        revision:
+          type: string
+      required:
+        - error
+        - revision
+      type: object
     AlertNotified:
       properties:
         at:
@@ -614,6 +656,12 @@ components:
           type: string
         channel:
           type: string
+        delivery:
+          format: int64
+          minimum: 0
+          type: integer
+        lost:
+          $ref: "#/components/schemas/AlertLoss"
         priority:
           type: string
         repeats:
@@ -681,6 +729,25 @@ components:
       required:
         - action
         - ids
+      type: object
+    AlertOutcome:
+      properties:
+        channel:
+          type: string
+        error:
+          type: string
+        state:
+          enum:
+            - notified
+            - did not run
+            - queued
+            - partly notified
+            - failing
+            - not delivered
+          type: string
+      required:
+        - channel
+        - state
       type: object
     AlertPage:
       properties:
@@ -5147,6 +5214,8 @@ components:
           type: string
         description:
           type: string
+        heartbeat:
+          $ref: "#/components/schemas/NotifyHeartbeat"
         job:
           $ref: "#/components/schemas/NotifyJob"
         language:
@@ -5195,6 +5264,29 @@ components:
           type: string
       required:
         - run
+      type: object
+    NotifyHeartbeat:
+      additionalProperties: false
+      properties:
+        every:
+          description: Default 1m.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        headers:
+          additionalProperties:
+            description: Shown as ********; if sent back masked, it stays unchanged.
+            format: password
+            type: string
+          type: object
+        url:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+      required:
+        - url
       type: object
     NotifyJob:
       additionalProperties: false

@@ -4,6 +4,7 @@
 package alert
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -169,11 +170,17 @@ type Alert struct {
 	// Blocked says that the node's parents are down; HoldUntil is the end of the wait after that.
 	Blocked   bool      `json:"blocked,omitempty"`
 	HoldUntil time.Time `json:"hold_until,omitzero"`
+	Delayed   string    `json:"delayed,omitzero" since:"3" doc:"Why a notification that is due waits, such as a route's limit."`
+	Clocks    []Clock   `json:"clocks,omitzero" since:"3" doc:"The time that counts for each route's escalation."`
+	// Outcomes is never stored; see [List] and [Explain].
+	Outcomes []Outcome `json:"outcomes,omitzero" doc:"What became of the latest message on each channel."`
 	// Notified are the channels that were told of the problem and not yet of its end.
 	Notified []Notified `json:"notified,omitempty"`
 	// Closed are the channels that were told of the recovery.
 	Closed  []string `json:"closed,omitempty"`
 	History []Entry  `json:"history,omitempty"`
+
+	toldAt time.Time // of its first message, if it was stored below version 3, without clocks
 }
 
 // Problem is what a resolved alert reported.
@@ -206,6 +213,15 @@ type Notified struct {
 	At       time.Time `json:"at"`
 	// Repeats says which occurrence it was about.
 	Repeats uint64 `json:"repeats,omitzero" since:"3"`
+	// Delivery is the number of its message.
+	Delivery uint64 `json:"delivery,omitzero" since:"3"`
+	Lost     *Loss  `json:"lost,omitzero" since:"3"`
+}
+
+// Loss says that a message was abandoned. It is sent again once the channel has another revision.
+type Loss struct {
+	Error    string `json:"error"`
+	Revision string `json:"revision"`
 }
 
 // Entry is one line of an alert's history.
@@ -221,28 +237,46 @@ type Entry struct {
 // Open reports whether the alert is a problem that is neither resolved nor removed.
 func (a *Alert) Open() bool { return !a.Priority.Closes() && a.Priority != Info }
 
-// ending is the reason and status of the notification of a closed alert.
+// The messages of alerts that end without a recovery.
+const (
+	expiredText = "expired: no further occurrence was reported"
+	byHandText  = "closed by hand; no recovery was observed"
+)
+
+// ending is the reason of the notification of a closed alert.
 func (a *Alert) ending() string {
-	if a.Priority == Removed {
+	switch {
+	case a.Message == expiredText:
+		return Expired
+	case a.Message == byHandText:
+		return Closed
+	case a.Priority == Removed:
 		return string(Removed)
 	}
 	return Resolved
 }
 
-// Status summarises how the alert is being handled.
+// Status summarises how an alert that [List] or [Explain] returned is being handled.
 func (a *Alert) Status() string {
-	status := "pending"
+	var parts []string
+	delivery := a.deliveryStatus()
 	switch {
-	case a.Priority == Info:
-		return string(Info)
-	case !a.Open():
-		return a.ending() + " after " + a.ChangedAt.Sub(a.Since).Round(time.Second).String()
+	case a.Priority.Closes():
+		parts = []string{a.ending() + " after " + a.ChangedAt.Sub(a.Since).Round(time.Second).String()}
 	case a.Ack != nil:
-		status = "acknowledged by " + a.Ack.Owner
+		parts = []string{"acknowledged by " + a.Ack.Owner}
 	case a.Withheld != "":
-		status = "withheld: " + a.Withheld
-	case len(a.Notified) > 0:
-		status = "notified"
+		parts = []string{"withheld: " + a.Withheld}
+	}
+	if delivery != "" && (parts == nil || delivery != StateNotified) {
+		parts = append(parts, delivery)
+	}
+	if a.Delayed != "" {
+		parts = append(parts, "delayed: "+a.Delayed)
+	}
+	status := cmp.Or(strings.Join(parts, ", "), "pending")
+	if !a.Open() {
+		return status
 	}
 	if a.Flapping {
 		status = "flapping, " + status
@@ -282,6 +316,10 @@ type Message struct {
 	Alerts []Notice `json:"alerts"`
 	// Done names the parts that earlier attempts finished, such as a mail's recipients.
 	Done []string `json:"-"`
+	// Only, if set, names the recipients of this attempt. The others await an earlier message.
+	Only []string `json:"-"`
+	// ValidUntil, if set, is a time before which a receiver that forgets gets its open alerts again.
+	ValidUntil time.Time `json:"-"`
 }
 
 // The statuses of a message. It is Resolved if all its alerts are, "removed" if they are closed but not all resolved,
@@ -289,6 +327,14 @@ type Message struct {
 const (
 	Firing   = "firing"
 	Resolved = "resolved"
+)
+
+// The reasons of a notice whose alert ended without a recovery, besides "removed".
+const (
+	// Expired says that the time which its source allows for another occurrence has passed.
+	Expired = "expired"
+	// Closed says that an operator ended it.
+	Closed = "closed"
 )
 
 // Notice is an alert as a message reports it. The priority of a recovery is OK.
@@ -300,7 +346,7 @@ type Notice struct {
 	Previous Priority  `json:"previous,omitempty"`
 	Message  string    `json:"message"`
 	Since    time.Time `json:"since"`
-	Reason   string    `json:"reason" enum:"new,changed,again,reminder,escalation,resolved,removed,info"`
+	Reason   string    `json:"reason" enum:"new,changed,again,reminder,escalation,resolved,expired,closed,removed,info"`
 	NoData   bool      `json:"no_data,omitempty"`
 	Flapping bool      `json:"flapping,omitempty"`
 	Detail   string    `json:"detail,omitzero" since:"3"`
@@ -308,6 +354,14 @@ type Notice struct {
 	// EndedAt is set in a recovery or removal, and if the problem is already over.
 	EndedAt time.Time `json:"ended_at,omitzero" since:"3"`
 	Context
+}
+
+// Label is the priority as people read it: an alert that expired or was closed by hand says so.
+func (n Notice) Label() Priority {
+	if n.Reason == Expired || n.Reason == Closed {
+		return Priority(n.Reason)
+	}
+	return n.Priority
 }
 
 // The stored classes. Documents are named by [DocName].

@@ -172,6 +172,8 @@ var Dependencies = &resource.Declaration[Dependency]{
 		switch {
 		case min(len(d.On), len(d.Parents)) == 0 || max(len(d.On), len(d.Parents)) > maxList:
 			return invalidf("on and parents each need 1 to %d nodes or scopes", maxList)
+		case len(d.Alerts) == 0 && slices.Equal(d.On, d.Parents):
+			return invalidf("alerts: is required if nodes are their own parents").WithAction("name the monitor that shows that a node is down")
 		case d.wait() < 0 || d.wait() > time.Hour:
 			return invalidf("wait: must be between 0s and 1h")
 		}

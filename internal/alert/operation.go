@@ -104,8 +104,8 @@ func (s *State) Operate(now time.Time, r Request) {
 		case ActionSilence:
 			text = "silenced for " + r.For.D().String() + " by " + r.By
 		case ActionResolve:
-			text = "resolved by " + r.By
-			s.resolve(a, now, "resolved manually")
+			text = "closed by " + r.By
+			s.signal(now, Signal{Subject: a.Subject, Priority: Removed, Message: byHandText})
 		}
 		if r.Comment != "" {
 			text += ": " + r.Comment

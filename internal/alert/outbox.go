@@ -1,8 +1,11 @@
 package alert
 
 import (
-	"fmt"
+	"cmp"
+	"maps"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/record"
@@ -10,13 +13,10 @@ import (
 
 // Limits of the outbox.
 const (
-	maxNotices = 200  // alerts in one message, and in the messages of one batch
-	digestFrom = 100  // queued messages of a channel from which new ones are merged
-	maxQueued  = 1000 // beyond that, notifications wait in their alerts
-
-	maxBackoff   = 5 * time.Minute
-	giveUpAfter  = 24 * time.Hour
-	failingAfter = 3 // attempts
+	maxNotices      = 200  // alerts in one message, and in the messages of one batch
+	digestFrom      = 100  // queued messages of a channel from which new ones are merged
+	maxQueued       = 1000 // beyond that, notifications wait in their alerts
+	criticalReserve = 100  // of maxQueued
 )
 
 // Delivery is a message with the state of its delivery.
@@ -26,8 +26,26 @@ type Delivery struct {
 	Attempts int       `json:"attempts"`
 	Error    string    `json:"error,omitempty"`
 	RetryAt  time.Time `json:"retry_at,omitzero"`
-	// EndedAt is when it was delivered or, with Error set, abandoned.
+	// EndedAt is when it was delivered, split or, with Error set, abandoned.
 	EndedAt time.Time `json:"ended_at,omitzero"`
+	// Parts are those that are finished: recipients, or alerts as [Notice.Part] names them.
+	Parts []string `json:"parts,omitzero" since:"3"`
+	// Partial says that it ended with some recipients having it and others not.
+	Partial bool `json:"partial,omitzero" since:"3"`
+	// Split names the messages that replaced it. They keep its place in the queue as Order.
+	Split *Split `json:"split,omitzero" since:"3"`
+	Order uint64 `json:"order,omitzero" since:"3"`
+
+	start     time.Time // At, adjusted for clock steps
+	failures  int       // attempts since the last progress
+	overtaken bool      // the channel accepted another message after this one failed
+	suspect   bool      // the fault seems to lie in this message, not in the channel
+}
+
+// Split says that the alerts IDs went to the message First, and the others to First+1.
+type Split struct {
+	First uint64   `json:"first"`
+	IDs   []uint64 `json:"ids"`
 }
 
 // The stored classes of deliveries.
@@ -37,185 +55,235 @@ const (
 	Sent record.Class[Delivery] = "sent message"
 )
 
-// usage is when a rate-limited route last sent on a channel.
-type usage struct {
-	Lane string      `json:"lane"`
-	Sent []time.Time `json:"sent"`
+const alertPart, skippedPart = "alert ", "skipped "
+
+// Part names the notice in [Message.Done], for a transport that sends each on its own.
+func (n Notice) Part() string { return alertPart + strconv.FormatUint(n.ID, 10) }
+
+// Skipped is Part for a notice that a job channel did not act on.
+func (n Notice) Skipped() string { return skippedPart + strconv.FormatUint(n.ID, 10) }
+
+// recipients returns the finished parts that are not alerts.
+func (d *Delivery) recipients() []string {
+	if len(d.Parts) == 0 || strings.HasPrefix(d.Parts[0], alertPart) || strings.HasPrefix(d.Parts[0], skippedPart) {
+		return nil
+	}
+	return d.Parts
 }
 
-const classUsage record.Class[usage] = "route usage"
-
-// send queues what one route owes one channel, and returns the remaining budget of notices.
-func (s *State) send(now time.Time, lane string, list []due, budget int) int {
-	r, channel := list[0].route, list[0].channel
-	groups := ripeGroups(now, list)
-	room := max(1, digestFrom-len(s.outbox[channel]))
-	var sent []time.Time
-	if r.Limit != nil {
-		sent = since(s.usage[lane].Sent, now.Add(-r.Limit.Within.D()))
-		room = min(room, r.Limit.Messages-len(sent))
+// pending returns the notices that the receiver does not have yet.
+func (d *Delivery) pending() []Notice {
+	if len(d.Parts) == 0 {
+		return d.Alerts
 	}
-	if room < 1 || len(s.outbox[channel]) >= maxQueued {
-		return budget
-	}
-	digest, before := len(groups) > room, budget
-	if digest {
-		groups = [][]due{slices.Concat(groups...)}
-	}
-	for _, g := range groups {
-		if g = g[:min(len(g), maxNotices)]; len(g) > budget {
-			break
-		}
-		s.queue(now, g, digest)
-		budget, sent = budget-len(g), append(sent, now)
-	}
-	if r.Limit != nil && budget < before {
-		s.usage[lane] = usage{lane, sent}
-		put(s, classUsage, lane, s.usage[lane])
-	}
-	return budget
+	return slices.DeleteFunc(slices.Clone(d.Alerts), func(n Notice) bool { return slices.Contains(d.Parts, n.Part()) })
 }
 
-// ripeGroups groups notifications, and returns the groups whose wait is over.
-func ripeGroups(now time.Time, list []due) (groups [][]due) {
-	type key struct {
-		id         uint64
-		name, node string
-		priority   Priority
-		ending     string
+func (d *Delivery) place() uint64 { return cmp.Or(d.Order, d.Number) }
+
+// urgency is the rank of the worst notice, which is the first.
+func (d *Delivery) urgency() int { return max(0, d.Alerts[0].Priority.Rank()) }
+
+// store writes a delivery. Below version 3, its finished parts are known only until a failover.
+func (s *State) store(class record.Class[Delivery], d *Delivery) {
+	stored := *d
+	if !s.v3() {
+		stored.Parts, stored.Partial = nil, false
 	}
-	index := map[key]int{}
-	for _, d := range list {
-		var k key
-		if d.ends() || d.alert.Priority == Info {
-			k.ending = d.reason
-		}
-		if d.route.wait() == 0 {
-			k.id = d.alert.ID
-		}
-		for _, by := range d.route.GroupBy {
-			switch by {
-			case "name":
-				k.name = d.alert.Name
-			case "node":
-				k.node = d.alert.Node
-			case "priority":
-				k.priority = d.alert.LastProblem().Priority
-			}
-		}
-		if _, known := index[k]; !known {
-			index[k], groups = len(groups), append(groups, nil)
-		}
-		groups[index[k]] = append(groups[index[k]], d)
-	}
-	// A deadline further away than the whole wait was set by a clock that was ahead.
-	ripe := func(d due) bool { return !now.Before(d.at) || d.at.Sub(now) > d.route.wait() }
-	return slices.DeleteFunc(groups, func(g []due) bool { return !slices.ContainsFunc(g, ripe) })
+	put(s, class, DocName(d.Number), stored)
 }
 
-func (s *State) queue(now time.Time, group []due, digest bool) {
-	s.counters.Messages++
-	m := &Delivery{Number: s.counters.Messages, Message: Message{
-		ID: fmt.Sprintf("%s-%d", s.nonce, s.counters.Messages), Status: string(Info), Route: group[0].route.Name, Channel: group[0].channel, At: now, Digest: digest,
-	}}
-	for _, d := range group {
-		a := d.alert
-		n := Notice{ID: a.ID, Subject: a.Subject, Priority: a.Priority, Message: a.Message, Since: a.Since, Reason: d.reason, NoData: a.NoData, Flapping: a.Flapping}
-		o := a.occurrence(a.Repeats)
-		if d.reason == "new" {
-			o = a.occurrence(0)
-		}
-		if n.Unit = a.Unit; a.Priority.Closes() && s.v3() {
-			n.EndedAt = a.ChangedAt
-		}
-		if i := a.notified(m.Channel); i >= 0 {
-			n.Previous, o = a.Notified[i].Priority, a.occurrence(a.Notified[i].Repeats+1)
-			a.Notified = slices.Delete(a.Notified, i, i+1)
-		}
-		switch {
-		case a.Priority == Info:
-			a.Closed, n.Detail = append(a.Closed, m.Channel), a.Detail
-		case d.ends():
-			if a.Closed = append(a.Closed, m.Channel); m.Status == Resolved || m.Status == string(Info) {
-				m.Status = d.reason
-			}
-		default:
-			m.Status, n.Priority, n.Message, n.Detail = Firing, o.Priority, o.Message, o.Detail
-			a.Notified = append(a.Notified, Notified{m.Channel, m.Route, n.Priority, now, o.Repeats})
-		}
-		m.Alerts = append(m.Alerts, n)
-		s.log(a, now, fmt.Sprintf("notification (%s) to channel %s by route %s", d.reason, m.Channel, m.Route)).Delivery = m.Number
-	}
-	slices.SortStableFunc(m.Alerts, func(x, y Notice) int { return y.Priority.Rank() - x.Priority.Rank() })
-	s.outbox[m.Channel] = append(s.outbox[m.Channel], m)
-	put(s, Outbox, DocName(m.Number), *m)
+// queue is the messages of one channel. Only those about the same subject keep their order.
+type queue struct {
+	list    []*Delivery             // oldest first
+	waiting map[Subject][]*Delivery // those with a pending notice, oldest first
+
+	pausedUntil time.Time // the receiver asked for that
+	retryFrom   time.Time // spaces the retries of different messages
+	progressAt  time.Time
+	streak      int // failed attempts since progressAt
+	lastFailed  uint64
+	routine     routine
 }
 
-// Ready returns the oldest message of each channel that is not in backoff. Messages of a
-// channel are sent one at a time, so a recovery never overtakes its problem.
-func (s *State) Ready(now time.Time) (list []Delivery) {
-	for _, q := range s.outbox {
-		if wait := q[0].RetryAt.Sub(now); wait <= 0 || wait > time.Hour {
-			list = append(list, *q[0])
+func (s *State) queueOf(channel string) *queue {
+	if s.outbox[channel] == nil {
+		s.outbox[channel] = &queue{waiting: map[Subject][]*Delivery{}}
+	}
+	return s.outbox[channel]
+}
+
+func (q *queue) add(d *Delivery) {
+	insert := func(list []*Delivery) []*Delivery {
+		i := len(list)
+		for i > 0 && list[i-1].place() > d.place() {
+			i--
+		}
+		return slices.Insert(list, i, d)
+	}
+	q.list = insert(q.list)
+	for _, n := range d.pending() {
+		q.waiting[n.Subject] = insert(q.waiting[n.Subject])
+	}
+}
+
+func (q *queue) release(d *Delivery, subject Subject) {
+	if q.waiting[subject] = slices.DeleteFunc(q.waiting[subject], func(x *Delivery) bool { return x == d }); len(q.waiting[subject]) == 0 {
+		delete(q.waiting, subject)
+	}
+}
+
+func (q *queue) remove(d *Delivery) {
+	q.list = slices.DeleteFunc(q.list, func(x *Delivery) bool { return x == d })
+	for _, n := range d.Alerts {
+		q.release(d, n.Subject)
+	}
+}
+
+// backlog counts the messages that no recipient has.
+func (q *queue) backlog() (n int) {
+	for _, d := range q.list {
+		if d.recipients() == nil {
+			n++
+		}
+	}
+	return n
+}
+
+// owes reports whether a channel has a message about a subject that no recipient has.
+func (s *State) owes(channel string, subject Subject) bool {
+	q := s.outbox[channel]
+	return q != nil && slices.ContainsFunc(q.waiting[subject], func(d *Delivery) bool { return d.recipients() == nil })
+}
+
+// before returns, for each subject of d that has one, the message that precedes d.
+func (q *queue) before(d *Delivery) (list []*Delivery) {
+	for _, n := range d.Alerts {
+		if i := slices.Index(q.waiting[n.Subject], d); i > 0 && !slices.Contains(list, q.waiting[n.Subject][i-1]) {
+			list = append(list, q.waiting[n.Subject][i-1])
 		}
 	}
 	return list
 }
 
+// next returns the message to send now: the most urgent one, or one that it waits for. Behind
+// a message that some recipients have, it goes only to those.
+func (q *queue) next(now time.Time) (_ *Delivery, only []string) {
+	seen := map[*Delivery]bool{}
+	var try func(d *Delivery) (*Delivery, []string)
+	try = func(d *Delivery) (*Delivery, []string) {
+		if seen[d] {
+			return nil, nil
+		}
+		seen[d] = true
+		earlier := q.before(d)
+		if only := sharedRecipients(d, earlier); (earlier == nil || len(only) > 0) && q.ripe(now, d) {
+			return d, only
+		}
+		for _, e := range earlier {
+			if found, only := try(e); found != nil {
+				return found, only
+			}
+		}
+		return nil, nil
+	}
+	list := slices.SortedStableFunc(slices.Values(q.list), byUrgency)
+	// A receiver that has been refusing one message for long may take another.
+	if q.streak >= probeAfter && q.streak%2 == 0 {
+		if i := slices.IndexFunc(list, func(d *Delivery) bool { return d.Number == q.lastFailed }); i >= 0 {
+			last := list[i]
+			list = append(slices.Delete(list, i, i+1), last)
+		}
+	}
+	for _, d := range list {
+		if found, only := try(d); found != nil {
+			return found, only
+		}
+	}
+	return nil, nil
+}
+
+// byUrgency lets suspect messages take turns after all others.
+func byUrgency(x, y *Delivery) int {
+	switch {
+	case x.suspect && y.suspect:
+		return x.RetryAt.Compare(y.RetryAt)
+	case x.suspect:
+		return 1
+	case y.suspect:
+		return -1
+	}
+	return y.urgency() - x.urgency()
+}
+
+// sharedRecipients returns those that have all the earlier messages, but not d.
+func sharedRecipients(d *Delivery, earlier []*Delivery) []string {
+	if earlier == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(earlier[0].recipients()), func(r string) bool {
+		return slices.Contains(d.Parts, r) || slices.ContainsFunc(earlier, func(e *Delivery) bool { return !slices.Contains(e.Parts, r) })
+	})
+}
+
+func (q *queue) ripe(now time.Time, d *Delivery) bool {
+	return d.Error == "" || passed(now, d.RetryAt, maxRetryAfter) && passed(now, q.retryFrom, retrySpacing)
+}
+
+// passed reports whether a deadline is over, or so far away that another clock must have set it.
+func passed(now, deadline time.Time, longest time.Duration) bool {
+	return !now.Before(deadline) || deadline.Sub(now) > longest
+}
+
+// Ready returns the next message of each channel that has one. A channel sends one at a time.
+func (s *State) Ready(now time.Time) (list []Delivery) {
+	for _, channel := range slices.Sorted(maps.Keys(s.outbox)) {
+		q := s.outbox[channel]
+		if !passed(now, q.pausedUntil, maxRetryAfter) {
+			continue
+		}
+		if d, due := s.routineMessage(now, channel); due {
+			list = append(list, d)
+		} else if d, only := q.next(now); d != nil {
+			list = append(list, s.outgoing(now, q, d, only))
+		}
+	}
+	return list
+}
+
+// outgoing returns a copy of a message with what has become known since it was queued.
+func (s *State) outgoing(now time.Time, q *queue, d *Delivery, only []string) Delivery {
+	out := *d
+	out.Alerts, out.Done, out.Only, out.ValidUntil = slices.Clone(d.Alerts), slices.Clone(d.Parts), only, s.validUntil(now)
+	for i := range out.Alerts {
+		n := &out.Alerts[i]
+		switch a := s.live[n.ID]; {
+		case !n.EndedAt.IsZero() || n.Priority == Info || a != nil && a.Open():
+		case a != nil:
+			n.EndedAt = a.ChangedAt
+		default:
+			n.EndedAt = cmp.Or(q.endOf(*n), d.At)
+		}
+	}
+	return out
+}
+
+// endOf returns when an archived alert ended, which its queued recovery knows.
+func (q *queue) endOf(problem Notice) time.Time {
+	for _, d := range q.waiting[problem.Subject] {
+		if i := slices.IndexFunc(d.Alerts, func(n Notice) bool { return n.ID == problem.ID && n.Priority.Closes() }); i >= 0 {
+			return cmp.Or(d.Alerts[i].EndedAt, d.At)
+		}
+	}
+	return time.Time{}
+}
+
 // Retry ends the backoff of a channel whose settings have changed.
 func (s *State) Retry(channel string) {
-	if q := s.outbox[channel]; len(q) > 0 {
-		q[0].RetryAt = time.Time{}
+	if q := s.outbox[channel]; q != nil {
+		q.pausedUntil, q.retryFrom, q.routine.at = time.Time{}, time.Time{}, time.Time{}
+		for _, d := range q.list {
+			d.RetryAt = time.Time{}
+		}
 	}
-}
-
-// Attempt is the result of sending a message.
-type Attempt struct {
-	Channel string
-	Number  uint64
-	// Error is empty after a success.
-	Error string
-	// Permanent says that the receiver will never take this message.
-	Permanent  bool
-	RetryAfter time.Duration
-	// Partial says that some recipients have the message, so it is not sent again.
-	Partial bool
-	// Removed says that the channel no longer exists.
-	Removed bool
-}
-
-func failingChannel(name string) Subject {
-	return Subject{Source: FromSystem, Name: "channel-failing", Key: name}
-}
-
-// Record processes the result of an attempt.
-func (s *State) Record(now time.Time, r Attempt) {
-	q := s.outbox[r.Channel]
-	if len(q) == 0 || q[0].Number != r.Number {
-		return
-	}
-	d := q[0]
-	d.Attempts++
-	d.Error = clip(r.Error, MaxText)
-	failed := r.Error != "" && !r.Removed
-	switch {
-	case r.Removed:
-		s.signal(now, Signal{Subject: failingChannel(r.Channel), Priority: Removed, Message: "the channel was removed"})
-	case !failed:
-		s.signal(now, Signal{Subject: failingChannel(r.Channel), Priority: OK, Message: "a message was delivered"})
-	case d.Attempts >= failingAfter || r.Partial:
-		s.signal(now, Signal{Subject: failingChannel(r.Channel), Priority: Critical, Message: "channel " + r.Channel + " cannot deliver: " + r.Error})
-	}
-	if hopeless := r.Permanent || now.Sub(d.At) > giveUpAfter; failed && !r.Partial && (d.Attempts < failingAfter || !hopeless) {
-		backoff := min(time.Second<<min(d.Attempts-1, 10), maxBackoff)
-		d.RetryAt = now.Add(max(backoff, min(r.RetryAfter, time.Hour)))
-		put(s, Outbox, DocName(d.Number), *d)
-		return
-	}
-	if s.outbox[r.Channel] = q[1:]; len(q) == 1 {
-		delete(s.outbox, r.Channel)
-	}
-	d.EndedAt, d.RetryAt, d.Alerts = now, time.Time{}, []Notice{}
-	Outbox.Delete(&s.batch, DocName(d.Number))
-	put(s, Sent, DocName(d.Number), *d)
 }

@@ -20,7 +20,7 @@ type due struct {
 }
 
 // ends reports whether it is the notification of a closed alert's end.
-func (d due) ends() bool { return d.reason == Resolved || d.reason == string(Removed) }
+func (d due) ends() bool { return d.alert.Priority.Closes() && d.reason == d.alert.ending() }
 
 // Plan expires what has timed out and queues the messages that are due. It reports whether
 // there is more to do once the changes are committed.
@@ -29,6 +29,7 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 		Subject
 		channel string
 	}
+	s.Configure(c)
 	p, lanes, taken := c.at(now, s.critical), map[string][]due{}, map[turn]bool{}
 	for _, id := range slices.Sorted(maps.Keys(s.active)) {
 		if more = len(s.dirty) >= maxChanges; more {
@@ -38,18 +39,17 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 		s.followNode(now, a, c.Nodes)
 		s.expire(a, now)
 		list, waiting := s.evaluate(p, a)
-		for _, d := range list {
+		for _, d := range s.unlimitedFirst(now, list) {
 			// A channel hears of one incident's end before the next one's start.
 			if t := (turn{a.Subject, d.channel}); !taken[t] {
-				lane := d.route.Name + "/" + d.channel
-				lanes[lane], taken[t] = append(lanes[lane], d), true
+				lanes[d.lane()], taken[t] = append(lanes[d.lane()], d), true
 			}
 		}
 		if len(list) > 0 {
 			continue
 		}
-		if len(a.Earlier) > 0 && !waiting {
-			a.Earlier, s.dirty[id] = nil, true
+		if (len(a.Earlier) > 0 || a.Delayed != "") && !waiting {
+			a.Earlier, a.Delayed, s.dirty[id] = nil, "", true
 		}
 		if delete(s.active, id); !a.Open() && !waiting {
 			s.archive(a)
@@ -57,9 +57,34 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 	}
 	budget := maxNotices
 	for _, lane := range slices.Sorted(maps.Keys(lanes)) {
-		budget = s.send(now, lane, lanes[lane], budget)
+		budget = s.send(now, lanes[lane], budget)
 	}
-	return more || budget < maxNotices
+	return s.tend(now) || more || budget < maxNotices
+}
+
+// Configure sets the configuration that [State.Record] uses before the next Plan.
+func (s *State) Configure(c *Config) {
+	if s.traits = c.Traits; s.config == c {
+		return
+	}
+	s.config, s.routed = c, map[string]bool{}
+	for i := range c.Routes {
+		for _, step := range c.Routes[i].steps() {
+			for _, channel := range step.Channels {
+				s.routed[channel] = true
+			}
+		}
+	}
+}
+
+// unlimitedFirst keeps one route's limit from delaying what another route would send.
+func (s *State) unlimitedFirst(now time.Time, list []due) []due {
+	free := func(d due) int {
+		room, _ := s.allowance(now, d)
+		return min(room, 1)
+	}
+	slices.SortStableFunc(list, func(x, y due) int { return free(y) - free(x) })
+	return list
 }
 
 func (s *State) expire(a *Alert, now time.Time) {
@@ -67,8 +92,12 @@ func (s *State) expire(a *Alert, now time.Time) {
 		a.Ack = nil
 		s.log(a, now, "the acknowledgement expired")
 	}
-	if !a.ExpiresAt.IsZero() && !now.Before(a.ExpiresAt) {
-		s.resolve(a, now, "the problem has not recurred")
+	switch {
+	case a.ExpiresAt.IsZero() || now.Before(a.ExpiresAt) || now.Before(s.ExpireFrom):
+	case a.Flapping && a.Source != FromRule: // whose signals may expire
+		s.resolve(a, now, "healthy for "+flapQuiet.String()+" after flapping")
+	default:
+		s.resolve(a, now, expiredText)
 	}
 }
 
@@ -76,7 +105,7 @@ func (s *State) archive(a *Alert) {
 	delete(s.live, a.ID)
 	s.dirty[a.ID] = true
 	Live.Delete(&s.batch, DocName(a.ID))
-	put(s, Archive, DocName(a.ID), *a)
+	put(s, Archive, DocName(a.ID), s.storable(*a))
 }
 
 const awaitingParents = "waiting for the next check of the node's parents"
@@ -84,23 +113,16 @@ const awaitingParents = "waiting for the next check of the node's parents"
 // evaluate returns what an alert owes now, and whether it waits to learn that.
 func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 	withheld := s.withheld(p, a)
+	routes, closed := p.routesOf(a)
+	if a.Open() {
+		s.count(p, a, routes, withheld != "" || a.Ack != nil)
+	}
 	for _, n := range a.Notified {
-		r := p.route(n.Route)
-		switch {
-		case n.Repeats < a.Repeats && withheld == "" && p.operates(r.Calendar):
-			list = append(list, due{a, r, n.Channel, "again", a.ChangedAt.Add(r.wait())})
-		case !a.Open(): // regardless of silences and calendars
-			list = append(list, due{a, r, n.Channel, a.ending(), a.ChangedAt.Add(r.wait())})
-		case withheld != "" || !p.operates(r.Calendar):
-		case n.Priority != a.Priority:
-			list = append(list, due{a, r, n.Channel, "changed", a.ChangedAt.Add(r.wait())})
-		case a.Ack == nil && r.Repeat > 0 && p.now.Sub(n.At) >= r.Repeat.D() && p.selects(&r.Selector, a):
-			list = append(list, due{a, r, n.Channel, "reminder", p.now})
-		}
+		list = append(list, s.followUps(p, a, n, routes, withheld != "")...)
 	}
 	if withheld == "" && a.Ack == nil {
 		var first []due
-		first, withheld = p.firstNotices(a)
+		first, withheld = p.firstNotices(a, routes, closed)
 		list = append(list, first...)
 	}
 	if withheld != a.Withheld {
@@ -112,6 +134,39 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 	return list, withheld == awaitingParents
 }
 
+// followUps returns what an alert owes a channel that it has notified, by each route that may send it.
+func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, withheld bool) (list []due) {
+	last, traits := p.route(n.Route), p.Traits[n.Channel]
+	routes = slices.DeleteFunc(slices.Clone(routes), func(r *Route) bool {
+		return r != last && !slices.ContainsFunc(p.reached(a, r), func(s Step) bool { return slices.Contains(s.Channels, n.Channel) })
+	})
+	reason := ""
+	switch {
+	case withheld:
+	case n.Lost != nil && a.Open() && n.Lost.Revision != traits.Revision && traits.Revision != "":
+		reason = "new"
+	case n.Repeats < a.Repeats:
+		reason = "again"
+	case n.Priority != a.Priority && a.Open():
+		reason = "changed"
+	}
+	if reason != "" && len(routes) == 0 && p.operates(last.Calendar) {
+		routes = append(routes, last) // which no longer selects the alert
+	}
+	for _, r := range routes {
+		if reason != "" {
+			list = append(list, due{a, r, n.Channel, reason, a.ChangedAt.Add(r.wait())})
+		} else if a.Open() && !withheld && a.Ack == nil && r.Repeat > 0 && p.now.Sub(n.At).Abs() >= r.Repeat.D() && !traits.Job && !s.owes(n.Channel, a.Subject) {
+			list = append(list, due{a, r, n.Channel, "reminder", p.now})
+		}
+	}
+	if len(list) == 0 && !a.Open() { // regardless of silences and calendars
+		return []due{{a, last, n.Channel, a.ending(), a.ChangedAt.Add(last.wait())}}
+	}
+	slices.SortStableFunc(list, func(x, y due) int { return x.at.Compare(y.at) })
+	return list
+}
+
 // withheld returns why an alert must not be notified now, or "".
 func (s *State) withheld(p *policy, a *Alert) string {
 	if !a.Open() && a.Withheld != "" && a.Withheld != awaitingParents {
@@ -120,7 +175,7 @@ func (s *State) withheld(p *policy, a *Alert) string {
 	if reason := p.silence(a); reason != "" {
 		return reason
 	}
-	reason, wait := p.dependency(a.Node)
+	reason, wait := p.dependency(a)
 	if blocked := reason != ""; blocked != a.Blocked {
 		a.Blocked, a.HoldUntil = blocked, p.now.Add(wait)
 		s.touch(a)
@@ -128,43 +183,52 @@ func (s *State) withheld(p *policy, a *Alert) string {
 	switch {
 	case a.Blocked || wait == 0:
 		return reason
-	case p.now.Before(a.HoldUntil):
+	case !passed(p.now, a.HoldUntil, wait):
 		return "the node's parents have just recovered"
-	case p.now.Before(a.Since.Add(wait)):
+	case !passed(p.now, a.Since.Add(wait), wait):
 		return awaitingParents
 	}
 	return ""
 }
 
-// firstNotices returns the channels that must be told of the problem for the first time,
-// or why there have never been any. A problem that is already over is still reported.
-func (p *policy) firstNotices(a *Alert) (list []due, withheld string) {
-	age := p.now.Sub(a.Since)
-	if !a.Open() {
-		age = a.ChangedAt.Sub(a.Since)
-	}
+// routesOf returns the routes that select an alert now, and names one that its calendar excludes.
+func (p *policy) routesOf(a *Alert) (routes []*Route, closed string) {
 	for i := range p.Routes {
-		r := &p.Routes[i]
-		if !p.routes(r, a) {
-			continue
+		switch r := &p.Routes[i]; {
+		case !p.routes(r, a):
+		case p.operates(r.Calendar):
+			routes = append(routes, r)
+		default:
+			closed = "route " + r.Name + " is outside calendar " + r.Calendar
 		}
-		if !p.operates(r.Calendar) {
-			withheld = "route " + r.Name + " is outside calendar " + r.Calendar
-			continue
-		}
-		for n, step := range r.steps() {
+	}
+	return routes, closed
+}
+
+// tells reports whether a channel can carry an alert.
+func (p *policy) tells(a *Alert, channel string) bool {
+	return a.Subject != failingChannel(channel) && p.Traits[channel].Heartbeat == 0
+}
+
+// firstNotices returns the channels that must be told of the problem for the first time,
+// or why there have never been any. A problem that is already over is still reported to people.
+func (p *policy) firstNotices(a *Alert, routes []*Route, withheld string) (list []due, _ string) {
+	for _, r := range routes {
+		for n, step := range p.reached(a, r) {
 			d := due{alert: a, route: r, reason: "new", at: a.Since.Add(r.wait())}
 			if a.Priority == Info {
 				d.reason = string(Info)
-			}
-			if n > 0 {
-				if age < step.After.D() || !p.operates(step.Calendar) {
-					continue
-				}
+			} else if n > 0 {
 				d.reason, d.at = "escalation", p.now
 			}
 			for _, d.channel = range step.Channels {
-				if a.notified(d.channel) < 0 && !slices.Contains(a.Closed, d.channel) && a.Subject != failingChannel(d.channel) {
+				switch {
+				case a.notified(d.channel) >= 0 || slices.Contains(a.Closed, d.channel):
+				case !p.tells(a, d.channel):
+					withheld = "channel " + d.channel + " cannot carry this alert"
+				case p.Traits[d.channel].Job && a.Priority.Closes():
+					withheld = "the problem was over before channel " + d.channel + " started its job"
+				default:
 					list = append(list, d)
 				}
 			}

@@ -17,6 +17,8 @@ type Config struct {
 	Dependencies []Dependency
 	Calendars    map[string]*calendar.Calendar
 	Nodes        *repository.Index
+	// Traits has every channel.
+	Traits map[string]Traits
 }
 
 // policy evaluates a Config at one moment, and caches what alerts have in common.
@@ -30,18 +32,6 @@ type policy struct {
 
 func (c *Config) at(now time.Time, critical map[string]map[Subject]bool) *policy {
 	return &policy{c, now, critical, map[string][]futago.FacilityID{}, map[string]bool{}}
-}
-
-// Channels returns the channels that would be told of a new alert at once.
-func (c *Config) Channels(now time.Time, a *Alert) (channels []string) {
-	p := c.at(now, nil)
-	for i := range c.Routes {
-		if r := &c.Routes[i]; p.routes(r, a) && p.operates(r.Calendar) && p.silence(a) == "" {
-			channels = append(channels, r.Channels...)
-		}
-	}
-	slices.Sort(channels)
-	return slices.Compact(channels)
 }
 
 func (p *policy) operates(name string) bool {
@@ -79,8 +69,10 @@ func (p *policy) silence(a *Alert) string {
 	return ""
 }
 
-// dependency returns why a node is cut off, or "", and the longest wait of its dependencies.
-func (p *policy) dependency(node string) (reason string, wait time.Duration) {
+// dependency returns why an alert's node is cut off or down, or "", and the longest wait of its dependencies.
+func (p *policy) dependency(a *Alert) (reason string, wait time.Duration) {
+	node := a.Node
+	reason, wait = p.ownDependency(a)
 	for i := range p.Dependencies {
 		d := &p.Dependencies[i]
 		if !p.depends(node, d) {
@@ -89,6 +81,32 @@ func (p *policy) dependency(node string) (reason string, wait time.Duration) {
 		wait = max(wait, d.wait())
 		if parents := p.downParents(d); len(parents) > 0 && !p.leadsTo(node, parents, map[futago.FacilityID]bool{}) {
 			reason = fmt.Sprintf("dependency %s: %s is down", d.Name, parents[0])
+		}
+	}
+	return reason, wait
+}
+
+// ownDependency is dependency for a node that is its own parent. The alerts that say that the
+// node is down are never withheld by it.
+func (p *policy) ownDependency(a *Alert) (reason string, wait time.Duration) {
+	for i := range p.Dependencies {
+		d := &p.Dependencies[i]
+		if len(d.Alerts) == 0 || !p.within(a.Node, d.On) || !p.within(a.Node, d.Parents) {
+			continue
+		}
+		if matchesName(d.Alerts, a.Name) {
+			return "", 0
+		}
+		down := false
+		for s := range p.critical[a.Node] {
+			down = down || matchesName(d.Alerts, s.Name)
+		}
+		if down {
+			reason = fmt.Sprintf("dependency %s: %s is down", d.Name, a.Node)
+		}
+		// An event or a measured value shows that the node was up, so it need not wait.
+		if down || a.Source == FromMonitor && len(a.Exceeded) == 0 {
+			wait = max(wait, d.wait())
 		}
 	}
 	return reason, wait

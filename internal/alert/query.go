@@ -3,7 +3,6 @@ package alert
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -69,12 +68,17 @@ func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query
 	slices.SortFunc(list, func(a, b Alert) int { return cmp.Compare(b.cursor(), a.cursor()) })
 	list = slices.CompactFunc(list, func(a, b Alert) bool { return a.ID == b.ID }) // archived between the two reads
 	list = slices.DeleteFunc(list, func(a Alert) bool { return q.Cursor > 0 && a.cursor() >= q.Cursor })
+	sent := deliveries{r, map[uint64]*Delivery{}}
 	for i, a := range list {
 		if len(page.Alerts) == cmp.Or(q.Limit, 100) || q.Resolved && i == maxScan {
 			page.Next = list[i-1].cursor()
 			break
 		}
-		if a.History = nil; p.selects(&filter, &a) && (a.Priority != Info || q.Priority == Info) {
+		if p.selects(&filter, &a) && (a.Priority != Info || q.Priority == Info) {
+			if err := sent.assess(ctx, &a); err != nil {
+				return page, err
+			}
+			a.History, a.Earlier = nil, nil
 			page.Alerts = append(page.Alerts, a)
 		}
 	}
@@ -138,34 +142,4 @@ func firstOf[T any](ctx context.Context, r record.Reader, n uint64, current, fin
 		return v, found, err
 	}
 	return finished.Get(ctx, r, DocName(n))
-}
-
-// Explain returns an alert whose history includes the outcome of each notification.
-func Explain(ctx context.Context, r record.Reader, id uint64) (Alert, error) {
-	a, err := Get(ctx, r, id)
-	for i, e := range a.History {
-		if e.Delivery == 0 {
-			continue
-		}
-		d, found, err := firstOf(ctx, r, e.Delivery, Outbox, Sent)
-		if err != nil {
-			return a, err
-		}
-		if found {
-			a.History[i].Text += ": message " + d.ID + " " + d.outcome()
-		}
-	}
-	return a, err
-}
-
-func (d *Delivery) outcome() string {
-	switch {
-	case d.Attempts == 0:
-		return "is queued"
-	case d.EndedAt.IsZero():
-		return fmt.Sprintf("is being retried; attempt %d failed: %s", d.Attempts, d.Error)
-	case d.Error != "":
-		return fmt.Sprintf("was abandoned at attempt %d: %s", d.Attempts, d.Error)
-	}
-	return fmt.Sprintf("was delivered after %s", d.EndedAt.Sub(d.At).Round(time.Millisecond))
 }

@@ -35,13 +35,21 @@ const classCounters record.Class[counters] = "alert counters"
 type State struct {
 	// Version is the cluster version, which limits what may be stored.
 	Version clusterversion.Version
+	// ExpireFrom postpones expiry, so that a new leader's sources can report first.
+	ExpireFrom time.Time
+	// Alone says that this is one manager's own state. It has no heartbeats, and no alerts about channels.
+	Alone bool
+
+	config *Config // of the last Plan, like the next two
+	traits map[string]Traits
+	routed map[string]bool // the channels that routes name
 
 	nonce    string
 	counters counters
 	live     map[uint64]*Alert
 	open     map[Subject]*Alert
 	critical map[string]map[Subject]bool // by node
-	outbox   map[string][]*Delivery      // by channel, oldest first
+	outbox   map[string]*queue           // by channel
 	usage    map[string]usage
 	raised   map[Subject][]time.Time // not stored: a failover restarts flap counting
 
@@ -59,7 +67,7 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 	}
 	s := &State{
 		Version: clusterversion.Supported, nonce: nonce, batch: batch, live: map[uint64]*Alert{}, open: map[Subject]*Alert{}, critical: map[string]map[Subject]bool{},
-		outbox: map[string][]*Delivery{}, usage: map[string]usage{}, raised: map[Subject][]time.Time{},
+		outbox: map[string]*queue{}, usage: map[string]usage{}, raised: map[Subject][]time.Time{},
 		active: map[uint64]bool{}, dirty: map[uint64]bool{},
 	}
 	s.counters, _, err = classCounters.Get(ctx, r, sequence)
@@ -69,9 +77,18 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 	for _, a := range alerts {
 		s.live[a.ID], s.active[a.ID] = &a, true
 		s.index(&a)
+		if i := slices.IndexFunc(a.History, func(e Entry) bool { return e.Delivery != 0 }); i >= 0 && len(a.Notified) > 0 && a.Notified[0].Delivery == 0 {
+			a.toldAt = a.History[i].At
+		}
+		if a.Subject == failingChannel(a.Key) {
+			s.queueOf(a.Key) // so that the channel's removal is noticed
+		}
 	}
 	for _, d := range queued {
-		s.outbox[d.Channel] = append(s.outbox[d.Channel], &d)
+		if d.start = d.At; d.Error != "" {
+			d.failures = max(1, d.Attempts-len(d.Parts))
+		}
+		s.queueOf(d.Channel).add(&d)
 	}
 	for _, u := range used {
 		s.usage[u.Lane] = u
@@ -83,7 +100,7 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 func (s *State) Flush() (b record.Batch, changed bool, err error) {
 	for _, id := range slices.Sorted(maps.Keys(s.dirty)) {
 		if a := s.live[id]; a != nil {
-			put(s, Live, DocName(id), *a)
+			put(s, Live, DocName(id), s.storable(*a))
 		}
 	}
 	clear(s.dirty)
@@ -93,6 +110,17 @@ func (s *State) Flush() (b record.Batch, changed bool, err error) {
 	put(s, classCounters, sequence, s.counters)
 	b, s.batch = s.batch, record.Batch{Sequence: sequence, Step: s.batch.Step + 1}
 	return b, true, s.err
+}
+
+// storable leaves out what a leader below version 3 knows only until a failover.
+func (s *State) storable(a Alert) Alert {
+	if !s.v3() {
+		a.Delayed, a.Clocks, a.Notified = "", nil, slices.Clone(a.Notified)
+		for i := range a.Notified {
+			a.Notified[i].Delivery, a.Notified[i].Lost = 0, nil
+		}
+	}
+	return a
 }
 
 // Fence makes the next Flush return a batch. Once that is committed, no earlier batch with
@@ -245,7 +273,7 @@ func since(times []time.Time, t time.Time) []time.Time {
 func (s *State) resolve(a *Alert, now time.Time, message string) { s.close(a, now, OK, message) }
 
 func (s *State) close(a *Alert, now time.Time, as Priority, message string) {
-	a.Exceeded = nil
+	a.Exceeded, a.Clocks = nil, nil
 	a.Problem = &Problem{a.Priority, a.Message}
 	a.Priority, a.Message, a.NoData, a.ChangedAt, a.ExpiresAt = as, message, false, now, time.Time{}
 	s.index(a)
@@ -308,7 +336,7 @@ func (s *State) Sweep(now time.Time) {
 // Stats returns the numbers of open alerts and of queued messages.
 func (s *State) Stats() (open, queued int) {
 	for _, q := range s.outbox {
-		queued += len(q)
+		queued += len(q.list)
 	}
 	return len(s.open), queued
 }

@@ -24,6 +24,7 @@ type world struct {
 	config alert.Config
 	now    time.Time
 	broken map[string]alert.Attempt
+	reply  func(alert.Delivery) alert.Attempt // instead of broken
 	sent   []alert.Message
 }
 
@@ -54,6 +55,9 @@ func (w *world) failover() { w.State = must(alert.Load(w.t.Context(), &w.log, "x
 func (w *world) commit() (more bool) {
 	more = w.Plan(w.now, &w.config)
 	b, changed, err := w.Flush()
+	if b.MinVersion() > w.Version {
+		w.t.Fatalf("version %d cannot store %+v", w.Version, b)
+	}
 	if err == nil && changed {
 		err = w.log.Write(w.t.Context(), b)
 	}
@@ -69,7 +73,10 @@ func (w *world) settle() {
 		slices.SortFunc(ready, func(a, b alert.Delivery) int { return strings.Compare(a.Channel, b.Channel) })
 		for _, d := range ready {
 			a := w.broken[d.Channel]
-			if a.Channel, a.Number = d.Channel, d.Number; a.Error == "" {
+			if w.reply != nil {
+				a = w.reply(d)
+			}
+			if a.Channel, a.Number, a.Routine, a.Only = d.Channel, d.Number, d.Number == 0, d.Only; a.Error == "" {
 				w.sent = append(w.sent, d.Message)
 			}
 			w.Record(w.now, a)
@@ -86,6 +93,9 @@ func (w *world) step(words string) string {
 				s.Priority, s.Again = alert.Critical, true
 			}
 			s.Node, s.Key, _ = strings.Cut(node, "#")
+			if node, name, ok := strings.Cut(s.Node, ":"); ok {
+				s.Node, s.Name = node, name
+			}
 			w.Accept(w.now, alert.Input{Signals: []alert.Signal{s}})
 		} else if d, err := time.ParseDuration(word); err == nil {
 			w.now = w.now.Add(d)
@@ -127,7 +137,7 @@ func TestNotifications(t *testing.T) {
 		"once":            {atOnce, "a=ok; a=warning > ops:a=warning; a=warning; 9h; a=critical > ops:a=critical; a=ok > ops:a=ok; a=ok"},
 		"in order":        {atOnce, "a=critical a=ok a=warning > ops:a=critical ops:a=ok ops:a=warning"},
 		"no data":         {atOnce, "a=nodata > ops:a=unknown; a=critical > ops:a=critical; a=nodata; 9h; a=ok > ops:a=ok"},
-		"manual":          {atOnce, "a=critical > ops:a=critical; resolve > ops:a=ok"},
+		"manual":          {atOnce, "a=critical > ops:a=critical; resolve > ops:a=removed"},
 		"grouping":        {"routes: [{name: r, channels: ops}]", "a=warning; 29s b=critical; 1s > ops:b=critical,a=warning; a=ok b=ok; 30s > ops:a=ok,b=ok"},
 		"group by":        {"routes: [{name: r, channels: ops, group_by: node}]", "a=warning b=warning; 30s > ops:a=warning ops:b=warning"},
 		"clock goes back": {"routes: [{name: r, channels: ops}]", "a=warning; -9h > ops:a=warning"},
@@ -166,7 +176,27 @@ func TestNotifications(t *testing.T) {
 		},
 		"rate limit": {
 			"routes: [{name: r, channels: ops, group_wait: 0s, limit: {messages: 1, within: 1h}}]",
-			"a=warning > ops:a=warning; b=critical; a=ok; 59m; 1m > ops:b=critical,a=ok",
+			"a=warning > ops:a=warning; b=critical > ops:b=critical; gw=critical; a=ok; 59m; 1m > ops:gw=critical,a=ok",
+		},
+		"limit of another route": {
+			"routes: [{name: q, channels: ops, group_wait: 0s, limit: {messages: 1, within: 1h}}, {name: r, channels: ops, group_wait: 0s, on: b}]",
+			"a=warning > ops:a=warning; b=warning > ops:b=warning",
+		},
+		"reminders of another route": {
+			"routes: [{name: q, channels: ops, group_wait: 0s}, {name: r, channels: ops, group_wait: 0s, priorities: critical, repeat: 5s}]",
+			"a=critical b=warning > ops:a=critical ops:b=warning; 4s; 1s > ops:a=critical; 5s > ops:a=critical",
+		},
+		"escalation after maintenance": {
+			"routes: [{name: r, channels: ops, group_wait: 0s, escalate: [{after: 10m, channels: pager}, {after: 20m, channels: boss}]}]\nsilences: [{name: s, calendar: nine}]",
+			"55m a=critical > ops:a=critical; 5m b=critical; 1h > ops:b=critical; 299s; 1s > pager:a=critical; 5m > pager:b=critical; 5m > boss:a=critical",
+		},
+		"escalation after worsening": {
+			"routes: [{name: q, channels: ops, group_wait: 0s}, {name: r, priorities: critical, channels: ops, escalate: [{after: 10m, channels: boss}]}]",
+			"a=warning > ops:a=warning; 1h; a=critical > ops:a=critical; 599s; 1s > boss:a=critical",
+		},
+		"host down": {
+			atOnce + "dependencies: [{name: d, on: ALL, parents: ALL, alerts: ping}]",
+			"a:http=critical b:http=critical; 30s a=critical > ops:a=critical; 30s > ops:b=critical; 1h; a=ok > ops:a=ok; 30s a:http=ok; 1h",
 		},
 		"maintenance": {
 			atOnce + "silences: [{name: s, calendar: nine}]",

@@ -1,8 +1,10 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"strings"
 	"time"
 
@@ -19,22 +21,27 @@ func (a *Alertmanager) send(ctx context.Context, _ *Sender, l *letter) error {
 		Annotations map[string]string `json:"annotations"`
 		StartsAt    time.Time         `json:"startsAt"`
 		EndsAt      time.Time         `json:"endsAt"`
+		Link        string            `json:"generatorURL,omitempty"`
 	}
 	var list []postable
 	for _, n := range l.Alerts {
 		add := func(p alert.Priority, end time.Time) {
+			notes := map[string]string{
+				"summary": n.Title(), "description": n.Message, "futago_alert": fmt.Sprint(n.ID),
+				"detail": n.Detail, "about": n.Description, "runbook": n.Runbook, "node_name": n.NodeName, "address": n.Address,
+			}
+			maps.DeleteFunc(notes, func(_, value string) bool { return value == "" })
 			list = append(list, postable{
 				map[string]string{"alertname": n.Name, "instance": n.Node, "key": n.Key, "source": string(n.Source), "severity": string(p)},
-				map[string]string{"summary": n.Title(), "description": n.Message, "futago_alert": fmt.Sprint(n.ID)},
-				n.Since, n.Since.Add(max(end.Sub(n.Since), time.Millisecond)),
+				notes, n.Since, n.Since.Add(max(end.Sub(n.Since), time.Millisecond)), n.Link,
 			})
 		}
 		// The severity is part of an alert's identity there, so a change ends the old one.
 		if n.Previous != "" && n.Previous != n.Priority {
-			add(n.Previous, l.At)
+			add(n.Previous, cmp.Or(n.EndedAt, l.At))
 		}
-		if !n.Priority.Closes() { // without an end it would resolve after five minutes
-			add(n.Priority, l.At.AddDate(1, 0, 0))
+		if !n.Priority.Closes() { // an open alert is sent again before ValidUntil, and info is not
+			add(n.Priority, cmp.Or(l.ValidUntil, l.At.AddDate(1, 0, 0)))
 		}
 	}
 	const path = "/api/v2/alerts"

@@ -39,6 +39,7 @@ type Channel struct {
 	Syslog       *Syslog       `json:"syslog,omitempty"`
 	Command      *Command      `json:"command,omitempty"`
 	Job          *Job          `json:"job,omitempty"`
+	Heartbeat    *Heartbeat    `json:"heartbeat,omitzero" since:"3"`
 }
 
 type transport interface {
@@ -59,6 +60,7 @@ func (c *Channel) transport() (t transport, name string) {
 		{"syslog", c.Syslog != nil, c.Syslog},
 		{"command", c.Command != nil, c.Command},
 		{"job", c.Job != nil, c.Job},
+		{"heartbeat", c.Heartbeat != nil, c.Heartbeat},
 	} {
 		if x.set && t != nil {
 			return nil, ""
@@ -69,7 +71,7 @@ func (c *Channel) transport() (t transport, name string) {
 	return t, name
 }
 
-var errTransport = errors.New("a channel needs exactly one of mail, webhook, alertmanager, syslog, command and job")
+var errTransport = errors.New("a channel needs exactly one of mail, webhook, alertmanager, syslog, command, job and heartbeat")
 
 func (c *Channel) validate() error {
 	t, name := c.transport()
@@ -141,6 +143,8 @@ type Failure struct {
 	// Message.Done, and leaves them out.
 	Done       []string
 	RetryAfter time.Duration
+	// Status is that of an HTTP reply.
+	Status int
 }
 
 func (f *Failure) Error() string { return f.Err.Error() }

@@ -88,6 +88,7 @@ func post[T any](ctx context.Context, e Endpoint, l *letter, payload T) error {
 	return &Failure{
 		Err:        proxyerr.Wrap(client, req, fmt.Errorf("the receiver replied %d %s%s", code, http.StatusText(code), causeOf(string(reply), secrets...))),
 		Permanent:  code == http.StatusBadRequest || code == http.StatusRequestEntityTooLarge || code == http.StatusUnprocessableEntity,
+		Status:     code,
 		RetryAfter: retryAfter(res.Header.Get("Retry-After")),
 	}
 }

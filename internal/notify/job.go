@@ -23,16 +23,22 @@ func (j *Job) validate() error {
 	return nil
 }
 
+// Repairs reports whether a notice that is not an alert's end starts a job: the problem
+// persists, and is new, worse or has occurred again.
+func Repairs(n alert.Notice) bool {
+	return n.EndedAt.IsZero() && (n.Previous == "" || n.Reason == "again" || n.Priority.Rank() > n.Previous.Rank())
+}
+
 func (j *Job) send(ctx context.Context, s *Sender, l *letter) error {
-	for _, n := range l.Alerts {
-		if n.Priority == alert.Removed || n.Priority == alert.OK && !j.OnRecovery {
-			continue
+	return l.eachAlert(func(n alert.Notice) error {
+		if n.Priority == alert.Removed || n.Priority == alert.OK && !j.OnRecovery || n.Priority != alert.OK && !Repairs(n) {
+			return nil
 		}
 		err := s.StartJob(ctx, fmt.Sprint(l.ID, "/", n.ID), futago.JobStart{Unit: j.Unit, Job: j.Job},
 			futago.JobTrigger{Kind: "event", By: "channel " + l.Channel, Values: l.values(n)})
 		if code := futago.CodeOf(err); err != nil {
 			return &Failure{Err: err, Permanent: code == futago.CodeInvalid || code == futago.CodeNotFound || code == futago.CodeConflict}
 		}
-	}
-	return nil
+		return nil
+	})
 }

@@ -18,8 +18,8 @@ type language struct {
 
 var languages = map[string]language{
 	"en": {
-		subject: `[{{upper .Alert.Priority}}{{if .Alert.Over}}, OVER{{end}}] {{.Alert.Title}}{{with slice .Alerts 1}} and {{len .}} more{{end}}`,
-		text: `{{range .Alerts}}{{upper .Priority}}{{if .Over}} (already over){{end}}: {{.Title}}{{if .Flapping}} (flapping){{end}}{{if .NoData}} (no data){{end}}
+		subject: `[{{upper .Alert.Label}}{{if .Alert.Over}}, OVER{{end}}] {{.Alert.Title}}{{with slice .Alerts 1}} and {{len .}} more{{end}}`,
+		text: `{{range .Alerts}}{{upper .Label}}{{if .Over}} (already over){{end}}: {{.Title}}{{if .Flapping}} (flapping){{end}}{{if .NoData}} (no data){{end}}
 {{.Message}}
 {{with .Detail}}{{.}}
 {{end}}{{with .Where}}Node: {{.}}
@@ -33,8 +33,8 @@ var languages = map[string]language{
 		units: [4]string{"d ", "h ", "m ", "s "},
 	},
 	"ja": {
-		subject: `【{{word .Alert.Priority}}{{if .Alert.Over}}・終了済み{{end}}】{{with .Alert.Node}}{{.}}: {{end}}{{.Alert.Name}}{{with .Alert.Key}} [{{.}}]{{end}}{{with slice .Alerts 1}} ほか{{len .}}件{{end}}`,
-		text: `{{range .Alerts}}{{word .Priority}}{{if .Over}}（すでに終了）{{end}}: {{.Name}}{{with .Key}} [{{.}}]{{end}}{{if .Flapping}}（状態が不安定）{{end}}{{if .NoData}}（データなし）{{end}}
+		subject: `【{{word .Alert.Label}}{{if .Alert.Over}}・終了済み{{end}}】{{with .Alert.Node}}{{.}}: {{end}}{{.Alert.Name}}{{with .Alert.Key}} [{{.}}]{{end}}{{with slice .Alerts 1}} ほか{{len .}}件{{end}}`,
+		text: `{{range .Alerts}}{{word .Label}}{{if .Over}}（すでに終了）{{end}}: {{.Name}}{{with .Key}} [{{.}}]{{end}}{{if .Flapping}}（状態が不安定）{{end}}{{if .NoData}}（データなし）{{end}}
 {{.Message}}
 {{with .Detail}}{{.}}
 {{end}}{{with .Where}}ノード: {{.}}
@@ -48,6 +48,7 @@ var languages = map[string]language{
 		words: map[string]string{
 			"critical": "危険", "warning": "警告", "unknown": "不明", "info": "情報", "ok": "復旧", "removed": "監視終了",
 			"new": "新規", "changed": "重要度の変更", "reminder": "再通知", "escalation": "エスカレーション", "resolved": "復旧", "again": "再発",
+			"expired": "期限切れ", "closed": "手動で終了",
 		},
 		units: [4]string{"日", "時間", "分", "秒"},
 	},

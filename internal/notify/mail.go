@@ -113,7 +113,7 @@ func (m *Mail) send(ctx context.Context, s *Sender, l *letter) error {
 		mail.WithHELO(cmp.Or(m.HELO, qualified(host, domainOf(msg)))),
 	}}
 	for _, address := range to {
-		if !slices.Contains(l.Done, address) && !slices.Contains(attempt.pending, address) {
+		if !slices.Contains(l.Done, address) && !slices.Contains(attempt.pending, address) && (l.Only == nil || slices.Contains(l.Only, address)) {
 			attempt.pending = append(attempt.pending, address)
 		}
 	}

@@ -110,24 +110,38 @@ func (w *Webhook) page(ctx context.Context, l *letter) error {
 	type payload struct {
 		Summary  string       `json:"summary"`
 		Source   string       `json:"source"`
-		Severity string       `json:"severity"`
+		Severity string       `json:"severity,omitempty"`
 		Details  alert.Notice `json:"custom_details"`
+	}
+	type link struct {
+		Href string `json:"href"`
+		Text string `json:"text"`
 	}
 	type event struct {
 		RoutingKey string   `json:"routing_key"`
-		Action     string   `json:"event_action"`
-		DedupKey   string   `json:"dedup_key"`
+		Action     string   `json:"event_action,omitempty"`
+		DedupKey   string   `json:"dedup_key,omitempty"`
 		Payload    *payload `json:"payload,omitempty"`
+		Links      []link   `json:"links,omitempty"`
 	}
-	for _, n := range l.Alerts {
-		e := event{string(w.RoutingKey), "resolve", fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", n.Subject))), nil}
-		if !n.Priority.Closes() {
-			severity := strings.Replace(string(n.Priority), string(alert.Unknown), "error", 1)
-			e.Action, e.Payload = "trigger", &payload{cut(n.Title()+": "+n.Message, 1024), cmp.Or(n.Node, "futago"), severity, n}
+	return l.eachAlert(func(n alert.Notice) error {
+		e := event{RoutingKey: string(w.RoutingKey), Action: "resolve", DedupKey: fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", n.Subject)))}
+		to, summary := w.Endpoint, n.Title()+": "+n.Message
+		if n.Priority.Closes() {
+			return post(ctx, to, l, e)
 		}
-		if err := post(ctx, w.Endpoint, l, e); err != nil {
-			return err
+		if !n.EndedAt.IsZero() {
+			summary = "(already over) " + summary
 		}
-	}
-	return nil
+		severity := strings.Replace(string(n.Priority), string(alert.Unknown), "error", 1)
+		e.Action, e.Payload = "trigger", &payload{cut(summary, 1024), cmp.Or(n.Node, "futago"), severity, n}
+		if n.Link != "" {
+			e.Links = []link{{n.Link, "Open in Futago"}}
+		}
+		if n.Priority == alert.Info { // a change event, because nothing would resolve an incident
+			e.Action, e.DedupKey, e.Payload.Severity = "", "", ""
+			to.URL = resource.Secret(strings.Replace(string(to.URL), "/v2/enqueue", "/v2/change/enqueue", 1))
+		}
+		return post(ctx, to, l, e)
+	})
 }

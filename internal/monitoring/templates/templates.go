@@ -5,6 +5,7 @@ import (
 	"embed"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/yamljson"
 )
@@ -23,4 +24,16 @@ func Monitors(name string, on futago.FacilityID) ([]monitoring.Monitor, error) {
 		list[i].On = on
 	}
 	return list, err
+}
+
+// hostAlerts name, for each template of a host, the alert that says that the host is down.
+var hostAlerts = map[string]string{"linux-host": monitoring.AgentConnection, "windows-host": "windows-connection", "snmp-switch": "switch-ping"}
+
+// Dependencies returns the dependency, if any, by which a host that is down withholds its other alerts.
+func Dependencies(name string, on futago.FacilityID) []alert.Dependency {
+	if hostAlerts[name] == "" {
+		return nil
+	}
+	hosts := []futago.FacilityID{on}
+	return []alert.Dependency{{Name: name, On: hosts, Parents: hosts, Alerts: []string{hostAlerts[name]}}}
 }

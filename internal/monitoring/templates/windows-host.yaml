@@ -17,3 +17,10 @@ windows_resource: {type: disk}
 timeout: 30s
 thresholds:
   used_percent: {warning: 80, critical: 90, recover: 78}
+---
+name: windows-connection
+description: Fails if the host does not answer over WinRM.
+windows_resource: {type: memory}
+every: 20s
+timeout: 15s
+confirm: 2

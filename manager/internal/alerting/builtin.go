@@ -94,8 +94,9 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 		}
 		if time.Since(checked) >= statusInterval {
 			checked = time.Now()
-			w.cluster(b.Status(ctx), checked)
-			if err := w.certificates(ctx); err != nil {
+			st := b.Status(ctx)
+			w.cluster(st, checked)
+			if err := errors.Join(w.groups(ctx, st), w.certificates(ctx)); err != nil {
 				return err
 			}
 		}
@@ -205,13 +206,6 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 		}
 		w.reconcile("redundancy", "", system("redundancy", "", p, fmt.Sprintf("redundancy is %s: %s", st.Redundancy, strings.Join(st.Findings, "; "))))
 	}
-	var down []alert.Signal
-	for _, g := range st.Groups {
-		if g.Needs != "" {
-			down = append(down, system("group-down", g.Group, alert.Critical, g.Needs))
-		}
-	}
-	w.reconcile("group-down", "the group no longer needs an operator", down...)
 }
 
 // failovers reports unplanned moves of the leadership and of failover groups.

@@ -3,6 +3,7 @@ package alerting
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/futago/futago/internal/access"
@@ -28,6 +29,9 @@ func (w *watch) certificates(ctx context.Context) error {
 		expiring = append(expiring, system("certificate-expiry", c.Name, p,
 			fmt.Sprintf("certificate %s is valid until %s; replace it with futago certificate load", c.Name, end.Format(time.DateOnly))))
 	}
-	w.reconcile("certificate-expiry", "the certificate was replaced or removed", expiring...)
+	w.retire("certificate-expiry", "the certificate was removed", func(name string) bool {
+		return slices.ContainsFunc(all, func(c access.Certificate) bool { return c.Name == name })
+	})
+	w.reconcile("certificate-expiry", "the certificate was replaced", expiring...)
 	return nil
 }

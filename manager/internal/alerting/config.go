@@ -2,9 +2,13 @@ package alerting
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
 	"errors"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -15,12 +19,20 @@ type config struct {
 	channels map[string][]byte // as stored, with sealed secrets
 }
 
+func traitsOf(stored []byte) alert.Traits {
+	var c notify.Channel
+	_ = json.Unmarshal(stored, &c) // an attempt reports the error
+	t, sum := c.Traits(), sha256.Sum256(stored)
+	t.Revision = hex.EncodeToString(sum[:6])
+	return t
+}
+
 func watchConfig() *task.View[*config] {
 	routes, silences := task.WatchAll(alert.Routes.Records()), task.WatchAll(alert.Silences.Records())
 	dependencies, calendars := task.WatchAll(alert.Dependencies.Records()), task.WatchCalendars()
 	channels := task.WatchEach(alert.ClassChannel, func(d record.Doc) (record.Doc, error) { return d, nil })
 	return task.Watch(func(ctx context.Context, r *task.Replica, _ *config) (*config, error) {
-		c := &config{channels: map[string][]byte{}}
+		c := &config{Config: alert.Config{Traits: map[string]alert.Traits{}}, channels: map[string][]byte{}}
 		var errs [4]error
 		c.Routes, errs[0] = routes.Get(ctx, r)
 		c.Silences, errs[1] = silences.Get(ctx, r)
@@ -33,7 +45,7 @@ func watchConfig() *task.View[*config] {
 		}
 		c.Calendars = times.Compiled
 		for _, d := range docs {
-			c.channels[d.Name] = d.Value
+			c.channels[d.Name], c.Traits[d.Name] = d.Value, traitsOf(d.Value)
 		}
 		return c, nil
 	}, routes, silences, dependencies, calendars, channels, task.Nodes)

@@ -5,7 +5,6 @@ package alerting
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -13,13 +12,16 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task"
 )
 
-const sweepInterval = time.Second
+const (
+	sweepInterval = time.Second
+	// expiryGrace lets a new leader's sources catch up before an alert expires.
+	expiryGrace = 10 * time.Second
+)
 
 // Engine is the only writer of alerts and the outbox. Each leadership term has its own.
 type Engine struct {
@@ -100,12 +102,15 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 	defer sweep.Stop()
 	always := make(chan struct{})
 	close(always)
-	cfg := new(config)
+	cfg, clock := new(config), newClock(e.env)
+	state.ExpireFrom = e.now().Add(expiryGrace)
 	for {
 		if cfg, err = e.refresh(ctx, replica, cfg, state); err != nil {
 			return err
 		}
 		state.Version = replica.Machine.Version(private.Key{})
+		clock.follow(state)
+		state.Configure(&cfg.Config)
 		for _, a := range e.attempts {
 			state.Record(e.now(), a)
 		}
@@ -121,6 +126,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 		select {
 		case in := <-e.inputs:
 			e.waiting = in.done
+			clock.follow(state)
 			state.Accept(e.now(), in.Input)
 		case a := <-e.results:
 			e.attempts = append(e.attempts, a)
@@ -143,11 +149,15 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 
 func (e *Engine) now() time.Time { return e.env.Now().UTC() }
 
+func nonce() string {
+	id := task.NewID()
+	return fmt.Sprintf("%x", id[:6])
+}
+
 // load reads the state. The source of a failed write is answered only when that write can
 // no longer take effect, so that it reads its cursor correctly.
 func (e *Engine) load(ctx context.Context, log record.Log) (*alert.State, error) {
-	nonce := task.NewID()
-	state, err := alert.Load(ctx, log, fmt.Sprintf("%x", nonce[:6]))
+	state, err := alert.Load(ctx, log, nonce())
 	if err == nil && e.doubtful {
 		state.Fence()
 		err = e.commit(ctx, log, state)
@@ -212,32 +222,20 @@ func (e *Engine) dispatch(ctx context.Context, replica *task.Replica, cfg *confi
 			continue
 		}
 		e.sending[d.Channel] = true
-		channel := cfg.channels[d.Channel]
 		e.senders.Go(func() {
 			select {
-			case e.results <- e.attempt(ctx, replica, channel, d):
+			case e.results <- e.attempt(ctx, replica, cfg, d):
 			case <-ctx.Done():
 			}
 		})
 	}
 }
 
-func (e *Engine) attempt(ctx context.Context, replica *task.Replica, channel []byte, d alert.Delivery) alert.Attempt {
-	a := alert.Attempt{Channel: d.Channel, Number: d.Number}
-	if channel == nil {
-		a.Error, a.Removed = "the channel was removed", true
-		return a
-	}
-	// A first attempt follows a commit, which proves the leadership. A retry does not.
-	if d.Attempts > 0 && replica.Raft.VerifyRead(ctx) != nil {
+func (e *Engine) attempt(ctx context.Context, replica *task.Replica, cfg *config, d alert.Delivery) alert.Attempt {
+	// A first attempt usually follows a commit, which proves the leadership. Others do not.
+	if (d.Attempts > 0 || d.Number == 0) && replica.Raft.VerifyRead(ctx) != nil {
 		task.Sleep(ctx, sweepInterval)
 		return alert.Attempt{Channel: d.Channel}
 	}
-	if err := e.courier.send(ctx, channel, d.Message); err != nil {
-		a.Error = err.Error()
-		if f, ok := errors.AsType[*notify.Failure](err); ok {
-			a.Permanent, a.Partial, a.RetryAfter = f.Permanent, f.Partial, f.RetryAfter
-		}
-	}
-	return a
+	return attempt(ctx, e.courier, cfg, d)
 }

@@ -2,8 +2,10 @@ package alerting_test
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,15 +13,18 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 
 const (
-	// noticeTime is how long a cluster without faults may take to notice that a node is down.
-	noticeTime = 8 * time.Second
+	// noticeTime is how long a cluster without faults may take to notice that a node is down, and to group the alert.
+	noticeTime = 12 * time.Second
+	// maxBackoff is how long a message that has been failing may wait for its next attempt.
+	maxBackoff = 5 * time.Minute
 	rounds     = 3
-	roundSteps = 8
+	roundSteps = 10
 )
 
 // scenario is one seed of TestSimAlertsUnderFailover.
@@ -27,6 +32,8 @@ type scenario struct {
 	*tasktest.Sim
 	world     *world
 	receivers map[string]*tasktest.Receiver
+	// undo has what calm must do to restore the configuration, by what was changed.
+	undo map[string]func()
 }
 
 // actions is what a step may do. One that is listed twice is twice as likely.
@@ -35,12 +42,14 @@ var actions = []func(*scenario){
 	(*scenario).sendEvent, (*scenario).sendEvent,
 	(*scenario).Disturb, (*scenario).Disturb, (*scenario).Disturb, (*scenario).changeInDoubt,
 	(*scenario).changeReceiver, (*scenario).editMonitor, (*scenario).stepClock,
+	(*scenario).changeReceiver, (*scenario).storm, (*scenario).silence, (*scenario).editChannel,
+	(*scenario).removeMonitor, (*scenario).removeNode, (*scenario).removeRoute, (*scenario).verifyShown,
 }
 
 func TestSimAlertsUnderFailover(t *testing.T) {
 	tasktest.Seeds(t, 12, func(s *tasktest.Sim) {
-		x := &scenario{s, newWorld(), map[string]*tasktest.Receiver{"ops": s.RouteAll(), "grouped": s.Channel("grouped")}}
-		s.Set(alert.Routes, `{"name":"grouped","channels":["grouped"],"group_wait":"3s"}`)
+		x := &scenario{s, newWorld(), map[string]*tasktest.Receiver{"ops": s.RouteAll(), "grouped": s.Channel("grouped")}, map[string]func(){}}
+		x.setRoute()
 		s.Set(eventrule.Rules, `{"name":"event","event":{"pattern":"event (?P<key>\\d+)"}}`)
 		s.AddNodes(nodes...)
 		s.OnCheck(x.world.check)
@@ -55,6 +64,7 @@ func TestSimAlertsUnderFailover(t *testing.T) {
 		}
 		x.drain()
 		x.verifySent()
+		x.verifyShown()
 		for _, a := range s.Alerts(alert.Query{Name: "event"}) {
 			if a.Count != 1 {
 				s.Errorf("an event was counted %d times: %+v", a.Count, a)
@@ -79,14 +89,71 @@ func (x *scenario) changeInDoubt() {
 	time.Sleep(4 * time.Second)
 }
 
+func (x *scenario) anyChannel() string { return []string{"ops", "grouped"}[x.Rand.IntN(2)] }
+
 func (x *scenario) changeReceiver() {
-	name, mode := []string{"ops", "grouped"}[x.Rand.IntN(2)], x.Rand.IntN(3)
-	x.Note("receiver %s is %s", name, []string{"healthy", "failing", "slow"}[mode])
+	name, mode := x.anyChannel(), x.Rand.IntN(5)
+	x.Note("receiver %s is %s", name, []string{"healthy", "failing", "slow", "rate-limited", "refusing one text"}[mode])
+	limit := &rateLimit{count: 3, within: 5 * time.Second}
 	x.receivers[name].OnMessage([]tasktest.ReplyFunc{
 		nil,
 		func(http.Header, alert.Message) int { return http.StatusServiceUnavailable },
 		func(http.Header, alert.Message) int { time.Sleep(2 * time.Second); return http.StatusOK },
+		func(http.Header, alert.Message) int { return limit.status() },
+		func(_ http.Header, m alert.Message) int {
+			if slices.ContainsFunc(m.Alerts, func(n alert.Notice) bool { return n.Node == "n1" || n.Key == "2" }) {
+				return http.StatusForbidden
+			}
+			return http.StatusOK
+		},
 	}[mode])
+}
+
+func (x *scenario) storm() {
+	texts := make([]string, 25)
+	for i := range texts {
+		texts[i] = x.world.event()
+	}
+	x.Note("a storm up to %s", texts[len(texts)-1])
+	x.Syslog(texts...)
+}
+
+func (x *scenario) silence() {
+	node := nodes[x.Rand.IntN(len(nodes))]
+	x.Note("silence %s", node)
+	x.Set(alert.Silences, `{"name":"work","subject":{"source":"monitor","name":"port","node":%q,"key":""},"until":"2030-01-01T00:00:00Z"}`, node)
+	x.undo["silence"] = func() { x.Remove(alert.Silences, "work") }
+}
+
+func (x *scenario) editChannel() {
+	x.Set(notify.Channels, `{"name":%q,"webhook":{"url":"http://%[1]s.test/%d"}}`, x.anyChannel(), x.Rand.IntN(1000))
+}
+
+func (x *scenario) setRoute() {
+	x.Set(alert.Routes, `{"name":"grouped","channels":["grouped"],"group_wait":"3s"}`)
+}
+
+// remove removes something until the next calm.
+func (x *scenario) remove(what string, remove, restore func()) {
+	if x.undo[what] == nil {
+		x.Note("remove the %s", what)
+		remove()
+		x.undo[what] = restore
+	}
+}
+
+func (x *scenario) removeRoute() {
+	x.remove("route", func() { x.Remove(alert.Routes, "grouped") }, x.setRoute)
+}
+
+func (x *scenario) removeMonitor() {
+	x.world.unwatch(nodes...)
+	x.remove("monitor", func() { x.Remove(monitoring.Monitors, "port") }, x.editMonitor)
+}
+
+func (x *scenario) removeNode() {
+	x.world.unwatch("n4")
+	x.remove("node", func() { x.RemoveNode("n4") }, func() { x.AddNodes("n4") })
 }
 
 func (x *scenario) editMonitor() {
@@ -102,7 +169,12 @@ func (x *scenario) stepClock() {
 func (x *scenario) calm() {
 	x.Heal()
 	x.Leader()
+	for _, what := range slices.Sorted(maps.Keys(x.undo)) {
+		x.undo[what]()
+	}
+	clear(x.undo)
 	time.Sleep(noticeTime)
+	x.verifyShown()
 	x.world.mustBeKnown()
 }
 
@@ -111,10 +183,16 @@ func (x *scenario) drain() {
 	for _, r := range x.receivers {
 		r.OnMessage(nil)
 	}
-	x.Await("all notifications", func() error {
+	outbox := func() []alert.Delivery {
 		queued, err := alert.Outbox.Scan(x.Context(), x.Records(), record.Range{})
 		x.Must(err)
-		if len(queued) > 0 {
+		return queued
+	}
+	for start := time.Now(); len(outbox()) > 0 && time.Since(start) < maxBackoff; {
+		time.Sleep(5 * time.Second)
+	}
+	x.Await("all notifications", func() error {
+		if queued := outbox(); len(queued) > 0 {
 			return fmt.Errorf("the outbox has %+v", queued)
 		}
 		for name, r := range x.receivers {
@@ -126,13 +204,35 @@ func (x *scenario) drain() {
 	})
 }
 
+// verifyShown checks that no alert shows as notified on a channel whose receiver does not have it.
+func (x *scenario) verifyShown() {
+	for _, a := range append(x.Alerts(alert.Query{}), x.Alerts(alert.Query{Resolved: true})...) {
+		has := func(channel string, end bool) bool {
+			return slices.ContainsFunc(x.receivers[channel].Notices(a.Name), func(n alert.Notice) bool { return n.ID == a.ID && n.Priority.Closes() == end })
+		}
+		ok := !strings.HasPrefix(a.Status(), "notified") || has("ops", false) || has("grouped", false)
+		for _, n := range a.Notified {
+			ok = ok && has(n.Channel, false)
+		}
+		for _, channel := range a.Closed {
+			ok = ok && has(channel, true)
+		}
+		for _, o := range a.Outcomes {
+			ok = ok && (o.State != alert.StateNotified || has(o.Channel, false))
+		}
+		if !ok {
+			x.Errorf("a receiver lacks what shows as notified: %+v", a)
+		}
+	}
+}
+
 // verifySent checks that what is stored as delivered was accepted, and that nothing was abandoned.
 func (x *scenario) verifySent() {
 	sent, err := alert.Sent.Scan(x.Context(), x.Records(), record.Range{})
 	x.Must(err)
 	for _, d := range sent {
 		accepted := slices.ContainsFunc(x.receivers[d.Channel].Accepted(), func(m tasktest.Accepted) bool { return m.ID == d.ID })
-		if !accepted || d.Error != "" {
+		if d.Split == nil && (!accepted || d.Error != "") {
 			x.Errorf("accepted: %t, but stored as %+v", accepted, d)
 		}
 	}

@@ -1,101 +1,201 @@
 package alerting
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/futago/futago"
+	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task"
 )
 
-const (
-	// quorumGrace is longer than an election on every timing profile.
-	quorumGrace = 15 * time.Second
-	alarmRetry  = 30 * time.Second
-)
+// quorumGrace is longer than an election on every timing profile.
+const quorumGrace = 15 * time.Second
 
-// WatchQuorum runs on every manager. Without a leader nothing can enter the outbox, so the
-// manager itself tells each routed channel once, and once more when there is a leader again.
-func WatchQuorum(ctx context.Context, env task.Env, courier Courier) {
-	var (
-		view    = watchConfig()
-		cfg     = new(config) // kept while the replica is closed
-		lost    time.Time
-		over    chan struct{} // of the current alarm, if any
-		senders sync.WaitGroup
-	)
-	defer senders.Wait()
-	for task.Sleep(ctx, time.Second); ctx.Err() == nil; task.Sleep(ctx, time.Second) {
-		replica, cause := env.Replica()
-		led := false
-		if cause == nil {
-			_, led = replica.Raft.Leader()
-			if fresh, err := view.Get(ctx, replica); err == nil {
-				cfg = fresh
+// AlarmFile is the name of the file in which a manager keeps its no-quorum alert.
+const AlarmFile = "alarm.json"
+
+// WatchQuorum runs on every manager. Without a leader nothing can enter the log, so the manager
+// runs an alert state machine of its own for no-quorum, and keeps that in a file.
+func WatchQuorum(ctx context.Context, env task.Env, courier Courier, path string) {
+	a := &alarm{env: env, courier: courier, path: path, view: watchConfig(), results: make(chan alert.Attempt), sending: map[string]bool{}}
+	defer a.senders.Wait()
+	if err := a.load(ctx); err != nil {
+		env.Log.Warn("cannot read the last quorum alarm, so its end will not be notified", "err", err)
+		a.docs = nil
+		a.state, _ = a.docs.state(ctx) // there is nothing to decode
+	}
+	tick, clock := time.NewTicker(time.Second), newClock(env)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.C:
+			clock.follow(a.state)
+			a.observe(ctx)
+		case r := <-a.results:
+			if delete(a.sending, r.Channel); r.Error != "" {
+				env.Log.Warn("cannot send the quorum alarm", "channel", r.Channel, "err", r.Error)
 			}
+			clock.follow(a.state)
+			a.state.Record(env.Now().UTC(), r)
+		case <-ctx.Done():
+			return
 		}
-		switch {
-		case led:
-			if over != nil {
-				close(over)
-			}
-			lost, over = time.Time{}, nil
-		case lost.IsZero():
-			lost = env.Now()
-		case over == nil && env.Now().Sub(lost) >= quorumGrace:
-			over = make(chan struct{})
-			s := system("no-quorum", string(env.Member), alert.Critical,
-				fmt.Sprintf("manager %s has no quorum and cannot monitor, alert or run jobs; see futago status", env.Member))
-			n := alert.Notice{Subject: s.Subject, Priority: s.Priority, Message: s.Message, Since: lost.UTC(), Reason: "new"}
-			for _, name := range cfg.Channels(env.Now(), &alert.Alert{Subject: s.Subject, Priority: s.Priority}) {
-				a := alarm{env, courier, name, cfg.channels[name], over}
-				senders.Go(func() { a.run(ctx, n) })
-			}
+		if a.config != nil {
+			a.notify(ctx)
 		}
 	}
 }
 
-// alarm is one loss of quorum on one channel.
+// alarm is one manager's no-quorum alert and its outbox.
 type alarm struct {
 	env     task.Env
 	courier Courier
-	name    string
-	channel []byte
-	over    <-chan struct{}
+	path    string
+	view    *task.View[*config]
+
+	stored, config *config // as read, and as it applies here; kept while the replica is closed
+	docs           documents
+	state          *alert.State
+	lost           time.Time
+
+	results chan alert.Attempt
+	sending map[string]bool
+	senders sync.WaitGroup
 }
 
-func (a alarm) run(ctx context.Context, n alert.Notice) {
-	if !a.send(ctx, alert.Firing, n, a.over) {
-		return
+func (a *alarm) load(ctx context.Context) error {
+	data, err := os.ReadFile(a.path)
+	if err == nil {
+		err = json.Unmarshal(data, &a.docs)
 	}
-	select {
-	case <-a.over:
-	case <-ctx.Done():
-		return
+	if err == nil || errors.Is(err, fs.ErrNotExist) {
+		a.state, err = a.docs.state(ctx)
 	}
-	n.Previous, n.Priority, n.Reason, n.Message = n.Priority, alert.OK, alert.Resolved, "manager "+n.Key+" has a quorum again"
-	ctx, cancel := context.WithTimeout(ctx, time.Hour)
-	defer cancel()
-	a.send(ctx, alert.Resolved, n, nil)
+	return err
 }
 
-// send retries until the message is delivered or stop is closed.
-func (a alarm) send(ctx context.Context, status string, n alert.Notice, stop <-chan struct{}) bool {
-	m := alert.Message{ID: task.NewID().String(), Status: status, Channel: a.name, At: a.env.Now().UTC(), Alerts: []alert.Notice{n}}
-	for {
-		err := a.courier.send(ctx, a.channel, m)
-		if err == nil {
-			return true
-		}
-		a.env.Log.Warn("cannot send the quorum alarm", "channel", a.name, "err", err)
-		select {
-		case <-time.After(alarmRetry):
-		case <-stop:
-			return false
-		case <-ctx.Done():
-			return false
+func (a *alarm) observe(ctx context.Context) {
+	led, now := false, a.env.Now().UTC()
+	if replica, err := a.env.Replica(); err == nil {
+		_, led = replica.Raft.Leader()
+		if fresh, err := a.view.Get(ctx, replica); err == nil && fresh != a.stored {
+			a.configure(fresh)
 		}
 	}
+	s := system("no-quorum", string(a.env.Member), alert.OK, fmt.Sprintf("manager %s has a quorum again", a.env.Member))
+	switch open, _ := a.state.Stats(); {
+	case led:
+		a.lost = time.Time{}
+		a.state.Accept(now, alert.Input{Signals: []alert.Signal{s}})
+	case a.lost.IsZero():
+		a.lost = time.Now()
+	case open == 0 && time.Since(a.lost) >= quorumGrace:
+		s.Priority, s.Message = alert.Critical, fmt.Sprintf("manager %s has no quorum and cannot monitor, alert or run jobs; see futago status", a.env.Member)
+		a.state.Accept(now.Add(-time.Since(a.lost)), alert.Input{Signals: []alert.Signal{s}})
+	}
+	a.state.Sweep(now)
+}
+
+// configure takes the routes without their waits, because there is nothing to group, and
+// without job channels, because no job can start.
+func (a *alarm) configure(stored *config) {
+	c := *stored
+	c.Routes = slices.Clone(c.Routes)
+	people := func(channels []string) []string {
+		return slices.DeleteFunc(slices.Clone(channels), func(name string) bool { return c.Traits[name].Job })
+	}
+	for i := range c.Routes {
+		r := &c.Routes[i]
+		r.GroupWait, r.Channels, r.Escalate = new(futago.Duration), people(r.Channels), slices.Clone(r.Escalate)
+		for j := range r.Escalate {
+			r.Escalate[j].Channels = people(r.Escalate[j].Channels)
+		}
+	}
+	for name, channel := range c.channels {
+		if a.stored != nil && !bytes.Equal(channel, a.stored.channels[name]) {
+			a.state.Retry(name)
+		}
+	}
+	a.stored, a.config = stored, &c
+}
+
+func (a *alarm) notify(ctx context.Context) {
+	now, cfg := a.env.Now().UTC(), a.config
+	for more := true; more; {
+		more = a.state.Plan(now, &cfg.Config)
+		if err := a.save(); err != nil { // a full disk must not keep the alarm from being sent
+			a.env.Log.Warn("cannot save the quorum alarm", "err", err)
+		}
+	}
+	for _, d := range a.state.Ready(now) {
+		if a.sending[d.Channel] {
+			continue
+		}
+		a.sending[d.Channel] = true
+		for i := range d.Alerts {
+			d.Alerts[i].ID = 0 // in the cluster, its number is another alert's
+		}
+		a.senders.Go(func() {
+			select {
+			case a.results <- attempt(ctx, a.courier, cfg, d):
+			case <-ctx.Done():
+			}
+		})
+	}
+}
+
+// save writes what is live. The file keeps no history.
+func (a *alarm) save() error {
+	b, changed, err := a.state.Flush()
+	if err != nil || !changed {
+		return err
+	}
+	for _, w := range b.Writes {
+		a.docs = slices.DeleteFunc(a.docs, func(d record.Doc) bool { return d.Class == w.Class && d.Name == w.Name })
+		if len(w.Value) > 0 && w.Class != string(alert.Archive) && w.Class != string(alert.Sent) {
+			a.docs = append(a.docs, w)
+		}
+	}
+	slices.SortFunc(a.docs, func(x, y record.Doc) int { return cmp.Compare(x.Name, y.Name) })
+	data, err := json.Marshal(a.docs)
+	if err != nil {
+		return err
+	}
+	return atomicfile.Write(a.path, data, 0o600)
+}
+
+// documents is a [record.Reader] for [alert.Load], which reads whole classes.
+type documents []record.Doc
+
+func (docs documents) state(ctx context.Context) (*alert.State, error) {
+	s, err := alert.Load(ctx, docs, nonce())
+	if err == nil {
+		s.Alone = true
+	}
+	return s, err
+}
+
+// Get implements [record.Reader].
+func (docs documents) Get(_ context.Context, class, name string) (value json.RawMessage, _ error) {
+	if i := slices.IndexFunc(docs, func(d record.Doc) bool { return d.Class == class && d.Name == name }); i >= 0 {
+		value = docs[i].Value
+	}
+	return value, nil
+}
+
+// Scan implements [record.Reader].
+func (docs documents) Scan(_ context.Context, class string, _ record.Range) ([]record.Doc, error) {
+	return slices.DeleteFunc(slices.Clone(docs), func(d record.Doc) bool { return d.Class != class }), nil
 }

@@ -2,6 +2,7 @@ package alerting
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -36,6 +37,12 @@ func (w *watch) storage(st futago.ClusterStatus) {
 			w.drops(ms.Member, l)
 		}
 	}
+	if len(st.Members) == 0 { // the status could not be read
+		return
+	}
+	w.retire("disk-space", "the manager was removed", func(id string) bool {
+		return slices.ContainsFunc(st.Members, func(ms futago.MemberStatus) bool { return string(ms.Member) == id })
+	})
 	w.reconcile("disk-space", "there is enough disk space", disks...)
 }
 

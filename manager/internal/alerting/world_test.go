@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -24,6 +25,8 @@ type world struct {
 	mu     sync.Mutex
 	faults map[futago.FacilityID][]*fault
 	events int
+	// unwatched is when each node's monitoring was first removed.
+	unwatched map[futago.FacilityID]time.Time
 }
 
 type fault struct {
@@ -33,7 +36,20 @@ type fault struct {
 	known, knownOver bool
 }
 
-func newWorld() *world { return &world{faults: map[futago.FacilityID][]*fault{}} }
+func newWorld() *world {
+	return &world{faults: map[futago.FacilityID][]*fault{}, unwatched: map[futago.FacilityID]time.Time{}}
+}
+
+// unwatch records that the alerts of nodes may end as removed from now on.
+func (w *world) unwatch(nodes ...futago.FacilityID) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, node := range nodes {
+		if w.unwatched[node].IsZero() {
+			w.unwatched[node] = time.Now()
+		}
+	}
+}
 
 // toggle takes a node down or brings it up.
 func (w *world) toggle(node futago.FacilityID) string {
@@ -80,7 +96,8 @@ func (w *world) mustBeKnown() {
 // incident is an alert as a receiver saw it: from a fault to the recovery after the same or a later one.
 type incident struct {
 	id          uint64
-	first, last int // last is 0 while it is open
+	first, last int  // last is 0 while it is open
+	removed     bool // then last is only the latest that it can cover
 }
 
 // judge returns how a receiver's messages contradict what happened.
@@ -90,17 +107,19 @@ func (w *world) judge(accepted []tasktest.Accepted) (violations []string) {
 	fail := func(format string, args ...any) { violations = append(violations, fmt.Sprintf(format, args...)) }
 	seen, events, incidents := map[string]bool{}, map[string]int{}, map[futago.FacilityID][]incident{}
 	for _, m := range accepted {
-		if seen[m.ID] { // delivery is at least once, and the ID tells a receiver so
-			continue
-		}
-		seen[m.ID] = true
 		for _, n := range m.Alerts {
+			// Delivery is at least once, and the ID tells a receiver so. The parts of a split message extend it.
+			id, _, _ := strings.Cut(m.ID, ".")
+			if id = fmt.Sprint(id, " ", n.ID); seen[id] {
+				continue
+			}
+			seen[id] = true
 			switch node := futago.FacilityID(n.Node); n.Source {
 			case alert.FromRule:
 				events[n.Key]++
 			case alert.FromMonitor:
 				var ok bool
-				if incidents[node], ok = follow(incidents[node], w.faults[node], n, m.Time); !ok {
+				if incidents[node], ok = follow(incidents[node], w.faults[node], n, m.Time); !ok || n.Priority == alert.Removed && (w.unwatched[node].IsZero() || m.Time.Before(w.unwatched[node])) {
 					fail("%+v is false or out of order after %+v", n, incidents[node])
 				}
 			case alert.FromSystem:
@@ -116,11 +135,13 @@ func (w *world) judge(accepted []tasktest.Accepted) (violations []string) {
 		for i, f := range list {
 			number := i + 1
 			covers := func(in incident) bool { return in.first <= number && (in.last == 0 || number <= in.last) }
-			told := slices.IndexFunc(incidents[node], covers)
-			if f.known && told < 0 {
+			told := slices.DeleteFunc(slices.Clone(incidents[node]), func(in incident) bool { return !covers(in) })
+			if f.known && len(told) == 0 {
 				fail("fault %d of %s was not told", number, node)
-			} else if f.knownOver && told >= 0 && incidents[node][told].last != number {
+			} else if f.knownOver && slices.ContainsFunc(told, func(in incident) bool { return !in.removed && in.last != number }) {
 				fail("the end of fault %d of %s was not told", number, node)
+			} else if f.known && f.end.IsZero() && told[len(told)-1].last != 0 {
+				fail("fault %d of %s persists, but its alert has ended", number, node)
 			}
 		}
 	}
@@ -129,6 +150,12 @@ func (w *world) judge(accepted []tasktest.Accepted) (violations []string) {
 
 // follow adds a notice to a node's incidents, and reports whether it is true and in order.
 func follow(list []incident, faults []*fault, n alert.Notice, at time.Time) (_ []incident, ok bool) {
+	if n.Priority == alert.Removed && len(list) > 0 {
+		previous := &list[len(list)-1]
+		ok = previous.id == n.ID && previous.last == 0 && !n.EndedAt.IsZero()
+		previous.removed, previous.last = true, len(slices.DeleteFunc(slices.Clone(faults), func(f *fault) bool { return f.start.After(at) }))
+		return list, ok
+	}
 	format, number := "down in fault %d", 0
 	if n.Priority == alert.OK {
 		format = "up after fault %d"
@@ -141,7 +168,8 @@ func follow(list []incident, faults []*fault, n alert.Notice, at time.Time) (_ [
 		previous = &list[len(list)-1]
 	}
 	if n.Priority != alert.OK {
-		return append(list, incident{id: n.ID, first: number}), previous.last != 0 && number > previous.last && !at.Before(f.start)
+		ok = previous.last != 0 && (number > previous.last || previous.removed && number >= previous.first) && !at.Before(f.start)
+		return append(list, incident{id: n.ID, first: number}), ok
 	}
 	ok = previous.id == n.ID && previous.last == 0 && number >= previous.first && !f.end.IsZero() && !at.Before(f.end)
 	previous.last = number

@@ -20,8 +20,8 @@ const (
 )
 
 var recoveries = map[string]string{
-	serverDown:     "the real server is healthy, drained or no longer in use",
-	serviceDown:    "the virtual service has a real server again, or is stopped",
+	serverDown:     "the real server is healthy or drained",
+	serviceDown:    "the virtual service has a real server again",
 	serviceWarning: "the virtual service has no warnings",
 }
 
@@ -67,7 +67,10 @@ func (open alerts) update(services []lb.Service) (signals []alert.Signal) {
 		assess(alert.Subject{Name: serviceWarning, Key: v.Name}, len(v.Warnings) > 0, v.Director == "", alert.Warning, strings.Join(v.Warnings, "; "))
 	}
 	for s := range open {
-		if !keep[s] {
+		if kept, assessed := keep[s]; !assessed {
+			delete(open, s)
+			signals = append(signals, alert.Signal{Subject: s, Priority: alert.Removed, Message: "the virtual service or real server is stopped or removed"})
+		} else if !kept {
 			delete(open, s)
 			signals = append(signals, alert.Signal{Subject: s, Priority: alert.OK, Message: recoveries[s.Name]})
 		}

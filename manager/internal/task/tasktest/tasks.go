@@ -94,7 +94,7 @@ func (p *process) run() {
 	defer cancel()
 	defer context.AfterFunc(p.sim.tasks, cancel)()
 	if p.id != W {
-		p.running.Go(func() { alerting.WatchQuorum(ctx, p.env, p.courier()) })
+		p.running.Go(func() { alerting.WatchQuorum(ctx, p.env, p.courier(), p.path+"."+alerting.AlarmFile) })
 		p.running.Go(func() { expiry.Compact(ctx, p.env, p.replica, func() bool { return p.disk.status().LowSpace }) })
 	}
 	for leads := false; ctx.Err() == nil; {

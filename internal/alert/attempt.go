@@ -1,0 +1,272 @@
+package alert
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/record"
+)
+
+const (
+	maxBackoff    = 5 * time.Minute
+	maxPause      = 30 * time.Second // after a busy reply without a time
+	maxRetryAfter = time.Hour
+	retrySpacing  = time.Second
+
+	failingAfter  = 3               // failures of one message that raise channel-failing
+	failingStreak = 10              // or of any messages in a row
+	busyPatience  = 2 * time.Minute // in which a busy receiver is not yet failing
+	probeAfter    = 8               // failures in a row
+
+	giveUpAfter = 24 * time.Hour
+	// giveUpFailures keeps a clock that is ahead, or a day without a leader, from abandoning a message.
+	giveUpFailures = 20
+)
+
+// Attempt is the result of sending a message.
+type Attempt struct {
+	Channel string
+	Number  uint64
+	// Routine says that the message was one without a number: a heartbeat or a renewal.
+	Routine bool
+	// Error is empty after a success.
+	Error string
+	// Permanent says that the receiver will never take this message.
+	Permanent bool
+	// Refused says that the receiver may object to this message's content.
+	Refused bool
+	// Busy, like RetryAfter, says that the receiver takes no message for now.
+	Busy       bool
+	RetryAfter time.Duration
+	// Partial says that some recipients have the message, and that the others never will.
+	Partial bool
+	// Removed says that the channel no longer exists.
+	Removed bool
+	// Done names finished parts, and Only is the message's.
+	Done, Only []string
+}
+
+func (r *Attempt) busy() bool { return r.Busy || r.RetryAfter > 0 }
+
+func failingChannel(name string) Subject {
+	return Subject{Source: FromSystem, Name: "channel-failing", Key: name}
+}
+
+func backoff(failures int, limit time.Duration) time.Duration {
+	return min(time.Second<<min(max(failures, 1)-1, 10), limit)
+}
+
+// Record processes the result of an attempt.
+func (s *State) Record(now time.Time, r Attempt) {
+	q := s.queueOf(r.Channel)
+	if r.Routine {
+		s.recordRoutine(now, q, r)
+		return
+	}
+	i := slices.IndexFunc(q.list, func(d *Delivery) bool { return d.Number == r.Number })
+	if i < 0 {
+		return
+	}
+	d := q.list[i]
+	d.Attempts++
+	d.Error = clip(r.Error, MaxText)
+	ended := r.Error == "" || r.Partial
+	if ended && r.Only != nil {
+		r.Done = r.Only
+	}
+	progress := s.advance(now, q, d, r.Done)
+	if progress || ended {
+		q.progressAt, q.retryFrom, q.streak, d.failures = now, time.Time{}, 0, 0
+	}
+	switch {
+	case r.Removed:
+		s.abandon(now, d)
+	case ended && r.Only != nil:
+		s.store(Outbox, d)
+	case r.Partial:
+		d.Partial = true
+		s.failing(now, r.Channel, r.Error)
+		s.abandon(now, d)
+	case ended:
+		s.delivered(now, q, d)
+	default:
+		s.failed(now, q, d, r, progress)
+	}
+	// Messages that some recipients have do not count as backlog, so they have their own limit.
+	if len(q.list)-q.backlog() > maxQueued {
+		oldest := q.list[slices.IndexFunc(q.list, func(d *Delivery) bool { return d.recipients() != nil })]
+		oldest.Error = cmp.Or(oldest.Error, "too many messages wait for a recipient")
+		s.abandon(now, oldest)
+	}
+}
+
+// advance records finished parts, and reports whether any is new.
+func (s *State) advance(now time.Time, q *queue, d *Delivery, done []string) bool {
+	pending, known, unheard := d.pending(), len(d.Parts), d.recipients() == nil
+	for _, part := range done {
+		if !slices.Contains(d.Parts, part) {
+			d.Parts = append(d.Parts, part)
+		}
+	}
+	for _, n := range pending {
+		if slices.Contains(d.Parts[known:], n.Part()) {
+			q.release(d, n.Subject)
+			s.heard(now, d, n)
+		} else if unheard && d.recipients() != nil {
+			s.heard(now, d, n)
+		}
+	}
+	return len(d.Parts) > known
+}
+
+func (s *State) delivered(now time.Time, q *queue, d *Delivery) {
+	if d.recipients() == nil {
+		for _, n := range d.pending() {
+			s.heard(now, d, n)
+		}
+	}
+	s.finish(now, d)
+	for _, other := range q.list {
+		if other.failures > 0 && !other.overtaken { // it may have failed in an outage that is over
+			other.overtaken, other.RetryAt = true, time.Time{}
+		}
+	}
+	s.working(now, d.Channel)
+}
+
+func (s *State) failing(now time.Time, channel, reason string) {
+	if !s.Alone {
+		s.signal(now, Signal{Subject: failingChannel(channel), Priority: Critical, Message: "channel " + channel + " cannot deliver: " + reason})
+	}
+}
+
+// working resolves channel-failing, unless another message still fails.
+func (s *State) working(now time.Time, channel string) {
+	if !slices.ContainsFunc(s.outbox[channel].list, func(d *Delivery) bool { return d.failures > 0 }) {
+		s.signal(now, Signal{Subject: failingChannel(channel), Priority: OK, Message: "a message was delivered"})
+	}
+}
+
+func (s *State) failed(now time.Time, q *queue, d *Delivery, r Attempt, progress bool) {
+	if !progress {
+		d.failures++
+		q.streak++
+	}
+	q.retryFrom, q.lastFailed, d.RetryAt = now.Add(retrySpacing), d.Number, now.Add(backoff(d.failures, maxBackoff))
+	failing := d.failures >= failingAfter || q.streak >= failingStreak
+	if r.busy() {
+		q.pausedUntil = now.Add(max(min(r.RetryAfter, maxRetryAfter), backoff(q.streak, maxPause)))
+		if d.suspect = d.suspect || d.overtaken && d.failures >= probeAfter; !d.suspect || d.RetryAt.Before(q.pausedUntil) {
+			d.RetryAt = q.pausedUntil
+		}
+		failing = failing && now.Sub(d.start) >= busyPatience && now.Sub(q.progressAt) >= busyPatience
+	} else {
+		d.suspect = r.Permanent || r.Refused || d.overtaken && d.failures >= failingAfter
+	}
+	if failing {
+		s.failing(now, r.Channel, r.Error)
+	}
+	switch {
+	case d.suspect && !r.busy() && !s.traits[d.Channel].PerAlert && s.splittable(d):
+		s.split(now, d, d.Alerts[:len(d.Alerts)/2], d.Alerts[len(d.Alerts)/2:])
+	case r.Permanent && d.failures >= failingAfter, s.outdated(now, d):
+		s.abandon(now, d)
+	default:
+		s.store(Outbox, d)
+	}
+}
+
+// outdated reports whether a message has failed for too long. One about a problem that persists
+// never has, unless another recipient got it.
+func (s *State) outdated(now time.Time, d *Delivery) bool {
+	open := func(n Notice) bool { return s.live[n.ID] != nil && s.live[n.ID].Open() }
+	return now.Sub(d.start) > giveUpAfter && d.failures >= giveUpFailures && (d.recipients() != nil || !slices.ContainsFunc(d.pending(), open))
+}
+
+func (s *State) finish(now time.Time, d *Delivery) {
+	s.outbox[d.Channel].remove(d)
+	d.EndedAt, d.RetryAt, d.Alerts = now, time.Time{}, []Notice{}
+	Outbox.Delete(&s.batch, DocName(d.Number))
+	s.store(Sent, d)
+}
+
+// abandon gives a message up, and says so in an event and in its alerts.
+func (s *State) abandon(now time.Time, d *Delivery) {
+	lost := d.pending()
+	d.Partial = d.Partial || d.recipients() != nil
+	text := fmt.Sprintf("message %s to channel %s was abandoned: %s", d.ID, d.Channel, d.Error)
+	for i, n := range lost {
+		if i < 10 {
+			text += fmt.Sprintf("\nalert %d, %s: %s", n.ID, n.Priority, n.Title())
+		}
+	}
+	s.batch.Events = append(s.batch.Events, record.Event{Topic: "alerts", Severity: futago.SeverityWarning, Message: text})
+	s.finish(now, d)
+	for _, n := range lost {
+		if a := s.live[n.ID]; a != nil && !d.Partial && !s.owes(d.Channel, n.Subject) && a.notified(d.Channel) >= 0 {
+			a.Notified[a.notified(d.Channel)].Lost = &Loss{clip(d.Error, maxKey), s.traits[d.Channel].Revision}
+			s.touch(a)
+		}
+	}
+}
+
+func (s *State) splittable(d *Delivery) bool {
+	return s.v3() && len(d.Alerts) > 1 && len(d.Parts) == 0 && len(s.outbox[d.Channel].list) < maxQueued
+}
+
+// split replaces a message with two, so that one alert's text does not hold up the others.
+func (s *State) split(now time.Time, d *Delivery, first, second []Notice) {
+	d.Split = &Split{First: s.counters.Messages + 1}
+	for _, n := range first {
+		d.Split.IDs = append(d.Split.IDs, n.ID)
+	}
+	s.finish(now, d)
+	for i, notices := range [][]Notice{first, second} {
+		s.counters.Messages++
+		part := &Delivery{Number: s.counters.Messages, Message: d.Message, Order: d.place(), start: d.start}
+		part.ID, part.Alerts, part.Status = fmt.Sprint(d.ID, ".", i+1), notices, statusOf(notices)
+		s.outbox[d.Channel].add(part)
+		s.store(Outbox, part)
+	}
+}
+
+// statusOf returns the status of a message.
+func statusOf(notices []Notice) string {
+	has := func(is func(Priority) bool) bool {
+		return slices.ContainsFunc(notices, func(n Notice) bool { return is(n.Priority) })
+	}
+	switch {
+	case has(func(p Priority) bool { return p.Rank() > 0 }):
+		return Firing
+	case has(func(p Priority) bool { return p == Removed }):
+		return string(Removed)
+	case has(Priority.Closes):
+		return Resolved
+	}
+	return string(Info)
+}
+
+// unblock splits one message that waits behind a suspect one and is also about other subjects.
+func (s *State) unblock(now time.Time, q *queue) bool {
+	for _, suspect := range q.list {
+		if !suspect.suspect || suspect.recipients() != nil {
+			continue
+		}
+		behind := func(n Notice) bool { return slices.Contains(q.waiting[n.Subject], suspect) }
+		for _, n := range suspect.Alerts {
+			for _, d := range q.waiting[n.Subject] {
+				if !behind(n) || d.place() <= suspect.place() || !s.splittable(d) {
+					continue
+				}
+				if free := slices.DeleteFunc(slices.Clone(d.Alerts), behind); len(free) > 0 {
+					s.split(now, d, free, slices.DeleteFunc(slices.Clone(d.Alerts), func(n Notice) bool { return !behind(n) }))
+					return true
+				}
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,180 @@
+package alert
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago/internal/record"
+)
+
+// The states of an [Outcome], from the best to the worst.
+const (
+	StateNotified = "notified"
+	StateSkipped  = "did not run"
+	StateQueued   = "queued"
+	StatePartial  = "partly notified"
+	StateFailing  = "failing"
+	StateLost     = "not delivered"
+)
+
+// Outcome is what became of an alert's latest message on one channel.
+type Outcome struct {
+	Channel string `json:"channel"`
+	State   string `json:"state" enum:"notified,did not run,queued,partly notified,failing,not delivered"`
+	Error   string `json:"error,omitempty"`
+}
+
+// deliveryStatus summarises the outcomes, or returns "" without any.
+func (a *Alert) deliveryStatus() string {
+	var parts []string
+	for _, state := range []string{StateNotified, StateSkipped, StateQueued, StatePartial, StateFailing, StateLost} {
+		switch i := slices.IndexFunc(a.Outcomes, func(o Outcome) bool { return o.State == state }); {
+		case i < 0:
+		case state == StateNotified || len(parts) == 0 && a.Outcomes[i].Error == "":
+			parts = append(parts, state)
+		default:
+			parts = append(parts, strings.TrimSuffix(state+" on "+a.Outcomes[i].Channel+": "+a.Outcomes[i].Error, ": "))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// deliveries reads each message once. Read the alerts before, so that their messages exist.
+type deliveries struct {
+	from  record.Reader
+	known map[uint64]*Delivery
+}
+
+// get returns the message that carries an alert, following splits, or nil if it has expired.
+func (ds deliveries) get(ctx context.Context, number, alert uint64) (*Delivery, error) {
+	d, read := ds.known[number]
+	if !read {
+		stored, found, err := firstOf(ctx, ds.from, number, Outbox, Sent)
+		if err != nil {
+			return nil, err
+		}
+		if found {
+			d = &stored
+		}
+		ds.known[number] = d
+	}
+	switch {
+	case d == nil || d.Split == nil:
+		return d, nil
+	case slices.Contains(d.Split.IDs, alert):
+		return ds.get(ctx, d.Split.First, alert)
+	}
+	return ds.get(ctx, d.Split.First+1, alert)
+}
+
+// assess sets an alert's Outcomes, and leaves in Notified and Closed only the channels that
+// accepted a message. As stored, they also have those whose message is queued.
+func (ds deliveries) assess(ctx context.Context, a *Alert) error {
+	var numbers []uint64
+	for _, e := range a.History {
+		numbers = append(numbers, e.Delivery)
+	}
+	for _, n := range a.Notified {
+		numbers = append(numbers, n.Delivery)
+	}
+	slices.Sort(numbers)
+	latest, accepted := map[string]Outcome{}, map[string]bool{}
+	for _, number := range slices.Backward(slices.Compact(numbers)) {
+		if number == 0 || len(accepted) == len(a.Notified)+len(a.Closed) {
+			break
+		}
+		d, err := ds.get(ctx, number, a.ID)
+		if err != nil {
+			return err
+		} else if d == nil {
+			continue
+		}
+		o := d.outcomeFor(a.ID)
+		if o.State == StateNotified || o.State == StatePartial {
+			accepted[d.Channel] = true
+		}
+		reminder := slices.ContainsFunc(d.Alerts, func(n Notice) bool { return n.ID == a.ID && n.Reason == "reminder" })
+		if _, known := latest[d.Channel]; !known && (o.State != StateQueued || !reminder) {
+			latest[d.Channel] = o
+		}
+	}
+	a.Notified = slices.DeleteFunc(a.Notified, func(n Notified) bool {
+		o, known := latest[n.Channel]
+		if !known && n.Lost != nil {
+			o = Outcome{n.Channel, StateLost, n.Lost.Error}
+		} else if !known { // its messages ended so long ago that they have expired
+			o, accepted[n.Channel] = Outcome{Channel: n.Channel, State: StateNotified}, true
+		}
+		a.Outcomes = append(a.Outcomes, o)
+		return !accepted[n.Channel]
+	})
+	a.Closed = slices.DeleteFunc(a.Closed, func(channel string) bool {
+		o, known := latest[channel]
+		if known {
+			a.Outcomes = append(a.Outcomes, o)
+		}
+		return known && o.State != StateNotified && o.State != StatePartial
+	})
+	return nil
+}
+
+func (d *Delivery) outcomeFor(alert uint64) Outcome {
+	o, n := Outcome{d.Channel, StateQueued, d.Error}, Notice{ID: alert}
+	switch {
+	case slices.Contains(d.Parts, n.Skipped()):
+		o.State, o.Error = StateSkipped, ""
+	case slices.Contains(d.Parts, n.Part()) || !d.EndedAt.IsZero() && d.Error == "":
+		o.State, o.Error = StateNotified, ""
+	case d.Partial || d.recipients() != nil:
+		o.State = StatePartial
+	case !d.EndedAt.IsZero():
+		o.State = StateLost
+	case d.Error != "":
+		o.State = StateFailing
+	}
+	return o
+}
+
+// Explain returns an alert whose history includes the outcome of each notification.
+func Explain(ctx context.Context, r record.Reader, id uint64) (Alert, error) {
+	a, err := Get(ctx, r, id)
+	if err != nil {
+		return a, err
+	}
+	ds := deliveries{r, map[uint64]*Delivery{}}
+	for i, e := range a.History {
+		if e.Delivery == 0 {
+			continue
+		}
+		if d, err := ds.get(ctx, e.Delivery, id); err != nil {
+			return a, err
+		} else if d != nil {
+			a.History[i].Text += ": message " + d.ID + " " + d.describe(id)
+		}
+	}
+	err = ds.assess(ctx, &a)
+	return a, err
+}
+
+func (d *Delivery) describe(alert uint64) string {
+	switch state := d.outcomeFor(alert).State; {
+	case state == StateQueued:
+		return "is queued"
+	case state == StateSkipped:
+		return "started no job"
+	case state == StateFailing:
+		return fmt.Sprintf("is being retried; attempt %d failed: %s", d.Attempts, d.Error)
+	case state == StateLost:
+		return fmt.Sprintf("was abandoned at attempt %d: %s", d.Attempts, d.Error)
+	case state == StatePartial && d.EndedAt.IsZero():
+		return strings.TrimSuffix("reached some recipients, and is queued for the others: "+d.Error, ": ")
+	case state == StatePartial:
+		return "reached some recipients, and was abandoned for the others: " + d.Error
+	case d.EndedAt.IsZero() || d.Error != "":
+		return "was delivered for this alert"
+	}
+	return fmt.Sprintf("was delivered after %s", d.EndedAt.Sub(d.At).Round(time.Millisecond))
+}

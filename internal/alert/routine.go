@@ -1,0 +1,152 @@
+package alert
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+)
+
+const (
+	// renewInterval is how often a receiver that forgets gets the open alerts again. Each time
+	// they are valid for renewLife.
+	renewInterval = time.Minute
+	renewLife     = 5 * renewInterval
+)
+
+// Traits is what the outbox must know about a channel.
+type Traits struct {
+	// PerAlert says that it sends each alert of a message on its own.
+	PerAlert bool
+	// Job says that it starts jobs, rather than telling people.
+	Job bool
+	// Renew says that its receiver needs the open alerts again at intervals.
+	Renew bool
+	// Heartbeat is the interval of a channel that only reports that alerting works.
+	Heartbeat time.Duration
+	// Revision changes with its settings.
+	Revision string
+}
+
+// routine is the state of a channel's heartbeats or renewals. They are not stored: a new leader
+// begins with one.
+type routine struct {
+	at       time.Time // when the next round is due
+	running  bool
+	alerts   []uint64 // that this round has yet to renew
+	failures int
+}
+
+// validUntil is zero while a leader of an older release, which renews nothing, may take over.
+func (s *State) validUntil(now time.Time) time.Time {
+	if !s.v3() {
+		return time.Time{}
+	}
+	return now.Add(renewLife)
+}
+
+// tend does the channels' housekeeping, and reports whether there is more.
+func (s *State) tend(now time.Time) (more bool) {
+	for channel, t := range s.traits {
+		if t.Renew || t.Heartbeat > 0 && !s.Alone {
+			s.startRoutine(now, channel, t)
+		}
+	}
+	for _, channel := range slices.Sorted(maps.Keys(s.outbox)) {
+		q := s.outbox[channel]
+		if _, exists := s.traits[channel]; !exists && s.traits != nil {
+			s.signal(now, Signal{Subject: failingChannel(channel), Priority: Removed, Message: "the channel was removed"})
+			if s.Retry(channel); len(q.list) == 0 {
+				delete(s.outbox, channel)
+			}
+		}
+		more = more || s.unblock(now, q)
+	}
+	return more
+}
+
+func (s *State) startRoutine(now time.Time, channel string, t Traits) {
+	r := &s.queueOf(channel).routine
+	if r.running || !passed(now, r.at, cmp.Or(t.Heartbeat, renewInterval)) {
+		return
+	}
+	if t.Heartbeat > 0 {
+		if r.running = !s.mute(); r.running {
+			s.Fence() // a heartbeat follows a commit, which shows that alerts can be recorded
+		}
+		return
+	}
+	r.at, r.running, r.alerts = now.Add(renewInterval), true, nil
+	for id, a := range s.live {
+		if a.Open() && a.notified(channel) >= 0 {
+			r.alerts = append(r.alerts, id)
+		}
+	}
+	slices.Sort(r.alerts)
+}
+
+// mute reports whether channels to people are failing, and no routed one is left that may work.
+func (s *State) mute() (mute bool) {
+	for channel, t := range s.traits {
+		if t.Job || t.Heartbeat > 0 || !s.routed[channel] {
+			continue
+		}
+		q := s.outbox[channel]
+		if q == nil || q.streak < failingAfter || s.open[failingChannel(channel)] == nil ||
+			!slices.ContainsFunc(q.list, func(d *Delivery) bool { return d.failures > 0 && !d.overtaken && d.recipients() == nil }) {
+			return false
+		}
+		mute = true
+	}
+	return mute
+}
+
+// routineMessage returns the heartbeat or renewal that is due. It has no number.
+func (s *State) routineMessage(now time.Time, channel string) (d Delivery, due bool) {
+	q, t := s.outbox[channel], s.traits[channel]
+	r := &q.routine
+	if !r.running {
+		return d, false
+	}
+	d.Message = Message{ID: fmt.Sprintf("%s-at-%d", s.nonce, now.UnixMilli()), Status: Firing, Channel: channel, At: now, ValidUntil: s.validUntil(now)}
+	if t.Heartbeat > 0 {
+		d.Status, d.Alerts = string(Info), []Notice{{Subject: Subject{Source: FromSystem, Name: "heartbeat"}, Priority: Info, Reason: string(Info), Since: now}}
+		return d, true
+	}
+	for t.Renew && len(r.alerts) > 0 {
+		for _, id := range r.alerts[:min(len(r.alerts), maxNotices)] {
+			if a := s.live[id]; a != nil && a.Open() && a.notified(channel) >= 0 && len(q.waiting[a.Subject]) == 0 {
+				d.Alerts = append(d.Alerts, Notice{
+					ID: a.ID, Subject: a.Subject, Priority: a.Notified[a.notified(channel)].Priority, Message: a.Message, Since: a.Since,
+					Reason: "reminder", NoData: a.NoData, Flapping: a.Flapping, Detail: a.Detail, Unit: a.Unit,
+				})
+			}
+		}
+		if len(d.Alerts) > 0 {
+			return d, true
+		}
+		r.alerts = r.alerts[min(len(r.alerts), maxNotices):]
+	}
+	r.running = false
+	return d, false
+}
+
+func (s *State) recordRoutine(now time.Time, q *queue, result Attempt) {
+	r, t := &q.routine, s.traits[result.Channel]
+	switch {
+	case result.Error != "":
+		r.failures++
+		r.running, r.at = false, now.Add(min(max(backoff(r.failures, maxPause), result.RetryAfter), cmp.Or(t.Heartbeat, renewInterval)))
+		if r.failures >= failingAfter && !result.Removed {
+			s.failing(now, result.Channel, result.Error)
+		}
+		return
+	case t.Heartbeat > 0:
+		r.running, r.at = false, now.Add(t.Heartbeat)
+	default:
+		r.alerts = r.alerts[min(len(r.alerts), maxNotices):]
+	}
+	r.failures = 0
+	s.working(now, result.Channel)
+}

@@ -1,0 +1,201 @@
+package alert
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/futago/futago/internal/record"
+)
+
+// usage is when a rate-limited route last sent on a channel.
+type usage struct {
+	Lane string      `json:"lane"`
+	Sent []time.Time `json:"sent"`
+}
+
+const classUsage record.Class[usage] = "route usage"
+
+// criticalLane follows a lane's name in the usage that counts only messages with critical alerts.
+const criticalLane = " critical"
+
+func (d due) lane() string { return d.route.Name + "/" + d.channel }
+
+func (d due) critical() bool { return !d.ends() && d.alert.LastProblem().Priority == Critical }
+
+// allowance returns how many messages like d the route's limit permits now and, if none,
+// when it permits the next. Other messages do not use up the allowance of critical ones.
+func (s *State) allowance(now time.Time, d due) (room int, next time.Time) {
+	limit, lane := d.route.Limit, d.lane()
+	if limit == nil {
+		return maxQueued, now
+	}
+	if d.critical() {
+		lane += criticalLane
+	}
+	sent := since(s.usage[lane].Sent, now.Add(-limit.Within.D()))
+	if room = limit.Messages - len(sent); room > 0 {
+		return room, now
+	}
+	return 0, sent[-room].Add(limit.Within.D())
+}
+
+func (s *State) use(now time.Time, lane string, limit *RateLimit, messages int) {
+	s.usage[lane] = usage{lane, append(since(s.usage[lane].Sent, now.Add(-limit.Within.D())), slices.Repeat([]time.Time{now}, messages)...)}
+	put(s, classUsage, lane, s.usage[lane])
+}
+
+// send queues what one route owes one channel, critical alerts first, and returns the
+// remaining budget of notices.
+func (s *State) send(now time.Time, list []due, budget int) int {
+	slices.SortStableFunc(list, func(x, y due) int { return y.rank() - x.rank() })
+	var urgent, others [][]due
+	for _, g := range ripeGroups(now, list, s.traits[list[0].channel].PerAlert) {
+		if g[0].critical() {
+			urgent = append(urgent, g)
+		} else {
+			others = append(others, g)
+		}
+	}
+	// If critical alerts would use up the limit, the others go with them, lest they wait forever.
+	if len(urgent) > 0 && len(others) > 0 && list[0].route.Limit != nil {
+		mine, _ := s.allowance(now, urgent[0][0])
+		if theirs, _ := s.allowance(now, others[0][0]); mine > 0 && theirs <= len(urgent) {
+			return s.sendGroups(now, slices.Concat(urgent, others), 1, budget)
+		}
+	}
+	return s.sendGroups(now, others, maxQueued, s.sendGroups(now, urgent, maxQueued, budget))
+}
+
+func (d due) rank() int {
+	if d.ends() {
+		return 0
+	}
+	return max(0, d.alert.LastProblem().Priority.Rank())
+}
+
+// sendGroups queues a message for each group, or a digest if they are more than there is room for.
+func (s *State) sendGroups(now time.Time, groups [][]due, room, budget int) int {
+	if len(groups) == 0 {
+		return budget
+	}
+	first := groups[0][0]
+	r, backlog := first.route, s.queueOf(first.channel).backlog()
+	allowed, next := s.allowance(now, first)
+	switch {
+	case allowed == 0:
+		s.delay(now, groups, fmt.Sprintf("route %s has reached its limit of %d messages within %s on channel %s; a digest follows at %s",
+			r.Name, r.Limit.Messages, r.Limit.Within.D(), first.channel, next.UTC().Format("2006-01-02 15:04:05 MST")))
+		return budget
+	case backlog >= maxQueued || backlog >= maxQueued-criticalReserve && !first.critical():
+		s.delay(now, groups, "the outbox of channel "+first.channel+" is full")
+		return budget
+	}
+	digest, queued := len(groups) > min(room, allowed, max(1, digestFrom-backlog)), 0
+	if digest {
+		groups = [][]due{slices.Concat(groups...)}
+	}
+	for _, g := range groups {
+		if g = g[:min(len(g), maxNotices)]; len(g) > budget {
+			break
+		}
+		s.queue(now, g, digest)
+		budget, queued = budget-len(g), queued+1
+	}
+	if r.Limit != nil && queued > 0 {
+		if s.use(now, first.lane(), r.Limit, queued); first.critical() {
+			s.use(now, first.lane()+criticalLane, r.Limit, queued)
+		}
+	}
+	return budget
+}
+
+// delay records why notifications wait. An alert keeps its first reason until it is sent.
+func (s *State) delay(now time.Time, groups [][]due, reason string) {
+	for _, g := range groups {
+		for _, d := range g {
+			if d.alert.Delayed == "" && len(s.dirty) < maxChanges {
+				d.alert.Delayed = reason
+				s.log(d.alert, now, "delayed: "+reason)
+			}
+		}
+	}
+}
+
+// ripeGroups groups notifications, and returns the groups whose wait is over.
+func ripeGroups(now time.Time, list []due, byUrgency bool) (groups [][]due) {
+	type key struct {
+		id         uint64
+		name, node string
+		priority   Priority
+		ending     string
+		critical   bool
+	}
+	index := map[key]int{}
+	for _, d := range list {
+		k := key{critical: byUrgency && d.critical()}
+		if d.ends() || d.alert.Priority == Info {
+			k.ending = string(d.alert.Priority)
+		}
+		if d.route.wait() == 0 {
+			k.id = d.alert.ID
+		}
+		for _, by := range d.route.GroupBy {
+			switch by {
+			case "name":
+				k.name = d.alert.Name
+			case "node":
+				k.node = d.alert.Node
+			case "priority":
+				k.priority = d.alert.LastProblem().Priority
+			}
+		}
+		if _, known := index[k]; !known {
+			index[k], groups = len(groups), append(groups, nil)
+		}
+		groups[index[k]] = append(groups[index[k]], d)
+	}
+	// A deadline further away than the whole wait was set by a clock that was ahead.
+	ripe := func(d due) bool { return !now.Before(d.at) || d.at.Sub(now) > d.route.wait() }
+	return slices.DeleteFunc(groups, func(g []due) bool { return !slices.ContainsFunc(g, ripe) })
+}
+
+func (s *State) queue(now time.Time, group []due, digest bool) {
+	s.counters.Messages++
+	m := &Delivery{Number: s.counters.Messages, start: now, Message: Message{
+		ID: fmt.Sprintf("%s-%d", s.nonce, s.counters.Messages), Route: group[0].route.Name, Channel: group[0].channel, At: now, Digest: digest,
+	}}
+	for _, d := range group {
+		a := d.alert
+		n := Notice{ID: a.ID, Subject: a.Subject, Priority: a.Priority, Message: a.Message, Since: a.Since, Reason: d.reason, NoData: a.NoData, Flapping: a.Flapping}
+		o := a.occurrence(a.Repeats)
+		if d.reason == "new" {
+			o = a.occurrence(0)
+		}
+		if n.Unit = a.Unit; a.Priority.Closes() && s.v3() {
+			n.EndedAt = a.ChangedAt
+		}
+		if i := a.notified(m.Channel); i >= 0 {
+			n.Previous, o = a.Notified[i].Priority, a.occurrence(a.Notified[i].Repeats+1)
+			if d.reason == "new" { // the last message was lost
+				n.Previous = ""
+			}
+			a.Notified = slices.Delete(a.Notified, i, i+1)
+		}
+		switch {
+		case a.Priority == Info:
+			a.Closed, n.Detail = append(a.Closed, m.Channel), a.Detail
+		case d.ends():
+			a.Closed = append(a.Closed, m.Channel)
+		default:
+			n.Priority, n.Message, n.Detail = o.Priority, o.Message, o.Detail
+			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, At: now, Repeats: o.Repeats, Delivery: m.Number})
+		}
+		m.Alerts, a.Delayed = append(m.Alerts, n), ""
+		s.log(a, now, fmt.Sprintf("notification (%s) to channel %s by route %s", d.reason, m.Channel, m.Route)).Delivery = m.Number
+	}
+	slices.SortStableFunc(m.Alerts, func(x, y Notice) int { return y.Priority.Rank() - x.Priority.Rank() })
+	m.Status = statusOf(m.Alerts)
+	s.queueOf(m.Channel).add(m)
+	s.store(Outbox, m)
+}

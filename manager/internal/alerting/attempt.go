@@ -1,0 +1,59 @@
+package alerting
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+// refusals are the replies with which receivers, and filters in front of them, object to a message's content.
+var refusals = []int{http.StatusForbidden, http.StatusNotAcceptable, http.StatusConflict, http.StatusUnavailableForLegalReasons}
+
+// attempt sends a message once.
+func attempt(ctx context.Context, courier Courier, cfg *config, d alert.Delivery) alert.Attempt {
+	a := alert.Attempt{Channel: d.Channel, Number: d.Number, Routine: d.Number == 0, Only: d.Only}
+	channel, traits := cfg.channels[d.Channel], cfg.Traits[d.Channel]
+	if channel == nil || traits.Heartbeat > 0 && !a.Routine {
+		a.Error, a.Removed = "the channel was removed", true
+		return a
+	}
+	if err := courier.send(ctx, channel, d.Message); err != nil {
+		a.Error = err.Error()
+		if f, ok := errors.AsType[*notify.Failure](err); ok {
+			a.Permanent, a.Partial, a.RetryAfter, a.Done = f.Permanent, f.Partial, f.RetryAfter, f.Done
+			a.Busy, a.Refused = f.Status == http.StatusTooManyRequests, slices.Contains(refusals, f.Status)
+		}
+	}
+	for _, n := range d.Alerts {
+		if traits.Job && !n.Priority.Closes() && !notify.Repairs(n) && !slices.Contains(d.Done, n.Part()) {
+			a.Done = append(a.Done, n.Skipped())
+		}
+	}
+	return a
+}
+
+// minStep is the least change of the date that counts as a step of the clock.
+const minStep = time.Second
+
+// clock notices steps of the date by comparing it with the time that has passed.
+type clock struct {
+	env        task.Env
+	date, read time.Time
+}
+
+func newClock(env task.Env) *clock { return &clock{env, env.Now().Round(0), time.Now()} }
+
+// follow keeps a step from delaying or hastening what the state waits for.
+func (c *clock) follow(state *alert.State) {
+	next := newClock(c.env)
+	if step := next.date.Sub(c.date) - next.read.Sub(c.read); step.Abs() >= minStep {
+		state.Shift(step)
+	}
+	*c = *next
+}
