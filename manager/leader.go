@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/balancer"
 	"github.com/futago/futago/manager/internal/coordinator"
@@ -45,7 +46,9 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: l.remote.Run},
 		{run: l.alerts.Run},
 		{run: rules.Runner{Env: m.taskEnv(), Sink: l.alerts}.Run},
-		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status}.Run},
+		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status, OpenOrder: m.openOrder, Conflicts: func() (map[futago.FacilityID]string, bool) {
+			return m.agents.Conflicts(private.Key{})
+		}}.Run},
 		{run: m.resealStarts},
 		{run: m.tidyRuns, onThirdMember: true},
 		{run: m.enforcer(l.alerts).Run},

@@ -69,6 +69,9 @@ func (x *Trigger) Due(s futago.TriggerState, now Now) Step {
 		step.Due = late.last
 		step.start(x, now, x.dueValues(late.last))
 	}
+	if lost.count > 0 {
+		step.State.Problem = fmt.Sprintf("it was due %s, but could not be started in time", lost)
+	}
 	return step
 }
 
@@ -177,7 +180,7 @@ func (s *Step) start(x *Trigger, now Now, values map[string]string) {
 		s.leave(x, now, why)
 		return
 	}
-	s.Start = values
+	s.Start, s.State.Problem = values, ""
 	if x.limit.Sessions > 0 {
 		s.State.Started = append(s.State.Started, now.UTC())
 	}
@@ -208,7 +211,7 @@ func (s *Step) leave(x *Trigger, now Now, why string) {
 		l = *s.State.LeftOut
 	}
 	l.Count++
-	s.State.LeftOut, s.Left = &l, true
+	s.State.LeftOut, s.State.Problem, s.Left = &l, "a start was skipped: "+why, true
 }
 
 // pause is how long a report of what was left out waits for more.

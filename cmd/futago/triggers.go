@@ -35,7 +35,7 @@ func (*triggersCmd) Run(e *env) error {
 				next = shortly(x.Next)
 			}
 			problem := x.Problem
-			if l := x.LeftOut; l != nil && problem == "" {
+			if l := x.LeftOut; l != nil && (problem == "" || strings.HasSuffix(problem, l.Why)) {
 				problem = fmt.Sprintf("%d skipped: %s", l.Count, l.Why)
 			}
 			row(t, x.Name, what(x.Start.Unit, x.Start.Job), printable(when(&x.Trigger)), next, cmp.Or(x.Session, "-"), printable(cmp.Or(problem, strings.Join(x.Warnings, "; "))))

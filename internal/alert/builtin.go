@@ -3,6 +3,7 @@ package alert
 // BuiltIn names the alerts that Futago raises without a monitor or rule. A route that names
 // any other alert gets a warning. docs/alerts.md describes each.
 var BuiltIn = []string{
+	"agent-conflict",
 	"agent-connection",
 	"archive-failed",
 	"certificate-expiry",
@@ -13,8 +14,11 @@ var BuiltIn = []string{
 	"failover",
 	"group-down",
 	"group-failover",
+	"job-ended",
 	"job-failed",
 	"job-late",
+	"job-not-started",
+	"job-started",
 	"job-waiting",
 	"no-quorum",
 	"real-server-down",

@@ -55,6 +55,7 @@ func (l *List) Run(ctx context.Context) {
 func (l *List) look(ctx context.Context) {
 	gone, back, count := l.changes()
 	l.tellWays()
+	l.recheckConflicts()
 	if len(back) > 0 {
 		l.o.Report("agents-back", futago.SeverityNotice, "agents reconnected: "+some(back))
 	}

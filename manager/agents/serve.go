@@ -80,6 +80,9 @@ func (l *List) assign(s *session, nodes []futago.FacilityID, problem string) {
 		}
 	}
 	for _, n := range nodes {
+		if len(l.serving[n]) == 1 && !slices.Contains(s.serves, n) {
+			l.serving[n][0].askAgain() // its claim may be as old as its long poll
+		}
 		l.serving[n] = append(l.serving[n], s)
 	}
 	s.serves, s.problem, s.told = nodes, problem, false

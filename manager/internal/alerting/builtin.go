@@ -46,6 +46,9 @@ type Builtin struct {
 	Env    task.Env
 	Sink   alert.Sink
 	Status func(context.Context) futago.ClusterStatus
+	// OpenOrder decrypts an order and lists its secrets in it. It and Conflicts are optional.
+	OpenOrder func(*futago.RunOrder)
+	Conflicts Conflicts
 }
 
 // Run works until ctx is done.
@@ -54,13 +57,13 @@ func (b Builtin) Run(ctx context.Context) { b.Env.Loop(ctx, "built-in alerts", b
 // watch is the state of Builtin on one replica.
 type watch struct {
 	Builtin
-	replica  *task.Replica
-	cursor   cursor
-	open     map[alert.Subject]alert.Priority
-	units    map[string]futago.JobID // of open job sessions; nil until they are read
-	changes  uint64                  // of runs, when the sessions were read
-	degraded time.Time               // since when redundancy is not full
-	signals  []alert.Signal
+	replica   *task.Replica
+	cursor    cursor
+	open      map[alert.Subject]alert.Priority
+	jobs      jobWatch
+	conflicts map[futago.FacilityID]string // as last read
+	degraded  time.Time                    // since when redundancy is not full
+	signals   []alert.Signal
 }
 
 func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
@@ -100,7 +103,11 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 				return err
 			}
 		}
-		if err := errors.Join(w.sessions(ctx), w.jobReports(ctx), w.failovers(ctx)); err != nil {
+		w.agentConflicts()
+		if err := w.jobAlerts(ctx); err != nil {
+			return err
+		}
+		if err := w.failovers(ctx); err != nil {
 			return err
 		}
 		if len(w.signals) > 0 || w.cursor.Event-stored > maxRescan {
@@ -124,7 +131,7 @@ func (w *watch) readOpen(ctx context.Context) error {
 }
 
 func (w *watch) load(ctx context.Context) (err error) {
-	if err := w.readOpen(ctx); err != nil {
+	if err := errors.Join(w.readOpen(ctx), w.loadJobs(ctx)); err != nil {
 		return err
 	}
 	var found bool
@@ -140,14 +147,14 @@ func (w *watch) load(ctx context.Context) (err error) {
 	return w.submit(ctx)
 }
 
-// submit commits the signals, the last of them together with the cursor.
-func (w *watch) submit(ctx context.Context) error {
+// submit commits the signals, the last of them together with the cursor and other documents.
+func (w *watch) submit(ctx context.Context, writes ...record.Doc) error {
 	for ; len(w.signals) > alert.MaxSignals; w.signals = w.signals[alert.MaxSignals:] {
 		if err := w.Sink.Submit(ctx, alert.Input{Signals: w.signals[:alert.MaxSignals]}); err != nil {
 			return err
 		}
 	}
-	var b record.Batch
+	b := record.Batch{Writes: writes}
 	if err := classCursor.Put(&b, cursorName, w.cursor); err != nil {
 		return err
 	}

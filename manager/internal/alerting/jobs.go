@@ -1,21 +1,168 @@
 package alerting
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/store"
+	"github.com/futago/futago/triggers"
 )
 
-// sessions reports the jobs that wait for a person.
-func (w *watch) sessions(ctx context.Context) error {
+const (
+	// A round stops at these sizes and continues in the next, so that its signals and
+	// documents always fit one commit.
+	maxRoundSignals = alert.MaxSignals / 2
+	maxRoundWrites  = alert.MaxExtras / 4
+	maxRoundBytes   = 256 << 10
+	maxRoundUnits   = 20
+
+	// maxSessionRescan bounds the sessions that a new leader reads again.
+	maxSessionRescan = 1000
+	prunePage        = 100
+)
+
+// sessionNote is what has been notified of a session. It is kept as long as the session,
+// because an operator can resume one that has ended.
+type sessionNote struct {
+	ID     string `json:"id"`
+	Number uint64 `json:"number"`
+	// Failed, Started and Ended hold the time of each job's last notified failure, start and normal end.
+	Failed  map[futago.JobID]time.Time `json:"failed,omitempty"`
+	Started map[futago.JobID]time.Time `json:"started,omitempty"`
+	Ended   map[futago.JobID]time.Time `json:"ended,omitempty"`
+	// Told is set once a failure was notified, and Over while the session has ended.
+	Told bool `json:"told,omitempty"`
+	Over bool `json:"over,omitempty"`
+}
+
+const (
+	classSessionNote record.Class[sessionNote] = "job session notifications"
+	// classSessionCursor holds the number of the last new session that was read.
+	classSessionCursor record.Class[uint64] = "job session cursor"
+)
+
+// jobWatch is the state of the job and trigger alerts on one replica.
+type jobWatch struct {
+	loaded    bool
+	changes   uint64          // of runs, when the sessions were read
+	newest    uint64          // see classSessionCursor
+	unsaved   int             // new sessions since that was stored
+	following map[string]bool // sessions that may owe a start or end notification
+	backlog   bool            // the last round was full
+	swept     time.Time
+
+	triggers *task.View[[]watchedTrigger]
+	misses   map[string]miss // as stored
+}
+
+// round is one pass over what has happened to jobs and triggers. Its signals, documents and
+// cursors are committed together, so a failover neither loses nor repeats a notification.
+type round struct {
+	*watch
+	batch    record.Batch
+	reviewed map[string]bool
+	failing  map[futago.JobID]*unitFailures // those that have changed
+	reread   map[alert.Subject]bool         // see isOpen
+}
+
+// jobAlerts reports waiting, late and failed jobs, starts and ends, and missed starts.
+func (w *watch) jobAlerts(ctx context.Context) error {
+	j := &w.jobs
 	changes := w.replica.Store.RunChanges()
-	if w.units != nil && changes == w.changes {
-		return nil
+	changed := !j.loaded || j.backlog || changes != j.changes
+	if changed {
+		if err := w.waitingJobs(ctx); err != nil {
+			return err
+		}
 	}
-	w.units, w.changes = map[string]futago.JobID{}, changes
+	if len(w.signals) > 0 {
+		if err := w.submit(ctx); err != nil {
+			return err
+		}
+	}
+	j.loaded, j.changes = true, changes
+	r := &round{watch: w, reviewed: map[string]bool{}, failing: map[futago.JobID]*unitFailures{}}
+	if err := r.run(ctx, changed); err != nil {
+		return err
+	}
+	j.backlog = r.full()
+	if err := r.store(); err != nil || len(r.batch.Writes)+len(w.signals) == 0 {
+		return err
+	}
+	return w.submit(ctx, r.batch.Writes...)
+}
+
+func (r *round) run(ctx context.Context, changed bool) error {
+	if err := r.readEvents(ctx); err != nil {
+		return err
+	}
+	if changed {
+		if err := r.readSessions(ctx); err != nil {
+			return err
+		}
+	}
+	sweep := time.Since(r.jobs.swept) >= statusInterval
+	if sweep {
+		r.jobs.swept = time.Now()
+		if err := errors.Join(r.closeRemovedUnits(ctx), r.pruneNotes(ctx)); err != nil {
+			return err
+		}
+	}
+	if sweep || changed && len(r.jobs.misses) > 0 {
+		return r.checkTriggers(ctx)
+	}
+	return nil
+}
+
+func (r *round) full() bool {
+	size := 0
+	for _, d := range r.batch.Writes {
+		size += len(d.Value)
+	}
+	return len(r.signals) >= maxRoundSignals || len(r.batch.Writes) >= maxRoundWrites || size >= maxRoundBytes || len(r.failing) >= maxRoundUnits
+}
+
+// store adds the units' failures and the session cursor to the batch.
+func (r *round) store() (err error) {
+	for unit, u := range r.failing {
+		if len(u.Failures) == 0 {
+			classFailures.Delete(&r.batch, string(unit))
+		} else {
+			err = errors.Join(err, classFailures.Put(&r.batch, string(unit), *u))
+		}
+	}
+	if j := &r.jobs; j.unsaved > 0 && (len(r.batch.Writes) > 0 || j.unsaved >= maxSessionRescan) {
+		j.unsaved = 0
+		err = errors.Join(err, classSessionCursor.Put(&r.batch, cursorName, j.newest))
+	}
+	return err
+}
+
+// loadJobs reads the state that the previous leader left.
+func (w *watch) loadJobs(ctx context.Context) error {
+	w.jobs = jobWatch{following: map[string]bool{}, triggers: watchTriggers(), misses: map[string]miss{}}
+	misses, err1 := classMiss.Scan(ctx, w.replica.Records(), record.Range{})
+	for _, m := range misses {
+		w.jobs.misses[m.Trigger] = m
+	}
+	err2 := w.replica.Store.EachOpenSession(ctx, func(s store.Session) { w.jobs.following[s.Start.ID] = true })
+	var err3 error
+	w.jobs.newest, _, err3 = classSessionCursor.Get(ctx, w.replica.Records(), cursorName)
+	return errors.Join(err1, err2, err3)
+}
+
+// waitingJobs reports the jobs that wait for a person.
+func (w *watch) waitingJobs(ctx context.Context) error {
 	var waiting []alert.Signal
 	for q := (futago.SessionQuery{Open: true, Limit: futago.MaxPage}); ; {
 		page, err := w.replica.Store.Sessions(ctx, q)
@@ -23,13 +170,12 @@ func (w *watch) sessions(ctx context.Context) error {
 			return err
 		}
 		for _, s := range page.Sessions {
-			w.units[s.ID] = s.Unit
 			for _, p := range s.Persons {
 				what := "waits for approval"
 				if p.Node != "" {
 					what = fmt.Sprintf("may or may not have run on %s, and waits for a decision", p.Node)
 				}
-				waiting = append(waiting, system("job-waiting", s.ID+"/"+string(p.Job), alert.Warning,
+				waiting = append(waiting, jobSignal("job-waiting", s.ID+"/"+string(p.Job), s.Unit, alert.Warning,
 					fmt.Sprintf("job %s of %s %s; see futago session show %s", p.Job, s.Unit, what, s.ID)))
 			}
 		}
@@ -40,58 +186,228 @@ func (w *watch) sessions(ctx context.Context) error {
 	}
 }
 
+func jobSignal(name, key string, unit futago.JobID, p alert.Priority, message string) alert.Signal {
+	s := system(name, key, p, message)
+	s.Unit = string(unit)
+	return s
+}
+
+// signal submits a signal whatever the alert's state, which an operator may have changed.
+func (r *round) signal(s alert.Signal) {
+	r.signals = append(r.signals, s)
+	if s.Priority.Closes() {
+		delete(r.open, s.Subject)
+	} else if s.Priority != alert.Info && s.Expire == 0 {
+		r.open[s.Subject] = s.Priority
+	}
+}
+
+// isOpen reports whether an alert was open when the round began.
+func (r *round) isOpen(ctx context.Context, subject alert.Subject) (bool, error) {
+	if r.reread == nil {
+		live, err := alert.Live.Scan(ctx, r.replica.Records(), record.Range{})
+		if err != nil {
+			return false, err
+		}
+		r.reread = map[alert.Subject]bool{}
+		for i := range live {
+			if live[i].Source == alert.FromSystem && live[i].Open() {
+				r.reread[live[i].Subject] = true
+			}
+		}
+	}
+	return r.reread[subject], nil
+}
+
+// readEvents follows the internal events, which are the only ordered record of job ends and missed starts.
+func (r *round) readEvents(ctx context.Context) error {
+	next := r.replica.Machine.Applied().NextEvent
+	if r.cursor.Event+1 >= next {
+		return nil
+	}
+	page, err := r.replica.Store.Events(ctx, futago.EventQuery{
+		Kinds: []futago.Kind{futago.KindInternal}, After: r.cursor.Event, Before: next, Ascending: true, Limit: futago.MaxPage,
+	})
+	for i := 0; err == nil && i < len(page.Events); i++ {
+		if r.full() {
+			return nil
+		}
+		switch e := &page.Events[i]; {
+		case e.Trap.Own == nil || e.Reason == futago.ReasonReplayed:
+		case e.Trap.Own.Topic == "jobs":
+			err = r.jobEvent(ctx, e)
+		case e.Trap.Own.Topic == triggers.Topic:
+			err = r.triggerEvent(ctx, e)
+		}
+		r.cursor.Event = page.Events[i].ID
+	}
+	if r.cursor.Event = page.Next; page.Next == 0 {
+		r.cursor.Event = next - 1
+	}
+	return err
+}
+
 // jobReport matches the job engine's events. Their text is hashed state, so it is stable.
 var jobReport = regexp.MustCompile(`^(?:session (\S+) of (\S+)|job (\S+) of session (\S+)) (?:ended as (\w+)|did not) `)
 
-var jobPriority = map[futago.JobStatus]alert.Priority{futago.JobNormal: alert.OK, futago.JobWarning: alert.Warning, futago.JobAbnormal: alert.Critical}
-
-// jobReports reports failed and late jobs.
-func (w *watch) jobReports(ctx context.Context) error {
-	next := w.replica.Machine.Applied().NextEvent
-	if w.cursor.Event+1 >= next {
+// jobEvent takes an event as a hint to read its session.
+func (r *round) jobEvent(ctx context.Context, e *futago.Event) error {
+	m := jobReport.FindStringSubmatch(e.Trap.Message)
+	if m == nil {
 		return nil
 	}
-	page, err := w.replica.Store.Events(ctx, futago.EventQuery{
-		Kinds: []futago.Kind{futago.KindInternal}, After: w.cursor.Event, Before: next, Ascending: true, Limit: futago.MaxPage,
-	})
-	if err != nil {
+	id, whole, job, status := m[1]+m[4], futago.JobID(m[2]), m[3], futago.JobStatus(m[5])
+	if status != "" && r.reviewed[id] {
+		return nil
+	}
+	s, err := r.session(ctx, id)
+	switch {
+	case err != nil:
 		return err
+	case s == nil: // it has expired, so the event is all that is known
+		s = &session{id: id, unit: whole}
 	}
-	if w.cursor.Event = page.Next; page.Next == 0 {
-		w.cursor.Event = next - 1
+	if status == "" {
+		late := jobSignal("job-late", id+"/"+string(whole)+job, s.unit, alert.Warning, e.Trap.Message)
+		late.Expire = occurrenceLife
+		r.signal(late)
+		return nil
 	}
-	for _, e := range page.Events {
-		m := jobReport.FindStringSubmatch(e.Trap.Message)
-		if m == nil || e.Trap.Own == nil || e.Trap.Own.Topic != "jobs" || e.Reason == futago.ReasonReplayed {
-			continue
+	s.event = e.ID
+	if whole != "" && failed(status) {
+		s.reported = &failure{Job: whole, Session: id, Status: status, At: e.At, text: e.Trap.Message}
+	}
+	if s.whole == nil && s.reported != nil {
+		return r.raise(ctx, s, []failure{*s.reported}, true)
+	}
+	return r.review(ctx, s)
+}
+
+// readSessions reviews the new sessions, and those that may owe a notification.
+func (r *round) readSessions(ctx context.Context) error {
+	j := &r.jobs
+	var fresh []futago.SessionStart
+	for q := (futago.SessionQuery{Limit: 10}); ; q.Limit = futago.MaxPage {
+		page, err := r.replica.Store.Sessions(ctx, q)
+		if err != nil {
+			return err
 		}
-		session, whole, job, status := m[1]+m[4], m[2], m[3], futago.JobStatus(m[5])
-		if status == "" {
-			w.occurred("job-late", session+"/"+whole+job, e.Trap.Message)
-			continue
+		known := false
+		for _, h := range page.Sessions {
+			if known = h.Number <= j.newest; !known {
+				fresh = append(fresh, futago.SessionStart{ID: h.ID, Number: h.Number})
+			}
 		}
-		s := system("job-failed", string(w.units[session]), jobPriority[status], e.Trap.Message)
-		if s.Event = e.ID; whole != "" {
-			if s.Key, err = w.unitOf(ctx, session, whole); err != nil {
+		if q.Before = page.Next; known || page.Next == 0 {
+			break
+		}
+	}
+	if j.newest == 0 { // older sessions precede this release, and ask for no notification
+		fresh = fresh[:min(len(fresh), maxSessionRescan)]
+	}
+	for _, id := range slices.Sorted(maps.Keys(j.following)) {
+		fresh = append(fresh, futago.SessionStart{ID: id})
+	}
+	for _, start := range slices.Backward(fresh) {
+		if r.full() {
+			return nil
+		}
+		if !r.reviewed[start.ID] {
+			delete(j.following, start.ID)
+			s, err := r.session(ctx, start.ID)
+			if err == nil && s != nil && s.notifies() {
+				err = r.review(ctx, s)
+			}
+			if err != nil {
 				return err
 			}
 		}
-		// A job in a session that is still open only ever makes the alert worse.
-		if whole != "" || s.Key != "" && s.Priority.Rank() >= w.open[s.Subject].Rank() {
-			w.emit(s)
+		if start.Number > j.newest {
+			j.newest = start.Number
+			j.unsaved++
 		}
 	}
 	return nil
 }
 
-// unitOf returns the unit of a session. Its first job is the unit unless only a part was started.
-func (w *watch) unitOf(ctx context.Context, session, first string) (string, error) {
-	if _, err := w.replica.Store.JobUnit(ctx, futago.JobID(first)); futago.CodeOf(err) != futago.CodeNotFound {
-		return first, err
+// review notifies what is new in a session.
+func (r *round) review(ctx context.Context, s *session) error {
+	if s.whole == nil {
+		return nil
 	}
-	s, err := w.replica.Store.Session(ctx, session)
-	if futago.CodeOf(err) == futago.CodeNotFound {
-		return first, nil
+	r.reviewed[s.id] = true
+	name := alert.DocName(s.number)
+	before, found, err := classSessionNote.Get(ctx, r.replica.Records(), name)
+	if err != nil {
+		return err
 	}
-	return string(s.Start.Unit.ID), err
+	note := sessionNote{ID: s.id, Number: s.number, Told: before.Told, Over: s.over()}
+	if complete := r.progress(s, &before, &note); !complete || !s.over() && s.notifies() {
+		r.jobs.following[s.id] = true
+	} else {
+		delete(r.jobs.following, s.id)
+	}
+	if err := r.failures(ctx, s, &before, &note); err != nil {
+		return err
+	}
+	if s.over() {
+		if err := r.resolve(ctx, s); err != nil {
+			return err
+		}
+	}
+	same := note.Told == before.Told && (!found || note.Over == before.Over) && maps.EqualFunc(note.Failed, before.Failed, time.Time.Equal) &&
+		maps.EqualFunc(note.Started, before.Started, time.Time.Equal) && maps.EqualFunc(note.Ended, before.Ended, time.Time.Equal)
+	if same {
+		return nil
+	}
+	return classSessionNote.Put(&r.batch, name, note)
+}
+
+// progress notifies the starts and normal ends that jobs ask for. It reports whether all fitted the round.
+func (r *round) progress(s *session, before, note *sessionNote) (complete bool) {
+	note.Started, note.Ended, complete = map[futago.JobID]time.Time{}, map[futago.JobID]time.Time{}, true
+	maps.Copy(note.Started, before.Started)
+	maps.Copy(note.Ended, before.Ended)
+	tell := func(name string, j *job, told map[futago.JobID]time.Time, at time.Time, what string) {
+		if at.Equal(told[j.Job]) {
+			return
+		}
+		if complete = len(r.signals) < maxRoundSignals; !complete {
+			return
+		}
+		key := string(s.unit)
+		if j.Job != s.unit {
+			key += "/" + string(j.Job)
+		}
+		told[j.Job] = at
+		r.signal(jobSignal(name, key, s.unit, alert.Info, s.title(j)+" "+what+s.pointer()))
+	}
+	for _, j := range s.jobs {
+		if slices.Contains(j.def.Notify, "start") && !j.StartedAt.IsZero() {
+			tell("job-started", j, note.Started, j.StartedAt, "started")
+		}
+		if slices.Contains(j.def.Notify, "end") && j.succeeded() {
+			took := "after " + j.EndedAt.Sub(cmp.Or(j.StartedAt, j.EndedAt)).Round(time.Second).String()
+			if j.Reason == futago.JobSet {
+				took = "as set " + j.Detail
+			}
+			tell("job-ended", j, note.Ended, j.EndedAt, "ended normally "+took)
+		}
+	}
+	return complete
+}
+
+// pruneNotes deletes the oldest notes if their sessions have expired.
+func (r *round) pruneNotes(ctx context.Context) error {
+	notes, err := classSessionNote.Scan(ctx, r.replica.Records(), record.Range{Limit: prunePage})
+	for _, n := range notes {
+		s, err := r.session(ctx, n.ID)
+		if err != nil || r.full() || s != nil && s.over() {
+			return err
+		}
+		if s == nil {
+			classSessionNote.Delete(&r.batch, alert.DocName(n.Number))
+		}
+	}
+	return err
 }

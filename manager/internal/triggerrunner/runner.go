@@ -233,7 +233,7 @@ func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Ste
 			futago.JobTrigger{Kind: a.Kind(), By: a.Name, Values: step.Start, Due: step.Due})
 		switch futago.CodeOf(err) {
 		case "":
-			e.Session, e.State.Session, e.State.Problem = &js, js.ID, ""
+			e.Session, e.State.Session = &js, js.ID
 		case futago.CodeInvalid, futago.CodeNotFound:
 			fail(err)
 		default: // database error

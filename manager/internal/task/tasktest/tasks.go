@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/manager/internal/triggerrunner"
 )
 
 // Term is a manager's leadership term, with the tasks that requests call.
@@ -69,6 +70,7 @@ func (p *process) startTasks(ctx context.Context) *Term {
 		task.Jobs{Env: env, Kinds: []func(*futago.RunOrder) task.Job{t.Monitors.Job}}.Run,
 		history.Compactor{Env: env, Recorder: samples, Forwarded: destination.Forwarded, Free: p.disk.freeBytes}.Run,
 		forwarding.Runner{Env: env, Keys: keys, Alerts: t.Alerts, Dial: p.dial}.Run,
+		triggerrunner.New(env, t.Scheduler, noAgents{}.News).Run,
 		rules.Runner{Env: env, Sink: t.Alerts}.Run,
 		alerting.Builtin{Env: env, Sink: t.Alerts, Status: p.status}.Run,
 	} {

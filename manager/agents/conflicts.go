@@ -1,0 +1,55 @@
+package agents
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+)
+
+// maxRechecks bounds the nodes whose agents are asked to poll again in one check.
+const maxRechecks = 20
+
+// askAgain answers an agent's long poll, so that it sends its current addresses. The caller holds mu.
+func (s *session) askAgain() {
+	if s.told = false; s.here != nil {
+		s.here.wake()
+	}
+}
+
+// recheckConflicts has agents that share a node renew their claims, so that both the start
+// and the end of a conflict are noticed.
+func (l *List) recheckConflicts() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	left := maxRechecks
+	for _, sessions := range l.serving {
+		if len(sessions) < 2 {
+			continue
+		}
+		for _, s := range sessions {
+			s.askAgain()
+		}
+		if left--; left == 0 {
+			return
+		}
+	}
+}
+
+// Conflicts describes each node that several agents serve. The result is complete once
+// all agents have had time to reach this leader.
+func (l *List) Conflicts(private.Key) (nodes map[futago.FacilityID]string, complete bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	nodes = map[futago.FacilityID]string{}
+	for n := range l.doubled {
+		var names []string
+		for _, s := range l.serving[n] {
+			names = append(names, fmt.Sprintf("%s (%s)", s.agent.Name, s.from))
+		}
+		slices.Sort(names)
+		nodes[n] = fmt.Sprintf("agents %s all serve node %s, and whichever polls first runs its jobs; give each host's node its own names and addresses", some(names), n)
+	}
+	return nodes, l.leads && l.counted
+}

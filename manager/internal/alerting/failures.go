@@ -1,0 +1,304 @@
+package alerting
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/runoutput"
+)
+
+const (
+	jobFailed = "job-failed"
+	// maxFailures bounds a unit's failures. More count as one failure of the whole unit.
+	maxFailures = 80
+	lastLines   = 10
+	// maxOutput is what each stream of the named jobs contributes to an alert's detail.
+	maxOutput = alert.MaxDetail/maxNamed/2 - 200
+)
+
+var jobPriority = map[futago.JobStatus]alert.Priority{futago.JobWarning: alert.Warning, futago.JobAbnormal: alert.Critical}
+
+// failure is a job that has not succeeded since it failed.
+type failure struct {
+	Job futago.JobID `json:"job"`
+	// Node is set if a variable chooses the job's target: a success elsewhere does not count then.
+	Node    futago.FacilityID `json:"node,omitempty"`
+	Session string            `json:"session"`
+	Status  futago.JobStatus  `json:"status"`
+	At      time.Time         `json:"at"`
+
+	text string // only while it is raised
+}
+
+// unitFailures is why a unit's job-failed alert is open.
+type unitFailures struct {
+	Failures []failure `json:"failures"` // the latest last
+}
+
+const classFailures record.Class[unitFailures] = "job unit failures"
+
+func (u *unitFailures) priority() alert.Priority {
+	if slices.ContainsFunc(u.Failures, func(f failure) bool { return f.Status == futago.JobAbnormal }) {
+		return alert.Critical
+	}
+	return alert.Warning
+}
+
+// jobs names the failed jobs, except those of a session.
+func (u *unitFailures) jobs(except string) (names []string) {
+	for _, f := range u.Failures {
+		name := strings.TrimSuffix(string(f.Job)+" on "+string(f.Node), " on ")
+		if f.Session != except && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func failedSubject(unit futago.JobID) alert.Subject {
+	return alert.Subject{Source: alert.FromSystem, Name: jobFailed, Key: string(unit)}
+}
+
+// unitFailures returns a unit's failures as of this round. Changes count once they are in r.failing.
+func (r *round) unitFailures(ctx context.Context, unit futago.JobID) (*unitFailures, error) {
+	if u := r.failing[unit]; u != nil {
+		return u, nil
+	}
+	u, _, err := classFailures.Get(ctx, r.replica.Records(), string(unit))
+	return &u, err
+}
+
+// failures raises a session's new failures. A session is notified once, and again if it gets
+// worse or fails after a repair. Other failures only update the alert.
+func (r *round) failures(ctx context.Context, s *session, before, note *sessionNote) error {
+	note.Failed = map[futago.JobID]time.Time{}
+	for id, at := range before.Failed {
+		if j := s.job(id); j != nil && j.repeated && !before.Over {
+			note.Failed[id] = at // the net's next attempt is no news
+		}
+	}
+	var causes []*job
+	if !s.endedWell() {
+		causes = s.causes(s.whole)
+	}
+	if len(causes) == 0 && s.reported != nil && !before.Told { // it was repaired before it could be read
+		note.Told = true
+		return r.raise(ctx, s, []failure{*s.reported}, true)
+	}
+	var list []failure
+	standing, fresh, again := 0, 0, false
+	for _, j := range causes {
+		at, told := before.Failed[j.Job]
+		if rank := jobPriority[j.Status].Rank(); told && (at.Equal(j.EndedAt) || j.repeated && !before.Over) {
+			standing = max(standing, rank)
+		} else {
+			fresh, again = max(fresh, rank), again || told || before.Over
+		}
+		note.Failed[j.Job] = j.EndedAt
+		list = append(list, s.failuresOf(j)...)
+	}
+	if fresh == 0 {
+		return nil
+	}
+	note.Told = true
+	// What is new comes first, because a message names only a few.
+	slices.SortStableFunc(list, func(a, b failure) int {
+		if old := before.Failed[a.Job].Equal(a.At); old != before.Failed[b.Job].Equal(b.At) {
+			return map[bool]int{true: 1, false: -1}[old]
+		}
+		return jobPriority[b.Status].Rank() - jobPriority[a.Status].Rank()
+	})
+	return r.raise(ctx, s, list, again || fresh > standing)
+}
+
+func (s *session) failuresOf(j *job) (list []failure) {
+	f := failure{Job: j.Job, Session: s.id, Status: j.Status, At: j.EndedAt, text: s.describe(j)}
+	if strings.Contains(j.def.On, "{{") {
+		for _, run := range j.failedRuns() {
+			f.Node = run.Node
+			list = append(list, f)
+		}
+	}
+	if list == nil {
+		list = append(list, f)
+	}
+	return list
+}
+
+// raise records failures of a session and updates the unit's alert.
+func (r *round) raise(ctx context.Context, s *session, list []failure, notify bool) error {
+	u, err := r.unitFailures(ctx, s.unit)
+	if err != nil {
+		return err
+	}
+	if len(u.Failures) > 0 && r.failing[s.unit] == nil {
+		open, err := r.isOpen(ctx, failedSubject(s.unit))
+		if err != nil {
+			return err
+		}
+		if !open { // an operator has resolved them
+			u.Failures, notify = nil, true
+		}
+	}
+	latest := len(u.Failures) == 0 || u.Failures[len(u.Failures)-1].Session == s.id
+	var named []failure
+	var texts []string
+	for _, f := range list {
+		if !slices.Contains(texts, f.text) {
+			named, texts = append(named, f), append(texts, f.text)
+		}
+		u.add(f, s.unit)
+	}
+	r.failing[s.unit] = u
+	message := few(texts, "; ")
+	if earlier := u.jobs(s.id); len(earlier) > 0 {
+		message += "; not succeeded since an earlier session: " + few(earlier, ", ")
+	}
+	signal := jobSignal(jobFailed, string(s.unit), s.unit, u.priority(), message+s.pointer())
+	// An update must not replace another session's message, which may not have been sent yet.
+	signal.Again, signal.Event = notify || !latest, s.event
+	for _, f := range named[:min(len(named), maxNamed)] {
+		if j := s.job(f.Job); j != nil {
+			output, err := r.output(ctx, j)
+			if err != nil {
+				return err
+			}
+			signal.Detail += output
+		}
+	}
+	signal.Detail = strings.TrimSpace(signal.Detail)
+	r.signal(signal)
+	return nil
+}
+
+// add replaces the same job's earlier failure.
+func (u *unitFailures) add(f failure, unit futago.JobID) {
+	if i := slices.IndexFunc(u.Failures, func(x failure) bool { return x.Job == f.Job && x.Node == f.Node }); i >= 0 {
+		u.Failures = slices.Delete(u.Failures, i, i+1)
+	}
+	if u.Failures = append(u.Failures, f); len(u.Failures) > maxFailures {
+		if u.priority() == alert.Critical {
+			f.Status = futago.JobAbnormal
+		}
+		f.Job, f.Node = unit, ""
+		u.Failures = []failure{f}
+	}
+}
+
+// output returns the last lines of a job's worst run.
+func (r *round) output(ctx context.Context, j *job) (text string, _ error) {
+	runs := j.failedRuns()
+	if len(runs) == 0 || runs[0].Node == "" || runs[0].Run == "" {
+		return "", nil
+	}
+	run, err := r.replica.Store.Run(ctx, runs[0].Run)
+	if err != nil || run.Result == nil {
+		if futago.CodeOf(err) == futago.CodeNotFound {
+			err = nil
+		}
+		return "", err
+	}
+	// Agents mask secrets, except those of the first release.
+	order := run.Batch.Order
+	if order.Env = maps.Clone(order.Env); r.OpenOrder != nil {
+		r.OpenOrder(&order)
+	}
+	secrets, _ := runoutput.Take(&order)
+	for i, stream := range []futago.Output{run.Result.Stdout, run.Result.Stderr} {
+		if lines := tail(runoutput.NewMasker(secrets).Next(stream.Tail, true)); lines != "" {
+			text += fmt.Sprintf("%s on %s, %s:\n%s\n", j.Job, run.Facility, []string{futago.Stdout, futago.Stderr}[i], lines)
+		}
+	}
+	return text, nil
+}
+
+// tail returns the last lines of output as printable text.
+func tail(output []byte) string {
+	output = bytes.TrimRight(output, " \r\n")
+	lines := strings.Split(string(output[max(0, len(output)-maxOutput):]), "\n")
+	return strings.Map(func(c rune) rune {
+		if unicode.IsControl(c) && c != '\n' && c != '\t' {
+			return -1
+		}
+		return c
+	}, strings.Join(lines[max(0, len(lines)-lastLines):], "\n"))
+}
+
+// repairs reports whether an ended session makes up for a failure.
+func (s *session) repairs(f failure) bool {
+	if f.Session == s.id && s.endedWell() {
+		return true // the unit handles this failure, or an operator has
+	}
+	j := s.job(f.Job)
+	return j != nil && j.succeeded() && (f.Session == s.id || !j.EndedAt.Before(f.At)) && (f.Node == "" || f.Session == s.id ||
+		slices.ContainsFunc(j.runs, func(r futago.SessionRun) bool { return r.Node == f.Node && r.Status == futago.JobNormal }))
+}
+
+// resolve drops the failures that an ended session has repaired, and resolves the alert with the last.
+func (r *round) resolve(ctx context.Context, s *session) error {
+	u, err := r.unitFailures(ctx, s.unit)
+	if err != nil {
+		return err
+	}
+	if len(u.Failures) == 0 { // an earlier release may have raised the alert
+		if r.open[failedSubject(s.unit)] != "" && s.event != 0 && s.whole.Job == s.unit && s.whole.succeeded() {
+			r.signal(jobSignal(jobFailed, string(s.unit), s.unit, alert.OK, s.title(s.whole)+" succeeded"+s.pointer()))
+		}
+		return nil
+	}
+	names := u.jobs("")
+	if !r.drop(s.unit, u, s.repairs) || len(u.Failures) > 0 {
+		return nil
+	}
+	message := few(names, ", ") + " succeeded"
+	if s.endedWell() {
+		message = s.title(s.whole) + " ended normally"
+	}
+	r.signal(jobSignal(jobFailed, string(s.unit), s.unit, alert.OK, message+s.pointer()))
+	return nil
+}
+
+// drop removes failures and reports whether there were any to remove.
+func (r *round) drop(unit futago.JobID, u *unitFailures, gone func(failure) bool) bool {
+	if !slices.ContainsFunc(u.Failures, gone) {
+		return false
+	}
+	u.Failures, r.failing[unit] = slices.DeleteFunc(u.Failures, gone), u
+	return true
+}
+
+// closeRemovedUnits closes the alerts of failed jobs that can no longer succeed.
+func (r *round) closeRemovedUnits(ctx context.Context) error {
+	for subject := range r.open {
+		if subject.Name != jobFailed || r.full() {
+			continue
+		}
+		id := futago.JobID(subject.Key)
+		def, err := r.replica.Store.JobUnit(ctx, id)
+		removed := futago.CodeOf(err) == futago.CodeNotFound
+		if err != nil && !removed {
+			return err
+		}
+		u, err := r.unitFailures(ctx, id)
+		if err != nil {
+			return err
+		}
+		message := "unit " + subject.Key + " no longer has " + few(u.jobs(""), ", ")
+		if removed {
+			message = "unit " + subject.Key + " was removed"
+		}
+		if dropped := r.drop(id, u, func(f failure) bool { return findJob(&def.Job, f.Job) == nil }); removed || dropped && len(u.Failures) == 0 {
+			r.signal(jobSignal(jobFailed, subject.Key, id, alert.Removed, message))
+		}
+	}
+	return nil
+}

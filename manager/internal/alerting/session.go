@@ -1,0 +1,179 @@
+package alerting
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+)
+
+// session is a stored job session as a tree.
+type session struct {
+	id     string
+	number uint64
+	unit   futago.JobID
+	whole  *job   // nil if the session has expired
+	jobs   []*job // each before those within it
+
+	event    uint64   // that led to it, if any
+	reported *failure // of the whole, according to that event
+}
+
+// job is a job of a session with its definition.
+type job struct {
+	futago.SessionJob
+	def      *futago.Job
+	runs     []futago.SessionRun
+	inner    []*job
+	repeated bool // a net around it repeats
+}
+
+// session reads a session. It returns nil if there is none.
+func (w *watch) session(ctx context.Context, id string) (*session, error) {
+	stored, err := w.replica.Store.Session(ctx, id)
+	if err != nil {
+		if futago.CodeOf(err) == futago.CodeNotFound {
+			err = nil
+		}
+		return nil, err
+	}
+	byID := map[futago.JobID]*job{}
+	for _, j := range stored.Jobs {
+		byID[j.Job] = &job{SessionJob: j}
+	}
+	for _, run := range stored.Runs {
+		if j := byID[run.Job]; j != nil {
+			j.runs = append(j.runs, run)
+		}
+	}
+	s := &session{id: id, number: stored.Number, unit: stored.Start.Unit.ID}
+	if top := findJob(&stored.Start.Unit.Job, cmp.Or(stored.Start.Job, s.unit)); top != nil {
+		s.whole = s.grow(top, byID, false)
+	}
+	return s, nil
+}
+
+func (s *session) grow(def *futago.Job, byID map[futago.JobID]*job, repeated bool) *job {
+	j := cmp.Or(byID[def.ID], &job{})
+	j.Job, j.def, j.repeated = def.ID, def, repeated
+	s.jobs = append(s.jobs, j)
+	for i := range def.Jobs {
+		j.inner = append(j.inner, s.grow(&def.Jobs[i], byID, repeated || def.Repeat != nil))
+	}
+	return j
+}
+
+func findJob(j *futago.Job, id futago.JobID) *futago.Job {
+	if j.ID == id {
+		return j
+	}
+	for i := range j.Jobs {
+		if found := findJob(&j.Jobs[i], id); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+func (s *session) over() bool { return s.whole.State == futago.JobEnded }
+
+// endedWell reports whether the session's result is normal, whatever failed on the way.
+func (s *session) endedWell() bool { return s.over() && s.whole.Status == futago.JobNormal }
+
+func (s *session) notifies() bool {
+	return slices.ContainsFunc(s.jobs, func(j *job) bool { return len(j.def.Notify) > 0 })
+}
+
+func (s *session) job(id futago.JobID) *job {
+	if i := slices.IndexFunc(s.jobs, func(j *job) bool { return j.Job == id }); i >= 0 {
+		return s.jobs[i]
+	}
+	return nil
+}
+
+func (s *session) title(j *job) string {
+	if j.Job == s.unit {
+		return "unit " + string(s.unit)
+	}
+	return fmt.Sprintf("job %s of %s", j.Job, s.unit)
+}
+
+func (s *session) pointer() string { return "; see futago session show " + s.id }
+
+func failed(s futago.JobStatus) bool { return s == futago.JobWarning || s == futago.JobAbnormal }
+
+// succeeded reports whether a job ran and ended normally, or an operator ended it so.
+func (j *job) succeeded() bool {
+	return j.State == futago.JobEnded && j.Status == futago.JobNormal && (j.Reason == futago.JobRan || j.Reason == futago.JobSet)
+}
+
+// causes returns the innermost jobs that have failed. A net is among them only if it ended
+// worse than they did, and a job that never had its turn only if it is the whole session.
+func (s *session) causes(j *job) (list []*job) {
+	worst := 0
+	for _, k := range j.inner {
+		list = append(list, s.causes(k)...)
+	}
+	for _, k := range list {
+		worst = max(worst, jobPriority[k.Status].Rank())
+	}
+	passedOver := j != s.whole && (j.Reason == futago.JobUnmet || j.Reason == futago.JobSkipped)
+	if j.State == futago.JobEnded && !passedOver && jobPriority[j.Status].Rank() > worst {
+		list = append(list, j)
+	}
+	return list
+}
+
+// failedRuns returns the runs of a job that have failed, the worst first.
+func (j *job) failedRuns() []futago.SessionRun {
+	runs := slices.DeleteFunc(slices.Clone(j.runs), func(r futago.SessionRun) bool { return !failed(r.Status) })
+	slices.SortStableFunc(runs, func(a, b futago.SessionRun) int { return jobPriority[b.Status].Rank() - jobPriority[a.Status].Rank() })
+	return runs
+}
+
+// maxNamed is how many jobs, and how many nodes of each, a message names.
+const maxNamed = 3
+
+// describe says where and how a job failed.
+func (s *session) describe(j *job) string {
+	text, runs := s.title(j)+" failed", j.failedRuns()
+	switch {
+	case j.Reason == futago.JobStopped:
+		text = s.title(j) + " was stopped"
+	case j.Status == futago.JobWarning:
+		text = s.title(j) + " ended with a warning"
+	}
+	if j.Reason == futago.JobStopped || j.Reason == futago.JobSet || len(runs) == 0 {
+		return strings.TrimSuffix(fmt.Sprintf("%s (end value %d): %s", text, j.Value, j.Detail), ": ")
+	}
+	var parts []string
+	for _, r := range runs {
+		part := ""
+		if r.Node != "" {
+			part = "on " + string(r.Node) + " "
+		}
+		switch {
+		case r.Child != "":
+			part += "in session " + r.Child + " of " + string(j.def.Start.Unit)
+		case r.End != futago.RunExited || r.Node == "":
+			part += "(" + cmp.Or(r.Detail, string(r.End)) + ")"
+		case j.def.Run != nil:
+			part += fmt.Sprintf("with exit code %d", r.Value)
+		default:
+			part += fmt.Sprintf("with end value %d", r.Value)
+		}
+		parts = append(parts, part)
+	}
+	return text + " " + few(parts, ", ")
+}
+
+// few joins the first parts, and counts the rest.
+func few(parts []string, separator string) string {
+	if len(parts) <= maxNamed {
+		return strings.Join(parts, separator)
+	}
+	return fmt.Sprintf("%s%sand %d more", strings.Join(parts[:maxNamed], separator), separator, len(parts)-maxNamed)
+}
