@@ -203,6 +203,10 @@ type SessionQuery struct {
 	Unit JobID
 	// Open selects those that have not ended.
 	Open bool
+	// Result selects ended sessions: "succeeded", "failed" (also with a warning) or "skipped".
+	Result string
+	// From and To select those that were open at some time in this period.
+	From, To time.Time
 	// Before is a cursor: sessions with a smaller number, 0 for all.
 	Before uint64
 	Limit  int // 1 to [MaxPage], default 100

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/url"
 	"strconv"
+	"time"
 
 	"github.com/futago/futago"
 )
@@ -30,6 +31,14 @@ func (c *Client) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.
 	}
 	if q.Open {
 		v.Set("open", "true")
+	}
+	if q.Result != "" {
+		v.Set("result", q.Result)
+	}
+	for k, t := range map[string]time.Time{"from": q.From, "to": q.To} {
+		if !t.IsZero() {
+			v.Set(k, t.Format(time.RFC3339Nano))
+		}
 	}
 	for k, n := range map[string]uint64{"before": q.Before, "limit": uint64(q.Limit)} {
 		if n > 0 {

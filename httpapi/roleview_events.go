@@ -3,6 +3,7 @@ package httpapi
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"slices"
 
 	"github.com/futago/futago"
@@ -71,6 +72,10 @@ func (v *roleView) Alerts(ctx context.Context, q alert.Query) (page alert.Page, 
 	list, err := fillPage(&q.Cursor, func() ([]alert.Alert, uint64, error) {
 		p, err := v.fullBackend.Alerts(ctx, q)
 		page.Scopes = append(page.Scopes, access.Filter(p.Scopes, func(s alert.ScopeStatus) bool { return r.Covers(s.Scope) })...)
+		if p.Nodes != nil {
+			maps.DeleteFunc(p.Nodes, func(id futago.FacilityID, _ alert.Priority) bool { return !r.Covers(id) })
+			page.Nodes = p.Nodes
+		}
 		return p.Alerts, p.Next, err
 	}, func(a alert.Alert) bool { return seesAlert(r, a) })
 	page.Alerts, page.Next = list, q.Cursor

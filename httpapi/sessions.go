@@ -3,6 +3,7 @@ package httpapi
 import (
 	"context"
 	"net/http"
+	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -56,6 +57,9 @@ func (a *API) sessionOperations(api huma.API) {
 	}, futago.RoleViewer, func(ctx context.Context, in *struct {
 		Unit   futago.JobID `query:"unit" doc:"Only sessions of this unit."`
 		Open   bool         `query:"open" doc:"Only sessions that have not ended."`
+		Result string       `query:"result" enum:"succeeded,failed,skipped" doc:"Only sessions that ended so. A warning counts as failed."`
+		From   time.Time    `query:"from" doc:"Only sessions that had not ended before this time."`
+		To     time.Time    `query:"to" doc:"Only sessions that started before this time."`
 		Before uint64       `query:"before" doc:"Cursor: sessions with a smaller number."`
 		Limit  int          `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Page size."`
 		Consistent
@@ -64,7 +68,9 @@ func (a *API) sessionOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		p, err := a.backend(ctx).Sessions(ctx, futago.SessionQuery{Unit: in.Unit, Open: in.Open, Before: in.Before, Limit: in.Limit})
+		p, err := a.backend(ctx).Sessions(ctx, futago.SessionQuery{
+			Unit: in.Unit, Open: in.Open, Result: in.Result, From: in.From, To: in.To, Before: in.Before, Limit: in.Limit,
+		})
 		p.Sessions = orEmpty(p.Sessions)
 		return &body[futago.SessionPage]{p}, err
 	})

@@ -39,7 +39,7 @@ func (s service) Alerts(ctx context.Context, q alert.Query) (alert.Page, error) 
 	if err != nil {
 		return alert.Page{}, err
 	}
-	return alert.List(ctx, ses.replica.Records(), nodes, q)
+	return alert.ListWith(ctx, ses.replica.Records(), nodes, q, evidenceFor(ctx, s.m, q))
 }
 
 func (s service) Alert(ctx context.Context, id uint64) (alert.Alert, error) {

@@ -86,6 +86,7 @@ func (q leaderQuery[R]) serve(m *Manager) {
 func serveLeaderQueries(m *Manager) {
 	agentsQuery.serve(m)
 	balancerQuery.serve(m)
+	evidenceQuery.serve(m)
 	groupsQuery.serve(m)
 	guestsQuery.serve(m)
 	monitorsQuery.serve(m)

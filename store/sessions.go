@@ -269,6 +269,13 @@ func (s *Store) disown(ctx context.Context, a Applied) error {
 
 const sessionsListed = "SELECT " + sessionHead + ", " + jobColumns + " FROM sessions s JOIN session_jobs j ON j.session = s.id AND j.job = s.whole "
 
+// sessionResults are conditions on the first job of an ended session. Quotes in its texts are escaped, so they cannot match.
+var sessionResults = map[string]string{
+	"succeeded": `instr(j.doc, '"status":"normal"') AND NOT instr(j.doc, '"reason":"skipped"')`,
+	"skipped":   `instr(j.doc, '"status":"normal"') AND instr(j.doc, '"reason":"skipped"')`,
+	"failed":    `NOT instr(j.doc, '"status":"normal"')`,
+}
+
 // Sessions returns a page of sessions, the newest first.
 func (s *Store) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.SessionPage, err error) {
 	limit, args := pageOf(q.Limit, q.Before)
@@ -279,27 +286,41 @@ func (s *Store) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.S
 	if q.Open {
 		where, args = where+" AND s.ended = ?", append(args, int64(stillOpen))
 	}
+	if q.Result != "" {
+		condition, known := sessionResults[q.Result]
+		if !known {
+			return p, futago.Errorf(futago.CodeInvalid, "%.40q is not a valid result", q.Result).WithAction("use succeeded, failed or skipped")
+		}
+		where, args = where+" AND s.ended != ? AND "+condition, append(args, int64(stillOpen))
+	}
+	if q.From.After(time.Unix(0, 0)) {
+		where, args = where+" AND s.ended >= ?", append(args, min(q.From.Sub(time.Unix(0, 0)).Nanoseconds(), int64(stillOpen)))
+	}
+	rows := limit + 1
+	if !q.To.IsZero() {
+		rows = -1 // the start is not a column
+	}
 	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
 		p = futago.SessionPage{}
 		err := c.Query(ctx, func(row litedb.Row) error {
-			if len(p.Sessions) == limit {
-				p.Next = p.Sessions[limit-1].Number
-				return litedb.ErrStop
-			}
 			r, err := readSession(c.Path(), row, false)
 			if err != nil {
 				return err
 			}
 			start, err := r.start(c.Path())
-			if err != nil {
+			if err != nil || !q.To.IsZero() && !start.StartedAt.Before(q.To) {
 				return err
+			}
+			if len(p.Sessions) == limit {
+				p.Next = p.Sessions[limit-1].Number
+				return litedb.ErrStop
 			}
 			start.Unit.ID = futago.JobID(r.unit)
 			h := futago.SessionHead{SessionStart: start.Head(r.number)}
 			h.Whole, err = parseDoc[futago.SessionJob](c.Path(), classSessionJob, row[7:])
 			p.Sessions = append(p.Sessions, h)
 			return err
-		}, sessionsListed+where+" ORDER BY s.number DESC LIMIT ?", append(args, limit+1)...)
+		}, sessionsListed+where+" ORDER BY s.number DESC LIMIT ?", append(args, rows)...)
 		for i := range p.Sessions {
 			if err == nil && p.Sessions[i].Whole.State != futago.JobEnded {
 				err = outlook(ctx, c, &p.Sessions[i])

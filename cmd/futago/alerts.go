@@ -114,9 +114,9 @@ func (*alertScopesCmd) Run(e *env) error {
 		*out = append([]alert.ScopeStatus{}, page.Scopes...)
 		return err
 	}, func(t *tabwriter.Writer, scopes []alert.ScopeStatus) {
-		row(t, "SCOPE", "CRITICAL", "WARNING", "UNKNOWN", "OK")
+		row(t, "SCOPE", "CRITICAL", "WARNING", "UNKNOWN", "OK", "NOT MONITORED")
 		for _, s := range scopes {
-			row(t, s.Scope, s.Nodes[alert.Critical], s.Nodes[alert.Warning], s.Nodes[alert.Unknown], s.Nodes[alert.OK])
+			row(t, s.Scope, s.Nodes[alert.Critical], s.Nodes[alert.Warning], s.Nodes[alert.Unknown], s.Nodes[alert.OK], s.Nodes[alert.NotMonitored])
 		}
 	})
 }

@@ -21,19 +21,31 @@ import (
 type sessionsCmd struct {
 	Unit   futago.JobID `help:"Only sessions of this unit."`
 	Open   bool         `help:"Only sessions that have not ended."`
+	State  string       `enum:",open,succeeded,failed,skipped" default:"" help:"Only sessions in this state: open, succeeded, failed (also with a warning) or skipped."`
+	From   string       `help:"Only sessions that had not ended before this time (local, RFC 3339, or a duration like 24h ago)."`
+	To     string       `help:"Only sessions that started before this time."`
 	Limit  int          `short:"n" default:"50" help:"Maximum number of sessions."`
 	Before uint64       `help:"Only sessions older than this number, for the next page."`
 }
 
 // Help shows examples.
 func (*sessionsCmd) Help() string {
-	return examples("futago sessions --open", "futago session k3f9x2m7", "futago session log k3f9x2m7 dump", "futago session hold k3f9x2m7 copy")
+	return examples("futago sessions --open", "futago sessions --state failed --from 24h", "futago session k3f9x2m7", "futago session log k3f9x2m7 dump", "futago session hold k3f9x2m7 copy")
 }
 
 // Run lists one page.
 func (c *sessionsCmd) Run(e *env) error {
+	from, errFrom := parseTime(c.From, time.Now())
+	to, errTo := parseTime(c.To, time.Now())
+	if err := cmp.Or(errFrom, errTo); err != nil {
+		return err
+	}
+	q := futago.SessionQuery{Unit: c.Unit, Open: c.Open, Result: c.State, From: from, To: to, Before: c.Before, Limit: c.Limit}
+	if c.State == "open" {
+		q.Open, q.Result = true, ""
+	}
 	return call(e, func(cl *client.Client, out *futago.SessionPage) (err error) {
-		*out, err = cl.Sessions(e.ctx, futago.SessionQuery{Unit: c.Unit, Open: c.Open, Before: c.Before, Limit: c.Limit})
+		*out, err = cl.Sessions(e.ctx, q)
 		return err
 	}, func(t *tabwriter.Writer, p futago.SessionPage) {
 		if len(p.Sessions) == 0 {

@@ -28,9 +28,27 @@ type Page struct {
 	Next uint64 `json:"next,omitempty"`
 	// Scopes is the status of each scope that has nodes, on the first page of open alerts.
 	Scopes []ScopeStatus `json:"scopes,omitempty"`
+	// Nodes is the status of each node, for the console. It accompanies Scopes.
+	Nodes map[futago.FacilityID]Priority `json:"-"`
 }
 
-// ScopeStatus counts the nodes of a scope by their worst open alert.
+// NotMonitored is the status of a node that has neither an alert nor a monitor. No alert has it.
+const NotMonitored Priority = "not monitored"
+
+// Evidence is what the monitors say of each node that has any: OK if all are healthy, otherwise Unknown.
+// It is nil if the leader could not be asked.
+type Evidence map[futago.FacilityID]Priority
+
+// status returns the status of a node without an open alert.
+func (e Evidence) status(node futago.FacilityID) Priority {
+	if e == nil {
+		return Unknown
+	}
+	return cmp.Or(e[node], NotMonitored)
+}
+
+// ScopeStatus counts the nodes of a scope by their worst open alert. A node without one is
+// ok only if its monitors are healthy.
 type ScopeStatus struct {
 	Scope    futago.FacilityID `json:"scope"`
 	Priority Priority          `json:"priority"`
@@ -40,8 +58,13 @@ type ScopeStatus struct {
 // maxScan bounds the resolved alerts that one page reads.
 const maxScan = 5000
 
-// List returns a page of alerts.
+// List returns a page of alerts. It counts no node as ok.
 func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query) (Page, error) {
+	return ListWith(ctx, r, nodes, q, nil)
+}
+
+// ListWith is [List] with the evidence of the monitors.
+func ListWith(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
 	page, p := Page{Alerts: []Alert{}}, (&Config{Nodes: nodes}).at(time.Time{}, nil)
 	filter, err := q.selector(nodes)
 	if err != nil {
@@ -63,7 +86,8 @@ func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query
 		}
 		list = append(list, archived...)
 	} else if q.Cursor == 0 {
-		page.Scopes = scopeStatus(nodes, list)
+		page.Nodes = nodeStatus(nodes, list, evidence)
+		page.Scopes = scopeStatus(nodes, page.Nodes)
 	}
 	slices.SortFunc(list, func(a, b Alert) int { return cmp.Compare(b.cursor(), a.cursor()) })
 	list = slices.CompactFunc(list, func(a, b Alert) bool { return a.ID == b.ID }) // archived between the two reads
@@ -105,18 +129,31 @@ func (q Query) selector(nodes *repository.Index) (s Selector, err error) {
 	return s, s.validate()
 }
 
-func scopeStatus(nodes *repository.Index, open []Alert) (list []ScopeStatus) {
-	worst := map[string]Priority{}
+func nodeStatus(nodes *repository.Index, open []Alert, evidence Evidence) map[futago.FacilityID]Priority {
+	worst := map[futago.FacilityID]Priority{}
 	for _, a := range open {
-		if a.Priority.Rank() > worst[a.Node].Rank() {
-			worst[a.Node] = a.Priority
+		if node := futago.FacilityID(a.Node); a.Priority.Rank() > worst[node].Rank() {
+			worst[node] = a.Priority
 		}
 	}
+	status := map[futago.FacilityID]Priority{}
+	for _, node := range nodes.Nodes(futago.ScopeAll) {
+		status[node] = cmp.Or(worst[node], evidence.status(node))
+	}
+	return status
+}
+
+// scopeOrder sorts statuses from good to bad. A scope is ok only if all its nodes are.
+func scopeOrder(p Priority) int {
+	return slices.Index([]Priority{OK, NotMonitored, Unknown, Warning, Critical}, p)
+}
+
+func scopeStatus(nodes *repository.Index, status map[futago.FacilityID]Priority) (list []ScopeStatus) {
 	for _, scope := range nodes.Scopes() {
 		s := ScopeStatus{scope.ID, OK, map[Priority]int{}}
 		for _, node := range nodes.Nodes(scope.ID) {
-			p := cmp.Or(worst[string(node)], OK)
-			if s.Nodes[p]++; p.Rank() > s.Priority.Rank() {
+			p := status[node]
+			if s.Nodes[p]++; scopeOrder(p) > scopeOrder(s.Priority) {
 				s.Priority = p
 			}
 		}
@@ -124,7 +161,7 @@ func scopeStatus(nodes *repository.Index, open []Alert) (list []ScopeStatus) {
 			list = append(list, s)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b ScopeStatus) int { return b.Priority.Rank() - a.Priority.Rank() })
+	slices.SortStableFunc(list, func(a, b ScopeStatus) int { return scopeOrder(b.Priority) - scopeOrder(a.Priority) })
 	return list
 }
 

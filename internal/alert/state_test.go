@@ -308,7 +308,13 @@ func TestList(t *testing.T) {
 	if len(page.Alerts) != 2 || page.Alerts[0].Node != "a" {
 		t.Errorf("got %+v", page.Alerts)
 	}
-	if got := fmt.Sprint(page.Scopes[0]); got != "{ALL critical map[critical:2 ok:1 warning:1]}" {
+	if got := fmt.Sprint(page.Scopes[0]); got != "{ALL critical map[critical:2 unknown:1 warning:1]}" {
 		t.Error(got)
+	}
+	for want, evidence := range map[alert.Priority]alert.Evidence{alert.OK: {"gw2": alert.OK}, alert.Unknown: {"gw2": alert.Unknown}, alert.NotMonitored: {"a": alert.OK}} {
+		page := must(alert.ListWith(t.Context(), &w.log, w.config.Nodes, alert.Query{}, evidence))
+		if page.Nodes["gw2"] != want || page.Nodes["a"] != alert.Critical || page.Scopes[0].Nodes[want] != 1 {
+			t.Errorf("%s: got %v and %v", want, page.Nodes, page.Scopes)
+		}
 	}
 }

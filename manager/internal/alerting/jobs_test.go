@@ -46,6 +46,7 @@ func TestSimFailedSessions(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()
 		setUnit(s, payUnit)
+		time.Sleep(time.Second)
 		var last string
 		for _, want := range []string{"critical", "critical critical"} {
 			last = startSession(s, "pay")
@@ -77,6 +78,7 @@ func TestSimFailureOutlastsSkipsAndEndsWithItsJob(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()
 		setUnit(s, "{id: pay, jobs: [{id: a, approval: {question: 'A?'}}]}")
+		time.Sleep(time.Second) // what precedes the first start of the alerts raises none
 		operate(s, startSession(s, "pay"), "a", "deny")
 		setUnit(s, "{id: pay, jobs: [{id: a, skip: true, approval: {question: 'A?'}}]}")
 		startSession(s, "pay")
@@ -97,6 +99,7 @@ func TestSimJobNoticesUnderFailover(t *testing.T) {
 		ops := s.Channel("owner")
 		s.Set(alert.Routes, `{"name":"owner","units":["pay"],"priorities":["critical","info"],"channels":["owner"],"group_wait":"0s"}`)
 		setUnit(s, payUnit)
+		time.Sleep(time.Second)
 		var want []string
 		for range 6 {
 			id := startSession(s, "pay")
@@ -180,6 +183,7 @@ func TestSimStartMissedInAnOutage(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()
 		setUnit(s, payUnit)
+		time.Sleep(time.Second)
 		setTrigger(s, "{name: night, start: {unit: pay}, schedule: {cron: '1 * * * *', time_zone: UTC}, late: 10s}")
 		s.Kill(tasktest.A)
 		s.Kill(tasktest.B)

@@ -1,0 +1,27 @@
+package monitors
+
+import (
+	"context"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// Evidence returns whether the monitors of each node have all found it healthy.
+func (e *Engine) Evidence(ctx context.Context) (alert.Evidence, error) {
+	c, err := e.current(ctx)
+	if err != nil {
+		return nil, err
+	}
+	evidence := alert.Evidence{}
+	for _, in := range c.instances {
+		if in.monitor == monitoring.AgentConnection || evidence[in.node] == alert.Unknown {
+			continue
+		}
+		evidence[in.node] = alert.OK
+		if s := e.status(in); s.Worst() != alert.OK {
+			evidence[in.node] = alert.Unknown
+		}
+	}
+	return evidence, nil
+}
