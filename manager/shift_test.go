@@ -131,7 +131,7 @@ func TestConsoleShift(t *testing.T) {
 	save("route all")
 
 	// Saving an unedited form changes nothing.
-	for path, page := range map[string]string{"monitors/linux-disk-n1": "monitors&name=linux-disk-n1", "channels/ops": "channels&name=ops", "nodes/web1": "nodes&name=web1"} {
+	for path, page := range map[string]string{"monitors/linux-disk": "monitors&name=linux-disk", "channels/ops": "channels&name=ops", "nodes/web1": "nodes&name=web1"} {
 		before, _ := admin.do(200, "GET", path, "")
 		b.Open(base + "/config?kind=" + page)
 		save("")

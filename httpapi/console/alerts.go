@@ -36,7 +36,7 @@ type alertsBody struct {
 }
 
 func priorityLook(p alert.Priority) string {
-	return map[alert.Priority]string{alert.Critical: "bad", alert.Warning: "poor", alert.Unknown: "fair", alert.OK: "good", alert.Removed: "fair", alert.Info: "fair"}[p]
+	return map[alert.Priority]string{alert.Critical: "bad", alert.Warning: "poor", alert.Unknown: "fair", alert.OK: "good", alert.Removed: "fair", alert.Info: "fair", alert.NotMonitored: "dim"}[p]
 }
 
 // home shows the alerts. A query is an event search, and a manager that cannot read its

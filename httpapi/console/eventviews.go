@@ -50,7 +50,7 @@ func (f form) CSV() string {
 }
 
 func (c *console) eventsCSV(w http.ResponseWriter, r *http.Request, who Caller) error {
-	q, err := formOf(r.URL.Query()).query(c.o.Now())
+	q, err := formOf(r.URL.Query()).query(c.localNow(r))
 	if err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (c *console) histogramPart(w http.ResponseWriter, r *http.Request, _ Caller
 	ctx, cancel := context.WithTimeout(r.Context(), histogramLimit)
 	defer cancel()
 	f, h := formOf(r.URL.Query()), histogram{}
-	if q, err := f.query(c.o.Now()); err == nil {
+	if q, err := f.query(c.localNow(r)); err == nil {
 		var events []futago.Event
 		all, _ := c.eachEvent(ctx, q, histogramEvents, func(e futago.Event) error { // after an error, it shows what was read
 			events = append(events, futago.Event{At: e.At, Trap: futago.Trap{Severity: e.Trap.Severity}})

@@ -13,7 +13,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/eventnote"
-	"github.com/futago/futago/internal/textfile"
 )
 
 // pageSize is how many events a page of the console shows.
@@ -128,30 +127,15 @@ func (f form) query(now time.Time) (q futago.EventQuery, err error) {
 	if f.Facility != "" {
 		q.Facilities = []futago.FacilityID{futago.FacilityID(f.Facility)}
 	}
-	if q.From, err = parseTime(f.From, now); err != nil {
-		return q, err
-	}
-	q.To, err = parseTime(f.To, now)
+	q.From, q.To, err = parsePeriod(f.From, f.To, now)
 	return q, err
-}
-
-// parseTime reads a time in UTC, or a duration that reaches back from now.
-func parseTime(s string, now time.Time) (time.Time, error) {
-	if s == "" {
-		return time.Time{}, nil
-	}
-	if t, ok := textfile.TimeOrAgo(s, now, time.UTC); ok {
-		return t, nil
-	}
-	return time.Time{}, futago.Errorf(futago.CodeInvalid, "%q is not a valid time", s).
-		WithAction("write it like 2026-11-22 03:00 (UTC), 2026-11-22T03:00:00+09:00, or 15m for fifteen minutes ago")
 }
 
 // events makes the table. A wrong search is shown beside its form, not as a
 // page of its own.
-func (c *console) events(ctx context.Context, who Caller, v url.Values) (eventsBody, error) {
-	b := eventsBody{Form: formOf(v), Complete: true}
-	q, err := b.Form.query(c.o.Now())
+func (c *console) events(ctx context.Context, who Caller, r *http.Request) (eventsBody, error) {
+	b := eventsBody{Form: formOf(r.URL.Query()), Complete: true}
+	q, err := b.Form.query(c.localNow(r))
 	var p futago.EventPage
 	if err == nil {
 		p, err = c.o.Backend.Events(ctx, q)
@@ -183,7 +167,7 @@ func (c *console) events(ctx context.Context, who Caller, v url.Values) (eventsB
 func (c *console) live(w http.ResponseWriter, r *http.Request, who Caller) error {
 	body := liveBody{MayNote: c.mayNote(who)}
 	var err error
-	if body.Events, err = c.events(r.Context(), who, r.URL.Query()); err != nil {
+	if body.Events, err = c.events(r.Context(), who, r); err != nil {
 		e := asError(err)
 		body.Events.Problem, body.Events.Action = e.Message, e.Action
 		c.log.Debug("no events for the live page", "err", err)
@@ -195,7 +179,7 @@ func (c *console) live(w http.ResponseWriter, r *http.Request, who Caller) error
 }
 
 func (c *console) eventsPart(w http.ResponseWriter, r *http.Request, who Caller) error {
-	b, err := c.events(r.Context(), who, r.URL.Query())
+	b, err := c.events(r.Context(), who, r)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,9 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/community"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/repository"
 )
 
@@ -71,6 +73,7 @@ type nodesBody struct {
 type nodeRow struct {
 	futago.Node
 	Agents []*agentRow
+	Status alert.Priority // "" if the reader may not see alerts
 }
 
 func (c *console) nodesPage(w http.ResponseWriter, r *http.Request, who Caller) error {
@@ -101,9 +104,10 @@ func (c *console) nodesPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	if err != nil {
 		b.NoAgents = asError(err)
 	}
+	status := c.openAlerts(r.Context(), alert.Query{Limit: 1}).Nodes
 	for _, id := range part(found, b.pager) {
 		n, _ := x.Node(id)
-		row := nodeRow{Node: n}
+		row := nodeRow{Node: n, Status: status[id]}
 		if agents != nil {
 			row.Agents = agents.serving[id]
 		}
@@ -131,6 +135,27 @@ type nodeBody struct {
 	Events   []eventRow
 	Monitors *monitorsBody
 	Monitor  string // whose graphs are shown; all if empty
+	Alerts   alert.Page
+}
+
+// Status is the node's worst alert or, without one, what its monitors say.
+func (b nodeBody) Status() alert.Priority { return b.Alerts.Nodes[b.ID] }
+
+// NeedsAgent reports whether a monitor runs on the node's agent.
+func (b nodeBody) NeedsAgent() bool {
+	return b.Monitors != nil && slices.ContainsFunc(b.Monitors.Rows, func(r monitorRow) bool { return r.Monitor == monitoring.AgentConnection })
+}
+
+// openAlerts returns an empty page if the alerts cannot be read, so that no status is shown.
+func (c *console) openAlerts(ctx context.Context, q alert.Query) (page alert.Page) {
+	if reader, ok := c.o.Backend.(alertReader); ok {
+		var err error
+		if page, err = reader.Alerts(ctx, q); err != nil {
+			c.log.Debug("cannot read the alerts of nodes", "err", err)
+			return alert.Page{}
+		}
+	}
+	return page
 }
 
 // access is a way to a node, without its secrets.
@@ -179,8 +204,12 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 		return futago.Errorf(futago.CodeNotFound, "there is no node %q", id).WithAction("search for it in the list")
 	}
 	b := nodeBody{Node: n, Access: accessOf(&n), Monitor: r.URL.Query().Get("monitor")}
-	if part := r.Header.Get(partHeader); part == "" || part == "monitors" {
+	part := r.Header.Get(partHeader)
+	if part == "" || part == "monitors" || part == "agent" {
 		b.Monitors = c.monitorsOf(r.Context(), id)
+	}
+	if part == "" || part == "health" {
+		b.Alerts = c.openAlerts(r.Context(), alert.Query{On: string(id), Limit: shownLatest})
 	}
 	b.Scopes = slices.DeleteFunc(slices.Clone(x.ScopesOf(id)), repository.BuiltIn)
 	if agents, err := c.agents.get(r.Context()); err != nil {

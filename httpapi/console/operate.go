@@ -24,6 +24,8 @@ type choice struct {
 	Value *int
 	// Grave ones cannot be taken back, and take one step more.
 	Grave bool
+	// Failed are the nodes where the job failed, if it has others.
+	Failed []futago.FacilityID
 }
 
 // Choices returns what can be done to a job now. The engine has the last word: it knows more
@@ -45,7 +47,7 @@ func (r *jobRow) choice(v futago.JobVerb) choice {
 		if r.State == futago.JobEnded || r.Lost != nil {
 			c.Name = "Start again"
 		}
-		c.Does, c.Grave = r.starts(), r.State == futago.JobEnded || r.Lost != nil
+		c.Does, c.Grave, c.Failed = r.starts(), r.State == futago.JobEnded || r.Lost != nil, r.failedNodes()
 	case futago.JobVerbHold:
 		if !r.Held && !r.Stopping {
 			c.Does = "It pauses until it is released. Running commands continue."
@@ -86,6 +88,19 @@ func (r *jobRow) choice(v futago.JobVerb) choice {
 		}
 	}
 	return c
+}
+
+// failedNodes returns the nodes where an ended job did not succeed, or nil if those are all.
+func (r *jobRow) failedNodes() (nodes []futago.FacilityID) {
+	for _, run := range r.Runs {
+		if run.Node != "" && run.Status != futago.JobNormal {
+			nodes = append(nodes, run.Node)
+		}
+	}
+	if r.State != futago.JobEnded || r.Status == futago.JobNormal || len(nodes) == len(r.Runs) {
+		return nil
+	}
+	return nodes
 }
 
 // starts says what a start would do, "" when it would be refused.
@@ -152,7 +167,7 @@ func readForm(w http.ResponseWriter, r *http.Request, limit int64) error {
 
 // operate does to a job what a button says.
 func (c *console) operate(w http.ResponseWriter, r *http.Request, _ Caller) error {
-	if err := readForm(w, r, maxForm); err != nil {
+	if err := readForm(w, r, maxAnswers); err != nil { // it may list many nodes
 		return err
 	}
 	f := r.PostForm
@@ -168,6 +183,11 @@ func (c *console) operate(w http.ResponseWriter, r *http.Request, _ Caller) erro
 		futago.JobVerbStop, futago.JobVerbEnd, futago.JobVerbApprove, futago.JobVerbDeny,
 	}, op.Verb) || len(op.Comment) > maxComment {
 		return errNoAction()
+	}
+	if op.Verb == futago.JobVerbStart {
+		for node := range strings.FieldsSeq(f.Get("nodes")) {
+			op.Nodes = append(op.Nodes, futago.FacilityID(node))
+		}
 	}
 	if text := typed(f.Get("value-" + string(op.Verb))); text != "" {
 		value, err := strconv.Atoi(text)

@@ -20,8 +20,8 @@ type activity struct {
 
 type eventRate struct{ PerMinute uint64 }
 
-// recentJobs counts the open sessions and those of the last 24 hours, among the newest page of sessions.
-type recentJobs struct{ Open, Well, Failed int }
+// recentJobs counts the open sessions and those that ended in the last 24 hours, up to a page of each result.
+type recentJobs struct{ Open, Well, Failed, Skipped int }
 
 func (c *console) activity(ctx context.Context) (a activity, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, overviewLimit)
@@ -49,19 +49,20 @@ func (c *console) eventRate(ctx context.Context) *eventRate {
 }
 
 func (c *console) recentJobs(ctx context.Context) *recentJobs {
-	page, err1 := c.o.Backend.Sessions(ctx, futago.SessionQuery{Limit: futago.MaxPage})
-	open, err2 := c.open.get(ctx)
-	if err1 != nil || err2 != nil {
+	open, err := c.open.get(ctx)
+	if err != nil {
 		return nil
 	}
 	jobs, since := &recentJobs{Open: len(open.list)}, c.o.Now().Add(-24*time.Hour)
-	for i := range page.Sessions {
-		switch whole := &page.Sessions[i].Whole; {
-		case whole.State != futago.JobEnded || whole.EndedAt.Before(since):
-		case whole.Status == futago.JobNormal:
-			jobs.Well++
-		default:
-			jobs.Failed++
+	for result, count := range map[string]*int{"succeeded": &jobs.Well, "failed": &jobs.Failed, "skipped": &jobs.Skipped} {
+		page, err := c.o.Backend.Sessions(ctx, futago.SessionQuery{Result: result, From: since, Limit: futago.MaxPage})
+		if err != nil {
+			return nil
+		}
+		for i := range page.Sessions { // a backend of an earlier release ignores the filters
+			if whole := &page.Sessions[i].Whole; resultOf(whole) == result && !whole.EndedAt.Before(since) {
+				*count++
+			}
 		}
 	}
 	return jobs

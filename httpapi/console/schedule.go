@@ -53,7 +53,7 @@ func (c *console) schedulePage(w http.ResponseWriter, r *http.Request, who Calle
 	}
 	v := r.URL.Query()
 	days, _ := strconv.Atoi(v.Get("days")) // else one
-	from, err := parseTime(typed(v.Get("from")), c.o.Now())
+	from, err := parseTime(typed(v.Get("from")), c.localNow(r))
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 
@@ -28,10 +29,10 @@ type jobRow struct {
 const maxDepth = 9
 
 // tally counts the jobs of a session that are no nets.
-type tally struct{ All, Well, Failed, Busy int }
+type tally struct{ All, Well, Warned, Failed, NotRun, Busy int }
 
 // Left are those that have not begun.
-func (t tally) Left() int { return t.All - t.Well - t.Failed - t.Busy }
+func (t tally) Left() int { return t.All - t.Well - t.Warned - t.Failed - t.NotRun - t.Busy }
 
 // look makes the row of a job, and those of all in it.
 func look(t *futago.SessionTree, above *jobRow, n *tally, visit func(*jobRow)) *jobRow {
@@ -58,10 +59,14 @@ func look(t *futago.SessionTree, above *jobRow, n *tally, visit func(*jobRow)) *
 		case t.State == futago.JobRunning:
 			n.Busy++
 		case t.State != futago.JobEnded:
-		case r.Is.Look == "bad" || r.Is.Look == "poor":
-			n.Failed++
-		default:
+		case t.Reason == futago.JobUnmet || t.Reason == futago.JobSkipped || t.Reason != futago.JobRan && t.Reason != futago.JobFailed && t.StartedAt.IsZero():
+			n.NotRun++
+		case t.Status == futago.JobNormal && t.Reason != futago.JobStopped:
 			n.Well++
+		case t.Status == futago.JobWarning:
+			n.Warned++
+		default:
+			n.Failed++
 		}
 	}
 	return r
@@ -140,6 +145,8 @@ type jobBody struct {
 	Path []*jobRow // the nets around it, the outermost first
 	Runs []jobRun
 	More int // runs that are not shown
+	// Earlier are the runs of previous attempts, the newest first.
+	Earlier []runBody
 }
 
 // jobRun is a job's run on a node.
@@ -185,7 +192,33 @@ func (c *console) jobPage(w http.ResponseWriter, r *http.Request, who Caller) er
 	if err := c.fetchOutputs(r.Context(), b.Runs); err != nil {
 		return err
 	}
+	if b.Earlier, err = c.earlierRuns(r.Context(), b.Job); err != nil {
+		return err
+	}
 	return c.show(w, r, "job", page{Name: string(job) + " " + id, Nav: "/sessions", Caller: who, Body: b})
+}
+
+// shownAttempts is how many of a job's latest orders are searched for earlier runs.
+const shownAttempts = 50
+
+// earlierRuns returns the runs of a job that later ones have replaced.
+func (c *console) earlierRuns(ctx context.Context, j *jobRow) (list []runBody, _ error) {
+	current := map[string]bool{}
+	for _, run := range j.Runs {
+		current[run.Run] = run.State != futago.JobWaiting
+	}
+	for n := j.Orders; n > max(0, j.Orders-shownAttempts) && len(list) < shownRuns; n-- {
+		page, err := c.o.Backend.Runs(ctx, futago.RunQuery{Batch: fmt.Sprintf("%s~%s~%d", j.Session, j.Job, n), Limit: shownRuns})
+		if err != nil {
+			return nil, err
+		}
+		for _, run := range page.Runs {
+			if !current[run.Name] {
+				list = append(list, runBody{shownRun{Run: run}, stateOfOrder(run)})
+			}
+		}
+	}
+	return list, nil
 }
 
 // urgency orders the runs of a job: what is wrong, what is under way, the rest.

@@ -96,14 +96,39 @@ func (c *console) alarmPart(w http.ResponseWriter, r *http.Request, _ Caller) er
 	return nil
 }
 
+// sessionFilter is the search form of the list, as it was filled in.
+type sessionFilter struct {
+	Unit            futago.JobID
+	State, From, To string
+}
+
+// Any reports whether it selects anything.
+func (f sessionFilter) Any() bool { return f != sessionFilter{} }
+
+// ShowsOpen reports whether it includes open sessions.
+func (f sessionFilter) ShowsOpen() bool { return f.State == "" || f.State == "open" }
+
+// resultOf is the [futago.SessionQuery.Result] of a session's first job, "" while it is open.
+func resultOf(whole *futago.SessionJob) string {
+	switch {
+	case whole.State != futago.JobEnded:
+		return ""
+	case whole.Status != futago.JobNormal:
+		return "failed"
+	case whole.Reason == futago.JobSkipped:
+		return "skipped"
+	}
+	return "succeeded"
+}
+
 // sessionsBody is the list of sessions.
 type sessionsBody struct {
-	Unit futago.JobID
+	sessionFilter
 	// Open are those that have not ended. Failed and Well are a page of the others.
-	Open         []sessionRow
-	Hidden       int  // open ones that are not shown, at least
-	MoreOpen     bool // there are others that nobody has looked at
-	Failed, Well []sessionRow
+	Open                  []sessionRow
+	Hidden                int  // open ones that are not shown, at least
+	MoreOpen              bool // there are others that nobody has looked at
+	Failed, Well, Skipped []sessionRow
 	// Older and Newest are links to other pages, "" when there are none.
 	Older, Newest string
 }
@@ -114,14 +139,20 @@ const shownOpen = 200
 func (c *console) sessionsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	v := r.URL.Query()
 	before, _ := strconv.ParseUint(v.Get("before"), 10, 64) // 0 when it is none: the newest
-	b := sessionsBody{Unit: futago.JobID(typed(v.Get("unit")))}
-	if before == 0 {
+	b := sessionsBody{sessionFilter: sessionFilter{futago.JobID(typed(v.Get("unit"))), typed(v.Get("state")), typed(v.Get("from")), typed(v.Get("to"))}}
+	from, to, err := parsePeriod(b.From, b.To, c.localNow(r))
+	if err != nil {
+		return err
+	}
+	if before > 0 {
+		b.Newest = b.link(0)
+	} else if b.ShowsOpen() {
 		o, err := c.open.get(r.Context())
 		if err != nil {
 			return err
 		}
 		for _, s := range o.list {
-			if b.Unit == "" || s.Unit == b.Unit {
+			if (b.Unit == "" || s.Unit == b.Unit) && (to.IsZero() || s.StartedAt.Before(to)) {
 				b.Open = append(b.Open, s)
 			}
 		}
@@ -129,32 +160,36 @@ func (c *console) sessionsPage(w http.ResponseWriter, r *http.Request, who Calle
 		if b.Hidden = max(0, len(b.Open)-shownOpen); b.Hidden > 0 {
 			b.Open = b.Open[:shownOpen]
 		}
-	} else {
-		b.Newest = sessionsLink(b.Unit, 0)
 	}
-	p, err := c.o.Backend.Sessions(r.Context(), futago.SessionQuery{Unit: b.Unit, Before: before, Limit: 2 * pageSize})
-	if err != nil {
-		return err
+	var p futago.SessionPage
+	if b.State != "open" {
+		p, err = c.o.Backend.Sessions(r.Context(), futago.SessionQuery{Unit: b.Unit, Result: b.State, From: from, To: to, Before: before, Limit: 2 * pageSize})
+		if err != nil {
+			return err
+		}
 	}
 	for _, h := range p.Sessions {
-		switch {
-		case h.Whole.State != futago.JobEnded: // it is above, or on the first page
-		case h.Whole.Status == futago.JobNormal:
+		switch resultOf(&h.Whole) { // an open one is above, or on the first page
+		case "succeeded":
 			b.Well = append(b.Well, rowOfSession(h))
-		default:
+		case "skipped":
+			b.Skipped = append(b.Skipped, rowOfSession(h))
+		case "failed":
 			b.Failed = append(b.Failed, rowOfSession(h))
 		}
 	}
 	if p.Next > 0 {
-		b.Older = sessionsLink(b.Unit, p.Next)
+		b.Older = b.link(p.Next)
 	}
 	return c.show(w, r, "sessions", page{Title: "Sessions", Nav: "/sessions", Caller: who, Body: b})
 }
 
-func sessionsLink(unit futago.JobID, before uint64) string {
+func (f sessionFilter) link(before uint64) string {
 	v := url.Values{}
-	if unit != "" {
-		v.Set("unit", string(unit))
+	for key, value := range map[string]string{"unit": string(f.Unit), "state": f.State, "from": f.From, "to": f.To} {
+		if value != "" {
+			v.Set(key, value)
+		}
 	}
 	if before > 0 {
 		v.Set("before", strconv.FormatUint(before, 10))

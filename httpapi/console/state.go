@@ -48,7 +48,7 @@ func endOf(j *futago.SessionJob) State {
 		word = string(j.Reason) + ", " + word
 	}
 	look := lookOf(j.Status)
-	if j.Reason == futago.JobSkipped && look == "good" {
+	if (j.Reason == futago.JobSkipped || j.Reason == futago.JobUnmet) && look == "good" {
 		look = "dim"
 	}
 	return State{word, look}

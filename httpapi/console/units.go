@@ -119,7 +119,7 @@ func (c *console) unitPage(w http.ResponseWriter, r *http.Request, who Caller) e
 		return err
 	}
 	b.At = typed(v.Get("at"))
-	at, err := parseTime(b.At, c.o.Now())
+	at, err := parseTime(b.At, c.localNow(r))
 	if err == nil {
 		if at.IsZero() {
 			at = c.o.Now()

@@ -3058,6 +3058,15 @@ components:
           type: string
         nodes:
           type: string
+        notify:
+          items:
+            enum:
+              - start
+              - end
+            type: string
+          type:
+            - array
+            - "null"
         "on":
           type: string
         queue:
@@ -3511,6 +3520,15 @@ components:
           type: string
         nodes:
           type: string
+        notify:
+          items:
+            enum:
+              - start
+              - end
+            type: string
+          type:
+            - array
+            - "null"
         "on":
           type: string
         queue:
@@ -17454,6 +17472,33 @@ paths:
           schema:
             description: Only sessions that have not ended.
             type: boolean
+        - description: Only sessions that ended so. A warning counts as failed.
+          explode: false
+          in: query
+          name: result
+          schema:
+            description: Only sessions that ended so. A warning counts as failed.
+            enum:
+              - succeeded
+              - failed
+              - skipped
+            type: string
+        - description: Only sessions that had not ended before this time.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: Only sessions that had not ended before this time.
+            format: date-time
+            type: string
+        - description: Only sessions that started before this time.
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: Only sessions that started before this time.
+            format: date-time
+            type: string
         - description: "Cursor: sessions with a smaller number."
           explode: false
           in: query

@@ -70,6 +70,7 @@
       if (plural === "nodes") value.scopes ??= []; // otherwise they would stay
       if (newUser) await call("POST", "/api/v1/users", value);
       else await call("PUT", pathOf(target), value, precondition);
+      if (plural === "triggers" && value.schedule) warnings.push(...await nextStarts(target).catch((e) => [e.message]));
       done(t("Saved {}.", `${noun} ${target}`));
     });
     const test = action(async () => report(...await tests[plural](form.read())));
@@ -85,25 +86,53 @@
     form.element.querySelector("input:not([readonly]), select")?.focus();
   }
 
-  // Each target gets monitors of its own, and existing ones stay as they are.
+  const unlessStatus = (status) => (e) => { if (e.status !== status) throw e; };
+
+  // join puts a node in a template's scope.
+  async function join(id, scope, url) {
+    const path = `/api/v1/nodes/${encodeURIComponent(id)}`;
+    const stored = await call("GET", path).catch((e) => { if (e.status !== 404 || !url) throw e; });
+    const node = stored?.reply ?? { id, platform: "other" };
+    if (url) node.variables = { ...node.variables, url };
+    if (scope === "web-site" && !node.variables?.url) throw new Error(t("{}: is required", "URL"));
+    if (node.unmanaged) throw new Error(t("Node {} is unmanaged, so it would not be monitored.", id));
+    if (!await call("GET", `/api/v1/scopes/${scope}`).catch(unlessStatus(404))) await call("PUT", `/api/v1/scopes/${scope}`, { id: scope });
+    node.scopes = [...new Set([...node.scopes ?? [], scope])];
+    await call("PUT", path, node, stored?.etag ? { "If-Match": stored.etag } : {});
+  }
+
+  // As with futago monitor add, a node joins the template's scope, whose monitors are created on first use.
+  // A scope gets the monitors itself, as with futago monitor template --on.
   function templateForm() {
     const templates = JSON.parse(root.dataset.templates);
-    const choice = h("select", { name: "template" }, ...Object.keys(templates).map((name) => h("option", {}, name)));
+    const url = h("input", { name: "url", type: "url", pattern: "https?://[^@\\/]+(/.*)?" }), urlField = h("label", {}, "URL", url);
+    const onchange = () => { url.disabled = choice.value !== "web-site"; urlField.style.display = url.disabled ? "none" : ""; };
+    const choice = h("select", { name: "template", onchange }, ...Object.keys(templates).map((name) => h("option", {}, name)));
     const on = h("input", { name: "on", required: true, value: query.get("on") ?? "" });
+    onchange();
     const onsubmit = action(async () => {
-      let added = 0;
-      for (const m of templates[choice.value]) {
-        const target = on.value.trim(), name = `${m.name}-${target}`;
-        try {
-          await call("PUT", pathOf(name), { ...m, name, on: target }, { "If-None-Match": "*" });
-          added++;
-        } catch (e) {
-          if (e.status !== 412) throw e;
-        }
-      }
-      done(t("Added {} monitors.", added));
+      const target = on.value.trim(), monitors = templates[choice.value];
+      const isScope = await call("GET", `/api/v1/scopes/${encodeURIComponent(target)}`).catch(unlessStatus(404)), scope = isScope ? target : choice.value;
+      const names = monitors.flatMap((m) => [m.name, `${m.name}-${target}`]); // the second form is an earlier release's
+      const stored = (await Promise.all(names.map((name) => call("GET", pathOf(name)).catch(unlessStatus(404))))).filter((s) => s).map((s) => s.reply);
+      const other = stored.find((m) => m.on !== scope);
+      if (other) throw new Error(t("Monitor {} already runs on {}. Add the nodes there, or rename that monitor.", other.name, other.on));
+      if (!isScope) await join(target, scope, url.disabled ? "" : url.value);
+      if (!stored.length) await call("POST", "/api/v1/monitors", monitors.map((m) => ({ ...m, on: scope })));
+      done(`${t("{} is monitored as {}.", target, choice.value)} ${t("Added {} monitors.", stored.length ? 0 : monitors.length)}`);
     });
-    return h("form", { className: "search", onsubmit }, h("label", {}, t("Template"), choice), h("label", {}, t("Node or scope"), on), h("button", { id: "apply" }, t("Apply")));
+    return h("form", { className: "search", onsubmit }, h("label", {}, t("Template"), choice), h("label", {}, t("Node or scope"), on), urlField, h("button", { id: "apply" }, t("Apply")));
+  }
+
+  // nextStarts describes when a stored schedule is due, in the browser's zone, and what is doubtful about it.
+  async function nextStarts(name) {
+    const status = (await call("GET", "/api/v1/triggers")).reply.find((x) => x.name === name);
+    const notes = [status.problem, ...status.warnings ?? []].filter((n) => n);
+    if (!status.next) return notes;
+    const from = new Date(status.next), until = new Date(+from + 31 * 86400e3);
+    const { reply } = await call("GET", `/api/v1/trigger-plan?from=${from.toISOString()}&until=${until.toISOString()}`);
+    const starts = reply.starts.filter((s) => s.trigger === name).slice(0, 5).map((s) => new Date(s.at).toLocaleString("sv", { dateStyle: "short", timeStyle: "short" }));
+    return [t("Next starts: {}.", starts.join(", ")), ...notes];
   }
 
   async function index() {

@@ -22,6 +22,7 @@ const t = (text, ...values) => (window.translations?.[text] ?? text).replaceAll(
   }
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   if (zone) $("zone").textContent = t("times in {}", zone);
+  if (zone) document.cookie = `futago-zone=${zone}; path=/; max-age=31536000; samesite=lax; secure`; // for times that are typed
   $("language").hidden = false;
   $("language").onclick = () => {
     document.cookie = `futago-language=${$("language").lang}; path=/; max-age=31536000; samesite=lax; secure`;
@@ -68,10 +69,13 @@ const t = (text, ...values) => (window.translations?.[text] ?? text).replaceAll(
     const focused = part.contains(at) ? at.id || at.closest("details")?.dataset.keep : "";
     const caret = at?.selectionStart;
     const ticked = [...part.querySelectorAll("input[id]:checked")].map((f) => f.id);
+    const scrollers = () => [...part.querySelectorAll("details, pre, .timeline")].map((e, i) => [e.dataset.keep ?? i, e]);
+    const scrolled = new Map(scrollers().filter(([, e]) => e.scrollLeft || e.scrollTop).map(([key, e]) => [key, [e.scrollLeft, e.scrollTop]]));
     part.innerHTML = html;
     for (const id of ticked) if ($(id)) $(id).checked = true;
     remember(part);
     for (const d of part.querySelectorAll("details")) if (toggled.has(d.dataset.keep)) d.open = toggled.get(d.dataset.keep);
+    for (const [key, e] of scrollers()) if (scrolled.has(key)) e.scrollTo(...scrolled.get(key));
     for (const [id, value] of typed) if ($(id)) $(id).value = value;
     if (focused) {
       const to = $(focused) || part.querySelector(`details[data-keep="${CSS.escape(focused)}"] > summary`);

@@ -82,7 +82,9 @@ function schemaForm(schemas, root, initial) {
     const optionalSection = (key) => !required.includes(key) && typeOf(resolve(properties[key])) === "object" && typeof resolve(properties[key]).additionalProperties !== "object";
     const offer = () => choice.replaceChildren(...keys.filter((key) => optionalSection(key) && !shown.has(key)).map((key) => h("option", { value: key }, ...caption(key))));
     function show(key) {
-      const f = field(properties[key], key, value[key] ?? undefined, required.includes(key));
+      // A new schedule starts in the zone in which the console shows times.
+      const proposed = key === "schedule" && resolve(properties[key]).properties?.time_zone ? { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone } : undefined;
+      const f = field(properties[key], key, value[key] ?? proposed, required.includes(key));
       shown.set(key, f);
       if (optionalSection(key)) f.element.append(button(t("Remove {}", key), () => { shown.delete(key); f.element.remove(); offer(); choice.focus(); }));
       return f.element;

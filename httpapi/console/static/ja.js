@@ -9,6 +9,8 @@ window.translations = {
   "Add": "追加", "Remove": "削除", "Remove {}": "{} を削除", "Remove {}?": "{} を削除しますか？", "section": "セクション", "Add section": "セクションを追加", "such as {}": "例: {}",
   "Working…": "処理中…", "Save": "保存", "Test": "テスト", "Cancel": "キャンセル", "Edit {}": "{} の編集", "New {}": "{}を追加", "Saved {}.": "{} を保存しました。", "Removed {}.": "{} を削除しました。",
   "Template": "テンプレート", "Node or scope": "ノード/スコープ", "Apply": "適用", "Added {} monitors.": "監視を {} 件追加しました。",
+  "{} is monitored as {}.": "{} を {} として監視します。", "Node {} is unmanaged, so it would not be monitored.": "ノード {} は管理対象外のため監視されません。", "Next starts: {}.": "次回の起動: {}",
+  "Monitor {} already runs on {}. Add the nodes there, or rename that monitor.": "監視 {} はすでに {} で動作しています。そこにノードを追加するか、その監視の名前を変更してください。",
   "Name": "名前", "Description": "説明", "Settings": "設定", "Next page": "次のページ", "There are none yet. Start with “New {}”.": "まだありません。「{}を追加」から始めてください。",
   "The stored channel has sent a test message.": "保存済みのチャネルからテストメッセージを送信しました。",
   "{} of the newest {} events match.": "{} 件が一致しました（最新 {} 件中）。", "{}: is required": "{}: 必須です", "alert {}": "アラート {}",

@@ -1,0 +1,63 @@
+package console
+
+import (
+	"cmp"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/textfile"
+)
+
+// zoneCookie holds the time zone in which console.js shows times.
+const zoneCookie = "futago-zone"
+
+// localNow returns the time in the reader's zone. Without JavaScript that is UTC, like the pages.
+func (c *console) localNow(r *http.Request) time.Time {
+	if cookie, err := r.Cookie(zoneCookie); err == nil {
+		if location, err := zone.Load(cookie.Value); err == nil {
+			return c.o.Now().In(location)
+		}
+	}
+	return c.o.Now().UTC()
+}
+
+// parseTime reads a time in the zone of now, or a duration that reaches back from now.
+func parseTime(s string, now time.Time) (time.Time, error) {
+	if s == "" {
+		return time.Time{}, nil
+	}
+	if t, ok := textfile.TimeOrAgo(s, now, now.Location()); ok {
+		return t.UTC(), nil
+	}
+	return time.Time{}, futago.Errorf(futago.CodeInvalid, "%q is not a valid time", s).
+		WithAction("write it like 2026-11-22 03:00, 2026-11-22T03:00:00+09:00, or 15m for fifteen minutes ago")
+}
+
+// parsePeriod reads the fields From and To. They accept times as pages show them: a recent
+// one has no date, and the period includes the second or millisecond in To.
+func parsePeriod(fromText, toText string, now time.Time) (from, to time.Time, err error) {
+	from, errFrom := parseTime(withDate(fromText, now), now)
+	to, errTo := parseTime(withDate(toText, now), now)
+	if _, err := time.Parse(time.DateTime, withDate(toText, now)); err == nil {
+		if strings.Contains(toText, ".") {
+			to = to.Add(time.Millisecond)
+		} else {
+			to = to.Add(time.Second)
+		}
+	}
+	return from, to, cmp.Or(errFrom, errTo)
+}
+
+// withDate gives a time of day with seconds the date of its latest occurrence.
+func withDate(s string, now time.Time) string {
+	if _, err := time.Parse(time.TimeOnly, s); err != nil {
+		return s
+	}
+	if t, err := time.ParseInLocation(time.DateTime, now.Format("2006-01-02 ")+s, now.Location()); err == nil && t.After(now.Add(time.Minute)) {
+		now = now.AddDate(0, 0, -1)
+	}
+	return now.Format("2006-01-02 ") + s
+}
