@@ -56,7 +56,7 @@ func printMonitorStatus(t *tabwriter.Writer, list []monitoring.Status) {
 			at = s.At.Local().Format(time.DateTime)
 		}
 		if len(s.Items) == 0 {
-			row(t, s.Monitor, s.Node, "-", alert.OK, at, "no items")
+			row(t, s.Monitor, s.Node, "-", s.Worst(), at, "no items")
 		}
 		for _, v := range s.Items {
 			row(t, s.Monitor, s.Node, printable(cmp.Or(v.Key, "-")), v.Priority, at, printable(strings.TrimSpace(v.Measurements()+"  "+v.Message)))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/mib"
 )
 
@@ -27,6 +28,17 @@ var eventVariables = map[string]func(view) string{
 		}
 		return v.Custom.Msg
 	},
+}
+
+// labelFilter follows the name of a binding, to get its value's label instead of the number.
+const labelFilter = "|label"
+
+// MinVersion keeps labels from a leader that would expand them to nothing.
+func (r Rule) MinVersion() clusterversion.Version {
+	if strings.Contains(r.Key+r.Message+cmp.Or(r.Threshold, &Threshold{}).Value, labelFilter+"}") {
+		return clusterversion.V3
+	}
+	return clusterversion.V1
 }
 
 // Check validates a rule, including the names of its traps and variables.
@@ -49,7 +61,7 @@ func (c *Compiled) checkNames(names *mib.Table) error {
 	}
 	for _, template := range []string{c.Key, c.Message, cmp.Or(c.Threshold, &Threshold{}).Value} {
 		for _, v := range variable.FindAllStringSubmatch(template, -1) {
-			if name := v[1]; v[2] == "" || !c.event.captures(name) && eventVariables[name] == nil && names.OIDs(name) == nil {
+			if name := v[1]; v[2] == "" || !c.event.captures(name) && eventVariables[name] == nil && names.OIDs(strings.TrimSuffix(name, labelFilter)) == nil {
 				return fmt.Errorf("%s is not a capture, a variable or a name in a MIB", v[0])
 			}
 		}
@@ -75,6 +87,8 @@ func (v variables) get(name string) string {
 		}
 	case eventVariables[name] != nil:
 		return eventVariables[name](v.view)
+	case v.SNMP != nil && strings.HasSuffix(name, labelFilter):
+		return v.names.Label(v.SNMP, strings.TrimSuffix(name, labelFilter))
 	case v.SNMP != nil:
 		return v.names.Binding(v.SNMP, name)
 	}

@@ -2,6 +2,7 @@
 package mib
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"regexp"
@@ -104,6 +105,22 @@ func (t *Table) OIDs(name string) []string {
 	return nil
 }
 
+// Resolve turns a name with an optional index, such as sysUpTime.0, into a numeric OID. It
+// returns any other text unchanged.
+func (t *Table) Resolve(oid string) (string, error) {
+	name, _, _ := strings.Cut(oid, ".")
+	switch oids := t.byName[name]; {
+	case name == "" || numericOID.MatchString(name):
+		return oid, nil
+	case len(oids) == 0:
+		return "", fmt.Errorf("no MIB defines %q; upload its MIB or use the numeric OID", name)
+	case len(oids) > 1:
+		return "", fmt.Errorf("several MIBs define %q; write MODULE::%[1]s", name)
+	default:
+		return oids[0] + oid[len(name):], nil
+	}
+}
+
 // find returns the object with the longest prefix of an OID, and the rest of the OID.
 func (t *Table) find(oid string) (Object, string) {
 	for end := len(oid); end > 0; end = strings.LastIndexByte(oid[:end], '.') {
@@ -140,12 +157,24 @@ func (t *Table) Line(f *futago.SNMPFields) string {
 
 // Binding returns the value of a trap's first binding at or below a name or OID.
 func (t *Table) Binding(f *futago.SNMPFields, name string) string {
+	_, value := t.binding(f, name)
+	return value
+}
+
+// Label is Binding, but returns the value's label if its MIB has one.
+func (t *Table) Label(f *futago.SNMPFields, name string) string {
+	oid, value := t.binding(f, name)
+	o, _ := t.find(oid)
+	return cmp.Or(o.Labels[value], value)
+}
+
+func (t *Table) binding(f *futago.SNMPFields, name string) (oid, value string) {
 	for _, oid := range t.OIDs(name) {
 		for _, v := range f.Varbinds {
 			if rest, ok := strings.CutPrefix(v.OID, oid); ok && (rest == "" || rest[0] == '.') {
-				return v.Value
+				return v.OID, v.Value
 			}
 		}
 	}
-	return ""
+	return "", ""
 }

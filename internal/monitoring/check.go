@@ -96,7 +96,7 @@ func (c *Check) validate() error {
 	case c.Ping != nil:
 		return require(c.Ping.Count >= 0 && c.Ping.Count <= 20, "count: must be between 1 and 20")
 	case c.TCP != nil:
-		return cmp.Or(require(c.TCP.Port != 0, "port: is required"), c.TCP.Banner.validate("banner"), c.TCP.validate())
+		return cmp.Or(require(c.TCP.Port != 0, "port: is required"), c.TCP.Banner.validate("banner"), c.TCP.Trust.validate(), c.TCP.validateStartTLS())
 	case c.DNS != nil:
 		return c.DNS.validate()
 	case c.HTTP != nil:
@@ -111,7 +111,7 @@ func (c *Check) validate() error {
 		v := c.NFS.Version
 		return cmp.Or(validatePath("directory", c.NFS.Directory), require(v == 0 || v == 3 || v == 4, "version: must be 3 or 4"))
 	case c.Prometheus != nil:
-		return cmp.Or(validateURL(c.Prometheus.URL), require(c.Prometheus.Metric != "", "metric: is required"), c.Prometheus.validate())
+		return cmp.Or(validateURL(c.Prometheus.URL), require(c.Prometheus.Metric != "", "metric: is required"), c.Prometheus.Trust.validate(), c.Prometheus.Client.validate())
 	case c.WindowsResource != nil:
 		return require(windowsMetrics[c.WindowsResource.Type] != "", "type: must be cpu, memory or disk")
 	case c.WQL != nil:

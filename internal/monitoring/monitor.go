@@ -40,6 +40,7 @@ type Monitor struct {
 	Check
 	Include    Pattern    `json:"include,omitempty" doc:"Only discovered items whose key matches."`
 	Exclude    Pattern    `json:"exclude,omitempty" doc:"No discovered items whose key matches."`
+	AllowEmpty bool       `json:"allow_empty,omitzero" since:"3" doc:"Finding no items, rows, processes or log files is healthy."`
 	Thresholds Thresholds `json:"thresholds,omitempty" doc:"By metric name."`
 	Overrides  []Override `json:"overrides,omitempty" doc:"Exceptions for nodes and items. Later ones win."`
 }

@@ -30,7 +30,7 @@ func TestInvalidMonitors(t *testing.T) {
 		`http: {url: "ftp://x"}`:         "http.url:",
 		`http: {url: "http://u:p@x"}`:    "credentials",
 		`ping: {host: "{{address}}"}`:    "{{node.address}}",
-		`snmp: {get: sysUpTime.0}`:       "numeric OID",
+		`snmp: {get: sysUpTime..0}`:      "valid OID",
 		`snmp: {get: 1.3.6, table: cpu}`: "exactly one",
 		`log: {path: app.log}`:           "absolute",
 		`log: {path: "/*/app.log"}`:      "wildcards",
@@ -87,7 +87,7 @@ func TestStateChanges(t *testing.T) {
 		"a failure has no hysteresis": {"", "failed 75", "critical ok"},
 		"confirmation":                {"confirm: 3", "95 95 75 95 85 95 10", "- - - - - critical ok"},
 		"no data is not a recovery":   {"", "95 no-data no-data pending 75 1", "critical unknown - - warning ok"},
-		"an outage keeps items":       {"", "a:95,b:1 failed a:95,b:1 b:1", "a:critical critical ok a:ok"},
+		"an outage keeps items":       {"", "a:95,b:1 failed a:95,b:1 b:1", "a:critical critical ok a:removed"},
 		"unused ports":                {"failure: warning", "a:down,b:pending a:down,b:down a:1,b:1 a:down,b:1", "- b:warning b:ok a:warning"},
 		"overrides": {
 			`exclude: ^d, overrides: [{on: linux, key: "a:", thresholds: {value: {warning: 94}}}, {key: "b:", disabled: true}, {on: n2, key: "c:", disabled: true}]`,

@@ -3,7 +3,6 @@ package monitoring
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,14 +14,14 @@ import (
 // Policy turns a monitor's results into verdicts. It is immutable.
 type Policy struct {
 	*Monitor
-	Kind             Type
-	include, exclude *regexp.Regexp
-	overrides        []Override // those of one node
+	selector
+	Kind      Type
+	overrides []Override // those of one node
 }
 
 // NewPolicy compiles a valid monitor.
 func NewPolicy(m *Monitor) *Policy {
-	return &Policy{Monitor: m, Kind: m.Type(), include: m.Include.Regexp(), exclude: m.Exclude.Regexp()}
+	return &Policy{Monitor: m, Kind: m.Type(), selector: Selection{Include: m.Include, Exclude: m.Exclude}.compile()}
 }
 
 // ForNode applies a node's overrides, and reports whether they leave the monitor enabled.
@@ -37,27 +36,15 @@ func (p *Policy) ForNode(nodes *repository.Index, id futago.FacilityID) (_ *Poli
 			own.overrides = append(own.overrides, o)
 			if o.Key == "" {
 				enabled = !o.Disabled
+				continue
 			}
+			if own.keys == nil {
+				own.keys = map[string]bool{}
+			}
+			own.keys[o.Key] = !o.Disabled
 		}
 	}
 	return &own, enabled
-}
-
-// Select removes the excluded items from a result, in place.
-func (p *Policy) Select(r Result) Result {
-	return slices.DeleteFunc(r, func(i Item) bool { return !p.selects(i.Key) })
-}
-
-func (p *Policy) selects(key string) bool {
-	if key == "" {
-		return true
-	}
-	for _, o := range slices.Backward(p.overrides) {
-		if o.Key == key {
-			return !o.Disabled
-		}
-	}
-	return (p.include == nil || p.include.MatchString(key)) && (p.exclude == nil || !p.exclude.MatchString(key))
 }
 
 // ThresholdsOf returns an item's thresholds after overrides.
@@ -103,7 +90,7 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 	case o == NoData || o == Pending:
 		v.Priority, v.NoData, v.Message = alert.Unknown, true, cmp.Or(v.Message, "waiting for the next sample")
 		return v, before.exceeded
-	case o == Failed, o == Absent && len(thresholds) == 0, o == Down && before.used:
+	case o == Failed, o == Absent && !p.allowsZero(item), o == Down && before.used:
 		v.Priority = cmp.Or(p.Failure, alert.Critical)
 	case o == Degraded:
 		v.Priority = alert.Warning
@@ -118,7 +105,7 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 			if priority, reason = t.judge(item.Values[i], slices.Contains(before.exceeded, metric)); priority != alert.OK {
 				exceeded = append(exceeded, metric)
 			}
-		} else if item.Outcome == "" && len(p.Kind.Metrics) <= 1 && t != (Threshold{}) { // checks with several metrics have optional ones
+		} else if item.Outcome == "" && t != (Threshold{}) && !p.optional(metric, thresholds) {
 			priority, reason = alert.Unknown, "there is no numeric value for "+metric
 		}
 		if priority.Rank() > v.Priority.Rank() {
@@ -128,6 +115,53 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 	}
 	v.Message = strings.Join(slices.DeleteFunc(append(reasons, v.Message), func(s string) bool { return s == "" }), "; ")
 	return v, exceeded
+}
+
+// allowsZero reports whether the monitor says what an [Absent] item means.
+func (p *Policy) allowsZero(item Item) bool {
+	thresholds := p.ThresholdsOf(item.Key)
+	return p.AllowEmpty || slices.ContainsFunc(item.Values, func(v Value) bool { return thresholds[v.Metric].judgesZero() })
+}
+
+// optional reports whether a healthy target may lack a metric, as a host without swap does.
+func (p *Policy) optional(metric string, all Thresholds) bool {
+	switch {
+	case len(p.Kind.Metrics) == 0:
+		return false
+	case metric == "certificate_days": // one monitor may cover http:// and https:// sites
+		return p.HTTP != nil && len(all) > 1
+	case p.SNMP != nil:
+		return p.SNMP.Table == "interfaces"
+	}
+	return slices.Contains([]string{"swap_percent", "inodes_percent", "load_per_cpu", "iowait_percent", "steal_percent"}, metric)
+}
+
+// orEmpty gives a result without items its one verdict.
+func (p *Policy) orEmpty(r Result) Result {
+	r = r.OrUnknown("the check found no items, or all are excluded; allow_empty makes that healthy")
+	if p.AllowEmpty && len(r) == 1 && r[0].Empty {
+		return Result{{Message: "no items, as allow_empty permits"}}
+	}
+	return r
+}
+
+// Up returns 0 if the check or one of its items failed, and otherwise 1. It is not known if
+// nothing was checked. Thresholds, warnings and links that are down do not count.
+func (p *Policy) Up(r Result) (up float64, known bool) {
+	for _, item := range p.orEmpty(r) {
+		if item.Outcome == Failed {
+			return 0, true
+		}
+		if item.Outcome == Absent {
+			if v, _ := p.judge(item, &itemState{}); v.Priority != alert.OK {
+				return 0, true
+			}
+		}
+		if item.Outcome != NoData && (item.Outcome != Pending || item.Key != "") {
+			up, known = 1, true
+		}
+	}
+	return up, known
 }
 
 // Judge returns the verdicts of one result without history.

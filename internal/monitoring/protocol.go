@@ -43,6 +43,9 @@ type Assignment struct {
 	Timeout  futago.Duration   `json:"timeout"`
 	Calendar string            `json:"calendar,omitempty"`
 	Check    Check             `json:"check"`
+	// Selection and Charset, which is the node's, are hints that an older agent ignores.
+	Selection Selection `json:"selection,omitzero"`
+	Charset   string    `json:"charset,omitempty"`
 	// Revision identifies the check, so that results of a replaced one are not evaluated.
 	Revision string `json:"revision,omitempty"`
 	// Request is the ID of a test or job that wants one result now.

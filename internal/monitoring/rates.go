@@ -54,7 +54,7 @@ func ProcessCount(n int) Result {
 // OrUnknown replaces an empty result with one that has no data.
 func (r Result) OrUnknown(message string) Result {
 	if len(r) == 0 {
-		return Unknown(message)
+		return Result{{Outcome: NoData, Message: message, Empty: true}}
 	}
 	return r
 }

@@ -9,10 +9,13 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 
 	"golang.org/x/net/http/httpguts"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/legacytls"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -25,12 +28,13 @@ type Endpoint struct {
 // Trust says which server certificates are accepted.
 type Trust struct {
 	CA       string `json:"ca,omitempty" doc:"PEM certificates to trust instead of the system's."`
-	Insecure bool   `json:"insecure,omitempty" doc:"Accept any certificate."`
+	Insecure bool   `json:"insecure,omitempty" doc:"Accept any certificate, and old protocol versions and ciphers."`
 }
 
 // Config returns the TLS configuration for a server.
 func (t Trust) Config(server string) *tls.Config {
-	c := &tls.Config{ServerName: server, InsecureSkipVerify: t.Insecure}
+	c := legacytls.Config(t.Insecure)
+	c.ServerName = server
 	if t.CA != "" {
 		c.RootCAs = x509.NewCertPool()
 		c.RootCAs.AppendCertsFromPEM([]byte(t.CA))
@@ -48,6 +52,36 @@ type Login struct {
 	Password resource.Secret `json:"password,omitempty"`
 }
 
+// Client is how an HTTP client reaches a server, and identifies itself.
+type Client struct {
+	Proxy         string          `json:"proxy,omitzero" since:"3" vars:"url" doc:"An http:// or socks5:// URL."`
+	ProxyUser     string          `json:"proxy_user,omitzero" since:"3"`
+	ProxyPassword resource.Secret `json:"proxy_password,omitzero" since:"3"`
+	ClientCert    string          `json:"client_cert,omitzero" since:"3" doc:"A PEM certificate, followed by any intermediate ones."`
+	ClientKey     resource.Secret `json:"client_key,omitzero" since:"3" doc:"The unencrypted PEM key of client_cert."`
+}
+
+func (c *Client) validate() error {
+	if c.Proxy != "" {
+		u, err := url.Parse(sampleURL(c.Proxy))
+		if err != nil || u.Scheme != "http" && u.Scheme != "socks5" || u.Hostname() == "" {
+			return invalidf("proxy: is not a valid http:// or socks5:// URL")
+		}
+		if u.User != nil {
+			return invalidf("proxy: must not contain credentials; use proxy_user and proxy_password")
+		}
+	}
+	if strings.Contains(string(c.ClientKey), "-----BEGIN") && c.ClientCert != "" { // it is not sealed yet
+		if _, err := tls.X509KeyPair([]byte(c.ClientCert), []byte(c.ClientKey)); err != nil {
+			return invalidf("client_key: does not fit client_cert: %v", err)
+		}
+	}
+	return cmp.Or(require(c.Proxy != "" || c.ProxyUser == "", "proxy_user: needs proxy"), require(c.ProxyUser != "" || c.ProxyPassword == "", "proxy_password: needs proxy_user"),
+		require((c.ClientCert == "") == (c.ClientKey == ""), "client_cert and client_key: give both or neither"),
+		require(!strings.Contains(c.ClientCert, "PRIVATE KEY"), "client_cert: must not contain the key; put it in client_key, which is sealed"),
+		require(c.ClientCert == "" || x509.NewCertPool().AppendCertsFromPEM([]byte(c.ClientCert)), "client_cert: contains no PEM certificate"))
+}
+
 // Ping sends ICMP echo requests.
 type Ping struct {
 	Host  string `json:"host,omitempty" vars:"text" doc:"Default: the node's address."`
@@ -57,10 +91,16 @@ type Ping struct {
 // TCP connects to a port.
 type TCP struct {
 	Endpoint
-	Send   string  `json:"send,omitempty" vars:"text"`
-	Banner Pattern `json:"banner,omitempty" doc:"Must match the first 4 KiB that the server sends."`
-	TLS    bool    `json:"tls,omitempty"`
+	Send     string  `json:"send,omitempty" vars:"text"`
+	Banner   Pattern `json:"banner,omitempty" doc:"Must match the first 4 KiB that the server sends."`
+	TLS      bool    `json:"tls,omitempty"`
+	StartTLS string  `json:"starttls,omitzero" since:"3" doc:"Upgrade to TLS as this protocol does: smtp, lmtp, imap, pop3, ftp, nntp, sieve, ldap or postgres."`
 	Trust
+}
+
+func (t *TCP) validateStartTLS() error {
+	return cmp.Or(oneOf("starttls", t.StartTLS, "smtp", "lmtp", "imap", "pop3", "ftp", "nntp", "sieve", "ldap", "postgres"),
+		require(t.StartTLS == "" || !t.TLS, "starttls: cannot be combined with tls, which encrypts from the start"))
 }
 
 // DNS queries a name server.
@@ -82,6 +122,7 @@ type HTTP struct {
 	Steps []Step `json:"steps,omitempty" doc:"Instead of one request."`
 	Login
 	Trust
+	Client
 	Secrets map[string]resource.Secret `json:"secrets,omitempty" doc:"Sealed variables for URLs, headers and bodies."`
 }
 
@@ -123,7 +164,7 @@ func (h *HTTP) validate() error {
 			known = append(known, s.Expect.Regexp().SubexpNames()...)
 		}
 	}
-	return h.Trust.validate()
+	return cmp.Or(h.Trust.validate(), h.Client.validate())
 }
 
 func (s *Step) validate(variables []string) error {
@@ -139,15 +180,19 @@ func (s *Step) validate(variables []string) error {
 		s.Expect.validate("expect"), s.Reject.validate("reject"))
 }
 
-func validateURL(text string) error {
-	sample := ""
+// sampleURL fills in the variables of a URL.
+func sampleURL(text string) (sample string) {
 	for _, p := range futago.ParseJobText(text) {
 		if sample == "" && p.Variable != "" {
 			sample = "http://"
 		}
 		sample += cmp.Or(p.Literal, "1")
 	}
-	u, err := url.Parse(sample)
+	return sample
+}
+
+func validateURL(text string) error {
+	u, err := url.Parse(sampleURL(text))
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
 		return invalidf("url: is not a valid http:// or https:// URL")
 	}
@@ -156,8 +201,8 @@ func validateURL(text string) error {
 
 // SNMP reads the node with its own SNMP settings. Exactly one of Get, Walk and Table is set.
 type SNMP struct {
-	Get     string  `json:"get,omitempty" vars:"text" doc:"A numeric OID."`
-	Walk    string  `json:"walk,omitempty" vars:"text" doc:"The numeric OID of a table column."`
+	Get     string  `json:"get,omitempty" vars:"text" doc:"An OID, numeric or with a name from a MIB."`
+	Walk    string  `json:"walk,omitempty" vars:"text" doc:"The OID of a table column."`
 	Labels  string  `json:"labels,omitempty" doc:"The column that names the rows of a walk."`
 	Expect  Pattern `json:"expect,omitempty" doc:"Must match each value of a get or walk."`
 	Table   string  `json:"table,omitempty" doc:"cpu, storage, interfaces or processes."`
@@ -169,11 +214,25 @@ var (
 		"": "value", "cpu": "used_percent", "storage": "used_percent free_bytes", "interfaces": "up used_percent " + trafficMetrics, "processes": "count",
 	}
 	numericOID = regexp.MustCompile(`^(\.?[0-2](\.([0-9]{1,10}|\{\{[^{}]+\}\}))+)?$`)
+	namedOID   = regexp.MustCompile(`^([A-Za-z][\w-]*::)?[A-Za-z][\w-]*(\.([0-9]{1,10}|\{\{[^{}]+\}\}))*$`)
 )
 
-func (s *SNMP) validate() error {
+// Named reports whether an OID starts with a name from a MIB.
+func (s SNMP) Named() bool {
+	return slices.ContainsFunc([]string{s.Get, s.Walk, s.Labels}, namedOID.MatchString)
+}
+
+// MinVersion keeps names from a leader that would send them as OIDs.
+func (s SNMP) MinVersion() clusterversion.Version {
+	if s.Named() {
+		return clusterversion.V3
+	}
+	return clusterversion.V1
+}
+
+func (s SNMP) validate() error {
 	oid := func(field, v string) error {
-		return require(len(v) < 1000 && numericOID.MatchString(v), field+": is not a valid numeric OID")
+		return require(len(v) < 1000 && (numericOID.MatchString(v) || namedOID.MatchString(v)), field+": is not a valid OID, such as 1.3.6.1.2.1.1.3.0 or sysUpTime.0")
 	}
 	first := cmp.Or(s.Get, s.Walk, s.Table)
 	return cmp.Or(require(first != "" && first == s.Get+s.Walk+s.Table, "get, walk or table: exactly one is required"),
@@ -225,4 +284,5 @@ type Prometheus struct {
 	Token  resource.Secret   `json:"token,omitempty" doc:"A bearer token."`
 	Login
 	Trust
+	Client
 }

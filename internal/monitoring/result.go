@@ -25,6 +25,7 @@ const (
 type Value struct {
 	Metric string  `json:"metric"`
 	Value  float64 `json:"value"`
+	Unit   string  `json:"unit,omitempty" doc:"As a plugin gave it. Built-in metrics have theirs in their names."`
 }
 
 // String formats the value as metric=number.
@@ -35,6 +36,29 @@ func number(v float64) string {
 		return strconv.FormatFloat(v, 'g', 3, 64)
 	}
 	return strconv.FormatFloat(math.Round(v*100)/100, 'f', -1, 64)
+}
+
+// quantity formats a number with the metric's unit, for a message.
+func (v Value) quantity(n float64) string {
+	scaled := func(step float64, units ...string) string {
+		for ; math.Abs(n) >= step && len(units) > 1; units = units[1:] {
+			n /= step
+		}
+		return number(n) + " " + units[0]
+	}
+	switch suffix := v.Metric[max(0, strings.LastIndexByte(v.Metric, '_')):]; {
+	case v.Unit == "%", v.Unit == "" && suffix == "_percent":
+		return number(n) + "%"
+	case v.Unit != "":
+		return number(n) + " " + v.Unit
+	case suffix == "_bytes":
+		return scaled(1024, "B", "KiB", "MiB", "GiB", "TiB")
+	case suffix == "_bps":
+		return scaled(1000, "bit/s", "kbit/s", "Mbit/s", "Gbit/s")
+	case suffix == "_ms", suffix == "_days":
+		return number(n) + " " + suffix[1:]
+	}
+	return number(n)
 }
 
 // ParseNumber accepts only finite numbers.
@@ -55,7 +79,7 @@ const (
 	NoData   Outcome = "no-data"  // the check could not find out
 	// Pending changes no alert: a rate needs a second sample, or an agent may still reconnect.
 	Pending Outcome = "pending"
-	// Absent is a failure unless a threshold on the item's values says what is acceptable.
+	// Absent is a count of zero. It is a failure unless the monitor says what zero means.
 	Absent Outcome = "absent"
 	// Down is a failure only for an item that has been seen healthy, such as a port in use.
 	Down Outcome = "down"
@@ -67,11 +91,13 @@ type Item struct {
 	Outcome Outcome `json:"outcome,omitempty"`
 	Message string  `json:"message,omitempty"`
 	Values  []Value `json:"values,omitempty"`
+	// Empty says that the check ran and has no data because it found no items.
+	Empty bool `json:"empty,omitempty"`
 }
 
 // With returns the item with one more value.
 func (i Item) With(metric string, v float64) Item {
-	i.Values = append(i.Values, Value{metric, v})
+	i.Values = append(i.Values, Value{Metric: metric, Value: v})
 	return i
 }
 
@@ -95,7 +121,7 @@ func (r Result) complete() bool { return len(r) != 1 || r[0].Key != "" || r[0].O
 // Bounded enforces the limits in place, drops values that are not finite, and makes keys unique.
 func (r Result) Bounded() Result {
 	if len(r) > MaxItems {
-		return Unknown(fmt.Sprintf("the check returned %d items; the limit is %d", len(r), MaxItems))
+		return Unknown(fmt.Sprintf("the check returned %d items; the limit is %d, so select some with include or exclude", len(r), MaxItems))
 	}
 	seen := map[string]int{}
 	for i := range r {
@@ -109,7 +135,7 @@ func (r Result) Bounded() Result {
 		}
 		seen[item.Key]++
 		item.Message = Clip(item.Message, maxMessage)
-		item.Values = slices.DeleteFunc(item.Values, func(v Value) bool { return !finite(v.Value) || len(v.Metric) > maxName })
+		item.Values = slices.DeleteFunc(item.Values, func(v Value) bool { return !finite(v.Value) || len(v.Metric)+len(v.Unit) > maxName })
 		item.Values = item.Values[:min(len(item.Values), MaxValues)]
 	}
 	return r

@@ -20,6 +20,12 @@ type Sample struct {
 	At time.Time
 }
 
+// The series monitor_up has [Policy.Up] for every type of check.
+const (
+	UpType   = "monitor"
+	UpMetric = "up"
+)
+
 // History stores samples.
 type History interface {
 	// Add must not block.

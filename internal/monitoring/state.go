@@ -16,10 +16,12 @@ type State struct {
 type itemState struct {
 	last     Verdict
 	priority alert.Priority // as signalled
+	message  string         // as signalled
 	exceeded []string       // metrics that keep the alert open until they recover
 	streak   int            // consecutive results that were worse than signalled
 	noData   bool           // as signalled
 	resend   bool
+	pending  bool // the last result
 	used     bool // it has been seen other than Down
 	listed   bool // by the current result
 }
@@ -39,7 +41,7 @@ func (s *State) Len() int { return len(s.items) }
 func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	i := s.item(a.Key)
 	i.last = Verdict{Key: a.Key, Priority: a.Priority, NoData: a.NoData, Message: a.Message}
-	i.priority, i.noData, i.used = a.Priority, a.NoData, true
+	i.priority, i.message, i.noData, i.used = a.Priority, a.Message, a.NoData, true
 	if i.exceeded = a.Exceeded; a.Exceeded == nil {
 		i.exceeded = exceededInMessage(p, a)
 	}
@@ -83,34 +85,81 @@ func (s *State) Reconcile(open func(key string) bool) {
 
 // Observe takes a result and returns the confirmed changes.
 func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
+	complete := r.complete()
+	r = p.orEmpty(r)
+	complete = complete || r.complete()
 	for _, item := range r {
-		if i := s.item(item.Key); i.observe(p, item) {
+		i := s.item(item.Key)
+		if exceeded := i.exceeded; i.observe(p, item) {
 			v := i.last
-			v.Exceeded = append([]string{}, i.exceeded...) // never nil
+			v.Exceeded, i.message = append([]string{}, i.exceeded...), v.Message // never nil
+			if metric := p.unjudged(item, exceeded); v.Priority == alert.OK && metric != "" {
+				v.Priority, v.Message = alert.Removed, metric+" is no longer measured, or has no threshold"
+			}
 			changes = append(changes, v)
 		}
 	}
 	kept := s.items[:0]
 	for _, i := range s.items {
 		switch key := i.last.Key; {
-		case i.listed || !r.complete() && p.selects(key):
+		case i.listed || !complete && p.selects(key):
 			i.listed = false
 			kept = append(kept, i)
 		case i.priority == alert.OK:
-		case key == "":
+		case key == "" && len(i.exceeded) == 0: // the whole check had failed, and works again
 			changes = append(changes, Verdict{Priority: alert.OK})
+		case key != "" && p.lists(key):
+			changes = append(changes, Verdict{Key: key, Priority: alert.OK, Message: "the query no longer matches"})
 		default:
-			changes = append(changes, Verdict{Key: key, Priority: alert.OK, Message: "the item no longer exists or is excluded"})
+			changes = append(changes, Verdict{Key: key, Priority: alert.Removed, Message: "the item no longer exists or is excluded"})
 		}
 	}
 	s.items = kept
 	return changes
 }
 
+// unjudged returns one of the metrics that was not compared with a threshold, if any.
+func (p *Policy) unjudged(item Item, metrics []string) string {
+	for _, metric := range metrics {
+		if p.ThresholdsOf(item.Key)[metric] == (Threshold{}) || !slices.ContainsFunc(item.Values, func(v Value) bool { return v.Metric == metric }) {
+			return metric
+		}
+	}
+	return ""
+}
+
+// lists reports whether the check returns an item only while it is a problem, so that its
+// absence is the recovery.
+func (p *Policy) lists(key string) bool {
+	return p.PromQL != nil && len(p.ThresholdsOf(key)) == 0 && p.selects(key)
+}
+
+// Retire forgets all items, and returns the keys of those that had a problem.
+func (s *State) Retire() (keys []string) {
+	for i := range s.items {
+		if s.items[i].priority != alert.OK {
+			keys = append(keys, s.items[i].last.Key)
+		}
+	}
+	s.items = nil
+	return keys
+}
+
+// Refresh returns the open problems whose messages have changed since they were signalled.
+func (s *State) Refresh() (changed []Verdict) {
+	for k := range s.items {
+		i := &s.items[k]
+		if i.priority != alert.OK && i.last.Priority != alert.OK && i.last.NoData == i.noData && !i.pending && i.last.Message != i.message {
+			i.message, changed = i.last.Message, append(changed, i.last)
+		}
+	}
+	return changed
+}
+
 func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	v, exceeded := p.judge(item, i)
 	i.last, i.listed, i.used = v, true, i.used || item.Outcome != Down && item.Outcome != NoData
-	if item.Outcome == Pending {
+	if i.pending = item.Outcome == Pending; i.pending {
 		return false
 	}
 	if v.Priority.Rank() > i.priority.Rank() || v.NoData && !i.noData {

@@ -21,8 +21,11 @@ type Status struct {
 	Items   []Verdict         `json:"items"`
 }
 
-// Worst returns the highest priority of the items.
+// Worst returns the highest priority of the items. Without any, the state is unknown.
 func (s *Status) Worst() alert.Priority {
+	if len(s.Items) == 0 {
+		return alert.Unknown
+	}
 	worst := alert.OK
 	for _, v := range s.Items {
 		if v.Priority.Rank() > worst.Rank() {

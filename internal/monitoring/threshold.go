@@ -25,6 +25,13 @@ func (t Threshold) exceeds(v float64, limit *float64) bool {
 	return limit != nil && (t.Below && v < *limit || !t.Below && v > *limit)
 }
 
+// judgesZero reports whether the threshold says what a count of zero means: it is a lower
+// limit, or it allows nothing but zero.
+func (t Threshold) judgesZero() bool {
+	limit := cmp.Or(t.Warning, t.Critical)
+	return limit != nil && (t.Below || *limit < 1)
+}
+
 func (all Thresholds) validate(metrics []string) error {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		t := all[name]
@@ -58,5 +65,5 @@ func (t Threshold) judge(v Value, exceeded bool) (p alert.Priority, reason strin
 	default:
 		p, limit = alert.Critical, t.Recover
 	}
-	return p, fmt.Sprintf("%s is %s (%s %s)", v.Metric, number(v.Value), side, number(*limit))
+	return p, fmt.Sprintf("%s is %s (%s %s)", v.Metric, v.quantity(v.Value), side, v.quantity(*limit))
 }

@@ -55,6 +55,8 @@ type Source struct {
 	// Visible, if set, limits the nodes. Only, if set, limits them to one.
 	Visible func(futago.FacilityID) bool
 	Only    futago.FacilityID
+	// Unfed, if set, is told whether a query has selectors and they found no sample.
+	Unfed *bool
 }
 
 func (s Source) sees(node futago.FacilityID) bool {

@@ -183,7 +183,8 @@ func (*seriesSet) Warnings() annotations.Annotations { return nil }
 
 // evaluate runs a range query, or an instant one if step is 0. The result is only valid within use.
 func (s Source) evaluate(ctx context.Context, query string, start, end time.Time, step time.Duration, use func(*promql.Result)) (err error) {
-	if _, err := parse(query, end.Sub(start)); err != nil {
+	expr, err := parse(query, end.Sub(start))
+	if err != nil {
 		return err
 	}
 	var q promql.Query
@@ -197,6 +198,9 @@ func (s Source) evaluate(ctx context.Context, query string, start, end time.Time
 	}
 	defer q.Close()
 	result := q.Exec(ctx)
+	if s.Unfed != nil {
+		*s.Unfed = q.Stats().Samples.TotalSamples == 0 && len(parser.ExtractSelectors(expr)) > 0
+	}
 	if ours, ok := errors.AsType[*futago.Error](result.Err); ok {
 		return ours
 	} else if result.Err == nil {

@@ -1,11 +1,20 @@
 package http
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
+	"io"
 	"net/http"
+	"net/url"
 	"slices"
+	"strings"
+
+	"github.com/futago/futago/internal/legacytls"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/webpage"
 )
 
 // Request customises a check. The zero value is the request of [Probe.Look].
@@ -35,7 +44,63 @@ type Response struct {
 
 // Exchange is Look with a custom request. It returns what it received, also with an error.
 func (p Probe) Exchange(ctx context.Context, r Request) (Response, error) {
-	var out Response
-	err := p.exchange(ctx, r, &out)
-	return out, err
+	c := call{Request: r, Options: webpage.Options{TLS: legacytls.Config(p.Insecure)}}
+	c.TLS.RootCAs = r.Roots
+	err := p.exchange(ctx, &c)
+	return c.Response, err
+}
+
+// Fetch is Exchange for this module's monitors.
+func (p Probe) Fetch(ctx context.Context, _ private.Key, r Request, o webpage.Options) (Response, webpage.Page, error) {
+	c := call{Request: r, Options: o}
+	err := p.exchange(ctx, &c)
+	return c.Response, c.page, err
+}
+
+// call is one request with its redirects, and what has been received.
+type call struct {
+	Request
+	webpage.Options
+	Response Response
+	page     webpage.Page
+	// elsewhere is the other host that a redirect has led to.
+	elsewhere string
+}
+
+// describe names the target in a message.
+func (c *call) describe(u *url.URL) string {
+	at := u.Redacted()
+	if c.elsewhere != "" {
+		at += " (redirected to " + c.elsewhere + ")"
+	}
+	if c.Proxy != nil {
+		at += " (through proxy " + c.Proxy.Host + ")"
+	}
+	return at
+}
+
+// read also reads a body that is not searched, because one that ends early is a failure.
+func (c *call) read(res *http.Response, contains bool) error {
+	kind, keep := res.Header.Get("Content-Type"), contains || c.Read > 0
+	if !keep && (strings.HasPrefix(kind, "text/event-stream") || strings.HasPrefix(kind, "multipart/x-mixed-replace")) {
+		c.page.Unfinished = true
+		return nil
+	}
+	body, err := webpage.Decompress(res.Body, res.Header.Values("Content-Encoding"))
+	if err != nil && (keep || !errors.Is(err, webpage.ErrEncoding)) {
+		return err
+	}
+	limit := cmp.Or(c.Read, MaxText)
+	if keep {
+		if c.Response.Body, err = io.ReadAll(io.LimitReader(body, limit)); err != nil {
+			return err
+		}
+		limit = 0
+	}
+	rest, err := io.Copy(io.Discard, io.LimitReader(body, limit+c.Drain+1))
+	c.page.Partial, c.page.Unfinished = rest > 0, rest > limit+c.Drain
+	if err == nil && (contains || c.Text) {
+		c.page.Text, err = webpage.Decode(c.Response.Body, kind)
+	}
+	return err
 }

@@ -2,18 +2,18 @@
 package http
 
 import (
+	"bytes"
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"net"
 	"net/http"
+	"net/http/cookiejar"
 	"net/http/httptrace"
 	"net/url"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -21,6 +21,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/webpage"
 	"github.com/futago/futago/probes/network"
 )
 
@@ -60,7 +61,7 @@ const (
 	// MaxText is how much of an answer is searched, in bytes.
 	MaxText      = 64 << 10
 	maxHeader    = 64 << 10
-	maxRedirects = 5
+	maxRedirects = 20
 )
 
 // Probe makes a GET request over a connection of its own, by HTTP/1.1, without a proxy.
@@ -74,29 +75,30 @@ type Probe struct {
 }
 
 // Look makes the request. It follows redirects to the same host name, whatever the port; one
-// that leads elsewhere is an answer like any other. What is wrong, the wrapped [Failure] tells
+// that leads elsewhere is healthy unless a text is expected. What is wrong, the wrapped [Failure] tells
 // programs.
 func (p Probe) Look(ctx context.Context) error {
-	return p.exchange(ctx, Request{}, &Response{})
+	_, err := p.Exchange(ctx, Request{})
+	return err
 }
 
-func (p Probe) exchange(ctx context.Context, r Request, out *Response) error {
+func (p Probe) exchange(ctx context.Context, r *call) error {
 	u, err := url.Parse(p.URL)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
 		return futago.Errorf(futago.CodeInvalid, "%q is not a valid HTTP URL", p.URL)
 	}
 	start := time.Now()
-	f := p.look(ctx, u, r, out)
+	f := p.look(ctx, u, r)
 	if f == nil {
 		return nil
 	}
 	if f.Err != nil && ctx.Err() != nil { // whatever broke off then
 		f.Err = ctx.Err()
 	}
-	return p.explain(u.Redacted(), f, time.Since(start))
+	return p.explain(r.describe(u), f, r.page.Partial, time.Since(start))
 }
 
-func (p Probe) look(ctx context.Context, u *url.URL, r Request, out *Response) *Failure {
+func (p Probe) look(ctx context.Context, u *url.URL, r *call) *Failure {
 	var stage atomic.Value // the trace's calls come from other goroutines
 	stage.Store(StageName)
 	fail := func(err error) *Failure { return &Failure{Stage: stage.Load().(Stage), Err: err} }
@@ -122,20 +124,12 @@ func (p Probe) look(ctx context.Context, u *url.URL, r Request, out *Response) *
 		return fail(err)
 	}
 	req.Header.Set("User-Agent", "futago-monitor")
+	req.Header.Set("Accept", "*/*")
 	maps.Copy(req.Header, r.Header)
 	req.Host = cmp.Or(r.Header.Get("Host"), req.Host)
-	client := http.Client{
-		Jar: r.Jar,
-		Transport: &http.Transport{
-			DialContext: dial, DisableKeepAlives: true, DisableCompression: true, MaxResponseHeaderBytes: maxHeader,
-			TLSClientConfig: &tls.Config{InsecureSkipVerify: p.Insecure, RootCAs: r.Roots}, //nolint:gosec // where the operator says so
-		},
-		CheckRedirect: func(next *http.Request, before []*http.Request) error {
-			if len(before) > maxRedirects || !strings.EqualFold(next.URL.Hostname(), u.Hostname()) || slices.Contains(r.Status, next.Response.StatusCode) {
-				return http.ErrUseLastResponse
-			}
-			return nil
-		},
+	client := http.Client{Jar: r.Jar, Transport: transport{dial, r.TLS, r.Proxy}, CheckRedirect: r.redirect}
+	if r.Jar == nil {
+		client.Jar, _ = cookiejar.New(nil) // never fails; some redirects end only with a cookie
 	}
 	res, err := client.Do(req)
 	if err != nil {
@@ -145,31 +139,40 @@ func (p Probe) look(ctx context.Context, u *url.URL, r Request, out *Response) *
 		return fail(err)
 	}
 	defer res.Body.Close()
-	out.Status, out.TLS = res.StatusCode, res.TLS
-	if !r.accepts(res.StatusCode) {
+	if r.Response.Status, r.Response.TLS = res.StatusCode, res.TLS; !r.accepts(res.StatusCode) {
 		return &Failure{Stage: StageStatus, Status: res.StatusCode}
 	}
-	if p.Contains == "" && r.Read == 0 {
-		return nil
-	}
-	out.Body, err = io.ReadAll(io.LimitReader(res.Body, cmp.Or(r.Read, MaxText)))
-	switch {
-	case strings.Contains(string(out.Body), p.Contains) && (err == nil || r.Read == 0):
-		return nil
-	case err != nil:
+	if err := r.unfollowed(res, p.Contains != "" || r.Read > 0); err != nil {
 		return fail(err)
 	}
-	return &Failure{Stage: StageText, Status: res.StatusCode}
+	if err := r.read(res, p.Contains != ""); err != nil {
+		return fail(err)
+	}
+	if !strings.Contains(r.page.Text, p.Contains) && !bytes.Contains(r.Response.Body, []byte(p.Contains)) {
+		return &Failure{Stage: StageText, Status: res.StatusCode}
+	}
+	return nil
 }
 
 // explain says what a failure means for the operator, after the look has taken so long.
-func (p Probe) explain(at string, f *Failure, took time.Duration) error {
+func (p Probe) explain(at string, f *Failure, partial bool, took time.Duration) error {
 	wrap := func(code futago.Code, action, format string, args ...any) error {
 		return futago.Errorf(code, format, args...).Wrap(f).WithAction("%s", action)
 	}
 	timeout, ok := errors.AsType[net.Error](f.Err)
 	silent := ok && timeout.Timeout()
 	took = took.Round(time.Millisecond)
+	_, redirected := errors.AsType[redirectError](f.Err)
+	switch {
+	case redirected:
+		return wrap(futago.CodeUnavailable, "check the server's redirects, or list the status as healthy", "%s did not lead to a page", at)
+	case errors.Is(f.Err, webpage.ErrEncoding):
+		return wrap(futago.CodeInvalid, "have the server send gzip or no compression", "the response of %s cannot be searched", at)
+	case errors.Is(f.Err, io.ErrUnexpectedEOF) && f.Stage == StageAnswer:
+		return wrap(futago.CodeUnavailable, "see the web server's log", "%s sent an invalid response, which ended early", at)
+	case partial && f.Stage == StageText:
+		at += ", as far as it was searched,"
+	}
 	switch f.Stage {
 	case StageName:
 		return wrap(futago.CodeUnavailable, "check the name, and this host's name servers", "the host name of %s does not resolve", at)
@@ -185,7 +188,11 @@ func (p Probe) explain(at string, f *Failure, took time.Duration) error {
 		if silent {
 			return wrap(futago.CodeUnavailable, "the web server hangs: check its processes, and restart it", "%s accepts connections but did not complete the TLS handshake within %s", at, took)
 		}
-		return wrap(futago.CodeUnavailable, "check its certificate and expiry date; insecure disables verification", "the TLS handshake with %s failed", at)
+		action := "check its certificate and expiry date; insecure disables verification"
+		if p.Insecure {
+			action = "check that it offers TLS 1.0 or later with RSA or ECDHE, and whether it needs a client certificate"
+		}
+		return wrap(futago.CodeUnavailable, action, "the TLS handshake with %s failed", at)
 	case StageAnswer:
 		if silent {
 			return wrap(futago.CodeUnavailable, "the web server hangs: check its processes, and restart it", "%s accepts connections but did not answer within %s", at, took)

@@ -49,7 +49,7 @@ func (p Probe) Query(ctx context.Context) (offset time.Duration, stratum int, _ 
 		return 0, 0, futago.Errorf(futago.CodeUnavailable, "no response from time server %s", p.Server).Wrap(cmp.Or(ctx.Err(), network.Cause(err)))
 	case r.Stratum == 0 && (code == "RATE" || code == "DENY" || code == "RSTR"):
 		return 0, 0, futago.Errorf(futago.CodeForbidden, "time server %s refused the request (%s)", p.Server, code)
-	case r.Flags>>6 == unsynchronised || r.Stratum == 0 || r.Stratum > 15:
+	case r.Flags>>6 == unsynchronised || r.Stratum == 0 || r.Stratum > 15 || r.Transmit == 0:
 		return 0, 0, futago.Errorf(futago.CodeUnavailable, "time server %s is not synchronised", p.Server)
 	}
 	return (difference(r.Receive, sent) + difference(r.Transmit, time.Now())) / 2, int(r.Stratum), nil

@@ -14,6 +14,7 @@ import (
 	"github.com/gosnmp/gosnmp"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/network"
 )
 
@@ -50,7 +51,13 @@ func (p Probe) Look(ctx context.Context) error {
 
 // Read is Look, and returns the variables.
 func (p Probe) Read(ctx context.Context) (Reading, error) {
-	c, r := p.client(ctx), Reading{}
+	return p.ReadText(ctx, private.Key{}, func(_ string, b []byte) (string, bool) { return string(b), utf8.Valid(b) })
+}
+
+// ReadText is Read for this module's monitors. Decode returns the text of an octet string,
+// or false if it is binary.
+func (p Probe) ReadText(ctx context.Context, _ private.Key, decode func(oid string, b []byte) (string, bool)) (Reading, error) {
+	c, r := &session{GoSNMP: p.client(ctx), decode: decode}, Reading{}
 	err := c.Connect()
 	if err == nil {
 		conn := c.Conn
@@ -58,10 +65,10 @@ func (p Probe) Read(ctx context.Context) (Reading, error) {
 		defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	}
 	for i := 0; err == nil && i < len(p.Get); i++ {
-		r[p.Get[i]], err = get(c, p.Get[i])
+		r[p.Get[i]], err = c.get(p.Get[i])
 	}
 	for i := 0; err == nil && i < len(p.Walk); i++ {
-		r[p.Walk[i]], err = walk(c, "."+strings.TrimPrefix(p.Walk[i], ".")+".")
+		r[p.Walk[i]], err = c.walk("." + strings.TrimPrefix(p.Walk[i], ".") + ".")
 	}
 	if err != nil {
 		return nil, futago.Errorf(futago.CodeUnavailable, "SNMP request to %s failed", netip.AddrPortFrom(p.Address, c.Port)).
@@ -85,6 +92,7 @@ func (p Probe) client(ctx context.Context) *gosnmp.GoSNMP {
 	c := &gosnmp.GoSNMP{
 		Context: ctx, Target: p.Address.String(), Port: cmp.Or(a.Port, 161), Version: versions[a.Version], Community: cmp.Or(a.Community.Reveal(), "public"),
 		Timeout: cmp.Or(a.Timeout.D(), 3*time.Second), Retries: cmp.Or(a.Retries, 2),
+		UseUnconnectedUDPSocket: true, // a device with several addresses may reply from another
 	}
 	if u := a.User; u != nil && c.Version == gosnmp.Version3 {
 		c.SecurityModel, c.SecurityParameters = gosnmp.UserSecurityModel, &gosnmp.UsmSecurityParameters{
@@ -107,29 +115,55 @@ func bindings(reply *gosnmp.SnmpPacket, err error) ([]gosnmp.SnmpPDU, error) {
 		return nil, err
 	case reply.Error != gosnmp.NoError:
 		return nil, errors.New(reply.Error.String())
+	case len(reply.Variables) == 0:
+		return nil, errors.New("the reply has no variables")
 	}
 	return reply.Variables, nil
 }
 
-func get(c *gosnmp.GoSNMP, oid string) (map[string]Variable, error) {
+// session is the requests of one check.
+type session struct {
+	*gosnmp.GoSNMP
+	decode func(oid string, b []byte) (string, bool)
+	// bulkWorked and bulkFailed say what has happened to bulk requests so far.
+	bulkWorked, bulkFailed bool
+}
+
+// next returns the variables after an OID, and the number to ask for next time. If a bulk request
+// fails it asks for fewer, and at last for one: agents refuse large replies, and networks drop them.
+func (c *session) next(oid string, count uint32) ([]gosnmp.SnmpPDU, uint32, error) {
+	retries := c.Retries
+	for c.Retries = 0; count > 1 && c.Context.Err() == nil; count /= 5 {
+		if list, _ := bindings(c.GetBulk([]string{oid}, 0, count)); len(list) > 0 {
+			c.Retries, c.bulkWorked = retries, true
+			return list, count, nil
+		}
+		c.bulkFailed = true
+	}
+	c.Retries = retries
+	list, err := bindings(c.GetNext([]string{oid}))
+	return list, 1, err
+}
+
+func (c *session) get(oid string) (map[string]Variable, error) {
 	list, err := bindings(c.Get([]string{oid}))
 	if len(list) == 0 || list[0].Value == nil {
 		return nil, err
 	}
-	return map[string]Variable{"": convert(list[0])}, nil
+	return map[string]Variable{"": c.convert(list[0])}, nil
 }
 
 // walk differs from the library's in that an error status is not the end of the table:
 // missing rows would resolve their alerts.
-func walk(c *gosnmp.GoSNMP, prefix string) (map[string]Variable, error) {
-	next := func(oids []string) (*gosnmp.SnmpPacket, error) { return c.GetBulk(oids, 0, 25) }
-	if c.Version == gosnmp.Version1 {
-		next = c.GetNext
+func (c *session) walk(prefix string) (map[string]Variable, error) {
+	count := uint32(25)
+	if c.Version == gosnmp.Version1 || c.bulkFailed && !c.bulkWorked {
+		count = 1
 	}
 	rows := map[string]Variable{}
 	for last := strings.TrimSuffix(prefix, "."); len(rows) <= maxRows; {
-		list, err := bindings(next([]string{last}))
-		if len(list) == 0 {
+		list, worked, err := c.next(last, count)
+		if count = worked; len(list) == 0 {
 			return rows, err
 		}
 		for _, v := range list {
@@ -140,17 +174,21 @@ func walk(c *gosnmp.GoSNMP, prefix string) (map[string]Variable, error) {
 			if _, repeated := rows[index]; repeated {
 				return nil, fmt.Errorf("the agent returned %s twice", v.Name)
 			}
-			rows[index], last = convert(v), v.Name
+			rows[index], last = c.convert(v), v.Name
 		}
 	}
 	return nil, fmt.Errorf("%s has more than %d rows", prefix, maxRows)
 }
 
-func convert(v gosnmp.SnmpPDU) Variable {
-	if b, ok := v.Value.([]byte); ok && utf8.Valid(b) {
-		return Variable{Text: strings.TrimRight(string(b[:min(len(b), maxText)]), "\x00")}
-	} else if ok {
+func (c *session) convert(v gosnmp.SnmpPDU) Variable {
+	if b, ok := v.Value.([]byte); ok {
+		if text, ok := c.decode(v.Name, b); ok {
+			return Variable{Text: strings.TrimRight(strings.ToValidUTF8(text[:min(len(text), maxText)], ""), "\x00")}
+		}
 		return Variable{Text: fmt.Sprintf("% X", b[:min(len(b), maxText/3)])}
+	}
+	if v.Value == nil {
+		return Variable{}
 	}
 	return Variable{fmt.Sprint(v.Value), counterBits[v.Type]}
 }

@@ -7,12 +7,13 @@ import (
 	"crypto/tls"
 	"database/sql"
 	"fmt"
+	"time"
 
 	"github.com/futago/futago"
 )
 
 const (
-	maxRows  = 2000
+	maxRows  = 20_000
 	maxBytes = 8 << 20 // received on one connection
 )
 
@@ -51,10 +52,26 @@ func (p Probe) Rows(ctx context.Context) (columns []string, rows [][]string, _ e
 		return nil, nil, futago.Errorf(futago.CodeUnavailable, "cannot connect to %s at %s", p.Driver, p.Host).Wrap(cmp.Or(ctx.Err(), err))
 	}
 	defer func() { _ = tx.Rollback() }()
+	if p.Driver == "mysql" {
+		limitMySQL(ctx, tx)
+	}
 	if columns, rows, err = p.query(ctx, tx); err != nil {
 		return nil, nil, futago.Errorf(futago.CodeUnavailable, "the query failed on %s at %s", p.Driver, p.Host).Wrap(cmp.Or(ctx.Err(), err))
 	}
 	return columns, rows, nil
+}
+
+// limitMySQL has the server end the query just after the check's deadline. The driver only
+// closes the connection, which a running query does not notice.
+func limitMySQL(ctx context.Context, tx *sql.Tx) {
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return
+	}
+	limit := max(0, time.Until(deadline)) + 100*time.Millisecond
+	if _, err := tx.ExecContext(ctx, fmt.Sprintf("SET SESSION max_statement_time = %.3f", limit.Seconds())); err != nil { // not MariaDB
+		_, _ = tx.ExecContext(ctx, fmt.Sprintf("SET SESSION max_execution_time = %d", limit.Milliseconds())) // MySQL before 5.7 has no limit
+	}
 }
 
 func (p Probe) query(ctx context.Context, tx *sql.Tx) (columns []string, table [][]string, _ error) {

@@ -1,13 +1,19 @@
 package hostchecks
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os/exec"
 	"strings"
 	"time"
 
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"github.com/futago/futago/internal/charset"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -32,7 +38,38 @@ func (b *limitedBuffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func execute(ctx context.Context, c *monitoring.Command) (output, error) {
+// text decodes the output before it is parsed, because a character of Shift_JIS may contain the byte of |.
+func (b *limitedBuffer) text(setting string) string {
+	data, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), b.data) // invalid characters are replaced
+	if end := bytes.LastIndexAny(data, " \n"); b.truncated && end > 0 {
+		data = data[:end] // half a number is a wrong one
+	}
+	text, _ := charset.Decode(data, setting)
+	return text
+}
+
+var errTimeout = errors.New("timed out and was killed")
+
+// withGrace returns a context that ends a little after ctx times out. Plugins have their own
+// timeout, by default the same as a monitor's, and then print what they were waiting for.
+func withGrace(ctx context.Context) (context.Context, context.CancelFunc) {
+	deadline, limited := ctx.Deadline()
+	if !limited {
+		return context.WithCancel(ctx)
+	}
+	longer, cancel := context.WithDeadline(context.WithoutCancel(ctx), deadline.Add(min(time.Second, time.Until(deadline)/4)))
+	stop := context.AfterFunc(ctx, func() {
+		if errors.Is(ctx.Err(), context.Canceled) && time.Now().Before(deadline) {
+			cancel()
+		}
+	})
+	return longer, func() {
+		stop()
+		cancel()
+	}
+}
+
+func execute(ctx context.Context, c *monitoring.Command, setting string) (output, error) {
 	var stdout, stderr limitedBuffer
 	cmd := exec.CommandContext(ctx, c.Run[0], c.Run[1:]...)
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &stdout, &stderr, 500*time.Millisecond
@@ -44,18 +81,22 @@ func execute(ctx context.Context, c *monitoring.Command) (output, error) {
 	}
 	switch err := cmd.Run(); {
 	case ctx.Err() != nil:
-		return output{}, fmt.Errorf("%s timed out and was killed", c.Run[0])
+		return output{stdout: stdout.text(setting)}, fmt.Errorf("%s %w", c.Run[0], errTimeout)
 	case cmd.ProcessState.ExitCode() < 0:
 		return output{}, fmt.Errorf("%s failed: %w", c.Run[0], err)
 	}
-	return output{string(stdout.data), strings.TrimSpace(string(stderr.data)), cmd.ProcessState.ExitCode(), stdout.truncated}, nil
+	return output{stdout.text(setting), strings.TrimSpace(stderr.text(setting)), cmd.ProcessState.ExitCode(), stdout.truncated}, nil
 }
 
-func command(c *monitoring.Command) measurement {
+func command(c *monitoring.Command, setting string) measurement {
 	var previous map[string]float64
 	return func(ctx context.Context) (monitoring.Result, error) {
-		out, err := execute(ctx, c)
+		ctx, cancel := withGrace(ctx)
+		defer cancel()
+		out, err := execute(ctx, c, setting)
 		switch {
+		case errors.Is(err, errTimeout):
+			return monitoring.Result{{Outcome: monitoring.Failed, Message: strings.TrimSpace(err.Error() + "\n" + out.stdout)}}, nil
 		case err != nil:
 			return nil, err
 		case c.Format != "values":

@@ -25,8 +25,10 @@ func parseValues(text string) (r monitoring.Result, _ error) {
 	return r, nil
 }
 
+const maxUnit = 16 // bytes
+
 // perfDatum matches 'label'=value[unit];warning;critical;min;max.
-var perfDatum = regexp.MustCompile(`(?:'((?:[^']|'')+)'|([^\s'=][^=\n]*))=([-+]?[0-9.,]+(?:[eE][-+]?[0-9]+)?)?\S*`)
+var perfDatum = regexp.MustCompile(`(?:'((?:[^']|'')+)'|([^\s'=][^=\n]*))=([-+]?[0-9.,]+(?:[eE][-+]?[0-9]+)?)?([^\s;]*)\S*`)
 
 // parseNagios reads a plugin's output. Performance data follows a | in the first line, and
 // the first | of the later lines.
@@ -39,6 +41,9 @@ func parseNagios(out output) monitoring.Item {
 	for _, m := range perfDatum.FindAllStringSubmatch(data+"\n"+more, monitoring.MaxValues) {
 		if v, ok := monitoring.ParseNumber(strings.Replace(m[3], ",", ".", 1)); ok {
 			item = item.With(strings.ReplaceAll(m[1], "''", "'")+m[2], v)
+			if m[4] != "c" { // a counter
+				item.Values[len(item.Values)-1].Unit = monitoring.Clip(m[4], maxUnit)
+			}
 		}
 	}
 	return item

@@ -12,7 +12,10 @@ import (
 type measurement func(context.Context) (monitoring.Result, error)
 
 // New returns the checker of a valid check whose node variables are filled in.
-func New(c *monitoring.Check) monitoring.Checker {
+func New(c *monitoring.Check) monitoring.Checker { return NewWithCharset(c, "") }
+
+// NewWithCharset is New for a node whose programs print the given character set.
+func NewWithCharset(c *monitoring.Check, charset string) monitoring.Checker {
 	var m measurement
 	switch {
 	case c.CPU != nil:
@@ -28,7 +31,7 @@ func New(c *monitoring.Check) monitoring.Checker {
 	case c.Systemd != nil:
 		m = unit(c.Systemd.Unit)
 	case c.Command != nil:
-		m = command(c.Command)
+		m = command(c.Command, charset)
 	default:
 		return monitoring.Constant(errors.New("the agent does not know this check; upgrade it"))
 	}

@@ -3,6 +3,7 @@ package hostchecks
 import (
 	"encoding/json"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"strings"
@@ -44,16 +45,19 @@ func TestResources(t *testing.T) {
 func TestCommands(t *testing.T) {
 	t.Parallel()
 	expectAll(t, map[string]string{
-		`command: {run: [printf, "OK | 'a ''b'=1,5s;2;3 u=U\nmore\nend | c=-2e1%%\nd=4c"]}`: `^ok a 'b=1.5 c=-20 d=4 OK\nmore\nend$`,
-		`command: {run: [echo, "$(id); x"]}`:                                                `^ok +\$\(id\); x$`,
-		`command: {run: [sh, -c, "echo $V >&2; exit 9"], env: {V: hi}}`:                     `^unknown +hi$`,
-		`command: {run: [/absent]}`:                                                         `^unknown .*no such file`,
-		`command: {run: [printf, "a,b,1\r\n\nc, 2"], format: values}`:                       `^a,b ok value=1\nc ok value=2$`,
-		`command: {run: [printf, "a,1\nb,NaN"], format: values}`:                            `^unknown +line 2`,
-		`command: {run: ["true"], format: values}`:                                          `^unknown .*no values`,
-		`command: {run: ["false"], format: values}`:                                         `^critical .*exited with 1`,
-		`command: {run: [seq, "100000"], format: values}`:                                   `^unknown .*more than`,
-		`command: {run: [echo, "a,5"], format: values, delta: true}`:                        `^a ok value=0$`,
+		`command: {run: [printf, "OK | 'a ''b'=1,5s;2;3 u=U\nmore\nend | c=-2e1%%\nd=4c"]}`:                                     `^ok a 'b=1.5 c=-20 d=4 OK\nmore\nend$`,
+		`command: {run: [echo, "$(id); x"]}`:                                                                                    `^ok +\$\(id\); x$`,
+		`command: {run: [sh, -c, "echo $V >&2; exit 9"], env: {V: hi}}`:                                                         `^unknown +hi$`,
+		`command: {run: [printf, '\203|\201[\203g\217\341\212Q | \203f\203B\203X\203N=7MB']}, thresholds: {ディスク: {warning: 5}}`: `^warning ディスク=7 ディスク is 7 MB \(above 5 MB\); ポート障害$`,
+		`command: {run: [printf, '\377\376O\0K\0|\0a\0=\0001\0']}`:                                                              `^ok a=1 OK$`,
+
+		`command: {run: [/absent]}`:                                   `^unknown .*no such file`,
+		`command: {run: [printf, "a,b,1\r\n\nc, 2"], format: values}`: `^a,b ok value=1\nc ok value=2$`,
+		`command: {run: [printf, "a,1\nb,NaN"], format: values}`:      `^unknown +line 2`,
+		`command: {run: ["true"], format: values}`:                    `^unknown .*no values`,
+		`command: {run: ["false"], format: values}`:                   `^critical .*exited with 1`,
+		`command: {run: [seq, "100000"], format: values}`:             `^unknown .*more than`,
+		`command: {run: [echo, "a,5"], format: values, delta: true}`:  `^a ok value=0$`,
 	})
 }
 
@@ -61,7 +65,7 @@ func TestTimeoutKillsChildren(t *testing.T) {
 	t.Parallel()
 	sleep := fmt.Sprint("sleep 601.", os.Getpid())
 	m := monitoringtest.Parse(t, `command: {run: [sh, -c, "`+sleep+` & wait"]}`)
-	monitoringtest.Expect(t, m, New(&m.Check).Run(t.Context(), 200*time.Millisecond), "^unknown .*timed out")
+	monitoringtest.Expect(t, m, New(&m.Check).Run(t.Context(), 200*time.Millisecond), "^critical .*timed out")
 	count := New(&monitoring.Check{Process: &monitoring.Process{Pattern: monitoring.Pattern(sleep)}})
 	monitoringtest.Await(t, "count=0", func() string { return fmt.Sprint(count(t.Context())[0].Values) })
 }
@@ -75,6 +79,18 @@ func TestMonitoringPlugins(t *testing.T) {
 		run + `disk, -w, "0", -c, "0", -p, /]}, thresholds: {"/": {warning: -1}}`: `^warning /=\d+ .*DISK OK`,
 		"command: {user: nobody, run: [id, -un]}":                                 `^ok +nobody$`,
 	})
+}
+
+func TestPluginOutlastsTheSameTimeout(t *testing.T) {
+	tier.Lab(t)
+	t.Parallel()
+	silent, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+	_, port, _ := net.SplitHostPort(silent.Addr().String())
+	expectAll(t, map[string]string{`command: {run: [/usr/lib/nagios/plugins/check_http, -H, 127.0.0.1, -p, "` + port + `"]}`: `^critical +CRITICAL - Socket timeout`})
 }
 
 func TestUnitStates(t *testing.T) {

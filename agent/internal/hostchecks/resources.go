@@ -51,7 +51,10 @@ func memory(ctx context.Context) (monitoring.Result, error) {
 }
 
 // localTypes leaves out images, which are always full, and remote file systems, which may hang.
-var localTypes = []string{"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "jfs", "bcachefs", "vfat", "exfat", "ntfs3", "NTFS", "ReFS", "FAT32"}
+var localTypes = []string{
+	"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "jfs", "bcachefs", "reiserfs", "nilfs2", "ubifs", "vxfs", "vfat", "exfat", "ntfs3", "fuseblk",
+	"NTFS", "ReFS", "FAT32", "exFAT",
+}
 
 func fileSystems(c *monitoring.Disk) measurement {
 	return func(ctx context.Context) (r monitoring.Result, _ error) {
@@ -76,6 +79,9 @@ func usage(ctx context.Context, path string) monitoring.Item {
 	u, err := disk.UsageWithContext(ctx, path)
 	if err != nil {
 		return monitoring.Item{Key: path, Outcome: monitoring.NoData, Message: fmt.Sprintf("%s: %v", path, err)}
+	}
+	if u.Total == 0 {
+		return monitoring.Item{Key: path, Outcome: monitoring.NoData, Message: path + " is on a file system without a size"}
 	}
 	return monitoring.Item{Key: path}.With("used_percent", u.UsedPercent).With("free_bytes", float64(u.Free)).With("inodes_percent", percent(u.InodesUsed, u.InodesTotal))
 }

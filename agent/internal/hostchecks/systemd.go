@@ -11,7 +11,7 @@ import (
 func unit(name string) measurement {
 	c := &monitoring.Command{Run: []string{"systemctl", "show", "--property=LoadState,ActiveState,SubState,NRestarts", "--", name}}
 	return func(ctx context.Context) (monitoring.Result, error) {
-		out, err := execute(ctx, c)
+		out, err := execute(ctx, c, "")
 		return unitResult(name, out), err
 	}
 }

@@ -30,6 +30,7 @@ type file struct {
 	name, path string
 	Stamp
 	role   role
+	form   form
 	cursor *Cursor
 	head   func() ([]byte, error)
 }
@@ -83,7 +84,7 @@ func roleOf(pattern, name string, names []string) role {
 	return renamed
 }
 
-// list returns the files that may have records, oldest first.
+// list returns the files that may have records, oldest first. With an error, some may be missing.
 func list(path string, cursors []Cursor) (files []*file, _ error) {
 	if !filepath.IsAbs(path) {
 		return nil, fmt.Errorf("%q is not an absolute path", path)
@@ -101,8 +102,11 @@ func list(path string, cursors []Cursor) (files []*file, _ error) {
 		}
 	}
 	add := func(name string, r role) {
-		info, err := os.Stat(dir + name)
-		if err != nil || !info.Mode().IsRegular() || r == renamed && !sought[inode(info)] || listed[inode(info)] {
+		info, failed := os.Stat(dir + name)
+		if r == current && failed != nil && !errors.Is(failed, fs.ErrNotExist) {
+			err = cmp.Or(err, failed)
+		}
+		if failed != nil || !info.Mode().IsRegular() || r == renamed && !sought[inode(info)] || listed[inode(info)] {
 			return
 		}
 		f := &file{name: name, path: dir + name, role: r, Stamp: Stamp{inode(info), info.Size(), info.ModTime().UnixNano()}}

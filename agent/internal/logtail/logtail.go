@@ -16,7 +16,9 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/japanese"
+	"golang.org/x/text/encoding/unicode"
 
+	"github.com/futago/futago/internal/charset"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -37,6 +39,9 @@ type State struct {
 
 // Reader reads the files of one monitor.
 type Reader struct {
+	// Charset is the node's. Without an encoding, it applies to records that are not UTF-8.
+	Charset string
+
 	log                  *monitoring.Log
 	encoding             encoding.Encoding
 	start, match, ignore *regexp.Regexp
@@ -45,7 +50,7 @@ type Reader struct {
 // New returns the reader of a valid check.
 func New(l *monitoring.Log) *Reader {
 	encodings := map[string]encoding.Encoding{"shift_jis": japanese.ShiftJIS, "euc-jp": japanese.EUCJP, "iso-8859-1": charmap.Windows1252}
-	return &Reader{l, encodings[l.Encoding], l.Start.Regexp(), l.Match.Regexp(), l.Ignore.Regexp()}
+	return &Reader{"", l, encodings[l.Encoding], l.Start.Regexp(), l.Match.Regexp(), l.Ignore.Regexp()}
 }
 
 // Batch is the outcome of one call.
@@ -63,7 +68,7 @@ type Batch struct {
 func (r *Reader) Read(before State, now time.Time) (Batch, error) {
 	first := before.Changed.IsZero()
 	files, err := list(r.log.Path, before.Cursors)
-	if err != nil {
+	if err != nil && len(files) == 0 {
 		if first && errors.Is(err, fs.ErrNotExist) {
 			before.Changed = now // whatever appears there is new
 		}
@@ -113,6 +118,7 @@ func (r *Reader) advance(f *file, now time.Time, b *Batch) error {
 		return err
 	}
 	full := len(data) == chunkBytes
+	f.detect(c.Offset, data)
 	used := r.split(data, full, now.Sub(c.Grown).Abs() >= settle, f, b)
 	c.consume(data[:used])
 	b.More, c.Done = full || len(b.Lines) >= maxRecords, !full && used == len(data)
@@ -121,51 +127,72 @@ func (r *Reader) advance(f *file, now time.Time, b *Batch) error {
 
 // split adds the finished records of a chunk to the batch, and returns their size.
 func (r *Reader) split(data []byte, full, settled bool, f *file, b *Batch) (used int) {
-	c := f.cursor
+	c, form := f.cursor, f.form
+	if form != narrow && len(data) > 0 {
+		used = int(c.Offset & 1)
+		data = data[:len(data)-(len(data)-used)&1]
+	}
 	for used < len(data) && len(b.Lines) < maxRecords {
-		if data[used] == 0 { // after copytruncate, a writer without O_APPEND leaves a hole
-			used++
+		if hole := form.unit(0); bytes.HasPrefix(data[used:], hole) { // after copytruncate, a writer without O_APPEND leaves a hole
+			used += len(hole)
 			continue
 		}
-		size, finished := r.record(data[used:])
+		size, finished := r.record(data[used:], form)
 		oversized := !finished && full && used == 0
 		if oversized {
-			if i := bytes.LastIndexByte(data, '\n'); i > 0 {
+			if i := form.lastNewline(data); i > 0 {
 				size = i // the last line may start the next record
 			}
 		} else if !finished && (full || !settled) {
 			break
 		}
-		text := r.decode(data[used : used+size])
-		if !c.Skip && text != "" && (r.match == nil || r.match.MatchString(text)) && (r.ignore == nil || !r.ignore.MatchString(text)) {
+		text := r.decode(data[used:used+size], form)
+		matched := text != "" && (r.match == nil || r.match.MatchString(text))
+		if !c.Skip && matched && (r.ignore == nil || !r.ignore.MatchString(text)) {
 			clipped := monitoring.Clip(text, monitoring.MaxLineBytes)
 			b.Lines = append(b.Lines, monitoring.Line{File: f.path, Text: clipped, Truncated: len(clipped) < len(text)})
 		}
-		used, c.Skip = used+size, oversized
+		used, c.Skip = used+size, oversized && (c.Skip || matched) // otherwise the rest is still searched
 	}
 	return used
 }
 
-// record returns the size of the first record. No supported encoding has a newline byte
-// inside a character.
-func (r *Reader) record(data []byte) (size int, finished bool) {
-	for line := range bytes.Lines(data) {
+// record returns the size of the first record.
+func (r *Reader) record(data []byte, form form) (size int, finished bool) {
+	for size < len(data) {
+		n, ended := form.line(data[size:])
 		if r.start == nil {
-			return len(line), line[len(line)-1] == '\n'
+			return n, ended
 		}
-		if size > 0 && r.start.MatchString(r.decode(line)) {
+		if size > 0 && r.start.MatchString(r.decode(data[size:size+n], form)) {
 			return size, true
 		}
-		size += len(line)
+		size += n
 	}
 	return size, false
 }
 
-func (r *Reader) decode(b []byte) string {
-	if r.encoding != nil {
-		b, _ = r.encoding.NewDecoder().Bytes(b) // invalid bytes become U+FFFD
+func (r *Reader) decode(b []byte, form form) string {
+	e := r.encoding
+	switch {
+	case form == utf16LE:
+		e = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
+	case form == utf16BE:
+		e = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
+	case bytes.Count(b, []byte{0}) > len(b)/4: // wide text in a file that did not start as such
+		b = bytes.ReplaceAll(b, []byte{0}, nil)
 	}
-	return strings.ToValidUTF8(strings.TrimPrefix(strings.TrimRight(string(b), "\r\n"), "\uFEFF"), "\uFFFD")
+	var text string
+	switch {
+	case e != nil:
+		b, _ = e.NewDecoder().Bytes(b) // invalid bytes become U+FFFD
+		text = string(b)
+	case r.log.Encoding == "":
+		text, _ = charset.Decode(b, r.Charset)
+	default:
+		text = string(b)
+	}
+	return strings.ToValidUTF8(strings.TrimPrefix(strings.TrimRight(text, "\r\n"), "\uFEFF"), "\uFFFD")
 }
 
 // Preview returns the records in the last 16 KiB of the newest file, for a test or a job.
@@ -175,9 +202,14 @@ func (r *Reader) Preview() (b Batch, _ error) {
 	if b.Files = len(files); b.Files == 0 {
 		return b, err
 	}
+	for _, f := range files {
+		_, unreadable := f.head()
+		err = cmp.Or(err, unreadable)
+	}
 	f := files[len(files)-1]
-	f.cursor = &Cursor{Skip: f.Size > monitoring.MaxLineBytes}
-	data, err := f.read(max(0, f.Size-monitoring.MaxLineBytes), monitoring.MaxLineBytes)
+	f.cursor = &Cursor{Offset: max(0, f.Size-monitoring.MaxLineBytes), Skip: f.Size > monitoring.MaxLineBytes}
+	data, unreadable := f.read(f.cursor.Offset, monitoring.MaxLineBytes)
+	f.detect(f.cursor.Offset, data)
 	r.split(data, false, true, f, &b)
-	return b, err
+	return b, cmp.Or(err, unreadable)
 }

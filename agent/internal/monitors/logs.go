@@ -12,6 +12,7 @@ import (
 // tail returns a checker that moves new records to the outbox while the worker lives.
 func (w *worker) tail(life context.Context) monitoring.Checker {
 	reader, outbox := logtail.New(w.Check.Log), w.m.outbox
+	reader.Charset = w.Charset
 	state, err := outbox.offsets(w.Assignment)
 	if err != nil {
 		return monitoring.Constant(err)
@@ -59,9 +60,11 @@ func logResult(l *monitoring.Log, b logtail.Batch, err error) monitoring.Result 
 }
 
 // preview shows the last matching record without moving any offset.
-func preview(l *monitoring.Log) monitoring.Checker {
+func preview(l *monitoring.Log, charset string) monitoring.Checker {
 	return func(context.Context) monitoring.Result {
-		b, err := logtail.New(l).Preview()
+		reader := logtail.New(l)
+		reader.Charset = charset
+		b, err := reader.Preview()
 		r := logResult(l, b, err)
 		if n := len(b.Lines); n > 0 && err == nil {
 			r[0].Message = fmt.Sprint("last matching record: ", b.Lines[n-1].Text)

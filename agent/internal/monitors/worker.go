@@ -39,15 +39,16 @@ func (m *Monitors) start(ctx context.Context, a *monitoring.Assignment, within t
 	if a.Check.Log != nil {
 		w.check, within = abandonable(w.tail(ctx)), 0
 	} else {
-		w.check = abandonable(m.checker(&a.Check))
+		w.check = abandonable(m.checker(a))
 	}
 	w.schedule = monitoring.NewSchedule(nameOf(a), max(a.Every.D(), time.Second), within, func(due time.Time) { w.run(ctx, due) })
 	return w
 }
 
 // checker returns a check of the host. A command that the policy forbids has an unknown result.
-func (m *Monitors) checker(c *monitoring.Check) monitoring.Checker {
-	check := hostchecks.New(c)
+func (m *Monitors) checker(a *monitoring.Assignment) monitoring.Checker {
+	c := &a.Check
+	check := hostchecks.NewWithCharset(c, a.Charset).Selecting(a.Selection)
 	if c.Command == nil {
 		return check
 	}
@@ -103,9 +104,9 @@ func (m *Monitors) sendDirectly(ctx context.Context, a *monitoring.Assignment, e
 
 // answer runs a check once for a test or a job.
 func (m *Monitors) answer(ctx context.Context, a *monitoring.Assignment) {
-	check := m.checker(&a.Check)
+	check := m.checker(a)
 	if a.Check.Log != nil {
-		check = preview(a.Check.Log)
+		check = preview(a.Check.Log, a.Charset)
 	}
 	m.sendDirectly(ctx, a, monitoring.Entry{Request: a.Request, Result: sendable(abandonable(check).RunOnce(ctx, a.Timeout.D()))})
 }

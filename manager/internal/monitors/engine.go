@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
@@ -47,6 +48,7 @@ type Engine struct {
 	// term ends with the leadership. Commits use it, so that no request abandons one.
 	term      context.Context
 	views     views
+	names     *task.View[*mib.Table]
 	config    atomic.Pointer[config]
 	wake      chan struct{}
 	queries   chan struct{} // one element for each PromQL check in progress
@@ -59,15 +61,16 @@ type Engine struct {
 	committing task.Mutex // orders commits; taken before mu
 	doubtful   *queuePart // of a failed commit; guarded by committing
 
-	mu      sync.Mutex // guards the rest, and the mutable fields of instances
-	signals []alert.Signal
-	writes  []record.Doc
+	mu       sync.Mutex // guards the rest, and the mutable fields of instances
+	problems int        // open alerts as of the last sweep
+	signals  []alert.Signal
+	writes   []record.Doc
 }
 
 // New creates the engine of a leadership term.
 func New(term context.Context, env task.Env, o Options) *Engine {
 	return &Engine{
-		env: env, o: o, term: term, views: newViews(o.Keys),
+		env: env, o: o, term: term, views: newViews(o.Keys), names: watchNames(),
 		wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), committing: task.NewMutex(),
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/charset"
 	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/manager/internal/monitors/checks"
@@ -34,6 +35,7 @@ type instance struct {
 	at        time.Time // of the latest result
 	awaited   time.Time // since when an agent's next result is awaited
 	suspected time.Time // since when the agent has polled without sending it
+	refreshed time.Time // when the messages of its alerts were last replaced
 	ports     []string  // as stored in usedPorts
 	stopped   bool
 }
@@ -45,6 +47,12 @@ func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance 
 			in.assignment = &monitoring.Assignment{
 				Monitor: d.Name, Node: n.ID, Every: futago.Duration(d.Interval()), Timeout: futago.Duration(d.TimeLimit()),
 				Calendar: d.Calendar, Check: check, Revision: digest(check),
+			}
+			if check.Log == nil {
+				in.assignment.Selection = p.Selection()
+			}
+			if check.Log != nil || check.Command != nil {
+				in.assignment.Charset = charset.OfNode(n.Variables)
 			}
 		}
 	}
@@ -98,6 +106,10 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 }
 
 func (e *Engine) checker(in *instance) monitoring.Checker {
+	return e.checkerOfAll(in).Selecting(in.policy.Selection())
+}
+
+func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 	check, err := in.definition.For(in.host)
 	if err := cmp.Or(in.definition.err, err); err != nil {
 		return monitoring.Constant(err)
@@ -111,10 +123,17 @@ func (e *Engine) checker(in *instance) monitoring.Checker {
 	if check.EventLog != nil {
 		return e.eventLogChecker(in)
 	}
-	if e.o.Checker != nil {
-		return e.o.Checker(&check, in.host)
+	if check.SNMP != nil && check.SNMP.Named() {
+		return e.namedSNMPChecker(*check.SNMP, in.host)
 	}
-	return checks.New(&check, in.host, e.o.Keys)
+	return e.networkChecker(&check, in.host)
+}
+
+func (e *Engine) networkChecker(c *monitoring.Check, n *futago.Node) monitoring.Checker {
+	if e.o.Checker != nil {
+		return e.o.Checker(c, n)
+	}
+	return checks.New(c, n, e.o.Keys)
 }
 
 func (e *Engine) agentChecker(node futago.FacilityID) monitoring.Checker {

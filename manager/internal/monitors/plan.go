@@ -31,7 +31,7 @@ func (c *config) planAgents() {
 	for _, in := range c.instances {
 		if a := in.assignment; a != nil {
 			p := c.plans[in.node]
-			inputs := p.revision + in.String() + in.definition.revision + a.Revision
+			inputs := p.revision + in.String() + in.definition.revision + a.Revision + a.Charset
 			if a.Calendar != "" {
 				inputs += calendars
 			}

@@ -20,6 +20,9 @@ const (
 	maxQueued = 2 * alert.MaxLive
 	// staleMargin is added to two intervals and the timeout before a result is overdue.
 	staleMargin = 30 * time.Second
+	// An alert's message is refreshed at most every minRefresh, and all together once per refreshPace.
+	minRefresh  = 5 * time.Second
+	refreshPace = 20 * time.Millisecond
 	// usedPorts is the stored class of the SNMP interfaces that have been up, by target.
 	usedPorts = "monitor ports"
 	// receipts has one document: the ID of the last committed input.
@@ -39,6 +42,9 @@ func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (chang
 				e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: in.policy.Kind.Name, Node: in.node, Key: item.Key, Value: in.policy.Kind.Rounded(v), At: at})
 			}
 		}
+		if up, known := in.policy.Up(r); known {
+			e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: monitoring.UpType, Node: in.node, Value: monitoring.Value{Metric: monitoring.UpMetric, Value: up}, At: at})
+		}
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -55,10 +61,23 @@ func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (chang
 		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: message, Exceeded: v.Exceeded})
 		e.notify()
 	}
+	e.refresh(in)
 	if s := in.policy.SNMP; s != nil && s.Table == "interfaces" {
 		e.storePorts(in, in.state.Used())
 	}
 	return len(changes) > 0
+}
+
+// refresh has open alerts show the current values. The more alerts are open, the longer each
+// waits, which bounds the writes to the log. The caller holds mu.
+func (e *Engine) refresh(in *instance) {
+	if time.Since(in.refreshed) < max(minRefresh, time.Duration(e.problems)*refreshPace) {
+		return
+	}
+	for _, v := range in.state.Refresh() {
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, Message: v.Message, Refresh: true})
+		in.refreshed = time.Now()
+	}
 }
 
 func (e *Engine) storePorts(in *instance, ports []string) {
@@ -74,8 +93,8 @@ func (e *Engine) storePorts(in *instance, ports []string) {
 
 // retire closes the alerts of an instance that was removed. The caller holds mu.
 func (e *Engine) retire(in *instance) {
-	for _, v := range in.state.Observe(in.policy, nil) {
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: alert.Removed, Message: retired})
+	for _, key := range in.state.Retire() {
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(key), Priority: alert.Removed, Message: retired})
 	}
 	e.storePorts(in, nil)
 }
@@ -192,9 +211,11 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	now := time.Now()
 	e.mu.Lock()
 	for _, s := range e.signals {
-		open[s.Subject] = true
+		if !s.Refresh {
+			open[s.Subject] = true
+		}
 	}
-	e.items = 0
+	e.items, e.problems = 0, len(open)
 	for _, in := range c.instances {
 		e.items += in.state.Len()
 		in.state.Reconcile(func(key string) bool { return open[in.subject(key)] })

@@ -133,3 +133,38 @@ func TestSimUnknownOutcomeRepeatsNoAlert(t *testing.T) {
 		awaitAlerts(s, true, slices.Repeat([]string{"port"}, count)...)
 	})
 }
+
+func TestSimMessageFollowsTheValue(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		var value atomic.Int64
+		value.Store(85)
+		s.OnCheck(func(_ context.Context, c *monitoring.Check, _ *futago.Node) monitoring.Result {
+			if c.SNMP.Walk != "1.3.6.1.2.1.2.2.1.21" || value.Load() == 0 {
+				return monitoring.Result{monitoring.Item{Key: "other"}.With("value", 1)}
+			}
+			return monitoring.Result{monitoring.Item{Key: "a"}.With("value", float64(value.Load()))}
+		})
+		s.AddNodes("n1")
+		s.Set(monitoring.Monitors, `{"name":"queue","on":"linux","every":"1s","snmp":{"walk":"ifOutQLen"},"thresholds":{"value":{"warning":80}}}`)
+		first := awaitAlerts(s, false, "queue")[0]
+		messages := map[string]bool{}
+		for range 30 {
+			value.Add(1)
+			time.Sleep(time.Second)
+			messages[awaitAlerts(s, false, "queue")[0].Message] = true
+		}
+		if len(messages) < 2 || len(messages) > 8 {
+			s.Errorf("%d messages in 30 s", len(messages))
+		}
+		value.Store(99999)
+		time.Sleep(7 * time.Second)
+		a := awaitAlerts(s, false, "queue")[0]
+		if a.Message != "value is 99999 (above 80)" || a.Count != 1 || len(a.History) != len(first.History) || !a.ChangedAt.Equal(first.ChangedAt) {
+			s.Errorf("got %+v after %+v", a, first)
+		}
+		value.Store(0)
+		if a := awaitAlerts(s, true, "queue")[0]; a.Priority != alert.Removed {
+			s.Errorf("the item disappeared, but its alert is %s", a.Priority)
+		}
+	})
+}

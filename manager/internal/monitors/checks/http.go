@@ -3,7 +3,9 @@ package checks
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math"
 	"net/http"
@@ -16,11 +18,38 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/webpage"
 	httpprobe "github.com/futago/futago/probes/http"
 )
 
-// maxBody is how much of a response is searched.
-const maxBody = 1 << 20
+const (
+	maxBody  = 1 << 20  // how much of a response is searched
+	maxDrain = 16 << 20 // how much more is read to find its end
+)
+
+// webOptions returns the connection settings of a check.
+func webOptions(trust monitoring.Trust, c monitoring.Client) (webpage.Options, error) {
+	o := webpage.Options{TLS: trust.Config(""), Follow: true}
+	if c.ClientCert != "" {
+		pair, err := tls.X509KeyPair([]byte(c.ClientCert), []byte(c.ClientKey))
+		if err != nil {
+			return o, fmt.Errorf("client_cert and client_key cannot be used: %w", err)
+		}
+		// As curl does, send it whichever authorities the server lists.
+		o.TLS.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil }
+	}
+	if c.Proxy != "" {
+		var err error
+		if o.Proxy, err = url.Parse(c.Proxy); err != nil || o.Proxy.Scheme != "http" && o.Proxy.Scheme != "socks5" {
+			return o, errors.New("the proxy is not a valid http:// or socks5:// URL")
+		}
+		if c.ProxyUser != "" {
+			o.Proxy.User = url.UserPassword(c.ProxyUser, string(c.ProxyPassword))
+		}
+	}
+	return o, nil
+}
 
 type httpStep struct {
 	*monitoring.Step
@@ -32,7 +61,11 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 	for _, s := range c.Requests() {
 		steps = append(steps, httpStep{&s, s.Expect.Regexp(), s.Reject.Regexp()})
 	}
-	roots := c.Config("").RootCAs
+	options, err := webOptions(c.Trust, c.Client)
+	if err != nil {
+		return monitoring.Constant(err)
+	}
+	options.Drain = maxDrain
 	return func(ctx context.Context) monitoring.Result {
 		jar, _ := cookiejar.New(nil) // never fails
 		vars := monitoring.Variables{Node: n, Extra: map[string]string{}}
@@ -40,8 +73,12 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 			vars.Extra[name] = string(secret)
 		}
 		start, status, days := time.Now(), 0, math.Inf(1) // an infinite value is dropped
+		note := ""
 		for i, s := range steps {
-			res, err := s.run(ctx, c.Insecure, vars, httpprobe.Request{Jar: jar, Roots: roots, Header: basicAuth(c.Login)})
+			res, page, err := s.run(ctx, options, vars, httpprobe.Request{Jar: jar, Header: basicAuth(c.Login)})
+			if page.Unfinished {
+				note = "the body is a stream or too large, and was not read to its end"
+			}
 			if err != nil && len(steps) > 1 {
 				err = fmt.Errorf("step %d: %w", i+1, err)
 			}
@@ -56,7 +93,9 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 				days = min(days, certificateDays(res.TLS))
 			}
 		}
-		return monitoring.Result{latency(start).With("status", float64(status)).With("certificate_days", days)}
+		item := latency(start).With("status", float64(status)).With("certificate_days", days)
+		item.Message = note
+		return monitoring.Result{item}
 	}
 }
 
@@ -82,35 +121,41 @@ func maskSecrets(r monitoring.Result, values map[string]string, template string)
 }
 
 // run sends the request and adds the captured groups to the variables.
-func (s httpStep) run(ctx context.Context, insecure bool, vars monitoring.Variables, r httpprobe.Request) (res httpprobe.Response, err error) {
+func (s httpStep) run(ctx context.Context, o webpage.Options, vars monitoring.Variables, r httpprobe.Request) (res httpprobe.Response, page webpage.Page, err error) {
 	address, err := s.prepare(vars, &r)
 	if err != nil {
-		return res, err
+		return res, page, err
 	}
-	if res, err = (httpprobe.Probe{URL: address, Contains: s.Contains, Insecure: insecure}).Exchange(ctx, r); err != nil {
-		return res, err
+	if r.Method == http.MethodHead && r.Read > 0 {
+		return res, page, futago.Errorf(futago.CodeInvalid, "the response to HEAD has no body to search")
 	}
-	if s.expect != nil || s.reject != nil {
-		cpuqueue.RunSlow(func() { err = s.match(res.Body, address, vars) })
+	o.Text = s.expect != nil || s.reject != nil
+	res, page, err = httpprobe.Probe{URL: address, Contains: s.Contains, Insecure: o.TLS.InsecureSkipVerify}.Fetch(ctx, private.Key{}, r, o)
+	if err == nil && o.Text {
+		cpuqueue.RunSlow(func() { err = s.match(page, address, vars) })
 	}
-	return res, err
+	return res, page, err
 }
 
-func (s httpStep) match(body []byte, address string, vars monitoring.Variables) error {
-	if s.reject != nil && s.reject.Match(body) {
+func (s httpStep) match(page webpage.Page, address string, vars monitoring.Variables) error {
+	if s.reject != nil && s.reject.MatchString(page.Text) {
 		return fmt.Errorf("the body of %s matches %q", address, s.Reject)
 	}
-	if s.expect == nil {
-		return nil
-	}
-	groups := s.expect.FindSubmatch(body)
-	if groups == nil {
-		return fmt.Errorf("the body of %s does not match %q", address, s.Expect)
-	}
-	for i, name := range s.expect.SubexpNames() {
-		if name != "" {
-			vars.Extra[name] = string(groups[i])
+	if s.expect != nil {
+		groups := s.expect.FindStringSubmatch(page.Text)
+		if groups == nil && page.Partial {
+			return fmt.Errorf("the body of %s does not match %q in its first 1 MiB", address, s.Expect)
+		} else if groups == nil {
+			return fmt.Errorf("the body of %s does not match %q", address, s.Expect)
 		}
+		for i, name := range s.expect.SubexpNames() {
+			if name != "" {
+				vars.Extra[name] = groups[i]
+			}
+		}
+	}
+	if s.reject != nil && page.Partial {
+		return futago.Errorf(futago.CodeInvalid, "the body of %s exceeds 1 MiB, so the rest was not searched for %q", address, s.Reject)
 	}
 	return nil
 }

@@ -3,13 +3,9 @@ package checks
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"fmt"
-	"io"
-	"math"
 	"net"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -19,17 +15,12 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/probes/dns"
 	"github.com/futago/futago/probes/icmp"
-	"github.com/futago/futago/probes/network"
 	"github.com/futago/futago/probes/nfs"
 	"github.com/futago/futago/probes/ntp"
 	"github.com/futago/futago/probes/samba"
-	"github.com/futago/futago/probes/tcp"
 )
 
-const (
-	maxBanner = 4 << 10
-	pingGap   = 100 * time.Millisecond
-)
+const pingGap = 100 * time.Millisecond
 
 // addressCheck checks a resolved address.
 type addressCheck func(context.Context, netip.AddrPort) (monitoring.Result, error)
@@ -84,46 +75,6 @@ func ping(count int) addressCheck {
 			r[0] = r[0].With("loss_percent", 100*float64(len(errs))/float64(count)).With("latency_ms", milliseconds(total)/float64(count-len(errs)))
 		}
 		return r, nil
-	}
-}
-
-func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
-	banner := c.Banner.Regexp()
-	return func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
-		start, days := time.Now(), math.NaN()
-		talk := func(conn net.Conn) error {
-			if c.TLS {
-				secure := tls.Client(conn, c.Config(cmp.Or(c.Host, monitoring.Address(n))))
-				if err := secure.HandshakeContext(ctx); err != nil {
-					return fmt.Errorf("the TLS handshake with %s failed: %w", to, err)
-				}
-				conn, days = secure, certificateDays(new(secure.ConnectionState()))
-			}
-			if _, err := io.WriteString(conn, c.Send); err != nil || banner == nil {
-				return err
-			}
-			return awaitBanner(conn, banner)
-		}
-		if !c.TLS && c.Send == "" && banner == nil {
-			talk = nil
-		}
-		err := tcp.Probe{Address: to}.Converse(ctx, talk)
-		return monitoring.Result{latency(start).With("certificate_days", days)}, err
-	}
-}
-
-func awaitBanner(conn net.Conn, banner *regexp.Regexp) error {
-	buf, size := make([]byte, maxBanner), 0
-	for {
-		n, err := io.ReadAtLeast(conn, buf[size:], 1)
-		if size += n; banner.Match(buf[:size]) {
-			return nil
-		}
-		if err != nil && size == 0 {
-			return fmt.Errorf("%s sent no banner: %w", conn.RemoteAddr(), network.Cause(err))
-		} else if err != nil {
-			return fmt.Errorf("the banner of %s does not match %q: %.200q", conn.RemoteAddr(), banner, buf[:size])
-		}
 	}
 }
 

@@ -74,7 +74,7 @@ const schema = "CREATE TABLE t (name varchar(20), depth int); INSERT INTO t VALU
 func checkDatabase(t *testing.T, server, placeholder, sleep string) {
 	for fields, want := range map[string]string{
 		`query: "SELECT * FROM t", key: name`:                       `^a ok depth=3\nb warning depth=30 .*\nc unknown `,
-		`query: "SELECT * FROM t WHERE depth > 99", key: name`:      `^$`,
+		`query: "SELECT * FROM t WHERE depth > 99", key: name`:      `^unknown .*no items`,
 		`query: "SELECT * FROM t"`:                                  `^unknown .*3 rows`,
 		`query: "SELECT 1.5 AS depth, 'standby', 1 = 1 AS healthy"`: `^ok depth=1.5 healthy=1`,
 		`query: "SELECT 'standby'", expect: primary`:                `^critical .*does not match`,
@@ -106,4 +106,9 @@ func TestMariaDB(t *testing.T) {
 	p.Serve("ready for connections", "mariadbd"+options+" --socket=$PWD/socket --pid-file=$PWD/pid --bind-address=127.0.0.1 --port=$PORT --skip-ssl")
 	p.Run(`mariadb --no-defaults -S socket -u root test -e "GRANT ALL ON test.* TO mon@'127.0.0.1' IDENTIFIED BY 'p@ss/ w'; ` + schema + `"`)
 	checkDatabase(t, fmt.Sprint("driver: mysql, user: mon, database: test, port: ", p.Port), "?", "sleep")
+	expect(t, `^critical .*deadline`, `timeout: 500ms, sql: {driver: mysql, user: mon, database: test, port: %d, password: "p@ss/ w",
+		query: "select count(*) from seq_1_to_9000 where sleep(0.05) + seq < 0"}`, p.Port)
+	monitoringtest.Await(t, `^0\n$`, func() string {
+		return p.Run(`mariadb --no-defaults -S socket -u root -Ne "SELECT count(*) FROM information_schema.processlist WHERE user = 'mon'"`)
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -14,19 +15,24 @@ import (
 
 	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
 	httpprobe "github.com/futago/futago/probes/http"
 )
 
 const maxExposition = 8 << 20
 
 func newPrometheus(c *monitoring.Prometheus) monitoring.Checker {
-	request := httpprobe.Request{Header: basicAuth(c.Login), Roots: c.Config("").RootCAs, Status: []int{200}, Read: maxExposition + 1}
+	options, err := webOptions(c.Trust, c.Client)
+	if err != nil {
+		return monitoring.Constant(err)
+	}
+	request := httpprobe.Request{Header: basicAuth(c.Login), Status: []int{200}, Read: maxExposition + 1}
 	if request.Header.Set("Accept", "text/plain;version=0.0.4"); c.Token != "" {
 		request.Header.Set("Authorization", "Bearer "+string(c.Token))
 	}
 	var rates monitoring.Rates[float64]
 	return func(ctx context.Context) (r monitoring.Result) {
-		res, err := httpprobe.Probe{URL: c.URL, Insecure: c.Insecure}.Exchange(ctx, request)
+		res, _, err := httpprobe.Probe{URL: c.URL, Insecure: c.Insecure}.Fetch(ctx, private.Key{}, request, options)
 		if err != nil {
 			return monitoring.Failure(err)
 		}
@@ -45,6 +51,8 @@ func evaluateSeries(c *monitoring.Prometheus, body []byte, rates *monitoring.Rat
 	for _, s := range series {
 		switch key, selected := seriesKey(s, c.Labels); {
 		case !selected:
+		case math.IsNaN(s.Counter.GetValue() + s.Gauge.GetValue() + s.Untyped.GetValue()):
+			r = append(r, monitoring.Item{Key: key, Outcome: monitoring.NoData, Message: "there is no numeric value: the exporter returned NaN"})
 		case s.Counter != nil:
 			r = append(r, monitoring.Item{Key: key}.WithRate("value", rates.Rate(key, s.Counter.GetValue(), 64)))
 		case s.Gauge != nil || s.Untyped != nil:

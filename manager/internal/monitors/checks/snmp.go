@@ -12,9 +12,13 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/charset"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/probes/snmp"
 )
@@ -24,6 +28,7 @@ const (
 	sysUpTime = "1.3.6.1.2.1.1.3.0"
 
 	ifDescr       = "1.3.6.1.2.1.2.2.1.2"
+	ifType        = "1.3.6.1.2.1.2.2.1.3"
 	ifSpeed       = "1.3.6.1.2.1.2.2.1.5"
 	ifAdminStatus = "1.3.6.1.2.1.2.2.1.7"
 	ifOperStatus  = "1.3.6.1.2.1.2.2.1.8"
@@ -35,18 +40,16 @@ const (
 	ifHCInOctets  = "1.3.6.1.2.1.31.1.1.1.6"
 	ifHCOutOctets = "1.3.6.1.2.1.31.1.1.1.10"
 	ifHighSpeed   = "1.3.6.1.2.1.31.1.1.1.15"
+	ifAlias       = "1.3.6.1.2.1.31.1.1.1.18"
 
-	hrStorageFixedDisk = ".1.3.6.1.2.1.25.2.1.4"
-	hrStorageRAM       = ".1.3.6.1.2.1.25.2.1.2"
-	hrStorageFlash     = ".1.3.6.1.2.1.25.2.1.9"
-	hrStorageType      = "1.3.6.1.2.1.25.2.3.1.2"
-	hrStorageDescr     = "1.3.6.1.2.1.25.2.3.1.3"
-	hrStorageUnits     = "1.3.6.1.2.1.25.2.3.1.4"
-	hrStorageSize      = "1.3.6.1.2.1.25.2.3.1.5"
-	hrStorageUsed      = "1.3.6.1.2.1.25.2.3.1.6"
-	hrProcessorLoad    = "1.3.6.1.2.1.25.3.3.1.2"
-	hrSWRunName        = "1.3.6.1.2.1.25.4.2.1.2"
-	hrSWRunParameters  = "1.3.6.1.2.1.25.4.2.1.5"
+	hrStorageType     = "1.3.6.1.2.1.25.2.3.1.2"
+	hrStorageDescr    = "1.3.6.1.2.1.25.2.3.1.3"
+	hrStorageUnits    = "1.3.6.1.2.1.25.2.3.1.4"
+	hrStorageSize     = "1.3.6.1.2.1.25.2.3.1.5"
+	hrStorageUsed     = "1.3.6.1.2.1.25.2.3.1.6"
+	hrProcessorLoad   = "1.3.6.1.2.1.25.3.3.1.2"
+	hrSWRunName       = "1.3.6.1.2.1.25.4.2.1.2"
+	hrSWRunParameters = "1.3.6.1.2.1.25.4.2.1.5"
 )
 
 // snmpTables lists the columns to walk. The first one defines the rows.
@@ -55,7 +58,7 @@ var snmpTables = map[string][]string{
 	"storage":   {hrStorageDescr, hrStorageType, hrStorageUnits, hrStorageSize, hrStorageUsed},
 	"processes": {hrSWRunName, hrSWRunParameters},
 	"interfaces": {
-		ifOperStatus, ifAdminStatus, ifDescr, ifName, ifSpeed, ifHighSpeed, ifInErrors, ifOutErrors, ifInOctets, ifOutOctets, ifHCInOctets, ifHCOutOctets,
+		ifOperStatus, ifAdminStatus, ifDescr, ifName, ifAlias, ifType, ifSpeed, ifHighSpeed, ifInErrors, ifOutErrors, ifInOctets, ifOutOctets, ifHCInOctets, ifHCOutOctets,
 	},
 }
 
@@ -64,6 +67,8 @@ type snmpCheck struct {
 	pattern *regexp.Regexp
 	rates   monitoring.Rates[uint64]
 	uptime  float64 // seconds, or NaN
+	// disproved has the speeds that traffic has far exceeded, by interface.
+	disproved map[string]float64
 }
 
 func newSNMP(c *monitoring.SNMP, n *futago.Node, keys resource.Keys) monitoring.Checker {
@@ -76,14 +81,37 @@ func newSNMP(c *monitoring.SNMP, n *futago.Node, keys resource.Keys) monitoring.
 	}
 	p := snmp.Probe{Access: *opened.SNMP, Get: strings.Fields(sysUpTime + " " + c.Get), Walk: append(strings.Fields(c.Walk+" "+c.Labels), snmpTables[c.Table]...)}
 	s := &snmpCheck{SNMP: c, pattern: cmp.Or(c.Expect, c.Process).Regexp()}
+	decode := snmpText(c.Labels, charset.OfNode(n.Variables))
 	return at(monitoring.Endpoint{}, n, 0, func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
 		p.Address = to.Addr()
-		reading, err := p.Read(ctx)
+		reading, err := p.ReadText(ctx, private.Key{}, decode)
 		if err != nil {
 			return nil, err
 		}
 		return s.evaluate(time.Now(), reading), nil
 	})
+}
+
+// snmpText returns the decoder of octet strings. SNMP does not say which of them are text, so
+// outside the known objects, only those count that do not look like an address or a date.
+func snmpText(labels, setting string) func(oid string, b []byte) (string, bool) {
+	const system = "1.3.6.1.2.1.1"
+	known := []string{system, ifDescr, ifName, ifAlias, hrStorageDescr, hrSWRunName, hrSWRunParameters}
+	return func(oid string, b []byte) (string, bool) {
+		below := func(column string) bool { return strings.HasPrefix(oid, "."+strings.TrimPrefix(column, ".")+".") }
+		text, _ := charset.Decode(b, setting)
+		if utf8.Valid(b) || slices.ContainsFunc(known, below) {
+			return text, true
+		}
+		garbled := strings.ContainsFunc(strings.TrimRight(text, "\x00"), func(r rune) bool { return r == utf8.RuneError || !unicode.IsGraphic(r) && !unicode.IsSpace(r) })
+		address := slices.Contains([]int{4, 6, 8, 16}, len(b)) && (setting == "" && !below(labels) || len(b) == 6 && !japanese(text))
+		return text, !garbled && !address && (len(b) > 3 || setting != "")
+	}
+}
+
+// japanese reports whether a text has only full-width Japanese characters, which random bytes rarely give.
+func japanese(text string) bool {
+	return !strings.ContainsFunc(text, func(r rune) bool { return r < 0x3000 || r > 0x9fff })
 }
 
 type snmpRow struct {
@@ -130,7 +158,9 @@ func (s *snmpCheck) evaluate(now time.Time, reading snmp.Reading) (r monitoring.
 		}
 	}
 	switch {
-	case len(indexes) == 0:
+	case len(indexes) == 0 && s.Walk != "":
+		return r.OrUnknown("the SNMP agent has no value for " + column)
+	case len(indexes) == 0, math.IsNaN(sum):
 		return monitoring.Unknown("the SNMP agent has no value for " + column)
 	case s.Table == "cpu":
 		return monitoring.Result{monitoring.Item{}.With("used_percent", sum/float64(len(indexes)))}
@@ -158,32 +188,4 @@ func (s *snmpCheck) variable(row snmpRow, column string) monitoring.Item {
 		return item.WithRate("value", s.rate(row, item.Key, column))
 	}
 	return item.With("value", row.number(column))
-}
-
-func appendStorage(r monitoring.Result, row snmpRow) monitoring.Result {
-	unsigned := func(column string) float64 { return math.Mod(row.number(column)+1<<32, 1<<32) } // large disks overflow Integer32
-	size, used := unsigned(hrStorageSize), unsigned(hrStorageUsed)
-	if size == 0 || !slices.Contains([]string{hrStorageFixedDisk, hrStorageRAM, hrStorageFlash}, row.text(hrStorageType)) {
-		return r
-	}
-	item := monitoring.Item{Key: cmp.Or(row.text(hrStorageDescr), row.index)}
-	return append(r, item.With("used_percent", 100*used/size).With("free_bytes", (size-used)*row.number(hrStorageUnits)))
-}
-
-func (s *snmpCheck) appendInterface(r monitoring.Result, row snmpRow) monitoring.Result {
-	const up, down, unknown, dormant = "1", "2", "4", "5"
-	item := monitoring.Item{Key: cmp.Or(row.text(ifName), row.text(ifDescr), row.index)}
-	if row.text(ifAdminStatus) == down {
-		return r
-	}
-	in, out := 8*s.rate(row, item.Key, ifHCInOctets, ifInOctets), 8*s.rate(row, item.Key, ifHCOutOctets, ifOutOctets)
-	errs, speed := s.rate(row, item.Key, ifInErrors)+s.rate(row, item.Key, ifOutErrors), row.number(ifSpeed)
-	if !slices.Contains([]string{up, unknown, dormant}, row.text(ifOperStatus)) {
-		item.Outcome, item.Message = monitoring.Down, "the link is down"
-		return append(r, item.With("up", 0))
-	}
-	if high := row.number(ifHighSpeed); high > 100 { // in Mbit/s, so too coarse for slow links
-		speed = high * 1e6
-	}
-	return append(r, item.With("up", 1).WithRate("in_bps", in).WithRate("out_bps", out).WithRate("errors_per_second", errs).With("used_percent", 100*max(in, out)/speed))
 }

@@ -1,0 +1,94 @@
+package monitoring_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/monitoringtest"
+)
+
+func TestOKNeedsEvidence(t *testing.T) {
+	none, failed := monitoring.ProcessCount(0), monitoring.Result{{Outcome: monitoring.Failed}}
+	for _, c := range []struct {
+		fields   string
+		result   monitoring.Result
+		want, up string
+	}{
+		{"process: {}, thresholds: {count: {warning: 10}}", none, "^critical", "0 true"},
+		{"process: {}, thresholds: {count: {}}", none, "^critical", "0 true"},
+		{"process: {}, thresholds: {count: {below: true, warning: 2}}", none, "^warning", "0 true"},
+		{"process: {}, thresholds: {count: {warning: 0}}", none, "^ok", "1 true"},
+		{"process: {}, allow_empty: true, thresholds: {count: {warning: 10}}", none, "^ok", "1 true"},
+		{"network: {}", nil, "^unknown .*no items", "0 false"},
+		{"network: {}, include: eth", monitoring.Result{{Key: "lo"}}, "^unknown .*excluded", "0 false"},
+		{"network: {}, allow_empty: true", nil, "^ok", "1 true"},
+		{"network: {}, allow_empty: true", monitoring.Unknown("broken"), "^unknown", "0 false"},
+		{"network: {}", monitoring.Result{{Key: "lo", Outcome: monitoring.Pending}}, "^lo unknown", "1 true"},
+		{"ping: {}", failed, "^critical", "0 true"},
+		{"tcp: {port: 1}, thresholds: {certificate_days: {below: true, warning: 9}}", monitoring.Result{{}}, "^unknown .*certificate_days", "1 true"},
+		{
+			"disk: {}, thresholds: {free_bytes: {below: true, warning: 1073741824}, used_percent: {warning: 80}, inodes_percent: {warning: 80}}",
+			monitoring.Result{monitoring.Item{}.With("free_bytes", 3<<20).With("used_percent", 85)},
+			`^warning .*free_bytes is 3 MiB \(below 1 GiB\); used_percent is 85% \(above 80%\)$`, "1 true",
+		},
+	} {
+		m := monitoringtest.Parse(t, c.fields)
+		p := monitoring.NewPolicy(m)
+		r := p.Select(c.result)
+		if monitoringtest.Expect(t, m, r, c.want); fmt.Sprint(p.Up(r)) != c.up {
+			t.Errorf("%s: up is %s, want %s", c.fields, fmt.Sprint(p.Up(r)), c.up)
+		}
+	}
+}
+
+func TestOnlyARecoveryIsOK(t *testing.T) {
+	const limited = "command: {run: [x]}, thresholds: {value: {warning: 80}}"
+	high := monitoring.Result{monitoring.Item{Key: "a"}.With("value", 85)}
+	for name, c := range map[string]struct {
+		before, after string
+		first, second monitoring.Result
+		want          alert.Priority
+	}{
+		"last item gone":    {limited, limited, high, nil, alert.Removed},
+		"excluded":          {limited, limited + ", exclude: a", high, high, alert.Removed},
+		"threshold deleted": {limited, "command: {run: [x]}", high, high, alert.Removed},
+		"threshold raised":  {limited, strings.Replace(limited, "80", "90", 1), high, high, alert.OK},
+		"query recovered":   {"promql: {query: x}", "promql: {query: x}", monitoring.Result{{Key: "a", Outcome: monitoring.Failed}}, monitoring.Result{{}}, alert.OK},
+	} {
+		var s monitoring.State
+		s.Observe(monitoring.NewPolicy(monitoringtest.Parse(t, c.before)), c.first)
+		p := monitoring.NewPolicy(monitoringtest.Parse(t, c.after))
+		changes := s.Observe(p, p.Select(append(monitoring.Result{}, c.second...)))
+		if n := len(changes); n == 0 || changes[n-1].Key != "a" || changes[n-1].Priority != c.want {
+			t.Errorf("%s: got %+v, want %s", name, changes, c.want)
+		}
+	}
+}
+
+func TestSelectionPrecedesTheLimit(t *testing.T) {
+	m := monitoringtest.Parse(t, "network: {}, include: ^eth1$")
+	check := monitoring.Checker(func(context.Context) (r monitoring.Result) {
+		for i := range monitoring.MaxItems + 100 {
+			r = append(r, monitoring.Item{Key: fmt.Sprint("eth", i)})
+		}
+		return r
+	})
+	monitoringtest.Expect(t, m, check.Selecting(monitoring.NewPolicy(m).Selection()).Run(t.Context(), time.Minute), "^eth1 ok$")
+}
+
+func TestNewSettingsNeedVersion3(t *testing.T) {
+	for fields, want := range map[string]bool{
+		"snmp: {get: 1.3.6}": false, "snmp: {get: sysUpTime.0}": true, `snmp: {walk: 1.3.6, labels: "IF-MIB::ifName"}`: true,
+		"tcp: {port: 25, starttls: smtp}": true, `http: {url: "http://x", proxy: "http://p:3128"}`: true, "cpu: {}, allow_empty: true": true,
+	} {
+		if got := clusterversion.Needed(monitoringtest.Parse(t, fields)); (got == clusterversion.V3) != want {
+			t.Errorf("%s needs version %d", fields, got)
+		}
+	}
+}

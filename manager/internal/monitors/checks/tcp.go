@@ -1,0 +1,76 @@
+package checks
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"io"
+	"math"
+	"net"
+	"net/netip"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/charset"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/probes/network"
+	"github.com/futago/futago/probes/tcp"
+)
+
+const maxBanner = 4 << 10
+
+func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
+	banner, encrypted := c.Banner.Regexp(), c.TLS || c.StartTLS != ""
+	return func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
+		if !encrypted && c.CA != "" {
+			return monitoring.Unknown("no certificate was verified: ca needs tls or starttls"), nil
+		}
+		start, days := time.Now(), math.NaN()
+		talk := func(conn net.Conn) error {
+			greeting, err := startTLS(conn, c.StartTLS)
+			if err != nil {
+				return fmt.Errorf("STARTTLS with %s failed: %w", to, network.Cause(err))
+			}
+			if encrypted {
+				secure := tls.Client(conn, c.Config(cmp.Or(c.Host, monitoring.Address(n))))
+				if err := secure.HandshakeContext(ctx); err != nil {
+					return fmt.Errorf("the TLS handshake with %s failed: %w", to, err)
+				}
+				conn, days = secure, certificateDays(new(secure.ConnectionState()))
+			}
+			var reply io.Reader = conn
+			if c.StartTLS != "" && c.Send == "" {
+				reply = strings.NewReader(greeting)
+				defer func() { _, _ = io.WriteString(conn, dialogues[c.StartTLS].quit) }() // spares the server's log a lost connection
+			}
+			if _, err := io.WriteString(conn, c.Send); err != nil || banner == nil {
+				return err
+			}
+			return awaitBanner(reply, to, banner, charset.OfNode(n.Variables))
+		}
+		if !encrypted && c.Send == "" && banner == nil {
+			talk = nil
+		}
+		err := tcp.Probe{Address: to}.Converse(ctx, talk)
+		return monitoring.Result{latency(start).With("certificate_days", days)}, err
+	}
+}
+
+func awaitBanner(reply io.Reader, from netip.AddrPort, banner *regexp.Regexp, setting string) error {
+	buf, size := make([]byte, maxBanner), 0
+	for {
+		n, err := io.ReadAtLeast(reply, buf[size:], 1)
+		size += n
+		switch text, _ := charset.Decode(buf[:size], setting); {
+		case size == 0:
+			return fmt.Errorf("%s sent no banner: %w", from, network.Cause(err))
+		case banner.Match(buf[:size]) || banner.MatchString(text):
+			return nil
+		case err != nil:
+			return fmt.Errorf("the banner of %s does not match %q: %.200q", from, banner, text)
+		}
+	}
+}
