@@ -77,6 +77,7 @@ func TestMetricHistory(t *testing.T) {
 	s.setMonitor(at, "total", `"promql":{"query":"sum(customtrap_value)","all_nodes":true},"thresholds":{"value":{"warning":500}}`)
 	s.monitorAlerts(at, false, "total")
 	s.awaitQuery(at, `promql_value{monitor="total"}`, "712.5")
+	s.awaitQuery(at, `monitor_up{monitor="total"}`, "1")
 	blind := admin.withRole("blind", `"permissions":{"nodes":"read"}`)
 	blind.do(403, "GET", promAPI+"/labels", "")
 	blind.do(403, "GET", "/nodes/n1/graphs", "")

@@ -1435,7 +1435,7 @@ components:
         description:
           type: string
         insecure:
-          description: Accept any certificate.
+          description: Accept any certificate, and old protocol versions and ciphers.
           type: boolean
         name:
           type: string
@@ -4350,6 +4350,13 @@ components:
         ca:
           description: PEM certificates to trust instead of the system's.
           type: string
+        client_cert:
+          description: A PEM certificate, followed by any intermediate ones.
+          type: string
+        client_key:
+          description: The unencrypted PEM key of client_cert.
+          format: password
+          type: string
         contains:
           type: string
         expect:
@@ -4360,7 +4367,7 @@ components:
             type: string
           type: object
         insecure:
-          description: Accept any certificate.
+          description: Accept any certificate, and old protocol versions and ciphers.
           type: boolean
         method:
           description: Default GET, or POST with a body.
@@ -4368,6 +4375,15 @@ components:
         password:
           description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
+          type: string
+        proxy:
+          description: An http:// or socks5:// URL.
+          type: string
+        proxy_password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        proxy_user:
           type: string
         reject:
           description: Must not match the body.
@@ -4428,6 +4444,9 @@ components:
       properties:
         agent:
           $ref: "#/components/schemas/MonitoringNoOptions"
+        allow_empty:
+          description: Finding no items, rows, processes or log files is healthy.
+          type: boolean
         calendar:
           description: Checks run only while this calendar operates.
           type: string
@@ -4632,8 +4651,15 @@ components:
         ca:
           description: PEM certificates to trust instead of the system's.
           type: string
+        client_cert:
+          description: A PEM certificate, followed by any intermediate ones.
+          type: string
+        client_key:
+          description: The unencrypted PEM key of client_cert.
+          format: password
+          type: string
         insecure:
-          description: Accept any certificate.
+          description: Accept any certificate, and old protocol versions and ciphers.
           type: boolean
         labels:
           additionalProperties:
@@ -4645,6 +4671,15 @@ components:
         password:
           description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
+          type: string
+        proxy:
+          description: An http:// or socks5:// URL.
+          type: string
+        proxy_password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        proxy_user:
           type: string
         token:
           description: A bearer token.
@@ -4665,7 +4700,7 @@ components:
           description: Must match each value of a get or walk.
           type: string
         get:
-          description: A numeric OID.
+          description: An OID, numeric or with a name from a MIB.
           type: string
         labels:
           description: The column that names the rows of a walk.
@@ -4677,7 +4712,7 @@ components:
           description: cpu, storage, interfaces or processes.
           type: string
         walk:
-          description: The numeric OID of a table column.
+          description: The OID of a table column.
           type: string
       type: object
     MonitoringSQL:
@@ -4705,7 +4740,7 @@ components:
           description: "Default: the node's address."
           type: string
         insecure:
-          description: Accept any certificate.
+          description: Accept any certificate, and old protocol versions and ciphers.
           type: boolean
         key:
           description: The column that names each row. Without it, the query must return one row.
@@ -4825,13 +4860,16 @@ components:
           description: "Default: the node's address."
           type: string
         insecure:
-          description: Accept any certificate.
+          description: Accept any certificate, and old protocol versions and ciphers.
           type: boolean
         port:
           format: int32
           minimum: 0
           type: integer
         send:
+          type: string
+        starttls:
+          description: "Upgrade to TLS as this protocol does: smtp, lmtp, imap, pop3, ftp, nntp, sieve, ldap or postgres."
           type: string
         tls:
           type: boolean
@@ -4856,6 +4894,9 @@ components:
     MonitoringValue:
       properties:
         metric:
+          type: string
+        unit:
+          description: As a plugin gave it. Built-in metrics have theirs in their names.
           type: string
         value:
           format: double
