@@ -13,6 +13,7 @@ declare -A need=(
 	[prometheus]=prometheus [promtool]=prometheus [victoria-metrics]=victoria-metrics [clickhouse-server]=clickhouse-server
 	[rpcbind]=rpcbind [ganesha.nfsd]=nfs-ganesha [shellcheck]=shellcheck [monit]=monit
 	[snmpd]=snmpd [dnsmasq]=dnsmasq-base [logrotate]=logrotate [mariadbd]=mariadb-server-core [mariadb]=mariadb-client-core
+	[nginx]=nginx-light [prometheus-blackbox-exporter]=prometheus-blackbox-exporter [openssl]=openssl
 	[mmdebstrap]=mmdebstrap [rpm]=rpm [groff]=groff-base [vagrant]=vagrant
 	[gcc]=gcc [clang]=clang [libvirtd]=libvirt-daemon [virsh]=libvirt-clients
 )
