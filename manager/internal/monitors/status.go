@@ -51,7 +51,7 @@ func (e *Engine) status(in *instance) monitoring.Status {
 	switch {
 	case in.assignment != nil && !e.o.Agents.Presence(in.node).Connected:
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "no agent is connected"}}
-	case s.At.IsZero() && s.Worst() == alert.OK:
+	case s.At.IsZero() && (len(s.Items) == 0 || s.Worst() == alert.OK):
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "not checked yet"}}
 	}
 	return s
