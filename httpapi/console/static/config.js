@@ -106,10 +106,10 @@
   function templateForm() {
     const templates = JSON.parse(root.dataset.templates);
     const url = h("input", { name: "url", type: "url", pattern: "https?://[^@\\/]+(/.*)?" }), urlField = h("label", {}, "URL", url);
-    const onchange = () => { url.disabled = choice.value !== "web-site"; urlField.style.display = url.disabled ? "none" : ""; };
-    const choice = h("select", { name: "template", onchange }, ...Object.keys(templates).map((name) => h("option", {}, name)));
+    const oninput = () => { url.disabled = choice.value !== "web-site"; urlField.style.display = url.disabled ? "none" : ""; };
+    const choice = h("select", { name: "template", oninput }, ...Object.keys(templates).map((name) => h("option", {}, name)));
     const on = h("input", { name: "on", required: true, value: query.get("on") ?? "" });
-    onchange();
+    oninput();
     const onsubmit = action(async () => {
       const target = on.value.trim(), monitors = templates[choice.value];
       const isScope = await call("GET", `/api/v1/scopes/${encodeURIComponent(target)}`).catch(unlessStatus(404)), scope = isScope ? target : choice.value;

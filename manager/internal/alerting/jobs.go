@@ -70,7 +70,7 @@ type jobWatch struct {
 type round struct {
 	*watch
 	batch    record.Batch
-	reviewed map[string]bool
+	reviewed map[string]*sessionNote
 	failing  map[futago.JobID]*unitFailures // those that have changed
 	reread   map[alert.Subject]bool         // see isOpen
 }
@@ -91,7 +91,7 @@ func (w *watch) jobAlerts(ctx context.Context) error {
 		}
 	}
 	j.loaded, j.changes = true, changes
-	r := &round{watch: w, reviewed: map[string]bool{}, failing: map[futago.JobID]*unitFailures{}}
+	r := &round{watch: w, reviewed: map[string]*sessionNote{}, failing: map[futago.JobID]*unitFailures{}}
 	if err := r.run(ctx, changed); err != nil {
 		return err
 	}
@@ -257,7 +257,8 @@ func (r *round) jobEvent(ctx context.Context, e *futago.Event) error {
 		return nil
 	}
 	id, whole, job, status := m[1]+m[4], futago.JobID(m[2]), m[3], futago.JobStatus(m[5])
-	if status != "" && r.reviewed[id] {
+	note := r.reviewed[id]
+	if status != "" && note != nil && (note.Told || whole == "" || !failed(status)) {
 		return nil
 	}
 	s, err := r.session(ctx, id)
@@ -312,7 +313,7 @@ func (r *round) readSessions(ctx context.Context) error {
 		if r.full() {
 			return nil
 		}
-		if !r.reviewed[start.ID] {
+		if r.reviewed[start.ID] == nil {
 			delete(j.following, start.ID)
 			s, err := r.session(ctx, start.ID)
 			if err == nil && s != nil && s.notifies() {
@@ -335,13 +336,16 @@ func (r *round) review(ctx context.Context, s *session) error {
 	if s.whole == nil {
 		return nil
 	}
-	r.reviewed[s.id] = true
 	name := alert.DocName(s.number)
 	before, found, err := classSessionNote.Get(ctx, r.replica.Records(), name)
 	if err != nil {
 		return err
 	}
+	if pending := r.reviewed[s.id]; pending != nil {
+		before, found = *pending, true
+	}
 	note := sessionNote{ID: s.id, Number: s.number, Told: before.Told, Over: s.over()}
+	r.reviewed[s.id] = &note
 	if complete := r.progress(s, &before, &note); !complete || !s.over() && s.notifies() {
 		r.jobs.following[s.id] = true
 	} else {

@@ -195,3 +195,16 @@ func TestSimStartMissedInAnOutage(t *testing.T) {
 		wantNotices(s, ops, "job-not-started", "critical removed")
 	})
 }
+
+func TestSimFailureRepairedAtOnceIsStillNotified(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setUnit(s, "{id: pay, jobs: [{id: a, approval: {question: 'A?'}}]}")
+		time.Sleep(1100 * time.Millisecond)
+		id := startSession(s, "pay")
+		for _, verb := range []futago.JobVerb{"deny", "start", "approve"} {
+			operate(s, id, "a", verb)
+		}
+		wantNotices(s, ops, "job-failed", "critical ok")
+	})
+}

@@ -1,0 +1,80 @@
+package manager_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/browsertest"
+)
+
+// TestConsoleInTokyo follows a failed job, a schedule and a template in a browser that is not in UTC.
+func TestConsoleInTokyo(t *testing.T) {
+	b, s := browsertest.New(t), newSite(t, cluster.ThirdVoteRegister)
+	b.Call("Emulation.setTimezoneOverride", `{"timezoneId":"Asia/Tokyo"}`)
+	s.spawnPair()
+	admin := s.awaitRecords(s.leader(futago.MemberA))
+	_, start := s.enrolMonitored(t, admin.at)
+	start()
+	admin.do(201, "POST", "users", `{"name":"mai","role":"admin","password":"correct horse battery"}`)
+	base := "https://" + s.addresses(admin.at).API
+	b.Open(base + "/nodes")
+	b.Fill("[name=name]", "mai")
+	b.Fill("[name=password]", "correct horse battery")
+	b.Click(".sign-in button", "")
+	b.See("table.nodes", "not monitored")
+
+	chain := []string{`{"id":"j0","on":"n1","run":{"script":"exit 3"}}`}
+	for i := 1; i < 15; i++ {
+		chain = append(chain, fmt.Sprintf(`{"id":"j%d","on":"n1","when":{"job":"j%d"},"run":{"script":"true"}}`, i, i-1))
+	}
+	admin.do(200, "POST", "jobs", `[{"id":"night","jobs":[`+strings.Join(chain, ",")+`]}]`)
+	b.Open(base + "/jobs/night")
+	b.Click("button", "Start now")
+	b.See(".progress", "0 of 15 jobs succeeded, 1 failed, 14 did not run")
+	b.Eval("(window.old = document.querySelector('.drawing')).scrollLeft = 300")
+	admin.do(201, "POST", "sessions", `{"unit":"night"}`)
+	b.Until("(d => d !== old && d.scrollLeft === 300)(document.querySelector('.drawing'))")
+	b.Click(".tree a", "j0")
+	b.Click("summary", "Start again")
+	b.Click("button", "Start again: j0")
+	b.See("#job", "Earlier attempts")
+	b.Open(base + "/")
+	b.See("#alerts", "job j0 of night failed on n1 with exit code 3")
+	b.Click("a.poor", "not normal")
+	b.See("table.sessions", "abnormal")
+
+	b.Open(base + "/events")
+	shown := strings.Trim(b.Eval("document.querySelector('table.events time').textContent"), `"`)
+	b.Fill("[name=from]", shown)
+	b.Fill("[name=to]", shown)
+	b.Click("button", "Search")
+	b.Until("location.search.includes('to=') && document.querySelector('table.events time')?.textContent === '" + shown + "'")
+
+	b.Open(base + "/config?kind=triggers&new")
+	b.Fill("[name=name]", "evening")
+	b.Fill("[name=unit]", "night")
+	b.Fill(`[aria-label="Section to add to the form"]`, "schedule")
+	b.Click(".edit > fieldset > .field button", "Add section")
+	b.Fill("[name=cron]", "0 22 * * *")
+	b.Click("#save", "")
+	b.See("#outcome", " 22:00, ")
+
+	for _, added := range []string{"Added 4 monitors", "Added 0 monitors"} {
+		b.Open(base + "/config?kind=monitors&on=n1")
+		b.Click("#apply", "")
+		b.See("#outcome", added)
+	}
+	b.Open(base + "/nodes?scope=linux-host")
+	b.See("table.nodes", "n1")
+	b.Open(base + "/config?kind=monitors&on=shop")
+	b.Fill("[name=template]", "web-site")
+	b.Fill("[name=url]", "http://127.0.0.1:1/")
+	b.Click("#apply", "")
+	b.See("#outcome", "shop is monitored as web-site")
+	b.Open(base + "/nodes/shop")
+	b.See("#health", "unknown")
+	b.Until("!document.querySelector('#agent .bad')")
+}
