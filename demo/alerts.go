@@ -31,9 +31,14 @@ func (d *demo) startAlerts(ctx context.Context) error {
 	if err := errors.Join(os.MkdirAll(d.path("mailbox"), 0o700), d.serve(ctx, portShop, shop.Serve), d.serve(ctx, portMail, mailer.Serve)); err != nil {
 		return err
 	}
+	if err := d.set(ctx, "monitor", "add", "linux-host", "web1", "db2"); err != nil {
+		return err
+	}
 	for _, object := range [][2]string{
 		{"channel", `{name: mailbox, mail: {servers: "` + d.hostW + ":" + portMail + `", from: futago@example.com, to: ops@example.com}}`},
 		{"route", `{name: mail, channels: [mailbox], group_wait: 0s}`},
+		// Like the route, the template's dependency does not wait here, so that a fault shows at once.
+		{"dependency", `{name: linux-host, on: linux-host, parents: linux-host, alerts: agent-connection, wait: 0s}`},
 		{"monitor", `{name: storefront, on: web1, every: 1s, http: {url: "http://` + d.hostW + ":" + portShop + `/"}}`},
 	} {
 		file := d.path(object[0] + ".yaml")
@@ -44,7 +49,7 @@ func (d *demo) startAlerts(ctx context.Context) error {
 			return err
 		}
 	}
-	return d.set(ctx, "monitor", "add", "linux-host", "web1", "db2")
+	return nil
 }
 
 func (d *demo) serve(ctx context.Context, port string, serve func(net.Listener) error) error {
