@@ -55,4 +55,5 @@ window.fieldNames = {
   unmanaged: "管理対象外", until: "終了", url: "URL", urls: "URL", user: "ユーザー", user_attribute: "ユーザー属性", user_filter: "ユーザーフィルター",
   value: "値", variables: "変数", version: "バージョン", wait: "待ち時間", walk: "ウォークする OID", warning: "警告", webhook: "Webhook",
   windows_resource: "Windows リソース", windows_service: "Windows サービス", winrm: "WinRM", within: "期間", workweek: "営業曜日", wql: "WQL",
+  cc: "CC", console_url: "コンソールの URL", domains: "ドメイン", except: "除外", framing: "フレーミング", heartbeat: "ハートビート", helo: "HELO 名", keys: "キー", language: "言語", original: "元の形式", runbook: "手順書",
 };
