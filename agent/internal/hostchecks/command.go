@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago/internal/charset"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/runoutput"
 )
 
 // maxOutput is how much of each stream is kept.
@@ -73,7 +74,7 @@ func execute(ctx context.Context, c *monitoring.Command, setting string) (output
 	var stdout, stderr limitedBuffer
 	cmd := exec.CommandContext(ctx, c.Run[0], c.Run[1:]...)
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &stdout, &stderr, 500*time.Millisecond
-	if err := confine(cmd, c.User); err != nil {
+	if err := confine(cmd, c.User); err != nil { //nolint:contextcheck // the user lookup has its own timeout
 		return output{}, err
 	}
 	for name, value := range c.Env {
@@ -88,7 +89,32 @@ func execute(ctx context.Context, c *monitoring.Command, setting string) (output
 	return output{stdout.text(setting), strings.TrimSpace(stderr.text(setting)), cmd.ProcessState.ExitCode(), stdout.truncated}, nil
 }
 
+// minSecret keeps settings such as LANG=C or DEBUG=1 from garbling a message.
+const minSecret = 4
+
+// command runs a program. Its messages become alerts, so the values of its environment are masked in them.
 func command(c *monitoring.Command, setting string) measurement {
+	var secrets []string
+	for _, value := range c.Env {
+		if len(value) >= minSecret {
+			secrets = append(secrets, string(value))
+		}
+	}
+	mask := func(s string) string { return string(runoutput.NewMasker(secrets).Next([]byte(s), true)) }
+	measure := unmaskedCommand(c, setting)
+	return func(ctx context.Context) (monitoring.Result, error) {
+		r, err := measure(ctx)
+		for i := range r {
+			r[i].Message = mask(r[i].Message)
+		}
+		if err != nil && mask(err.Error()) != err.Error() {
+			err = errors.New(mask(err.Error()))
+		}
+		return r, err
+	}
+}
+
+func unmaskedCommand(c *monitoring.Command, setting string) measurement {
 	var previous map[string]float64
 	return func(ctx context.Context) (monitoring.Result, error) {
 		ctx, cancel := withGrace(ctx)
