@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -143,9 +144,10 @@ func (s *State) failing(now time.Time, channel, reason string) {
 	}
 }
 
-// working resolves channel-failing, unless another message still fails.
+// working resolves channel-failing, unless another message still fails, or part of a failed one is untried.
 func (s *State) working(now time.Time, channel string) {
-	if !slices.ContainsFunc(s.outbox[channel].list, func(d *Delivery) bool { return d.failures > 0 }) {
+	doubtful := func(d *Delivery) bool { return d.failures > 0 || d.Order != 0 && d.Attempts == 0 }
+	if !slices.ContainsFunc(s.outbox[channel].list, doubtful) {
 		s.signal(now, Signal{Subject: failingChannel(channel), Priority: OK, Message: "a message was delivered"})
 	}
 }
@@ -197,13 +199,11 @@ func (s *State) finish(now time.Time, d *Delivery) {
 func (s *State) abandon(now time.Time, d *Delivery) {
 	lost := d.pending()
 	d.Partial = d.Partial || d.recipients() != nil
-	text := fmt.Sprintf("message %s to channel %s was abandoned: %s", d.ID, d.Channel, d.Error)
-	for i, n := range lost {
-		if i < 10 {
-			text += fmt.Sprintf("\nalert %d, %s: %s", n.ID, n.Priority, n.Title())
-		}
+	lines := []string{fmt.Sprintf("message %s to channel %s was abandoned: %s", d.ID, d.Channel, d.Error)}
+	for _, n := range lost[:min(len(lost), 10)] {
+		lines = append(lines, fmt.Sprintf("alert %d, %s: %s", n.ID, n.Priority, n.Title()))
 	}
-	s.batch.Events = append(s.batch.Events, record.Event{Topic: "alerts", Severity: futago.SeverityWarning, Message: text})
+	s.batch.Events = append(s.batch.Events, record.Event{Topic: "alerts", Severity: futago.SeverityWarning, Message: strings.Join(lines, "\n")})
 	s.finish(now, d)
 	for _, n := range lost {
 		if a := s.live[n.ID]; a != nil && !d.Partial && !s.owes(d.Channel, n.Subject) && a.notified(d.Channel) >= 0 {

@@ -67,6 +67,29 @@ func TestRefusedGroupIsSplit(t *testing.T) {
 	w.play("5m > ops:a=critical ops:a=ok", true)
 }
 
+func TestChannelFailsUntilBothPartsAreDelivered(t *testing.T) {
+	w := newWorld(t, "routes: [{name: r, alerts: ping, channels: ops}]")
+	w.reply = func(alert.Delivery) alert.Attempt { return alert.Attempt{Error: "500"} }
+	w.step("a=critical b=critical")
+	for range 6 {
+		w.step("30s")
+	}
+	if w.failingChannels() != 1 {
+		t.Fatalf("%d failing channels during the outage", w.failingChannels())
+	}
+	failing := func() []alert.Alert {
+		return must(alert.List(t.Context(), &w.log, w.config.Nodes, alert.Query{Name: "channel-failing"})).Alerts
+	}
+	first := failing()[0].ID
+	w.reply = refuse("b")
+	for range 6 {
+		if w.step("1m"); len(failing()) != 1 || failing()[0].ID != first {
+			t.Fatalf("alert %d did not stay open while one part is refused: %+v", first, failing())
+		}
+	}
+	w.shows(1, "notified")
+}
+
 func TestRecipientBlocksNoOther(t *testing.T) {
 	w, got, full := newWorld(t, pingOnly), map[string]string{}, true
 	w.reply = func(d alert.Delivery) (a alert.Attempt) {

@@ -97,7 +97,14 @@ func firstMessage(ctx context.Context, r record.Reader, id uint64, m *alert.Mess
 		if e.Delivery == 0 {
 			continue
 		}
-		if d, _, _ := alert.Sent.Get(ctx, r, alert.DocName(e.Delivery)); d.Channel == m.Channel && d.ID != m.ID {
+		d, sent, _ := alert.Sent.Get(ctx, r, alert.DocName(e.Delivery))
+		if !sent { // it may still wait for one of its recipients
+			d, _, _ = alert.Outbox.Get(ctx, r, alert.DocName(e.Delivery))
+		}
+		if d.ID == m.ID {
+			break
+		}
+		if d.Channel == m.Channel {
 			return d.ID
 		}
 	}
