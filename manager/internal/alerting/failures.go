@@ -20,6 +20,7 @@ const (
 	jobFailed = "job-failed"
 	// maxFailures bounds a unit's failures. More count as one failure of the whole unit.
 	maxFailures = 80
+	maxWhere    = 10
 	lastLines   = 10
 	// maxOutput is what each stream of the named jobs contributes to an alert's detail.
 	maxOutput = alert.MaxDetail/maxNamed/2 - 200
@@ -31,10 +32,12 @@ var jobPriority = map[futago.JobStatus]alert.Priority{futago.JobWarning: alert.W
 type failure struct {
 	Job futago.JobID `json:"job"`
 	// Node is set if a variable chooses the job's target: a success elsewhere does not count then.
-	Node    futago.FacilityID `json:"node,omitempty"`
-	Session string            `json:"session"`
-	Status  futago.JobStatus  `json:"status"`
-	At      time.Time         `json:"at"`
+	Node futago.FacilityID `json:"node,omitempty"`
+	// Where lists the first nodes on which it failed, if no variable chooses them.
+	Where   []futago.FacilityID `json:"where,omitempty"`
+	Session string              `json:"session"`
+	Status  futago.JobStatus    `json:"status"`
+	At      time.Time           `json:"at"`
 
 	text string // only while it is raised
 }
@@ -129,6 +132,11 @@ func (s *session) failuresOf(j *job) (list []failure) {
 		}
 	}
 	if list == nil {
+		for _, run := range j.failedRuns() {
+			if run.Node != "" && len(f.Where) < maxWhere {
+				f.Where = append(f.Where, run.Node)
+			}
+		}
 		list = append(list, f)
 	}
 	return list
@@ -189,7 +197,7 @@ func (u *unitFailures) add(f failure, unit futago.JobID) {
 		if u.priority() == alert.Critical {
 			f.Status = futago.JobAbnormal
 		}
-		f.Job, f.Node = unit, ""
+		f.Job, f.Node, f.Where = unit, "", nil
 		u.Failures = []failure{f}
 	}
 }
@@ -243,6 +251,22 @@ func (s *session) repairs(f failure) bool {
 		slices.ContainsFunc(j.runs, func(r futago.SessionRun) bool { return r.Node == f.Node && r.Status == futago.JobNormal }))
 }
 
+// untried names the nodes on which a job failed and on which this session no longer runs it.
+func (s *session) untried(failures []failure) (list []string) {
+	for _, f := range failures {
+		j := s.job(f.Job)
+		if j == nil || f.Session == s.id || j.Reason != futago.JobRan {
+			continue
+		}
+		for _, node := range f.Where {
+			if !slices.ContainsFunc(j.runs, func(r futago.SessionRun) bool { return r.Node == node }) {
+				list = append(list, string(f.Job)+" on "+string(node))
+			}
+		}
+	}
+	return list
+}
+
 // resolve drops the failures that an ended session has repaired, and resolves the alert with the last.
 func (r *round) resolve(ctx context.Context, s *session) error {
 	u, err := r.unitFailures(ctx, s.unit)
@@ -255,8 +279,12 @@ func (r *round) resolve(ctx context.Context, s *session) error {
 		}
 		return nil
 	}
-	names := u.jobs("")
+	names, untried := u.jobs(""), s.untried(u.Failures)
 	if !r.drop(s.unit, u, s.repairs) || len(u.Failures) > 0 {
+		return nil
+	}
+	if len(untried) > 0 {
+		r.signal(jobSignal(jobFailed, string(s.unit), s.unit, alert.Removed, "unit "+string(s.unit)+" no longer runs "+few(untried, ", ")+s.pointer()))
 		return nil
 	}
 	message := few(names, ", ") + " succeeded"
