@@ -137,8 +137,8 @@ func TestStandbyRefusesChanges(t *testing.T) {
 	s := newServer(t)
 	s.fake.leader = "b"
 	for _, o := range operations(t, s) {
-		if !o.changes() || o.ID == "create-join-token" || o.ID == "create-agent-token" {
-			continue // any manager issues these
+		if !o.changes() || o.ID == "create-join-token" || o.ID == "create-agent-token" || o.ID == "test-directory" {
+			continue // any manager serves these: they write nothing to the log
 		}
 		t.Run(o.ID, func(t *testing.T) {
 			path := strings.NewReplacer("{id}", "9", "{name}", "mai", "{member}", "a", "{host}", "a", "{probe}", "p").Replace(o.path)

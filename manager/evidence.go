@@ -15,7 +15,8 @@ type evidenceReply struct {
 	Nodes alert.Evidence `json:"nodes"`
 }
 
-var evidenceQuery = leaderQuery[evidenceReply]{"/peer/v1/monitor-evidence", "the results of monitors",
+var evidenceQuery = leaderQuery[evidenceReply]{
+	"/peer/v1/monitor-evidence", "the results of monitors",
 	func(ctx context.Context, m *Manager, _ url.Values) (reply evidenceReply, _ error) {
 		e, err := service{m}.monitors()
 		if err == nil {

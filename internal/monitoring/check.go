@@ -96,7 +96,7 @@ func (c *Check) validate() error {
 	case c.Ping != nil:
 		return require(c.Ping.Count >= 0 && c.Ping.Count <= 20, "count: must be between 1 and 20")
 	case c.TCP != nil:
-		return cmp.Or(require(c.TCP.Port != 0, "port: is required"), c.TCP.Banner.validate("banner"), c.TCP.Trust.validate(), c.TCP.validateStartTLS())
+		return cmp.Or(require(c.TCP.Port != 0, "port: is required"), c.TCP.Banner.validate("banner"), c.TCP.validate(), c.TCP.validateStartTLS())
 	case c.DNS != nil:
 		return c.DNS.validate()
 	case c.HTTP != nil:

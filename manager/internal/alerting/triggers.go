@@ -178,7 +178,7 @@ func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futag
 // obstacle returns what keeps a trigger from ever running its jobs, or "".
 func (r *round) obstacle(ctx context.Context, t *watchedTrigger, now time.Time) (string, error) {
 	if t.invalid != nil {
-		return t.invalid.Error(), nil
+		return t.invalid.Error(), nil //nolint:nilerr // the error is the obstacle
 	}
 	var used []string
 	for _, c := range t.calendars {

@@ -27,7 +27,7 @@ const (
 	usedPorts = "monitor ports"
 	// receipts has one document: the ID of the last committed input.
 	receipts    record.Class[string] = "monitor receipt"
-	receiptName                      = "last"
+	receiptName string               = "last"
 
 	retired = "the monitor no longer runs on this node"
 )
