@@ -55,7 +55,7 @@ func eachJob(j *futago.Job, visit func(*futago.Job)) {
 // register later; the manager warns of those together with the state of their agents.
 func jobRefs(j *futago.Job) []resource.Ref {
 	refs := []resource.Ref{
-		{Field: "queue", Class: JobQueues.Class, Name: j.Queue},
+		{Field: "queue", Class: JobQueues.Class, Name: j.Queue, Create: "futago jobs queue " + j.Queue + " SLOTS"},
 		{Field: "calendar", Class: resource.ClassCalendar, Name: j.Calendar},
 		{Field: "on", Class: resource.ClassFacility, Name: j.On, Optional: true, Quiet: true},
 		{Field: "lb", Class: Groups.Alias, Name: cmp.Or(j.Balancer.Drain, j.Balancer.Enable), Optional: true},

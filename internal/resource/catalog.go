@@ -241,7 +241,11 @@ func (v *view) checkReferences(ctx context.Context, k Kind, d record.Doc, old js
 		case r.Optional || slices.ContainsFunc(stored, func(s Ref) bool { return s.Target() == t }):
 			warnings = append(warnings, Link{Kind: k.Describe().Name, Object: d.Name, Field: r.Field, To: t}.Missing())
 		default:
-			return nil, futago.Errorf(cmp.Or(r.Code, futago.CodeInvalid), "%s: %s does not exist", r.Field, t).WithAction("create it first")
+			action := "create it first"
+			if r.Create != "" {
+				action += " (" + r.Create + ")"
+			}
+			return nil, futago.Errorf(cmp.Or(r.Code, futago.CodeInvalid), "%s: %s does not exist", r.Field, t).WithAction("%s", action)
 		}
 	}
 	return warnings, nil

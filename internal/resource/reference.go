@@ -38,6 +38,8 @@ type Ref struct {
 	Optional, Quiet bool
 	// Code is that of the error for a missing target, if it is not CodeInvalid.
 	Code futago.Code
+	// Create is the command that creates the target, for that error.
+	Create string
 	// Pattern says that Name has wildcards. It only warns if nothing matches when it is set.
 	Pattern bool
 	// Owner says that the object serves only its target, and is removed with that node.
