@@ -121,8 +121,9 @@ func TestMonitors_LogsWaitForSpace(t *testing.T) {
 	s.setMonitor(a, "exists", `"command":{"run":["test","-e",%q]}`, file)
 	start()
 	s.awaitReply(a, "/monitor-status?monitor=app", "no file matches")
-	s.fill(a, 70<<20)
+	// The standby first: a leader that is short of space pauses only until it learns that its peer has some.
 	s.fill(b, 70<<20)
+	s.fill(a, 70<<20)
 	s.awaitReply(a, "/monitor-status?monitor=app", "until the managers have free disk space")
 	s.must(os.WriteFile(file, []byte("held back\n"), 0o600))
 	s.awaitReply(a, "/monitor-status?monitor=exists", `"ok"`)
