@@ -168,10 +168,13 @@ func alertsUnderFaults(t *testing.T, random *rand.Rand) {
 	for _, m := range p.pages() {
 		for i := range m.Alerts {
 			m.Alerts[i].EndedAt = time.Time{} // a repeat says if the problem has ended meanwhile
+			if _, path, found := strings.Cut(m.Alerts[i].Link, "/alerts/"); found {
+				m.Alerts[i].Link = path // and links to the manager that sends it
+			}
 		}
 		if seen[m.ID] {
 			if repeats++; !reflect.DeepEqual(last[m.Channel], m.Message) {
-				t.Errorf("message %s was repeated after it was recorded, or with other content", m.ID)
+				t.Errorf("message %s was repeated after it was recorded, or with other content:\n%+v\n%+v", m.ID, last[m.Channel], m.Message)
 			}
 		}
 		last[m.Channel], seen[m.ID] = m.Message, true
