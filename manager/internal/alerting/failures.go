@@ -33,8 +33,10 @@ type failure struct {
 	Job futago.JobID `json:"job"`
 	// Node is set if a variable chooses the job's target: a success elsewhere does not count then.
 	Node futago.FacilityID `json:"node,omitempty"`
-	// Where lists the first nodes on which it failed, if no variable chooses them.
+	// Where lists the first nodes on which it failed, if it must succeed on each. More says
+	// that only its session has them all.
 	Where   []futago.FacilityID `json:"where,omitempty"`
+	More    bool                `json:"more,omitempty"`
 	Session string              `json:"session"`
 	Status  futago.JobStatus    `json:"status"`
 	At      time.Time           `json:"at"`
@@ -45,6 +47,8 @@ type failure struct {
 // unitFailures is why a unit's job-failed alert is open.
 type unitFailures struct {
 	Failures []failure `json:"failures"` // the latest last
+	// Unproven says why the first failures that ended without a success did so.
+	Unproven []string `json:"unproven,omitempty"`
 }
 
 const classFailures record.Class[unitFailures] = "job unit failures"
@@ -89,10 +93,7 @@ func (r *round) failures(ctx context.Context, s *session, before, note *sessionN
 			note.Failed[id] = at // the net's next attempt is no news
 		}
 	}
-	var causes []*job
-	if !s.endedWell() {
-		causes = s.causes(s.whole)
-	}
+	causes := s.causes(s.whole)
 	if len(causes) == 0 && s.reported != nil && !before.Told { // it was repaired before it could be read
 		note.Told = true
 		return r.raise(ctx, s, []failure{*s.reported}, true)
@@ -132,11 +133,8 @@ func (s *session) failuresOf(j *job) (list []failure) {
 		}
 	}
 	if list == nil {
-		for _, run := range j.failedRuns() {
-			if run.Node != "" && len(f.Where) < maxWhere {
-				f.Where = append(f.Where, run.Node)
-			}
-		}
+		f.Where = j.failedNodes()
+		f.Where, f.More = f.Where[:min(len(f.Where), maxWhere)], len(f.Where) > maxWhere
 		list = append(list, f)
 	}
 	return list
@@ -154,7 +152,14 @@ func (r *round) raise(ctx context.Context, s *session, list []failure, notify bo
 			return err
 		}
 		if !open { // an operator has resolved them
-			u.Failures, notify = nil, true
+			*u, notify = unitFailures{}, true
+		}
+	}
+	for _, f := range u.Failures {
+		if slices.ContainsFunc(list, f.sameJob) {
+			if err := r.noteUntried(ctx, s, u, f); err != nil {
+				return err
+			}
 		}
 	}
 	latest := len(u.Failures) == 0 || u.Failures[len(u.Failures)-1].Session == s.id
@@ -188,16 +193,18 @@ func (r *round) raise(ctx context.Context, s *session, list []failure, notify bo
 	return nil
 }
 
+func (f failure) sameJob(other failure) bool { return f.Job == other.Job && f.Node == other.Node }
+
 // add replaces the same job's earlier failure.
 func (u *unitFailures) add(f failure, unit futago.JobID) {
-	if i := slices.IndexFunc(u.Failures, func(x failure) bool { return x.Job == f.Job && x.Node == f.Node }); i >= 0 {
+	if i := slices.IndexFunc(u.Failures, f.sameJob); i >= 0 {
 		u.Failures = slices.Delete(u.Failures, i, i+1)
 	}
 	if u.Failures = append(u.Failures, f); len(u.Failures) > maxFailures {
 		if u.priority() == alert.Critical {
 			f.Status = futago.JobAbnormal
 		}
-		f.Job, f.Node, f.Where = unit, "", nil
+		f.Job, f.Node, f.Where, f.More = unit, "", nil, false
 		u.Failures = []failure{f}
 	}
 }
@@ -239,94 +246,4 @@ func tail(output []byte) string {
 		}
 		return c
 	}, strings.Join(lines[max(0, len(lines)-lastLines):], "\n"))
-}
-
-// repairs reports whether an ended session makes up for a failure.
-func (s *session) repairs(f failure) bool {
-	if f.Session == s.id && s.endedWell() {
-		return true // the unit handles this failure, or an operator has
-	}
-	j := s.job(f.Job)
-	return j != nil && j.succeeded() && (f.Session == s.id || !j.EndedAt.Before(f.At)) && (f.Node == "" || f.Session == s.id ||
-		slices.ContainsFunc(j.runs, func(r futago.SessionRun) bool { return r.Node == f.Node && r.Status == futago.JobNormal }))
-}
-
-// untried names the nodes on which a job failed and on which this session no longer runs it.
-func (s *session) untried(failures []failure) (list []string) {
-	for _, f := range failures {
-		j := s.job(f.Job)
-		if j == nil || f.Session == s.id || j.Reason != futago.JobRan {
-			continue
-		}
-		for _, node := range f.Where {
-			if !slices.ContainsFunc(j.runs, func(r futago.SessionRun) bool { return r.Node == node }) {
-				list = append(list, string(f.Job)+" on "+string(node))
-			}
-		}
-	}
-	return list
-}
-
-// resolve drops the failures that an ended session has repaired, and resolves the alert with the last.
-func (r *round) resolve(ctx context.Context, s *session) error {
-	u, err := r.unitFailures(ctx, s.unit)
-	if err != nil {
-		return err
-	}
-	if len(u.Failures) == 0 { // an earlier release may have raised the alert
-		if r.open[failedSubject(s.unit)] != "" && s.event != 0 && s.whole.Job == s.unit && s.whole.succeeded() {
-			r.signal(jobSignal(jobFailed, string(s.unit), s.unit, alert.OK, s.title(s.whole)+" succeeded"+s.pointer()))
-		}
-		return nil
-	}
-	names, untried := u.jobs(""), s.untried(u.Failures)
-	if !r.drop(s.unit, u, s.repairs) || len(u.Failures) > 0 {
-		return nil
-	}
-	if len(untried) > 0 {
-		r.signal(jobSignal(jobFailed, string(s.unit), s.unit, alert.Removed, "unit "+string(s.unit)+" no longer runs "+few(untried, ", ")+s.pointer()))
-		return nil
-	}
-	message := few(names, ", ") + " succeeded"
-	if s.endedWell() {
-		message = s.title(s.whole) + " ended normally"
-	}
-	r.signal(jobSignal(jobFailed, string(s.unit), s.unit, alert.OK, message+s.pointer()))
-	return nil
-}
-
-// drop removes failures and reports whether there were any to remove.
-func (r *round) drop(unit futago.JobID, u *unitFailures, gone func(failure) bool) bool {
-	if !slices.ContainsFunc(u.Failures, gone) {
-		return false
-	}
-	u.Failures, r.failing[unit] = slices.DeleteFunc(u.Failures, gone), u
-	return true
-}
-
-// closeRemovedUnits closes the alerts of failed jobs that can no longer succeed.
-func (r *round) closeRemovedUnits(ctx context.Context) error {
-	for subject := range r.open {
-		if subject.Name != jobFailed || r.full() {
-			continue
-		}
-		id := futago.JobID(subject.Key)
-		def, err := r.replica.Store.JobUnit(ctx, id)
-		removed := futago.CodeOf(err) == futago.CodeNotFound
-		if err != nil && !removed {
-			return err
-		}
-		u, err := r.unitFailures(ctx, id)
-		if err != nil {
-			return err
-		}
-		message := "unit " + subject.Key + " no longer has " + few(u.jobs(""), ", ")
-		if removed {
-			message = "unit " + subject.Key + " was removed"
-		}
-		if dropped := r.drop(id, u, func(f failure) bool { return findJob(&def.Job, f.Job) == nil }); removed || dropped && len(u.Failures) == 0 {
-			r.signal(jobSignal(jobFailed, subject.Key, id, alert.Removed, message))
-		}
-	}
-	return nil
 }

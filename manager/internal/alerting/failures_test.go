@@ -1,29 +1,165 @@
-package alerting
+package alerting_test
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/raftfsm/command"
 )
 
-func TestSuccessElsewhereIsNoRecovery(t *testing.T) {
-	backup := func(id string, status futago.JobStatus, runs ...futago.SessionRun) *session {
-		j := &job{
-			SessionJob: futago.SessionJob{Job: "dump", State: futago.JobEnded, Reason: futago.JobRan, Status: status},
-			def:        &futago.Job{ID: "dump", On: "DB"}, runs: runs,
+func sessionRuns(s *tasktest.Sim, id string) []futago.SessionRun {
+	stored, err := s.Replica().Store.Session(s.Context(), id)
+	s.Must(err)
+	return stored.Runs
+}
+
+func beginRun(s *tasktest.Sim, r futago.SessionRun) {
+	s.Must(s.Propose(&command.StartRun{Start: futago.RunStart{Run: r.Run, Facility: r.Node, Request: "r"}}))
+}
+
+// runUnit plays the agents of a session. The commands named "job node" fail.
+func runUnit(s *tasktest.Sim, unit futago.JobID, failing ...string) string {
+	id := startSession(s, unit)
+	var play func(id string)
+	play = func(id string) {
+		for busy := true; busy; {
+			busy = false
+			time.Sleep(200 * time.Millisecond)
+			for _, r := range sessionRuns(s, id) {
+				if r.State != futago.JobRunning {
+					continue
+				}
+				if busy = true; r.Child != "" {
+					play(r.Child)
+				} else if r.Node != "" {
+					result := futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunExited}
+					if slices.Contains(failing, fmt.Sprint(r.Job, " ", r.Node)) {
+						result.ExitCode = 3
+					}
+					beginRun(s, r)
+					s.Must(s.Propose(&command.EndRun{Result: result}))
+				}
+			}
 		}
-		return &session{id: id, unit: "dump", whole: j, jobs: []*job{j}}
 	}
-	run := func(node futago.FacilityID, status futago.JobStatus) futago.SessionRun {
-		return futago.SessionRun{Node: node, State: futago.JobEnded, Status: status}
+	play(id)
+	time.Sleep(2 * time.Second)
+	return id
+}
+
+func TestSimOnlyASuccessIsARecovery(t *testing.T) {
+	const unit = "{id: u, jobs: [{id: a, on: linux, run: {command: x}}, {id: b, on: n00, when: {job: a, ended: any}, run: {command: x}}]}"
+	var all []futago.FacilityID
+	var everywhere []string
+	for i := range 12 {
+		all, everywhere = append(all, futago.FacilityID(fmt.Sprintf("n%02d", i))), append(everywhere, fmt.Sprintf("a n%02d", i))
 	}
-	first := backup("1", futago.JobAbnormal, run("db1", futago.JobNormal), run("db2", futago.JobAbnormal))
-	failures := first.failuresOf(first.whole)
-	if got := backup("2", futago.JobNormal, run("db1", futago.JobNormal)).untried(failures); !slices.Equal(got, []string{"dump on db2"}) {
-		t.Errorf("without the failed node: %q", got)
+	for name, c := range map[string]struct {
+		steps      func(*tasktest.Sim)
+		want, last string
+	}{
+		"the net ends normally": {func(s *tasktest.Sim) { runUnit(s, "u", "a n01") }, "critical", "job a of u failed on n01 with exit code 3"},
+		"it succeeds later":     {func(s *tasktest.Sim) { runUnit(s, "u", everywhere...); runUnit(s, "u") }, "critical ok", "a succeeded"},
+		"the twelfth node leaves": {func(s *tasktest.Sim) {
+			runUnit(s, "u", everywhere...)
+			s.RemoveNode("n11")
+			runUnit(s, "u")
+		}, "critical removed", "no longer runs a on n11"},
+		"another node fails in between": {func(s *tasktest.Sim) {
+			runUnit(s, "u", "a n01")
+			s.RemoveNode("n01")
+			runUnit(s, "u", "a n02")
+			s.Transfer()
+			runUnit(s, "u")
+		}, "critical critical removed", "no longer runs a on n01"},
+		"another job fails in between": {func(s *tasktest.Sim) {
+			runUnit(s, "u", "a n01")
+			s.RemoveNode("n01")
+			runUnit(s, "u", "b n00")
+			runUnit(s, "u")
+		}, "critical critical removed", "no longer runs a on n01"},
+		"an operator ends it": {func(s *tasktest.Sim) {
+			id := runUnit(s, "u", "b n00")
+			s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: id, Job: "u", Verb: "end", Value: new(0), By: "test"}}))
+		}, "critical removed", "unit u was set to normal by test"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				ops := s.RouteAll()
+				s.AddNodes(all...)
+				setUnit(s, unit)
+				time.Sleep(time.Second)
+				c.steps(s)
+				wantNotices(s, ops, "job-failed", c.want)
+				if list := ops.Notices("job-failed"); !strings.Contains(list[len(list)-1].Message, c.last) {
+					s.Errorf("got %+v", list)
+				}
+			})
+		})
 	}
-	if got := backup("3", futago.JobNormal, run("db2", futago.JobNormal)).untried(failures); got != nil {
-		t.Errorf("with the failed node: %q", got)
-	}
+}
+
+func TestSimSkippedChildIsNoSuccess(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		const child = "{id: child, jobs: [{id: a, on: n1, skip: %t, run: {command: x}}]}"
+		ops := s.Channel("ops")
+		s.Set(alert.Routes, `{"name":"r","keys":["parent"],"channels":["ops"],"group_wait":"0s"}`)
+		s.AddNodes("n1")
+		setUnit(s, fmt.Sprintf(child, false))
+		setUnit(s, "{id: parent, jobs: [{id: c, start: {unit: child}}]}")
+		time.Sleep(time.Second)
+		sessions := map[string]string{"failed": runUnit(s, "parent", "a n1")}
+		setUnit(s, fmt.Sprintf(child, true))
+		sessions["skipped"] = runUnit(s, "parent")
+		wantNotices(s, ops, "job-failed", "critical")
+		setUnit(s, fmt.Sprintf(child, false))
+		sessions["succeeded"] = runUnit(s, "parent")
+		wantNotices(s, ops, "job-failed", "critical ok")
+		for result, id := range sessions {
+			page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{Unit: "parent", Result: result})
+			if s.Must(err); len(page.Sessions) != 1 || page.Sessions[0].ID != id {
+				s.Errorf("%s: got %+v, want %s", result, page.Sessions, id)
+			}
+		}
+	})
+}
+
+func TestSimWaitingRepairIsWithdrawn(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		s.AddNodes("n1")
+		s.Must(s.Propose(&command.PutJobQueue{Queue: futago.JobQueue{Name: "two", Places: 2}}))
+		setUnit(s, "{id: repair, jobs: [{id: a, on: n1, queue: two, run: {command: x}}]}")
+		s.Set(notify.Channels, `{"name":"repair","job":{"unit":"repair"}}`)
+		s.Set(alert.Routes, `{"name":"repair","alerts":["port"],"channels":["repair"],"group_wait":"0s"}`)
+		open := func() (keys []string, ids map[string]string) {
+			time.Sleep(5 * time.Second)
+			page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{Open: true})
+			s.Must(err)
+			ids = map[string]string{}
+			for _, h := range page.Sessions {
+				keys, ids[h.Trigger.Values["key"]] = append(keys, h.Trigger.Values["key"]), h.ID
+			}
+			return keys, ids
+		}
+		for _, key := range []string{"begun", "ordered", "queued", "persists"} {
+			raise(s, problem(key, alert.Critical))
+			time.Sleep(time.Second)
+		}
+		_, ids := open()
+		beginRun(s, sessionRuns(s, ids["begun"])[0])
+		s.Transfer()
+		raise(s, problem("begun", alert.OK), problem("ordered", alert.OK), problem("queued", alert.OK))
+		if keys, _ := open(); !slices.Equal(keys, []string{"persists", "begun"}) {
+			s.Errorf("the open repairs are %q", keys)
+		}
+		wantNotices(s, ops, "job-failed", "")
+	})
 }

@@ -54,11 +54,12 @@ const (
 // jobWatch is the state of the job and trigger alerts on one replica.
 type jobWatch struct {
 	loaded    bool
-	changes   uint64          // of runs, when the sessions were read
-	newest    uint64          // see classSessionCursor
-	unsaved   int             // new sessions since that was stored
-	following map[string]bool // sessions that may owe a start or end notification
-	backlog   bool            // the last round was full
+	changes   uint64            // of runs, when the sessions were read
+	newest    uint64            // see classSessionCursor
+	unsaved   int               // new sessions since that was stored
+	following map[string]bool   // sessions that may owe a start or end notification
+	repairs   map[string]uint64 // see noteRepair
+	backlog   bool              // the last round was full
 	swept     time.Time
 
 	triggers *task.View[[]watchedTrigger]
@@ -89,6 +90,9 @@ func (w *watch) jobAlerts(ctx context.Context) error {
 		if err := w.submit(ctx); err != nil {
 			return err
 		}
+	}
+	if err := w.withdrawRepairs(ctx); err != nil {
+		return err
 	}
 	j.loaded, j.changes = true, changes
 	r := &round{watch: w, reviewed: map[string]*sessionNote{}, failing: map[futago.JobID]*unitFailures{}}
@@ -164,12 +168,14 @@ func (w *watch) loadJobs(ctx context.Context) error {
 // waitingJobs reports the jobs that wait for a person.
 func (w *watch) waitingJobs(ctx context.Context) error {
 	var waiting []alert.Signal
+	w.jobs.repairs = map[string]uint64{}
 	for q := (futago.SessionQuery{Open: true, Limit: futago.MaxPage}); ; {
 		page, err := w.replica.Store.Sessions(ctx, q)
 		if err != nil {
 			return err
 		}
 		for _, s := range page.Sessions {
+			w.jobs.noteRepair(&s.SessionStart)
 			for _, p := range s.Persons {
 				what := "waits for approval"
 				if p.Node != "" {
@@ -333,7 +339,7 @@ func (r *round) readSessions(ctx context.Context) error {
 
 // review notifies what is new in a session.
 func (r *round) review(ctx context.Context, s *session) error {
-	if s.whole == nil {
+	if s.whole == nil || s.withdrawn() {
 		return nil
 	}
 	name := alert.DocName(s.number)
@@ -390,10 +396,12 @@ func (r *round) progress(s *session, before, note *sessionNote) (complete bool) 
 		if slices.Contains(j.def.Notify, "start") && !j.StartedAt.IsZero() {
 			tell("job-started", j, note.Started, j.StartedAt, "started")
 		}
-		if slices.Contains(j.def.Notify, "end") && j.succeeded() {
+		if slices.Contains(j.def.Notify, "end") && j.endedNormally() {
 			took := "after " + j.EndedAt.Sub(cmp.Or(j.StartedAt, j.EndedAt)).Round(time.Second).String()
 			if j.Reason == futago.JobSet {
 				took = "as set " + j.Detail
+			} else if !j.succeeded() {
+				took = "without a job that succeeded"
 			}
 			tell("job-ended", j, note.Ended, j.EndedAt, "ended normally "+took)
 		}

@@ -28,6 +28,7 @@ type job struct {
 	def      *futago.Job
 	runs     []futago.SessionRun
 	inner    []*job
+	outer    *job
 	repeated bool // a net around it repeats
 }
 
@@ -62,6 +63,7 @@ func (s *session) grow(def *futago.Job, byID map[futago.JobID]*job, repeated boo
 	s.jobs = append(s.jobs, j)
 	for i := range def.Jobs {
 		j.inner = append(j.inner, s.grow(&def.Jobs[i], byID, repeated || def.Repeat != nil))
+		j.inner[i].outer = j
 	}
 	return j
 }
@@ -79,9 +81,6 @@ func findJob(j *futago.Job, id futago.JobID) *futago.Job {
 }
 
 func (s *session) over() bool { return s.whole.State == futago.JobEnded }
-
-// endedWell reports whether the session's result is normal, whatever failed on the way.
-func (s *session) endedWell() bool { return s.over() && s.whole.Status == futago.JobNormal }
 
 func (s *session) notifies() bool {
 	return slices.ContainsFunc(s.jobs, func(j *job) bool { return len(j.def.Notify) > 0 })
@@ -105,9 +104,22 @@ func (s *session) pointer() string { return "; see futago session show " + s.id 
 
 func failed(s futago.JobStatus) bool { return s == futago.JobWarning || s == futago.JobAbnormal }
 
-// succeeded reports whether a job ran and ended normally, or an operator ended it so.
-func (j *job) succeeded() bool {
+// endedNormally reports whether a job had its turn and ended normally, or an operator ended it so.
+func (j *job) endedNormally() bool {
 	return j.State == futago.JobEnded && j.Status == futago.JobNormal && (j.Reason == futago.JobRan || j.Reason == futago.JobSet)
+}
+
+// succeeded reports whether a job ran and ended normally. A net must contain such a job.
+func (j *job) succeeded() bool {
+	return j.endedNormally() && j.Reason == futago.JobRan && (len(j.inner) == 0 || slices.ContainsFunc(j.inner, (*job).succeeded))
+}
+
+// overruled returns the job, or the net around it, that an operator ended as normal, if any.
+func (j *job) overruled() *job {
+	for j != nil && (j.Reason != futago.JobSet || !j.endedNormally()) {
+		j = j.outer
+	}
+	return j
 }
 
 // causes returns the innermost jobs that have failed. A net is among them only if it ended

@@ -1,0 +1,176 @@
+package alerting
+
+import (
+	"context"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+)
+
+// failedNodes returns the nodes on which a job failed, unless a success on any node is enough.
+func (j *job) failedNodes() (list []futago.FacilityID) {
+	if j.def.Nodes != "" && j.def.Nodes != futago.JobOnAll {
+		return nil
+	}
+	for _, run := range j.failedRuns() {
+		if run.Node != "" {
+			list = append(list, run.Node)
+		}
+	}
+	return list
+}
+
+// unproven records that a failure ends without a success, so the alert cannot end as a recovery.
+func (u *unitFailures) unproven(reason string) {
+	if len(u.Unproven) < maxNamed && !slices.Contains(u.Unproven, reason) {
+		u.Unproven = append(u.Unproven, shorten(reason))
+	}
+}
+
+// noteUntried records the nodes on which a job failed, and on which a later session no longer runs it.
+func (r *round) noteUntried(ctx context.Context, s *session, u *unitFailures, f failure) error {
+	j, where := s.job(f.Job), f.Where
+	if j == nil || f.Session == s.id {
+		return nil
+	}
+	if f.More {
+		earlier, err := r.session(ctx, f.Session)
+		if err != nil {
+			return err
+		}
+		if earlier == nil || earlier.job(f.Job) == nil {
+			u.unproven("the record of where " + string(f.Job) + " failed has expired")
+			return nil
+		}
+		where = earlier.job(f.Job).failedNodes()
+	}
+	tried := map[futago.FacilityID]bool{}
+	for _, run := range j.runs {
+		tried[run.Node] = true
+	}
+	var left []string
+	for _, node := range where {
+		if !tried[node] {
+			left = append(left, string(node))
+		}
+	}
+	if left != nil {
+		u.unproven("unit " + string(s.unit) + " no longer runs " + string(f.Job) + " on " + few(left, ", "))
+	}
+	return nil
+}
+
+// repairs reports whether an ended session ends a failure.
+func (r *round) repairs(ctx context.Context, s *session, u *unitFailures, f failure) (bool, error) {
+	j := s.job(f.Job)
+	if j == nil || f.Session != s.id && j.EndedAt.Before(f.At) {
+		return false, nil
+	}
+	if set := j.overruled(); set != nil && f.Session == s.id && !j.succeeded() {
+		u.unproven(s.title(set) + " was set to normal " + set.Detail)
+		return true, nil
+	}
+	there := func(run futago.SessionRun) bool { return run.Node == f.Node && run.Status == futago.JobNormal }
+	if !j.succeeded() || f.Node != "" && f.Session != s.id && !slices.ContainsFunc(j.runs, there) {
+		return false, nil
+	}
+	for _, run := range j.runs {
+		if failing, err := r.stillFailing(ctx, run.Child); failing || err != nil {
+			return false, err
+		}
+	}
+	return true, r.noteUntried(ctx, s, u, f)
+}
+
+// stillFailing reports whether a nested session ended with a job that has not succeeded since it failed.
+func (r *round) stillFailing(ctx context.Context, id string) (bool, error) {
+	if id == "" {
+		return false, nil
+	}
+	child, err := r.session(ctx, id)
+	if err != nil || child == nil {
+		return false, err
+	}
+	u, err := r.unitFailures(ctx, child.unit)
+	return slices.ContainsFunc(u.Failures, func(f failure) bool { return child.job(f.Job) != nil }), err
+}
+
+// resolve drops the failures that an ended session has repaired, and ends the alert with the last.
+func (r *round) resolve(ctx context.Context, s *session) error {
+	u, err := r.unitFailures(ctx, s.unit)
+	if err != nil {
+		return err
+	}
+	if len(u.Failures) == 0 { // an earlier release may have raised the alert
+		if r.open[failedSubject(s.unit)] != "" && s.event != 0 && s.whole.Job == s.unit && s.whole.succeeded() {
+			r.signal(jobSignal(jobFailed, string(s.unit), s.unit, alert.OK, s.title(s.whole)+" succeeded"+s.pointer()))
+		}
+		return nil
+	}
+	names := u.jobs("")
+	dropped := r.drop(s.unit, u, func(f failure) (repaired bool) {
+		if err == nil {
+			repaired, err = r.repairs(ctx, s, u, f)
+		}
+		return repaired
+	})
+	if err != nil || !dropped || len(u.Failures) > 0 {
+		return err
+	}
+	r.end(s.unit, u, few(names, ", ")+" succeeded", s.pointer())
+	return nil
+}
+
+// end closes a unit's alert. That is a recovery only if each failure was followed by a success.
+func (r *round) end(unit futago.JobID, u *unitFailures, recovery, pointer string) {
+	if len(u.Unproven) == 0 {
+		r.signal(jobSignal(jobFailed, string(unit), unit, alert.OK, recovery+pointer))
+	} else {
+		r.signal(jobSignal(jobFailed, string(unit), unit, alert.Removed, few(u.Unproven, "; ")+pointer))
+	}
+	u.Unproven = nil
+}
+
+// drop removes failures and reports whether there were any to remove.
+func (r *round) drop(unit futago.JobID, u *unitFailures, gone func(failure) bool) bool {
+	before := len(u.Failures)
+	if u.Failures = slices.DeleteFunc(u.Failures, gone); len(u.Failures) == before {
+		return false
+	}
+	r.failing[unit] = u
+	return true
+}
+
+// closeRemovedUnits closes the alerts of failed jobs that can no longer succeed.
+func (r *round) closeRemovedUnits(ctx context.Context) error {
+	for subject := range r.open {
+		if subject.Name != jobFailed || r.full() {
+			continue
+		}
+		id := futago.JobID(subject.Key)
+		def, err := r.replica.Store.JobUnit(ctx, id)
+		removed := futago.CodeOf(err) == futago.CodeNotFound
+		if err != nil && !removed {
+			return err
+		}
+		u, err := r.unitFailures(ctx, id)
+		if err != nil {
+			return err
+		}
+		dropped := r.drop(id, u, func(f failure) bool {
+			gone := findJob(&def.Job, f.Job) == nil
+			if gone {
+				u.unproven("unit " + subject.Key + " no longer has " + string(f.Job))
+			}
+			return gone
+		})
+		if removed {
+			u.Unproven = []string{"unit " + subject.Key + " was removed"}
+		}
+		if removed || dropped && len(u.Failures) == 0 {
+			r.end(id, u, "", "")
+		}
+	}
+	return nil
+}

@@ -1,0 +1,84 @@
+package alerting
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// withdrawnReason is the comment of the operation that stops a repair which is no longer needed.
+const withdrawnReason = "the problem ended before the repair began"
+
+// noteRepair remembers the alert of an open session that a job channel started for a problem.
+func (j *jobWatch) noteRepair(s *futago.SessionStart) {
+	t := s.Trigger
+	id, err := strconv.ParseUint(t.Values["alert"], 10, 64)
+	if err == nil && t.Kind == "event" && strings.HasPrefix(t.By, "channel ") && alert.Priority(t.Values["priority"]).Rank() > 0 {
+		j.repairs[s.ID] = id
+	}
+}
+
+// withdrawRepairs stops the sessions that still wait, for a queue, an agent or an approval,
+// although their problem is over.
+func (w *watch) withdrawRepairs(ctx context.Context) error {
+	for id, number := range w.jobs.repairs {
+		a, found, err := alert.Live.Get(ctx, w.replica.Records(), alert.DocName(number))
+		if err != nil {
+			return err
+		} else if found && a.Open() {
+			continue
+		}
+		if err := w.withdraw(ctx, id); err != nil {
+			return err
+		}
+		delete(w.jobs.repairs, id)
+	}
+	return nil
+}
+
+func (w *watch) withdraw(ctx context.Context, id string) error {
+	s, err := w.session(ctx, id)
+	if err != nil || s == nil || s.whole == nil || s.over() || s.whole.Stopping {
+		return err
+	}
+	for _, j := range s.jobs {
+		for _, run := range j.runs {
+			if begun, err := w.begun(ctx, j, run); begun || err != nil {
+				return err
+			}
+		}
+	}
+	err = w.Env.Propose(ctx, w.replica, task.NewID(), &command.OperateSession{Operation: futago.JobOperation{
+		Session: id, Job: s.whole.Job, Verb: futago.JobVerbStop, Comment: withdrawnReason,
+	}})
+	if slices.Contains([]futago.Code{futago.CodeConflict, futago.CodeNotFound}, futago.CodeOf(err)) {
+		return nil // it has just ended
+	}
+	return err
+}
+
+// begun reports whether a run may have had an effect. A repair that has begun must finish.
+func (w *watch) begun(ctx context.Context, j *job, run futago.SessionRun) (bool, error) {
+	switch {
+	case j.def.Approval != nil || run.State == futago.JobWaiting || run.State == futago.JobQueued:
+		return j.Times > 1, nil
+	case run.State == futago.JobEnded || run.Node == "" || j.Times > 1:
+		return true, nil
+	}
+	stored, err := w.replica.Store.Run(ctx, run.Run)
+	if futago.CodeOf(err) == futago.CodeNotFound {
+		return true, nil
+	}
+	return stored.State != futago.RunStateOrdered, err
+}
+
+// withdrawn reports whether withdrawRepairs stopped the session, which is not a failure.
+func (s *session) withdrawn() bool {
+	return s.whole.Reason != futago.JobSet && strings.HasSuffix(s.whole.Detail, ": "+withdrawnReason)
+}
