@@ -39,6 +39,8 @@ type Attempt struct {
 	Permanent bool
 	// Refused says that the receiver may object to this message's content.
 	Refused bool
+	// Crashed says that the receiver failed in a way that an outage or the content can cause.
+	Crashed bool
 	// Busy, like RetryAfter, says that the receiver takes no message for now.
 	Busy       bool
 	RetryAfter time.Duration
@@ -171,8 +173,10 @@ func (s *State) failed(now time.Time, q *queue, d *Delivery, r Attempt, progress
 	if failing {
 		s.failing(now, r.Channel, r.Error)
 	}
+	// Without another message to compare it with, only its halves can show where the fault lies.
+	probe := r.Crashed && d.failures >= failingAfter && d.Order == 0 && q.streak == d.failures
 	switch {
-	case d.suspect && !r.busy() && !s.traits[d.Channel].PerAlert && s.splittable(d):
+	case (d.suspect || probe) && !r.busy() && !s.traits[d.Channel].PerAlert && s.splittable(d):
 		s.split(now, d, d.Alerts[:len(d.Alerts)/2], d.Alerts[len(d.Alerts)/2:])
 	case r.Permanent && d.failures >= failingAfter, s.outdated(now, d):
 		s.abandon(now, d)

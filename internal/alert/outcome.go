@@ -138,6 +138,26 @@ func (d *Delivery) outcomeFor(alert uint64) Outcome {
 	return o
 }
 
+// FirstMessage returns the ID of the first message about an alert, before m, that a recipient on
+// m's channel has. It returns "" if there is none, or it cannot be read.
+func FirstMessage(ctx context.Context, r record.Reader, id uint64, m *Message) string {
+	a, _ := Get(ctx, r, id)
+	ds := deliveries{r, map[uint64]*Delivery{}}
+	for _, e := range a.History {
+		if e.Delivery == 0 {
+			continue
+		}
+		switch d, _ := ds.get(ctx, e.Delivery, id); {
+		case d == nil || d.Channel != m.Channel:
+		case d.ID == m.ID:
+			return ""
+		case slices.Contains([]string{StateNotified, StatePartial}, d.outcomeFor(id).State):
+			return d.ID
+		}
+	}
+	return ""
+}
+
 // Explain returns an alert whose history includes the outcome of each notification.
 func Explain(ctx context.Context, r record.Reader, id uint64) (Alert, error) {
 	a, err := Get(ctx, r, id)

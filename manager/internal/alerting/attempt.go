@@ -27,6 +27,7 @@ func attempt(ctx context.Context, courier Courier, cfg *config, d alert.Delivery
 		a.Error = err.Error()
 		if f, ok := errors.AsType[*notify.Failure](err); ok {
 			a.Permanent, a.Partial, a.RetryAfter, a.Done = f.Permanent, f.Partial, f.RetryAfter, f.Done
+			a.Crashed = f.Status == http.StatusInternalServerError
 			a.Busy, a.Refused = f.Status == http.StatusTooManyRequests, slices.Contains(refusals, f.Status)
 		}
 	}

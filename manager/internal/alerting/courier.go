@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -85,30 +84,9 @@ func describe(ctx context.Context, replica *task.Replica, m *alert.Message, thre
 			}
 		}
 		if threads && i < maxThreads && n.Previous != "" {
-			n.FirstMessage = firstMessage(ctx, r, n.ID, m)
+			n.FirstMessage = alert.FirstMessage(ctx, r, n.ID, m)
 		}
 	}
-}
-
-// firstMessage returns the ID of the first message about an alert that m's channel accepted.
-func firstMessage(ctx context.Context, r record.Reader, id uint64, m *alert.Message) string {
-	a, _ := alert.Get(ctx, r, id)
-	for _, e := range a.History {
-		if e.Delivery == 0 {
-			continue
-		}
-		d, sent, _ := alert.Sent.Get(ctx, r, alert.DocName(e.Delivery))
-		if !sent { // it may still wait for one of its recipients
-			d, _, _ = alert.Outbox.Get(ctx, r, alert.DocName(e.Delivery))
-		}
-		if d.ID == m.ID {
-			break
-		}
-		if d.Channel == m.Channel {
-			return d.ID
-		}
-	}
-	return ""
 }
 
 // shorten bounds a description, which a monitor does not limit, for messages of 200 alerts.

@@ -203,3 +203,21 @@ func TestSimNoRepairOfWhatIsOver(t *testing.T) {
 		}
 	})
 }
+
+// No other message shows that the receiver works.
+func TestSimServerErrorForOneText(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.Channel("ops")
+		s.Set(alert.Routes, `{"name":"r","alerts":["port"],"channels":["ops"],"group_wait":"2s"}`)
+		ops.OnMessage(func(_ http.Header, m alert.Message) int {
+			if slices.ContainsFunc(m.Alerts, func(n alert.Notice) bool { return n.Key == "bad" }) {
+				return http.StatusInternalServerError
+			}
+			return http.StatusOK
+		})
+		raise(s, problem("a", alert.Critical), problem("bad", alert.Critical), problem("c", alert.Critical), problem("d", alert.Critical))
+		if time.Sleep(time.Minute); len(ops.Notices("port")) != 3 {
+			s.Errorf("got %+v", ops.Accepted())
+		}
+	})
+}
