@@ -1,6 +1,7 @@
 package forwarding
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -157,9 +158,13 @@ func (s *sender) sendEvents(ctx context.Context) (last uint64, more bool, err er
 	if err := errors.Join(err1, err2); err != nil || len(page.Events) == 0 {
 		return s.cursor.Last, false, err
 	}
+	newest := page.Events[len(page.Events)-1].ID
+	if missing := newest - cmp.Or(s.cursor.Last, page.Events[0].ID-1) - uint64(len(page.Events)); missing > 0 {
+		s.lost(ctx, fmt.Sprintf("retention deleted %d events before they could be sent", missing))
+	}
 	events := community.Events(futago.RoleViewer, page.Events)
 	for i := range events {
 		events[i].Facilities = nodes.Trap(&events[i].Trap)
 	}
-	return events[len(events)-1].ID, page.Next != 0, s.client.SendEvents(ctx, events)
+	return newest, page.Next != 0, s.client.SendEvents(ctx, events)
 }

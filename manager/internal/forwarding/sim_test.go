@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/destination"
+	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 
@@ -108,5 +109,23 @@ func TestSimNothingIsLost(t *testing.T) {
 			s.Error("exactly the destinations with backfill must get what is older than they are")
 		}
 		awaitFailing(0)
+	})
+}
+
+func TestSimDeletedEventsAreReported(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		s.Syslog("before")
+		s.Set(destination.Destinations, `{"name":"log","syslog":{"address":"log.test:514"}}`)
+		time.Sleep(2 * time.Second)
+		s.Syslog("lost 1", "lost 2")
+		ops.Await("destination-failed", alert.Warning)
+		_, err := s.Leader().Enforcer.Purge(s.Context(), s.Replica(), retention.PurgeRequest{Before: time.Now()})
+		s.Must(err)
+		s.Syslog("kept")
+		serve(s)
+		if n := ops.Await("destination-gap", alert.Warning); !strings.Contains(n.Message, "retention deleted") {
+			s.Errorf("got %+v", n)
+		}
 	})
 }
