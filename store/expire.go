@@ -96,7 +96,7 @@ func (h history) Expired(ctx context.Context, q retention.Query) (sel retention.
 }
 
 func (h history) OldMilestones(ctx context.Context, before time.Time) (uint64, error) {
-	n, err := h.number(ctx, "SELECT max(log_index) FROM (SELECT log_index, log_time FROM milestones ORDER BY log_index LIMIT ?) WHERE log_time < ?",
+	n, err := h.number(ctx, "SELECT max(log_index) FROM (SELECT log_index, log_time FROM milestones ORDER BY log_index LIMIT +?) WHERE log_time < ?",
 		expireMilestones, nanoseconds(before))
 	return uint64(n), err
 }

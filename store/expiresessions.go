@@ -21,7 +21,7 @@ func (tx expiryTx) DeleteSessions(before time.Time, limit int) error {
 	ids, err := textColumn(context.Background(), c, deletedSession)
 	if err == nil {
 		err = c.Query(context.Background(), func(r litedb.Row) error { ids = append(ids, r.Text(0)); return nil },
-			"SELECT id FROM sessions WHERE ended < ? ORDER BY ended, number LIMIT ?", before.UnixNano(), limit)
+			"SELECT id FROM sessions WHERE ended < ? ORDER BY ended, number LIMIT +?", before.UnixNano(), limit)
 	}
 	for budget := int64(sessionRowsPerEntry); err == nil && budget > 0 && len(ids) > 0; ids = ids[1:] {
 		budget, err = deleteSession(c, ids[0], budget)
@@ -39,7 +39,7 @@ func deleteSession(c *litedb.Conn, id string, budget int64) (int64, error) {
 		return 0, err
 	}
 	runs, err := c.Exec(`DELETE FROM session_runs WHERE (session, job, node) IN (
-		SELECT session, job, node FROM session_runs WHERE session = ? ORDER BY job, node LIMIT ?)`, id, budget)
+		SELECT session, job, node FROM session_runs WHERE session = ? ORDER BY job, node LIMIT +?)`, id, budget)
 	if err != nil {
 		return 0, err
 	}

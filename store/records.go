@@ -38,7 +38,7 @@ func (r recordReader) Scan(ctx context.Context, class string, within record.Rang
 			v, err := parseDoc[json.RawMessage](c.Path(), class, row)
 			list = append(list, record.Doc{Class: class, Name: row.Text(0), Value: v})
 			return err
-		}, sql+" LIMIT ?", class, within.After, cmp.Or(within.Before, "\xff"), cmp.Or(within.Limit, -1))
+		}, sql+" LIMIT +?", class, within.After, cmp.Or(within.Before, "\xff"), cmp.Or(within.Limit, -1))
 	})
 	return list, err
 }

@@ -85,7 +85,7 @@ func (tx *Tx) OpenRuns(batch string) ([]string, error) {
 // DueRuns returns the names of at most limit runs that had to start before a time and
 // have not, the longest overdue first.
 func (tx *Tx) DueRuns(at time.Time, limit int) ([]string, error) {
-	return tx.runNames("WHERE r.state = 0 AND r.at <= ? ORDER BY r.at, r.number LIMIT ?", at.UnixNano(), limit)
+	return tx.runNames("WHERE r.state = 0 AND r.at <= ? ORDER BY r.at, r.number LIMIT +?", at.UnixNano(), limit)
 }
 
 func (tx *Tx) runNames(where string, args ...any) (names []string, err error) {
@@ -106,7 +106,7 @@ func (tx *Tx) DeleteRuns(before time.Time, limit int) error {
 	err := tx.c.Query(context.Background(), func(r litedb.Row) error {
 		old = append(old, run{uint64(r.Int(0)), uint64(r.Int(1))})
 		return nil
-	}, "SELECT r.number, r.batch FROM runs r WHERE "+overRun+" AND r.at < ? ORDER BY r.state, r.at, r.number LIMIT ?", before.UnixNano(), limit)
+	}, "SELECT r.number, r.batch FROM runs r WHERE "+overRun+" AND r.at < ? ORDER BY r.state, r.at, r.number LIMIT +?", before.UnixNano(), limit)
 	if err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func (s *Store) Runs(ctx context.Context, q futago.RunQuery) (p futago.RunPage, 
 			r, err := parseRun(c.Path(), row)
 			p.Runs = append(p.Runs, r)
 			return err
-		}, "SELECT "+runColumns+runsBatched+where+" ORDER BY r.number DESC LIMIT ?", append(args, limit+1)...)
+		}, "SELECT "+runColumns+runsBatched+where+" ORDER BY r.number DESC LIMIT +?", append(args, limit+1)...)
 	})
 	return p, err
 }

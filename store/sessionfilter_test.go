@@ -22,7 +22,7 @@ func TestSessionsByResultAndTime(t *testing.T) {
 			start := futago.JobSession{ID: j.Session, Unit: futago.JobUnit{Job: futago.Job{ID: "u"}}, StartedAt: at(10).Add(at(10).Sub(at(0)) * time.Duration(i))}
 			err = errors.Join(err, tx.InsertSession(uint64(i+1), start), tx.PutSessionJob(j))
 		}
-		return err
+		return errors.Join(err, tx.PutSessionRun(futago.SessionRun{Session: "n", Job: "u", Node: "web1", State: futago.JobEnded}))
 	})
 	for want, q := range map[string]futago.SessionQuery{
 		"wf": {Result: "failed"}, "n": {Result: "succeeded"}, "s": {Result: "skipped"}, "ows": {From: at(30)},

@@ -142,7 +142,7 @@ func (tx *Tx) DeleteSessions(before time.Time, limit int) error {
 	tx.work = true
 	var old []string
 	if err := tx.c.Query(context.Background(), func(r litedb.Row) error { old = append(old, r.Text(0)); return nil },
-		"SELECT id FROM sessions WHERE ended < ? ORDER BY ended, number LIMIT ?", before.UnixNano(), limit); err != nil {
+		"SELECT id FROM sessions WHERE ended < ? ORDER BY ended, number LIMIT +?", before.UnixNano(), limit); err != nil {
 		return err
 	}
 	for _, id := range old {
@@ -271,8 +271,8 @@ const sessionsListed = "SELECT " + sessionHead + ", " + jobColumns + " FROM sess
 
 // sessionResults are conditions on the first job of an ended session. Quotes in its texts are escaped, so they cannot match.
 var sessionResults = map[string]string{
-	"succeeded": `instr(j.doc, '"status":"normal"') AND NOT instr(j.doc, '"reason":"skipped"')`,
-	"skipped":   `instr(j.doc, '"status":"normal"') AND instr(j.doc, '"reason":"skipped"')`,
+	"succeeded": `instr(j.doc, '"status":"normal"')`,
+	"skipped":   `instr(j.doc, '"status":"normal"')`,
 	"failed":    `NOT instr(j.doc, '"status":"normal"')`,
 }
 
@@ -297,8 +297,8 @@ func (s *Store) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.S
 		where, args = where+" AND s.ended >= ?", append(args, min(q.From.Sub(time.Unix(0, 0)).Nanoseconds(), int64(stillOpen)))
 	}
 	rows := limit + 1
-	if !q.To.IsZero() {
-		rows = -1 // the start is not a column
+	if !q.To.IsZero() || q.Result == "succeeded" || q.Result == "skipped" {
+		rows = -1 // neither the start nor whether a job ran is a column
 	}
 	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
 		p = futago.SessionPage{}
@@ -311,16 +311,21 @@ func (s *Store) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.S
 			if err != nil || !q.To.IsZero() && !start.StartedAt.Before(q.To) {
 				return err
 			}
-			if len(p.Sessions) == limit {
-				p.Next = p.Sessions[limit-1].Number
-				return litedb.ErrStop
-			}
 			start.Unit.ID = futago.JobID(r.unit)
 			h := futago.SessionHead{SessionStart: start.Head(r.number)}
-			h.Whole, err = parseDoc[futago.SessionJob](c.Path(), classSessionJob, row[7:])
-			p.Sessions = append(p.Sessions, h)
+			if h.Whole, err = parseDoc[futago.SessionJob](c.Path(), classSessionJob, row[7:]); err == nil {
+				err = markIdle(ctx, c, &h.Whole)
+			}
+			skipped := h.Whole.Reason == futago.JobSkipped
+			switch {
+			case err != nil, q.Result == "succeeded" && skipped, q.Result == "skipped" && !skipped:
+			case len(p.Sessions) == limit:
+				p.Next, err = p.Sessions[limit-1].Number, litedb.ErrStop
+			default:
+				p.Sessions = append(p.Sessions, h)
+			}
 			return err
-		}, sessionsListed+where+" ORDER BY s.number DESC LIMIT ?", append(args, rows)...)
+		}, sessionsListed+where+" ORDER BY s.number DESC LIMIT +?", append(args, rows)...)
 		for i := range p.Sessions {
 			if err == nil && p.Sessions[i].Whole.State != futago.JobEnded {
 				err = outlook(ctx, c, &p.Sessions[i])

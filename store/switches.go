@@ -53,7 +53,7 @@ func (s *Store) Switches(ctx context.Context, before uint64, limit int) (list []
 			v, err := parseDoc[futago.Switch](c.Path(), classSwitch, r)
 			list = append(list, v)
 			return err
-		}, "SELECT "+switchColumns+" FROM switches "+where+"ORDER BY term DESC LIMIT ?", args...)
+		}, "SELECT "+switchColumns+" FROM switches "+where+"ORDER BY term DESC LIMIT +?", args...)
 	})
 	return list, err
 }

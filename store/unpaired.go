@@ -78,7 +78,7 @@ func (b backlog) Prune(at int64, seq uint64, limit int) error {
 		}
 		last = r.Int(0)
 		return nil
-	}, "SELECT seq, at FROM unpaired ORDER BY seq LIMIT ?", limit)
+	}, "SELECT seq, at FROM unpaired ORDER BY seq LIMIT +?", limit)
 	if err == nil && last >= 0 {
 		_, err = b.c.Exec("DELETE FROM unpaired WHERE seq <= ?", last)
 	}
