@@ -92,6 +92,8 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 		return v, before.exceeded
 	case o == Failed, o == Absent && !p.allowsZero(item), o == Down && before.used:
 		v.Priority = cmp.Or(p.Failure, alert.Critical)
+	case o == Down:
+		v.Message = "not in use, and not monitored until it is: " + v.Message
 	case o == Degraded:
 		v.Priority = alert.Warning
 	}

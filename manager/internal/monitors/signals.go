@@ -23,7 +23,7 @@ const (
 	// An alert's message is refreshed at most every minRefresh, and all together once per refreshPace.
 	minRefresh  = 5 * time.Second
 	refreshPace = 20 * time.Millisecond
-	// usedPorts is the stored class of the SNMP interfaces that have been up, by target.
+	// usedPorts is the stored class of the SNMP interfaces and Windows services that have been up, by target.
 	usedPorts = "monitor ports"
 	// receipts has one document: the ID of the last committed input.
 	receipts    record.Class[string] = "monitor receipt"
@@ -62,7 +62,7 @@ func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (chang
 		e.notify()
 	}
 	e.refresh(in)
-	if s := in.policy.SNMP; s != nil && s.Table == "interfaces" {
+	if s, w := in.policy.SNMP, in.policy.WindowsService; s != nil && s.Table == "interfaces" || w != nil && w.Name == "" {
 		e.storePorts(in, in.state.Used())
 	}
 	return len(changes) > 0

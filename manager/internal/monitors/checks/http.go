@@ -131,6 +131,9 @@ func (s httpStep) run(ctx context.Context, o webpage.Options, vars monitoring.Va
 	}
 	o.Text = s.expect != nil || s.reject != nil
 	res, page, err = httpprobe.Probe{URL: address, Contains: s.Contains, Insecure: o.TLS.InsecureSkipVerify}.Fetch(ctx, private.Key{}, r, o)
+	if err == nil && s.reject != nil && s.expect == nil && page.Text == "" {
+		return res, page, futago.Errorf(futago.CodeInvalid, "the response of %s has no body to search for %q", address, s.Reject)
+	}
 	if err == nil && o.Text {
 		cpuqueue.RunSlow(func() { err = s.match(page, address, vars) })
 	}
