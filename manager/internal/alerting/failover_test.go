@@ -206,10 +206,21 @@ func (x *scenario) drain() {
 
 // verifyShown checks that no alert shows as notified on a channel whose receiver does not have it.
 func (x *scenario) verifyShown() {
-	for _, a := range append(x.Alerts(alert.Query{}), x.Alerts(alert.Query{Resolved: true})...) {
-		has := func(channel string, end bool) bool {
-			return slices.ContainsFunc(x.receivers[channel].Notices(a.Name), func(n alert.Notice) bool { return n.ID == a.ID && n.Priority.Closes() == end })
+	type notice struct {
+		channel string
+		alert   uint64
+		end     bool
+	}
+	shown, accepted := append(x.Alerts(alert.Query{}), x.Alerts(alert.Query{Resolved: true})...), map[notice]bool{}
+	for channel, r := range x.receivers {
+		for _, m := range r.Accepted() {
+			for _, n := range m.Alerts {
+				accepted[notice{channel, n.ID, n.Priority.Closes()}] = true
+			}
 		}
+	}
+	for _, a := range shown {
+		has := func(channel string, end bool) bool { return accepted[notice{channel, a.ID, end}] }
 		ok := !strings.HasPrefix(a.Status(), "notified") || has("ops", false) || has("grouped", false)
 		for _, n := range a.Notified {
 			ok = ok && has(n.Channel, false)

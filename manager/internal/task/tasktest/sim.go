@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"runtime/debug"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -34,6 +35,9 @@ var (
 	seedCount = flag.Int("seeds", 0, "how many seeds each seeded simulation runs (default: the test's own number)")
 	firstSeed = flag.Uint64("first-seed", 1, "the first seed of seeded simulations")
 )
+
+// Simulations are short-lived and small, so they trade memory for speed.
+var collectLess = sync.OnceFunc(func() { debug.SetGCPercent(800) })
 
 // Epoch is when every simulation starts, a Monday.
 var Epoch = time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC)
@@ -86,6 +90,7 @@ func Seeds(t *testing.T, count int, test func(*Sim)) {
 }
 
 func run(t *testing.T, seed uint64, test func(*Sim)) {
+	collectLess()
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Epoch))
 		s := &Sim{Rand: rand.New(rand.NewPCG(seed, 0)), dice: rand.New(rand.NewPCG(seed, 1)), members: map[futago.MemberID]*member{}}
