@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/compiled"
 )
 
 // Trigger is ready to be asked, by one goroutine at a time. [New] makes it.
@@ -88,7 +89,7 @@ func (x *Trigger) event(e *futago.TriggerEvent) (err error) {
 			return err
 		}
 	}
-	if x.pattern, err = regexp.Compile(e.Pattern); err != nil {
+	if x.pattern, err = compiled.Regexp(e.Pattern); err != nil {
 		return invalid("pattern: %q is not valid", e.Pattern).WithAction("write a regular expression; it is compared with the message").Wrap(err)
 	}
 	for _, name := range x.pattern.SubexpNames() {

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/futago/futago/internal/compiled"
 )
 
 const (
@@ -111,8 +113,7 @@ func fingerprint(c *x509.Certificate) string { return fmt.Sprintf("%x", sha256.S
 func (c *Client) tlsConfig() *tls.Config {
 	config := &tls.Config{ServerName: c.name}
 	if c.access.CA != "" {
-		config.RootCAs = x509.NewCertPool()
-		config.RootCAs.AppendCertsFromPEM([]byte(c.access.CA))
+		config.RootCAs = compiled.CertPool(c.access.CA)
 	}
 	if pin := strings.ReplaceAll(c.access.Fingerprint, ":", ""); pin != "" {
 		config.InsecureSkipVerify = true // the pin replaces the chain

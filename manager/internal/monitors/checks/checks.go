@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
 )
@@ -69,7 +70,7 @@ func certificateDays(s *tls.ConnectionState) float64 {
 // textItem shows a value that is not a number, and fails if the value does not match.
 func textItem(text string, expect *regexp.Regexp) (item monitoring.Item) {
 	if expect != nil && !expect.MatchString(text) {
-		return monitoring.Item{Outcome: monitoring.Failed, Message: fmt.Sprintf("%.200q does not match %q", text, expect)}
+		return monitoring.Item{Outcome: monitoring.Failed, Message: fmt.Sprintf("%.200q does not match %q", text, compiled.Source(expect))}
 	}
 	if _, numeric := monitoring.ParseNumber(text); !numeric {
 		item.Message = text

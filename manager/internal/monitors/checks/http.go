@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
@@ -32,12 +33,12 @@ const (
 func webOptions(trust monitoring.Trust, c monitoring.Client) (webpage.Options, error) {
 	o := webpage.Options{TLS: trust.Config(""), Follow: true}
 	if c.ClientCert != "" {
-		pair, err := tls.X509KeyPair([]byte(c.ClientCert), []byte(c.ClientKey))
+		pair, err := compiled.KeyPair(c.ClientCert, string(c.ClientKey))
 		if err != nil {
 			return o, fmt.Errorf("client_cert and client_key cannot be used: %w", err)
 		}
 		// As curl does, send it whichever authorities the server lists.
-		o.TLS.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil }
+		o.TLS.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return pair, nil }
 	}
 	if c.Proxy != "" {
 		var err error

@@ -85,7 +85,7 @@ func resolve(c *monitoring.DNS) addressCheck {
 		answers, err := dns.Probe{Server: to, Name: c.Name, Type: c.Type}.Query(ctx)
 		item := latency(start).With("answers", float64(len(answers)))
 		if item.Message = strings.Join(answers, ", "); expect != nil && !slices.ContainsFunc(answers, expect.MatchString) {
-			item.Outcome, item.Message = monitoring.Failed, fmt.Sprintf("no answer for %s matches %q: %s", c.Name, expect, item.Message)
+			item.Outcome, item.Message = monitoring.Failed, fmt.Sprintf("no answer for %s matches %q: %s", c.Name, c.Expect, item.Message)
 		}
 		return monitoring.Result{item}, err
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/charset"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/probes/network"
 	"github.com/futago/futago/probes/tcp"
@@ -24,6 +25,10 @@ const maxBanner = 4 << 10
 
 func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
 	banner, encrypted := c.Banner.Regexp(), c.TLS || c.StartTLS != ""
+	var config *tls.Config
+	if encrypted {
+		config = c.Config(cmp.Or(c.Host, monitoring.Address(n)))
+	}
 	return func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
 		if !encrypted && c.CA != "" {
 			return monitoring.Unknown("no certificate was verified: ca needs tls or starttls"), nil
@@ -35,7 +40,7 @@ func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
 				return fmt.Errorf("STARTTLS with %s failed: %w", to, network.Cause(err))
 			}
 			if encrypted {
-				secure := tls.Client(conn, c.Config(cmp.Or(c.Host, monitoring.Address(n))))
+				secure := tls.Client(conn, config)
 				if err := secure.HandshakeContext(ctx); err != nil {
 					return fmt.Errorf("the TLS handshake with %s failed: %w", to, err)
 				}
@@ -70,7 +75,7 @@ func awaitBanner(reply io.Reader, from netip.AddrPort, banner *regexp.Regexp, se
 		case banner.Match(buf[:size]) || banner.MatchString(text):
 			return nil
 		case err != nil:
-			return fmt.Errorf("the banner of %s does not match %q: %.200q", from, banner, text)
+			return fmt.Errorf("the banner of %s does not match %q: %.200q", from, compiled.Source(banner), text)
 		}
 	}
 }

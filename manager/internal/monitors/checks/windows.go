@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 
 	"github.com/futago/futago"
@@ -118,10 +119,14 @@ func newWQL(c *monitoring.WQL, n *futago.Node, keys resource.Keys) monitoring.Ch
 	if err != nil {
 		return monitoring.Constant(err)
 	}
-	return wmiCheck{c.Namespace, query, func(objects []winrm.Object) monitoring.Result { return wqlResult(c, objects) }}.on(n, keys)
+	expect := map[string]*regexp.Regexp{}
+	for name, p := range c.Expect {
+		expect[name] = p.Regexp()
+	}
+	return wmiCheck{c.Namespace, query, func(objects []winrm.Object) monitoring.Result { return wqlResult(c, expect, objects) }}.on(n, keys)
 }
 
-func wqlResult(c *monitoring.WQL, objects []winrm.Object) monitoring.Result {
+func wqlResult(c *monitoring.WQL, expect map[string]*regexp.Regexp, objects []winrm.Object) monitoring.Result {
 	if c.Key == "" && len(objects) != 1 {
 		return monitoring.Unknown(fmt.Sprintf("the query returned %d instances; without key it must return one", len(objects)))
 	}
@@ -137,9 +142,8 @@ func wqlResult(c *monitoring.WQL, objects []winrm.Object) monitoring.Result {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Expect)) {
-		pattern := c.Expect[name].Regexp()
 		for i, o := range objects {
-			if item := textItem(property(o, name), pattern); item.Outcome != "" {
+			if item := textItem(property(o, name), expect[name]); item.Outcome != "" {
 				r[i].Outcome, r[i].Message = item.Outcome, name+": "+item.Message
 			}
 		}
