@@ -17,7 +17,7 @@ var (
 	mu       sync.Mutex // guards base and orders calls of SetMemoryLimit
 	base     int64
 	watching sync.Once
-	capacity = sync.OnceValue(func() int64 { return readCapacity(os.DirFS("/")) })
+	capacity = sync.OnceValue(func() int64 { return min(readCapacity(os.DirFS("/")), readResourceLimits(os.DirFS("/"))) })
 )
 
 // setBase sets the limit for a small heap, and adapts it after each collection.

@@ -52,3 +52,15 @@ func TestSet_FollowsLiveHeap(t *testing.T) {
 	runtime.KeepAlive(live)
 	await(func(limit int64) bool { return limit == Controller })
 }
+
+func TestReadResourceLimits(t *testing.T) {
+	for _, c := range []struct {
+		data, space string
+		want        int64
+	}{{"unlimited", "unlimited", math.MaxInt64}, {"1073741824", "unlimited", 1 << 30}, {"unlimited", "3221225472", 768 << 20}} {
+		text := "Max data size             " + c.data + "   unlimited   bytes\nMax address space         " + c.space + "   unlimited   bytes\n"
+		if got := readResourceLimits(fstest.MapFS{"proc/self/limits": {Data: []byte(text)}}); got != c.want {
+			t.Errorf("%+v: got %d", c, got)
+		}
+	}
+}

@@ -137,7 +137,7 @@ func (s Source) serveInstant(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return s.evaluate(r.Context(), r.Form.Get("query"), at, at, 0, func(result *promql.Result) { writeResult(w, r.Form, result) })
+	return s.evaluate(r.Context(), clientPool(), r.Form.Get("query"), at, at, 0, func(result *promql.Result) { writeResult(w, r.Form, result) })
 }
 
 func (s Source) serveRange(w http.ResponseWriter, r *http.Request) error {
@@ -152,7 +152,7 @@ func (s Source) serveRange(w http.ResponseWriter, r *http.Request) error {
 	case end.Sub(start)/step > maxSteps:
 		return futago.Errorf(futago.CodeInvalid, "the range has more than %d steps; increase step", maxSteps)
 	}
-	return s.evaluate(r.Context(), r.Form.Get("query"), start, end, step, func(result *promql.Result) { writeResult(w, r.Form, result) })
+	return s.evaluate(r.Context(), clientPool(), r.Form.Get("query"), start, end, step, func(result *promql.Result) { writeResult(w, r.Form, result) })
 }
 
 // writeResult encodes one series at a time. Write errors mean that the client is gone.
@@ -198,6 +198,14 @@ func (s Source) matching(r *http.Request, visit func(labels.Labels) error) error
 	start, err := timeOf(r.Form, "start", time.Unix(0, 0))
 	if err != nil {
 		return err
+	}
+	var patterns patternCost
+	for _, selector := range r.Form["match[]"] {
+		if len(selector) > maxQueryBytes {
+			return futago.Errorf(futago.CodeInvalid, "match[]: a selector is longer than %d bytes", maxQueryBytes)
+		} else if err := patterns.addMatchers(selector); err != nil {
+			return err
+		}
 	}
 	sets, err := promQL().ParseMetricSelectors(r.Form["match[]"])
 	switch {

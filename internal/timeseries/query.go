@@ -26,6 +26,8 @@ const (
 	maxQuerySamples = 2_000_000 // in memory at once
 	maxQueryTime    = 20 * time.Second
 	maxSteps        = 11_000
+
+	selectedBytes = 640 // of a series that a selector has found
 )
 
 var (
@@ -41,15 +43,21 @@ var (
 )
 
 // parse also bounds subqueries, for whose steps the engine allocates before it counts samples.
-func parse(query string, span time.Duration) (parser.Expr, error) {
+func parse(query string, span time.Duration, patterns *patternCost) (parser.Expr, error) {
 	if len(query) > maxQueryBytes {
 		return nil, futago.Errorf(futago.CodeInvalid, "the query is longer than %d bytes", maxQueryBytes)
+	}
+	if err := patterns.addMatchers(query); err != nil {
+		return nil, err
 	}
 	expr, err := promQL().ParseExpr(query)
 	if err != nil {
 		return nil, futago.Errorf(futago.CodeInvalid, "%v", err)
 	}
 	parser.Inspect(expr, func(n parser.Node, path []parser.Node) error {
+		if call, ok := n.(*parser.Call); ok && call.Func.Name == "label_replace" && err == nil {
+			err = patterns.add(text(call.Args[4]))
+		}
 		sub, ok := n.(*parser.SubqueryExpr)
 		if !ok {
 			return nil
@@ -73,9 +81,15 @@ func parse(query string, span time.Duration) (parser.Expr, error) {
 
 // CheckQuery refuses an expression that a monitor cannot evaluate.
 func CheckQuery(query string) error {
-	expr, err := parse(query, 0)
+	expr, err := parse(query, 0, new(patternCost))
 	if err == nil && expr.Type() != parser.ValueTypeVector && expr.Type() != parser.ValueTypeScalar {
 		return futago.Errorf(futago.CodeInvalid, "the result is a %s, not an instant vector or a scalar", parser.DocumentedType(expr.Type()))
+	} else if err != nil {
+		return err
+	}
+	q, err := Source{}.querier(&pool{limit: monitorPool().limit}).prepare(context.Background(), query, time.Unix(0, 0), time.Unix(0, 0), 0)
+	if err == nil {
+		q.Close()
 	}
 	return err
 }
@@ -83,24 +97,64 @@ func CheckQuery(query string) error {
 // querier is the storage of one query. It loads a series only while the engine iterates over it.
 type querier struct {
 	Source
-	storage.LabelQuerier     // the engine only calls Close
-	selected, held       int // series, and the points of open iterators
+	storage.LabelQuerier // the engine only calls Close
+	reservation
+
+	selected, held, read int // series, the points of open iterators, and all points
+	selectors            int
+	keepsPoints          bool // the result has all that is read
+	patterns             patternCost
+	estimate             estimate
+	engineBytes          float64 // the estimate's last result
+	failure              error   // of a selector
 }
 
-func (s Source) queryable() storage.Queryable {
-	q := &querier{Source: s, LabelQuerier: storage.NoopQuerier()}
-	return storage.QueryableFunc(func(_, _ int64) (storage.Querier, error) { return q, nil })
+func (s Source) querier(memory *pool) *querier {
+	return &querier{Source: s, LabelQuerier: storage.NoopQuerier(), reservation: reservation{pool: memory}}
 }
 
-// Select implements storage.Querier. The engine always gives hints.
+func (q *querier) reestimate() (err error) {
+	if q.engineBytes, err = q.estimate.peak(); err != nil {
+		return err
+	}
+	return q.reserve()
+}
+
+// reserve counts the patterns twice, because the engine parses the query again, and a point
+// as it is decoded, copied and in the engine's window.
+func (q *querier) reserve() error {
+	points := 3 * q.held
+	if q.keepsPoints {
+		points += 2 * min(q.read, maxQuerySamples)
+	}
+	return q.raise(q.engineBytes + float64(2*q.patterns) + float64(q.selected)*selectedBytes + float64(points)*pointBytes)
+}
+
+// Select implements storage.Querier. The engine always gives hints, and calls it for every
+// selector before it evaluates anything.
 func (q *querier) Select(ctx context.Context, _ bool, hints *storage.SelectHints, matchers ...*labels.Matcher) storage.SeriesSet {
+	var set *seriesSet
+	if q.failure == nil {
+		set, q.failure = q.find(ctx, hints, matchers)
+	}
+	if q.failure == nil && len(q.estimate.selected) == q.selectors {
+		q.failure = q.reestimate()
+	}
+	if q.failure != nil {
+		return storage.ErrSeriesSet(q.failure)
+	}
+	return set
+}
+
+func (q *querier) find(ctx context.Context, hints *storage.SelectHints, matchers []*labels.Matcher) (*seriesSet, error) {
 	sel, err := newSelector(matchers, hints.Start)
 	if err != nil {
-		return storage.ErrSeriesSet(err)
+		return nil, err
 	}
+	longest := map[string]float64{}
 	var v *view
 	var found []samples.Series
-	var set seriesSet
+	set := &seriesSet{failure: &q.failure}
 	err = q.each(ctx, sel, func(s samples.Series, l labels.Labels) error {
 		if q.selected++; q.selected > maxQuerySeries {
 			return errTooManySeries
@@ -111,16 +165,15 @@ func (q *querier) Select(ctx context.Context, _ bool, hints *storage.SelectHints
 			points, err := v.selected(ctx, id, sel.summary)
 			return q.open(points, err, done)
 		}})
-		return nil
+		l.Range(func(l labels.Label) { longest[l.Name] = max(longest[l.Name], float64(len(l.Value))) })
+		return q.reserve()
 	})
 	if err == nil {
 		v, err = q.DB.view(ctx, found, hints.Start, hints.End)
 	}
-	if err != nil {
-		return storage.ErrSeriesSet(err)
-	}
+	q.estimate.selected[matchers[0]] = shape{series: float64(len(found)), labels: longest}
 	slices.SortFunc(set.rest, func(a, b storage.Series) int { return labels.Compare(a.Labels(), b.Labels()) })
-	return &set
+	return set, err
 }
 
 // iterator reads the points of one series, or reports why it has none.
@@ -141,6 +194,10 @@ func (q *querier) open(points []Point, err error, done chunkenc.Iterator) *itera
 	if err == nil && q.held+len(points) > maxPoints {
 		err = futago.Errorf(futago.CodeInvalid, "the query reads more than %d samples at once", maxPoints)
 	}
+	if err == nil {
+		q.held, q.read = q.held+len(points), q.read+len(points)
+		err = q.reserve()
+	}
 	if err != nil {
 		return &iterator{Iterator: chunkenc.NewNopIterator(), err: err}
 	}
@@ -148,7 +205,6 @@ func (q *querier) open(points []Point, err error, done chunkenc.Iterator) *itera
 	for i, p := range points {
 		floats[i] = promql.FPoint{T: p.T, F: p.V}
 	}
-	q.held += len(points)
 	return &iterator{Iterator: promql.NewStorageSeries(promql.Series{Floats: floats}).Iterator(nil), size: len(points)}
 }
 
@@ -167,6 +223,8 @@ func (v *view) selected(ctx context.Context, series uint32, summary string) (poi
 type seriesSet struct {
 	at   storage.Series
 	rest []storage.Series
+	// failure is that of any selector, so that none is evaluated if a later one exceeds a limit.
+	failure *error
 }
 
 func (s *seriesSet) Next() bool {
@@ -178,28 +236,50 @@ func (s *seriesSet) Next() bool {
 }
 
 func (s *seriesSet) At() storage.Series              { return s.at }
-func (*seriesSet) Err() error                        { return nil }
+func (s *seriesSet) Err() error                      { return *s.failure }
 func (*seriesSet) Warnings() annotations.Annotations { return nil }
 
+// prepare parses a query, and reserves what it needs before any series is selected.
+func (q *querier) prepare(ctx context.Context, query string, start, end time.Time, step time.Duration) (prepared promql.Query, _ error) {
+	expr, err := parse(query, end.Sub(start), &q.patterns)
+	if err != nil {
+		return nil, err
+	}
+	q.selectors = len(parser.ExtractSelectors(expr))
+	q.estimate = estimate{grid: grid{steps: 1}, selected: map[*labels.Matcher]shape{}, guards: map[parser.Expr]*guard{}, children: map[parser.Expr][]parser.Expr{}}
+	queryable := storage.QueryableFunc(func(_, _ int64) (storage.Querier, error) { return q, nil })
+	if step == 0 {
+		prepared, err = engine().NewInstantQuery(ctx, queryable, nil, query, end)
+	} else {
+		q.estimate.grid = grid{end.Sub(start).Seconds(), float64(end.Sub(start)/step + 1)}
+		prepared, err = engine().NewRangeQuery(ctx, queryable, nil, query, start, end, step)
+	}
+	if err != nil {
+		return nil, futago.Errorf(futago.CodeInvalid, "%v", err)
+	}
+	if statement, ok := prepared.Statement().(*parser.EvalStmt); ok {
+		q.estimate.root, q.keepsPoints = statement.Expr, expr.Type() == parser.ValueTypeMatrix
+	}
+	if err := q.reestimate(); err != nil {
+		prepared.Close()
+		return nil, err
+	}
+	return prepared, nil
+}
+
 // evaluate runs a range query, or an instant one if step is 0. The result is only valid within use.
-func (s Source) evaluate(ctx context.Context, query string, start, end time.Time, step time.Duration, use func(*promql.Result)) (err error) {
-	expr, err := parse(query, end.Sub(start))
+func (s Source) evaluate(ctx context.Context, memory *pool, query string, start, end time.Time, step time.Duration, use func(*promql.Result)) error {
+	source := s.querier(memory)
+	defer source.release()
+	q, err := source.prepare(ctx, query, start, end, step)
 	if err != nil {
 		return err
 	}
-	var q promql.Query
-	if step == 0 {
-		q, err = engine().NewInstantQuery(ctx, s.queryable(), nil, query, end)
-	} else {
-		q, err = engine().NewRangeQuery(ctx, s.queryable(), nil, query, start, end, step)
-	}
-	if err != nil {
-		return futago.Errorf(futago.CodeInvalid, "%v", err)
-	}
 	defer q.Close()
+	defer source.estimate.watch(source.reestimate)()
 	result := q.Exec(ctx)
 	if s.Unfed != nil {
-		*s.Unfed = q.Stats().Samples.TotalSamples == 0 && len(parser.ExtractSelectors(expr)) > 0
+		*s.Unfed = q.Stats().Samples.TotalSamples == 0 && source.selectors > 0
 	}
 	if ours, ok := errors.AsType[*futago.Error](result.Err); ok {
 		return ours
@@ -218,7 +298,7 @@ type Element struct {
 
 // Instant evaluates an expression that [CheckQuery] accepts.
 func (s Source) Instant(ctx context.Context, query string, at time.Time) (list []Element, err error) {
-	err = s.evaluate(ctx, query, at, at, 0, func(r *promql.Result) {
+	err = s.evaluate(ctx, monitorPool(), query, at, at, 0, func(r *promql.Result) {
 		if scalar, ok := r.Value.(promql.Scalar); ok {
 			list = []Element{{Value: scalar.V}}
 		}

@@ -1,0 +1,51 @@
+package timeseries
+
+import (
+	"sync"
+	"sync/atomic"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/memlimit"
+)
+
+// pool is the memory that concurrent queries share.
+type pool struct {
+	limit int64
+	used  atomic.Int64
+}
+
+// Monitors have their own pool, so that clients cannot make them fail.
+var (
+	clientPool  = sync.OnceValue(func() *pool { return &pool{limit: min(memlimit.Capacity(private.Key{})/5, 2<<30)} })
+	monitorPool = sync.OnceValue(func() *pool { return &pool{limit: min(memlimit.Capacity(private.Key{})/10, 1<<30)} })
+)
+
+// reservation is one query's part of a pool.
+type reservation struct {
+	*pool
+	bytes int64
+}
+
+// raise reserves up to a total. It does not wait, because queries would wait for each other.
+func (r *reservation) raise(total float64) error {
+	if total > float64(r.limit) {
+		return futago.Errorf(futago.CodeInvalid, "the query needs more than %d MiB of memory", r.limit>>20).
+			WithAction("select fewer series, or use a shorter range or a longer step")
+	}
+	more := int64(total) - r.bytes
+	if more <= 0 {
+		return nil
+	}
+	if r.used.Add(more) > r.limit {
+		r.used.Add(-more)
+		return futago.Errorf(futago.CodeUnavailable, "other queries are using the memory that this one needs").WithAction("try again")
+	}
+	r.bytes += more
+	return nil
+}
+
+func (r *reservation) release() {
+	r.used.Add(-r.bytes)
+	r.bytes = 0
+}
