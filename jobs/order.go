@@ -57,9 +57,15 @@ func (s *session) fail(i, n int, err error) {
 func (s *session) newOrder(i int, node *futago.Node) (*Order, error) {
 	j := &s.jobs[i]
 	var failed error
-	env := map[string]string{}
+	env, added := map[string]string{}, 0
 	def := j.def.MapTexts(func(text string, shell bool) string {
+		if failed != nil {
+			return ""
+		}
 		out, err := s.expandFor(i, node, text, shell, env)
+		if added += len(out) - len(text); err == nil && added > maxExpansion && s.ClusterVersion >= 3 {
+			err = errExpansion
+		}
 		failed = cmp.Or(failed, err)
 		return out
 	})

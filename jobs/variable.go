@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -14,6 +15,11 @@ import (
 
 // maxForeign bounds what a variable takes from elsewhere, in bytes.
 const maxForeign = 4 << 10
+
+// maxExpansion limits what variables add to the texts of one order, in bytes.
+const maxExpansion = 4 << 20
+
+var errExpansion = errors.New("its variables add more than 4 MiB to its texts")
 
 // Foreign makes a text from elsewhere, such as an output or an event, the value of a variable:
 // not too long, as an environment can have it, and without what would be opened as
@@ -51,6 +57,9 @@ func (s *session) expandFor(i int, node *futago.Node, text string, shell bool, e
 		value, err := s.value(i, node, p.Variable)
 		if err != nil {
 			return "", err
+		}
+		if b.Len()+len(value) > len(text)+maxExpansion && s.ClusterVersion >= 3 {
+			return "", errExpansion
 		}
 		switch {
 		case p.Raw || !shell:

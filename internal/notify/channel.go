@@ -78,6 +78,8 @@ func (c *Channel) validate() error {
 	switch {
 	case t == nil:
 		return errTransport
+	case max(len(c.Subject), len(c.Text)) > maxTemplate:
+		return fmt.Errorf("subject and text: are limited to %d bytes each", maxTemplate)
 	case c.Timeout < 0 || c.Timeout.D() > 5*time.Minute:
 		return errors.New("timeout: must be between 0s and 5m")
 	case c.CA != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(c.CA)):

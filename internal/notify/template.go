@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"reflect"
+	"regexp"
+	"slices"
 	"strings"
 	"text/template"
 	"text/template/parse"
@@ -17,6 +20,9 @@ import (
 const (
 	maxRendered = 1 << 20
 	maxSubject  = 400
+	maxTemplate = 64 << 10
+	// maxComputed limits the results of all function calls in one rendering, which variables can keep.
+	maxComputed = 8 << 20
 )
 
 // letter is a message ready for a transport, and the data of templates.
@@ -56,38 +62,59 @@ func (l *letter) zone() *time.Location {
 	return time.Local
 }
 
-var templateFuncs = template.FuncMap{
-	"upper": func(p alert.Priority) string { return strings.ToUpper(string(p)) },
-
-	"print": bounded(fmt.Sprint), "println": bounded(fmt.Sprintln),
-	"html": bounded(template.HTMLEscaper), "js": bounded(template.JSEscaper), "urlquery": bounded(template.URLQueryEscaper),
-	"printf": func(format string, args ...any) (string, error) {
-		if strings.Count(format, "%") > maxArguments {
-			return "", errTooLarge
-		}
-		return bounded(func(args ...any) string { return fmt.Sprintf(format, args...) })(args...)
-	},
-}
-
 const maxArguments = 20
 
-var errTooLarge = errors.New("more than 20 arguments, or a result over 16 KiB")
+var (
+	errTooLarge = errors.New("more than 20 arguments, or a result over 16 KiB")
+	errTooMuch  = errors.New("the results of its functions exceed 8 MiB together")
+)
 
-// bounded keeps a template from doubling a string until memory runs out.
-func bounded(f func(...any) string) func(...any) (string, error) {
-	return func(args ...any) (string, error) {
-		if len(args) <= maxArguments {
-			if s := f(args...); len(s) <= 16<<10 {
-				return s, nil
+// templateFuncs returns the functions for one rendering. They keep a template from doubling
+// or collecting strings until memory runs out.
+func templateFuncs() template.FuncMap {
+	computed := 0
+	bounded := func(f func(...any) string) func(...any) (string, error) {
+		return func(args ...any) (string, error) {
+			if len(args) > maxArguments {
+				return "", errTooLarge
 			}
+			s := f(args...)
+			if computed += len(s); len(s) > 16<<10 {
+				return "", errTooLarge
+			} else if computed > maxComputed {
+				return "", errTooMuch
+			}
+			return s, nil
 		}
-		return "", errTooLarge
 	}
+	return template.FuncMap{
+		"upper": func(p alert.Priority) string { return strings.ToUpper(string(p)) },
+
+		"print": bounded(fmt.Sprint), "println": bounded(fmt.Sprintln),
+		"html": bounded(template.HTMLEscaper), "js": bounded(template.JSEscaper), "urlquery": bounded(template.URLQueryEscaper),
+		"printf": func(format string, args ...any) (string, error) {
+			if strings.Count(format, "%") > maxArguments || pads(format, args) {
+				return "", errTooLarge
+			}
+			return bounded(func(args ...any) string { return fmt.Sprintf(format, args...) })(args...)
+		},
+	}
+}
+
+// wideVerb finds a width or precision from an argument, or one of four digits.
+var wideVerb = regexp.MustCompile(`%[^a-zA-Z%]*([1-9]\d{3}|\*)`)
+
+// pads reports whether a format may pad each field of a struct or list widely.
+func pads(format string, args []any) bool {
+	return wideVerb.MatchString(format) && slices.ContainsFunc(args, func(arg any) bool {
+		kind := reflect.ValueOf(arg).Kind()
+		return kind >= reflect.Array && kind != reflect.String
+	})
 }
 
 func (l *letter) render(name, text string) (string, error) {
 	in, words := l.zone(), l.language()
-	t, err := template.New(name).Funcs(templateFuncs).Funcs(template.FuncMap{
+	t, err := template.New(name).Funcs(templateFuncs()).Funcs(template.FuncMap{
 		"time": func(t time.Time) string { return t.In(in).Format("2006-01-02 15:04:05 MST") }, "duration": words.duration, "word": words.word,
 	}).Parse(text)
 	if err != nil {
