@@ -1,7 +1,6 @@
 package triggerrunner
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -9,17 +8,39 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/repository"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/triggers"
 )
 
 const (
 	eventPage          = 1000        // events per scan
+	maxMatches         = 5000        // after which a scan ends, because each holds its values
 	checkpointInterval = time.Minute // limits how much a new leader rescans
 )
 
 // Backlog returns the number of events not scanned yet.
 func (r *Runner) Backlog() uint64 { return r.backlog.Load() }
+
+// origins has the senders of each node or scope, which all triggers share.
+type origins map[futago.FacilityID]*futago.Origins
+
+func (known origins) of(nodes *repository.Index, ids []futago.FacilityID) (list []*futago.Origins, err error) {
+	list = []*futago.Origins{}
+	for _, id := range ids {
+		if known[id] == nil {
+			if known[id], err = nodes.Origins(id); err != nil {
+				return nil, err
+			}
+		}
+		list = append(list, known[id])
+	}
+	return list, nil
+}
+
+func (a *activeTrigger) hears(t *futago.Trap) bool {
+	return a.origins == nil || slices.ContainsFunc(a.origins, func(o *futago.Origins) bool { return o.Has(t.Origin()) })
+}
 
 // matched is an event that matches a trigger.
 type matched struct {
@@ -32,18 +53,12 @@ type matched struct {
 // scanEvents handles one page of new events and reports whether more remain.
 func (r *Runner) scanEvents(ctx context.Context) (more bool, err error) {
 	newest := r.replica.Machine.Applied().NextEvent - 1
-	var listening []*activeTrigger
-	for _, a := range r.active {
-		if a.Event != nil {
-			listening = append(listening, a)
-		}
-	}
+	listening := r.listening
 	if len(listening) == 0 || r.scanned >= newest {
 		r.scanned = newest
 		r.backlog.Store(0)
 		return false, r.checkpoint(ctx, listening)
 	}
-	slices.SortFunc(listening, func(a, b *activeTrigger) int { return cmp.Compare(a.Name, b.Name) })
 	last, found, err := r.match(ctx, listening)
 	if err != nil {
 		return false, err
@@ -83,12 +98,15 @@ func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last ui
 		return 0, nil, err
 	}
 	err = r.replica.Store.Traps(ctx, r.scanned+1, eventPage, func(row *store.EventRow, t *futago.Trap) error {
+		if len(found) >= maxMatches {
+			return nil // the next scan continues here
+		}
 		last = row.ID
 		if row.Reason == futago.ReasonReplayed {
 			return nil // replayed events are history
 		}
 		for _, a := range listening {
-			if row.ID <= a.state.Event || a.origins != nil && !a.origins.Has(t.Origin()) {
+			if row.ID <= a.state.Event || !a.hears(t) {
 				continue
 			}
 			at := time.Unix(0, row.At)

@@ -27,12 +27,13 @@ type Runner struct {
 	stored    *task.View[*compiledSet]
 	sources   task.Sources // stored and the nodes
 
-	mu           sync.Mutex // guards the fields below; held throughout a state transition
-	replica      *task.Replica
-	loaded       task.Revision
-	active       map[string]*activeTrigger
-	scanned      uint64 // ID of the last event scanned
-	checkpointed time.Time
+	mu                sync.Mutex // guards the fields below; held throughout a state transition
+	replica           *task.Replica
+	loaded            task.Revision
+	active            map[string]*activeTrigger
+	sorted, listening []*activeTrigger // all active ones, and those for events, by name
+	scanned           uint64           // ID of the last event scanned
+	checkpointed      time.Time
 
 	watches atomic.Pointer[watches] // nil until the triggers are loaded
 	backlog atomic.Uint64
@@ -43,7 +44,7 @@ type activeTrigger struct {
 	*triggers.Trigger
 	state   futago.TriggerState // committed, or ahead in ways that need no log entry
 	next    time.Time           // of the next evaluation; zero for never
-	origins *futago.Origins
+	origins []*futago.Origins   // nil for every sender
 }
 
 // New creates a runner. It calls notify with the nodes whose file watches have changed.
@@ -88,10 +89,12 @@ func (r *Runner) evaluate(ctx context.Context, replica *task.Replica) (next time
 	if err := r.load(ctx, replica); err != nil {
 		return next, err
 	}
-	for _, name := range slices.Sorted(maps.Keys(r.active)) {
-		a := r.active[name]
-		if err := r.fireDue(ctx, a); err != nil {
-			return next, err
+	now := r.clock()
+	for _, a := range r.sorted {
+		if a.pending(now) {
+			if err := r.fireDue(ctx, a); err != nil {
+				return next, err
+			}
 		}
 		if !a.next.IsZero() && (next.IsZero() || a.next.Before(next)) {
 			next = a.next
@@ -145,15 +148,19 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 	if r.replica != replica {
 		before, r.scanned = nil, replica.Machine.Applied().NextEvent-1
 	}
-	all := map[string]*activeTrigger{}
+	all, stateOf, places := map[string]*activeTrigger{}, map[string]futago.TriggerState{}, origins{}
+	for _, s := range states {
+		stateOf[s.Trigger] = s
+	}
+	r.sorted, r.listening = nil, nil
 	for _, t := range stored.list {
-		i := slices.IndexFunc(states, func(x futago.TriggerState) bool { return x.Trigger == t.Name })
-		if t.Disabled || i < 0 {
+		state, known := stateOf[t.Name]
+		if t.Disabled || !known {
 			continue
 		}
-		a := &activeTrigger{Trigger: t.ready, state: states[i]}
+		a := &activeTrigger{Trigger: t.ready, state: state}
 		if err = t.err; err == nil && t.Event != nil && t.Event.From != nil {
-			a.origins, err = nodes.Origins(t.Event.From...)
+			a.origins, err = places.of(nodes, t.Event.From)
 		}
 		if err != nil { // also reported by futago triggers
 			r.env.Log.Error("skipping invalid trigger", "trigger", t.Name, "err", err)
@@ -161,6 +168,11 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 		}
 		r.resume(a, before[t.Name])
 		all[t.Name] = a
+	}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if r.sorted = append(r.sorted, all[name]); all[name].Event != nil {
+			r.listening = append(r.listening, all[name])
+		}
 	}
 	r.replica, r.loaded, r.active = replica, current, all
 	r.updateWatches(nodes)
@@ -184,12 +196,16 @@ func (r *Runner) resume(a, before *activeTrigger) {
 // clock returns wall-clock time without a monotonic reading, so clock changes are visible.
 func (r *Runner) clock() time.Time { return r.env.Now().UTC().Round(0) }
 
+// pending reports whether the trigger is due, or the clock was set back. It costs no query.
+func (a *activeTrigger) pending(now time.Time) bool {
+	return a.Schedule != nil && now.Before(a.state.Seen) || !a.next.IsZero() && !now.Before(a.next)
+}
+
 // fireDue starts the sessions that a schedule has due and reports skipped starts.
 func (r *Runner) fireDue(ctx context.Context, a *activeTrigger) error {
 	for {
 		now, err := r.now(ctx, a)
-		setBack := a.Schedule != nil && now.Before(a.state.Seen)
-		if err != nil || !setBack && (a.next.IsZero() || now.Before(a.next)) {
+		if err != nil || !a.pending(now.Time) {
 			return err
 		}
 		step := triggers.Step{State: a.state}
