@@ -34,6 +34,8 @@ type ClusterStatus struct {
 	// BarredHosts those hosts that are to run none.
 	Groups      []GroupPlace     `json:"groups,omitempty"`
 	BarredHosts []GroupHostState `json:"barred_hosts,omitempty"`
+	// Budget is what the configuration uses and may use; nil while it is not known.
+	Budget *Budget `json:"budget,omitempty"`
 	// ReportedBy is the member that answered, at its time Now.
 	ReportedBy MemberID  `json:"reported_by"`
 	Now        time.Time `json:"now"`
@@ -91,6 +93,8 @@ type LocalStatus struct {
 	State         string `json:"state"`
 	Detail        string `json:"detail,omitempty"`
 	DatabaseBytes int64  `json:"database_bytes"`
+	// MemoryBytes is the memory that its manager may use.
+	MemoryBytes int64 `json:"memory_bytes,omitempty"`
 	// LowSpace says that the data disk has reached its reserve. IntakePaused says that this
 	// holds for every running manager, so traps wait in the spools.
 	LowSpace     bool `json:"low_space,omitempty"`

@@ -93,6 +93,13 @@ func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago
 
 // prepareUnit validates a unit and seals its secrets.
 func (s service) prepareUnit(ctx context.Context, a httpapi.Actor, u futago.JobUnit, together []futago.JobUnit) (futago.JobUnit, error) {
+	stored, err := s.sealedUnit(ctx, u.ID)
+	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+		return u, err
+	}
+	if err := kinds.JobUnits.CheckPatterns(&u, &stored); err != nil {
+		return u, err
+	}
 	if err := u.Validate(); err != nil {
 		return u, err
 	}
@@ -101,10 +108,6 @@ func (s service) prepareUnit(ctx context.Context, a httpapi.Actor, u futago.JobU
 		err = s.m.requireVersion(ctx, clusterversion.V2)
 	}
 	if err = cmp.Or(err, s.checkBindingEdit(ctx, a, u.ID)); err != nil {
-		return u, err
-	}
-	stored, err := s.sealedUnit(ctx, u.ID)
-	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 		return u, err
 	}
 	names, err := s.startedSecrets(ctx, together, startsOf(u.Job)...)

@@ -24,10 +24,12 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/diary"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/transfer"
+	"github.com/futago/futago/memlimit"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/version"
 )
@@ -66,6 +68,7 @@ type Manager struct {
 	space         spaceState
 	editing       chan struct{} // held during a change of configuration
 	dangling      catalog.Dangling
+	budget        *catalog.Budget
 	registrations registrations
 	leadership    atomic.Pointer[leadership] // nil while this manager does not lead
 
@@ -114,7 +117,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	}
 	m := &Manager{
 		cfg: o.Config, log: o.Logger, now: o.Now, registry: o.Registry, startedAt: o.Now(),
-		state: stateStarting, closing: make(chan struct{}), editing: make(chan struct{}, 1),
+		state: stateStarting, closing: make(chan struct{}), budget: catalog.NewBudget(memlimit.Capacity(private.Key{})), editing: make(chan struct{}, 1),
 	}
 	m.room.apply = o.Agents
 	defer func() {

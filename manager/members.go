@@ -153,6 +153,9 @@ func (m *Manager) askAll(ctx context.Context, s *session) map[futago.MemberID]an
 	for i, id := range ids {
 		out[id] = all[i]
 	}
+	if peer, asked := out[m.node.Member.Peer()]; asked && peer.err == nil {
+		m.budget.SetPeer(peer.local.MemoryBytes)
+	}
 	return out
 }
 

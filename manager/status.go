@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/memlimit"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 	"github.com/futago/futago/version"
 )
@@ -23,7 +24,7 @@ func (m *Manager) localStatus() local {
 	m.mu.Unlock()
 	l := local{Members: m.dir.Node().Members, Gave: m.given(), Reached: reached, Keyring: m.keyring().Digest(), LocalStatus: futago.LocalStatus{
 		Version: version.String(), Supports: clusterversion.Supported, StartedAt: m.startedAt, State: state,
-		DatabaseBytes: m.databaseBytes(), Queues: []futago.QueueStatus{m.reports.status()},
+		DatabaseBytes: m.databaseBytes(), MemoryBytes: memlimit.Capacity(private.Key{}), Queues: []futago.QueueStatus{m.reports.status()},
 	}}
 	if m.diary != nil {
 		depth, limit, dropped := m.diary.Queue()

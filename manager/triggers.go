@@ -152,6 +152,14 @@ func (s service) SetTriggers(ctx context.Context, a httpapi.Actor, list []futago
 
 // prepareTrigger seals a trigger's secrets and validates it.
 func (s service) prepareTrigger(ctx context.Context, w *surroundings, names secretNames, t *futago.Trigger) (err error) {
+	c, err := s.catalog()
+	if err != nil {
+		return err
+	}
+	stored, _, err := kinds.Triggers.Records().Get(ctx, c.Reader, t.Name)
+	if err = cmp.Or(err, kinds.Triggers.CheckPatterns(t, &stored)); err != nil {
+		return err
+	}
 	if t.Start, err = s.sealTrigger(ctx, names, *t); err != nil {
 		return err
 	}

@@ -42,6 +42,7 @@ func showStatus(t *tabwriter.Writer, s futago.ClusterStatus) {
 		{"Third vote", thirdVote(s.ThirdVote)},
 		{"Groups", groupPlaces(s.Groups)},
 		{"Transfers", transfers(s)},
+		{"Budget", budgetUse(s.Budget)},
 		{"Seen by", fmt.Sprintf("manager %s at %s", s.ReportedBy, s.Now.Format(time.RFC3339))},
 	} {
 		if line[1] != "" {

@@ -1044,6 +1044,39 @@ components:
         - node
         - key
       type: object
+    Allowance:
+      properties:
+        limit:
+          format: int64
+          type: integer
+        used:
+          format: int64
+          type: integer
+      required:
+        - used
+        - limit
+      type: object
+    Budget:
+      properties:
+        alert_steps:
+          $ref: "#/components/schemas/Allowance"
+        event_steps:
+          $ref: "#/components/schemas/Allowance"
+        memory:
+          $ref: "#/components/schemas/Allowance"
+        memory_by_kind:
+          additionalProperties:
+            format: int64
+            type: integer
+          type: object
+        pairs:
+          $ref: "#/components/schemas/Allowance"
+      required:
+        - memory
+        - pairs
+        - event_steps
+        - alert_steps
+      type: object
     Calendar:
       additionalProperties: false
       properties:
@@ -1210,6 +1243,8 @@ components:
           type:
             - array
             - "null"
+        budget:
+          $ref: "#/components/schemas/Budget"
         cluster_id:
           type: string
         cluster_name:
@@ -3889,6 +3924,9 @@ components:
           type: boolean
         low_space:
           type: boolean
+        memory_bytes:
+          format: int64
+          type: integer
         queues:
           items:
             $ref: "#/components/schemas/QueueStatus"

@@ -94,6 +94,7 @@ var Routes = &resource.Declaration[Route]{
 		Example: "name: everything\nchannels: [ops]\nescalate:\n  - {after: 15m, channels: [pager]}",
 	},
 	Validate: (*Route).check,
+	Estimate: func(r *Route) resource.Cost { return resource.Cost{AlertSteps: r.comparisons()} },
 	References: func(r *Route) []resource.Ref {
 		channel := resource.Ref{Field: "channels", Class: ClassChannel}
 		list := append(r.references(nil), resource.Each(channel, &r.Channels)...)
@@ -136,6 +137,8 @@ var Silences = &resource.Declaration[Silence]{
 		}
 		return s.validate()
 	},
+	Estimate:   func(s *Silence) resource.Cost { return resource.Cost{AlertSteps: s.comparisons()} },
+	Ended:      func(s *Silence, now time.Time) bool { return !s.Until.IsZero() && !now.Before(s.Until) },
 	References: func(s *Silence) []resource.Ref { return s.references(resource.Remove) },
 	Columns:    []string{"on", "alerts", "until", "calendar", "comment"},
 	Row: func(s *Silence) []string {
@@ -178,6 +181,9 @@ var Dependencies = &resource.Declaration[Dependency]{
 			return invalidf("wait: must be between 0s and 1h")
 		}
 		return validatePatterns("alerts", d.Alerts)
+	},
+	Estimate: func(d *Dependency) resource.Cost {
+		return resource.Cost{AlertSteps: comparisons(d.Alerts), Bytes: indexBytes * int64(len(d.On)+len(d.Parents))}
 	},
 	References: func(d *Dependency) []resource.Ref {
 		return slices.Concat(placeRefs("on", &d.On), placeRefs("parents", &d.Parents), alertRefs("alerts", d.Alerts))

@@ -10,6 +10,14 @@ import (
 // maxChanges is how many alerts a batch may change before Plan leaves the rest for the next.
 const maxChanges = MaxSignals + 50
 
+const (
+	// maxSweepWork limits the work for each call of Sweep to about a tenth of a second. The rest
+	// of a sweep waits, so that new alerts do not. Its unit is one comparison.
+	maxSweepWork = 4_000_000
+	// alertWork is the work for one alert, and for one notification that it owes.
+	alertWork = 40
+)
+
 // due is a notification that an alert owes a channel.
 type due struct {
 	alert   *Alert
@@ -30,12 +38,17 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 		channel string
 	}
 	s.Configure(c)
-	p, lanes, taken := c.at(now, s.critical), map[string][]due{}, map[turn]bool{}
-	for _, id := range slices.Sorted(maps.Keys(s.active)) {
-		if more = len(s.dirty) >= maxChanges; more {
+	p, lanes, taken := &s.policy, map[string][]due{}, map[turn]bool{}
+	p.update(c, now)
+	for active := slices.Sorted(maps.Keys(s.active)); ; {
+		id, found := s.next(&active)
+		if more = found && len(s.dirty) >= maxChanges; more || !found {
+			if found {
+				s.active[id] = true
+			}
 			break
 		}
-		a := s.live[id]
+		a, swept, before := s.live[id], !s.active[id], p.work
 		s.followNode(now, a, c.Nodes)
 		s.expire(a, now)
 		list, waiting := s.evaluate(p, a)
@@ -45,7 +58,11 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 				lanes[d.lane()], taken[t] = append(lanes[d.lane()], d), true
 			}
 		}
+		if swept {
+			s.sweepWork += p.work - before + alertWork*int64(1+len(list))
+		}
 		if len(list) > 0 {
+			s.active[id] = true
 			continue
 		}
 		if (len(a.Earlier) > 0 || a.Delayed != "") && !waiting {
@@ -60,6 +77,20 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 		budget = s.send(now, lanes[lane], budget)
 	}
 	return s.tend(now) || more || budget < maxNotices
+}
+
+// next takes the lowest ID of the active alerts and, while its work allows, of the sweep.
+func (s *State) next(active *[]uint64) (id uint64, found bool) {
+	for len(s.sweep) > 0 && s.sweepWork < maxSweepWork && (len(*active) == 0 || s.sweep[0] <= (*active)[0]) {
+		if id, s.sweep = s.sweep[0], s.sweep[1:]; s.live[id] != nil && (len(*active) == 0 || id != (*active)[0]) {
+			return id, true
+		}
+	}
+	if len(*active) == 0 {
+		return 0, false
+	}
+	id, *active = (*active)[0], (*active)[1:]
+	return id, true
 }
 
 // Configure sets the configuration that [State.Record] uses before the next Plan.
@@ -103,6 +134,7 @@ func (s *State) expire(a *Alert, now time.Time) {
 
 func (s *State) archive(a *Alert) {
 	delete(s.live, a.ID)
+	s.policy.forget(a)
 	s.dirty[a.ID] = true
 	Live.Delete(&s.batch, DocName(a.ID))
 	put(s, Archive, DocName(a.ID), s.storable(*a))
@@ -175,7 +207,7 @@ func (s *State) withheld(p *policy, a *Alert) string {
 	if reason := p.silence(a); reason != "" {
 		return reason
 	}
-	reason, wait := p.dependency(a)
+	reason, wait := p.dependency(a, s.critical)
 	if blocked := reason != ""; blocked != a.Blocked {
 		a.Blocked, a.HoldUntil = blocked, p.now.Add(wait)
 		s.touch(a)
@@ -193,12 +225,10 @@ func (s *State) withheld(p *policy, a *Alert) string {
 
 // routesOf returns the routes that select an alert now, and names one that its calendar excludes.
 func (p *policy) routesOf(a *Alert) (routes []*Route, closed string) {
-	for i := range p.Routes {
-		switch r := &p.Routes[i]; {
-		case !p.routes(r, a):
-		case p.operates(r.Calendar):
+	for _, r := range p.selecting(a) {
+		if p.work += int64(4 + len(r.Channels)*(1+len(a.Notified)/4)); p.operates(r.Calendar) {
 			routes = append(routes, r)
-		default:
+		} else {
 			closed = "route " + r.Name + " is outside calendar " + r.Calendar
 		}
 	}

@@ -1,7 +1,6 @@
 package alert
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -21,18 +20,47 @@ type Config struct {
 	Traits map[string]Traits
 }
 
-// policy evaluates a Config at one moment, and caches what alerts have in common.
+// policy evaluates a Config, and keeps what it found until the inputs of that change. A sweep
+// therefore costs little for an alert to which nothing has happened.
 type policy struct {
 	*Config
-	now      time.Time
-	critical map[string]map[Subject]bool
-	scopes   map[string][]futago.FacilityID
-	open     map[string]bool // by calendar
+	now    time.Time
+	scopes map[string][]futago.FacilityID
+	open   map[string]bool // by calendar, at now
+	// work counts comparisons, or their equivalent.
+	work int64
+
+	routing      routing
+	silencing    silencing
+	dependencies dependencies
 }
 
-func (c *Config) at(now time.Time, critical map[string]map[Subject]bool) *policy {
-	return &policy{c, now, critical, map[string][]futago.FacilityID{}, map[string]bool{}}
+func (c *Config) at(now time.Time) *policy {
+	p := new(policy)
+	p.update(c, now)
+	return p
 }
+
+// update forgets what no longer holds. The lists of a Config are immutable.
+func (p *policy) update(c *Config, now time.Time) {
+	if p.Config == nil || p.Nodes != c.Nodes || len(p.scopes) > 2*MaxLive {
+		*p = policy{scopes: map[string][]futago.FacilityID{}, open: map[string]bool{}}
+	}
+	p.Config, p.now, p.work = new(*c), now, 0
+	clear(p.open)
+	p.routing.update(c.Routes)
+	p.silencing.update(p)
+	p.dependencies.update(c.Dependencies)
+}
+
+// forget drops what is known of an alert.
+func (p *policy) forget(a *Alert) {
+	delete(p.routing.known, a.ID)
+	delete(p.silencing.known, a.ID)
+	delete(p.dependencies.known, a.ID)
+}
+
+func same[T any](a, b []T) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
 
 func (p *policy) operates(name string) bool {
 	c := p.Calendars[name]
@@ -45,117 +73,164 @@ func (p *policy) operates(name string) bool {
 	return p.open[name]
 }
 
-func (p *policy) within(node string, facilities []futago.FacilityID) bool {
-	if p.scopes[node] == nil {
+// placesOf returns a node and its scopes.
+func (p *policy) placesOf(node string) []futago.FacilityID {
+	if p.scopes[node] == nil && node != "" {
 		id := futago.FacilityID(node)
 		if _, registered := p.Nodes.Node(id); registered {
 			p.scopes[node] = append([]futago.FacilityID{id}, p.Nodes.ScopesOf(id)...)
-		} else if node != "" {
+		} else {
 			p.scopes[node] = []futago.FacilityID{futago.ScopeUnregistered}
 		}
 	}
-	return slices.ContainsFunc(p.scopes[node], func(id futago.FacilityID) bool { return slices.Contains(facilities, id) })
+	return p.scopes[node]
 }
 
-// silence returns the reason why an alert is silenced, or "".
-func (p *policy) silence(a *Alert) string {
-	for i := range p.Silences {
-		s := &p.Silences[i]
-		if (s.Subject == nil || *s.Subject == a.Subject) && !p.now.Before(s.From) && (s.Until.IsZero() || p.now.Before(s.Until)) &&
-			p.selects(&s.Selector, a) && p.operates(s.Calendar) {
-			return "silence " + s.Name
-		}
+func (p *policy) within(node string, facilities []futago.FacilityID) bool {
+	places := p.placesOf(node)
+	p.work += int64(len(places) * len(facilities) / 4)
+	return slices.ContainsFunc(places, func(id futago.FacilityID) bool { return slices.Contains(facilities, id) })
+}
+
+// indexBytes is the memory of one entry of a byPlace.
+const indexBytes = 96
+
+// byPlace has positions in a list by the nodes and scopes that they name, or "" if none.
+type byPlace map[futago.FacilityID][]int
+
+func (x byPlace) add(i int, on []futago.FacilityID) {
+	if len(on) == 0 {
+		x[""] = append(x[""], i)
 	}
-	return ""
-}
-
-// dependency returns why an alert's node is cut off or down, or "", and the longest wait of its dependencies.
-func (p *policy) dependency(a *Alert) (reason string, wait time.Duration) {
-	node := a.Node
-	reason, wait = p.ownDependency(a)
-	for i := range p.Dependencies {
-		d := &p.Dependencies[i]
-		if !p.depends(node, d) {
-			continue
-		}
-		wait = max(wait, d.wait())
-		if parents := p.downParents(d); len(parents) > 0 && !p.leadsTo(node, parents, map[futago.FacilityID]bool{}) {
-			reason = fmt.Sprintf("dependency %s: %s is down", d.Name, parents[0])
-		}
+	for _, id := range on {
+		x[id] = append(x[id], i)
 	}
-	return reason, wait
 }
 
-// ownDependency is dependency for a node that is its own parent. The alerts that say that the
-// node is down are never withheld by it.
-func (p *policy) ownDependency(a *Alert) (reason string, wait time.Duration) {
-	for i := range p.Dependencies {
-		d := &p.Dependencies[i]
-		if len(d.Alerts) == 0 || !p.within(a.Node, d.On) || !p.within(a.Node, d.Parents) {
-			continue
-		}
-		if matchesName(d.Alerts, a.Name) {
-			return "", 0
-		}
-		down := false
-		for s := range p.critical[a.Node] {
-			down = down || matchesName(d.Alerts, s.Name)
-		}
-		if down {
-			reason = fmt.Sprintf("dependency %s: %s is down", d.Name, a.Node)
-		}
-		// An event or a measured value shows that the node was up, so it need not wait.
-		if down || a.Source == FromMonitor && len(a.Exceeded) == 0 {
-			wait = max(wait, d.wait())
-		}
+// candidates returns the sorted positions of all that may apply to a node, together with more.
+func (p *policy) candidates(x byPlace, node string, more []int) []int {
+	list := slices.Concat(x[""], more)
+	for _, id := range p.placesOf(node) {
+		list = append(list, x[id]...)
 	}
-	return reason, wait
+	p.work += int64(len(list))
+	slices.Sort(list)
+	return slices.Compact(list)
 }
 
-func (p *policy) depends(node string, d *Dependency) bool {
-	return p.within(node, d.On) && !p.within(node, d.Parents)
+// finding is what was found for an alert, with all that selectors see of it and that can change.
+type finding[T any] struct {
+	priority, problem Priority
+	unit              string
+	measured          bool
+	value             T
 }
 
-// downParents returns the parents of a dependency if all of them are down.
-func (p *policy) downParents(d *Dependency) (parents []futago.FacilityID) {
-	for _, facility := range d.Parents {
-		for _, parent := range p.Nodes.Nodes(facility) {
-			down := false
-			for s := range p.critical[string(parent)] {
-				down = down || matchesName(d.Alerts, s.Name) && (len(d.Alerts) > 0 || s.Source == FromMonitor)
-			}
-			if !down {
-				return nil
-			}
-			parents = append(parents, parent)
-		}
+// findings are by the ID of the alert.
+type findings[T any] map[uint64]finding[T]
+
+func (m findings[T]) of(a *Alert, find func() T) T {
+	f, known := m[a.ID]
+	if problem, measured := a.LastProblem().Priority, len(a.Exceeded) > 0; !known || f.priority != a.Priority || f.problem != problem || f.unit != a.Unit || f.measured != measured {
+		f = finding[T]{a.Priority, problem, a.Unit, measured, find()}
+		m[a.ID] = f
 	}
-	return parents
+	return f.value
 }
 
-// leadsTo finds cycles, in which every node would otherwise withhold the next one's alerts.
-func (p *policy) leadsTo(node string, parents []futago.FacilityID, seen map[futago.FacilityID]bool) bool {
-	for _, parent := range parents {
-		if string(parent) == node {
-			return true
-		}
-		if seen[parent] {
-			continue
-		}
-		seen[parent] = true
-		for i := range p.Dependencies {
-			if d := &p.Dependencies[i]; p.depends(string(parent), d) && p.leadsTo(node, p.downParents(d), seen) {
-				return true
+// routing knows which routes select which alerts, whatever their calendars.
+type routing struct {
+	list   []Route
+	byName map[string]*Route
+	index  byPlace
+	known  findings[[]*Route]
+	sets   map[string][]*Route // alerts share equal lists
+}
+
+func (x *routing) update(list []Route) {
+	if x.known != nil && same(x.list, list) && len(x.sets) < MaxLive {
+		return
+	}
+	*x = routing{list, map[string]*Route{}, byPlace{}, findings[[]*Route]{}, map[string][]*Route{}}
+	for i := range list {
+		x.byName[list[i].Name] = &list[i]
+		x.index.add(i, list[i].On)
+	}
+}
+
+// selecting returns the routes that select an alert. Callers must not change the list.
+func (p *policy) selecting(a *Alert) []*Route {
+	x := &p.routing
+	return x.known.of(a, func() (routes []*Route) {
+		set := make([]byte, len(x.list)/8+1)
+		for _, i := range p.candidates(x.index, a.Node, nil) {
+			if p.routes(&x.list[i], a) {
+				routes = append(routes, &x.list[i])
+				set[i/8] |= 1 << (i % 8)
 			}
 		}
-	}
-	return false
+		if x.sets[string(set)] == nil {
+			x.sets[string(set)] = routes
+		}
+		return x.sets[string(set)]
+	})
 }
 
 // route returns a route by name. A removed one still delivers the recoveries that it owes.
 func (p *policy) route(name string) *Route {
-	if i := slices.IndexFunc(p.Routes, func(r Route) bool { return r.Name == name }); i >= 0 {
-		return &p.Routes[i]
+	if r := p.routing.byName[name]; r != nil {
+		return r
 	}
 	return &Route{Name: name, GroupWait: new(futago.Duration)}
+}
+
+// silencing indexes the silences that are in effect.
+type silencing struct {
+	list      []Silence
+	effective []bool
+	index     byPlace
+	bySubject map[Subject][]int
+	known     findings[string]
+}
+
+func (x *silencing) update(p *policy) {
+	changed := x.known == nil || !same(x.list, p.Silences)
+	if changed {
+		x.list, x.effective = p.Silences, make([]bool, len(p.Silences))
+	}
+	for i := range x.list {
+		s := &x.list[i]
+		if now := (s.Until.IsZero() || p.now.Before(s.Until)) && !p.now.Before(s.From) && p.operates(s.Calendar); now != x.effective[i] {
+			x.effective[i], changed = now, true
+		}
+	}
+	if !changed {
+		return
+	}
+	x.index, x.bySubject, x.known = byPlace{}, map[Subject][]int{}, findings[string]{}
+	for i := range x.list {
+		switch s := &x.list[i]; {
+		case !x.effective[i]:
+		case s.Subject != nil:
+			x.bySubject[*s.Subject] = append(x.bySubject[*s.Subject], i)
+		default:
+			x.index.add(i, s.On)
+		}
+	}
+}
+
+// silence returns the reason why an alert is silenced, or "".
+func (p *policy) silence(a *Alert) string {
+	x := &p.silencing
+	if len(x.index)+len(x.bySubject) == 0 {
+		return ""
+	}
+	return x.known.of(a, func() string {
+		for _, i := range p.candidates(x.index, a.Node, x.bySubject[a.Subject]) {
+			if p.selects(&x.list[i].Selector, a) {
+				return "silence " + x.list[i].Name
+			}
+		}
+		return ""
+	})
 }

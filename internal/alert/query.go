@@ -65,7 +65,7 @@ func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query
 
 // ListWith is [List] with the evidence of the monitors.
 func ListWith(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
-	page, p := Page{Alerts: []Alert{}}, (&Config{Nodes: nodes}).at(time.Time{}, nil)
+	page, p := Page{Alerts: []Alert{}}, (&Config{Nodes: nodes}).at(time.Time{})
 	filter, err := q.selector(nodes)
 	if err != nil {
 		return page, err

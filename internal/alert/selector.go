@@ -2,6 +2,7 @@ package alert
 
 import (
 	"cmp"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -63,6 +64,22 @@ func (s *Selector) validate() error {
 	return cmp.Or(validatePatterns("alerts", s.Alerts), validatePatterns("units", s.Units))
 }
 
+// comparisons estimates the work of selects. An index answers On, except in exclusions.
+func (s *Selector) comparisons() int64 {
+	n := comparisons(s.Alerts) + comparisons(s.Keys) + comparisons(s.Units) + comparisons(slices.Collect(maps.Values(s.Variables))) + int64(len(s.Priorities)/4)
+	for _, x := range s.Except {
+		n += 1 + int64(len(x.On)) + x.selector().comparisons()
+	}
+	return n
+}
+
+func comparisons(patterns []string) (n int64) {
+	for _, p := range patterns {
+		n += 1 + int64(len(p)/32)
+	}
+	return n
+}
+
 func validatePatterns(field string, list []string) error {
 	if len(list) > maxList {
 		return invalidf("%s: has more than %d entries", field, maxList)
@@ -110,6 +127,7 @@ func (p *policy) routes(r *Route, a *Alert) bool {
 
 // selects ignores the selector's calendar.
 func (p *policy) selects(s *Selector, a *Alert) bool {
+	p.work += int64(1 + len(s.Alerts) + len(s.Keys) + len(s.Units) + len(s.Variables))
 	return (len(s.Priorities) == 0 || slices.Contains(s.Priorities, a.LastProblem().Priority)) &&
 		matchesName(s.Alerts, a.Name) && (len(s.On) == 0 || p.within(a.Node, s.On)) &&
 		(len(s.Keys) == 0 || slices.ContainsFunc(s.Keys, func(k string) bool { return matchesText(k, a.Key) })) &&

@@ -53,6 +53,10 @@ type State struct {
 	usage    map[string]usage
 	raised   map[Subject][]time.Time // not stored: a failover restarts flap counting
 
+	policy    policy
+	sweep     []uint64 // sorted alerts that the current sweep has yet to evaluate
+	sweepWork int64    // since the last Sweep
+
 	active map[uint64]bool // alerts that Plan must evaluate
 	dirty  map[uint64]bool
 	batch  record.Batch
@@ -75,7 +79,11 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 	queued, errOutbox := Outbox.Scan(ctx, r, record.Range{})
 	used, errUsage := classUsage.Scan(ctx, r, record.Range{})
 	for _, a := range alerts {
-		s.live[a.ID], s.active[a.ID] = &a, true
+		if s.live[a.ID] = &a; a.Open() {
+			s.sweep = append(s.sweep, a.ID)
+		} else {
+			s.active[a.ID] = true // its end precedes the next alert of its subject
+		}
 		s.index(&a)
 		if i := slices.IndexFunc(a.History, func(e Entry) bool { return e.Delivery != 0 }); i >= 0 && len(a.Notified) > 0 && a.Notified[0].Delivery == 0 {
 			a.toldAt = a.History[i].At
@@ -288,6 +296,9 @@ func (s *State) index(a *Alert) {
 	if s.open[a.Subject] = a; !a.Open() {
 		delete(s.open, a.Subject)
 	}
+	if s.critical[a.Node][a.Subject] != (a.Priority == Critical) {
+		s.policy.dependencies.changed(&s.policy, a.Node)
+	}
 	if a.Priority == Critical {
 		if s.critical[a.Node] == nil {
 			s.critical[a.Node] = map[Subject]bool{}
@@ -317,12 +328,13 @@ func (s *State) log(a *Alert, now time.Time, text string) *Entry {
 	return &a.History[len(a.History)-1]
 }
 
-// Sweep has the next Plan evaluate every alert. Call it about once a second, and after a
-// change of the configuration.
+// Sweep has the next Plan evaluate every alert, or continue with those for which the work of
+// the last sweep did not suffice. Call it about once a second, and after a change of the configuration.
 func (s *State) Sweep(now time.Time) {
-	for id := range s.live {
-		s.active[id] = true
+	if s.sweepWork < maxSweepWork || len(s.sweep) == 0 {
+		s.sweep = slices.Sorted(maps.Keys(s.live))
 	}
+	s.sweepWork = 0
 	maps.DeleteFunc(s.raised, func(_ Subject, times []time.Time) bool { return len(since(times, now.Add(-flapWindow))) == 0 })
 	for lane, u := range s.usage {
 		if len(since(u.Sent, now.Add(-maxWindow))) == 0 {

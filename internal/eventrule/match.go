@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/trapview"
 )
@@ -94,13 +95,18 @@ func newMatcher(m Match) (x *matcher, err error) {
 	return x, nil
 }
 
+var errLongPattern = fmt.Errorf("the pattern is longer than %d bytes", maxPattern)
+
 // Pattern is a regular expression.
 type Pattern string
 
 // UnmarshalText validates the pattern, so that a file's reader can name the line.
 func (p *Pattern) UnmarshalText(b []byte) error {
 	*p = Pattern(b)
-	_, err := p.compile()
+	if len(p.Expression()) > maxPattern {
+		return errLongPattern
+	}
+	_, err := compiled.Estimate(p.Expression())
 	return err
 }
 
@@ -110,9 +116,9 @@ func (p Pattern) compile() (*regexp.Regexp, error) {
 	case p == "":
 		return nil, nil
 	case len(p) > maxPattern:
-		return nil, fmt.Errorf("the pattern is longer than %d bytes", maxPattern)
+		return nil, errLongPattern
 	}
-	return regexp.Compile(string(p))
+	return compiled.Regexp(string(p))
 }
 
 func (m *matcher) captures(name string) bool {

@@ -77,6 +77,7 @@ var Rules = &resource.Declaration[Rule]{
 		_, err := compile(*r)
 		return err
 	},
+	Estimate:   (*Rule).estimate,
 	References: func(r *Rule) []resource.Ref { return resource.Scheduled(r.On, r.Calendar, &r.Disabled) },
 	Columns:    []string{"order", "on", "effect", "event"},
 	Row: func(r *Rule) []string {

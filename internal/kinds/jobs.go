@@ -24,6 +24,7 @@ var JobUnits = &resource.Declaration[futago.JobUnit]{
 		Name: "job unit", Plural: "jobs", Class: resource.ClassJobUnit, Write: futago.RoleOperator, Limit: resource.Unlimited,
 		Alias: resource.ClassJob, OwnRoutes: true, Key: "id",
 	},
+	Estimate: estimateUnit, Patterns: unitPatterns,
 	Parts: func(u *futago.JobUnit) (names []string) {
 		eachJob(&u.Job, func(j *futago.Job) { names = append(names, string(u.ID+"/"+j.ID)) })
 		return names
@@ -93,7 +94,8 @@ func conditionRefs(c *futago.JobCondition) (refs []resource.Ref) {
 
 // Triggers declares triggers. The manager checks that one fits its unit.
 var Triggers = &resource.Declaration[futago.Trigger]{
-	Info: resource.Info{Name: "trigger", Plural: "triggers", Class: "trigger", Write: futago.RoleOperator, Limit: limits.Triggers, OwnRoutes: true},
+	Info:     resource.Info{Name: "trigger", Plural: "triggers", Class: "trigger", Write: futago.RoleOperator, Limit: limits.Triggers, OwnRoutes: true},
+	Estimate: estimateTrigger, Patterns: triggerPatterns,
 	// Apply stores no trigger without its unit and calendar.
 	References: func(t *futago.Trigger) []resource.Ref {
 		refs := resource.JobRefs(resource.Ref{Field: "start", Class: resource.ClassJobUnit, Name: string(t.Start.Unit), Detach: resource.Remove}, t.Start.Job)

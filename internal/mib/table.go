@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -43,6 +42,9 @@ func (m *Module) Traps() (n int) {
 	return n
 }
 
+// indexBytes is the memory of one object in a Table.
+const indexBytes = 320
+
 var numericOID = regexp.MustCompile(`^\d+(\.\d+){0,127}$`)
 
 // Modules declares compiled modules.
@@ -60,6 +62,10 @@ var Modules = &resource.Declaration[Module]{
 		}
 		return nil
 	},
+	// The API, the rules and the monitors each have a table.
+	Estimate: func(m *Module) resource.Cost {
+		return resource.Cost{Bytes: 2*resource.Size(m) + 3*int64(len(m.Objects))*(indexBytes+int64(len(m.Name)))}
+	},
 	Columns: []string{"names", "traps"},
 	Row:     func(m *Module) []string { return []string{strconv.Itoa(len(m.Objects)), strconv.Itoa(m.Traps())} },
 }
@@ -73,14 +79,18 @@ type Table struct {
 // NewTable indexes the built-in names and modules. The first name of an OID is displayed.
 func NewTable(modules []Module) *Table {
 	t := &Table{byOID: map[string]*Object{}, byName: map[string][]string{}}
+	listed := map[[2]string]bool{} // only for names with several OIDs
 	for _, m := range append(builtin(), modules...) {
 		for i, o := range m.Objects {
 			if old := t.byOID[o.OID]; old == nil || old.Name == o.Name && len(o.Labels) > len(old.Labels) {
 				t.byOID[o.OID] = &m.Objects[i]
 			}
 			for _, name := range []string{o.Name, m.Name + "::" + o.Name} {
-				if !slices.Contains(t.byName[name], o.OID) {
-					t.byName[name] = append(t.byName[name], o.OID)
+				switch oids, key := t.byName[name], [2]string{name, o.OID}; {
+				case oids == nil:
+					t.byName[name] = []string{o.OID}
+				case oids[0] != o.OID && !listed[key]:
+					t.byName[name], listed[key] = append(oids, o.OID), true
 				}
 			}
 		}

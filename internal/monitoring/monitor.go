@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -107,6 +108,7 @@ var Monitors = &resource.Declaration[Monitor]{
 		Example: "name: shop\non: web1\nevery: 30s\nhttp: {url: \"http://{{node.address}}/\"}\nthresholds:\n  latency_ms: {warning: 500, critical: 2000}",
 	},
 	Validate: (*Monitor).Validate,
+	Estimate: (*Monitor).estimate,
 	References: func(m *Monitor) []resource.Ref {
 		refs := resource.Scheduled(m.On, m.Calendar, &m.Disabled)
 		for _, o := range m.Overrides {
@@ -130,12 +132,12 @@ var Monitors = &resource.Declaration[Monitor]{
 // Pattern is an unanchored regular expression in RE2 syntax.
 type Pattern string
 
-// Regexp compiles a validated pattern. It returns nil for an empty one.
+// Regexp compiles a validated pattern, which all its holders share. It returns nil for an empty one.
 func (p Pattern) Regexp() *regexp.Regexp {
 	if p == "" {
 		return nil
 	}
-	re, _ := regexp.Compile(string(p))
+	re, _ := compiled.Regexp(string(p))
 	return re
 }
 
@@ -143,7 +145,7 @@ func (p Pattern) validate(field string) error {
 	if len(p) > maxPattern {
 		return invalidf("%s: is longer than %d bytes", field, maxPattern)
 	}
-	if _, err := regexp.Compile(string(p)); err != nil {
+	if _, err := compiled.Regexp(string(p)); err != nil {
 		return invalidf("%s: %v", field, err)
 	}
 	return nil

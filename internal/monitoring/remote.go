@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/legacytls"
 	"github.com/futago/futago/internal/resource"
 )
@@ -31,13 +32,12 @@ type Trust struct {
 	Insecure bool   `json:"insecure,omitempty" doc:"Accept any certificate, and old protocol versions and ciphers."`
 }
 
-// Config returns the TLS configuration for a server.
+// Config returns the TLS configuration for a server. All that are in use share the parsed CA.
 func (t Trust) Config(server string) *tls.Config {
 	c := legacytls.Config(t.Insecure)
 	c.ServerName = server
 	if t.CA != "" {
-		c.RootCAs = x509.NewCertPool()
-		c.RootCAs.AppendCertsFromPEM([]byte(t.CA))
+		c.RootCAs = compiled.CertPool(t.CA)
 	}
 	return c
 }

@@ -44,10 +44,11 @@ func (c Checker) Selecting(s Selection) Checker {
 	if s.Include == "" && s.Exclude == "" && len(s.Keys) == 0 {
 		return c
 	}
+	selector := s.compile()
 	return func(ctx context.Context) Result {
 		r := c(ctx)
 		if len(r) > MaxItems {
-			return s.compile().Select(r)
+			return selector.Select(r)
 		}
 		return r
 	}

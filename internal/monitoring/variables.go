@@ -9,6 +9,8 @@ import (
 	"github.com/futago/futago"
 )
 
+const maxExpanded = 4 << 20
+
 // Address returns a node's first address, or else its first host name, or else its ID.
 func Address(n *futago.Node) string {
 	switch {
@@ -53,7 +55,9 @@ func (v Variables) Expand(text string) (string, error) {
 		case !p.Raw && v.Escape != nil:
 			value = v.Escape(value)
 		}
-		out.WriteString(value)
+		if out.WriteString(value); out.Len() > maxExpanded {
+			return "", invalidf("a text is longer than %d MiB with its variables filled in", maxExpanded>>20)
+		}
 	}
 	return out.String(), nil
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/record"
@@ -55,6 +56,8 @@ type Catalog struct {
 	Keys   Keys
 	// Facility reports whether a node or scope exists.
 	Facility func(ctx context.Context, id futago.FacilityID) (bool, error)
+	// Now decides which objects have ended.
+	Now time.Time
 }
 
 // Get returns one object, or CodeNotFound.
@@ -154,11 +157,13 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 			return nil, out, err
 		case before[name] == nil:
 			o.Effect = "added"
-			added++
 		case bytes.Equal(before[name], doc):
 			o.Effect = "unchanged"
 		default:
 			o.Effect = "changed"
+		}
+		if k.counts(doc, c.Now) && !k.counts(before[name], c.Now) {
+			added++
 		}
 		writes, out.Objects = append(writes, record.Doc{Class: info.Class, Name: name, Value: doc}), append(out.Objects, o)
 	}
@@ -180,7 +185,9 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 		return nil, out, err
 	}
 	if added > 0 && len(all) > info.Limit {
-		return nil, out, futago.Errorf(futago.CodeInvalid, "there would be %d %s; the limit is %d", len(all), info.Plural, info.Limit)
+		if n := len(slices.DeleteFunc(slices.Clone(all), func(d record.Doc) bool { return !k.counts(d.Value, c.Now) })); n > info.Limit {
+			return nil, out, futago.Errorf(futago.CodeInvalid, "there would be %d %s; the limit is %d", n, info.Plural, info.Limit)
+		}
 	}
 	return writes, out, k.validateAll(all)
 }
@@ -192,6 +199,9 @@ func (c Catalog) planOne(ctx context.Context, k Kind, doc, old json.RawMessage, 
 	}
 	if !change.allows(old) {
 		return nil, ErrPrecondition
+	}
+	if err := k.checkPatterns(doc, old); err != nil {
+		return nil, err
 	}
 	if doc, err = k.prepare(doc, old, c.Keys); err != nil {
 		return nil, err

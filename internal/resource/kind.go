@@ -15,6 +15,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
@@ -120,6 +121,13 @@ type Declaration[T any] struct {
 	// Check refuses a change because of other stored state. It gets nil as the old value of
 	// a new object, and as the next value of a removed one.
 	Check func(ctx context.Context, r record.Reader, old, next *T) error
+	// Estimate returns what a leader needs for an object besides its size and its patterns,
+	// which every kind is charged for.
+	Estimate func(*T) Cost
+	// Patterns returns the regular expressions in fields whose type is not a [Pattern].
+	Patterns func(*T) []string
+	// Ended reports whether an object has no further effect. It does not count towards Limit.
+	Ended func(v *T, now time.Time) bool
 	// Columns and Row are the CLI's table, after the name.
 	Columns []string
 	Row     func(*T) []string
@@ -133,7 +141,11 @@ type Kind interface {
 	Refs(doc json.RawMessage) ([]Ref, error)
 	// Provides returns the object as a target, followed by its aliases.
 	Provides(name string, doc json.RawMessage) ([]Target, error)
+	// Cost estimates what a stored object takes from a leader.
+	Cost(doc json.RawMessage) (Cost, error)
 
+	checkPatterns(doc, stored json.RawMessage) error
+	counts(doc json.RawMessage, now time.Time) bool
 	prepare(doc, stored json.RawMessage, keys Keys) (json.RawMessage, error)
 	validateAll(docs []record.Doc) error
 	validatesAll() bool
@@ -204,6 +216,15 @@ func (d *Declaration[T]) validateAll(docs []record.Doc) error {
 }
 
 func (d *Declaration[T]) validatesAll() bool { return d.ValidateAll != nil }
+
+// counts reports whether a document is an object that counts towards the limit.
+func (d *Declaration[T]) counts(doc json.RawMessage, now time.Time) bool {
+	if doc == nil || d.Ended == nil {
+		return doc != nil
+	}
+	v, err := decode[T](doc)
+	return err != nil || !d.Ended(v, now)
+}
 
 func (d *Declaration[T]) refers() bool { return d.References != nil }
 

@@ -73,6 +73,7 @@ func (t *transaction) proposal(e *Entry, p command.Proposal) (Result, error) {
 // perform carries a proposal out, or refuses it and changes nothing.
 func (t *transaction) perform(e *Entry, p command.Proposal, res *Result) (refused *futago.Error, err error) {
 	meta := p.Header()
+	t.touchClassOf(p)
 	switch p := p.(type) {
 	case entry.Of[entry.RaiseVersion]:
 		return nil, t.raiseVersion(p.Content().To)

@@ -5,6 +5,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/tzdata"
+	"github.com/futago/futago/raftfsm/command"
 )
 
 // revisions count committed changes since the machine was opened. They are not replicated.
@@ -49,4 +50,23 @@ func (r *revisions) take(pending *revisions) {
 		r.byClass[class] += n
 	}
 	*pending = revisions{}
+}
+
+// touchClassOf covers the kinds of configuration objects that no view watches. A refused
+// entry raises their revision too, which only causes a reload.
+func (t *transaction) touchClassOf(p command.Proposal) {
+	switch p.(type) {
+	case *command.PutJobUnit, *command.DeleteJobUnit:
+		t.touch(resource.ClassJobUnit)
+	case *command.PutJobQueue, *command.DeleteJobQueue:
+		t.touch("job queue")
+	case *command.PutGroup, *command.DeleteGroup:
+		t.touch("group")
+	case *command.PutUser, *command.DeleteUser:
+		t.touch("user")
+	case *command.PutToken, *command.DeleteToken:
+		t.touch("token")
+	case *command.PutIntakeSettings, *command.PutRegistration:
+		t.touch("settings")
+	}
 }

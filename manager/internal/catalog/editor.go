@@ -41,6 +41,8 @@ type Editor struct {
 	Now     func() time.Time
 	// Turn has one slot, which a manager's editors hold one at a time.
 	Turn chan struct{}
+	// Budget, if set, refuses changes that exceed it.
+	Budget *Budget
 	// ID identifies the request. A change that was applied under it is not made again.
 	ID command.ID
 	// Propose returns once the entry is applied here, also if apply refused it.
@@ -64,8 +66,10 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 			c = resource.Change{Set: c.Set, DryRun: true}
 		}
 		c.Force, c.Assumed, c.MayWrite, p.dryRun = request.Force, request.Assumed, request.MayWrite, c.DryRun
-		p.batch, out, err = Of(e.Replica, e.Keys).Plan(ctx, k, c)
-		p.notes = out.Notes
+		catalog := Of(e.Replica, e.Keys)
+		catalog.Now = e.Now()
+		p.batch, out, err = catalog.Plan(ctx, k, c)
+		p.notes, p.removal = out.Notes, c.Remove != ""
 		return p, err
 	})
 	return out, err
@@ -77,6 +81,7 @@ type plan struct {
 	repository *command.ChangeRepository
 	notes      []string
 	dryRun     bool
+	removal    bool // it adds nothing
 }
 
 // stamp changes with everything that makes apply refuse a plan as outdated.
@@ -118,7 +123,7 @@ func (e Editor) edit(ctx context.Context, prepare func(ctx context.Context, repe
 		if err := eventrule.Complete(ctx, e.Replica.Records(), &p.batch, start); err != nil {
 			return err
 		}
-		if err = e.commit(ctx, p, try); err == nil {
+		if err = e.Budget.spend(ctx, e.Replica, p, func() error { return e.commit(ctx, p, try) }); err == nil {
 			request.Notes = append(request.Notes, p.notes...)
 		}
 		if futago.CodeOf(err) != futago.CodeConflict {

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"time"
 
@@ -20,12 +19,8 @@ import (
 	"github.com/futago/futago/repository"
 )
 
-const (
-	// maxInstances bounds the leader's memory whatever the scopes contain.
-	maxInstances = 250_000
-	// startPace is the time between the first checks of new instances.
-	startPace = time.Millisecond
-)
+// startPace is the time between the first checks of new instances.
+const startPace = time.Millisecond
 
 // config is the monitoring configuration at one moment. It is immutable.
 type config struct {
@@ -38,6 +33,8 @@ type config struct {
 	instances []*instance // sorted by target
 	plans     map[futago.FacilityID]nodePlan
 	omitted   int // instances over the limit
+	// alerting has the pairs with open alerts. Only the config before a leader's first has it.
+	alerting map[target]bool
 }
 
 // definition is a monitor with its secrets opened.
@@ -113,44 +110,9 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	for _, d := range list {
 		c.monitors[d.Name] = d
 	}
-	c.expand(list, old)
+	c.expand(list, old, monitoring.MaxPairs)
 	c.planAgents()
 	return c, nil
-}
-
-// expand lists an instance for each monitor and node, reusing those that have not changed.
-func (c *config) expand(monitors []*definition, old *config) {
-	needsAgent, hasAgentMonitor, unchanged := map[*futago.Node]bool{}, map[*futago.Node]bool{}, map[*futago.Node]bool{}
-	for _, n := range c.nodes.Members(futago.ScopeAll) {
-		before, _ := old.nodes.Node(n.ID)
-		unchanged[n] = c.nodes == old.nodes || reflect.DeepEqual(n, &before) && slices.Equal(c.nodes.ScopesOf(n.ID), old.nodes.ScopesOf(n.ID))
-	}
-	add := func(d *definition, p *monitoring.Policy, n *futago.Node) {
-		in := old.find(target{d.Name, n.ID})
-		if in == nil || in.definition != d || !unchanged[n] {
-			in = newInstance(d, p, n)
-		}
-		c.instances = append(c.instances, in)
-	}
-	for _, d := range monitors {
-		if d.Disabled {
-			continue
-		}
-		for _, n := range c.nodes.Members(d.On) {
-			if len(c.instances) >= maxInstances {
-				c.omitted++
-			} else if p, enabled := d.ForNode(c.nodes, n.ID); enabled && !n.Unmanaged {
-				add(d, p, n)
-				needsAgent[n], hasAgentMonitor[n] = needsAgent[n] || d.Kind.OnAgent, hasAgentMonitor[n] || d.Agent != nil
-			}
-		}
-	}
-	for n, needed := range needsAgent {
-		if needed && !hasAgentMonitor[n] {
-			add(agentConnection, agentConnection.Policy, n)
-		}
-	}
-	slices.SortFunc(c.instances, func(a, b *instance) int { return a.compare(b.target) })
 }
 
 // reload applies the stored configuration. A changed instance keeps its state.
@@ -158,7 +120,10 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	old := e.config.Load()
 	first := old == nil
 	if first {
-		old = &config{nodes: repository.New(nil, nil)}
+		old = &config{nodes: repository.New(nil, nil), alerting: map[target]bool{}}
+		if err := eachProblem(ctx, replica.Records(), func(t target, _ *alert.Alert) { old.alerting[t] = true }); err != nil {
+			return err
+		}
 	}
 	c, err := e.views.load(ctx, replica, old)
 	if err == nil && first {
@@ -195,7 +160,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 func (c *config) limitSignal() alert.Signal {
 	s := alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: "too-many-monitors"}, Priority: alert.OK, Message: "all monitors run"}
 	if c.omitted > 0 {
-		s.Priority, s.Message = alert.Critical, fmt.Sprintf("%d pairs of monitor and node are not checked; the limit is %d", c.omitted, maxInstances)
+		s.Priority, s.Message = alert.Critical, fmt.Sprintf("%d pairs of monitor and node are not checked; the limit is %d", c.omitted, monitoring.MaxPairs)
 	}
 	return s
 }

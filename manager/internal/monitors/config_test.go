@@ -1,9 +1,11 @@
 package monitors
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
@@ -32,4 +34,23 @@ func TestReloadFollowsWhatChanged(t *testing.T) {
 	if s.AddNodes("n2"); !v.outdated(second, s.Replica()) {
 		t.Error("a new node is not loaded")
 	}
+}
+
+func TestLimitKeepsEstablishedPairs(t *testing.T) {
+	nodes := repository.New([]futago.Node{{ID: "n1"}, {ID: "n2"}}, nil)
+	monitor := func(name string) *definition {
+		return &definition{Policy: monitoring.NewPolicy(&monitoring.Monitor{Name: name, On: futago.ScopeAll, Check: monitoring.Check{Ping: &monitoring.Ping{}}})}
+	}
+	expand := func(old *config, want string, omitted int, monitors ...*definition) *config {
+		t.Helper()
+		c := &config{nodes: nodes}
+		if c.expand(monitors, old, 3); fmt.Sprint(c.instances) != want || c.omitted != omitted {
+			t.Errorf("got %v and %d omitted, want %s and %d", c.instances, c.omitted, want, omitted)
+		}
+		return c
+	}
+	a, shop := monitor("a"), monitor("shop")
+	running := expand(&config{nodes: nodes}, "[shop/n1 shop/n2]", 0, shop)
+	expand(running, "[a/n1 shop/n1 shop/n2]", 1, a, shop)
+	expand(&config{nodes: nodes, alerting: map[target]bool{{"shop", "n2"}: true}}, "[a/n1 a/n2 shop/n2]", 1, a, shop)
 }

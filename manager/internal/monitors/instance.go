@@ -10,12 +10,14 @@ import (
 	"github.com/futago/futago/internal/charset"
 	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/monitors/checks"
+	"github.com/futago/futago/memlimit"
 )
 
 // maxInFlight bounds sockets and memory. Targets that timed out last time get only half,
 // so that they cannot crowd out the others.
-const maxInFlight = 10_000
+func maxInFlight() int64 { return min(10_000, memlimit.Capacity(private.Key{})/4/checkBytes) }
 
 // instance is one monitor on one node.
 type instance struct {
@@ -82,12 +84,12 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 	switch {
 	case !e.config.Load().operates(in.policy.Calendar, at):
 		return
-	case in.hanging && running > maxInFlight/2:
+	case in.hanging && running > maxInFlight()/2:
 		e.o.Metrics.skipped.Inc()
 		return
-	case running > maxInFlight:
+	case running > maxInFlight():
 		e.o.Metrics.skipped.Inc()
-		e.observe(in, at, monitoring.Unknown(fmt.Sprintf("the check was skipped because %d others are in flight", maxInFlight)))
+		e.observe(in, at, monitoring.Unknown(fmt.Sprintf("the check was skipped because %d others are in flight", maxInFlight())))
 		return
 	}
 	if cpuqueue.AwaitTurn(); ctx.Err() != nil {
