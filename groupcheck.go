@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"path"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -348,7 +349,7 @@ func (m *GroupMonitor) looksAt(g *Group) error {
 			return Errorf(CodeInvalid, "tcp.address: %q is not a valid address with a port", m.TCP.Address).WithAction("write it like 192.0.2.20:445 or [2001:db8::20]:445")
 		}
 	case m.HTTP != nil:
-		u, err := url.Parse(m.HTTP.URL)
+		u, err := url.Parse(sealedInURL.ReplaceAllString(m.HTTP.URL, Masked))
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
 			return Errorf(CodeInvalid, "http.url: %q is not a valid URL", m.HTTP.URL).WithAction("begin it with http:// or https:// and a host")
 		}
@@ -506,3 +507,6 @@ func interfaceName(field, s string) error {
 	}
 	return oneLine(field, s)
 }
+
+// sealedInURL finds a sealed password, which is not valid URL syntax.
+var sealedInURL = regexp.MustCompile(`\{\{` + SealedPrefix + `[A-Za-z0-9+/]+\}\}`)

@@ -13,8 +13,13 @@ type ClusterStatus struct {
 	// Findings say in sentences what is missing and what to do, most urgent
 	// first. When Redundancy is FULL there is nothing to do about them now.
 	Findings []string `json:"findings,omitempty"`
-	// Advice is about disk space, retention and references that lead nowhere. It does not affect Redundancy.
+	// Advice is about disk space, retention, backups and references that lead nowhere. It does not affect Redundancy.
 	Advice []string `json:"advice,omitempty"`
+	// UnreadableSecrets names the objects, such as channels/ops, with a secret that the cluster's
+	// key does not open. They have a finding, and need action even when Redundancy is FULL.
+	UnreadableSecrets []string `json:"unreadable_secrets,omitempty"`
+	// Backups says for each backup schedule where its latest file is.
+	Backups []string `json:"backups,omitempty"`
 	// Leader acts now; "" when nobody does.
 	Leader      MemberID        `json:"leader,omitempty"`
 	LeaderSince time.Time       `json:"leader_since,omitzero"`

@@ -20,6 +20,7 @@ type caller struct {
 	name   string
 	role   futago.Role
 	local  bool
+	cutOff bool      // an admin, reduced to an operator because this manager knows no leader
 	custom *roleView // nil for a built-in role
 	uri    string    // of the request
 	// check tells whether the credentials still hold, for streams that outlive
@@ -82,6 +83,10 @@ func (a *API) viewer(next http.Handler) http.Handler {
 func allows(c caller, want futago.Role) error {
 	if c.role.Allows(want) {
 		return nil
+	}
+	if c.cutOff {
+		return futago.Errorf(futago.CodeUnavailable, "this manager knows no leader, so it cannot confirm that %s is still an admin", c.name).
+			WithAction("ask the other manager, or run futago on this manager's host")
 	}
 	return futago.Errorf(futago.CodeForbidden, "%s has the role %s, and this needs %s", c.name, c.role, want).
 		WithAction("ask an admin, or use other credentials")

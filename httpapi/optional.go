@@ -12,6 +12,7 @@ type completeBackend interface {
 	alertBackend
 	auditBackend
 	balancerBackend
+	contactBackend
 	defineBackend
 	directoryBackend
 	forwardBackend

@@ -23,11 +23,17 @@ type roleCache struct {
 	views map[string]*roleView
 }
 
+// contactBackend knows whether its accounts may be out of date.
+type contactBackend interface{ CutOff() bool }
+
 // identify authenticates a request and loads the caller's custom role, if it has one.
 func (a *API) identify(r *http.Request) (caller, error) {
 	c, err := a.auth.authenticate(r)
 	if err != nil {
 		return c, err
+	}
+	if b, ok := a.o.Backend.(contactBackend); ok && c.role == futago.RoleAdmin && b.CutOff() {
+		c.role, c.cutOff = futago.RoleOperator, true
 	}
 	if draftOf(r.Context()).Who = c.name; access.BuiltIn(c.role) {
 		return c, nil

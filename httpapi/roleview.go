@@ -2,12 +2,14 @@ package httpapi
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 	"slices"
 	"sync"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/repository"
 )
 
@@ -47,7 +49,18 @@ func (v *roleView) reads(kind string) bool { return v.role.Grants(kind, access.R
 
 func (v *roleView) reach(ctx context.Context) (access.Reach, error) {
 	x, err := v.fullBackend.Repository(ctx)
-	return access.Reach{Role: v.role, Index: x, Unit: func(id futago.JobID) (futago.JobUnit, error) { return v.fullBackend.JobUnit(ctx, id) }}, err
+	return access.Reach{
+		Role: v.role, Index: x,
+		Unit: func(id futago.JobID) (futago.JobUnit, error) { return v.fullBackend.JobUnit(ctx, id) },
+		MonitorOn: func(name string) (futago.FacilityID, error) {
+			var m monitoring.Monitor
+			o, err := v.fullBackend.GetObject(ctx, monitoring.Monitors, name)
+			if err == nil {
+				err = json.Unmarshal(o.Value, &m)
+			}
+			return m.On, err
+		},
+	}, err
 }
 
 func (v *roleView) check(ctx context.Context, f func(access.Reach) error) error {

@@ -78,6 +78,9 @@ func (v *roleView) Alerts(ctx context.Context, q alert.Query) (page alert.Page, 
 		}
 		return p.Alerts, p.Next, err
 	}, func(a alert.Alert) bool { return seesAlert(r, a) })
+	for i := range list {
+		list[i] = v.withoutOutput(list[i])
+	}
 	page.Alerts, page.Next = list, q.Cursor
 	return page, err
 }
@@ -91,7 +94,19 @@ func (v *roleView) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 	if err == nil && !seesAlert(r, a) {
 		return alert.Alert{}, r.Deny("access alert %d", id)
 	}
-	return a, err
+	return v.withoutOutput(a), err
+}
+
+// withoutOutput removes a job's last lines, unless the role could read them in its session.
+func (v *roleView) withoutOutput(a alert.Alert) alert.Alert {
+	if a.Unit == "" && a.Source != alert.FromSystem || v.reads("jobs") && v.reads("runs") && v.role.HasUnit(futago.JobID(a.Unit)) {
+		return a
+	}
+	a.Detail, a.Earlier = "", slices.Clone(a.Earlier)
+	for i := range a.Earlier {
+		a.Earlier[i].Detail = ""
+	}
+	return a
 }
 
 func (v *roleView) OperateAlerts(ctx context.Context, a Actor, op alert.Operation) error {

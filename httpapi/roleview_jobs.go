@@ -40,7 +40,9 @@ func (v *roleView) PutJobUnit(ctx context.Context, a Actor, u futago.JobUnit) ([
 
 func (v *roleView) SetJobUnits(ctx context.Context, a Actor, list []futago.JobUnit) ([]string, error) {
 	for _, u := range list {
-		if err := v.check(ctx, func(r access.Reach) error { return cmp.Or(r.CheckStored(u.ID), u.Validate(), r.CheckUnit(u)) }); err != nil {
+		if err := v.check(ctx, func(r access.Reach) error {
+			return cmp.Or(r.CheckStored(u.ID), u.Validate(), r.CheckUnit(u), r.CheckConditions(u))
+		}); err != nil {
 			return nil, fmt.Errorf("unit %s: %w", u.ID, err)
 		}
 	}

@@ -23,7 +23,9 @@ func (s service) AuditTrail(ctx context.Context, q access.Query) (access.Page, e
 		return access.Page{}, err
 	}
 	s.m.flushAudit(ctx, auditPatience)
-	return access.List(ctx, ses.replica.Records(), q)
+	page, err := access.List(ctx, ses.replica.Records(), q)
+	maskAudit(page.Entries)
+	return page, err
 }
 
 // flushAudit leaves the entries queued if the log cannot take them now.

@@ -7,6 +7,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/triggerrunner"
 	"github.com/futago/futago/raftfsm/command"
@@ -84,4 +86,32 @@ func (m *Manager) Reseal(ctx context.Context) ([]futago.JobUnit, []futago.Trigge
 	units, unitsErr := ses.store.JobUnits(ctx)
 	all, triggersErr := ses.store.Triggers(ctx)
 	return units, all, errors.Join(err, unitsErr, triggersErr)
+}
+
+// Store commits an audit entry and objects as they are, as an earlier release would have.
+func (m *Manager) Store(ctx context.Context, e access.Entry, docs ...record.Doc) error {
+	m.trail.Add(e)
+	for _, d := range docs {
+		editor, err := service{m}.editor(httpapi.Actor{Name: "eve", Local: true, Proposal: newProposalID()})
+		if err != nil {
+			return err
+		}
+		b, err := record.Begin(ctx, editor.Replica.Records(), record.Configuration)
+		if b.Writes = []record.Doc{d}; err == nil {
+			err = editor.Rewrite(ctx, &b)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Stored returns a document as it is stored.
+func (m *Manager) Stored(ctx context.Context, class, name string) ([]byte, error) {
+	ses, err := m.session()
+	if err != nil {
+		return nil, err
+	}
+	return ses.replica.Records().Get(ctx, class, name)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -43,6 +44,7 @@ func (s service) definedGroups(ctx context.Context) (list []futago.GroupStatus, 
 	}
 	heard, unheard := s.m.groupReports(ctx)
 	for _, g := range all {
+		resource.Mask(&g)
 		st := futago.GroupStatus{Group: g}
 		if i := slices.IndexFunc(states, func(x futago.GroupState) bool { return x.Group == g.Name }); i >= 0 {
 			st.State = states[i]
@@ -64,6 +66,7 @@ func (s service) Group(ctx context.Context, name string) (g futago.Group, err er
 	if g, err = ses.store.Group(ctx, name); isOwn(name, err) {
 		err = futago.Errorf(futago.CodeNotFound, "group %q is built in and has no definition", name).WithAction("see futago groups show %s, and [floating] in futago.toml", name)
 	}
+	resource.Mask(&g)
 	return g, err
 }
 

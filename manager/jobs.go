@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/credential"
 	"github.com/futago/futago/internal/jobtext"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/resource"
@@ -41,6 +42,7 @@ func (s service) JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, 
 	if err != nil {
 		return futago.JobUnit{}, err
 	}
+	resource.Mask(&u)
 	u.Job = mapStarts(u.Job, func(_ futago.JobID, start futago.JobStart) futago.JobStart { return names.mask(start) })
 	return u.WithSecrets(func(*futago.JobVariable) (string, error) { return futago.Masked, nil })
 }
@@ -177,12 +179,16 @@ func (s service) PlanJobs(ctx context.Context, start futago.JobStart, at time.Ti
 	if err := scheduler.CheckSize(x, &u, start.Job); err != nil {
 		return nil, err
 	}
+	resource.Mask(&u)
 	w := planWorld{index: x, store: ses.store, ctx: ctx}
 	steps, err := jobs.Plan(&w, futago.JobSession{
 		ID: "plan", Unit: u, Job: start.Job, Given: start.Variables, StartedAt: at, Trigger: futago.JobTrigger{Kind: "manual"},
 	}, calendars)
 	if w.err != nil {
 		return nil, w.err
+	}
+	for i := range steps {
+		steps[i].Text = credential.MaskSealed(steps[i].Text)
 	}
 	return steps, err
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/balancer"
+	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/coordinator"
 	"github.com/futago/futago/manager/internal/forwarding"
 	"github.com/futago/futago/manager/internal/guests"
@@ -50,6 +51,8 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 			return m.agents.Conflicts(private.Key{})
 		}}.Run},
 		{run: m.resealStarts},
+		{run: catalog.SecretKeeper{Env: m.taskEnv(), Keys: m.dir.Keys(), Alerts: l.alerts}.Run},
+		{run: m.scheduledBackups(l.alerts).Run},
 		{run: m.tidyRuns, onThirdMember: true},
 		{run: m.enforcer(l.alerts).Run},
 	}
@@ -83,7 +86,7 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 	if !third {
 		timers := m.cfg.Timing.Timers()
 		l.groups = coordinator.New(m.taskEnv(), coordinator.Options{
-			Term: term, TermEnded: ctx.Done(), Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading, Balancer: l.balancer,
+			Keys: m.dir.Keys(), Term: term, TermEnded: ctx.Done(), Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading, Balancer: l.balancer,
 			Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths },
 		})
 	}

@@ -69,6 +69,8 @@ type Manager struct {
 	editing       chan struct{} // held during a change of configuration
 	dangling      catalog.Dangling
 	budget        *catalog.Budget
+	secrets       catalog.Secrets
+	contact       atomic.Pointer[time.Time] // when a leader was last known
 	registrations registrations
 	leadership    atomic.Pointer[leadership] // nil while this manager does not lead
 
@@ -217,6 +219,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	if m.api != nil {
 		inner.Go(func() { m.agents.Run(membership) })
 		inner.Go(func() { m.writeAudit(membership) })
+		inner.Go(func() { m.watchContact(membership) })
 		inner.Go(func() { m.tellAgents(membership) })
 		inner.Go(func() { m.transfers.Run(membership) })
 		inner.Go(func() { alerting.WatchQuorum(membership, m.taskEnv(), m.courier(), m.dir.Path(alerting.AlarmFile)) })

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/manager/internal/backups"
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/expiry"
 )
@@ -76,6 +77,8 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 	st.Advice = append(st.Advice, m.dangling.Report(ctx, s.replica)...)
 	st.Budget = m.budget.Use(ctx, s.replica)
 	st.Advice = append(st.Advice, catalog.Exceeded(st.Budget)...)
+	m.secrets.Report(ctx, s.replica, m.dir.Keys(), st)
+	backups.Report(ctx, s.replica.Records(), st)
 	if st.ClusterVersion >= clusterversion.V2 {
 		if _, set, err := expiry.Policy(ctx, s.replica); err == nil && !set {
 			add("no retention policy is set, so events are kept until the disk is full: see futago retention set --help")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/tier"
 )
 
 const formType = "application/x-www-form-urlencoded"
@@ -49,7 +50,7 @@ func (r remote) await(path, text string) (reply string) {
 }
 
 // builtInOnly matches the routes below admin that deliberately have no permission.
-var builtInOnly = regexp.MustCompile(`^/api/v1/(certificates|destinations|directories|guest-status|guests|milestones|references|replays|retention-policies|roles|tzdata-releases|whoami|winrm-operations)(/|$)`)
+var builtInOnly = regexp.MustCompile(`^/api/v1/(backup-schedules|certificates|destinations|directories|guest-status|guests|milestones|references|replays|retention-policies|roles|tzdata-releases|whoami|winrm-operations)(/|$)`)
 
 // TestEveryRouteForCustomRoles takes the routes from the OpenAPI document, so it covers new ones.
 func TestEveryRouteForCustomRoles(t *testing.T) {
@@ -106,6 +107,66 @@ func TestEveryRouteForCustomRoles(t *testing.T) {
 	} {
 		admin.do(422, "PUT", "roles/x", `{"name":"x","permissions":`+fields+`}`)
 	}
+}
+
+// A limited role's job names nothing outside the limits, and an alert shows no job output without the permissions for it.
+func TestLimitedRole_References(t *testing.T) {
+	tier.Lab(t)
+	admin := newAdmin(t)
+	_, start := admin.s.enrolMonitored(t, admin.at)
+	start()
+	for name, on := range map[string]string{"own": "n1", "wide": "ALL", "foreign": "n2"} {
+		admin.do(200, "PUT", "monitors/"+name, fmt.Sprintf(`{"name":%q,"on":%q,"disabled":true,"cpu":{}}`, name, on))
+	}
+	unit := func(job string) string { return `{"id":"web-m","jobs":[{"id":"j","on":"n1",` + job + `}]}` }
+	c := admin.withRole("web", `"permissions":{"jobs":"write","triggers":"write"},"scopes":["n1"],"units":["web-*"]`)
+	for name, want := range map[string]int{"own": 200, "wide": 200, "foreign": 403, "later": 403} {
+		c.do(want, "PUT", "jobs/web-m", unit(`"monitor":{"name":"`+name+`"}`))
+	}
+	waits := unit(`"run":{"command":"true"},"when":{"any":[{"all":[{"unit":"payroll"}]}]}`)
+	c.do(403, "PUT", "jobs/web-m", waits)
+	admin.do(200, "PUT", "jobs/web-m", waits)
+	c.do(200, "PUT", "jobs/web-m", strings.Replace(waits, "true", "false", 1))
+	admin.do(200, "PUT", "jobs/web-m", unit(`"monitor":{"name":"foreign"}`))
+	c.do(403, "POST", "sessions", `{"unit":"web-m"}`)
+	c.do(403, "PUT", "triggers/t", `{"name":"t","start":{"unit":"web-m"},"schedule":{"cron":"0 0 1 1 *"}}`)
+
+	admin.do(200, "PUT", "jobs/web-m", unit(`"run":{"command":"echo sal''ary; exit 9"}`))
+	admin.start("web-m")
+	id := regexp.MustCompile(`"id":(\d+)`).FindStringSubmatch(admin.await("alerts?name=job-failed", "salary"))[1]
+	for i, more := range []string{``, `,"jobs":"read"`, `,"runs":"read"`, `,"jobs":"read","runs":"read"`} {
+		c := admin.withRole(fmt.Sprint("r", i), `"permissions":{"alerts":"read"`+more+`}`)
+		for _, path := range []string{"alerts", "alerts/" + id, "/alerts/" + id} {
+			if got := c.await(path, "job-failed"); strings.Contains(got, "salary") != (i == 3) {
+				t.Errorf("%s with alerts%s: %s", path, more, got)
+			}
+		}
+	}
+}
+
+func TestCutOffManagerHasNoRemoteAdmin(t *testing.T) {
+	tier.Lab(t)
+	t.Parallel()
+	s := newSite(t, cluster.ThirdVoteManager)
+	s.start(futago.MemberA)
+	s.join(futago.MemberA, futago.MemberB)
+	s.start(futago.MemberB)
+	admin := s.withToken(s.leader(futago.MemberA), "admin")
+	admin.do(200, "GET", "users", "")
+	s.mustStop(admin.at.Peer())
+	s.require("no admin rights", func() error {
+		if got := admin.status("GET", "users", ""); got != 503 {
+			return fmt.Errorf("status %d", got)
+		}
+		return nil
+	})
+	for path, want := range map[string]int{"audit": 503, "backup": 503, "diag": 503, "tokens": 503, "/audit": 403, "status": 200} {
+		admin.do(want, "GET", path, "")
+	}
+	s.rest(admin.at, 200, "GET", "/users", "")
+	s.start(admin.at.Peer())
+	s.leader(admin.at)
+	admin.do(200, "GET", "users", "")
 }
 
 func TestLimitedRole(t *testing.T) {

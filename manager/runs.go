@@ -95,7 +95,11 @@ func (s service) Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, e
 	if err != nil {
 		return futago.RunPage{}, err
 	}
-	return ses.store.Runs(ctx, q)
+	page, err := ses.store.Runs(ctx, q)
+	for i := range page.Runs {
+		maskOrder(&page.Runs[i].Batch.Order)
+	}
+	return page, err
 }
 
 // Run returns one run with its output.
@@ -104,7 +108,9 @@ func (s service) Run(ctx context.Context, name string) (futago.Run, error) {
 	if err != nil {
 		return futago.Run{}, err
 	}
-	return ses.store.Run(ctx, name)
+	run, err := ses.store.Run(ctx, name)
+	maskOrder(&run.Batch.Order)
+	return run, err
 }
 
 // The leader looks for orders whose time has run out, and for runs and sessions that ended

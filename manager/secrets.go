@@ -10,12 +10,13 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/bytetext"
+	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/runoutput"
 )
 
 // ofJobs stands before what is sealed for jobs. Whoever may define them could else have the
 // password of a node opened, or any other secret of which he has seen the sealed text.
-const ofJobs = "job: "
+const ofJobs = kinds.JobSecretPrefix
 
 // sealJobs encrypts the secrets of a unit. One that comes back masked stays as it is.
 func (s service) sealJobs(ctx context.Context, u futago.JobUnit) (futago.JobUnit, error) {
@@ -36,7 +37,7 @@ func (s service) sealJobs(ctx context.Context, u futago.JobUnit) (futago.JobUnit
 		if i < 0 {
 			return "", futago.Errorf(futago.CodeInvalid, "variable %q is masked, but has no stored value", v.Name).WithAction("give the secret itself")
 		}
-		return *present.Variables[i].Value, nil
+		return *present.Variables[i].Value, checkReceivers(&u, &present, v.Name)
 	})
 }
 

@@ -43,6 +43,16 @@ func (f passphraseFlag) read(e *env, prompt string) (string, error) {
 	return strings.TrimSpace(p), err
 }
 
+// lostWithoutKeys says what a restore without the cluster's keys costs.
+const lostWithoutKeys = `A restore without the keys loses:
+  - Every secret: the URLs and passwords of channels, and the credentials of monitors, nodes, jobs, triggers,
+    groups, destinations, directories, certificates, backup schedules and SNMPv3 users.
+    Channels with a secret deliver NO NOTIFICATION until it is set again. futago status lists the objects.
+  - The enrolment of every agent. No agent connects until it is enrolled again.
+  - The CA. Clients need the new certificate.
+  - Access to the witness or share, which needs a new invitation or its password.
+`
+
 type backupCmd struct {
 	File string `arg:"" help:"The file, or - for standard output." placeholder:"FILE"`
 	passphraseFlag
@@ -81,8 +91,7 @@ func (c *backupCmd) Run(e *env) error {
 	defer cl.Close()
 	header := http.Header{}
 	if passphrase == "" {
-		fmt.Fprint(e.err, "No passphrase: the cluster's keys are left out. After a restore, clients need the new CA certificate,\n"+
-			"and SNMPv3 passphrases have to be set again.\n")
+		fmt.Fprint(e.err, "No passphrase: the cluster's keys are left out. Give --passphrase-file to keep them.\n"+lostWithoutKeys)
 	} else {
 		header.Set("Futago-Passphrase", passphrase)
 	}
@@ -162,7 +171,7 @@ func showBackup(t *tabwriter.Writer, m backup.Manifest) {
 	if m.Keys {
 		row(t, "Keys", "the cluster's, sealed with the passphrase")
 	} else {
-		row(t, "Keys", "none")
+		row(t, "Keys", "none: a restore loses all secrets and the enrolment of agents")
 	}
 }
 

@@ -23,7 +23,7 @@ var helpGroups = [][2]string{
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},
 	{"Fail over", "group lb sambamon nfsmon"},
 	{"Access", "user token role directory certificate key audit"},
-	{"Operate", "status why what-if switch maintenance drill backup purge"},
+	{"Operate", "status why what-if switch maintenance drill backup backup-schedule purge"},
 	{"Repair", "diag references recover restore verify seize replay"},
 	{"Other", "completion version help"},
 }

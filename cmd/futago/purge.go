@@ -14,9 +14,10 @@ import (
 
 // retentionCmds are the commands that delete history.
 type retentionCmds struct {
-	Destination kindCmd[destination.Destination] `cmd:"" aliases:"destinations" set:"kind=destination" help:"External stores that receive a copy of the samples or events."`
-	Retention   kindCmd[retention.HistoryPolicy] `cmd:"" set:"kind=retention policy" help:"How long the history is kept, and how large it may grow."`
-	Purge       purgeCmd                         `cmd:"" help:"Delete old events now, also on a cluster that has stopped for lack of space."`
+	Destination    kindCmd[destination.Destination]  `cmd:"" aliases:"destinations" set:"kind=destination" help:"External stores that receive a copy of the samples or events."`
+	BackupSchedule kindCmd[retention.BackupSchedule] `cmd:"" aliases:"backup-schedules" set:"kind=backup schedule" help:"Backups that the leader writes to a directory at intervals."`
+	Retention      kindCmd[retention.HistoryPolicy]  `cmd:"" set:"kind=retention policy" help:"How long the history is kept, and how large it may grow."`
+	Purge          purgeCmd                          `cmd:"" help:"Delete old events now, also on a cluster that has stopped for lack of space."`
 }
 
 type purgeCmd struct {

@@ -22,7 +22,7 @@ type restoreCmd struct {
 	registerFlags
 	Witness   string `help:"Use a different register: a witness invitation or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote"`
 	Third     bool   `help:"The third vote is a third manager now, which joins later with futago join." xor:"vote"`
-	NewKeys   bool   `help:"Generate new keys instead of using the backup's."`
+	NewKeys   bool   `help:"Generate new keys instead of using the backup's. All secrets and the enrolment of agents are lost."`
 	DryRun    bool   `help:"Read and check everything, and change nothing."`
 	Unchecked bool   `help:"Skip row checks, to restore a damaged backup as a last resort."`
 	Yes       bool   `help:"Do not ask for confirmation."`
@@ -54,6 +54,9 @@ func (c *restoreCmd) Run(e *env) error {
 	passphrase, err := c.passphrase(e, m)
 	if err != nil {
 		return err
+	}
+	if passphrase == "" {
+		fmt.Fprint(e.err, lostWithoutKeys+"\n")
 	}
 	o := manager.RestoreOptions{
 		Config: cfg, Addresses: c.addresses(cfg), Backup: r, Passphrase: passphrase,
@@ -93,6 +96,9 @@ Next:
 	if n.ThirdVote == cluster.ThirdVoteManager {
 		fmt.Fprintf(e.out, "  futago token join --member w%s         the token for the third host; nothing is written before b or w has joined\n", dir)
 	}
+	if passphrase == "" {
+		fmt.Fprintf(e.out, "  futago status%s         the objects whose secrets are lost: set them again, channels first, and enrol the agents again\n", dir)
+	}
 	return nil
 }
 
@@ -115,7 +121,7 @@ func (c *restoreCmd) passphrase(e *env, m backup.Manifest) (string, error) {
 	p, err := c.read(e, "Passphrase of the backup: ")
 	if err == nil && p == "" {
 		err = futago.Errorf(futago.CodeInvalid, "the backup contains the cluster's keys, but no passphrase was given").
-			WithAction("give --passphrase-file, or --new-keys to do without them: clients then need the new CA certificate, and SNMPv3 passphrases have to be set again")
+			WithAction("give --passphrase-file, or --new-keys to do without them: all secrets must then be set again, agents enrolled again, and clients need the new CA certificate")
 	}
 	return p, err
 }

@@ -22,7 +22,11 @@ var survives = map[futago.Redundancy]string{
 // showStatus writes the screen that an operator looks at first: how redundant the
 // cluster is, what is wrong and what to do, who leads and why, and each host.
 func showStatus(t *tabwriter.Writer, s futago.ClusterStatus) {
-	fmt.Fprintf(t, "%s  cluster %s: %s\n", s.Redundancy, s.ClusterName, survives[s.Redundancy])
+	meaning := survives[s.Redundancy]
+	if len(s.UnreadableSecrets) > 0 {
+		meaning += ", but SECRETS ARE LOST"
+	}
+	fmt.Fprintf(t, "%s  cluster %s: %s\n", s.Redundancy, s.ClusterName, meaning)
 	for _, f := range s.Findings {
 		fmt.Fprintf(t, "  ! %s\n", printable(f))
 	}
@@ -43,6 +47,7 @@ func showStatus(t *tabwriter.Writer, s futago.ClusterStatus) {
 		{"Groups", groupPlaces(s.Groups)},
 		{"Transfers", transfers(s)},
 		{"Budget", budgetUse(s.Budget)},
+		{"Backups", strings.Join(s.Backups, "; ")},
 		{"Seen by", fmt.Sprintf("manager %s at %s", s.ReportedBy, s.Now.Format(time.RFC3339))},
 	} {
 		if line[1] != "" {

@@ -13,7 +13,7 @@ import (
 )
 
 type statusCmd struct {
-	Check bool `help:"Exit with 1 unless the redundancy is FULL, or only a manager in maintenance is missing, and the databases are equal; for monitoring."`
+	Check bool `help:"Exit with 1 unless the redundancy is FULL, or only a manager in maintenance is missing, the databases are equal and all secrets can be opened; for monitoring."`
 }
 
 // Help shows an example.
@@ -41,6 +41,9 @@ func (c *statusCmd) Run(e *env) error {
 	}
 	if st.Redundancy != futago.RedundancyFull && !announced(&st) || st.Equality.State == "different" {
 		return futago.Errorf(futago.CodeInternal, "redundancy is %s, databases %s", st.Redundancy, st.Equality.State)
+	}
+	if n := len(st.UnreadableSecrets); n > 0 {
+		return futago.Errorf(futago.CodeInternal, "objects whose secrets cannot be opened: %d", n)
 	}
 	return nil
 }

@@ -44,6 +44,8 @@ type Reach struct {
 	Index *repository.Index
 	// Unit returns a stored job unit, or CodeNotFound.
 	Unit func(futago.JobID) (futago.JobUnit, error)
+	// MonitorOn returns the node or scope of a stored monitor, or CodeNotFound.
+	MonitorOn func(name string) (futago.FacilityID, error)
 }
 
 // Covers reports whether a node or scope is one of the role's, or below one. A scope is
@@ -157,6 +159,8 @@ func (r Reach) checkUnit(u futago.JobUnit, seen map[futago.JobID]bool) error {
 			err = cmp.Or(r.CheckTargets(on), r.CheckUser(j.Run.User))
 		case j.Transfer != nil:
 			err = cmp.Or(r.CheckTargets(on, j.Transfer.From), r.CheckUser(""))
+		case j.Monitor != nil:
+			err = cmp.Or(r.CheckTargets(on), r.CheckUser(""), r.checkMonitor(j.Monitor.Name, on))
 		case j.Start != nil:
 			err = r.checkStored(j.Start.Unit, seen)
 		case j.Approval == nil && len(j.Jobs) == 0: // the agent's built-in tasks
@@ -164,6 +168,53 @@ func (r Reach) checkUnit(u futago.JobUnit, seen map[futago.JobID]bool) error {
 		}
 	}
 	return err
+}
+
+// checkMonitor refuses a monitor that is neither the role's own nor already checks the job's
+// nodes. Any other would run with its credentials, and print what it read elsewhere.
+func (r Reach) checkMonitor(name string, on futago.FacilityID) error {
+	if r.Scopes == nil {
+		return nil
+	}
+	place, err := r.MonitorOn(name)
+	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+		return err
+	}
+	if checked := (Reach{Role: &Role{Scopes: []futago.FacilityID{place}}, Index: r.Index}); err != nil || !r.Covers(place) && !checked.Covers(on) {
+		return r.Deny("run monitor %q, which does not exist within its scopes", name)
+	}
+	return nil
+}
+
+// CheckConditions refuses a unit that newly waits for a unit outside the limits, because its
+// sessions would show how that one ends.
+func (r Reach) CheckConditions(u futago.JobUnit) error {
+	stored, err := r.Unit(u.ID)
+	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+		return err
+	}
+	known := awaited(&stored.Job)
+	for _, id := range awaited(&u.Job) {
+		if !r.HasUnit(id) && !slices.Contains(known, id) {
+			return r.Deny("wait for job unit %q", id)
+		}
+	}
+	return nil
+}
+
+// awaited returns the units in the conditions of a net.
+func awaited(net *futago.Job) (units []futago.JobID) {
+	for j := range allJobs(net) {
+		if j.When == nil {
+			continue
+		}
+		for queue := []futago.JobCondition{*j.When}; len(queue) > 0; queue = queue[1:] {
+			if queue = append(append(queue, queue[0].All...), queue[0].Any...); queue[0].Unit != "" {
+				units = append(units, queue[0].Unit)
+			}
+		}
+	}
+	return units
 }
 
 // CheckTrigger refuses a trigger that starts or watches something outside the limits.

@@ -9,6 +9,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
@@ -35,6 +36,10 @@ var ceilings = map[string]struct{ unlimited, limited Level }{
 	"groups": {Operate, ""}, "settings": {Write, ""}, "channels": {Write, ""}, "routes": {Write, ""},
 	"silences": {Write, ""}, "dependencies": {Write, ""}, "rules": {Write, ""}, "mibs": {Write, ""},
 }
+
+// MaxCutOff is how long a manager that knows no leader still grants admin rights over the
+// network. It cannot learn that an account was removed.
+const MaxCutOff = 10 * time.Second
 
 // maxListed bounds each list of a role or directory.
 const maxListed = 100

@@ -16,11 +16,14 @@ import (
 // mask them where they are passed to a unit too.
 type masker map[string]bool
 
-func (m masker) mask(v reflect.Value) { walk(v, m.visit) }
+func (m masker) mask(v reflect.Value) {
+	walk(v, m.visit)
+	resource.MaskValue(v)
+}
 
 func (m masker) visit(v reflect.Value) {
 	switch x := v.Addr().Interface().(type) {
-	case *futago.Secret, *resource.Secret:
+	case *futago.Secret:
 		if v.Len() > 0 {
 			v.SetString(futago.Masked)
 		}

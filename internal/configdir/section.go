@@ -104,7 +104,9 @@ func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, 
 	} else {
 		err = c.Get(ctx, s.info.Path(), nil, &docs)
 	}
-	if err != nil {
+	if s.info.Since > 0 && futago.CodeOf(err) == futago.CodeNotFound { // the manager is older than the kind
+		return nil, nil
+	} else if err != nil {
 		return nil, err
 	}
 	for _, doc := range docs {

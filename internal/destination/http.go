@@ -15,6 +15,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/proxyerr"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/runoutput"
 	"github.com/futago/futago/internal/trapview"
 	"github.com/futago/futago/version"
 )
@@ -53,6 +55,14 @@ func NewClient(d *Destination, dial Dial) *Client {
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
 func (c *Client) post(ctx context.Context, s *Server, header http.Header, body []byte) (status int, err error) {
+	masker := func() *runoutput.Masker {
+		return runoutput.NewMasker(append(resource.Secrets(c.d), runoutput.BasicAuth(s.User, string(s.Password))...))
+	}
+	defer func() {
+		if err != nil {
+			err = masker().Err(err)
+		}
+	}()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.URL, bytes.NewReader(body))
 	if err != nil {
 		return 0, err
@@ -71,7 +81,7 @@ func (c *Client) post(ctx context.Context, s *Server, header http.Header, body [
 	defer res.Body.Close()
 	reply, _ := io.ReadAll(io.LimitReader(res.Body, 300)) // the status decides
 	if res.StatusCode/100 != 2 {
-		err = fmt.Errorf("status %d: %s", res.StatusCode, strings.Join(strings.Fields(strings.ToValidUTF8(string(reply), "")), " "))
+		err = fmt.Errorf("status %d: %s", res.StatusCode, strings.Join(strings.Fields(strings.ToValidUTF8(masker().Cut(string(reply)), "")), " "))
 	}
 	return res.StatusCode, proxyerr.Wrap(c.http, req, err)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/retention"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -48,4 +49,5 @@ func TestExamples(t *testing.T) {
 	examples(t, alert.Silences)
 	examples(t, alert.Dependencies)
 	examples(t, kinds.Guests)
+	examples(t, retention.BackupSchedules)
 }

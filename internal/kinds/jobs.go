@@ -18,11 +18,14 @@ var JobQueues = &resource.Declaration[futago.JobQueue]{
 	Info: resource.Info{Name: "job queue", Plural: "job-queues", Class: "job queue", Write: futago.RoleOperator, Limit: resource.Unlimited, OwnRoutes: true},
 }
 
+// JobSecretPrefix precedes the plain text of what is sealed for jobs. An order opens nothing else.
+const JobSecretPrefix = "job: "
+
 // JobUnits declares job units. The manager validates them before it seals their secrets.
 var JobUnits = &resource.Declaration[futago.JobUnit]{
 	Info: resource.Info{
 		Name: "job unit", Plural: "jobs", Class: resource.ClassJobUnit, Write: futago.RoleOperator, Limit: resource.Unlimited,
-		Alias: resource.ClassJob, OwnRoutes: true, Key: "id",
+		Alias: resource.ClassJob, OwnRoutes: true, Key: "id", SealPrefix: JobSecretPrefix,
 	},
 	Estimate: estimateUnit, Patterns: unitPatterns,
 	Parts: func(u *futago.JobUnit) (names []string) {

@@ -27,6 +27,7 @@ var All = []resource.Kind{
 	access.Certificates,
 	tzdata.Releases,
 	retention.Policies,
+	retention.BackupSchedules,
 	Calendars,
 	monitoring.Monitors,
 	JobQueues,

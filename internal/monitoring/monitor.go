@@ -107,8 +107,9 @@ var Monitors = &resource.Declaration[Monitor]{
 		Doc:     "A monitor runs one check at an interval on a node or on each node of a scope.",
 		Example: "name: shop\non: web1\nevery: 30s\nhttp: {url: \"http://{{node.address}}/\"}\nthresholds:\n  latency_ms: {warning: 500, critical: 2000}",
 	},
-	Validate: (*Monitor).Validate,
-	Estimate: (*Monitor).estimate,
+	Validate:    (*Monitor).Validate,
+	Estimate:    (*Monitor).estimate,
+	FixedTarget: (*Monitor).fixedTarget,
 	References: func(m *Monitor) []resource.Ref {
 		refs := resource.Scheduled(m.On, m.Calendar, &m.Disabled)
 		for _, o := range m.Overrides {

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/runoutput"
 )
 
 // Channel is a destination of notifications. It has exactly one transport.
@@ -181,7 +182,20 @@ func (s *Sender) Send(ctx context.Context, c *Channel, m alert.Message) error {
 	l.sender = s
 	ctx, cancel := context.WithTimeout(ctx, c.timeout())
 	defer cancel()
-	return t.send(ctx, s, l)
+	return c.masker().Err(t.send(ctx, s, l))
+}
+
+// masker masks the channel's open secrets, and the parts of them that a receiver may repeat.
+func (c *Channel) masker(more ...string) *runoutput.Masker {
+	secrets := append(resource.Secrets(c), more...)
+	t, _ := c.transport()
+	if e, ok := t.(interface{ secrets() []string }); ok {
+		secrets = append(secrets, e.secrets()...)
+	}
+	if c.Mail != nil {
+		secrets = append(secrets, runoutput.BasicAuth(c.Mail.User, string(c.Mail.Password))...)
+	}
+	return runoutput.NewMasker(secrets)
 }
 
 // Test sends a test message. Where that opens an incident, it also resolves it.

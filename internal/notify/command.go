@@ -13,7 +13,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/runstate"
@@ -52,11 +51,8 @@ func (c *Command) send(ctx context.Context, _ *Sender, l *letter) error {
 	for name, value := range l.values(l.Alert) {
 		cmd.Env = append(cmd.Env, "FUTAGO_"+strings.ToUpper(name)+"="+value)
 	}
-	var masks []string
 	for name, value := range c.Env {
-		if cmd.Env = append(cmd.Env, name+"="+string(value)); value != "" {
-			masks = append(masks, string(value), futago.Masked)
-		}
+		cmd.Env = append(cmd.Env, name+"="+string(value))
 	}
 	cmd.SysProcAttr, cmd.WaitDelay = &syscall.SysProcAttr{Setpgid: true}, time.Second
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
@@ -65,7 +61,7 @@ func (c *Command) send(ctx context.Context, _ *Sender, l *letter) error {
 		err = cmd.Wait()
 	}
 	if err != nil && !errors.Is(err, exec.ErrWaitDelay) {
-		return fmt.Errorf("%w: %s", cmp.Or(ctx.Err(), err), cut(oneLine(strings.NewReplacer(masks...).Replace(string(output.data))), 500))
+		return fmt.Errorf("%w: %s", cmp.Or(ctx.Err(), err), cut(oneLine(l.channel.masker().Text(string(output.data))), 500))
 	}
 	return nil
 }

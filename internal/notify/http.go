@@ -17,9 +17,9 @@ import (
 
 	"golang.org/x/net/http/httpguts"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/proxyerr"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/runoutput"
 )
 
 // Endpoint is an HTTP receiver. Its URL is a secret, because many contain a token.
@@ -81,12 +81,8 @@ func post[T any](ctx context.Context, e Endpoint, l *letter, payload T) error {
 		return nil
 	}
 	reply, _ := io.ReadAll(io.LimitReader(res.Body, maxReply)) // the status decides
-	secrets := e.secrets()
-	if w := l.channel.Webhook; w != nil {
-		secrets = append(secrets, string(w.RoutingKey))
-	}
 	return &Failure{
-		Err:        proxyerr.Wrap(client, req, fmt.Errorf("the receiver replied %d %s%s", code, http.StatusText(code), causeOf(string(reply), secrets...))),
+		Err:        proxyerr.Wrap(client, req, fmt.Errorf("the receiver replied %d %s%s", code, http.StatusText(code), causeOf(string(reply), l.channel.masker()))),
 		Permanent:  code == http.StatusBadRequest || code == http.StatusRequestEntityTooLarge || code == http.StatusUnprocessableEntity,
 		Status:     code,
 		RetryAfter: retryAfter(res.Header.Get("Retry-After")),
@@ -102,9 +98,12 @@ const (
 
 // secrets returns what a reply must not repeat.
 func (e Endpoint) secrets() []string {
-	u, _ := url.Parse(string(e.URL)) // the request was made with it
+	u, err := url.Parse(string(e.URL))
+	if err != nil {
+		return nil
+	}
 	password, _ := u.User.Password()
-	list := []string{u.RawQuery, password}
+	list := append(runoutput.BasicAuth(u.User.Username(), password), u.RawQuery, password)
 	if len(u.Path) > 1 {
 		list = append(list, u.Path, u.EscapedPath())
 	}
@@ -121,20 +120,12 @@ func (e Endpoint) secrets() []string {
 
 // causeOf returns the start of an error reply for a message. Chat services and PagerDuty give
 // the cause only there. Pages are left out, because they repeat the request in unknown encodings.
-func causeOf(reply string, secrets ...string) string {
+func causeOf(reply string, m *runoutput.Masker) string {
 	reply = strings.TrimSpace(reply)
 	if reply == "" || reply[0] == '<' || !utf8.ValidString(reply) {
 		return ""
 	}
-	reply = strings.ReplaceAll(reply, `\/`, "/")
-	slices.SortFunc(secrets, func(a, b string) int { return len(b) - len(a) })
-	var pairs []string
-	for _, s := range secrets {
-		if s != "" {
-			pairs = append(pairs, s, futago.Masked, url.QueryEscape(s), futago.Masked)
-		}
-	}
-	return ": " + cut(oneLine(strings.NewReplacer(pairs...).Replace(reply)), maxCause)
+	return ": " + cut(oneLine(m.Text(strings.ReplaceAll(reply, `\/`, "/"))), maxCause)
 }
 
 func retryAfter(header string) time.Duration {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago/internal/proxyerr"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/runoutput"
 )
 
 // OAuth2 gets access tokens by the client credentials grant, or with a refresh token.
@@ -47,7 +48,7 @@ func (s *Sender) token(ctx context.Context, c *Channel, o *OAuth2) (string, erro
 	token, err := source.Token()
 	if e, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
 		cause := cmp.Or(strings.TrimSuffix(e.ErrorCode+": "+e.ErrorDescription, ": "), string(e.Body))
-		err = fmt.Errorf("the OAuth2 server replied %d%s", e.Response.StatusCode, causeOf(cause, secret, string(o.RefreshToken), cached.token.RefreshToken))
+		err = fmt.Errorf("the OAuth2 server replied %d%s", e.Response.StatusCode, causeOf(cause, c.masker(append(runoutput.BasicAuth(id, secret), cached.token.RefreshToken)...)))
 	}
 	if err != nil {
 		req, _ := http.NewRequestWithContext(ctx, http.MethodPost, o.TokenURL, nil) // the URL is valid

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/record"
 )
 
@@ -58,6 +59,29 @@ type Catalog struct {
 	Facility func(ctx context.Context, id futago.FacilityID) (bool, error)
 	// Now decides which objects have ended.
 	Now time.Time
+	// Contains reports whether a node is in a scope. It is optional.
+	Contains func(scope, node string) bool
+	// Version is the cluster's.
+	Version clusterversion.Version
+}
+
+func (c Catalog) vault(k Kind) vault {
+	return vault{c.Keys, cmp.Or(k.Describe().SealPrefix, embeddedPrefix), c.Version >= clusterversion.V3, c.Contains}
+}
+
+// SealStored returns the objects of a kind that have credentials in clear, with these sealed.
+// An earlier cluster version has stored them.
+func (c Catalog) SealStored(ctx context.Context, k Kind) (sealed []record.Doc, _ error) {
+	if !holdsSecrets(k.Type()) {
+		return nil, nil
+	}
+	docs, err := c.view().docs(ctx, k)
+	for i := 0; err == nil && i < len(docs); i++ {
+		if docs[i].Value, err = k.sealStored(docs[i].Value, c.vault(k)); docs[i].Value != nil {
+			sealed = append(sealed, docs[i])
+		}
+	}
+	return sealed, err
 }
 
 // Get returns one object, or CodeNotFound.
@@ -88,7 +112,7 @@ func (c Catalog) List(ctx context.Context, k Kind, r record.Range) ([]Object, er
 }
 
 func shown(k Kind, name string, stored json.RawMessage) (Object, error) {
-	masked, err := k.mask(stored)
+	masked, err := k.Mask(stored)
 	return Object{Name: name, Revision: Revision(stored), Value: masked}, err
 }
 
@@ -203,7 +227,7 @@ func (c Catalog) planOne(ctx context.Context, k Kind, doc, old json.RawMessage, 
 	if err := k.checkPatterns(doc, old); err != nil {
 		return nil, err
 	}
-	if doc, err = k.prepare(doc, old, c.Keys); err != nil {
+	if doc, err = k.prepare(doc, old, c.vault(k)); err != nil {
 		return nil, err
 	}
 	return doc, k.check(ctx, c.Reader, old, doc)

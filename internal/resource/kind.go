@@ -56,6 +56,8 @@ type Info struct {
 	OwnRoutes bool
 	// Key is the JSON field with the name, if that is not "name".
 	Key string
+	// SealPrefix marks the embedded credentials of a kind that opens them itself.
+	SealPrefix string
 	// Only is the stored name of a kind that has exactly one object.
 	Only string
 }
@@ -128,6 +130,9 @@ type Declaration[T any] struct {
 	Patterns func(*T) []string
 	// Ended reports whether an object has no further effect. It does not count towards Limit.
 	Ended func(v *T, now time.Time) bool
+	// FixedTarget reports whether an object sends its secrets to the same place whatever its
+	// field "on" is. Otherwise a masked secret is not kept for other nodes.
+	FixedTarget func(*T) bool
 	// Columns and Row are the CLI's table, after the name.
 	Columns []string
 	Row     func(*T) []string
@@ -143,17 +148,19 @@ type Kind interface {
 	Provides(name string, doc json.RawMessage) ([]Target, error)
 	// Cost estimates what a stored object takes from a leader.
 	Cost(doc json.RawMessage) (Cost, error)
+	// Mask returns an object with its secrets masked, except those that only OwnRoutes know.
+	Mask(doc json.RawMessage) (json.RawMessage, error)
 
 	checkPatterns(doc, stored json.RawMessage) error
 	counts(doc json.RawMessage, now time.Time) bool
-	prepare(doc, stored json.RawMessage, keys Keys) (json.RawMessage, error)
+	prepare(doc, stored json.RawMessage, x vault) (json.RawMessage, error)
+	sealStored(doc json.RawMessage, x vault) (json.RawMessage, error)
 	validateAll(docs []record.Doc) error
 	validatesAll() bool
 	refers() bool
 	detach(doc json.RawMessage, visit func(Ref)) (json.RawMessage, error)
 	check(ctx context.Context, r record.Reader, old, next json.RawMessage) error
 	needs(doc json.RawMessage) (clusterversion.Version, error)
-	mask(doc json.RawMessage) (json.RawMessage, error)
 }
 
 // Describe implements Kind.
@@ -175,7 +182,7 @@ func (d *Declaration[T]) All(ctx context.Context, r record.Reader) ([]T, error) 
 }
 
 // prepare validates an object and returns it as it is stored.
-func (d *Declaration[T]) prepare(doc, stored json.RawMessage, keys Keys) (json.RawMessage, error) {
+func (d *Declaration[T]) prepare(doc, stored json.RawMessage, x vault) (json.RawMessage, error) {
 	var v, old T
 	dec := json.NewDecoder(bytes.NewReader(doc))
 	dec.DisallowUnknownFields()
@@ -188,7 +195,12 @@ func (d *Declaration[T]) prepare(doc, stored json.RawMessage, keys Keys) (json.R
 		}
 	}
 	before := secretsOf(&old)
-	if err := unmask(&v, before, keys); err != nil {
+	kept, err := unmask(&v, before, x)
+	if err == nil && len(kept) > 0 {
+		_ = replaceSecrets(&old, x.open) // a URL that does not open equals no other
+		err = checkTargets(&v, &old, kept, x, d.FixedTarget != nil && d.FixedTarget(&v))
+	}
+	if err != nil {
 		return nil, err
 	}
 	if d.Validate != nil {
@@ -196,7 +208,19 @@ func (d *Declaration[T]) prepare(doc, stored json.RawMessage, keys Keys) (json.R
 			return nil, invalid(err)
 		}
 	}
-	if err := seal(&v, before, keys); err != nil {
+	if err := seal(&v, before, x); err != nil {
+		return nil, err
+	}
+	return json.Marshal(v)
+}
+
+// sealStored returns nil if the object has no credential in clear.
+func (*Declaration[T]) sealStored(doc json.RawMessage, x vault) (json.RawMessage, error) {
+	v, err := decode[T](doc)
+	if err != nil {
+		return nil, err
+	}
+	if found, err := sealEmbedded(v, x); !found || err != nil {
 		return nil, err
 	}
 	return json.Marshal(v)
@@ -299,12 +323,13 @@ func (d *Declaration[T]) needs(doc json.RawMessage) (clusterversion.Version, err
 	return max(d.Since, clusterversion.Needed(v)), err
 }
 
-func (*Declaration[T]) mask(doc json.RawMessage) (json.RawMessage, error) {
+// Mask implements Kind.
+func (*Declaration[T]) Mask(doc json.RawMessage) (json.RawMessage, error) {
 	var v T
 	if err := json.Unmarshal(doc, &v); err != nil {
 		return nil, err
 	}
-	_ = replaceSecrets(&v, func(string, Secret) (Secret, error) { return futago.Masked, nil })
+	Mask(&v)
 	return json.Marshal(v)
 }
 

@@ -1,16 +1,20 @@
 package resource
 
 import (
-	"errors"
-	"fmt"
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/credential"
 )
 
 // Secret marks a field that is sealed in the log and masked in replies. A client that
 // sends the mask back keeps the stored value. Use string(s) for the text.
+//
+// The same applies to the credentials that package credential finds inside ordinary strings.
+// These are called embedded, and are sealed from cluster version 3.
 type Secret string
 
 // String masks the secret in logs and messages.
@@ -22,85 +26,147 @@ type Keys interface {
 	Open(sealed futago.Secret) (string, error)
 }
 
+// embeddedPrefix precedes the plain text of an embedded credential, so that no other sealed
+// text opens in its place.
+const embeddedPrefix = "embedded: "
+
+// vault is what sealing needs to know of the cluster.
+type vault struct {
+	keys   Keys
+	prefix string
+	// embed says that every manager can open embedded credentials.
+	embed bool
+	// contains reports whether a node is in a scope. It is optional.
+	contains func(scope, node string) bool
+}
+
 // Open replaces the sealed secrets of a stored object with their plain text.
 func Open[T any](v *T, keys Keys) error {
-	return replaceSecrets(v, func(field string, s Secret) (Secret, error) { return open(field, s, keys) })
+	return replaceSecrets(v, vault{keys: keys, prefix: embeddedPrefix}.open)
 }
 
-func open(field string, s Secret, keys Keys) (Secret, error) {
-	plain, err := keys.Open(futago.Secret(s))
-	if err != nil {
-		return "", futago.Errorf(futago.CodeInvalid, "%s: the stored secret cannot be opened with this cluster's key", field).WithAction("set it again")
+// Mask replaces the secrets of an object with the mask.
+func Mask[T any](v *T) { MaskValue(reflect.ValueOf(v)) }
+
+// MaskValue is [Mask] for a value that can be set, or a pointer.
+func MaskValue(v reflect.Value) {
+	walkSecrets(v, func(slot, string) (string, error) { return futago.Masked, nil })
+}
+
+// Secrets returns the secrets of an opened object, to mask them in output.
+func Secrets[T any](v *T) (list []string) {
+	EachSecret(v, func(_, plain string) {
+		if len(plain) >= credential.MinLength {
+			list = append(list, plain)
+		}
+	})
+	return list
+}
+
+// EachSecret visits the secrets of an object with their JSON paths. It changes nothing.
+func EachSecret[T any](v *T, visit func(field, text string)) {
+	_ = replaceSecrets(v, func(at slot, s string) (string, error) {
+		visit(at.field, s)
+		return s, nil
+	})
+}
+
+func (x vault) open(at slot, s string) (string, error) {
+	prefix := ""
+	if at.embedded {
+		if !credential.IsSealed(s) {
+			return s, nil
+		}
+		s, prefix = strings.Trim(s, "{}"), x.prefix
 	}
-	return Secret(plain), nil
+	plain, err := x.keys.Open(futago.Secret(s))
+	if plain, ours := strings.CutPrefix(plain, prefix); err == nil && ours {
+		return plain, nil
+	}
+	return "", futago.Errorf(futago.CodeInvalid, "%s: the stored secret cannot be opened with this cluster's key", at.field).WithAction("set it again")
 }
 
-func secretsOf[T any](v *T) map[string]Secret {
-	found := map[string]Secret{}
-	_ = replaceSecrets(v, func(field string, s Secret) (Secret, error) {
-		found[field] = s
+func (x vault) seal(at slot, plain string) (string, error) {
+	switch {
+	case !at.embedded:
+		sealed, err := x.keys.Seal(plain)
+		return sealed.Reveal(), err
+	case !x.embed:
+		return plain, nil
+	}
+	sealed, err := x.keys.Seal(x.prefix + plain)
+	return credential.Embed(sealed), err
+}
+
+// secretsOf returns the secrets of an object by the IDs of their slots.
+func secretsOf[T any](v *T) map[string]string {
+	found := map[string]string{}
+	_ = replaceSecrets(v, func(at slot, s string) (string, error) {
+		found[at.id] = s
 		return s, nil
 	})
 	return found
 }
 
-func unmask[T any](v *T, stored map[string]Secret, keys Keys) error {
-	return replaceSecrets(v, func(field string, s Secret) (Secret, error) {
+// unmask fills in the stored secrets, and returns their slots.
+func unmask[T any](v *T, stored map[string]string, x vault) (kept []slot, err error) {
+	err = replaceSecrets(v, func(at slot, s string) (string, error) {
 		switch {
+		case at.embedded && credential.IsSealed(s):
+			return "", futago.Errorf(futago.CodeInvalid, "%s: contains sealed text", at.field).WithAction("send the secret itself")
 		case s != futago.Masked:
 			return s, nil
-		case stored[field] == "":
-			return "", futago.Errorf(futago.CodeInvalid, "%s: the value is masked, but no secret is stored for it", field).WithAction("send the secret itself")
+		case stored[at.id] == "" && at.origin != "":
+			return "", futago.Errorf(futago.CodeInvalid, "%s: the value is masked, but no secret is stored for it with %s", at.field, at.origin).WithAction("send the secret itself")
+		case stored[at.id] == "":
+			return "", futago.Errorf(futago.CodeInvalid, "%s: the value is masked, but no secret is stored for it", at.field).WithAction("send the secret itself")
 		}
-		return open(field, stored[field], keys)
+		kept = append(kept, at)
+		return x.open(at, stored[at.id])
 	})
+	return kept, err
+}
+
+// checkTargets refuses to keep a secret that would go where the old object did not send it.
+// Both objects are open. With anyNode, the object's nodes do not decide where that is.
+func checkTargets[T any](v, old *T, kept []slot, x vault, anyNode bool) error {
+	before, after := targetsOf(old), targetsOf(v)
+	for _, at := range kept {
+		known := before[at.part]
+		for _, t := range after[at.part] {
+			narrowed := func(k target) bool { return k.name == "on" && x.contains != nil && x.contains(k.value, t.value) }
+			if !slices.Contains(known, t) && (t.name != "on" || !anyNode && !slices.ContainsFunc(known, narrowed)) {
+				return Retargeted(at.field, t.name)
+			}
+		}
+	}
+	return nil
+}
+
+// Retargeted is the error for a masked secret whose target has changed.
+func Retargeted(field, changed string) error {
+	return futago.Errorf(futago.CodeInvalid, "%s: the stored secret is kept only for the same target, and %q has changed", field, changed).WithAction("send the secret itself")
 }
 
 // seal treats all input as plain text, so that a client cannot have another object's
 // secret opened. An unchanged secret keeps its sealed text, and the object its revision.
-func seal[T any](v *T, stored map[string]Secret, keys Keys) error {
-	return replaceSecrets(v, func(field string, s Secret) (Secret, error) {
-		if old, err := open(field, stored[field], keys); err == nil && old == s {
-			return stored[field], nil
+func seal[T any](v *T, stored map[string]string, x vault) error {
+	return replaceSecrets(v, func(at slot, s string) (string, error) {
+		if old, err := x.open(at, stored[at.id]); err == nil && old == s && stored[at.id] != s {
+			return stored[at.id], nil
 		}
-		sealed, err := keys.Seal(string(s))
-		return Secret(sealed), err
+		return x.seal(at, s)
 	})
 }
 
-type replacer func(field string, s Secret) (Secret, error)
-
-// replaceSecrets calls f for each non-empty secret in v, with its JSON path.
-func replaceSecrets[T any](v *T, f replacer) error { return f.walk(reflect.ValueOf(v), "") }
-
-func (f replacer) walk(v reflect.Value, path string) (err error) {
-	switch v.Kind() {
-	case reflect.String:
-		if v.Type() == reflect.TypeFor[Secret]() && v.Len() > 0 {
-			var s Secret
-			s, err = f(strings.TrimLeft(path, "."), Secret(v.String()))
-			v.SetString(string(s))
+// sealEmbedded seals the credentials that a stored object has in clear, and reports whether it had any.
+func sealEmbedded[T any](v *T, x vault) (bool, error) {
+	before := secretsOf(v)
+	err := replaceSecrets(v, func(at slot, s string) (string, error) {
+		if !at.embedded || credential.IsSealed(s) {
+			return s, nil
 		}
-	case reflect.Pointer:
-		return f.walk(v.Elem(), path)
-	case reflect.Struct:
-		for field, value := range v.Fields() {
-			if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); field.IsExported() || field.Anonymous {
-				err = errors.Join(err, f.walk(value, strings.TrimSuffix(path+"."+name, ".")))
-			}
-		}
-	case reflect.Slice:
-		for i := range v.Len() {
-			err = errors.Join(err, f.walk(v.Index(i), fmt.Sprintf("%s[%d]", path, i)))
-		}
-	case reflect.Map:
-		for _, key := range v.MapKeys() {
-			value := reflect.New(v.Type().Elem()).Elem() // map values are not addressable
-			value.Set(v.MapIndex(key))
-			err = errors.Join(err, f.walk(value, fmt.Sprintf("%s.%v", path, key)))
-			v.SetMapIndex(key, value)
-		}
-	default:
-	}
-	return err
+		return x.seal(at, s)
+	})
+	return !maps.Equal(before, secretsOf(v)), err
 }

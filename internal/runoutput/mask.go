@@ -2,15 +2,17 @@ package runoutput
 
 import (
 	"bytes"
+	"encoding/base64"
 	"encoding/json"
 	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/credential"
 )
 
-// minLine is the shortest line of a multi-line secret that is masked by itself.
+// minLine is the shortest line of a multi-line secret, or start of a cut one, that is masked by itself.
 const minLine = 8
 
 // Masker replaces secrets in a stream, however the stream is split into writes.
@@ -20,14 +22,18 @@ type Masker struct {
 	covered int               // bytes of pending that the last mask already stands for
 }
 
-// NewMasker masks secrets as they are, and as shell traces, JSON and URLs spell them.
+// NewMasker masks secrets as they are, and as shell traces, JSON and URLs spell them. It also
+// masks the credentials inside them, such as the password of a URL.
 func NewMasker(secrets []string) *Masker {
-	var forms []string
+	var forms, parts []string
 	for _, s := range secrets {
+		parts = append(parts, credential.Parts(s)...)
+	}
+	for _, s := range append(parts, secrets...) {
 		quoted, _ := json.Marshal(s) // strings cannot fail
 		forms = append(forms, strings.TrimSpace(s), strings.ReplaceAll(s, "'", `'\''`), strings.ReplaceAll(s, "'", `'"'"'`),
 			string(quoted[1:len(quoted)-1]), strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s), url.QueryEscape(s), url.PathEscape(s),
-			strings.ReplaceAll(s, `"`, `""`))
+			strings.ReplaceAll(s, `"`, `""`), strings.ReplaceAll(url.QueryEscape(s), "+", "%20"), (&url.URL{Path: s}).EscapedPath(), strings.ReplaceAll(s, "/", `\/`))
 		for line := range strings.Lines(s) {
 			if line = strings.TrimSpace(line); len(line) >= minLine {
 				forms = append(forms, line)
@@ -68,6 +74,54 @@ func (m *Masker) Next(p []byte, last bool) []byte {
 	}
 	m.pending = rest
 	return out
+}
+
+// Text masks a complete text. Unlike Next, it is safe for concurrent use.
+func (m *Masker) Text(s string) string {
+	if len(m.forms) == 0 || s == "" {
+		return s
+	}
+	return string((&Masker{forms: m.forms}).Next([]byte(s), true))
+}
+
+// Cut is Text for a text that may have been cut off inside a secret.
+func (m *Masker) Cut(s string) string {
+	stream := &Masker{forms: m.forms}
+	out := string(stream.Next([]byte(s), false))
+	if len(stream.pending) >= minLine {
+		return out + futago.Masked
+	}
+	return out + string(stream.Next(nil, true))
+}
+
+// Err masks the text of an error, which errors.Is and errors.As still find.
+func (m *Masker) Err(err error) error {
+	if err == nil {
+		return nil
+	}
+	if text := m.Text(err.Error()); text != err.Error() {
+		return maskedError{text, err}
+	}
+	return err
+}
+
+type maskedError struct {
+	text  string
+	cause error
+}
+
+func (e maskedError) Error() string { return e.text }
+func (e maskedError) Unwrap() error { return e.cause }
+
+// BasicAuth returns a login as HTTP's Basic scheme and SMTP's PLAIN and LOGIN mechanisms
+// encode it, which is how a server may quote it.
+func BasicAuth(user, password string) []string {
+	if password == "" {
+		return nil
+	}
+	encode := func(s string) string { return base64.RawStdEncoding.EncodeToString([]byte(s)) }
+	forms := []string{encode(user + ":" + password), encode("\x00" + user + "\x00" + password), encode(password)}
+	return slices.DeleteFunc(forms, func(s string) bool { return len(s) < minLine })
 }
 
 // match returns the length of the longest secret that b starts with, and whether more input could complete another.

@@ -15,7 +15,6 @@ import (
 
 	"github.com/futago/futago/internal/charset"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/runoutput"
 )
 
 // maxOutput is how much of each stream is kept.
@@ -89,37 +88,23 @@ func execute(ctx context.Context, c *monitoring.Command, setting string) (output
 	return output{stdout.text(setting), strings.TrimSpace(stderr.text(setting)), cmd.ProcessState.ExitCode(), stdout.truncated}, nil
 }
 
-// minSecret keeps settings such as LANG=C or DEBUG=1 from garbling a message.
-const minSecret = 4
-
-// command runs a program. Its messages become alerts, so the values of its environment are masked in them.
+// command runs a program. Its output becomes alerts and series, so the values of its environment are masked.
 func command(c *monitoring.Command, setting string) measurement {
-	var secrets []string
-	for _, value := range c.Env {
-		if len(value) >= minSecret {
-			secrets = append(secrets, string(value))
-		}
-	}
-	mask := func(s string) string { return string(runoutput.NewMasker(secrets).Next([]byte(s), true)) }
-	measure := unmaskedCommand(c, setting)
+	mask := monitoring.NewMask(&monitoring.Check{Command: c})
+	measure := measureCommand(c, setting, mask)
 	return func(ctx context.Context) (monitoring.Result, error) {
 		r, err := measure(ctx)
-		for i := range r {
-			r[i].Message = mask(r[i].Message)
-		}
-		if err != nil && mask(err.Error()) != err.Error() {
-			err = errors.New(mask(err.Error()))
-		}
-		return r, err
+		return mask.Result(r), mask.Err(err)
 	}
 }
 
-func unmaskedCommand(c *monitoring.Command, setting string) measurement {
+func measureCommand(c *monitoring.Command, setting string, mask *monitoring.Mask) measurement {
 	var previous map[string]float64
 	return func(ctx context.Context) (monitoring.Result, error) {
 		ctx, cancel := withGrace(ctx)
 		defer cancel()
 		out, err := execute(ctx, c, setting)
+		out.stdout = mask.Output(out.stdout)
 		switch {
 		case errors.Is(err, errTimeout):
 			return monitoring.Result{{Outcome: monitoring.Failed, Message: strings.TrimSpace(err.Error() + "\n" + out.stdout)}}, nil

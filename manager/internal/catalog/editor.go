@@ -5,6 +5,7 @@ package catalog
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
@@ -24,7 +25,10 @@ const editTimeout = 20 * time.Second
 // Of returns the catalog of a replica.
 func Of(r *task.Replica, keys resource.Keys) resource.Catalog {
 	return resource.Catalog{
-		Kinds: kinds.All, Reader: r.Records(), Keys: keys,
+		Kinds: kinds.All, Reader: r.Records(), Keys: keys, Version: r.Machine.Version(private.Key{}),
+		Contains: func(scope, node string) bool {
+			return slices.Contains(r.Machine.Index(private.Key{}).Nodes(futago.FacilityID(scope)), futago.FacilityID(node))
+		},
 		Facility: func(_ context.Context, id futago.FacilityID) (bool, error) {
 			x := r.Machine.Index(private.Key{})
 			_, node := x.Node(id)

@@ -9,8 +9,8 @@ import (
 
 // Await is Report on a machine of any speed.
 func (d *Dangling) Await(ctx context.Context, r *task.Replica) []string {
-	d.notBefore = time.Time{}
+	d.scan.notBefore = time.Time{}
 	d.Report(ctx, r)
-	<-d.done
+	<-d.scan.done
 	return d.Report(ctx, r)
 }

@@ -30,6 +30,9 @@ func (e Editor) ChangeRepository(ctx context.Context, edit func(*repository.Edit
 		}
 		p.batch.Sequence, p.repository = record.Configuration, &command.ChangeRepository{Revision: x.Revision(private.Key{}), Change: c}
 		p.removal = len(c.Nodes)+len(c.Scopes) == 0
+		if err := checkNodeTargets(x, c.Nodes); err != nil {
+			return p, err
+		}
 		if err := e.seal(c.Nodes); err != nil || len(c.Remove) == 0 {
 			return p, err
 		}

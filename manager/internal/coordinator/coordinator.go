@@ -10,6 +10,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/runoutput"
 	"github.com/futago/futago/manager/internal/balancer"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm"
@@ -18,6 +20,7 @@ import (
 
 // Options configure a [Coordinator].
 type Options struct {
+	Keys resource.Keys
 	// Term is the leadership term, and TermEnded is closed when it ends.
 	Term      raftfsm.Reign
 	TermEnded <-chan struct{}
@@ -40,7 +43,8 @@ type Coordinator struct {
 	reported chan struct{} // signals a new report
 	loaded   chan struct{} // closed once world holds the committed state
 
-	mu      sync.Mutex // guards the fields below
+	mu      sync.Mutex        // guards the fields below
+	masker  *runoutput.Masker // of the groups' credentials
 	world   groups.World
 	changed chan struct{} // closed and replaced when world is reloaded
 }
@@ -127,8 +131,10 @@ func (c *Coordinator) load(ctx context.Context, replica *task.Replica) error {
 	if err := c.opts.Balancer.Refresh(ctx, replica); err != nil {
 		return err
 	}
+	masker := c.open(list)
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.masker = masker
 	c.world.Groups, c.world.States, c.world.Hosts = list, states, hosts
 	close(c.changed)
 	c.changed = make(chan struct{})
@@ -183,6 +189,7 @@ func (c *Coordinator) Report(ctx context.Context, replica *task.Replica, r futag
 		return o, c.opts.NotLeader()
 	}
 	c.mu.Lock()
+	maskReport(c.masker, &r)
 	c.world.Hear(r, at)
 	c.mu.Unlock()
 	select {

@@ -42,6 +42,7 @@ type definition struct {
 	*monitoring.Policy
 	revision string
 	err      error // why it cannot run
+	masked   sharedMask
 }
 
 var agentConnection = &definition{Policy: monitoring.NewPolicy(&monitoring.Monitor{
@@ -87,7 +88,7 @@ func newViews(keys resource.Keys) views {
 		if err := json.Unmarshal(doc.Value, &m); err != nil {
 			return nil, err
 		}
-		return &definition{monitoring.NewPolicy(&m), resource.Revision(doc.Value), resource.Open(&m, keys)}, nil
+		return &definition{Policy: monitoring.NewPolicy(&m), revision: resource.Revision(doc.Value), err: resource.Open(&m, keys)}, nil
 	})
 	calendars := task.WatchCalendars()
 	return views{monitors, calendars, task.From(monitors, calendars, task.Nodes)}

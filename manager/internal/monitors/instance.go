@@ -108,7 +108,7 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 }
 
 func (e *Engine) checker(in *instance) monitoring.Checker {
-	return e.checkerOfAll(in).Selecting(in.policy.Selection())
+	return e.checkerOfAll(in).Selecting(in.policy.Selection()).Masked(e.maskOf(in))
 }
 
 func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {

@@ -65,7 +65,7 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 			if err := e.awaitHistory(ctx, monitoring.History.Throttle); err != nil {
 				return err
 			}
-			changed = e.observe(in, entry.At, entry.Result.Bounded()) || changed
+			changed = e.observe(in, entry.At, in.definition.masker().Result(entry.Result).Bounded()) || changed
 		}
 	}
 	if foreign > 0 {

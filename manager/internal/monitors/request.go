@@ -60,7 +60,7 @@ func (q *requests) answer(entry *monitoring.Entry) {
 	defer q.mu.Unlock()
 	for _, r := range q.byNode[entry.Node] {
 		if r.Request == entry.Request && len(r.reply) == 0 {
-			r.reply <- entry.Result.Bounded()
+			r.reply <- monitoring.NewMask(&r.Check).Result(entry.Result).Bounded()
 		}
 	}
 }

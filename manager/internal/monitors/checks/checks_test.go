@@ -82,7 +82,7 @@ func TestHTTPAndTCP(t *testing.T) {
 		`url: "URL/form", reject: tok.n`:               `^critical .*matches "tok.n"`,
 		`url: "URL/form", expect: ^x`:                  `^critical .*does not match`,
 		`url: "URL/{{node.nothing}}"`:                  `^unknown .*no variable "nothing"`,
-		`url: "URL/none?k={{k}}", secrets: {k: "s 3"}`: `^critical .*k=\*\*\* .*404`,
+		`url: "URL/none?k={{k}}", secrets: {k: "s 3"}`: `^critical .*k=\*{8} .*404`,
 		fmt.Sprintf(`user: u, secrets: {p: %q}, steps: [{url: "URL/form", expect: "<(?P<t>.*)>"},
 		  {url: "URL/login", body: "t={{t}}&p={{p}}", contains: welcome}]`, awkward): `^ok`,
 		`steps: [{url: "URL/form"}, {url: "URL/login", body: x, contains: welcome}]`: `^critical status=200 step 2`,

@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/runoutput"
 	"github.com/futago/futago/internal/webpage"
 	httpprobe "github.com/futago/futago/probes/http"
 )
@@ -84,7 +85,7 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 				err = fmt.Errorf("step %d: %w", i+1, err)
 			}
 			if err != nil {
-				r := maskSecrets(monitoring.Failure(err), vars.Extra, s.URL)
+				r := monitoring.Failure(maskURL(err, vars.Extra, s.URL))
 				if res.Status != 0 { // the history must show an error status too
 					r[0] = r[0].With("status", float64(res.Status))
 				}
@@ -110,15 +111,13 @@ func basicAuth(l monitoring.Login) http.Header {
 
 func escape(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") }
 
-// maskSecrets removes the secrets and captured tokens of a URL from a failure's message.
-func maskSecrets(r monitoring.Result, values map[string]string, template string) monitoring.Result {
+// maskURL masks the variables of a URL, such as captured tokens, in an error.
+func maskURL(err error, values map[string]string, template string) error {
+	var secrets []string
 	for _, p := range futago.ParseJobText(template) {
-		if v := values[p.Variable]; v != "" {
-			inPath := (&url.URL{Path: v}).EscapedPath()
-			r[0].Message = strings.NewReplacer(escape(v), "***", inPath, "***", v, "***").Replace(r[0].Message)
-		}
+		secrets = append(secrets, values[p.Variable])
 	}
-	return r
+	return runoutput.NewMasker(secrets).Err(err)
 }
 
 // run sends the request and adds the captured groups to the variables.

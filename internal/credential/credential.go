@@ -1,0 +1,169 @@
+// Package credential finds the credentials inside ordinary strings of the configuration:
+// headers, URLs, request bodies, environments and mount options. It is pure.
+package credential
+
+import (
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/futago/futago"
+)
+
+// MinLength is the shortest value that is masked in output, unless a job declares it secret.
+// It keeps settings such as LANG=C from garbling a message.
+const MinLength = 4
+
+// Span is the place of a credential in a string.
+type Span struct {
+	// Name is that of the header, parameter or variable.
+	Name       string
+	Start, End int
+}
+
+const sealedPattern = `\{\{` + futago.SealedPrefix + `[A-Za-z0-9+/]+\}\}`
+
+var (
+	sealed     = regexp.MustCompile(sealedPattern)
+	userinfo   = regexp.MustCompile(`(\w+)://((?:` + sealedPattern + `|[^/?#\s])+)@`)
+	queryPair  = regexp.MustCompile(`[?&]([^=&?#\s]+)=([^&#\s]+)`)
+	formPair   = regexp.MustCompile(`(?:^|&)([\w.%\[\]-]+)=([^&\s]+)`)
+	jsonPair   = regexp.MustCompile(`"([\w.-]+)"\s*:\s*"((?:[^"\\]|\\.)+)"`)
+	optionPair = regexp.MustCompile(`(?:^|,)(\w+)=([^,]+)`)
+	cookiePair = regexp.MustCompile(`(?:^|;)\s*([^=;\s]+)=([^;]+)`)
+
+	// The ends of names, in lower case and without separators.
+	credentialName = regexp.MustCompile(`(password|passwd|passphrase|secret|token|authorization|cookie|` +
+		`(api|access|secret|private|auth|app|application|routing|subscription|license|integration|service)key)\d?$`)
+	shortName = regexp.MustCompile(`(^|[_.-])(pass|pwd|pw|auth|sig|signature|session|sessionid|jwt|credentials?)$`)
+	envName   = regexp.MustCompile(`_(pass|pwd)$`)
+	separator = strings.NewReplacer("-", "", "_", "", ".", "", "]", "")
+)
+
+// Named reports whether a name, such as X-Api-Key or DB_PASSWORD, is that of a credential.
+func Named(name string) bool {
+	name = strings.ToLower(name)
+	return credentialName.MatchString(separator.Replace(name)) || envName.MatchString(name)
+}
+
+// inBody adds the names that are too common elsewhere.
+func inBody(name string) bool { return Named(name) || shortName.MatchString(strings.ToLower(name)) }
+
+func inRequest(name string) bool {
+	lower := strings.ToLower(name)
+	return inBody(name) || lower == "key" || strings.HasSuffix(lower, "-key") && lower != "idempotency-key"
+}
+
+// IsURL reports whether a JSON field holds URLs that Futago requests. It only prints console_url.
+func IsURL(field string) bool {
+	return slices.Contains([]string{"url", "urls", "uri", "proxy"}, field) || strings.HasSuffix(field, "_url") && field != "console_url"
+}
+
+// Bearing reports whether the strings of a JSON field can contain credentials.
+func Bearing(field string) bool {
+	return IsURL(field) || slices.Contains([]string{"headers", "env", "body", "options"}, field)
+}
+
+// In returns the credentials in a string of a JSON field, in order. Key is the string's key if the
+// field is a map. A value with a {{variable}} only refers to a credential, and is left out.
+func In(field, key, text string) []Span {
+	whole := []Span{{key, 0, len(text)}}
+	switch {
+	case text == "":
+	case IsURL(field):
+		return inURL(text)
+	case field == "headers" && inRequest(key) && literal(text):
+		return whole
+	case field == "headers" && strings.EqualFold(key, "Cookie"):
+		return pairs(cookiePair, text, func(string) bool { return true })
+	case field == "env" && Named(key) && literal(text) && len(text) >= MinLength:
+		return whole
+	case field == "headers", field == "env":
+		if strings.Contains(text, "://") {
+			return inURL(text)
+		}
+	case field == "body" && formPair.MatchString(text) && !jsonPair.MatchString(text):
+		return pairs(formPair, text, inBody)
+	case field == "body":
+		return pairs(jsonPair, text, inBody)
+	case field == "options":
+		return pairs(optionPair, text, func(name string) bool { return Named(name) || name == "pass" })
+	}
+	return nil
+}
+
+func literal(text string) bool { return !strings.Contains(text, "{{") || IsSealed(text) }
+
+func pairs(re *regexp.Regexp, text string, selects func(name string) bool) (list []Span) {
+	for _, m := range re.FindAllStringSubmatchIndex(text, -1) {
+		if name := text[m[2]:m[3]]; selects(name) && literal(text[m[4]:m[5]]) {
+			list = append(list, Span{name, m[4], m[5]})
+		}
+	}
+	return list
+}
+
+func inURL(text string) []Span {
+	list, m := pairs(queryPair, text, inRequest), userinfo.FindStringSubmatchIndex(text)
+	if m == nil || len(list) > 0 && list[0].Start < m[1] {
+		return list
+	}
+	s := Span{"password", m[4], m[5]}
+	if user, _, found := strings.Cut(text[s.Start:s.End], ":"); found && !IsSealed(text[s.Start:s.End]) {
+		s.Start += len(user) + 1
+	} else if !strings.HasPrefix(text[m[2]:], "http") { // only there is a lone user name a token
+		return list
+	}
+	if s.Start == s.End || !literal(text[s.Start:s.End]) {
+		return list
+	}
+	return slices.Insert(list, 0, s)
+}
+
+// Origin returns the scheme, host and port of a URL, which may contain variables.
+func Origin(text string) string {
+	scheme, rest, found := strings.Cut(MaskSealed(text), "://")
+	if !found {
+		return ""
+	}
+	if end := strings.IndexAny(rest, "/?#"); end >= 0 {
+		rest = rest[:end]
+	}
+	return scheme + "://" + rest[strings.LastIndexByte(rest, '@')+1:]
+}
+
+// Embed returns a sealed secret as it stands inside a string.
+func Embed(s futago.Secret) string { return "{{" + s.Reveal() + "}}" }
+
+// IsSealed reports whether text is one result of [Embed].
+func IsSealed(text string) bool {
+	return strings.HasPrefix(text, "{{"+futago.SealedPrefix) && sealed.FindString(text) == text
+}
+
+// MaskSealed masks the embedded secrets of a text.
+func MaskSealed(text string) string { return sealed.ReplaceAllLiteralString(text, futago.Masked) }
+
+// Parts returns what a program may print of a secret on its own: the token of "Bearer TOKEN",
+// the values of cookies, and the credentials in a URL or connection string.
+func Parts(secret string) (list []string) {
+	spans := inURL(secret)
+	if scheme, token, _ := strings.Cut(secret, " "); slices.Contains([]string{"bearer", "basic", "token", "apikey", "splunk"}, strings.ToLower(scheme)) {
+		list = append(list, token)
+	} else if !strings.Contains(secret, "://") {
+		spans = pairs(cookiePair, secret, inRequest)
+	}
+	for _, s := range spans {
+		list = append(list, secret[s.Start:s.End])
+	}
+	for _, part := range append(list, secret) {
+		if plain, err := url.QueryUnescape(part); err == nil && plain != part && strings.Contains(part, "%") {
+			list = append(list, plain)
+		}
+		if plain, err := strconv.Unquote(`"` + part + `"`); err == nil && plain != part {
+			list = append(list, plain)
+		}
+	}
+	return slices.DeleteFunc(list, func(s string) bool { return len(s) < MinLength })
+}

@@ -1,0 +1,126 @@
+package monitoring
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago/internal/credential"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/runoutput"
+)
+
+// minToken is the length from which a value that may be an ordinary word is masked everywhere.
+const minToken = 8
+
+// Mask removes a check's secrets from its results. It is safe for concurrent use. The nil Mask
+// changes nothing.
+type Mask struct {
+	// messages has all secrets. names leaves out numbers and short settings such as PGDATABASE=shop,
+	// because keys and metrics are what alerts, thresholds and series are found by.
+	messages, names *runoutput.Masker
+}
+
+// NewMask returns the mask of an opened check and of its node's credentials, or nil if there are no secrets.
+func NewMask(c *Check, ofNode ...string) *Mask {
+	names := slices.DeleteFunc(slices.Clone(ofNode), func(s string) bool { return len(s) < minToken }) // such as the community "public"
+	if l := c.login(); l != nil {
+		names = append(names, runoutput.BasicAuth(l.User, string(l.Password))...)
+	}
+	all := slices.Clone(names)
+	resource.EachSecret(c, func(field, s string) {
+		if len(s) < credential.MinLength {
+			return
+		}
+		all = append(all, s)
+		name, env := strings.CutPrefix(field, "command.env.")
+		if _, number := ParseNumber(s); number || env && len(s) < minToken && !credential.Named(name) {
+			return
+		}
+		names = append(names, s)
+		// An agent that does not mask has split the secret where it parsed the output.
+		for piece := range strings.FieldsFuncSeq(s, func(r rune) bool { return env && (r == '|' || r == ',') }) {
+			if _, number := ParseNumber(piece); !number && len(piece) >= credential.MinLength && (len(piece) >= minToken || credential.Named(name)) {
+				all, names = append(all, piece), append(names, piece)
+			}
+		}
+	})
+	if len(all) == 0 {
+		return nil
+	}
+	return &Mask{runoutput.NewMasker(all), runoutput.NewMasker(names)}
+}
+
+func (c *Check) login() *Login {
+	switch {
+	case c.HTTP != nil:
+		return &c.HTTP.Login
+	case c.Prometheus != nil:
+		return &c.Prometheus.Login
+	}
+	return nil
+}
+
+// Output masks what a program printed, before parsing can split a secret.
+func (m *Mask) Output(text string) string {
+	if m == nil {
+		return text
+	}
+	return m.names.Text(text)
+}
+
+// Err masks the text of an error.
+func (m *Mask) Err(err error) error {
+	if m == nil {
+		return err
+	}
+	return m.messages.Err(err)
+}
+
+// Result masks a result in place. Keys may become equal, so [Result.Bounded] must follow.
+func (m *Mask) Result(r Result) Result {
+	if m == nil {
+		return r
+	}
+	for i := range r {
+		item := &r[i]
+		if item.Key = m.names.Text(item.Key); len(item.Message) > maxMessage-utf8Slack {
+			item.Message = m.messages.Cut(item.Message)
+		} else {
+			item.Message = m.messages.Text(item.Message)
+		}
+		for j, v := range item.Values {
+			item.Values[j].Metric, item.Values[j].Unit = m.names.Text(v.Metric), m.names.Text(v.Unit)
+		}
+	}
+	return r
+}
+
+// utf8Slack is how much shorter than its limit a clipped text can be.
+const utf8Slack = 4
+
+// Masked returns a checker whose results are masked.
+func (c Checker) Masked(m *Mask) Checker {
+	if m == nil {
+		return c
+	}
+	return func(ctx context.Context) Result { return m.Result(c(ctx)) }
+}
+
+// fixedTarget reports whether the check names its server without the help of the node.
+func (m *Monitor) fixedTarget() bool {
+	var places []string
+	switch {
+	case m.HTTP != nil:
+		for _, s := range m.HTTP.Requests() {
+			places = append(places, credential.Origin(s.URL)+m.HTTP.Proxy)
+		}
+	case m.Prometheus != nil:
+		places = append(places, credential.Origin(m.Prometheus.URL)+m.Prometheus.Proxy)
+	case m.SQL != nil:
+		places = append(places, m.SQL.Host)
+	case m.Samba != nil:
+		places = append(places, m.Samba.Host)
+	}
+	return len(places) > 0 && !slices.ContainsFunc(places, func(s string) bool { return s == "" || strings.Contains(s, "{{") })
+}

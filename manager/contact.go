@@ -1,0 +1,28 @@
+package manager
+
+import (
+	"context"
+	"time"
+
+	"github.com/futago/futago/internal/access"
+)
+
+// watchContact notes when this manager last knew a leader.
+func (m *Manager) watchContact(ctx context.Context) {
+	for ; ctx.Err() == nil; sleep(ctx, time.Second) {
+		if (service{m}).knowsLeader() {
+			m.contact.Store(new(time.Now()))
+		}
+	}
+}
+
+func (s service) knowsLeader() bool {
+	leader, _ := s.Leader()
+	return leader != ""
+}
+
+// CutOff reports whether the accounts that this manager knows may be out of date.
+func (s service) CutOff() bool {
+	last := s.m.contact.Load()
+	return !s.knowsLeader() && (last == nil || time.Since(*last) > access.MaxCutOff)
+}

@@ -1,0 +1,111 @@
+package backups_test
+
+import (
+	"fmt"
+	"context"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/account"
+	"github.com/futago/futago/backup"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/manager/internal/backups"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+)
+
+func TestSimBackups(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "mount")
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops, hang := s.RouteAll(), atomic.Bool{}
+		lead := func() (futago.MemberID, func()) {
+			term, done := s.Leader(), make(chan struct{})
+			ctx, cancel := context.WithCancel(s.Context())
+			go func() {
+				defer close(done)
+				backups.Runner{
+					Env: term.Env, Keys: replicatest.Keys{}, Alerts: term.Alerts, Cluster: "plant", DataDir: "/nonexistent",
+					Backup: func(ctx context.Context, passphrase string, to io.Writer) error {
+						if hang.Load() {
+							<-ctx.Done()
+						}
+						w, err := backup.NewWriter(to, backup.Manifest{ClusterName: "plant", ClusterID: "id", MadeBy: term.Env.Member, DatabaseBytes: 4096}, []byte(passphrase))
+						if err == nil {
+							_, _ = w.Write(make([]byte, 4096))
+							err = w.Close()
+						}
+						return err
+					},
+				}.Run(ctx)
+			}()
+			return term.Env.Member, func() { cancel(); <-done }
+		}
+		expect := func(p alert.Priority, text string) {
+			s.Helper()
+			s.Await(text, func() error {
+				if list := ops.Notices("backup-failed"); len(list) == 0 || list[len(list)-1].Priority != p || !strings.Contains(list[len(list)-1].Message, text) {
+					return fmt.Errorf("got %+v, want %s", list, p)
+				}
+				return nil
+			})
+		}
+		files := func() (names []string) {
+			entries, _ := os.ReadDir(dir)
+			for _, e := range entries {
+				names = append(names, e.Name())
+			}
+			return names
+		}
+		first, stop := lead()
+		s.Set(retention.BackupSchedules, `{"name":"n","directory":%q,"passphrase":"twelve letters","every":"1m","keep":2}`, dir)
+		expect(alert.Warning, "failed on manager "+string(first))
+
+		stop()
+		s.Kill(first)
+		second, stop := lead()
+		defer stop()
+		s.Must(os.Mkdir(dir, 0o700))
+		for _, name := range []string{"futago-plant-n-2-20000101T000000Z.tar.gz", "notes", ".futago-plant-n-20000101T000000Z.tar.gz.1.tmp"} {
+			s.Must(os.WriteFile(filepath.Join(dir, name), nil, 0o600))
+		}
+		time.Sleep(time.Minute)
+		expect(alert.OK, "on manager "+string(second))
+		time.Sleep(2 * time.Minute)
+		kept := files()
+		var st futago.ClusterStatus
+		if backups.Report(s.Context(), s.Records(), &st); len(kept) != 4 || kept[3] != "notes" || !strings.Contains(st.Backups[0], kept[2]) {
+			s.Errorf("the directory has %q, and the status %q", kept, st.Backups)
+		}
+
+		hang.Store(true)
+		time.Sleep(3 * time.Minute)
+		expect(alert.Critical, "overdue")
+		s.Remove(retention.BackupSchedules, "n")
+		expect(alert.Removed, "removed")
+	})
+}
+
+func TestDue(t *testing.T) {
+	if retention.MinPassphrase != account.MinPassword {
+		t.Error("a schedule accepts passphrases that a backup refuses")
+	}
+	s := retention.BackupSchedule{At: "02:30", TimeZone: "Europe/Berlin"}
+	for last, want := range map[string]string{
+		"2027-01-10T01:29:00Z": "2027-01-10T01:30:00Z",
+		"2027-01-10T01:30:00Z": "2027-01-11T01:30:00Z",
+		"2027-03-27T01:30:01Z": "2027-03-28T01:30:00Z", // 02:30 does not exist on that day
+		"2027-03-28T01:30:00Z": "2027-03-29T00:30:00Z",
+	} {
+		at, _ := time.Parse(time.RFC3339, last)
+		if got := s.Due(at).UTC().Format(time.RFC3339); got != want {
+			t.Errorf("after %s: got %s, want %s", last, got, want)
+		}
+	}
+}

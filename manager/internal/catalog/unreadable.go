@@ -1,0 +1,92 @@
+package catalog
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+// maxNamed is how many objects of a kind a finding or alert names.
+const maxNamed = 10
+
+// ciphertext has at least a nonce and a tag, so a description that says "sealed:yes" is none.
+var ciphertext = regexp.MustCompile(futago.SealedPrefix + `[A-Za-z0-9+/]{38,}`)
+
+// Unreadable lists the objects of one kind that have a secret which the cluster's keys do not
+// open, as after a restore without them.
+type Unreadable struct {
+	Kind  resource.Info
+	Names []string
+}
+
+func (u Unreadable) String() string {
+	names := strings.Join(u.Names[:min(len(u.Names), maxNamed)], ", ")
+	if more := len(u.Names) - maxNamed; more > 0 {
+		names += fmt.Sprintf(" and %d more (futago status -o json lists all)", more)
+	}
+	return fmt.Sprintf("the secrets of %s %s cannot be opened with this cluster's key, so what needs them fails: set them again", u.Kind.Name, names)
+}
+
+// FindUnreadable tries every secret of the configuration.
+func FindUnreadable(ctx context.Context, r *task.Replica, keys resource.Keys) (list []Unreadable, _ error) {
+	lost := func(sealed []byte) bool {
+		_, err := keys.Open(futago.Secret(sealed))
+		return err != nil
+	}
+	for _, k := range kinds.All {
+		u := Unreadable{Kind: k.Describe()}
+		switch k {
+		case kinds.Scopes:
+		case kinds.Nodes:
+			for _, n := range r.Machine.Index(private.Key{}).Members(futago.ScopeAll) {
+				if _, err := n.WithSecrets(func(_ string, s futago.Secret) (futago.Secret, error) {
+					_, err := keys.Open(s)
+					return s, err
+				}); err != nil {
+					u.Names = append(u.Names, string(n.ID))
+				}
+			}
+		default:
+			docs, err := r.Records().Scan(ctx, u.Kind.Class, record.Range{})
+			if err != nil {
+				return nil, err
+			}
+			for _, d := range docs {
+				if u.Kind.Stores(d.Class, d.Name) && slices.ContainsFunc(ciphertext.FindAll(d.Value, -1), lost) {
+					u.Names = append(u.Names, d.Name)
+				}
+			}
+		}
+		if len(u.Names) > 0 {
+			list = append(list, u)
+		}
+	}
+	return list, nil
+}
+
+// Secrets reports the objects whose secrets cannot be opened. It scans the configuration only
+// after a change. The zero value is ready.
+type Secrets struct{ scan cachedScan[[]Unreadable] }
+
+// Report adds them to a status.
+func (s *Secrets) Report(ctx context.Context, r *task.Replica, keys resource.Keys, st *futago.ClusterStatus) {
+	list, err := s.scan.get(ctx, r, func(ctx context.Context, r *task.Replica) ([]Unreadable, error) { return FindUnreadable(ctx, r, keys) })
+	if err != nil {
+		st.Advice = append(st.Advice, "secrets cannot be checked: "+err.Error())
+	}
+	for _, u := range list {
+		st.Findings = append(st.Findings, u.String())
+		for _, name := range u.Names {
+			st.UnreadableSecrets = append(st.UnreadableSecrets, strings.TrimSuffix(u.Kind.Plural, "/"+name)+"/"+name)
+		}
+	}
+}
