@@ -48,6 +48,8 @@ type child struct {
 	pulse             control.Pulse
 	killed            string // why the controller killed it
 	drill             string // who has ordered its end, to practise
+	hasLed            bool   // the current process
+	crash             string // of the last process, if it had led
 	status            futago.ProcessStatus
 
 	held    bool               // a process runs, or what it holds is not free yet
@@ -93,7 +95,7 @@ func (m *child) beat(p control.Pulse) (first bool) {
 	}
 	m.pulse, m.beaten = p, now
 	if p.Acting {
-		m.led = now
+		m.led, m.hasLed = now, true
 	}
 	return first
 }
@@ -174,7 +176,10 @@ func (m *child) ended(e supervise.Exit) ending {
 	if m.drill != "" {
 		end.how, end.severity = fmt.Sprintf("drill by %s: %s", m.drill, end.how), futago.SeverityNotice
 	}
-	m.conn, m.pulse = nil, control.Pulse{}
+	if m.hasLed && m.killed == "" && m.drill == "" {
+		m.crash = crashOf(e)
+	}
+	m.conn, m.pulse, m.hasLed = nil, control.Pulse{}, false
 	m.status.State, m.status.PID, m.status.LastExit, m.status.LastCause = futago.ProcessWaiting, 0, end.how, end.cause
 	m.status.Restarts++
 	if m.led != 0 {

@@ -24,7 +24,7 @@ func (c *Controller) startProcess(end *os.File) (Process, error) {
 		return nil, err
 	}
 	o := supervise.Options{
-		Path: exe, Args: c.args, Env: []string{control.Variable + "=3"}, Files: []*os.File{end}, NoNewPrivileges: true,
+		Path: exe, Args: c.args, Env: []string{control.Variable + "=3", control.CrashVariable + "=" + c.manager.takeCrash()}, Files: []*os.File{end}, NoNewPrivileges: true,
 		Cgroup: supervise.DelegatedCgroup("manager"),
 	}
 	if name := c.cfg.Controller.User; name != "" && os.Geteuid() == 0 {

@@ -115,6 +115,7 @@ func (a *API) operations(api huma.API) {
 	a.guestOperations(api)
 	a.winrmOperations(api)
 	a.purgeOperation(api)
+	a.safeguardOperations(api)
 	a.alertOperations(api)
 	a.calendarOperations(api)
 	a.userOperations(api)

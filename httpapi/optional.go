@@ -26,6 +26,7 @@ type completeBackend interface {
 	purgeBackend
 	referenceBackend
 	ruleBackend
+	safeguardBackend
 	secretKeyBackend
 	winrmBackend
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/manager/internal/clock"
 )
 
 const slapdConfig = `include /etc/ldap/schema/core.schema
@@ -114,6 +115,7 @@ func TestDirectorySignIn(t *testing.T) {
 
 	stop()
 	ahead.Store(int64(2 * time.Minute))
+	time.Sleep(clock.ReviewInterval + time.Second) // until the managers have accepted the step
 	browser.do(503, "GET", "whoami", "", "Cookie", cookie)
 	as("local:a long password").do(200, "GET", "users", "")
 }

@@ -2,6 +2,7 @@ package manager
 
 import (
 	"context"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
@@ -15,6 +16,7 @@ import (
 	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/remote"
 	"github.com/futago/futago/manager/internal/rules"
+	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/triggerrunner"
@@ -42,19 +44,20 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: l.balancer.Run},
 		{run: task.Jobs{Env: m.taskEnv(), Kinds: []func(*futago.RunOrder) task.Job{l.monitors.Job, l.balancer.Job}}.Run},
 		{run: l.samples.Run},
-		{run: m.compactor(l.samples).Run},
+		{run: m.taskEnv().Unless(safemode.Compaction, m.compactor(l.samples).Run)},
 		{run: forwarding.Runner{Env: m.taskEnv(), Keys: m.dir.Keys(), Alerts: l.alerts}.Run},
 		{run: l.remote.Run},
 		{run: l.alerts.Run},
 		{run: rules.Runner{Env: m.taskEnv(), Sink: l.alerts}.Run},
 		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status, OpenOrder: m.openOrder, Conflicts: func() (map[futago.FacilityID]string, bool) {
 			return m.agents.Conflicts(private.Key{})
-		}}.Run},
+		}, AgentClocks: func() map[string]time.Duration { return m.agents.Skews(private.Key{}) }}.Run},
 		{run: m.resealStarts},
 		{run: catalog.SecretKeeper{Env: m.taskEnv(), Keys: m.dir.Keys(), Alerts: l.alerts}.Run},
 		{run: m.scheduledBackups(l.alerts).Run},
 		{run: m.tidyRuns, onThirdMember: true},
-		{run: m.enforcer(l.alerts).Run},
+		{run: m.taskEnv().Unless(safemode.Retention, m.enforcer(l.alerts).Run)},
+		{run: m.taskEnv().StoreClock},
 	}
 }
 
@@ -93,7 +96,7 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 	m.leadership.Store(l)
 	for _, t := range m.leaderTasks(l) {
 		if !third || t.onThirdMember {
-			m.tasks.Go(func() { t.run(ctx) })
+			m.tasks.Go(func() { m.taskEnv().Lead(ctx, t.run) })
 		}
 	}
 	m.agents.Begin()
@@ -110,7 +113,7 @@ func (m *Manager) revokeLeadership() {
 // taskEnv returns what background tasks need from this manager.
 func (m *Manager) taskEnv() task.Env {
 	return task.Env{
-		Member: m.node.Member, Log: m.log, Now: m.now, ProposeTimeout: proposeTimeout,
+		Member: m.node.Member, Log: m.log, Now: m.now, Clock: m.clock, Guard: m.guard, ProposeTimeout: proposeTimeout,
 		Replica: func() (*task.Replica, error) {
 			s, err := m.session()
 			if err != nil {

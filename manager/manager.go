@@ -28,6 +28,8 @@ import (
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/catalog"
+	"github.com/futago/futago/manager/internal/clock"
+	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/transfer"
 	"github.com/futago/futago/memlimit"
 	"github.com/futago/futago/raftfsm"
@@ -52,7 +54,9 @@ type Options struct {
 type Manager struct {
 	cfg       config.Config
 	log       *slog.Logger
-	now       func() time.Time
+	now       func() time.Time // the clock's Now
+	clock     *clock.Clock
+	guard     *safemode.Guard
 	registry  *prometheus.Registry
 	startedAt time.Time
 
@@ -118,10 +122,11 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 		o.Registry = prometheus.NewRegistry()
 	}
 	m := &Manager{
-		cfg: o.Config, log: o.Logger, now: o.Now, registry: o.Registry, startedAt: o.Now(),
+		cfg: o.Config, log: o.Logger, registry: o.Registry, startedAt: o.Now(),
 		state: stateStarting, closing: make(chan struct{}), budget: catalog.NewBudget(memlimit.Capacity(private.Key{})), editing: make(chan struct{}, 1),
 	}
-	m.room.apply = o.Agents
+	m.clock = newClock(m, o.Now)
+	m.now, m.room.apply = m.clock.Now, o.Agents
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, m.Close())
@@ -138,6 +143,8 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	m.openDiary()
 	m.log = m.log.With("member", string(m.node.Member))
 	m.log.Info("manager starting", "version", version.String(), "pid", os.Getpid())
+	m.guard = safemode.Open(m.dir.Path(safemode.File), m.node.Member, os.Getenv(control.CrashVariable), m.log)
+	m.onClose("safe mode", m.guard.Close)
 	m.settings.Store(&futago.IntakeSettings{})
 	if m.link, err = raftfsm.Listen(ctx, o.Config.ClusterListen, m.node, m.dir.Keys(), m.log); err != nil {
 		return nil, err
@@ -204,6 +211,8 @@ func (m *Manager) Run(ctx context.Context) error {
 	inner.Go(func() { m.reports.run(membership) })
 	inner.Go(func() { m.followMembers(membership) })
 	inner.Go(func() { m.heedMaintenance(membership) })
+	inner.Go(func() { m.taskEnv().ReviewClock(membership) })
+	inner.Go(func() { m.taskEnv().SyncSafeMode(membership) })
 	untied := make(chan error, 1)
 	inner.Go(func() { untied <- m.tether.run(membership) })
 

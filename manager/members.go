@@ -38,6 +38,8 @@ type local struct {
 	Outdated string `json:"outdated,omitempty"`
 	// Keyring is the digest of its rotated keys.
 	Keyring string `json:"keyring,omitempty"`
+	// HostTime is its host's clock, which it may have rejected.
+	HostTime time.Time `json:"host_time,omitzero"`
 }
 
 // answer is a member's Hello, taken apart.
@@ -80,7 +82,7 @@ func (m *Manager) ask(ctx context.Context, s *session, id futago.MemberID) (a an
 		a.local = m.localStatus()
 		return a
 	}
-	before := m.now()
+	before := time.Now()
 	if s != nil {
 		a.Hello, a.err = s.raft.Ask(ctx, id, s.machine.Applied().Index)
 	} else {
@@ -90,12 +92,13 @@ func (m *Manager) ask(ctx context.Context, s *session, id futago.MemberID) (a an
 		return a
 	}
 	// The peer read its clock somewhere between; the middle is the best guess.
-	a.offset = a.Now.Sub(before.Add(m.now().Sub(before) / 2))
+	middle := m.clock.Host().Add(-time.Since(before) / 2)
 	if len(a.Local) > 0 {
 		if err := json.Unmarshal(a.Local, &a.local); err != nil {
 			a.err = fmt.Errorf("status of member %s: %w", id, err)
 		}
 	}
+	a.offset = a.hostTime().Sub(middle)
 	return a
 }
 

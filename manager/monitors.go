@@ -96,6 +96,7 @@ func (s service) MonitorReport(ctx context.Context, a futago.Agent, r monitoring
 	if err != nil {
 		return err
 	}
+	correctReport(r, s.m.agents.Skew(private.Key{}, a.ID), s.m.now())
 	return e.Report(ctx, a, r)
 }
 

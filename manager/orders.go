@@ -100,6 +100,7 @@ func (o orders) EndRun(ctx context.Context, a futago.Agent, r futago.RunResult) 
 	for _, out := range []*futago.Output{&r.Stdout, &r.Stderr} {
 		out.Tail = out.Tail[max(0, len(out.Tail)-futago.MaxKeptOutput):]
 	}
+	correctResult(ctx, o.m, a, &r)
 	return o.decide(ctx, a, r.Run, &command.EndRun{Result: r}, func(x *futago.Run) (bool, *futago.Error) { return runs.End(x, &r, o.m.now()) })
 }
 

@@ -142,7 +142,7 @@ func (m *Manager) tidySome(ctx context.Context) (due bool, err error) {
 		return false, nil //nolint:nilerr // it is the leader's work
 	}
 	now := m.now().UTC()
-	before := now.Add(-m.cfg.Runs.Keep.D())
+	before := m.clock.Expiry().UTC().Add(-m.cfg.Runs.Keep.D())
 	runs, err := s.store.RunsDue(ctx, now, before)
 	if err == nil && runs {
 		err = m.taskEnv().Propose(ctx, s.replica, newProposalID(), &command.TidyRuns{Before: before, Limit: tidyLimit})

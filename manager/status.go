@@ -53,6 +53,7 @@ func (m *Manager) localStatus() local {
 		vote, _ := s.raft.VoteStatus()
 		l.Outdated = vote.Outdated
 	}
+	l.HostTime = m.clock.Host()
 	return l
 }
 
@@ -63,6 +64,11 @@ func (m *Manager) status(ctx context.Context) futago.ClusterStatus {
 	placement := st.Findings
 	st.Findings = nil
 	judge(&st)
+	if st.Redundancy == futago.RedundancyFull {
+		st.Findings = append(safeguardFindings(m), st.Findings...)
+	} else {
+		st.Findings = append(st.Findings, safeguardFindings(m)...)
+	}
 	m.advise(ctx, &st)
 	if st.Findings = append(st.Findings, placement...); len(placement) > 0 && st.Redundancy == futago.RedundancyFull {
 		st.Redundancy = futago.RedundancySurvivesOne

@@ -76,7 +76,7 @@ func (h history) Expired(ctx context.Context, q retention.Query) (sel retention.
 				return litedb.ErrStop
 			}
 			size += len(e.Trap)
-			if !q.Cutoffs.Expired(e.Kind, e.Severity, e.At) {
+			if !q.Cutoffs.Expired(e.Kind, e.Severity, q.Arrival(e.ID, e.At)) {
 				adjacent = false
 				return nil
 			}

@@ -92,6 +92,7 @@ type cli struct {
 	Verify      verifyCmd      `cmd:"" help:"Check the log and the database of a stopped member, entry by entry and row by row."`
 
 	retentionCmds
+	safeguardCmds
 	accessCmds
 
 	Export exportCmd `cmd:"" help:"Write the whole configuration to a directory."`

@@ -24,7 +24,7 @@ var helpGroups = [][2]string{
 	{"Fail over", "group lb sambamon nfsmon"},
 	{"Access", "user token role directory certificate key audit"},
 	{"Operate", "status why what-if switch maintenance drill backup backup-schedule purge"},
-	{"Repair", "diag references recover restore verify seize replay"},
+	{"Repair", "diag references safe-mode clock recover restore verify seize replay"},
 	{"Other", "completion version help"},
 }
 

@@ -103,6 +103,9 @@ type switchCmd struct{}
 // Run asks the leader to hand over.
 func (*switchCmd) Run(e *env) error {
 	return call(e, func(c *client.Client, out *struct{}) error {
+		if st, err := c.Status(e.ctx); err == nil { // otherwise the switchover reports the cause
+			warnOfSkew(e, &st)
+		}
 		return c.Do(e.ctx, http.MethodPost, "/api/v1/switch", newKey(), nil, nil)
 	}, func(t *tabwriter.Writer, _ struct{}) {
 		row(t, "Leadership was transferred; see futago status.")

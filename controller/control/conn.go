@@ -16,6 +16,10 @@ import (
 // end of the link.
 const Variable = "FUTAGO_CONTROL_FD"
 
+// CrashVariable says, in the environment of a manager process, how the previous one crashed
+// after it had led. It is empty after any other exit.
+const CrashVariable = "FUTAGO_PREVIOUS_CRASH"
+
 // MaxMessage is the largest message in bytes.
 const MaxMessage = 64 << 10
 

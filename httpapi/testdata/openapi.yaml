@@ -1229,6 +1229,18 @@ components:
         - state
         - switch
       type: object
+    ClockConfirmation:
+      additionalProperties: false
+      properties:
+        member:
+          description: The manager whose clock is right.
+          enum:
+            - a
+            - b
+          type: string
+      required:
+        - member
+      type: object
     ClusterStatus:
       properties:
         advice:
@@ -1339,6 +1351,15 @@ components:
         - equality
         - reported_by
         - now
+      type: object
+    ConfirmedClock:
+      properties:
+        time:
+          description: The log's new time.
+          format: date-time
+          type: string
+      required:
+        - time
       type: object
     ConnectionSync:
       additionalProperties: false
@@ -6925,6 +6946,18 @@ components:
       required:
         - user
       type: object
+    SafeModeEnd:
+      properties:
+        resumed:
+          description: The objects and tasks that run again.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - resumed
+      type: object
     Schedule:
       additionalProperties: false
       properties:
@@ -10164,6 +10197,65 @@ paths:
         - events
       x-futago-permission: channels:operate
       x-futago-role: operator
+  /api/v1/clock/confirm:
+    post:
+      description: The clock becomes the log's time. Retention then deletes whatever is too old by it. Requires the role admin.
+      operationId: confirm-clock
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ClockConfirmation"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ConfirmedClock"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Confirm a manager's clock
+      tags:
+        - cluster
+      x-futago-role: admin
   /api/v1/dependencies:
     get:
       description: Sorted by name. Requires the role viewer.
@@ -17595,6 +17687,51 @@ paths:
         - runs
       x-futago-permission: runs:operate
       x-futago-role: operator
+  /api/v1/safe-mode/end:
+    post:
+      description: The objects and tasks that were suspended after repeated crashes run again. Requires the role admin.
+      operationId: end-safe-mode
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SafeModeEnd"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: End safe mode
+      tags:
+        - cluster
+      x-futago-role: admin
   /api/v1/scopes:
     get:
       description: All scopes in the order of their ids, built-in ones too, without their members. Requires the role viewer.

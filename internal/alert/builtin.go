@@ -3,12 +3,15 @@ package alert
 // BuiltIn names the alerts that Futago raises without a monitor or rule. A route that names
 // any other alert gets a warning. docs/alerts.md describes each.
 var BuiltIn = []string{
+	"agent-clock",
 	"agent-conflict",
 	"agent-connection",
 	"archive-failed",
 	"backup-failed",
 	"certificate-expiry",
 	"channel-failing",
+	"clock-skew",
+	"clock-unconfirmed",
 	"destination-failed",
 	"destination-gap",
 	"disk-space",
@@ -24,7 +27,9 @@ var BuiltIn = []string{
 	"no-quorum",
 	"real-server-down",
 	"redundancy",
+	"safe-mode",
 	"secret-unreadable",
+	"task-panic",
 	"too-many-alerts",
 	"too-many-monitors",
 	"too-many-rule-keys",

@@ -128,3 +128,27 @@ func (s *State) Shift(by time.Duration) {
 		}
 	}
 }
+
+// rewind moves back the times that an earlier leader's clock left far in the future.
+func (s *State) rewind(a *Alert, now time.Time) {
+	future := now.Add(time.Hour)
+	for i := range a.Clocks {
+		if c := &a.Clocks[i]; c.Since.After(future) {
+			c.Since = now
+			s.touch(a)
+		}
+	}
+	if !a.ChangedAt.After(future) {
+		return
+	}
+	back := func(t *time.Time) {
+		if t.After(a.ChangedAt) { // otherwise Shift has moved it
+			*t = now.Add(t.Sub(a.ChangedAt))
+		}
+	}
+	if back(&a.ExpiresAt); a.Ack != nil {
+		back(&a.Ack.Until)
+	}
+	a.ChangedAt = now
+	s.touch(a)
+}

@@ -119,6 +119,7 @@ func (s *State) unlimitedFirst(now time.Time, list []due) []due {
 }
 
 func (s *State) expire(a *Alert, now time.Time) {
+	s.rewind(a, now)
 	if a.Ack != nil && !a.Ack.Until.IsZero() && !now.Before(a.Ack.Until) {
 		a.Ack = nil
 		s.log(a, now, "the acknowledgement expired")

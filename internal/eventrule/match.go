@@ -19,6 +19,9 @@ import (
 // the nodes and the OIDs of traps on its own copy.
 type Compiled struct {
 	Rule
+	// Suspended marks a disabled stand-in for a rule that keeps its alerts and tallies.
+	Suspended bool
+
 	event, clear *matcher
 	start        Start
 	nodes        map[futago.FacilityID]bool // nil for every sender

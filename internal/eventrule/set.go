@@ -29,6 +29,8 @@ type Set struct {
 	rules  []*Compiled
 	byName map[string]*Compiled
 	filter *prefilter
+
+	suspended map[string]bool
 }
 
 // NewSet orders and indexes the rules of a configuration.
@@ -48,9 +50,12 @@ func (s *Set) Update(c Config) (next *Set, err error) {
 
 // bind gives the enabled rules their names, nodes and starts.
 func bind(c Config) *Set {
-	s := &Set{config: c, byName: map[string]*Compiled{}}
+	s := &Set{config: c, byName: map[string]*Compiled{}, suspended: map[string]bool{}}
 	members := map[futago.FacilityID]map[futago.FacilityID]bool{futago.ScopeUnregistered: {futago.ScopeUnregistered: true}}
 	for _, rule := range c.Rules {
+		if rule.Suspended {
+			s.suspended[rule.Name] = true
+		}
 		if rule.Disabled {
 			continue
 		}
@@ -100,7 +105,7 @@ func (o Occurrence) since(start Start) uint64 {
 	switch {
 	case o.Event >= start.Event && o.Seen == 0:
 		return o.Count
-	case o.Count < 2 || !o.At.After(start.Changed):
+	case o.Count < 2 || !o.At.After(start.Changed) && start.Changed.Sub(o.At) < farAhead:
 		return 0
 	case o.Event < start.Event && o.Seen < 2:
 		return 1

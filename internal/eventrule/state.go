@@ -16,6 +16,8 @@ import (
 
 const (
 	maxTallies = 100_000
+	// A stored time that is farAhead was written by a wrong clock.
+	farAhead = time.Hour
 	// maxBuckets is the resolution of a window that counts more events than this.
 	maxBuckets = 60
 	// fullAt leaves capacity in an alert.Input for the hits of one more event.
@@ -44,6 +46,7 @@ func (t *tally) add(c *Count, at time.Time, n uint64) bool {
 	if c.Events > maxBuckets {
 		ms -= ms % (window / maxBuckets)
 	}
+	t.Buckets = slices.DeleteFunc(t.Buckets, func(b bucket) bool { return b.At-ms > window+farAhead.Milliseconds() })
 	i, found := slices.BinarySearchFunc(t.Buckets, ms, func(b bucket, ms int64) int { return cmp.Compare(b.At, ms) })
 	if !found {
 		t.Buckets = slices.Insert(t.Buckets, i, bucket{At: ms})
@@ -235,12 +238,12 @@ func (s *State) Sweep(set *Set, now time.Time) {
 		return alert.Signal{Subject: subject, Priority: alert.Removed, Message: "the rule no longer applies"}
 	}
 	for subject := range s.open {
-		if r := set.byName[subject.Name]; subject.Source == alert.FromRule && (r == nil || r.Ignore) && !s.Full() {
+		if r := set.byName[subject.Name]; subject.Source == alert.FromRule && (r == nil || r.Ignore) && !set.suspended[subject.Name] && !s.Full() {
 			s.resolveAll(obsolete(subject))
 		}
 	}
 	for subject, t := range s.tallies {
-		if !t.needed(set.byName[subject.Name], now) && !s.Full() {
+		if !t.needed(set.byName[subject.Name], now) && !set.suspended[subject.Name] && !s.Full() {
 			if s.forget(subject); t.Overdue {
 				s.emit(obsolete(subject))
 			}
@@ -277,7 +280,10 @@ func (s *State) awaitAll(set *Set, now time.Time) {
 func (s *State) await(r *Compiled, node futago.FacilityID, now time.Time, operates bool) {
 	subject := alert.Subject{Source: alert.FromRule, Name: r.Name, Node: string(node)}
 	switch t := s.tallies[subject]; {
-	case s.Full(), t != nil && t.Overdue:
+	case s.Full():
+	case t != nil && t.Waiting.Sub(now) > farAhead:
+		s.edit(subject).Waiting = now
+	case t != nil && t.Overdue:
 	case !operates: // the wait restarts when the calendar operates again
 		s.forget(subject)
 	case t == nil:

@@ -36,6 +36,26 @@ type Query struct {
 	From       uint64
 	WithEvents bool
 	Swept      Swept
+	// Younger overrides the times of events that a wrong clock has stamped.
+	Younger []Span
+}
+
+// Span is a range of event IDs, both ends included, that count as having arrived no earlier
+// than At, in nanoseconds since 1970.
+type Span struct {
+	First uint64 `json:"first"`
+	Last  uint64 `json:"last"`
+	At    int64  `json:"at"`
+}
+
+// Arrival returns the time from which an event's age is counted.
+func (q *Query) Arrival(id uint64, stamped int64) int64 {
+	for _, s := range q.Younger {
+		if s.First <= id && id <= s.Last {
+			stamped = max(stamped, s.At)
+		}
+	}
+	return stamped
 }
 
 // Swept says that no event below an ID is left that had expired by some earlier cutoffs.

@@ -62,6 +62,8 @@ type Options struct {
 	// Report records an event, and does not wait.
 	Report func(topic string, severity futago.Severity, message string)
 	Logger *slog.Logger
+	// Now is the time that agents' clocks are compared with; [time.Now] when nil.
+	Now func() time.Time
 }
 
 const (
@@ -182,6 +184,7 @@ type session struct {
 	polls   uint64        // how many there were
 	mixed   bool          // one was held for a random time, see arrive
 	offset  time.Duration // its clock minus ours
+	timed   bool          // offset was measured
 	serves  []futago.FacilityID
 	served  []futago.FacilityID // before, and no more
 	problem string
@@ -287,7 +290,7 @@ func (l *List) arrive(v *visit, a futago.Agent, p futago.AgentPoll, from netip.A
 	l.findDoubles(s, serves)
 	s.agent, s.poll, s.from, s.last, s.woken = a, p, from, now, time.Time{}
 	if !old {
-		s.offset = p.Now.Sub(now)
+		s.offset, s.timed = p.Now.Sub(l.now()), true
 	}
 	l.assign(s, serves, problem)
 	s.polls++

@@ -203,7 +203,7 @@ func (v *visit) orders() (o futago.AgentOrders, left time.Duration, err error) {
 			o.Topics = append(o.Topics, futago.Topic{Number: "watch " + w.Revision, Facility: o.Facilities[0], Watch: &w})
 		}
 	}
-	o.Now, o.Managers, o.Spread = now.UTC(), l.ways, futago.Duration(time.Duration(many)*returnCost)
+	o.Now, o.Managers, o.Spread = l.now().UTC(), l.ways, futago.Duration(time.Duration(many)*returnCost)
 	next := s.next(o.Topics, now)
 	if next.IsZero() || next.After(v.end) {
 		next = v.end

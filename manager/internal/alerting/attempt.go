@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/notify"
+	managerclock "github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -56,5 +57,7 @@ func (c *clock) follow(state *alert.State) {
 	if step := next.date.Sub(c.date) - next.read.Sub(c.read); step.Abs() >= minStep {
 		state.Shift(step)
 	}
-	*c = *next
+	if *c = *next; c.date.Sub(c.env.Expiry()) > managerclock.MaxJump { // nothing expires by an unconfirmed clock
+		state.ExpireFrom = c.date.Add(expiryGrace)
+	}
 }

@@ -49,6 +49,8 @@ type Builtin struct {
 	// OpenOrder decrypts an order and lists its secrets in it. It and Conflicts are optional.
 	OpenOrder func(*futago.RunOrder)
 	Conflicts Conflicts
+	// AgentClocks is optional.
+	AgentClocks AgentClocks
 }
 
 // Run works until ctx is done.
@@ -64,6 +66,8 @@ type watch struct {
 	conflicts map[futago.FacilityID]string // as last read
 	degraded  time.Time                    // since when redundancy is not full
 	signals   []alert.Signal
+
+	wrongClocks map[alert.Subject]time.Time // since when
 }
 
 func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
@@ -99,11 +103,13 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 			checked = time.Now()
 			st := b.Status(ctx)
 			w.cluster(st, checked)
-			if err := errors.Join(w.groups(ctx, st), w.certificates(ctx)); err != nil {
+			w.clocks(st, checked)
+			if err := errors.Join(w.groups(ctx, st), w.certificates(ctx), w.agentClocks(ctx)); err != nil {
 				return err
 			}
 		}
 		w.agentConflicts()
+		w.safeMode()
 		if err := w.jobAlerts(ctx); err != nil {
 			return err
 		}

@@ -237,5 +237,9 @@ func (e *Engine) attempt(ctx context.Context, replica *task.Replica, cfg *config
 		task.Sleep(ctx, sweepInterval)
 		return alert.Attempt{Channel: d.Channel}
 	}
-	return attempt(ctx, e.courier, cfg, d)
+	var a alert.Attempt
+	if err := e.env.Guard.Recover("channel "+d.Channel, func() error { a = attempt(ctx, e.courier, cfg, d); return nil }); err != nil {
+		return alert.Attempt{Channel: d.Channel, Number: d.Number, Routine: d.Number == 0, Error: err.Error()}
+	}
+	return a
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -71,17 +72,19 @@ func (e Enforcer) on(r *task.Replica) *worker {
 	return &worker{Enforcer: e, replica: r, history: r.Store.History(private.Key{})}
 }
 
-// repeat calls work at an interval, and when the policy changes.
+// repeat calls work at an interval, when the policy changes, and when a jump of the clock is confirmed.
 func (e Enforcer) repeat(ctx context.Context, name string, interval time.Duration, work func(*worker, context.Context) error) {
 	e.Env.Loop(ctx, name, func(ctx context.Context, r *task.Replica) error {
 		if !r.AwaitRecords(ctx) {
 			return nil
 		}
 		w := e.on(r)
-		for last := (time.Time{}); ctx.Err() == nil; task.Sleep(ctx, sizeInterval) {
+		var last, lastDate time.Time
+		for ; ctx.Err() == nil; task.Sleep(ctx, sizeInterval) {
 			changed, err := w.loadPolicy(ctx)
-			if err == nil && (changed || time.Since(last) >= interval) {
-				last, err = time.Now(), work(w, ctx)
+			if date := e.Env.Expiry().Round(0); err == nil && (changed || time.Since(last) >= interval || date.Sub(lastDate) > clock.MaxJump) {
+				last, lastDate = time.Now(), date
+				err = work(w, ctx)
 			}
 			if errors.Is(err, errArchive) {
 				err = errors.Join(err, e.Alerts.Submit(ctx, alert.Input{Signals: []alert.Signal{{
@@ -143,7 +146,7 @@ func (w *worker) propose(ctx context.Context, p command.Proposal) error {
 }
 
 func (w *worker) daysAgo(days int64) time.Time {
-	return w.Env.Now().Add(-time.Duration(days) * retention.Day)
+	return w.Env.Expiry().Add(-time.Duration(days) * retention.Day)
 }
 
 // deleteEvents archives and deletes one selection.
@@ -164,14 +167,17 @@ func (w *worker) query(c *retention.Cutoffs) retention.Query {
 
 func (w *worker) expireEvents(ctx context.Context) error {
 	newest, err := w.replica.Store.NewestEvent(ctx)
-	q := w.query(w.policy.Events.Cutoffs(w.Env.Now()))
+	misdated, errClock := w.Env.Clock.Misdated(ctx, w.replica.Records())
+	q, err := w.query(w.policy.Events.Cutoffs(w.Env.Expiry())), errors.Join(err, errClock)
+	// The clock may have been set back since that review.
+	q.Younger = append(misdated, retention.Span{First: newest + 1, Last: math.MaxUint64, At: math.MaxInt64}) //nolint:gocritic // misdated is a copy
 	for q.Swept = w.swept; err == nil && q.From != 0; {
 		var sel retention.Selection
 		sel, err = w.deleteEvents(ctx, q)
 		q.From = sel.Next
 	}
 	if err == nil {
-		w.swept = retention.Swept{Cutoffs: q.Cutoffs, Below: newest}
+		w.swept = retention.Swept{Cutoffs: q.Cutoffs, Below: min(newest, q.Younger[0].First)}
 	}
 	return err
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/destination"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -34,7 +35,7 @@ type Runner struct {
 // Run works until ctx is done.
 func (r Runner) Run(ctx context.Context) { r.Env.Loop(ctx, "destinations", r.serve) }
 
-// serve runs one sender for each destination, until a destination changes.
+// serve runs one sender for each destination, until a destination or safe mode changes.
 func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 	if !replica.AwaitRecords(ctx) {
 		return nil
@@ -43,6 +44,7 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 		return err
 	}
 	view := task.WatchEach(destination.Destinations.Class, func(d record.Doc) (record.Doc, error) { return d, nil })
+	generation := r.Env.Guard.Generation()
 	docs, err := view.Get(ctx, replica)
 	if err != nil {
 		return err
@@ -67,7 +69,7 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 			return nil
 		}
 		current, err := view.Get(ctx, replica)
-		if err != nil || !slices.EqualFunc(docs, current, func(a, b record.Doc) bool { return bytes.Equal(a.Value, b.Value) }) {
+		if err != nil || generation != r.Env.Guard.Generation() || !slices.EqualFunc(docs, current, func(a, b record.Doc) bool { return bytes.Equal(a.Value, b.Value) }) {
 			return err
 		}
 	}
@@ -91,14 +93,16 @@ func (r Runner) open(ctx context.Context, replica *task.Replica, docs []record.D
 	}
 	committing := task.NewMutex()
 	for _, doc := range docs {
-		s := &sender{Runner: r, replica: replica, committing: committing}
+		s := &sender{Runner: r, replica: replica, committing: committing, object: safemode.Of(safemode.Destinations, doc)}
 		if err := json.Unmarshal(doc.Value, &s.to); err != nil {
 			return nil, err
 		}
 		if err := s.loadCursor(ctx, &b); err != nil {
 			return nil, err
 		}
-		senders = append(senders, s)
+		if !r.Env.Guard.Suspended(s.object) { // its cursor waits
+			senders = append(senders, s)
+		}
 	}
 	if len(b.Writes) > 0 {
 		err = log.Write(ctx, b)

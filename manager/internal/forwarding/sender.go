@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -35,6 +36,7 @@ type sender struct {
 	replica    *task.Replica
 	committing task.Mutex // all cursors share one sequence
 	to         destination.Destination
+	object     safemode.Object
 	cursor     destination.Cursor
 	client     *destination.Client
 	encoder    timeseries.RemoteWriter
@@ -66,7 +68,8 @@ func (s *sender) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		before, more, err := s.cursor, false, broken
 		if err == nil {
-			more, err = s.step(ctx)
+			panicked := s.Env.Guard.Work(ctx, s.object, safemode.Running, func() { more, err = s.step(ctx) })
+			err = errors.Join(err, panicked)
 		}
 		switch {
 		case ctx.Err() != nil:

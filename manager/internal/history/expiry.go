@@ -15,7 +15,7 @@ func (w *compaction) expire(ctx context.Context, limits retention.MetricLimits) 
 	backlog, err := w.dropBatches(ctx, limits.MaxMiB<<20/2)
 	for i := 0; err == nil && i < summaryBlocks; i++ {
 		head, blocks, failure := w.log.State(ctx)
-		b, found := expiredBlock(blocks, limits, backlog, w.Env.Now().UnixMilli())
+		b, found := expiredBlock(blocks, limits, backlog, w.Env.Expiry().UnixMilli())
 		switch {
 		case failure != nil:
 			return failure
@@ -85,7 +85,7 @@ func (w *compaction) dropBlock(ctx context.Context, b samples.Block) error {
 
 // pruneSeries deletes the series that ended before the oldest stored sample.
 func (w *compaction) pruneSeries(ctx context.Context, head timeseries.Head, blocks []samples.Block) error {
-	oldest := w.Env.Now().UnixMilli()
+	oldest := w.Env.Expiry().UnixMilli()
 	if head.Samples > 0 {
 		oldest = min(oldest, head.First)
 	}

@@ -126,7 +126,7 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 	for alerted := (time.Time{}); err == nil; {
 		start := time.Now()
 		if err = r.flush(ctx, a); err == nil && !r.paused.Load() {
-			err = a.appendTraps(ctx, replica, r.env.Now())
+			err = a.appendTraps(ctx, replica, r.env)
 		}
 		if a.refused != "" && time.Since(alerted) > alertInterval {
 			err = errors.Join(err, r.alerts.Submit(ctx, alert.Input{Signals: []alert.Signal{{

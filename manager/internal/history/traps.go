@@ -3,7 +3,6 @@ package history
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
@@ -19,7 +18,7 @@ const (
 )
 
 // appendTraps stores the values of new custom traps, at the time of their arrival.
-func (a *appender) appendTraps(ctx context.Context, r *task.Replica, now time.Time) error {
+func (a *appender) appendTraps(ctx context.Context, r *task.Replica, env task.Env) error {
 	for range trapPages {
 		next := r.Machine.Applied().NextEvent
 		if a.doc.Event+1 >= next {
@@ -41,11 +40,12 @@ func (a *appender) appendTraps(ctx context.Context, r *task.Replica, now time.Ti
 				if from := nodes.Trap(&page.Events[i].Trap); len(from) > 0 {
 					s.Node = from[0]
 				}
+				s.At = env.Clock.Arrival(s.At)
 				list = append(list, s)
 			}
 		}
 		if len(list) > 0 {
-			if _, err := a.append(ctx, list, now); err != nil {
+			if _, err := a.append(ctx, list, env.Now()); err != nil {
 				return err
 			}
 		}

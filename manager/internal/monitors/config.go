@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
 )
@@ -43,6 +44,7 @@ type definition struct {
 	revision string
 	err      error // why it cannot run
 	masked   sharedMask
+	object   safemode.Object
 }
 
 var agentConnection = &definition{Policy: monitoring.NewPolicy(&monitoring.Monitor{
@@ -83,13 +85,13 @@ type views struct {
 }
 
 func newViews(keys resource.Keys) views {
-	monitors := task.WatchEach(monitoring.Monitors.Class, func(doc record.Doc) (*definition, error) {
+	monitors := task.WatchObjects(safemode.Monitors, func(doc record.Doc) (*definition, error) {
 		var m monitoring.Monitor
 		if err := json.Unmarshal(doc.Value, &m); err != nil {
 			return nil, err
 		}
-		return &definition{Policy: monitoring.NewPolicy(&m), revision: resource.Revision(doc.Value), err: resource.Open(&m, keys)}, nil
-	})
+		return &definition{Policy: monitoring.NewPolicy(&m), revision: resource.Revision(doc.Value), err: resource.Open(&m, keys), object: safemode.Of(safemode.Monitors, doc)}, nil
+	}, suspended)
 	calendars := task.WatchCalendars()
 	return views{monitors, calendars, task.From(monitors, calendars, task.Nodes)}
 }

@@ -1,7 +1,6 @@
 package monitors
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -69,7 +68,7 @@ func (in *instance) stop() {
 
 func (e *Engine) start(ctx context.Context, in *instance, within time.Duration) {
 	if in.assignment == nil {
-		in.schedule = monitoring.NewSchedule(in.String(), in.policy.Interval(), within, func(due time.Time) { e.check(ctx, in, due) })
+		in.schedule = monitoring.NewSchedule(in.String(), in.policy.Interval(), within, func(due time.Time) { e.guardedCheck(ctx, in, due) })
 	}
 }
 
@@ -112,8 +111,11 @@ func (e *Engine) checker(in *instance) monitoring.Checker {
 }
 
 func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
+	if in.definition.err != nil {
+		return monitoring.Constant(in.definition.err)
+	}
 	check, err := in.definition.For(in.host)
-	if err := cmp.Or(in.definition.err, err); err != nil {
+	if err != nil {
 		return monitoring.Constant(err)
 	}
 	if check.Agent != nil {

@@ -75,10 +75,12 @@ func TestSimCalendarFollowsTheLeadersClock(t *testing.T) {
 		s.AddNodes("n1")
 		s.Set(kinds.Calendars, `{"name":"later","time_zone":"UTC","rules":[{"days":["2037-01-04"]}]}`)
 		s.Set(monitoring.Monitors, `{"name":"shop","on":"linux","every":"1s","calendar":"later","http":{"url":"http://web.test/"}}`)
-		s.StepClock(tasktest.B, tasktest.Epoch.AddDate(10, 0, 0).Sub(tasktest.Epoch))
+		decade := tasktest.Epoch.AddDate(10, 0, 0).Sub(tasktest.Epoch)
+		s.StepClock(tasktest.B, decade)
 		if time.Sleep(10 * time.Second); len(s.Alerts(alert.Query{Name: "shop"})) > 0 {
 			s.Error("the monitor ran outside its calendar")
 		}
+		s.StepClock(tasktest.A, decade) // which confirms it
 		s.Transfer()
 		awaitAlerts(s, false, "shop")
 	})

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -26,9 +27,14 @@ func compile(d record.Doc) (*eventrule.Compiled, error) {
 	return eventrule.Compile(r)
 }
 
+// omit stands in for a suspended rule.
+func omit(d record.Doc) (*eventrule.Compiled, error) {
+	return &eventrule.Compiled{Rule: eventrule.Rule{Name: d.Name, Disabled: true}, Suspended: true}, nil
+}
+
 // watchConfig compiles each rule once.
 func watchConfig() *task.View[*eventrule.Config] {
-	rules, names, calendars := task.WatchEach(eventrule.Rules.Class, compile), WatchNames(), task.WatchCalendars()
+	rules, names, calendars := task.WatchObjects(safemode.Rules, compile, omit), WatchNames(), task.WatchCalendars()
 	starts := task.Watch(func(ctx context.Context, r *task.Replica, _ map[string]eventrule.Start) (map[string]eventrule.Start, error) {
 		return eventrule.Starts(ctx, r.Records())
 	}, rules) // they are written in the same batch

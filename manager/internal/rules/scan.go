@@ -90,6 +90,7 @@ func (x *run) scanNew(ctx context.Context, last uint64) error {
 	err := x.replica.Store.Traps(ctx, x.cursor.Event+1, int(last-x.cursor.Event), func(row *store.EventRow, t *futago.Trap) error {
 		if row.ID <= last && row.Reason != futago.ReasonReplayed {
 			o := occurrence(row, t)
+			o.At = x.Env.Clock.Arrival(o.At)
 			if hits := x.set.Match(o); hits != nil {
 				matches = append(matches, match{o, hits})
 			}
@@ -126,6 +127,7 @@ func (x *run) scanRepeats(ctx context.Context, n news) error {
 	for _, span := range x.cursor.spans(n) {
 		err := x.replica.Store.Heads(ctx, span[0], int(span[1]-span[0]+1), func(row *store.EventRow) error {
 			o := occurrence(row, nil)
+			o.At = x.Env.Clock.Arrival(o.At)
 			if o.Seen = max(x.cursor.Counts[row.ID], 1); o.Count > o.Seen && row.ID <= span[1] {
 				risen = append(risen, o)
 			}

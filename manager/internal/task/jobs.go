@@ -72,7 +72,9 @@ func (j Jobs) serve(ctx context.Context, replica *Replica) error {
 				} else if !running[t.Run.Run] {
 					running[t.Run.Run] = true
 					workers.Go(func() {
-						j.perform(ctx, replica, t)
+						if j.Env.Guard.Recover("leader's jobs", func() error { j.perform(ctx, replica, t); return nil }) != nil {
+							Sleep(ctx, MaxWait)
+						}
 						done <- t
 					})
 				}

@@ -16,7 +16,7 @@ func (r *Replica) Records() record.Reader { return r.Store.Records(private.Key{}
 // AwaitRecords waits until the cluster version allows writing documents. It returns false
 // if ctx is done or the replica closes first.
 func (r *Replica) AwaitRecords(ctx context.Context) bool {
-	for r.Machine.Version(private.Key{}) < (entry.WriteRecords{}).MinVersion() {
+	for !r.writesRecords() {
 		select {
 		case <-time.After(100 * time.Millisecond):
 		case <-r.Closed:

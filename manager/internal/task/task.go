@@ -11,6 +11,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/manager/internal/clock"
+	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
 	"github.com/futago/futago/repository"
@@ -24,6 +26,8 @@ const (
 	MaxWait = 10 * time.Second
 
 	retryDelay = time.Second
+	// memberWait is MinWait for the tasks of every member, which may be stopped for days.
+	memberWait = 100 * time.Millisecond
 )
 
 // Raft is what tasks use of a raftfsm.Node, which documents the methods.
@@ -43,6 +47,8 @@ type Replica struct {
 	Metrics *timeseries.DB
 	// Closed is closed when the manager stops using the replica.
 	Closed <-chan struct{}
+	// Guard is the manager's safe mode, for views. It may be nil.
+	Guard *safemode.Guard
 	// Repository returns the nodes and scopes as of the last commit.
 	Repository func(context.Context) (*repository.Index, error)
 }
@@ -55,6 +61,9 @@ type Env struct {
 	ProposeTimeout time.Duration
 	// Replica returns the current replica, or the reason why there is none.
 	Replica func() (*Replica, error)
+	// Clock is the source of Now. It and Guard may be nil in tests.
+	Clock *clock.Clock
+	Guard *safemode.Guard
 }
 
 // Propose commits p in this manager's name. Repeating an ID has no further effect.
@@ -67,16 +76,21 @@ func (e Env) Propose(ctx context.Context, r *Replica, id command.ID, p command.P
 	return err
 }
 
-// Loop calls work with the current replica repeatedly, until ctx is done. An error is
+// Loop calls work with the current replica repeatedly, until ctx is done. An error or panic is
 // logged and delays the next call. Otherwise work itself must block while it is idle.
 func (e Env) Loop(ctx context.Context, name string, work func(context.Context, *Replica) error) {
+	e.loop(ctx, name, MinWait, work)
+}
+
+// loop is Loop with the interval at which it polls for a replica.
+func (e Env) loop(ctx context.Context, name string, poll time.Duration, work func(context.Context, *Replica) error) {
 	for ctx.Err() == nil {
 		r, err := e.Replica()
 		if err != nil {
-			Sleep(ctx, MinWait)
+			Sleep(ctx, poll)
 			continue
 		}
-		if err := work(ctx, r); err != nil && ctx.Err() == nil {
+		if err := e.Guard.Recover(name, func() error { return work(ctx, r) }); err != nil && ctx.Err() == nil {
 			e.Log.Warn("task failed, retrying", "task", name, "err", err)
 			Sleep(ctx, retryDelay)
 		}

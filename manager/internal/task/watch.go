@@ -48,10 +48,10 @@ func From(sources ...Source) (all Sources) {
 	return all
 }
 
-// Revision changes with any of the sources, and with a snapshot restore or another replica.
+// Revision changes with any of the sources, and with safe mode, a snapshot restore or another replica.
 // It costs no query. Take it before reading, so that no change is missed.
 func (s Sources) Revision(r *Replica) Revision {
-	return Revision{r, r.Machine.Revision(private.Key{}, s...)}
+	return Revision{r, r.Machine.Revision(private.Key{}, s...) + r.Guard.Generation()}
 }
 
 // View caches a value that is made from replicated state. It is safe for concurrent use,
@@ -108,9 +108,15 @@ func (v *View[T]) Last() T { return v.last.Load().value }
 // WatchEach views the documents of a class in the order of their names. It calls build only
 // for those that are new or changed.
 func WatchEach[T any](class string, build func(record.Doc) (T, error)) *View[[]T] {
+	return watchEach(class, func(*Replica, record.Doc) bool { return false }, func(_ context.Context, _ *Replica, d record.Doc, _ bool) (T, error) { return build(d) })
+}
+
+// watchEach also builds a document again when omit gives another answer for it.
+func watchEach[T any](class string, omit func(*Replica, record.Doc) bool, build func(_ context.Context, _ *Replica, _ record.Doc, omitted bool) (T, error)) *View[[]T] {
 	type version struct {
-		name string
-		sum  [sha256.Size]byte
+		name    string
+		sum     [sha256.Size]byte
+		omitted bool
 	}
 	var built map[version]T // only the view's load uses it
 	return Watch(func(ctx context.Context, r *Replica, _ []T) ([]T, error) {
@@ -120,12 +126,13 @@ func WatchEach[T any](class string, build func(record.Doc) (T, error)) *View[[]T
 		}
 		list, next := make([]T, 0, len(docs)), make(map[version]T, len(docs))
 		for _, d := range docs {
-			key := version{d.Name, sha256.Sum256(d.Value)}
+			key := version{d.Name, sha256.Sum256(d.Value), omit(r, d)}
 			v, known := built[key]
 			if !known {
-				if v, err = build(d); err != nil {
+				if v, err = build(ctx, r, d, key.omitted); err != nil {
 					return nil, fmt.Errorf("%s %q: %w", class, d.Name, err)
 				}
+				key.omitted = key.omitted || omit(r, d) // after a panic
 			}
 			list, next[key] = append(list, v), v
 		}

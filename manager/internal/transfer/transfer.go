@@ -42,7 +42,7 @@ func (s *Store) Run(ctx context.Context) {
 		if err != nil {
 			continue
 		}
-		if err := s.Prune(ctx, replica, s.env.Now().Add(-pruneGrace)); err != nil {
+		if err := s.Prune(ctx, replica, time.Now().Add(-pruneGrace)); err != nil {
 			s.env.Log.Warn("cannot prune the files of finished transfers", "err", err)
 		}
 		if err := s.catchUp(ctx, replica); err != nil && futago.CodeOf(err) != futago.CodeUnavailable {
@@ -54,7 +54,8 @@ func (s *Store) Run(ctx context.Context) {
 // Prune removes the files that no session needs, except those changed after before.
 func (s *Store) Prune(ctx context.Context, replica *task.Replica, before time.Time) error {
 	for _, run := range s.Runs() {
-		if s.Changed(run).After(before) {
+		// A file has the time of the host, which may have been far ahead.
+		if at := s.Changed(run); at.After(before) && time.Until(at) < pruneGrace {
 			continue
 		}
 		needed, err := needed(ctx, replica, run)

@@ -109,7 +109,7 @@ func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last ui
 			if row.ID <= a.state.Event || !a.hears(t) {
 				continue
 			}
-			at := time.Unix(0, row.At)
+			at := r.env.Clock.Arrival(time.Unix(0, row.At))
 			if values := a.Match(row.ID, at, t); values != nil {
 				if nodes := x.Trap(t); len(nodes) > 0 {
 					values["node"] = string(nodes[0])

@@ -16,6 +16,13 @@ func (s *Sim) Kill(id futago.MemberID) {
 	s.members[id].stop()
 }
 
+// Crash is Restart for a leader that runs out of memory, which counts towards safe mode.
+func (s *Sim) Crash(id futago.MemberID) {
+	s.Kill(id)
+	s.members[id].crash = "out of memory"
+	s.Start(id)
+}
+
 // Start starts a member, unless it is running.
 func (s *Sim) Start(id futago.MemberID) {
 	if m := s.members[id]; m.process.Load() == nil {
@@ -89,7 +96,8 @@ func (s *Sim) Disturb() {
 	faults[s.Rand.IntN(len(faults))](s.Leader().Env.Member)
 }
 
-// StepClock moves a manager's task.Env.Now by up to 290 years in all. Timers are not affected,
+// StepClock moves the clock of a manager's host by up to 290 years in all. task.Env.Now follows
+// if the manager accepts the step. Timers are not affected,
 // and neither is time.Now, which tasks may use only to measure durations.
 func (s *Sim) StepClock(id futago.MemberID, by time.Duration) {
 	s.Note("step the clock of %s by %s", id, by)

@@ -14,6 +14,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/manager/internal/clock"
+	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
@@ -49,6 +51,7 @@ type member struct {
 	log     *raft.InmemStore
 	process atomic.Pointer[process] // nil while it is down
 	disk    disk
+	crash   string // see Sim.Crash
 
 	clock    atomic.Int64 // how far it is ahead
 	cut      atomic.Bool  // from the other members
@@ -104,8 +107,15 @@ func (m *member) start() {
 	s.Must(err)
 	p.ctx, p.cancel = context.WithCancel(s.Context())
 	p.replica.Raft, p.replica.Closed = p, p.ctx.Done()
+	hostClock := clock.New(m.now, func(context.Context) clock.Reading {
+		if p.reaches(p.id.Peer()) == nil {
+			return clock.Reading{}
+		}
+		return clock.Read(s.members[p.id.Peer()].now())
+	})
+	p.replica.Guard, m.crash = safemode.Open(m.path+"."+safemode.File, m.id, m.crash, s.log.With("member", m.id)), ""
 	p.env = task.Env{
-		Member: m.id, Log: s.log.With("member", m.id), Now: m.now, ProposeTimeout: proposeTimeout,
+		Member: m.id, Log: s.log.With("member", m.id), Now: hostClock.Now, Clock: hostClock, Guard: p.replica.Guard, ProposeTimeout: proposeTimeout,
 		Replica: func() (*task.Replica, error) { return p.replica, nil },
 	}
 	_, p.link = raft.NewInmemTransportWithTimeout(raft.ServerAddress(m.id), heartbeat)
@@ -126,6 +136,9 @@ func (m *member) stop() {
 	p := m.process.Swap(nil)
 	if p == nil {
 		return
+	}
+	if err := p.env.Guard.Close(); err != nil {
+		m.sim.Error(err)
 	}
 	p.gate.Lock()
 	p.cancel()

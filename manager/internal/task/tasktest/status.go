@@ -47,6 +47,7 @@ func (p *process) status(context.Context) futago.ClusterStatus {
 		ms := futago.MemberStatus{Member: id}
 		if q := p.reaches(id); q != nil {
 			ms.Reachable, ms.Local = true, q.disk.status()
+			ms.ClockOffset = futago.Duration(q.now().Sub(p.now()))
 		} else {
 			st.Redundancy, st.Findings = futago.RedundancyNoSpare, append(st.Findings, "member "+string(id)+" does not answer")
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/manager/internal/history"
 	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/rules"
+	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
@@ -66,15 +67,15 @@ func (p *process) startTasks(ctx context.Context) *Term {
 		Keys: keys, Alerts: t.Alerts, Agents: noAgents{}, Metrics: monitors.NewMetrics(registry), Memory: func(int) {}, History: samples, Checker: p.sim.newChecker,
 	})
 	for _, run := range []func(context.Context){
-		t.Scheduler.Run, t.Monitors.Run, samples.Run, t.Alerts.Run, t.Enforcer.Run,
+		t.Scheduler.Run, t.Monitors.Run, samples.Run, t.Alerts.Run, env.Unless(safemode.Retention, t.Enforcer.Run), env.StoreClock,
 		task.Jobs{Env: env, Kinds: []func(*futago.RunOrder) task.Job{t.Monitors.Job}}.Run,
-		history.Compactor{Env: env, Recorder: samples, Forwarded: destination.Forwarded, Free: p.disk.freeBytes}.Run,
+		env.Unless(safemode.Compaction, history.Compactor{Env: env, Recorder: samples, Forwarded: destination.Forwarded, Free: p.disk.freeBytes}.Run),
 		forwarding.Runner{Env: env, Keys: keys, Alerts: t.Alerts, Dial: p.dial}.Run,
 		triggerrunner.New(env, t.Scheduler, noAgents{}.News).Run,
 		rules.Runner{Env: env, Sink: t.Alerts}.Run,
 		alerting.Builtin{Env: env, Sink: t.Alerts, Status: p.status}.Run,
 	} {
-		p.running.Go(func() { run(ctx) })
+		p.running.Go(func() { env.Lead(ctx, run) })
 	}
 	return t
 }
@@ -96,6 +97,8 @@ func (p *process) run() {
 	defer cancel()
 	defer context.AfterFunc(p.sim.tasks, cancel)()
 	if p.id != W {
+		p.running.Go(func() { p.env.ReviewClock(ctx) })
+		p.running.Go(func() { p.env.SyncSafeMode(ctx) })
 		p.running.Go(func() { alerting.WatchQuorum(ctx, p.env, p.courier(), p.path+"."+alerting.AlarmFile) })
 		p.running.Go(func() { expiry.Compact(ctx, p.env, p.replica, func() bool { return p.disk.status().LowSpace }) })
 	}

@@ -1,0 +1,106 @@
+package manager
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/manager/internal/clock"
+)
+
+// hostClock reads the clock of a member's host.
+func hostClock(ctx context.Context, m *Manager, id futago.MemberID) (time.Time, error) {
+	if id == m.node.Member {
+		return m.clock.Host(), nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	s, _ := m.session() // asking needs none
+	a := m.ask(ctx, s, id)
+	return a.hostTime(), a.err
+}
+
+// hostTime is the clock of the member's host, whichever time the member acts on.
+func (a *answer) hostTime() time.Time {
+	if a.local.HostTime.IsZero() { // an older release
+		return a.Now
+	}
+	return a.local.HostTime
+}
+
+func newClock(m *Manager, host func() time.Time) *clock.Clock {
+	return clock.New(host, func(ctx context.Context) clock.Reading {
+		for _, id := range []futago.MemberID{futago.MemberA, futago.MemberB} {
+			if id == m.node.Member {
+				continue
+			}
+			if t, err := hostClock(ctx, m, id); err == nil {
+				return clock.Read(t)
+			}
+		}
+		return clock.Reading{}
+	})
+}
+
+// ConfirmClock makes a manager's clock the log's time. It restarts managers that have stopped
+// for lack of space, because retention may be waiting for this.
+func (s service) ConfirmClock(ctx context.Context, a httpapi.Actor, id futago.MemberID) (now time.Time, _ error) {
+	if _, err := s.m.session(); err != nil || s.m.space.isLow() {
+		s.m.space.beginPurge()
+	}
+	ses, err := s.m.awaitLeader(ctx)
+	if err != nil {
+		return now, err
+	}
+	err = s.writeRecords(ctx, a, clock.Sequence, func(b *record.Batch) (err error) {
+		if now, err = hostClock(ctx, s.m, id); err != nil {
+			return futago.Errorf(futago.CodeUnavailable, "cannot read the clock of manager %s", id).Wrap(err).WithAction("see futago status")
+		}
+		b.Events = append(b.Events, record.Event{
+			Topic: "clock", Severity: futago.SeverityNotice,
+			Message: fmt.Sprintf("%s confirmed the clock of manager %s at %s", a.Name, id, now.UTC().Format(time.RFC3339)),
+		})
+		return clock.Confirm(ctx, ses.replica.Records(), b, now)
+	})
+	if err != nil {
+		return now, err
+	}
+	return now.UTC(), s.m.clock.Review(ctx, ses.replica.Records())
+}
+
+// correctReport converts an agent's times to the leader's. An entry cannot be from the
+// future, even if it was written before the agent's clock was set back.
+func correctReport(r monitoring.Report, skew time.Duration, now time.Time) {
+	for i := range r.Entries {
+		e := &r.Entries[i]
+		if e.At = e.At.Add(-skew); e.At.After(now.Add(clock.Tolerance)) {
+			e.At = now
+		}
+	}
+}
+
+// correctResult converts the times of a run's result to the leader's. A repeated result
+// gets the stored times, so that it is not taken for a second one.
+func correctResult(ctx context.Context, m *Manager, a futago.Agent, r *futago.RunResult) {
+	skew := m.agents.Skew(private.Key{}, a.ID)
+	for _, t := range []*time.Time{&r.StartedAt, &r.EndedAt} {
+		if !t.IsZero() {
+			*t = t.Add(-skew)
+		}
+	}
+	ses, err := m.session()
+	if err != nil {
+		return
+	}
+	if _, open := ses.machine.OpenRun(r.Run); open {
+		return
+	}
+	if run, err := ses.store.Run(ctx, r.Run); err == nil && run.Result != nil && r.Elapsed != 0 && run.Result.Elapsed == r.Elapsed && run.Result.Request == r.Request {
+		r.StartedAt, r.EndedAt = run.Result.StartedAt, run.Result.EndedAt
+	}
+}

@@ -1,0 +1,46 @@
+package manager
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/manager/internal/safemode"
+)
+
+// EndSafeMode resumes everything that is suspended, and names it.
+func (s service) EndSafeMode(ctx context.Context, a httpapi.Actor) (resumed []string, _ error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return nil, err
+	}
+	err = s.writeRecords(ctx, a, safemode.Sequence, func(b *record.Batch) (err error) {
+		if resumed, err = s.m.guard.End(ctx, ses.replica.Records(), b); len(resumed) > 0 {
+			b.Events = append(b.Events, record.Event{
+				Topic: "safe-mode", Severity: futago.SeverityNotice, Message: fmt.Sprintf("%s resumed %s", a.Name, strings.Join(resumed, ", ")),
+			})
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return resumed, s.m.guard.Load(ctx, ses.replica.Records())
+}
+
+// safeguardFindings names what this manager leaves out or holds back.
+func safeguardFindings(m *Manager) (list []string) {
+	for _, s := range m.guard.Suspensions() {
+		list = append(list, s.String())
+	}
+	list = append(list, slices.Sorted(maps.Values(m.guard.Panics()))...)
+	if doubt := m.clock.Doubt(m.node.Member); doubt != "" {
+		list = append(list, doubt)
+	}
+	return list
+}
