@@ -9,13 +9,14 @@ import (
 	"github.com/futago/futago/internal/resource"
 )
 
-// SessionUnit returns the definition that a job session started with.
+// SessionUnit returns the definition that a job session started with. Its secret variables stay sealed.
 func (s service) SessionUnit(ctx context.Context, id string) (futago.JobUnit, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return futago.JobUnit{}, err
 	}
 	v, err := ses.store.Session(ctx, id)
+	resource.Mask(&v.Start.Unit)
 	return v.Start.Unit, err
 }
 

@@ -1,7 +1,6 @@
 package manager_test
 
 import (
-	"errors"
 	"bytes"
 	"compress/gzip"
 	"crypto/ecdsa"
@@ -11,6 +10,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -32,6 +32,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/groups/report"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/configdir"
 	"github.com/futago/futago/internal/credential"
@@ -70,7 +71,7 @@ channels/sh {"name":"sh","command":{"run":"echo $A >&2; exit 1","env":{"A":"$S"}
 channels/mail {"name":"mail","timeout":"200ms","mail":{"servers":["$ECHO"],"security":"starttls","from":"f@x.example","to":["t@x.example"],"user":"u","password":"$S"}}
 channels/oauth {"name":"oauth","timeout":"200ms","mail":{"servers":["$ECHO"],"security":"starttls","from":"f@x.example","to":["t@x.example"],"user":"u","oauth2":{"token_url":"http://$ECHO/?key=$S","client_id":"i","client_secret":"$S","refresh_token":"$S"}}}
 channels/inbox {"name":"inbox","webhook":{"url":"http://$ECHO/inbox"}}
-routes/all {"name":"all","channels":["inbox"]}
+routes/all {"name":"all","group_wait":"1s","channels":["inbox"]}
 destinations/rw {"name":"rw","remote_write":{"url":"http://$ECHO/?token=$S","user":"u","password":"$S","headers":{"A":"$S"}}}
 destinations/ch {"name":"ch","clickhouse":{"url":"http://$ECHO/?token=$S","user":"u","password":"$S","headers":{"A":"$S"}}}`
 
@@ -324,7 +325,7 @@ func TestCredentialsInClear(t *testing.T) {
 	defer server.Close()
 	admin.do(200, "PUT", "nodes/n", `{"id":"n","platform":"other"}`)
 	doc := json.RawMessage(`{"name":"m","on":"n","every":"1s","http":{"url":"` + server.URL + `","headers":{"Authorization":"Bearer hunter2"}}}`)
-	m := s.running[admin.at].in.Load().m
+	m := s.manager(admin.at)
 	s.must(m.Store(t.Context(), access.Entry{Outcome: access.Done, Changes: []access.Change{{Object: "monitors/m", After: doc}}},
 		record.Doc{Class: "monitor", Name: "m", Value: doc},
 		record.Doc{Class: resource.ClassJobUnit, Name: "u", Value: json.RawMessage(`{"id":"u","jobs":[{"id":"j","on":"n","http":{"url":"http://a/?token=hunter2"}}]}`)},
@@ -349,4 +350,24 @@ func TestCredentialsInClear(t *testing.T) {
 	if !maps.Equal(got, map[string]bool{"Bearer hunter2": true}) {
 		t.Errorf("the server got %v", got)
 	}
+}
+
+func TestGroupHostGetsCredentials(t *testing.T) {
+	tier.Lab(t)
+	admin := newAdmin(t)
+	s := admin.s
+	admin.await("status", `"cluster_version":3`)
+	const address = "http://u:hunter2@a/?token=sample-key"
+	admin.do(200, "POST", "groups", `[{"name":"g","hosts":["a"],"resources":[{"name":"r","exec":{"start":"true"}}],"monitors":[{"name":"m","http":{"url":"`+address+`"}}]}]`)
+	c := report.New(report.Options{Dialer: s.asks(futago.MemberA), Member: futago.MemberA, Timers: s.config(futago.MemberA).Timing.Timers()})
+	defer c.Close()
+	on := futago.GroupOnHost{Group: "g", Phase: futago.GroupStopped, Monitors: []futago.CheckStatus{{Name: "m", State: futago.CheckFailing, Detail: "cannot get " + address}}}
+	s.require("the opened definition", func() error {
+		o, _, err := c.Report(t.Context(), futago.GroupReport{Host: futago.MemberA, Instance: "1", Groups: []futago.GroupOnHost{on}})
+		if err == nil && (len(o.Groups) == 0 || o.Groups[0].Group.Monitors[0].HTTP.URL != address) {
+			return fmt.Errorf("got %+v", o)
+		}
+		return err
+	})
+	admin.await("groups", "cannot get http://u:********@a/?token=********")
 }
