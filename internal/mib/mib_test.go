@@ -92,8 +92,17 @@ func TestCompile_Debian(t *testing.T) {
 func FuzzCompile(f *testing.F) {
 	f.Add(acmeRoot + "\n" + acme)
 	f.Fuzz(func(t *testing.T, text string) {
-		if _, _, err := Compile([]File{{"f", text}}, nil); err != nil && futago.CodeOf(err) != futago.CodeInvalid {
+		modules, _, err := Compile([]File{{"f", text}}, nil)
+		if err != nil && futago.CodeOf(err) != futago.CodeInvalid {
 			t.Fatal(err)
+		}
+		table := NewTable(modules)
+		for _, m := range modules {
+			for _, o := range m.Objects {
+				if !slices.Contains(table.OIDs(m.Name+"::"+o.Name), o.OID) {
+					t.Fatalf("%+v is not in the table", o)
+				}
+			}
 		}
 	})
 }
