@@ -63,6 +63,9 @@ func (s service) PutJobUnit(ctx context.Context, a httpapi.Actor, u futago.JobUn
 // SetJobUnits sets units, all or none. They may start each other.
 func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago.JobUnit) (doubts []string, _ error) {
 	err := setObjects(ctx, s, a, kinds.JobUnits, func(ctx context.Context) (sealed []futago.JobUnit, _ error) {
+		if err := checkPatterns(ctx, s, kinds.JobUnits, list, func(u *futago.JobUnit) string { return string(u.ID) }); err != nil {
+			return nil, err
+		}
 		for _, u := range list {
 			prepared, err := s.prepareUnit(ctx, a, u, list)
 			if err != nil {
@@ -97,9 +100,6 @@ func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago
 func (s service) prepareUnit(ctx context.Context, a httpapi.Actor, u futago.JobUnit, together []futago.JobUnit) (futago.JobUnit, error) {
 	stored, err := s.sealedUnit(ctx, u.ID)
 	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
-		return u, err
-	}
-	if err := kinds.JobUnits.CheckPatterns(&u, &stored); err != nil {
 		return u, err
 	}
 	if err := u.Validate(); err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
@@ -95,6 +96,23 @@ func setObjects[T any](ctx context.Context, s service, a httpapi.Actor, k *resou
 		return c, err
 	})
 	return err
+}
+
+// checkPatterns is for the kinds whose preparation compiles their patterns.
+func checkPatterns[T any](ctx context.Context, s service, k *resource.Declaration[T], list []T, nameOf func(*T) string) error {
+	c, err := s.catalog()
+	if err != nil {
+		return err
+	}
+	var used resource.PatternBudget
+	for i := range list {
+		name := nameOf(&list[i])
+		stored, _, err := k.Records().Get(ctx, c.Reader, name)
+		if err = cmp.Or(err, k.CheckPatterns(&list[i], &stored, &used)); err != nil {
+			return fmt.Errorf("%s %q: %w", k.Name, name, err)
+		}
+	}
+	return nil
 }
 
 // given is the preparation of objects that need none.

@@ -139,6 +139,9 @@ func (s service) PutTrigger(ctx context.Context, a httpapi.Actor, t futago.Trigg
 // SetTriggers sets triggers, all or none.
 func (s service) SetTriggers(ctx context.Context, a httpapi.Actor, list []futago.Trigger) ([]string, error) {
 	return nil, setObjects(ctx, s, a, kinds.Triggers, func(ctx context.Context) ([]futago.Trigger, error) {
+		if err := checkPatterns(ctx, s, kinds.Triggers, list, func(t *futago.Trigger) string { return t.Name }); err != nil {
+			return nil, err
+		}
 		w, err := s.surroundings(ctx)
 		sealed, names := slices.Clone(list), secretNamesOf(w.units)
 		for i := 0; err == nil && i < len(list); i++ {
@@ -152,14 +155,6 @@ func (s service) SetTriggers(ctx context.Context, a httpapi.Actor, list []futago
 
 // prepareTrigger seals a trigger's secrets and validates it.
 func (s service) prepareTrigger(ctx context.Context, w *surroundings, names secretNames, t *futago.Trigger) (err error) {
-	c, err := s.catalog()
-	if err != nil {
-		return err
-	}
-	stored, _, err := kinds.Triggers.Records().Get(ctx, c.Reader, t.Name)
-	if err = cmp.Or(err, kinds.Triggers.CheckPatterns(t, &stored)); err != nil {
-		return err
-	}
 	if t.Start, err = s.sealTrigger(ctx, names, *t); err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ const (
 	// noOnePass matches nothing, but hides the anchor.
 	noOnePass = "(?:)"
 
-	instructionBytes = 80 // with the slack of a growing slice
+	instructionBytes = 96 // with the slack of a growing slice
 	regexpBytes      = 512
 )
 
@@ -104,7 +104,7 @@ func Estimate(pattern string) (Cost, error) {
 	}
 	var text int64
 	p := measure(re, &text)
-	c := Cost{Steps: p.steps, Bytes: regexpBytes + int64(len(pattern)) + text + 2*p.instructions*instructionBytes}
+	c := Cost{Steps: p.steps, Bytes: regexpBytes + int64(len(pattern)) + text + p.instructions*instructionBytes}
 	// Each of two queues has a thread for each active instruction, with the positions of all groups.
 	c.Running = 2 * (20*p.instructions + p.steps*(48+16*int64(re.MaxCap()+1)))
 	if anchored(re) {

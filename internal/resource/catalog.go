@@ -160,7 +160,7 @@ func (c Catalog) KindOf(d record.Doc) Kind {
 
 func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []record.Doc, out Outcome, _ error) {
 	info, before := k.Describe(), map[string]json.RawMessage{}
-	added := 0
+	added, patterns := 0, new(PatternBudget)
 	for _, doc := range change.Set {
 		name, err := info.NameOf(doc)
 		if err != nil {
@@ -172,7 +172,7 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 		if before[name], err = c.Reader.Get(ctx, info.Class, name); err != nil {
 			return nil, out, err
 		}
-		if doc, err = c.planOne(ctx, k, doc, before[name], change); err != nil {
+		if doc, err = c.planOne(ctx, k, doc, before[name], change, patterns); err != nil {
 			return nil, out, fmt.Errorf("%s %q: %w", info.Name, name, err)
 		}
 		o, err := shown(k, name, doc)
@@ -217,14 +217,14 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 }
 
 // planOne returns an object as it will be stored.
-func (c Catalog) planOne(ctx context.Context, k Kind, doc, old json.RawMessage, change Change) (_ json.RawMessage, err error) {
+func (c Catalog) planOne(ctx context.Context, k Kind, doc, old json.RawMessage, change Change, patterns *PatternBudget) (_ json.RawMessage, err error) {
 	if len(doc) > MaxObjectBytes && !k.Describe().OwnRoutes { // those limit their request bodies
 		return nil, futago.Errorf(futago.CodeInvalid, "it has %d bytes; the limit is %d", len(doc), MaxObjectBytes)
 	}
 	if !change.allows(old) {
 		return nil, ErrPrecondition
 	}
-	if err := k.checkPatterns(doc, old); err != nil {
+	if err := k.checkPatterns(doc, old, patterns); err != nil {
 		return nil, err
 	}
 	if doc, err = k.prepare(doc, old, c.vault(k)); err != nil {

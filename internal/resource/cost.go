@@ -62,16 +62,20 @@ func (d *Declaration[T]) Cost(doc json.RawMessage) (c Cost, _ error) {
 	return c, nil
 }
 
+// PatternBudget is the memory of the new patterns in one change, which validation compiles.
+type PatternBudget int64
+
+const maxPatternMemory = 64 << 20
+
 // CheckPatterns refuses a pattern that is too costly, unless the stored object already has it.
 // Call it before anything compiles them.
-func (d *Declaration[T]) CheckPatterns(v, stored *T) error {
+func (d *Declaration[T]) CheckPatterns(v, stored *T, used *PatternBudget) error {
 	known := map[string]bool{}
 	_, before := d.survey(stored)
 	for _, p := range before {
 		known[p] = true
 	}
 	_, patterns := d.survey(v)
-	var total int64
 	for _, p := range patterns {
 		if known[p] {
 			continue
@@ -80,23 +84,21 @@ func (d *Declaration[T]) CheckPatterns(v, stored *T) error {
 			return invalid(err)
 		}
 		estimate, _ := compiled.Estimate(p)
-		if total += estimate.Bytes; total > maxPatternMemory {
-			return futago.Errorf(futago.CodeInvalid, "its patterns need more than %d MiB of memory", maxPatternMemory>>20).WithAction("use fewer or simpler ones")
+		if *used += PatternBudget(estimate.Bytes); *used > maxPatternMemory {
+			return futago.Errorf(futago.CodeInvalid, "the new patterns of this change need more than %d MiB of memory", maxPatternMemory>>20).
+				WithAction("simplify them, or set fewer objects at a time")
 		}
 	}
 	return nil
 }
 
-// maxPatternMemory limits the patterns of one object, which are compiled to validate it.
-const maxPatternMemory = 16 << 20
-
-func (d *Declaration[T]) checkPatterns(doc, stored json.RawMessage) error {
+func (d *Declaration[T]) checkPatterns(doc, stored json.RawMessage, used *PatternBudget) error {
 	v, errNew := decode[T](doc)
 	old, errOld := decode[T](stored)
 	if cmp.Or(errNew, errOld) != nil {
 		return nil //nolint:nilerr // prepare reports it
 	}
-	return d.CheckPatterns(v, old)
+	return d.CheckPatterns(v, old, used)
 }
 
 func (d *Declaration[T]) survey(v *T) (bytes int64, patterns []string) {

@@ -151,7 +151,7 @@ type Kind interface {
 	// Mask returns an object with its secrets masked, except those that only OwnRoutes know.
 	Mask(doc json.RawMessage) (json.RawMessage, error)
 
-	checkPatterns(doc, stored json.RawMessage) error
+	checkPatterns(doc, stored json.RawMessage, used *PatternBudget) error
 	counts(doc json.RawMessage, now time.Time) bool
 	prepare(doc, stored json.RawMessage, x vault) (json.RawMessage, error)
 	sealStored(doc json.RawMessage, x vault) (json.RawMessage, error)

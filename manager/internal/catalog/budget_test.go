@@ -117,6 +117,9 @@ func TestCostlyPatterns(t *testing.T) {
 	} {
 		b.refused("steps for each character", func() error { return b.setEach(k, 1, fmt.Sprintf(doc, pattern)) })
 	}
+	b.refused("patterns of this change", func() error {
+		return b.setEach(eventrule.Rules, 200, `{"name":"r#","event":{"tag":"t","pattern":"#(?:.?){1000}(?:.?){1000}"}}`)
+	})
 	b.Write(record.Configuration, func(batch *record.Batch) error { // as an earlier release did
 		return monitoring.Monitors.Records().Put(batch, "old", monitoring.Monitor{Name: "old", On: "x-web1", Include: monitoring.Pattern(pattern)})
 	})

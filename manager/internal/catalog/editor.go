@@ -5,6 +5,7 @@ package catalog
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -97,6 +98,14 @@ func stampOf(ctx context.Context, r *task.Replica) (stamp, error) {
 }
 
 func (e Editor) edit(ctx context.Context, prepare func(ctx context.Context, repeated bool) (plan, error)) error {
+	err := e.attempts(ctx, prepare)
+	if futago.CodeOf(err) == futago.CodeInternal && errors.Is(err, context.DeadlineExceeded) {
+		return futago.Errorf(futago.CodeUnavailable, "the change timed out after %s", editTimeout).WithAction("try again, with fewer objects at a time")
+	}
+	return err
+}
+
+func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, repeated bool) (plan, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, editTimeout)
 	defer cancel()
 	select {
