@@ -64,7 +64,7 @@ func decide(last *verdict, host, peer, log Reading) *verdict {
 		v.acting = last.acting // losing the peer does not make a rejected clock right
 	case within(h, log.now(), MaxJump):
 		v.acting, v.log = host, host
-	case last != nil && last.log.known() && within(log.now(), last.log.now(), Tolerance):
+	case last != nil && last.confirmed && within(log.now(), last.log.now(), Tolerance):
 		v.acting = last.acting
 	case h.After(log.now()):
 		v.acting = host // the host may have been shut down for that long

@@ -185,3 +185,15 @@ func TestSimFutureClockLeavesNoDeadline(t *testing.T) {
 		h.whole("with the clock put right")
 	})
 }
+
+func TestSimUnconfirmedClockMayBeCorrected(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		h, shutdown := newHistory(s), 40*retention.Day
+		restartAlone(s, years)
+		h.whole("years ahead")
+		s.StepClock(tasktest.A, shutdown-years)
+		if h.whole("after the correction"); s.Now().Sub(time.Now().Add(shutdown)).Abs() > time.Second {
+			s.Errorf("the leader acts on %s", s.Now())
+		}
+	})
+}
