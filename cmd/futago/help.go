@@ -23,8 +23,9 @@ var helpGroups = [][2]string{
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},
 	{"Fail over", "group lb sambamon nfsmon"},
 	{"Access", "user token role directory certificate key audit"},
-	{"Operate", "status why what-if switch maintenance drill backup backup-schedule purge"},
-	{"Repair", "diag references safe-mode clock recover restore verify seize replay"},
+	{"Operate", "status why what-if switch maintenance drill purge clock"},
+	{"Back up", "backup backup-schedule restore"},
+	{"Repair", "diag references safe-mode recover verify seize replay"},
 	{"Other", "completion version help"},
 }
 
