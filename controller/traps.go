@@ -12,6 +12,8 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/intake/forward"
 	"github.com/futago/futago/intake/stream"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -73,13 +75,16 @@ func (s *sender) leads(m futago.MemberID) {
 
 // submit implements [forward.Options.Submit].
 func (s *sender) submit(ctx context.Context, b *command.TrapBatch) forward.Pending {
+	s.mu.Lock()
+	to, client := s.leader, s.client
+	s.mu.Unlock()
+	if !client.TakesClaims(private.Key{}) {
+		b.Block = trapblock.Batch{}
+	}
 	data, err := command.Encode(b)
 	if err != nil {
 		return stream.Failed(err)
 	}
-	s.mu.Lock()
-	to, client := s.leader, s.client
-	s.mu.Unlock()
 	return &sent{client.Submit(ctx, data), s, to}
 }
 

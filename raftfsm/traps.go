@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/pairing"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -47,11 +48,19 @@ func (n *Node) SubmitBatch(b *command.TrapBatch) *stream.Future {
 	return f
 }
 
-// omitBodies shrinks the bodies that are expected to pair. From cluster version 2 on,
-// pairing needs a stub of each.
+// omitBodies shrinks the bodies that are expected to pair. Pairing needs a stub of each at
+// cluster version 2, and later its claim.
 func (n *Node) omitBodies(b *command.TrapBatch) {
+	version := n.machine.Version(private.Key{})
+	if version >= clusterversion.V3 {
+		pairing.AddClaims(b)
+		n.compactor.Compact(n.raft.CurrentTerm(), b)
+		pairing.Frame(b)
+		return
+	}
+	b.Block = trapblock.Batch{}
 	var bodies []command.Body
-	if n.machine.Version(private.Key{}) >= clusterversion.V2 {
+	if version >= clusterversion.V2 {
 		bodies = slices.Clone(b.Bodies)
 	}
 	n.compactor.Compact(n.raft.CurrentTerm(), b)

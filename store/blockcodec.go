@@ -10,6 +10,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/trapblock"
 )
 
 // A block is a version byte, one length-prefixed zstd frame for each column, and a
@@ -26,32 +27,12 @@ const (
 	blockColumns
 )
 
-const maxColumnBytes = 64 << 20
-
 var errBlock = errors.New("invalid block")
 
-var (
-	compressor = sync.OnceValues(func() (*zstd.Encoder, error) {
-		return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedBetterCompression), zstd.WithEncoderConcurrency(1),
-			zstd.WithWindowSize(blockBytes), zstd.WithEncoderCRC(false))
-	})
-	decompressor = sync.OnceValues(func() (*zstd.Decoder, error) {
-		return zstd.NewReader(nil, zstd.WithDecoderMaxMemory(maxColumnBytes))
-	})
-)
-
-// packedEvent is an event in a block. Unless recipe is keyStored, only row sets its Key.
-type packedEvent struct {
-	EventRow
-	recipe keyRecipe
-}
-
-func (p *packedEvent) row() *EventRow {
-	if p.recipe != keyStored {
-		p.Key = p.recipe.key(&p.EventRow)
-	}
-	return &p.EventRow
-}
+var compressor = sync.OnceValues(func() (*zstd.Encoder, error) {
+	return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedBetterCompression), zstd.WithEncoderConcurrency(1),
+		zstd.WithWindowSize(blockBytes), zstd.WithEncoderCRC(false))
+})
 
 func encodeBlock(events []packedEvent) ([]byte, error) {
 	var cols [blockColumns][]byte
@@ -75,7 +56,7 @@ func encodeBlock(events []packedEvent) ([]byte, error) {
 		if at < 0 {
 			cols[colKeys] = append(cols[colKeys], source...)
 		}
-		if e.recipe == keyStored {
+		if e.recipe == trapblock.KeyStored {
 			cols[colKeys] = append(cols[colKeys], e.Key[:]...)
 		}
 		put(colLengths, int64(len(e.Trap)))
@@ -115,23 +96,27 @@ func (c *column) take(n int64) (b []byte) {
 
 // blockDecoder reuses its memory, so its events are valid until it decodes the next block.
 type blockDecoder struct {
-	columns [blockColumns][]byte
-	events  []packedEvent
+	columns      [blockColumns][]byte
+	heads, traps trapblock.Frame
+	receipts     []Receipts
+	events       []packedEvent
 }
 
-func (d *blockDecoder) decode(b []byte) ([]packedEvent, error) {
+// decode reads a block, or a chunk without its receipts.
+func (d *blockDecoder) decode(b []byte) (_ []packedEvent, err error) {
 	end := len(b) - crc32.Size
-	if end < 1 || b[0] != blockVersion || crc32.Checksum(b[:end], castagnoli) != binary.LittleEndian.Uint32(b[end:]) {
+	switch {
+	case end < 1 || crc32.Checksum(b[:end], castagnoli) != binary.LittleEndian.Uint32(b[end:]):
 		return nil, errBlock
-	}
-	z, err := decompressor()
-	if err != nil {
-		return nil, err
+	case b[0] == chunkVersion:
+		return d.decodeChunk(b[1:end])
+	case b[0] != blockVersion:
+		return nil, errBlock
 	}
 	frames := column{rest: b[1:end]}
 	var cols [blockColumns]column
 	for i := range cols {
-		if d.columns[i], err = z.DecodeAll(frames.take(frames.number()), d.columns[i][:0]); err != nil || frames.bad {
+		if d.columns[i], err = trapblock.Expand(d.columns[i], frames.take(frames.number())); err != nil || frames.bad {
 			return nil, errors.Join(errBlock, err)
 		}
 		cols[i].rest = d.columns[i]
@@ -144,13 +129,13 @@ func decodeColumns(cols *[blockColumns]column, events []packedEvent) ([]packedEv
 	shape, times, keys := &cols[colShape], &cols[colTimes], &cols[colKeys]
 	events = slices.Grow(events, min(blockEvents, len(cols[colLengths].rest)))
 	var e packedEvent
-	for len(shape.rest) > 0 && len(events) < blockEvents {
+	for len(shape.rest) > 0 && len(events) < trapblock.MaxCopies {
 		e.ID += uint64(shape.number())
 		e.At += times.number()
 		e.Kind, e.Severity = futago.Kind(shape.number()), futago.Severity(shape.number())
 		rule := shape.number()
 		e.Rule, e.Window = uint32(rule>>1), rule&1 != 0
-		e.Reason, e.Replayed, e.recipe = futago.Reason(shape.number()), shape.number(), keyRecipe(shape.number())
+		e.Reason, e.Replayed, e.recipe = futago.Reason(shape.number()), shape.number(), trapblock.Recipe(shape.number())
 		e.Trap = cols[colTraps].take(cols[colLengths].number())
 		source, length := keys, shape.number()
 		if at := shape.number(); at >= 0 {
@@ -158,7 +143,7 @@ func decodeColumns(cols *[blockColumns]column, events []packedEvent) ([]packedEv
 			source.take(at)
 		}
 		var ok bool
-		if e.Source, ok = parseAddr(source.take(length)); !ok || e.recipe >= keyRecipes {
+		if e.Source, ok = parseAddr(source.take(length)); !ok || e.recipe >= trapblock.Recipes {
 			return nil, errBlock
 		}
 		for slot := range e.Count {
@@ -166,7 +151,7 @@ func decodeColumns(cols *[blockColumns]column, events []packedEvent) ([]packedEv
 			e.First[slot] = times.number() + e.At*int64(min(e.Count[slot], 1))
 			e.Last[slot] = e.First[slot] + shape.number()
 		}
-		if e.recipe == keyStored {
+		if e.recipe == trapblock.KeyStored {
 			copy(e.Key[:], keys.take(int64(len(e.Key))))
 		}
 		events = append(events, e)

@@ -11,8 +11,8 @@ import (
 	"github.com/futago/futago/store/internal/litedb"
 )
 
-// Old events are packed into compressed blocks. A block lies within one zone, all blocks
-// precede all rows of table events, and the newest event is always a row.
+// Events are rows of table events, or in compressed blocks. No row lies within a block's range
+// of IDs. A block without a span precedes all rows, and never has the newest event.
 const blocksSchema = `CREATE TABLE IF NOT EXISTS event_blocks (
   first INTEGER PRIMARY KEY, -- ID of the first event
   data  BLOB NOT NULL
@@ -35,8 +35,18 @@ func createTables(ctx context.Context, c *litedb.Conn, schema string) error {
 	return setMeta(c, "schema_sum", sum)
 }
 
-func hasBlocks(ctx context.Context, c *litedb.Conn) (bool, error) {
-	return c.One(ctx, func(litedb.Row) error { return nil }, "SELECT 1 FROM sqlite_schema WHERE name = 'event_blocks'")
+// layout says which tables for events a database has.
+type layout int64
+
+const (
+	withBlocks layout = iota + 1
+	withSpans
+)
+
+func layoutOf(ctx context.Context, c *litedb.Conn) (l layout, err error) {
+	_, err = c.One(ctx, func(r litedb.Row) error { l = layout(r.Int(0)); return nil },
+		"SELECT count(*) FROM sqlite_schema WHERE name IN ('event_blocks', 'event_spans')")
+	return l, err
 }
 
 // firstRow returns the ID below which all events are packed.
@@ -46,34 +56,87 @@ func firstRow(ctx context.Context, c *litedb.Conn) (id uint64, err error) {
 	return id, err
 }
 
-// eachBlock visits the blocks that may hold IDs of the range.
-func (w eventRange) eachBlock(ctx context.Context, c *litedb.Conn, visit func([]packedEvent) error) error {
-	if first, err := firstRow(ctx, c); err != nil || w.lo >= first {
-		return err
-	}
-	if ok, err := hasBlocks(ctx, c); err != nil || !ok {
-		return err
-	}
-	return c.Query(ctx, func(r litedb.Row) error {
-		events, err := cmp.Or(w.decoder, new(blockDecoder)).decode(r.Bytes(1))
-		if err != nil || events[0].ID != uint64(r.Int(0)) {
-			return litedb.Corrupt(c.Path(), "the block of events from %d in %s is damaged", r.Int(0), c.Path()).Wrap(err)
-		}
-		return visit(events)
-	}, `SELECT first, data FROM event_blocks
-		WHERE first BETWEEN coalesce((SELECT max(first) FROM event_blocks WHERE first <= ?1), 0) AND ?2
-		ORDER BY first `+w.order(), w.lo, w.hi)
+func damagedBlock(c *litedb.Conn, first uint64, err error) error {
+	return litedb.Corrupt(c.Path(), "the block of events from %d in %s is damaged", first, c.Path()).Wrap(err)
 }
 
-// replaceBlock replaces the block that starts at an ID, if any, with events, if any.
-func replaceBlock(c *litedb.Conn, first uint64, events []packedEvent) error {
-	if _, err := c.Exec("DELETE FROM event_blocks WHERE first = ?", first); err != nil || len(events) == 0 {
+// eachBlock visits the blocks that may hold IDs of the range.
+func (w eventRange) eachBlock(ctx context.Context, c *litedb.Conn, visit func([]packedEvent) error) error {
+	l, err := layoutOf(ctx, c)
+	if l < withBlocks {
 		return err
 	}
-	data, err := encodeBlock(events)
-	if err == nil {
-		_, err = c.Exec("INSERT INTO event_blocks (first, data) VALUES (?, ?)", events[0].ID, data)
+	const blocks = " b.first BETWEEN coalesce((SELECT max(first) FROM event_blocks WHERE first <= ?1), 0) AND ?2"
+	const rows = "coalesce((SELECT min(id) FROM events), ?2 + 1)"
+	sql := "SELECT b.first, b.data, 0, x'' FROM event_blocks b WHERE ?1 < " + rows + " AND" + blocks
+	if l == withSpans {
+		sql = `SELECT b.first, b.data, coalesce(s.last, 0), coalesce(s.receipts, x'') FROM event_blocks b LEFT JOIN event_spans s USING (first)
+			WHERE ?1 < coalesce(s.last + 1, ` + rows + ") AND" + blocks
 	}
+	return c.Query(ctx, func(r litedb.Row) error {
+		events, err := w.readBlock(uint64(r.Int(0)), uint64(r.Int(2)), r.Bytes(1), r.Bytes(3))
+		if err != nil {
+			return damagedBlock(c, uint64(r.Int(0)), err)
+		}
+		return visit(events)
+	}, sql+" ORDER BY b.first "+w.order(), w.lo, min(w.hi, math.MaxInt64-1))
+}
+
+// readBlock decodes a block, and compares it with its span unless last is 0.
+func (w eventRange) readBlock(first, last uint64, data, receipts []byte) ([]packedEvent, error) {
+	d := cmp.Or(w.decoder, new(blockDecoder))
+	decode := w.decode
+	if decode == nil {
+		decode = d.decode
+	}
+	events, err := decode(data)
+	if err != nil || events[0].ID != first || last != 0 && events[len(events)-1].ID != last {
+		return nil, cmp.Or(err, errBlock)
+	}
+	if data[0] != chunkVersion {
+		return events, nil
+	}
+	if d.receipts = parseReceipts(d.receipts, first, last, receipts); d.receipts == nil {
+		return nil, errBlock
+	}
+	for i := range events {
+		events[i].set(&d.receipts[i])
+	}
+	return events, nil
+}
+
+// unpackedRun returns how many IDs from the first on, which is in no block, are surely in none.
+func unpackedRun(ctx context.Context, c *litedb.Conn, ids []uint64) (int, error) {
+	if l, err := layoutOf(ctx, c); l < withBlocks {
+		return len(ids), err
+	}
+	lo, hi := min(ids[0], ids[len(ids)-1]), max(ids[0], ids[len(ids)-1])
+	// If the lowest is a row, only a block that begins among them can have any.
+	rows, err := c.One(ctx, func(litedb.Row) error { return nil },
+		"SELECT 1 FROM events WHERE id = ?1 AND NOT EXISTS (SELECT 1 FROM event_blocks WHERE first BETWEEN ?1 AND ?2)", lo, hi)
+	if rows {
+		return len(ids), nil
+	}
+	return 1, err
+}
+
+// replaceBlocks replaces the blocks that start at the IDs first to last with one of events, if any.
+func replaceBlocks(ctx context.Context, c *litedb.Conn, first, last uint64, events []packedEvent) error {
+	l, err := layoutOf(ctx, c)
+	exec := func(needs layout, sql string, args ...any) {
+		if err == nil && l >= needs {
+			_, err = c.Exec(sql, args...)
+		}
+	}
+	exec(withBlocks, "DELETE FROM event_blocks WHERE first BETWEEN ? AND ?", first, last)
+	exec(withSpans, "DELETE FROM event_spans WHERE first BETWEEN ? AND ?", first, last)
+	if err != nil || len(events) == 0 {
+		return err
+	}
+	var data []byte
+	data, err = encodeBlock(events)
+	exec(withBlocks, "INSERT INTO event_blocks (first, data) VALUES (?, ?)", events[0].ID, data)
+	exec(withSpans, "INSERT INTO event_spans VALUES (?, ?, 0, NULL)", events[0].ID, events[len(events)-1].ID)
 	return err
 }
 
@@ -121,7 +184,7 @@ func (b *blockCursor) flush(c *litedb.Conn) error {
 		return nil
 	}
 	b.dirty = false
-	return replaceBlock(c, b.events[0].ID, b.events)
+	return replaceBlocks(context.Background(), c, b.events[0].ID, b.events[0].ID, b.events)
 }
 
 // maintain runs a local change between two of the state machine's transactions. It does
@@ -160,7 +223,7 @@ func (h history) Pack(ctx context.Context, horizon uint64, before int64) (bool, 
 			return false, err
 		}
 		if _, err = c.Exec("DELETE FROM events WHERE id BETWEEN ? AND ?", events[0].ID, events[len(events)-1].ID); err == nil {
-			err = replaceBlock(c, events[0].ID, events)
+			err = replaceBlocks(ctx, c, events[0].ID, events[len(events)-1].ID, events)
 		}
 		if err == nil {
 			_, err = c.Exec("COMMIT")
@@ -172,49 +235,83 @@ func (h history) Pack(ctx context.Context, horizon uint64, before int64) (bool, 
 	})
 }
 
-// nextToPack returns the oldest rows if their whole zone may be packed.
+// nextToPack returns the oldest rows and loose chunks that follow each other, if their whole zone may be packed.
 func nextToPack(ctx context.Context, c *litedb.Conn, horizon uint64, before int64) (events []packedEvent, err error) {
-	raised, err1 := hasBlocks(ctx, c)
+	l, err1 := layoutOf(ctx, c)
 	first, err2 := firstRow(ctx, c)
 	newest, err3 := newestEvent(ctx, c)
-	if err := errors.Join(err1, err2, err3); err != nil || !raised || zoneEnd(first) >= min(horizon, newest) {
+	if l == withSpans {
+		var loose uint64
+		loose, err = firstLoose(ctx, c)
+		first = min(first, loose)
+	}
+	if err := errors.Join(err, err1, err2, err3); err != nil || l < withBlocks || zoneEnd(first) >= min(horizon, newest) {
 		return nil, err
 	}
 	old, err := c.One(ctx, func(litedb.Row) error { return nil }, "SELECT 1 FROM zones WHERE block = ? AND hi < ?", first>>zoneShift, before)
 	if err != nil || !old {
 		return nil, err
 	}
-	size := 0
-	err = eventRange{lo: first, hi: zoneEnd(first)}.each(ctx, c, func(e *EventRow) error {
-		events = append(events, packedEvent{*e, recipeOf(e)})
-		if size += len(e.Trap); size >= blockBytes || len(events) == blockEvents {
+	w, size := eventRange{lo: first, hi: zoneEnd(first)}, 0
+	if l == withSpans {
+		if _, err := c.One(ctx, func(r litedb.Row) error { w.hi = uint64(r.Int(0)) - 1; return nil },
+			"SELECT first FROM event_spans WHERE first BETWEEN ? AND ? AND NOT loose ORDER BY first LIMIT 1", w.lo, w.hi); err != nil {
+			return nil, err
+		}
+	}
+	add := func(list ...packedEvent) error {
+		if len(events) > 0 && len(events)+len(list) > blockEvents {
+			return litedb.ErrStop
+		}
+		events = append(events, list...)
+		for i := range list {
+			size += len(list[i].Trap)
+		}
+		if size >= blockBytes {
 			return litedb.ErrStop
 		}
 		return nil
-	})
+	}
+	err = w.merged(ctx, c, func(e *EventRow) error { return add(packedEvent{*e, recipeOf(e)}) }, func(list []packedEvent) error { return add(list...) })
 	return events, err
 }
 
 // checkBlocks compares the packed events with each other, the rows and the zone map.
 func checkBlocks(ctx context.Context, c *litedb.Conn) error {
-	rows, err := firstRow(ctx, c)
-	if err != nil {
-		return err
-	}
 	var last uint64
-	return eventsFrom(0).eachBlock(ctx, c, func(events []packedEvent) error {
+	exists := func(sql string, args ...any) (bool, error) {
+		return c.One(ctx, func(litedb.Row) error { return nil }, sql, args...)
+	}
+	blocks := 0
+	err := eventsFrom(0).eachBlock(ctx, c, func(events []packedEvent) error {
 		var summary Tx
 		for i := range events {
 			summary.touchZone(&events[i].EventRow)
 		}
-		z, ordered := summary.zones[0], events[0].ID > last
-		last = events[len(events)-1].ID
-		covered, err := c.One(ctx, func(litedb.Row) error { return nil },
-			"SELECT 1 FROM zones WHERE block = ? AND lo <= ? AND hi >= ? AND ~kinds & ? = 0 AND ~severities & ? = 0",
-			z.block, z.lo, z.hi, z.kinds, z.severities)
-		if err == nil && (!covered || !ordered || last >= rows) {
-			return litedb.Corrupt(c.Path(), "%s is damaged: block %d does not agree with the other tables", c.Path(), z.block)
+		first, ordered := events[0].ID, events[0].ID > last
+		last, blocks = events[len(events)-1].ID, blocks+1
+		overlaps, err := exists("SELECT 1 FROM events WHERE id BETWEEN ? AND ?", first, last)
+		covered := true
+		for i := 0; i < len(summary.zones) && covered && err == nil; i++ {
+			z := summary.zones[i]
+			covered, err = exists("SELECT 1 FROM zones WHERE block = ? AND lo <= ? AND hi >= ? AND ~kinds & ? = 0 AND ~severities & ? = 0",
+				z.block, z.lo, z.hi, z.kinds, z.severities)
+		}
+		if err == nil && (!covered || !ordered || overlaps) {
+			return litedb.Corrupt(c.Path(), "%s is damaged: block %d does not agree with the other tables", c.Path(), first>>zoneShift)
 		}
 		return err
 	})
+	l, err2 := layoutOf(ctx, c)
+	if err = errors.Join(err, err2); err != nil || l < withBlocks {
+		return err
+	}
+	sql := "SELECT 1 WHERE (SELECT count(*) FROM event_blocks) != ?"
+	if l == withSpans {
+		sql += " OR EXISTS (SELECT 1 FROM event_spans WHERE first NOT IN (SELECT first FROM event_blocks))"
+	}
+	if lost, err := exists(sql, blocks); err != nil || !lost {
+		return err
+	}
+	return litedb.Corrupt(c.Path(), "%s is damaged: a block of events is missing or misplaced", c.Path())
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store/internal/litedb"
 )
@@ -232,7 +233,7 @@ func TestBlock_Version1(t *testing.T) {
 	noError(t, err)
 	got, err := new(blockDecoder).decode(data)
 	noError(t, err)
-	for i, recipe := range []keyRecipe{keyRFC3164, keyRFC5424, keyRFC5424, keyStored} {
+	for i, recipe := range []trapblock.Recipe{trapblock.KeyRFC3164, trapblock.KeyRFC5424, trapblock.KeyRFC5424, trapblock.KeyStored} {
 		if want[i].recipe != recipe || !reflect.DeepEqual(*got[i].row(), want[i].EventRow) {
 			t.Errorf("got %+v, want %+v with recipe %d", got[i], want[i], recipe)
 		}

@@ -30,7 +30,7 @@ func digestTable(ctx context.Context, c *litedb.Conn, d *digester, table string)
 		return d.rows(ctx, c, "SELECT value FROM state WHERE name = '"+clusterversion.StateName+"'")
 	case "events":
 		return eventsFrom(0).each(ctx, c, func(e *EventRow) error { d.event(e); return nil })
-	case "event_blocks":
+	case "event_blocks", "event_spans":
 		return nil // hashed with events, by content
 	case "series", "sample_batches", "sample_blocks", "sample_chunks":
 		return digestSamples(ctx, c, d, table)

@@ -5,8 +5,9 @@ import (
 	"context"
 	"errors"
 	"math"
-	"slices"
+	"sync"
 
+	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -18,6 +19,8 @@ type eventRange struct {
 	filter     *Filter // optional; only its conditions on columns apply
 	// decoder is for a visitor of blocks that keeps none of them.
 	decoder *blockDecoder
+	// decode replaces the decoder's method of that name.
+	decode func([]byte) ([]packedEvent, error)
 }
 
 func eventsFrom(id uint64) eventRange { return eventRange{lo: id, hi: math.MaxInt64} }
@@ -44,26 +47,46 @@ func consistently(c *litedb.Conn, f func() error) error {
 	return err
 }
 
+// decoders keeps the memory of readers.
+var decoders = sync.Pool{New: func() any { return new(blockCursor) }}
+
 // each visits the events until visit returns an error, which may be litedb.ErrStop.
 func (w eventRange) each(ctx context.Context, c *litedb.Conn, visit func(*EventRow) error) error {
+	cursor, _ := decoders.Get().(*blockCursor)
+	defer decoders.Put(cursor)
+	w.decoder = &cursor.decoder
+	return w.merged(ctx, c, visit, func(events []packedEvent) error { return w.visitPacked(events, visit) })
+}
+
+// merged visits rows and blocks in the order of their IDs. A block may exceed the range.
+func (w eventRange) merged(ctx context.Context, c *litedb.Conn, row func(*EventRow) error, block func([]packedEvent) error) error {
 	if w.lo > math.MaxInt64 {
 		return nil
 	}
-	first, second := w.packed, w.rows
-	if w.descending {
-		first, second = second, first
+	rest, stopped := w, false
+	stop := func(err error) error {
+		stopped = errors.Is(err, litedb.ErrStop)
+		return err
 	}
 	return consistently(c, func() error {
-		stopped := false
-		err := first(ctx, c, func(e *EventRow) error {
-			err := visit(e)
-			stopped = errors.Is(err, litedb.ErrStop)
-			return err
+		err := w.eachBlock(ctx, c, func(events []packedEvent) error {
+			first, last, before := events[0].ID, events[len(events)-1].ID, rest
+			if w.descending {
+				before.lo, rest.hi = max(rest.lo, last+1), first-1
+			} else {
+				before.hi, rest.lo = min(rest.hi, first-1), max(rest.lo, last+1)
+			}
+			if err := before.rows(ctx, c, func(e *EventRow) error { return stop(row(e)) }); err != nil {
+				return err
+			} else if stopped {
+				return litedb.ErrStop
+			}
+			return stop(block(events))
 		})
 		if err != nil || stopped {
 			return err
 		}
-		return second(ctx, c, visit)
+		return rest.rows(ctx, c, row)
 	})
 }
 
@@ -82,6 +105,9 @@ func (w eventRange) limit(ctx context.Context, c *litedb.Conn, n int, visit func
 }
 
 func (w eventRange) rows(ctx context.Context, c *litedb.Conn, visit func(*EventRow) error) error {
+	if w.lo > w.hi {
+		return nil
+	}
 	columns, where, args := rowColumns, "", []any{w.lo, w.hi}
 	if w.headsOnly {
 		columns = headColumns
@@ -98,23 +124,20 @@ func (w eventRange) rows(ctx context.Context, c *litedb.Conn, visit func(*EventR
 	}, "SELECT "+columns+" FROM events WHERE id BETWEEN ? AND ?"+where+" ORDER BY id "+w.order(), args...)
 }
 
-func (w eventRange) packed(ctx context.Context, c *litedb.Conn, visit func(*EventRow) error) error {
-	w.decoder = new(blockDecoder)
-	return w.eachBlock(ctx, c, func(events []packedEvent) error {
+func (w eventRange) visitPacked(events []packedEvent, visit func(*EventRow) error) error {
+	for i := range events {
 		if w.descending {
-			slices.Reverse(events)
+			i = len(events) - 1 - i
 		}
-		for i := range events {
-			p := &events[i]
-			if p.ID < w.lo || p.ID > w.hi || w.filter != nil && !w.filter.admits(&p.EventRow) {
-				continue
-			}
-			if err := visit(p.detach(w.headsOnly)); err != nil {
-				return err
-			}
+		p := &events[i]
+		if p.ID < w.lo || p.ID > w.hi || w.filter != nil && !w.filter.passes(&p.EventRow) {
+			continue
 		}
-		return nil
-	})
+		if err := visit(p.detach(w.headsOnly)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // detach returns a copy that does not keep the whole block in memory.
@@ -124,6 +147,16 @@ func (p *packedEvent) detach(headOnly bool) *EventRow {
 		e.Trap = bytes.Clone(p.Trap)
 	}
 	return &e
+}
+
+// passes spares most packed events the cost of detach. A trap that cannot be decoded passes,
+// so that the visitor reports it.
+func (f *Filter) passes(e *EventRow) bool {
+	if ok := f.admits(e); !ok || !f.decode {
+		return ok
+	}
+	t, err := command.DecodeTrap(e.Trap)
+	return err != nil || f.accept(&t)
 }
 
 // admits is f.where for packed events.

@@ -115,7 +115,7 @@ func (tx expiryTx) DeleteEvents(ranges [][2]uint64, deleted func(futago.Key, uin
 	if err := tx.flush(); err != nil {
 		return err
 	}
-	tx.block = blockCursor{}
+	tx.block, tx.chunks, tx.lastChunk, tx.spanned = blockCursor{}, nil, nil, nil
 	ctx := context.Background()
 	span := eventRange{lo: ranges[0][0], hi: ranges[len(ranges)-1][1], headsOnly: true}
 	expire := func(e packedEvent) bool {
@@ -133,7 +133,7 @@ func (tx expiryTx) DeleteEvents(ranges [][2]uint64, deleted func(futago.Key, uin
 	for _, b := range blocks {
 		first := b[0].ID
 		if kept := slices.DeleteFunc(b, expire); len(kept) < len(b) {
-			if err := replaceBlock(tx.c, first, kept); err != nil {
+			if err := replaceBlocks(ctx, tx.c, first, first, kept); err != nil {
 				return err
 			}
 		}

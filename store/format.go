@@ -26,5 +26,10 @@ func (tx *Tx) raiseFormat(encoded []byte) error {
 			return err
 		}
 	}
+	if v >= clusterversion.V3 {
+		if err := ensureSpans(context.Background(), tx.c); err != nil {
+			return err
+		}
+	}
 	return setMeta(tx.c, "written_by", clusterversion.Release(v))
 }

@@ -121,7 +121,7 @@ func (p *Past) Excerpt(ctx context.Context, path string, first uint64) (err erro
 	for _, name := range names {
 		where := ""
 		switch name {
-		case "meta", "events", "event_blocks", "sample_batches", "sample_blocks", "sample_chunks":
+		case "meta", "events", "event_blocks", "event_spans", "sample_batches", "sample_blocks", "sample_chunks":
 			continue
 		case "series": // an excerpt has no samples, but later entries may write some
 			if err := createTables(ctx, c, samplesSchema); err != nil {
@@ -156,7 +156,9 @@ func (p *Past) Excerpt(ctx context.Context, path string, first uint64) (err erro
 // unpack copies the packed events from first on to another database, as rows.
 func (p *Past) unpack(ctx context.Context, to *litedb.Conn, first uint64) error {
 	tx := Tx{c: to}
-	err := eventsFrom(first).packed(ctx, p.c, func(e *EventRow) error { return tx.InsertEvents([]EventRow{*e}) }) //nolint:contextcheck // a bounded write
+	err := eventsFrom(first).eachBlock(ctx, p.c, func(events []packedEvent) error {
+		return eventsFrom(first).visitPacked(events, func(e *EventRow) error { return tx.InsertEvents([]EventRow{*e}) })
+	}) //nolint:contextcheck // a bounded write
 	if err != nil {
 		return err
 	}

@@ -197,21 +197,19 @@ func (s *Store) Lookup(ctx context.Context, f *Filter, ids []uint64, visit func(
 	return err
 }
 
-func (f *Filter) lookup(ctx context.Context, c *litedb.Conn, ids []uint64, visit func(*EventRow) error) error {
-	rows, err := firstRow(ctx, c)
-	var block blockCursor
+func (f *Filter) lookup(ctx context.Context, c *litedb.Conn, ids []uint64, visit func(*EventRow) error) (err error) {
+	decoder, _ := decoders.Get().(*blockCursor)
+	defer decoders.Put(decoder)
+	decoder.events = nil
 	for err == nil && len(ids) > 0 {
+		var p *packedEvent
 		n := 1
-		if ids[0] < rows {
-			var p *packedEvent
-			if p, err = block.find(ctx, c, ids[0]); p != nil && f.admits(&p.EventRow) {
-				err = visit(p.detach(false))
+		if p, err = decoder.find(ctx, c, ids[0]); p != nil && f.passes(&p.EventRow) {
+			err = visit(p.detach(false))
+		} else if p == nil && err == nil {
+			if n, err = unpackedRun(ctx, c, ids[:min(len(ids), lookupIDs)]); err == nil {
+				err = f.lookupRows(ctx, c, ids[:n], visit)
 			}
-		} else {
-			for n < min(len(ids), lookupIDs) && ids[n] >= rows {
-				n++
-			}
-			err = f.lookupRows(ctx, c, ids[:n], visit)
 		}
 		ids = ids[n:]
 	}
@@ -263,7 +261,12 @@ func (s *Store) ZoneMask(ctx context.Context, f *Filter, lo, hi uint64) (ranges 
 func newestEvent(ctx context.Context, c *litedb.Conn) (id uint64, err error) {
 	_, err = c.One(ctx, func(r litedb.Row) error { id = uint64(r.Int(0)); return nil },
 		"SELECT max(id) FROM events")
-	return id, err
+	if err != nil {
+		return 0, err
+	}
+	// Packing leaves the newest event alone, so no event is missed between the two reads.
+	spanned, err := lastSpanned(ctx, c)
+	return max(id, spanned), err
 }
 
 // NewestEvent returns the greatest id, 0 when there is no event.

@@ -45,6 +45,8 @@ type Store struct {
 
 	longReads atomic.Int32 // calls of readAlone in progress
 
+	followed followed
+
 	// mu guards everything below.
 	mu      sync.Mutex
 	gen     *generation // nil while closed or being replaced

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql/driver"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"slices"
@@ -41,6 +42,10 @@ type Tx struct {
 	arena   []byte         // for encoded columns
 	block   blockCursor
 	work    bool // runs or sessions have changed
+
+	chunks    []*chunk
+	lastChunk *chunk  // that was found
+	spanned   *uint64 // see lastSpanned; the chunks above are not included
 }
 
 // Begin starts the transaction, waiting for the one before it. Only the state
@@ -145,6 +150,12 @@ func (tx *Tx) UpdateReceipts(list []Receipts) error {
 			e.set(r)
 			continue
 		}
+		if c, err := tx.chunkOf(r.ID); err != nil {
+			return err
+		} else if c != nil {
+			*c.find(r.ID), c.dirty = *r, true
+			continue
+		}
 		if j, ok := tx.updated[r.ID]; ok {
 			tx.updates[j] = *r
 			continue
@@ -190,7 +201,7 @@ func (tx *Tx) flush() error {
 		}
 		rows = rows[n:]
 	}
-	if err := tx.flushZones(); err != nil {
+	if err := errors.Join(tx.flushChunks(), tx.flushZones()); err != nil {
 		return err
 	}
 	// In order of id, for pages are written once per transaction then.
@@ -312,12 +323,22 @@ func (tx *Tx) Rows(ids []uint64) ([]EventRow, error) {
 			out = append(out, row)
 			continue
 		}
+		c, err := tx.chunkOf(id)
+		if c != nil {
+			err = c.flush(tx)
+		}
+		if err != nil {
+			return nil, err
+		}
 		e, err := tx.storedHead(id)
 		if err != nil {
 			return nil, err
 		}
 		if e == nil {
 			continue
+		}
+		if c != nil {
+			e.set(c.find(id))
 		}
 		if j, ok := tx.updated[id]; ok {
 			e.set(&tx.updates[j])

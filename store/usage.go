@@ -33,7 +33,7 @@ func (h history) Sizes(ctx context.Context) (sizes retention.Sizes, err error) {
 			}
 			return nil
 		}, `SELECT s.tbl_name, d.pgsize FROM sqlite_schema AS s CROSS JOIN dbstat AS d
-			WHERE s.tbl_name NOT IN ('events', 'event_blocks', 'sample_chunks') AND d.name = s.name`)
+			WHERE s.tbl_name NOT IN ('events', 'event_blocks', 'event_spans', 'sample_chunks') AND d.name = s.name`)
 	})
 	return sizes, err
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/spool"
+	"github.com/futago/futago/internal/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -69,7 +70,12 @@ func (m *builder) build(b *spool.Batch) []*command.TrapBatch {
 		}
 		if e.batch != m.batch {
 			e.batch, e.index = m.batch, uint32(len(t.Bodies))
-			t.Bodies = append(t.Bodies, e.body)
+			block := &t.Block
+			if t.Bodies == nil {
+				room := min(len(m.entries)-i, len(m.todo)+1)
+				t.Bodies, block.Claims = make([]command.Body, 0, room), make([]trapblock.Claim, 0, room)
+			}
+			t.Bodies, block.Claims = append(t.Bodies, e.body), append(block.Claims, e.claim)
 		}
 		if t.Copies == nil {
 			t.Copies = make([]command.Copy, 0, len(m.entries)-i)
@@ -94,6 +100,7 @@ func (m *builder) decode(recs []futago.Received) {
 		m.revision = s.Revision
 	}
 	m.cache.timeliness = s.SNMPTimeliness
+	m.cache.begin(len(recs))
 	m.entries, m.todo = m.entries[:0], m.todo[:0]
 	for i := range recs {
 		r := &recs[i]
@@ -125,16 +132,24 @@ func (m *builder) decode(recs []futago.Received) {
 }
 
 func (m *builder) run(jobs []job, s *futago.IntakeSettings) {
-	var scratch []byte
+	var scratch, arena []byte
 	for _, j := range jobs {
 		t, key := m.decodeOne(j.r, s)
 		scratch = command.AppendTrap(scratch[:0], &t)
-		trap := make([]byte, len(scratch))
-		copy(trap, scratch)
+		if len(arena) < len(scratch) && m.cache.brief { // a kept trap would keep its whole arena
+			arena = make([]byte, max(len(scratch), min(len(scratch)*len(jobs), 32<<10)))
+		} else if len(arena) < len(scratch) {
+			arena = make([]byte, len(scratch))
+		}
+		n := copy(arena, scratch)
+		trap := arena[:n:n]
+		arena = arena[n:]
 		j.e.body = command.Body{
 			Key: key, Kind: bodyKind(j.e.kind), Source: j.r.Source.Addr().WithZone(""),
 			Severity: min(t.Severity, futago.SeverityDebug), Trap: trap,
 		}
+		j.e.claim = trapblock.ClaimOf(&t)
+		j.e.claim.Recipe = trapblock.RecipeOf(&t, j.e.body.Kind, j.e.body.Source, key)
 	}
 }
 

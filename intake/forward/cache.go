@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"hash/maphash"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -24,7 +26,8 @@ type entry struct {
 	truncated bool
 	at        int64 // arrival of the copy that was decoded
 
-	body command.Body
+	body  command.Body
+	claim trapblock.Claim
 
 	// Place in the batch being made, valid when batch is its number.
 	batch uint64
@@ -46,6 +49,11 @@ type cache struct {
 	hits        uint64
 	misses      uint64
 	timeliness  bool // whether an SNMP trap is accepted depends on its arrival
+
+	// While few messages repeat, entries last for one batch and come from slab.
+	brief      bool
+	slab       []entry
+	asked, hit int // since brief was decided
 }
 
 // entryOverhead is about what an entry takes besides its bytes.
@@ -61,6 +69,28 @@ func (c *cache) clear() {
 	c.entries = map[uint64]*entry{}
 	c.ring.prev, c.ring.next = &c.ring, &c.ring
 	c.size = 0
+}
+
+// The cache is brief after reviewAfter messages of which less than one in usefulHits was known.
+const reviewAfter, usefulHits = 16 << 10, 20
+
+// begin prepares for a batch of n messages. Keeping distinct ones would only burden the garbage collector.
+func (c *cache) begin(n int) {
+	was := c.brief
+	if c.asked >= reviewAfter {
+		c.brief, c.asked, c.hit = c.hit*usefulHits < c.asked, 0, 0
+	}
+	switch c.asked += n; {
+	case was != c.brief:
+		c.clear()
+		c.slab = nil
+	case c.brief:
+		clear(c.entries)
+		c.ring.prev, c.ring.next = &c.ring, &c.ring
+	}
+	if c.brief {
+		c.slab = slices.Grow(c.slab[:0], n)
+	}
 }
 
 // get returns the entry of a message, a new one (fresh) without body when
@@ -80,6 +110,7 @@ func (c *cache) get(r *futago.Received) (e *entry, fresh bool) {
 	if e != nil && e.kind == r.Kind && e.transport == r.Transport && e.truncated == r.Truncated && e.source == source &&
 		r.At-e.at < age && e.at-r.At < age && bytes.Equal(e.raw, r.Raw) {
 		c.hits++
+		c.hit++
 		c.unlink(e)
 		c.front(e)
 		return e, false
@@ -88,7 +119,13 @@ func (c *cache) get(r *futago.Received) (e *entry, fresh bool) {
 	if e != nil { // too old, or another message with the same hash
 		c.drop(e)
 	}
-	e = &entry{
+	if c.brief && len(c.slab) < cap(c.slab) {
+		c.slab = c.slab[:len(c.slab)+1]
+		e = &c.slab[len(c.slab)-1]
+	} else {
+		e = new(entry)
+	}
+	*e = entry{
 		hash: h, raw: r.Raw, source: source, kind: r.Kind, transport: r.Transport, truncated: r.Truncated, at: r.At,
 	}
 	c.entries[h] = e
@@ -99,7 +136,7 @@ func (c *cache) get(r *futago.Received) (e *entry, fresh bool) {
 // own is called once the body is there: the entry's message becomes a copy of
 // its own, and what is too much is dropped.
 func (c *cache) own(e *entry) {
-	if c.entries[e.hash] != e {
+	if c.brief || c.entries[e.hash] != e {
 		return // dropped within the same batch
 	}
 	e.size = int64(len(e.body.Trap)) + entryOverhead

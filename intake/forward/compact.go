@@ -150,6 +150,10 @@ func (c *Compactor) count(key futago.Key, slot int, t tally) (pairs bool) {
 		e.copies[0] -= m
 		e.copies[1] -= m
 	}
+	if e.copies == [futago.Slots]uint32{} { // keeps the map small enough for the processor's cache
+		delete(c.new, key)
+		return pairs
+	}
 	if !ok && len(c.new) >= c.limit {
 		c.new, c.old = make(map[futago.Key]balance, c.limit/4), c.new
 	}

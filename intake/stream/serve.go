@@ -28,7 +28,7 @@ func Serve(ctx context.Context, c net.Conn, accept func(frame []byte) *Future) {
 		w := bufio.NewWriter(c)
 		for f := range answers {
 			res, err := f.Wait(ctx)
-			b, jerr := json.Marshal(answer{Result: res, Error: link.ErrorOf(err)})
+			b, jerr := json.Marshal(answer{Result: res, Error: link.ErrorOf(err), Claims: true})
 			if jerr != nil || writeFrame(w, b) != nil {
 				return
 			}

@@ -27,6 +27,8 @@ const maxFrame = command.MaxTrapEncoded + 1<<20
 type answer struct {
 	Result command.BatchResult `json:"result"`
 	Error  *link.Error         `json:"error,omitempty"`
+	// Claims says that the leader reads batches with claims.
+	Claims bool `json:"claims,omitempty"`
 }
 
 // Future is a batch under way. Wait may be called once.

@@ -46,6 +46,7 @@ type occurrence struct {
 	lead          uint32 // nanoseconds, see stormLead
 	slot          uint8
 	wide          bool // see bucketOf
+	forgotten     bool // it was spent when it was saved, so all else is zero
 }
 
 type queueKey struct {
@@ -59,10 +60,13 @@ type Ledger struct {
 	saved   header
 	ring    []occurrence          // by sequence number modulo ringSize
 	queues  map[queueKey][]uint64 // unpaired occurrences by stamp, arrival and sequence number
+	single  map[queueKey]uint64   // a queue of one, as most are
+	one     [1]uint64             // see queue
 	latest  map[uint64]uint64     // by sender
 	storms  map[futago.Key]uint64 // the latest occurrence of each message in a storm
-	dirty   map[uint64]bool       // cells of the ring
-	buckets map[Bucket]bool       // caches which may have rows
+	dirty   [ringSize / cellSize]bool
+	packed  bool            // the stored cells are
+	buckets map[Bucket]bool // caches which may have rows
 }
 
 func (l *Ledger) at(seq uint64) *occurrence { return &l.ring[seq%ringSize] }
@@ -77,6 +81,9 @@ func (l *Ledger) search(queue []uint64, stamp, at int64, seq uint64) int {
 
 func (l *Ledger) index(seq uint64) {
 	o := l.at(seq)
+	if o.forgotten {
+		return
+	}
 	l.latest[o.sender] = seq
 	if int64(o.lead) > stormLead {
 		l.storms[o.identity] = seq
@@ -85,9 +92,23 @@ func (l *Ledger) index(seq uint64) {
 	}
 	if o.unpaired > 0 {
 		k := queueKey{o.identity, o.slot}
-		q := l.queues[k]
+		q := l.queue(k)
+		if len(q) == 0 {
+			l.single[k] = seq
+			return
+		}
+		delete(l.single, k)
 		l.queues[k] = slices.Insert(q, l.search(q, o.stamp, o.at, seq), seq)
 	}
+}
+
+// queue returns a queue, which is valid until the next call.
+func (l *Ledger) queue(k queueKey) []uint64 {
+	if seq, ok := l.single[k]; ok {
+		l.one[0] = seq
+		return l.one[:]
+	}
+	return l.queues[k]
 }
 
 func (l *Ledger) dequeue(seq uint64) {
@@ -95,6 +116,8 @@ func (l *Ledger) dequeue(seq uint64) {
 	k := queueKey{o.identity, o.slot}
 	q := l.queues[k]
 	switch i := l.search(q, o.stamp, o.at, seq); {
+	case len(q) == 0:
+		delete(l.single, k)
 	case len(q) == 1:
 		delete(l.queues, k)
 	case i == 0:
@@ -125,7 +148,7 @@ func (r Range) has(t int64) bool { return r.From <= t && t <= r.To }
 // Pair marks the other manager's copy as paired and returns its event, or 0 if there is none.
 func (l *Ledger) Pair(c *Copy, b Backlog) (event uint64, err error) {
 	same, near := around(c.stamp, 0), around(c.At, c.Within)
-	queue := l.queues[queueKey{c.identity, uint8(1 - c.Slot)}]
+	queue := l.queue(queueKey{c.identity, uint8(1 - c.Slot)})
 	for _, try := range [...]struct {
 		applies          bool
 		stamps, arrivals Range
@@ -211,6 +234,9 @@ func (l *Ledger) Add(c *Copy, event uint64, b Backlog) error {
 		o.lead = uint32(l.at(seq).leadAt(c.At))
 	}
 	if l.Next < ringSize {
+		if len(l.ring) == cap(l.ring) && len(l.ring) > ringSize/20 {
+			l.ring = slices.Grow(l.ring, ringSize-len(l.ring))
+		}
 		l.ring = append(l.ring, o)
 	} else if err := l.evict(l.Next-ringSize, b); err != nil {
 		return err
@@ -226,7 +252,9 @@ func (l *Ledger) Add(c *Copy, event uint64, b Backlog) error {
 
 func (l *Ledger) closeUntil(t int64) {
 	for l.Open < l.Next && l.at(l.Open).foldUntil <= t {
-		l.Open++
+		if l.Open++; l.packed && l.Open%packedSize == 0 {
+			l.touch(l.Open - 1) // most of that cell is spent now
+		}
 	}
 }
 

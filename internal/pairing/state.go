@@ -2,7 +2,6 @@ package pairing
 
 import (
 	"encoding/binary"
-	"maps"
 	"slices"
 	"strconv"
 
@@ -27,18 +26,16 @@ func cellName(n uint64) string { return stateName + "-" + strconv.FormatUint(n, 
 
 func (l *Ledger) touch(seq uint64) { l.dirty[seq%ringSize/cellSize] = true }
 
-// Save writes what has changed. An empty ledger writes nothing.
-func (l *Ledger) Save(put func(name string, value []byte) error) error {
-	for _, n := range slices.Sorted(maps.Keys(l.dirty)) {
-		b := make([]byte, 0, cellSize*occurrenceSize)
-		for i := n * cellSize; i < min((n+1)*cellSize, l.Next); i++ {
-			b = l.ring[i].append(b)
-		}
-		if err := put(cellName(n), b); err != nil {
-			return err
-		}
+// Save writes what has changed. An empty ledger writes nothing. Packed cells need cluster version 3.
+func (l *Ledger) Save(put func(name string, value []byte) error, pack bool) error {
+	save := l.saveCells
+	if pack {
+		save = l.savePacked
 	}
-	clear(l.dirty)
+	if err := save(put); err != nil {
+		return err
+	}
+	clear(l.dirty[:])
 	if l.Next == 0 || l.header == l.saved {
 		return nil
 	}
@@ -50,11 +47,27 @@ func (l *Ledger) Save(put func(name string, value []byte) error) error {
 	return put(stateName, b)
 }
 
+func (l *Ledger) saveCells(put func(name string, value []byte) error) error {
+	for n := uint64(0); n*cellSize < uint64(len(l.ring)); n++ {
+		if !l.dirty[n] {
+			continue
+		}
+		b := make([]byte, 0, cellSize*occurrenceSize)
+		for i := n * cellSize; i < min((n+1)*cellSize, l.Next); i++ {
+			b = l.ring[i].append(b)
+		}
+		if err := put(cellName(n), b); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Load reads what Save wrote.
 func Load(get func(name string) ([]byte, error)) (*Ledger, error) {
 	l := &Ledger{
-		queues: map[queueKey][]uint64{}, latest: map[uint64]uint64{}, storms: map[futago.Key]uint64{},
-		dirty: map[uint64]bool{}, buckets: map[Bucket]bool{},
+		queues: map[queueKey][]uint64{}, single: map[queueKey]uint64{}, latest: map[uint64]uint64{}, storms: map[futago.Key]uint64{},
+		buckets: map[Bucket]bool{},
 	}
 	b, err := get(stateName)
 	if err != nil || len(b) == 0 {
@@ -65,7 +78,10 @@ func Load(get func(name string) ([]byte, error)) (*Ledger, error) {
 	}
 	l.saved = l.header
 	size := min(l.Next, ringSize)
-	for n := uint64(0); n*cellSize < size; n++ {
+	if err := l.loadPacked(get, size); err != nil {
+		return nil, err
+	}
+	for n := uint64(0); !l.packed && n*cellSize < size; n++ {
 		if b, err = get(cellName(n)); err != nil {
 			return nil, err
 		}

@@ -22,6 +22,9 @@ const (
 
 func (t *TrapBatch) sizeHint() int {
 	n := 128 + len(t.Bodies)*(minBody+20) + len(t.Copies)*8
+	if len(t.Block.Claims) > 0 {
+		n += len(t.Block.Frame) + len(t.Bodies)*minClaim
+	}
 	for i := range t.Bodies {
 		n += len(t.Bodies[i].Trap)
 	}
@@ -92,7 +95,7 @@ func (t *TrapBatch) check() error {
 	return nil
 }
 
-func decodeBatch(payload []byte) (*TrapBatch, error) {
+func decodeBatch(payload []byte, version uint8) (*TrapBatch, error) {
 	r := &reader{b: payload}
 	t := &TrapBatch{}
 	t.Member = futago.MemberID(r.bytes(r.uvarint()))
@@ -122,6 +125,9 @@ func decodeBatch(payload []byte) (*TrapBatch, error) {
 		}
 		last += r.varint()
 		t.Copies[i] = Copy{Body: uint32(body), At: last}
+	}
+	if version == blockForm.version {
+		t.readBlock(r)
 	}
 	if r.bad || r.left() != 0 {
 		return nil, corrupt("a TrapBatch of the log cannot be read (near byte %d of %d)", r.pos, len(payload))

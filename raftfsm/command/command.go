@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/trapblock"
 )
 
 // Type numbers the kinds of entries.
@@ -191,6 +192,9 @@ type TrapBatch struct {
 	// Bodies are the distinct traps of the batch, each encoded by AppendTrap.
 	Bodies []Body
 	Copies []Copy
+
+	// With claims in Block, it is a payload of version 2. Only this module can set it.
+	Block trapblock.Batch `json:"-"`
 }
 
 // Body is a trap that one or more copies of the batch refer to.

@@ -155,8 +155,13 @@ func encode(f form, e Entry) ([]byte, error) {
 	var err error
 	if batch, ok := e.(*TrapBatch); ok {
 		b = make([]byte, 0, batch.sizeHint())
+		if len(batch.Block.Claims) > 0 {
+			f = blockForm
+		}
 		b = appendHeader(b, e.EntryType(), f)
-		b, err = batch.append(b)
+		if b, err = batch.append(b); err == nil && len(batch.Block.Claims) > 0 {
+			b, err = batch.appendBlock(b)
+		}
 	} else {
 		b = appendHeader(make([]byte, 0, 512), e.EntryType(), f)
 		b, err = appendJSON(b, e)
@@ -284,11 +289,14 @@ func Decode(b []byte) (Entry, error) {
 		return nil, err
 	}
 	f, ok := formOf(in.Type)
+	if in.Type == TypeTrapBatch {
+		f = blockForm
+	}
 	if !ok || in.Version > f.version || in.Version == 0 {
 		return nil, incompatible(in)
 	}
 	if in.Type == TypeTrapBatch {
-		return decodeBatch(in.Payload)
+		return decodeBatch(in.Payload, in.Version)
 	}
 	e, err := decodeJSON(in.Type, in.Payload)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
@@ -34,7 +35,7 @@ type transaction struct {
 
 	first   uint64 // id of the first new event
 	follow  bool   // somebody wants to know the updated events
-	updated map[uint64]struct{}
+	updated []uint64
 	cells   map[uint32][]byte // of the spill, written in this transaction
 	rules   []int64           // by body of the batch at hand; -1 is not known yet
 	changed []knownRun        // in their order
@@ -257,9 +258,8 @@ func (t *transaction) finish() error {
 
 func (t *transaction) change() Change {
 	c := Change{Index: t.m.applied.Index, First: t.first, Next: t.m.applied.NextEvent}
-	for id := range t.updated {
-		c.Updated = append(c.Updated, id)
-	}
+	slices.Sort(t.updated)
+	c.Updated = slices.Compact(t.updated)
 	for i := range t.changed {
 		if _, ordered := t.changed[i].Topic(); ordered {
 			c.Topics = append(c.Topics, t.changed[i].Facility)

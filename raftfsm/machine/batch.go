@@ -190,15 +190,16 @@ func (t *transaction) copy(slot int, body *command.Body, c command.Copy) (bool, 
 	m.counters.Copies++
 	g := v.Group
 	if v.New {
-		row := [1]store.EventRow{{
+		row := &m.pairer.row
+		*row = store.EventRow{
 			ID: g.ID, At: g.At, Kind: body.Kind, Severity: body.Severity, Rule: uint32(rule),
 			Window: m.judge.RuleOf(rule).Mode == futago.ModeWindow, Source: body.Source, Key: body.Key,
 			Reason: v.Reason, Count: g.Count, First: g.First, Last: g.Last, Trap: body.Trap,
-		}}
+		}
 		m.applied.NextEvent++
 		m.counters.Events++
-		m.buf = appendEvent(m.buf, &row[0])
-		return true, t.tx.InsertEvents(row[:])
+		m.buf = appendEvent(m.buf, row)
+		return true, t.insert(row, c.Body)
 	}
 	m.counters.count(v.Reason)
 	m.buf = appendCopy(m.buf, g, slot, c.At, v.Reason)
@@ -211,10 +212,7 @@ func (t *transaction) touched(id uint64) {
 	if !t.follow || id >= t.first {
 		return
 	}
-	if t.updated == nil {
-		t.updated = make(map[uint64]struct{})
-	}
-	t.updated[id] = struct{}{}
+	t.updated = append(t.updated, id)
 }
 
 func (s *Stats) count(r futago.Reason) {

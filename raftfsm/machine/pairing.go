@@ -1,29 +1,40 @@
 package machine
 
 import (
+	"encoding/binary"
 	"net/netip"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/pairing"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/dedup"
+	"github.com/futago/futago/store"
 )
 
 // cachedReceipts is how many events' receipts are kept to save reading their rows.
 const cachedReceipts = 1 << 14
 
+// decidedFrame marks a batch's frame in the running hash. Each of its events then names its place there.
+const decidedFrame = 0xfe
+
 // pairer is the deduplication state that cluster version 2 adds.
 type pairer struct {
 	*pairing.Ledger
-	receipts []dedup.Group // by ID modulo cachedReceipts
-	bodies   []pairedBody  // of the current batch
+	receipts []dedup.Group                   // by ID modulo cachedReceipts
+	bodies   []pairedBody                    // of the current batch
+	chunk    trapblock.Chunk[store.EventRow] // takes the current batch's events, if that has a frame
+	row      store.EventRow                  // saves an allocation for each event
 	backlog  pairing.Backlog
 }
 
 type pairedBody struct {
 	pairing.Message
 	complete bool
+	recipe   trapblock.Recipe
+	framed   int // its place in the batch's frame, if that has it
 }
 
 func (t *transaction) beginPairing(b *command.TrapBatch) {
@@ -32,11 +43,41 @@ func (t *transaction) beginPairing(b *command.TrapBatch) {
 		p.receipts = make([]dedup.Group, cachedReceipts)
 	}
 	p.bodies, p.backlog = p.bodies[:0], t.tx.Backlog(private.Key{})
+	block, framed := &b.Block, 0
+	var source netip.Addr
+	var node futago.FacilityID
 	for i := range b.Bodies {
 		body := &b.Bodies[i]
-		claim, complete := pairing.ClaimOf(body.Trap)
-		p.bodies = append(p.bodies, pairedBody{claim.Message(body, t.m.multihomed(body.Source)), complete})
+		if i == 0 || body.Source != source {
+			source, node = body.Source, t.m.multihomed(body.Source)
+		}
+		var claim trapblock.Claim
+		complete := len(body.Trap) > 0
+		if len(block.Claims) == 0 {
+			claim, complete = pairing.ClaimOf(body)
+		} else {
+			claim = block.Claims[i]
+		}
+		p.bodies = append(p.bodies, pairedBody{pairing.MessageOf(&claim, body, node), complete || claim.Framed, claim.Recipe, framed})
+		if claim.Framed {
+			framed++
+		}
 	}
+	if p.chunk = nil; framed > 0 {
+		p.chunk = t.tx.Chunk(private.Key{}, block.Frame, framed)
+		t.m.buf = appendBytes(append(t.m.buf, decidedFrame), block.Frame)
+	}
+}
+
+// insert stores a new event, whose trap is the body-th of the current batch.
+func (t *transaction) insert(row *store.EventRow, body uint32) error {
+	p := &t.m.pairer
+	if p.chunk == nil {
+		return t.tx.InsertEvents([]store.EventRow{*row})
+	}
+	b := &p.bodies[body]
+	t.m.buf = binary.AppendUvarint(t.m.buf, uint64(b.framed))
+	return p.chunk.Add(row, b.framed, b.recipe)
 }
 
 // multihomed returns the only node with an address, if that node has other addresses too.
@@ -64,6 +105,12 @@ func (t *transaction) receiptsOf(id uint64) (*dedup.Group, error) {
 	}
 	g := &t.m.pairer.receipts[id%cachedReceipts]
 	if g.ID != id {
+		if r, err := t.tx.ChunkReceipts(private.Key{}, id); err != nil || r != nil && r.Replayed != 0 {
+			return nil, err
+		} else if r != nil { // pairing needs no more of it
+			*g = dedup.Group{ID: id, Count: r.Count, First: r.First, Last: r.Last}
+			return g, nil
+		}
 		list, err := spill{t}.Groups([]uint64{id})
 		if len(list) == 0 {
 			return nil, err
@@ -125,5 +172,5 @@ func (t *transaction) savePairing() error {
 	p := &t.m.pairer
 	p.JudgeHorizon = t.m.judge.Horizon()
 	t.m.applied.Horizon = min(p.JudgeHorizon, p.Horizon())
-	return p.Save(t.tx.PutState)
+	return p.Save(t.tx.PutState, t.m.version >= clusterversion.V3)
 }

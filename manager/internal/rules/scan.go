@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/store"
 )
@@ -87,7 +88,7 @@ func (x *run) scanNew(ctx context.Context, last uint64) error {
 		return nil
 	}
 	var matches []match
-	err := x.replica.Store.Traps(ctx, x.cursor.Event+1, int(last-x.cursor.Event), func(row *store.EventRow, t *futago.Trap) error {
+	err := x.replica.Store.Follow(ctx, private.Key{}, x.cursor.Event+1, int(last-x.cursor.Event), func(row *store.EventRow, t *futago.Trap) error {
 		if row.ID <= last && row.Reason != futago.ReasonReplayed {
 			o := occurrence(row, t)
 			o.At = x.Env.Clock.Arrival(o.At)

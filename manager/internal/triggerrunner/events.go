@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
@@ -97,7 +98,7 @@ func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last ui
 	if err != nil {
 		return 0, nil, err
 	}
-	err = r.replica.Store.Traps(ctx, r.scanned+1, eventPage, func(row *store.EventRow, t *futago.Trap) error {
+	err = r.replica.Store.Follow(ctx, private.Key{}, r.scanned+1, eventPage, func(row *store.EventRow, t *futago.Trap) error {
 		if len(found) >= maxMatches {
 			return nil // the next scan continues here
 		}

@@ -1,0 +1,99 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/store/internal/litedb"
+)
+
+// followedBytes bounds the decoded blocks that are kept for the next follower.
+const (
+	followedBytes = 4 << 20
+	decodedEvent  = 600 // bytes, besides two copies of its trap
+)
+
+// decodedBlock is a block with its traps. Nothing in it changes once it is kept.
+type decodedBlock struct {
+	data   []byte // as stored
+	events []packedEvent
+	traps  []futago.Trap
+	size   int
+}
+
+// followed has the blocks that followers have decoded last, so that each is decoded once.
+type followed struct {
+	mu     sync.Mutex // held while decoding, which the next follower would only repeat
+	blocks []*decodedBlock
+	size   int
+}
+
+func (f *followed) get(data []byte) (_ *decodedBlock, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, b := range slices.Backward(f.blocks) {
+		if bytes.Equal(b.data, data) {
+			return b, nil
+		}
+	}
+	b := &decodedBlock{data: data}
+	b.events, err = new(blockDecoder).decode(data)
+	b.traps = make([]futago.Trap, len(b.events))
+	for i := 0; i < len(b.events) && err == nil; i++ {
+		b.traps[i], err = command.DecodeTrap(b.events[i].Trap)
+		b.size += decodedEvent + 2*len(b.events[i].Trap)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for f.blocks, f.size = append(f.blocks, b), f.size+b.size; f.size > followedBytes; f.blocks = slices.Delete(f.blocks, 0, 1) {
+		f.size -= f.blocks[0].size
+	}
+	return b, nil
+}
+
+// Follow is [Store.Traps] for those who read every new event. They share the decoded traps, and
+// must not change them. A row lacks its key, and is valid only during the visit.
+func (s *Store) Follow(ctx context.Context, _ private.Key, fromID uint64, n int, visit func(*EventRow, *futago.Trap) error) error {
+	counted := func(e *EventRow, t *futago.Trap) error {
+		if n--; n < 0 {
+			return litedb.ErrStop
+		}
+		if err := visit(e, t); err != nil || n > 0 {
+			return err
+		}
+		return litedb.ErrStop
+	}
+	cursor, _ := decoders.Get().(*blockCursor)
+	defer decoders.Put(cursor)
+	var block *decodedBlock
+	w, d := eventsFrom(fromID), &cursor.decoder
+	w.decoder, w.decode = d, func(data []byte) (_ []packedEvent, err error) {
+		if block, err = s.followed.get(data); err != nil {
+			return nil, err
+		}
+		d.events = append(d.events[:0], block.events...) // the receipts are this reader's own
+		return d.events, nil
+	}
+	return s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		return w.merged(ctx, c, func(e *EventRow) error {
+			t, err := command.DecodeTrap(e.Trap)
+			if err != nil {
+				return litedb.Corrupt(c.Path(), "event %d in %s cannot be decoded", e.ID, c.Path()).Wrap(err)
+			}
+			return counted(e, &t)
+		}, func(events []packedEvent) (err error) {
+			for i := 0; i < len(events) && err == nil; i++ {
+				if events[i].ID >= fromID {
+					err = counted(&events[i].EventRow, &block.traps[i])
+				}
+			}
+			return err
+		})
+	})
+}
