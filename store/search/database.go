@@ -2,6 +2,7 @@ package search
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
@@ -11,20 +12,25 @@ import (
 
 // formVersion changes when terms or their coding do; an index of another one
 // is built anew.
-const formVersion = 3
+const formVersion = 4
 
 const schema = `
 CREATE TABLE segs (
   seg     INTEGER PRIMARY KEY, -- number of the segment times 256, plus that of its part
   last_id INTEGER NOT NULL,
   last_at INTEGER NOT NULL,
-  last_fp INTEGER NOT NULL
+  last_fp INTEGER NOT NULL,
+  pages   INTEGER NOT NULL     -- in table words
 );
 CREATE TABLE blocks (
   seg   INTEGER NOT NULL, -- as in segs
   first BLOB    NOT NULL, -- first term
   data  BLOB    NOT NULL,
   PRIMARY KEY (seg, first)
+);
+CREATE TABLE words (
+  page INTEGER PRIMARY KEY, -- seg times 512, plus the number of the page
+  data BLOB NOT NULL
 );`
 
 // database is the index file. The writer is Run's alone.
@@ -120,7 +126,8 @@ func (d *database) dropRange(from, before uint64) error {
 				return err
 			}
 		}
-		return nil
+		_, err := d.writer.Exec("DELETE FROM words WHERE page >= ? AND page < ?", from*maxPages, min(before, math.MaxInt64/maxPages)*maxPages)
+		return err
 	})
 }
 
@@ -138,8 +145,16 @@ func (d *database) write(ctx context.Context, t *tail) error {
 		if err := t.write(&w); err != nil {
 			return err
 		}
-		_, err := d.writer.Exec("INSERT INTO segs (seg, last_id, last_at, last_fp) VALUES (?, ?, ?, ?)",
-			key, t.last.id, t.last.at, t.last.fp)
+		pages := t.words.folded()
+		for i := range pages {
+			number := key*maxPages + uint64(i)
+			data := pages[i].append(make([]byte, 0, blockBytes))
+			if _, err := d.writer.Exec("INSERT INTO words VALUES (?, ?)", number, binary.LittleEndian.AppendUint32(data, blockSum(number, data))); err != nil {
+				return err
+			}
+		}
+		_, err := d.writer.Exec("INSERT INTO segs (seg, last_id, last_at, last_fp, pages) VALUES (?, ?, ?, ?, ?)",
+			key, t.last.id, t.last.at, t.last.fp, len(pages))
 		return err
 	})
 }
@@ -180,4 +195,20 @@ func (d *database) or(ctx context.Context, c *litedb.Conn, s *set, key uint64, s
 	}
 	return c.Query(ctx, visit, "SELECT data FROM blocks WHERE seg = ? AND first > ? AND first < ? ORDER BY first",
 		key, sp.lo, sp.hi)
+}
+
+// groups returns a bit for each group of a stored part that may have the word.
+func (d *database) groups(ctx context.Context, c *litedb.Conn, key uint64, w word) (found uint64, err error) {
+	_, err = c.One(ctx, func(r litedb.Row) error {
+		data := r.Bytes(2)
+		end := max(len(data)-4, 0)
+		p, ok := parsePage(data[:end])
+		if r.Int(0) != 0 && (!ok || blockSum(uint64(r.Int(1)), data[:end]) != binary.LittleEndian.Uint32(data[end:])) {
+			return litedb.Corrupt(c.Path(), "segment %d of %s is damaged", key>>8, c.Path())
+		}
+		found = p.groups(w)
+		return nil
+	}, "SELECT s.pages, coalesce(w.page, 0), coalesce(w.data, x'') FROM segs s LEFT JOIN words w ON w.page = ?2 + ?3 % s.pages WHERE s.seg = ?1",
+		key, key*maxPages, w.page%maxPages)
+	return found, err
 }

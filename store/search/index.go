@@ -4,7 +4,8 @@
 // deleted at any time. It is neither replicated nor part of any hash.
 //
 // The index is a row of segments of 32768 events each. A segment maps terms
-// (words, host, source, origin, kind, severity) to sets of events. The newest one is in
+// (host, source, origin, kind, severity) to sets of events, and has a summary of
+// the words in each 512 of them. The newest one is in
 // memory; a full one is written once and never changed, so that nothing is
 // ever merged, and pages, which run from new to old, look at as many segments
 // as they need and no more. What the index finds is verified against the rows.
@@ -13,9 +14,9 @@ package search
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"log/slog"
 	"os"
 	"sync"
@@ -23,6 +24,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/store"
 )
 
@@ -31,9 +33,8 @@ type Options struct {
 	// Path of the index file.
 	Path  string
 	Store *store.Store
-	// Rate bounds how many events per second are indexed, default 20000, so
-	// that catching up leaves the processors to the traps coming in. While more
-	// than 10000 events a second come in, it is an eighth of that.
+	// Rate bounds how many events per second are indexed, default 500000, so
+	// that a rebuild leaves processor time to the traps coming in.
 	Rate int
 	// Budget is how long a query may take before its page comes back
 	// incomplete, default store.DefaultBudget.
@@ -70,7 +71,7 @@ type Index struct {
 }
 
 // maxTerms bounds the memory that the tail takes, to some 40 MB. A tail that
-// reaches it, of messages full of numbers, is stored as a part of its segment.
+// reaches it, of senders that make names up, is stored as a part of its segment.
 const maxTerms = 200_000
 
 // lastEvent identifies the newest event of a part, so that an index of
@@ -78,18 +79,18 @@ const maxTerms = 200_000
 type lastEvent struct {
 	id uint64
 	at int64
-	fp uint64 // from the key
+	fp uint64 // from the trap
 }
 
 func fingerprint(e *store.EventRow) lastEvent {
-	return lastEvent{id: e.ID, at: e.At, fp: binary.LittleEndian.Uint64(e.Key[:])}
+	return lastEvent{id: e.ID, at: e.At, fp: uint64(crc32.Checksum(e.Trap, castagnoli))}
 }
 
 // Open opens the index, or makes a new one when the file is missing, damaged,
 // or of an older form. It does not wait for indexing, which is Run's work.
 func Open(ctx context.Context, o Options) (*Index, error) {
 	if o.Rate <= 0 {
-		o.Rate = 20_000
+		o.Rate = 500_000
 	}
 	if o.Budget <= 0 {
 		o.Budget = store.DefaultBudget
@@ -197,49 +198,20 @@ func (x *Index) Close() error {
 // too, more slowly.
 func (x *Index) Indexed() uint64 { return x.indexed.Load() }
 
-// busyRate is how many events a second may arrive before indexing steps back to
-// an eighth of its rate: the processors belong to the traps then, and what is
-// not indexed is found all the same, more slowly.
-const busyRate = 10_000
-
-// pace is how fast to index.
-type pace struct {
-	tick   <-chan time.Time // each second
-	before uint64           // newest event at the last tick
-	busy   bool
-}
-
-// after returns how long to wait after n events.
-func (p *pace) after(n, rate int, newest uint64) time.Duration {
-	select {
-	case <-p.tick:
-		p.busy = p.before > 0 && newest > p.before+busyRate
-		p.before = newest
-	default:
-	}
-	if p.busy {
-		rate = max(rate/8, 1)
-	}
-	return time.Duration(n) * time.Second / time.Duration(rate)
-}
-
 const (
-	batch    = 512                    // events between two looks at the rate
-	coalesce = 100 * time.Millisecond // between two looks at the store
-	retry    = 10 * time.Second       // after an error
+	batch    = 4096                  // events between two looks at the rate
+	coalesce = 20 * time.Millisecond // between two looks at the store
+	retry    = 10 * time.Second      // after an error
 )
 
 // Run builds the index until ctx ends. It goes on after errors: damage makes
 // it build anew, and while there is no room it tries again.
 func (x *Index) Run(ctx context.Context) error {
 	failing := false
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	p := &pace{tick: tick.C}
 	for ctx.Err() == nil {
-		changed := x.o.Store.Changed()
+		changed, start := x.o.Store.Changed(), time.Now()
 		n, err := x.step(ctx)
-		wait := p.after(n, x.o.Rate, x.newest)
+		wait := time.Duration(n)*time.Second/time.Duration(x.o.Rate) - time.Since(start)
 		switch {
 		case ctx.Err() != nil:
 		case err == nil:
@@ -313,8 +285,7 @@ func (x *Index) step(ctx context.Context) (n int, err error) {
 	if err := x.prune(ctx); err != nil {
 		return 0, err
 	}
-	var m termMaker
-	err = x.o.Store.Traps(ctx, x.indexed.Load()+1, batch, func(e *store.EventRow, t *futago.Trap) error {
+	err = x.o.Store.Follow(ctx, private.Key{}, x.indexed.Load()+1, batch, func(e *store.EventRow, t *futago.Trap) error {
 		if seg := e.ID >> segShift; seg != x.tail.seg || len(x.tail.lists) >= x.maxTerms && x.tail.part < maxParts-1 {
 			if err := x.seal(ctx, seg); err != nil {
 				return err
@@ -322,8 +293,7 @@ func (x *Index) step(ctx context.Context) (n int, err error) {
 		}
 		x.mu.Lock()
 		defer x.mu.Unlock()
-		m.terms(e, t, func(term []byte) { x.tail.add(uint16(e.ID&segMask), term) })
-		x.tail.last = fingerprint(e)
+		x.tail.addEvent(e, t)
 		x.indexed.Store(e.ID)
 		n++
 		return nil

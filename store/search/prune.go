@@ -3,12 +3,13 @@ package search
 import (
 	"context"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/store"
 )
 
 // eventFrom identifies the first event from an ID on. Its id is 0 if there is none.
 func (x *Index) eventFrom(ctx context.Context, id uint64) (first lastEvent, err error) {
-	err = x.o.Store.Heads(ctx, id, 1, func(e *store.EventRow) error {
+	err = x.o.Store.Traps(ctx, id, 1, func(e *store.EventRow, _ *futago.Trap) error {
 		first = fingerprint(e)
 		return nil
 	})

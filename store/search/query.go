@@ -13,7 +13,7 @@ import (
 const weakBelow = 64
 
 // lookupBatch is how many candidates are verified between two looks at the budget.
-const lookupBatch = 256
+const lookupBatch = 1 << groupShift
 
 // Events answers a query with the same result as [store.Store.Events], and
 // mostly much sooner. Where the index is damaged or missing it answers
@@ -24,7 +24,7 @@ func (x *Index) Events(ctx context.Context, q futago.EventQuery) (futago.EventPa
 		return futago.EventPage{}, err
 	}
 	gs := groups(f)
-	if len(gs) == 0 {
+	if len(gs) == 0 && len(f.Text) == 0 {
 		return x.o.Store.Page(ctx, f)
 	}
 	budget, cancel := context.WithTimeout(ctx, x.o.Budget)
@@ -56,6 +56,7 @@ type walk struct {
 	x      *Index
 	f      *store.Filter
 	groups []group
+	words  []word
 	lo, hi uint64 // what is left to look at
 	page   store.Page
 	full   bool
@@ -66,7 +67,7 @@ func (x *Index) search(ctx, budget context.Context, f *store.Filter, gs []group)
 	if err != nil {
 		return store.Page{}, err
 	}
-	w := &walk{x: x, f: f, groups: gs, lo: max(f.Lo, x.oldest.Load()<<segShift), hi: min(f.Hi, newest), page: store.Page{Complete: true}}
+	w := &walk{x: x, f: f, groups: gs, words: wordsOf(f.Text), lo: max(f.Lo, x.oldest.Load()<<segShift), hi: min(f.Hi, newest), page: store.Page{Complete: true}}
 	x.files.RLock()
 	defer x.files.RUnlock()
 	if x.db == nil {
@@ -222,6 +223,12 @@ func (w *walk) segment(ctx, budget context.Context, c *litedb.Conn, seg, first, 
 
 // candidates narrows s to the events that meet all groups.
 func (w *walk) candidates(ctx context.Context, c *litedb.Conn, s *set, seg uint64) (empty bool, err error) {
+	if len(w.words) > 0 {
+		var u set
+		if err := w.x.withWords(ctx, c, &u, seg, w.words); err != nil || s.and(&u) {
+			return true, err
+		}
+	}
 	for i := range w.groups {
 		g := &w.groups[i]
 		if g.weak && s.count() < weakBelow {
@@ -261,6 +268,35 @@ func (x *Index) or(ctx context.Context, c *litedb.Conn, s *set, seg uint64, sp s
 		if err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// withWords adds the events of a segment that may have all the words to s.
+func (x *Index) withWords(ctx context.Context, c *litedb.Conn, s *set, seg uint64, words []word) error {
+	x.mu.RLock()
+	parts := uint16(0)
+	if seg < uint64(len(x.parts)) {
+		parts = x.parts[seg]
+	}
+	if x.tail.seg == seg {
+		found := ^uint64(0)
+		for _, w := range words {
+			found &= x.tail.words.groups(w)
+		}
+		s.addGroups(found)
+	}
+	x.mu.RUnlock()
+	for part := range uint64(parts) {
+		found := ^uint64(0)
+		for i := 0; i < len(words) && found != 0; i++ {
+			groups, err := x.db.groups(ctx, c, partKey(seg, part), words[i])
+			if err != nil {
+				return asIndexError(err)
+			}
+			found &= groups
+		}
+		s.addGroups(found)
 	}
 	return nil
 }

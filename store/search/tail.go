@@ -1,8 +1,12 @@
 package search
 
 import (
+	"net/netip"
 	"slices"
 	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/store"
 )
 
 // tail is the segment being built, in memory. Adding needs the write lock of
@@ -13,6 +17,38 @@ type tail struct {
 	last  lastEvent         // last event added
 	terms map[string]uint32 // term -> index into lists
 	lists []list
+	words wordFilter
+
+	// Successive events mostly have the same terms.
+	from    sender
+	current []uint32 // its lists
+	maker   termMaker
+}
+
+// sender is all that an event's terms depend on.
+type sender struct {
+	kind             futago.Kind
+	severity         futago.Severity
+	source, trapFrom netip.Addr
+	host, facility   string
+}
+
+// addEvent adds an event's terms and words.
+func (t *tail) addEvent(e *store.EventRow, trap *futago.Trap) {
+	off, from := uint16(e.ID&segMask), sender{e.Kind, e.Severity, e.Source, trap.Source.Addr(), trap.Host, ""}
+	if trap.Custom != nil {
+		from.facility = trap.Custom.FacilityID
+	}
+	if from != t.from || t.current == nil {
+		t.from, t.current = from, t.current[:0]
+		t.maker.terms(e, trap, func(term []byte) { t.current = append(t.current, t.add(off, term)) })
+	} else {
+		for _, i := range t.current {
+			t.lists[i].rest = append(t.lists[i].rest, off)
+		}
+	}
+	t.words.addTrap(off, trap)
+	t.last = fingerprint(e)
 }
 
 // list is a posting list. Most terms of a segment occur once, so that the
@@ -25,13 +61,14 @@ type list struct {
 
 func newTail(seg, part uint64) *tail { return &tail{seg: seg, part: part, terms: map[string]uint32{}} }
 
-func (t *tail) add(off uint16, term []byte) {
+// add returns the index of the term's list.
+func (t *tail) add(off uint16, term []byte) uint32 {
 	i, ok := t.terms[string(term)]
 	if !ok {
 		s := string(term)
 		t.terms[s] = uint32(len(t.lists))
 		t.lists = append(t.lists, list{term: s, first: off})
-		return
+		return uint32(len(t.lists) - 1)
 	}
 	l := &t.lists[i]
 	last := l.first
@@ -41,6 +78,7 @@ func (t *tail) add(off uint16, term []byte) {
 	if last != off { // else the event has the term twice
 		l.rest = append(l.rest, off)
 	}
+	return i
 }
 
 // or adds the events with a term in sp to s.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/store"
-	"github.com/futago/futago/store/text"
 )
 
 // Classes of terms, the first byte of each.
@@ -16,7 +15,6 @@ const (
 	classOrigin   = 'o' // see originTerm
 	classSource   = 's' // length of the address, address
 	classSeverity = 'v' // one byte
-	classWord     = 'w' // a token of package text
 )
 
 // maxTerm cuts long host names; what is found is verified against the row.
@@ -24,8 +22,7 @@ const maxTerm = 128
 
 // termMaker makes the terms of events. It is for one goroutine.
 type termMaker struct {
-	buf  []byte
-	toks []byte
+	buf []byte
 }
 
 // terms calls emit for each term of an event, some of them more than once.
@@ -44,12 +41,6 @@ func (m *termMaker) terms(e *store.EventRow, t *futago.Trap, emit func([]byte)) 
 		m.buf = originTerm(m.buf[:0], o)
 		emit(m.buf)
 	}
-	text.Fields(t, func(s string) {
-		m.toks = text.Tokens(s, m.toks, func(tok []byte) {
-			m.buf = append(append(m.buf[:0], classWord), tok...)
-			emit(m.buf)
-		})
-	})
 }
 
 func hostTerm(b []byte, host string) []byte {
@@ -154,14 +145,6 @@ func prefix(class byte, rest string) span {
 // filter wants meets them; the reverse does not hold.
 func groups(f *store.Filter) (list []group) {
 	one := func(s span) { list = append(list, group{spans: []span{s}}) }
-	for _, c := range f.Text {
-		for i, tok := range c.Tokens {
-			if c.Prefix && i == len(c.Tokens)-1 {
-				continue
-			}
-			one(exact(classWord, []byte(tok)...))
-		}
-	}
 	if f.Host != "" {
 		one(span{lo: hostTerm(nil, f.Host)})
 	}
@@ -175,11 +158,6 @@ func groups(f *store.Filter) (list []group) {
 	}
 	if f.Origins != nil && f.Origins.Hints != nil {
 		list = append(list, group{spans: hinted(f.Origins.Hints)})
-	}
-	for _, c := range f.Text {
-		if c.Prefix {
-			one(prefix(classWord, c.Tokens[len(c.Tokens)-1]))
-		}
 	}
 	if f.MaxSeverity != nil && *f.MaxSeverity < futago.SeverityDebug {
 		g := group{weak: true}

@@ -32,6 +32,12 @@ func Tokens(s string, scratch []byte, emit func(tok []byte)) []byte {
 	}
 	t := tokenizer{buf: scratch[:0], emit: emit}
 	for i := 0; i < len(s); {
+		if len(t.buf) == 0 {
+			if n := t.plainWord(s[i:]); n > 0 {
+				i += n
+				continue
+			}
+		}
 		if c := s[i]; c < utf8.RuneSelf {
 			t.ascii(c, i+1 < len(s) && digit(s[i+1]))
 			i++
@@ -101,6 +107,33 @@ func (t *tokenizer) ascii(c byte, digitNext bool) {
 	default:
 		t.end()
 	}
+}
+
+// folded has the ASCII letters and digits in lower case, and 0 for all else.
+var folded = func() (table [256]byte) {
+	for c := range byte(utf8.RuneSelf) {
+		if digit(c) || letter(c) {
+			table[c] = c | 0x20
+		}
+	}
+	return table
+}()
+
+// plainWord is the fast path for a whole ASCII word at the start of s. It returns how many
+// bytes it has consumed, or 0 if the word needs a closer look.
+func (t *tokenizer) plainWord(s string) int {
+	buf, n := t.buf, 0
+	for ; n < min(len(s), MaxToken+1) && folded[s[n]] != 0; n++ {
+		buf = append(buf, folded[s[n]])
+	}
+	if n > MaxToken || n < len(s) && (s[n] >= utf8.RuneSelf || s[n] == '.' && n > 0) {
+		return 0
+	}
+	if n > 0 {
+		t.emit(buf)
+	}
+	t.buf = buf[:0]
+	return min(n+1, len(s))
 }
 
 // word prepares buf for the next character of a word.

@@ -1,0 +1,210 @@
+package search
+
+import (
+	"encoding/binary"
+	"hash/maphash"
+	"math/bits"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/store/text"
+)
+
+// The words of a segment are summarised in 64 Bloom filters, one for each group of 512
+// events. The filters are interleaved: a row has one bit of each, so the rows of a word
+// yield all groups at once. A word's rows lie in one page, which is all that a query reads.
+const (
+	groupShift = segShift - 6
+	pageRows   = 448 // a stored page fits one block of terms
+	wordRows   = 6
+	// A filter is built in maxPages, which are folded in half while under maxFill of their bits are set.
+	maxPages = 512
+	maxFill  = 0.42
+)
+
+// Words are also added by their beginnings of these lengths, and CJK pairs by their first character.
+const shortPrefix, longPrefix = 4, 8
+
+type page [pageRows]uint64
+
+// wordFilter is the summary of a segment. Its number of pages is a power of two.
+type wordFilter struct {
+	pages []page
+	// seen has the hashes of texts that the current group is known to have.
+	seen         [1 << 12]uint64
+	fresh, token []byte
+}
+
+const (
+	fnvOffset, fnvPrime = 14695981039346656037, 1099511628211
+	prefixMark          = 0x9e3779b97f4a7c15
+)
+
+var seenSeed = maphash.MakeSeed()
+
+// first reports whether a group may lack a text so far. A part of a message also yields its addresses.
+func (f *wordFilter) first(group uint64, s string, part uint64) bool {
+	h := maphash.String(seenSeed, s)
+	slot, mark := &f.seen[h>>32%uint64(len(f.seen))], h+2*group+part
+	first := *slot != mark
+	*slot = mark
+	return first
+}
+
+// addTrap adds the words of the event with an offset. No token spans a space, and most of what
+// lies between spaces is in the group already.
+func (f *wordFilter) addTrap(off uint16, t *futago.Trap) {
+	group := uint64(off >> groupShift)
+	f.fresh = f.fresh[:0]
+	for part := range strings.SplitSeq(t.Message, " ") {
+		if f.first(group, part, 1) {
+			f.fresh = append(append(f.fresh, part...), ' ')
+		}
+	}
+	rest := *t
+	rest.Message = string(f.fresh)
+	text.Fields(&rest, func(s string) {
+		if s != "" && f.first(group, s, 0) {
+			f.token = text.Tokens(s, f.token, func(token []byte) { f.add(group, token) })
+		}
+	})
+}
+
+func (f *wordFilter) add(group uint64, token []byte) {
+	f.set(group, hashOf(token))
+	for _, n := range prefixLengths(token) {
+		if n > 0 {
+			f.set(group, hashOf(token[:n])^prefixMark)
+		}
+	}
+}
+
+// prefixLengths returns the lengths by which a token is found, the longest first; 0 for none.
+func prefixLengths(token []byte) [2]int {
+	if r, n := utf8.DecodeRune(token); text.CJK(r) {
+		return [2]int{n}
+	}
+	switch {
+	case len(token) >= longPrefix:
+		return [2]int{longPrefix, shortPrefix}
+	case len(token) >= shortPrefix:
+		return [2]int{shortPrefix}
+	}
+	return [2]int{}
+}
+
+func hashOf(b []byte) uint64 {
+	h := uint64(fnvOffset)
+	for _, c := range b {
+		h = (h ^ uint64(c)) * fnvPrime
+	}
+	return h
+}
+
+// word is where a filter has a token.
+type word struct {
+	page uint64 // modulo the number of pages
+	rows uint64 // see row
+}
+
+func wordOf(h uint64) word {
+	mix := func(h uint64) uint64 { // the finaliser of SplitMix64
+		h = (h ^ h>>30) * 0xbf58476d1ce4e5b9
+		h = (h ^ h>>27) * 0x94d049bb133111eb
+		return h ^ h>>31
+	}
+	h = mix(h)
+	return word{h, mix(h)}
+}
+
+// nextRow takes the next row out of the word.
+func (w *word) nextRow() (row uint64) {
+	row, w.rows = bits.Mul64(w.rows, pageRows)
+	return row
+}
+
+func (f *wordFilter) set(group, h uint64) {
+	if f.pages == nil {
+		f.pages = make([]page, maxPages)
+	}
+	w := wordOf(h)
+	p := &f.pages[w.page%maxPages]
+	for range wordRows {
+		p[w.nextRow()] |= 1 << group
+	}
+}
+
+// groups returns a bit for each group that may have the word.
+func (p *page) groups(w word) uint64 {
+	found := ^uint64(0)
+	for range wordRows {
+		found &= p[w.nextRow()]
+	}
+	return found
+}
+
+func (f *wordFilter) groups(w word) uint64 {
+	if f.pages == nil {
+		return 0
+	}
+	return f.pages[w.page%maxPages].groups(w)
+}
+
+// folded returns the smallest form in which no group's filter is too full on average.
+func (f *wordFilter) folded() []page {
+	pages, used := f.pages, uint64(0)
+	for len(pages) > 1 {
+		half, ones := make([]page, len(pages)/2), 0
+		for i := range half {
+			for k := range half[i] {
+				row := pages[i][k] | pages[i+len(half)][k]
+				half[i][k], ones, used = row, ones+bits.OnesCount64(row), used|row
+			}
+		}
+		if float64(ones) > maxFill*float64(len(half)*pageRows*bits.OnesCount64(used)) {
+			break
+		}
+		pages = half
+	}
+	return pages
+}
+
+func (p *page) append(b []byte) []byte {
+	for _, row := range p {
+		b = binary.LittleEndian.AppendUint64(b, row)
+	}
+	return b
+}
+
+func parsePage(b []byte) (p page, ok bool) {
+	if len(b) != 8*pageRows {
+		return p, false
+	}
+	for i := range p {
+		p[i] = binary.LittleEndian.Uint64(b[8*i:])
+	}
+	return p, true
+}
+
+// wordsOf returns the words that an event must have to match a query.
+func wordsOf(q text.Query) (list []word) {
+	for _, c := range q {
+		for i, token := range c.Tokens {
+			if b := []byte(token); !c.Prefix || i < len(c.Tokens)-1 {
+				list = append(list, wordOf(hashOf(b)))
+			} else if n := prefixLengths(b)[0]; n > 0 {
+				list = append(list, wordOf(hashOf(b[:n])^prefixMark))
+			}
+		}
+	}
+	return list
+}
+
+// addGroups adds the events of the groups whose bits are set.
+func (s *set) addGroups(groups uint64) {
+	for ; groups != 0; groups &= groups - 1 {
+		first := bits.TrailingZeros64(groups) << groupShift
+		s.addRange(first, first+1<<groupShift-1)
+	}
+}
