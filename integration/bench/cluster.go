@@ -106,7 +106,7 @@ func (n *node) writeConfig(o *options) error {
 	c.APIListen, c.ClusterListen = n.host+":17700", n.host+":17701"
 	c.Controller.Listen, c.Controller.User = n.host+":17704", ""
 	c.MinFree = 1 << 30
-	c.Syslog.UDP, c.Syslog.TCP, c.Syslog.TLS = fmt.Sprintf("%s:%d", n.host, syslogPort), "", ""
+	c.Syslog.UDP, c.Syslog.TCP, c.Syslog.TLS = fmt.Sprintf("%s:%d", n.host, syslogPort), fmt.Sprintf("%s:%d", n.host, syslogPort), ""
 	c.SNMPTrap.UDP = fmt.Sprintf("%s:%d", n.host, snmpPort)
 	c.CustomTrap.HTTP, c.CustomTrap.HTTPS = "", ""
 	if o.configure != nil {
@@ -200,7 +200,8 @@ func (c *testCluster) targets() []generate.Target {
 	for i, n := range c.nodes {
 		a := netip.MustParseAddr(n.host)
 		out[i] = generate.Target{
-			Member: n.member, SyslogUDP: netip.AddrPortFrom(a, syslogPort), SNMP: netip.AddrPortFrom(a, snmpPort),
+			Member: n.member, SyslogUDP: netip.AddrPortFrom(a, syslogPort), SyslogTCP: netip.AddrPortFrom(a, syslogPort),
+			SNMP: netip.AddrPortFrom(a, snmpPort),
 		}
 	}
 	return out

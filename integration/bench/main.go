@@ -98,6 +98,8 @@ func runMember(ctx context.Context, file, addr string) error {
 		return err
 	}
 	if end == nil { // started by the bench: it is the controller, and starts itself again
+		go func() { _ = http.ListenAndServe(strings.Replace(addr, ":16060", ":16061", 1), nil) }() //nolint:gosec // as below
+		memlimit.Set(memlimit.Controller)
 		c, err := controller.New(ctx, controller.Options{Config: cfg, Logger: log, Args: []string{"-member", file, "-pprof", addr}})
 		if err != nil {
 			return err
@@ -130,10 +132,7 @@ func run(ctx context.Context, o *options) error {
 			r, err := runWrites(ctx, o)
 			return errors.Join(err, saveAny(ctx, o, "writes", r, len(r) > 0))
 		}},
-		{"peer", func(ctx context.Context, o *options) error {
-			r, err := runPeer(ctx, o)
-			return errors.Join(err, saveAny(ctx, o, "peer", r, err == nil))
-		}},
+		{"peer", suitePeer},
 		{"etcd", suiteEtcd},
 		{"idle", suiteIdle},
 		{"history", suiteHistory},
@@ -233,23 +232,25 @@ func suiteHistory(ctx context.Context, o *options) error {
 
 // profileAll fetches the profiles of both managers while a load runs.
 func (c *testCluster) profileAll(ctx context.Context, dir string, l load) {
-	_ = os.MkdirAll(dir, 0o755)
+	_ = os.MkdirAll(filepath.Join(dir, "controller"), 0o755)
 	time.Sleep(2 * time.Second)
 	done := make(chan struct{})
 	for _, n := range c.nodes {
-		go func() {
-			n.profile(ctx, dir, l)
-			done <- struct{}{}
-		}()
+		for port, name := range map[string]string{"16060": l.Name, "16061": "controller/" + l.Name} {
+			go func() {
+				n.profile(ctx, filepath.Join(dir, name), port, l)
+				done <- struct{}{}
+			}()
+		}
 	}
-	for range c.nodes {
+	for range 2 * len(c.nodes) {
 		<-done
 	}
 }
 
-func (n *node) profile(ctx context.Context, dir string, l load) {
+func (n *node) profile(ctx context.Context, prefix, port string, l load) {
 	for _, p := range []string{fmt.Sprintf("profile?seconds=%d", max(1, int(l.seconds)-4)), "allocs", "heap"} {
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+n.host+":16060/debug/pprof/"+p, nil)
+		req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+n.host+":"+port+"/debug/pprof/"+p, nil)
 		if err != nil {
 			continue
 		}
@@ -258,7 +259,7 @@ func (n *node) profile(ctx context.Context, dir string, l load) {
 			continue
 		}
 		kind, _, _ := strings.Cut(p, "?")
-		if f, err := os.Create(filepath.Join(dir, fmt.Sprintf("%s-%s.%s", l.Name, n.member, kind))); err == nil {
+		if f, err := os.Create(fmt.Sprintf("%s-%s.%s", prefix, n.member, kind)); err == nil {
 			_, _ = f.ReadFrom(res.Body)
 			f.Close()
 		}

@@ -18,98 +18,17 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/generate"
-	"github.com/futago/futago/integration/report"
 )
-
-// peerResult is what rsyslog made of the same traps, written into PostgreSQL
-// with a synchronous standby.
-type peerResult struct {
-	Name    string  `json:"name"`
-	Offered float64 `json:"offered_per_second"`
-	Sent    int     `json:"sent"`
-	Stored  int64   `json:"stored"`
-	Seconds float64 `json:"seconds"` // to the last row stored
-	Rate    float64 `json:"stored_per_second"`
-	Drops   int64   `json:"kernel_drops"`
-	CutOff  bool    `json:"cut_off"` // the bench did not wait for the rest
-	Load    float64 `json:"load_average_before"`
-	CPU     float64 `json:"cpu_seconds"` // of rsyslog and both PostgreSQL
-}
-
-// peerReport compares both.
-type peerReport struct {
-	Skipped string        `json:"skipped,omitempty"`
-	Peers   []*peerResult `json:"peers,omitempty"`
-	Futago  *loadResult   `json:"futago,omitempty"`
-	// Ratio is this product's rate, both managers, over the best of the peers';
-	// RatioDefault over that of rsyslog as it is configured by default.
-	Ratio        float64 `json:"ratio"`
-	RatioDefault float64 `json:"ratio_default"`
-}
 
 // The peer's load and how long it may take to store it.
 const (
-	peerRate     = 30_000
-	peerSeconds  = 15
+	peerMessages = 300_000
 	peerPatience = 45 * time.Second
 	peerHost     = "127.0.0.24"
 	peerPort     = 15514
 	pgPrimary    = "15432"
 	pgStandby    = "15433"
 )
-
-// runPeer sends one load to rsyslog, in two configurations, and to this product.
-func runPeer(ctx context.Context, o *options) (*peerReport, error) {
-	r := &peerReport{}
-	bin, err := findPostgres()
-	if err != nil {
-		r.Skipped = err.Error()
-		return r, nil
-	}
-	// Not below the build directory: the user postgres must reach it.
-	root, err := os.MkdirTemp("", "futago-bench-pg-")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(root)
-	pg := &postgres{bin: bin, root: root}
-	defer pg.stop()
-	if err := pg.start(ctx); err != nil {
-		r.Skipped = fmt.Sprintf("PostgreSQL did not start: %v", err)
-		return r, nil
-	}
-	for i, p := range []struct{ name, action string }{
-		{"rsyslog, ompgsql as it is by default", ""},
-		{"rsyslog, ompgsql with a queue and batches of 2,048", `queue.type="LinkedList" queue.size="2000000" queue.dequeueBatchSize="2048" queue.workerThreads="1"`},
-		{"the same with 4 workers", `queue.type="LinkedList" queue.size="2000000" queue.dequeueBatchSize="2048" queue.workerThreads="4" queue.workerThreadMinimumMessages="2048"`},
-	} {
-		res, err := pg.measure(ctx, p.name, p.action, uint32(100+i))
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", p.name, err)
-		}
-		r.Peers = append(r.Peers, res)
-	}
-	pg.stop()
-	c, err := newCluster(ctx, o, filepath.Join(o.dir, "cluster"))
-	if err != nil {
-		return nil, err
-	}
-	defer c.stop()
-	l := load{Name: "futago", flavour: generate.SyslogBSD, rate: peerRate, seconds: peerSeconds, port: syslogPort}
-	if r.Futago, err = c.runLoad(ctx, l, 200); err != nil {
-		return nil, err
-	}
-	c.stop()
-	if err := c.audit(ctx, []*loadResult{r.Futago}); err != nil {
-		return nil, err
-	}
-	best := 0.0
-	for _, p := range r.Peers {
-		best = max(best, p.Rate)
-	}
-	r.Ratio, r.RatioDefault = r.Futago.Committed/best, r.Futago.Committed/r.Peers[0].Rate
-	return r, nil
-}
 
 // findPostgres looks for what the Debian packages postgresql-15 and
 // rsyslog-pgsql bring.
@@ -245,7 +164,7 @@ func (p *postgres) stop() {
 }
 
 // measure sends the load to one rsyslog and counts what is in the table.
-func (p *postgres) measure(ctx context.Context, name, action string, run uint32) (*peerResult, error) {
+func (p *postgres) measure(ctx context.Context, action string, run uint32) (*cost, error) {
 	script, err := os.ReadFile("/usr/share/dbconfig-common/data/rsyslog-pgsql/install/pgsql")
 	if err != nil {
 		return nil, err
@@ -255,9 +174,9 @@ func (p *postgres) measure(ctx context.Context, name, action string, run uint32)
 	}
 	conf := filepath.Join(p.root, "rsyslog.conf")
 	text := fmt.Sprintf(`global(workDirectory="%s" net.enableDNS="off")
-module(load="imudp")
+module(load="imtcp")
 module(load="ompgsql")
-input(type="imudp" address="%s" port="%d" rcvbufSize="32m")
+input(type="imtcp" address="%s" port="%d")
 action(type="ompgsql" server="127.0.0.1" port="%s" db="Syslog" user="postgres" pass="x" %s)
 `, p.root, peerHost, peerPort, pgPrimary, action)
 	if err := os.WriteFile(conf, []byte(text), 0o644); err != nil { //nolint:gosec // no secret in it
@@ -269,45 +188,42 @@ action(type="ompgsql" server="127.0.0.1" port="%s" db="Syslog" user="postgres" p
 	}
 	defer daemon.stop(syscall.SIGKILL)
 	time.Sleep(time.Second) // rsyslog says to nobody when it listens
-	r := &peerResult{Name: name, Load: report.LoadAverage()}
-	drops, used := udpDrops(peerHost, peerPort), p.cpu()+cpu(daemon.cmd.Process.Pid)
-	addr := netip.AddrPortFrom(netip.MustParseAddr(peerHost), peerPort)
+	pid := daemon.cmd.Process.Pid
+	used, wrote := p.cpu()+cpu(pid), p.written()+written(pid)
 	start := time.Now()
-	sent, err := generate.Blast{
-		Flavour: generate.SyslogBSD, Targets: []generate.Target{{Member: futago.MemberA, SyslogUDP: addr}},
-		Run: run, Rate: peerRate, Count: peerRate * peerSeconds, Duration: 2 * peerSeconds * time.Second, Host: "bench",
-	}.Send(ctx)
+	sent, err := send(ctx, generate.Blast{
+		Flavour: generate.SyslogBSDStream, Run: run, Count: peerMessages, Host: "bench",
+		Targets: []generate.Target{{Member: futago.MemberA, SyslogTCP: netip.AddrPortFrom(netip.MustParseAddr(peerHost), peerPort)}},
+	})
 	if err != nil {
 		return nil, err
 	}
-	r.Sent, r.Offered = sent.Occurrences, sent.Rate()
-	moved, last := time.Now(), start
-	for {
-		s, err := p.sql(ctx, "Syslog", "SELECT count(*) FROM SystemEvents")
-		if err != nil {
+	for stored := ""; stored != strconv.Itoa(sent.Occurrences); {
+		if time.Sleep(200 * time.Millisecond); time.Since(sent.Last) > peerPatience {
+			return nil, fmt.Errorf("%s of %d messages were stored after %s", stored, sent.Occurrences, peerPatience)
+		}
+		if stored, err = p.sql(ctx, "Syslog", "SELECT count(*) FROM SystemEvents"); err != nil {
 			return nil, err
 		}
-		n, err := strconv.ParseInt(s, 10, 64)
-		if err != nil {
-			return nil, err
-		}
-		if n > r.Stored {
-			r.Stored, moved, last = n, time.Now(), time.Now()
-		}
-		r.Drops = udpDrops(peerHost, peerPort) - drops
-		if r.Stored+r.Drops >= int64(r.Sent) || time.Since(moved) > 3*time.Second {
-			break
-		}
-		if time.Since(sent.Last) > peerPatience {
-			r.CutOff = true
-			break
-		}
-		time.Sleep(200 * time.Millisecond)
 	}
-	r.CPU = (p.cpu() + cpu(daemon.cmd.Process.Pid) - used).Seconds()
-	r.Seconds = last.Sub(start).Seconds()
-	r.Rate = float64(r.Stored) / r.Seconds
-	return r, nil
+	n := float64(sent.Occurrences)
+	r := &cost{
+		Rate: n / time.Since(start).Seconds(), CPU: float64((p.cpu() + cpu(pid) - used).Microseconds()) / n,
+		Written: float64(p.written()+written(pid)-wrote) / n,
+	}
+	size, err := p.sql(ctx, "Syslog", "SELECT pg_total_relation_size('SystemEvents')")
+	if err == nil {
+		r.Stored, err = strconv.ParseFloat(size, 64)
+	}
+	r.Stored /= n
+	return r, err
+}
+
+func (p *postgres) written() (sum int64) {
+	for _, q := range p.processes {
+		sum += treeWritten(q.cmd.Process.Pid)
+	}
+	return sum
 }
 
 // cpu is the processor time of both servers and of their children.

@@ -150,32 +150,3 @@ func renderHistory(b *bytes.Buffer, o *options) error {
 	b.WriteString("\n")
 	return nil
 }
-
-func renderPeer(b *bytes.Buffer, o *options) error {
-	s, err := report.Read[*peerReport](o.out, "peer")
-	if err != nil || s == nil {
-		return err
-	}
-	b.WriteString(s.Heading("Beside rsyslog and PostgreSQL with a synchronous standby"))
-	r := s.Results
-	if r.Skipped != "" {
-		fmt.Fprintf(b, "SKIPPED: %s\n\n", r.Skipped)
-		return nil
-	}
-	b.WriteString("| | offered /s | sent | stored | kernel drops | stored /s | load before |\n|---|---|---|---|---|---|---|\n")
-	for _, p := range r.Peers {
-		name := p.Name
-		if p.CutOff {
-			name += fmt.Sprintf(" (cut off %.0f s after the last trap)", peerPatience.Seconds())
-		}
-		fmt.Fprintf(b, "| %s | %.0f | %d | %d | %d | %.0f | %.1f |\n", name, p.Offered, p.Sent, p.Stored, p.Drops, p.Rate, p.Load)
-	}
-	drops := int64(0)
-	for _, m := range r.Futago.Members {
-		drops += m.Drops
-	}
-	fmt.Fprintf(b, "| Futago, to both managers, on both | %.0f | %d | %d | %d | %.0f | %.1f |\n\n",
-		r.Futago.Offered, r.Futago.Sent, uint64(r.Futago.Sent)-r.Futago.Missing, drops, r.Futago.Committed, r.Futago.Load)
-	fmt.Fprintf(b, "Ratio: %.1f times the best of the peer's, %.1f times its default.\n\n", r.Ratio, r.RatioDefault)
-	return nil
-}

@@ -24,12 +24,12 @@ const (
 )
 
 // benchRules are of mixed shapes. Only the last matches, so no event leaves the list early.
-func benchRules(enabled bool) []eventrule.Rule {
+func benchRules(count int, enabled bool) []eventrule.Rule {
 	shapes := []string{
 		`port (?P<key>\d+) of switch%d down`, `(?i)disk \S+ failed with code %d\b`,
 		`(login|session) (failed|refused) for user%d from (?P<key>\S+)`, `^%%SYS-\d-FAULT%d: .*timeout`,
 	}
-	rules := make([]eventrule.Rule, ruleCount)
+	rules := make([]eventrule.Rule, count)
 	for i := range rules {
 		rules[i] = eventrule.Rule{Name: fmt.Sprintf("rule%04d", i), Disabled: !enabled}
 		if shape := i % (len(shapes) + 1); shape < len(shapes) {
@@ -38,7 +38,7 @@ func benchRules(enabled bool) []eventrule.Rule {
 			rules[i].Event.Trap = fmt.Sprint("1.3.6.1.4.1.32473.9.0.", i)
 		}
 	}
-	rules[ruleCount-1].Event = eventrule.Match{Pattern: `00; \w+`} // one event in 256
+	rules[count-1].Event = eventrule.Match{Pattern: `00; \w+`} // one event in 256
 	return rules
 }
 
@@ -90,7 +90,7 @@ func (c *testCluster) ruleRound(ctx context.Context, l load, run uint32, enabled
 		return r, err
 	}
 	defer api.Close()
-	if err := api.Do(ctx, http.MethodPost, eventrule.Rules.Path(), newKey(), benchRules(enabled), nil); err != nil {
+	if err := api.Do(ctx, http.MethodPost, eventrule.Rules.Path(), newKey(), benchRules(ruleCount, enabled), nil); err != nil {
 		return r, err
 	}
 	before := c.managersCPU()

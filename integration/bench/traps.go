@@ -122,7 +122,7 @@ func (c *testCluster) runLoad(ctx context.Context, l load, run uint32) (*loadRes
 	start := time.Now()
 	ch := make(chan sent, 1)
 	go func() {
-		res, err := b.Send(ctx)
+		res, err := send(ctx, b)
 		ch <- sent{res, err}
 	}()
 	var lags []time.Duration

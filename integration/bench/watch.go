@@ -49,7 +49,7 @@ func (d *database) read(ctx context.Context) (s state, err error) {
 		return s, err
 	}
 	var at int64
-	if err := tx.QueryRowContext(ctx, "SELECT coalesce((SELECT at FROM events ORDER BY id DESC LIMIT 1), 0)").Scan(&at); err != nil {
+	if err := tx.QueryRowContext(ctx, "SELECT coalesce((SELECT hi FROM zones ORDER BY block DESC LIMIT 1), 0)").Scan(&at); err != nil {
 		return s, err
 	}
 	s.newest = time.Unix(0, at)
