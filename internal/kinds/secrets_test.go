@@ -66,28 +66,48 @@ func (o *oneObject) set(t *testing.T, v clusterversion.Version, k resource.Kind,
 // Each edit of what a client was shown is OLD>NEW.
 func TestSecretsStayWithTheirTarget(t *testing.T) {
 	for _, c := range []struct{ kind, doc, kept, refused string }{
-		{"monitors", `{"name":"m","on":"WEB","http":{"url":"https://a/x","user":"u","password":"hunter2"}}`,
-			`a/x>a/y WEB>DB`, `//a/>//b/ //a/>//a:8443/ https>http "user">"insecure":true,"user" "user">"proxy":"http://p","user"`},
-		{"monitors", `{"name":"m","on":"WEB","http":{"url":"http://{{node.address}}/","headers":{"Authorization":"Bearer hunter2","Accept":"a"}}}`,
-			`WEB>web1 "a">"b"`, `WEB>DB {{node.address}}>evil Authorization>X-Token`},
-		{"monitors", `{"name":"m","on":"WEB","http":{"steps":[{"url":"http://a/?api_key=hunter2&x=1","body":"user=u&password=hunter2"},{"url":"http://b/"}]}}`,
-			`x=1>x=2 "steps":[>"steps":[{"url":"http://a/first"},`, `//a/>//b/ //b/>//c/`},
-		{"monitors", `{"name":"m","on":"WEB","sql":{"driver":"postgres","host":"a","user":"u","password":"hunter2","tls":true}}`,
-			`WEB>DB "u">"v"`, `"a">"b" "host":"a",> postgres>mysql true>false "user">"port":1,"user"`},
+		{
+			"monitors", `{"name":"m","on":"WEB","http":{"url":"https://a/x","user":"u","password":"hunter2"}}`,
+			`a/x>a/y WEB>DB`, `//a/>//b/ //a/>//a:8443/ https>http "user">"insecure":true,"user" "user">"proxy":"http://p","user"`,
+		},
+		{
+			"monitors", `{"name":"m","on":"WEB","http":{"url":"http://{{node.address}}/","headers":{"Authorization":"Bearer hunter2","Accept":"a"}}}`,
+			`WEB>web1 "a">"b"`, `WEB>DB {{node.address}}>evil Authorization>X-Token`,
+		},
+		{
+			"monitors", `{"name":"m","on":"WEB","http":{"steps":[{"url":"http://a/?api_key=hunter2&x=1","body":"user=u&password=hunter2"},{"url":"http://b/"}]}}`,
+			`x=1>x=2 "steps":[>"steps":[{"url":"http://a/first"},`, `//a/>//b/ //b/>//c/`,
+		},
+		{
+			"monitors", `{"name":"m","on":"WEB","sql":{"driver":"postgres","host":"a","user":"u","password":"hunter2","tls":true}}`,
+			`WEB>DB "u">"v"`, `"a">"b" "host":"a",> postgres>mysql true>false "user">"port":1,"user"`,
+		},
 		{"monitors", `{"name":"m","on":"WEB","command":{"run":["check","-v"],"env":{"DSN":"hunter2"}}}`, `WEB>web1`, `WEB>DB check>env -v>-x`},
-		{"channels", `{"name":"c","mail":{"servers":["a:587","b:587"],"from":"f@x.example","to":["t@x.example"],"user":"u","password":"hunter2"}}`,
-			`t@x>o@x ,"b:587">`, `b:587>c:587`},
-		{"channels", `{"name":"c","mail":{"servers":["a:587"],"from":"f@x.example","to":["t@x.example"],"user":"u","oauth2":{"token_url":"https://id/t","client_id":"i","client_secret":"hunter2"}}}`,
-			`id/t>id/u`, `//id>//evil a:587>b:587`},
-		{"channels", `{"name":"c","webhook":{"url":"https://a/hunter2","headers":{"X":"hunter2"},"body":"{\"token\":\"hunter2\",\"text\":\"{{.Text}}\"}"}}`,
-			`.Text>.Subject "url":"********">"url":"https://a/hunter2/new"`, `"url":"********">"url":"https://b/"`},
+		{
+			"channels", `{"name":"c","mail":{"servers":["a:587","b:587"],"from":"f@x.example","to":["t@x.example"],"user":"u","password":"hunter2"}}`,
+			`t@x>o@x ,"b:587">`, `b:587>c:587`,
+		},
+		{
+			"channels", `{"name":"c","mail":{"servers":["a:587"],"from":"f@x.example","to":["t@x.example"],"user":"u","oauth2":{"token_url":"https://id/t","client_id":"i","client_secret":"hunter2"}}}`,
+			`id/t>id/u`, `//id>//evil a:587>b:587`,
+		},
+		{
+			"channels", `{"name":"c","webhook":{"url":"https://a/hunter2","headers":{"X":"hunter2"},"body":"{\"token\":\"hunter2\",\"text\":\"{{.Text}}\"}"}}`,
+			`.Text>.Subject "url":"********">"url":"https://a/hunter2/new"`, `"url":"********">"url":"https://b/"`,
+		},
 		{"destinations", `{"name":"d","clickhouse":{"url":"https://a/?access_token=hunter2","user":"u","password":"hunter2"}}`, `"u">"v"`, `//a>//b`},
-		{"directories", `{"name":"d","urls":["ldaps://a"],"bind_dn":"cn=a","bind_password":"hunter2","base_dn":"dc=a","groups":[{"dn":"cn=o","role":"admin"}]}`,
-			`cn=o>cn=p`, `//a>//b`},
-		{"jobs", `{"id":"u","jobs":[{"id":"a","on":"web1","http":{"url":"https://u:hunter2@a/","headers":{"Cookie":"s=hunter2; n={{node.id}}"}}},{"id":"b","on":"web2","run":{"command":"x","env":{"DB_PASSWORD":"hunter2"}}}]}`,
-			`"x">"y" "jobs":[>"jobs":[{"id":"c","on":"db","run":{"command":"z"}},`, `@a/>@b/ web1>db web2>db`},
-		{"groups", `{"name":"g","resources":[{"name":"r","mount":{"device":"//a/s","path":"/m","options":"user=u,password=hunter2"}}],"monitors":[{"name":"m","http":{"url":"http://u:hunter2@a/"}}]}`,
-			`"/m">"/n"`, `//a/s>//b/s @a/>@b/`},
+		{
+			"directories", `{"name":"d","urls":["ldaps://a"],"bind_dn":"cn=a","bind_password":"hunter2","base_dn":"dc=a","groups":[{"dn":"cn=o","role":"admin"}]}`,
+			`cn=o>cn=p`, `//a>//b`,
+		},
+		{
+			"jobs", `{"id":"u","jobs":[{"id":"a","on":"web1","http":{"url":"https://u:hunter2@a/","headers":{"Cookie":"s=hunter2; n={{node.id}}"}}},{"id":"b","on":"web2","run":{"command":"x","env":{"DB_PASSWORD":"hunter2"}}}]}`,
+			`"x">"y" "jobs":[>"jobs":[{"id":"c","on":"db","run":{"command":"z"}},`, `@a/>@b/ web1>db web2>db`,
+		},
+		{
+			"groups", `{"name":"g","resources":[{"name":"r","mount":{"device":"//a/s","path":"/m","options":"user=u,password=hunter2"}}],"monitors":[{"name":"m","http":{"url":"http://u:hunter2@a/"}}]}`,
+			`"/m">"/n"`, `//a/s>//b/s @a/>@b/`,
+		},
 	} {
 		k, db := kinds.At("/api/v1/"+c.kind), &oneObject{}
 		shown, err := db.set(t, clusterversion.V3, k, c.doc)

@@ -38,8 +38,10 @@ func NewMask(c *Check, ofNode ...string) *Mask {
 			return
 		}
 		names = append(names, s)
-		// An agent that does not mask has split the secret where it parsed the output.
-		for piece := range strings.FieldsFuncSeq(s, func(r rune) bool { return env && (r == '|' || r == ',') }) {
+		if !env {
+			return
+		}
+		for _, piece := range parsedPieces(s) {
 			if _, number := ParseNumber(piece); !number && len(piece) >= credential.MinLength && (len(piece) >= minToken || credential.Named(name)) {
 				all, names = append(all, piece), append(names, piece)
 			}
@@ -49,6 +51,16 @@ func NewMask(c *Check, ofNode ...string) *Mask {
 		return nil
 	}
 	return &Mask{runoutput.NewMasker(all), runoutput.NewMasker(names)}
+}
+
+// parsedPieces returns what an agent that does not mask makes of a secret in a program's output:
+// keys, messages and, after a |, the labels of performance data.
+func parsedPieces(secret string) []string {
+	split := func(s, at string) []string {
+		return strings.FieldsFunc(s, func(r rune) bool { return strings.ContainsRune(at, r) })
+	}
+	_, performance, _ := strings.Cut(secret, "|")
+	return append(split(secret, "|,"), split(performance, "|=;' ")...)
 }
 
 func (c *Check) login() *Login {

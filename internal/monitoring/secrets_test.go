@@ -21,7 +21,7 @@ func TestMask(t *testing.T) {
 	}{
 		{monitoring.Item{Message: "CRITICAL: db://u:sample-key@h"}, " CRITICAL: ******** []"},
 		{monitoring.Item{Key: "login-sample-key", Message: "bad sample-key"}, "login-******** bad ******** []"},
-		{monitoring.Item{Message: "cannot use left"}.With("right=1", 1), " cannot use ******** [********=1]"},
+		{monitoring.Item{Message: "cannot use left"}.With("right", 1), " cannot use ******** [********=1]"},
 		{monitoring.Item{Key: "shop"}.With("over1000", 1000), "shop  [over1000=1000]"},
 		{monitoring.Item{Message: padding + "db://u:sampl"}, " " + padding + "******** []"},
 	} {

@@ -258,7 +258,7 @@ func (w *worker) start(ctx context.Context, of retention.BackupSchedule, setup s
 func (w *worker) finish(ctx context.Context, res result) error {
 	s := w.states[res.schedule]
 	if s == nil || s.Setup != res.setup || ctx.Err() != nil {
-		return nil
+		return ctx.Err()
 	}
 	if s.Error, s.Failed = "", (time.Time{}); res.File != "" {
 		s.Last, s.Current = res.written, true

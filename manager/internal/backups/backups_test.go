@@ -1,8 +1,8 @@
 package backups_test
 
 import (
-	"fmt"
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"

@@ -1,7 +1,7 @@
 package backups
 
 import (
-	"syscall"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/futago/futago/atomicfile"
@@ -61,7 +62,10 @@ func (r Runner) write(ctx context.Context, of *retention.BackupSchedule, now tim
 	case <-ctx.Done():
 	}
 	select {
-	case <-done:
+	case err := <-done:
+		if err == nil {
+			return file, rotation
+		}
 	case <-time.After(cleanupPatience):
 	}
 	return "", context.Cause(ctx)
@@ -81,12 +85,12 @@ func (w watched) Write(p []byte) (int, error) {
 // stream verifies what it writes. The pipe releases the database when ctx ends, even if a write hangs.
 func (r Runner) stream(ctx context.Context, passphrase string, to io.Writer) error {
 	in, out := io.Pipe()
-	defer context.AfterFunc(ctx, func() { in.CloseWithError(ctx.Err()) })()
+	defer context.AfterFunc(ctx, func() { _ = in.CloseWithError(ctx.Err()) })()
 	failed := make(chan error, 1)
 	go func() {
 		err := r.Backup(ctx, passphrase, out)
 		failed <- err
-		out.CloseWithError(err)
+		_ = out.CloseWithError(err) // closing a pipe never fails
 	}()
 	_, err := backup.Verify(io.TeeReader(in, to))
 	if err == nil {
@@ -98,8 +102,8 @@ func (r Runner) stream(ctx context.Context, passphrase string, to io.Writer) err
 			return cause
 		}
 	default:
-		in.CloseWithError(err)
-		<-failed
+		_ = in.CloseWithError(err)
+		err = cmp.Or(err, <-failed)
 	}
 	return err
 }
