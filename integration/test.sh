@@ -19,7 +19,7 @@ logs=build/test/$tier quick=build/test/quick report=build/test/testreport
 [ $# -gt 0 ] || set -- ./raftfsm/thirdvote/model ./groups/template ./groups/host ./raftfsm/thirdvote ./manager ./cmd/futago ./httpapi ./...
 # These use the whole machine, so the lab tier runs them one at a time. A mount namespace
 # that another package creates would keep the disks of groups/resource in use.
-alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failover|integration/internal/guestlab|integration/internal/upgrade|packaging) '
+alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failover|integration/internal/costliest|integration/internal/guestlab|integration/internal/upgrade|packaging) '
 
 # run LOG ARG... runs go test. A hung test times out, and is named, before CI stops this script.
 # The compiler and linker run under nice, so that they do not stall another package's timers.

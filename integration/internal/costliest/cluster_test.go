@@ -1,0 +1,268 @@
+package costliest
+
+import (
+	"archive/zip"
+	"bytes"
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/json"
+	"encoding/pem"
+	"fmt"
+	"math/big"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pelletier/go-toml/v2"
+	"golang.org/x/sys/unix"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/config"
+	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/manager"
+)
+
+const fleetSize = 300
+
+var trouble = regexp.MustCompile(`.*(level=(WARN|ERROR)|fatal error|panic:).*`)
+
+// cluster is a demo with 1 GiB for each process. It has its own network namespace, so no
+// generated name or address reaches another host.
+type cluster struct {
+	*client.Client
+	dir          string
+	syslog       []net.Conn
+	placeholders *strings.Replacer
+	probes       int
+	// A field "BUNDLE" becomes one certificate in a dry run, and otherwise as many as a system trusts.
+	certificate, bundle []byte
+}
+
+func must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
+	}
+}
+
+func await(t *testing.T, what string, done func() bool) {
+	t.Helper()
+	for end := time.Now().Add(time.Minute); !done(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("timed out waiting for %s", what)
+		}
+	}
+}
+
+func start(t *testing.T) *cluster {
+	t.Helper()
+	bin := rig.Binary(t)
+	if os.Geteuid() != 0 {
+		t.Skip("needs root or user namespaces")
+	}
+	dir, err := os.MkdirTemp("", "costliest") //nolint:usetesting // the path of a socket must be short
+	must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	writeConfig(t, dir, "a", "127.0.0.11")
+	writeConfig(t, dir, "b", "127.0.0.12")
+	out, err := os.Create(filepath.Join(dir, "out"))
+	must(t, err)
+	defer out.Close()
+	demo := exec.CommandContext(context.Background(), "sh", "-c", `ip link set lo up && ulimit -d 1048576 && unset GOGC && exec "$0" demo --rate 0 --data "$1"`, bin, dir)
+	demo.Stdout, demo.Stderr, demo.SysProcAttr = out, out, &unix.SysProcAttr{Cloneflags: unix.CLONE_NEWNET}
+	must(t, demo.Start())
+	t.Cleanup(func() {
+		for _, name := range []string{"manager-a.log", "manager-b.log"} {
+			if text, _ := os.ReadFile(filepath.Join(dir, name)); t.Failed() {
+				lines := trouble.FindAll(text, -1)
+				t.Logf("%s: %s", name, bytes.Join(lines[max(0, len(lines)-12):], []byte("\n")))
+			}
+		}
+		_ = demo.Process.Signal(os.Interrupt)
+		_ = demo.Wait()
+	})
+	await(t, "the demo", func() bool {
+		text, _ := os.ReadFile(out.Name())
+		return strings.Contains(string(text), "More to try")
+	})
+	c := &cluster{dir: dir, syslog: dialWithin(t, demo.Process.Pid, "127.0.0.11:5514", "127.0.0.12:5514")}
+	c.connect(t, "a")
+	c.connect(t, string(c.status(t).Leader))
+	c.prepare(t)
+	return c
+}
+
+// writeConfig gives a manager the default timing, where the demo would choose the fastest.
+func writeConfig(t *testing.T, dir, member, host string) {
+	t.Helper()
+	c := config.Default()
+	c.DataDir, c.APIListen, c.ClusterListen, c.MinFree = filepath.Join(dir, member), host+":7700", host+":7701", 64<<20
+	c.Controller.Listen, c.Controller.User = host+":7704", ""
+	c.Syslog.UDP, c.Syslog.TCP, c.Syslog.TLS, c.SNMPTrap.UDP = host+":5514", "", "", ""
+	c.CustomTrap.HTTP, c.CustomTrap.HTTPS = "", ""
+	c.Groups.Fence, c.Groups.RunDir = config.FenceNone, c.DataDir+"-groups"
+	text, err := toml.Marshal(c)
+	must(t, err)
+	must(t, os.WriteFile(c.DataDir+".toml", text, 0o600))
+}
+
+func (c *cluster) connect(t *testing.T, member string) {
+	t.Helper()
+	var err error
+	c.Client, err = client.New(client.Config{Socket: filepath.Join(c.dir, member, manager.SocketName), Timeout: time.Minute})
+	must(t, err)
+	t.Cleanup(c.Close)
+}
+
+// dialWithin opens UDP sockets in the network namespace of a process.
+func dialWithin(t *testing.T, pid int, addresses ...string) (conns []net.Conn) {
+	t.Helper()
+	ns, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", pid))
+	must(t, err)
+	defer ns.Close()
+	done := make(chan error)
+	go func() {
+		runtime.LockOSThread() // the thread ends with the goroutine
+		err := unix.Setns(int(ns.Fd()), unix.CLONE_NEWNET)
+		for i := 0; err == nil && i < len(addresses); i++ {
+			var conn net.Conn
+			if conn, err = new(net.Dialer).DialContext(t.Context(), "udp", addresses[i]); err == nil {
+				conns = append(conns, conn)
+				t.Cleanup(func() { _ = conn.Close() })
+			}
+		}
+		done <- err
+	}()
+	must(t, <-done)
+	return conns
+}
+
+// prepare creates what the seeds refer to, and a rule and route for probes. The rule comes last.
+func (c *cluster) prepare(t *testing.T) {
+	t.Helper()
+	var ids, nodes []string
+	for i := range fleetSize {
+		ids = append(ids, fmt.Sprintf(`"n%d"`, i))
+		nodes = append(nodes, fmt.Sprintf(`{"id":"n%d","addresses":["127.1.%d.%d"]}`, i, i/250, i%250+1))
+	}
+	fleet := "[" + strings.Join(ids, ",") + "]"
+	c.certificate, c.bundle = bundle(t, 1), bundle(t, 220<<10)
+	c.placeholders = strings.NewReplacer("FLEET", fleet, "DIRECTORY", strconv.Quote(c.dir), "ZONES", zones(t))
+	for _, r := range [][3]string{
+		{"PUT", "repository", `{"nodes":[` + strings.Join(nodes, ",") + `],"scopes":[{"id":"fleet","nodes":` + fleet + `}]}`},
+		{"POST", "jobs", `[{"id":"unit","jobs":[{"id":"j","approval":{"question":"q"}}]}]`},
+		{"POST", "rules", `[{"name":"probe","order":1000000,"event":{"pattern":"unrelated trap (?P<key>\\S+)"}}]`},
+		{"POST", "routes", `[{"name":"mail","alerts":["probe"],"channels":["mailbox"],"group_wait":"0s"}]`},
+	} {
+		must(t, c.Upload(t.Context(), r[0], "/api/v1/"+r[1], "", "application/json", []byte(r[2]), nil))
+	}
+}
+
+// bundle returns certificates of at least so many bytes, as a JSON string.
+func bundle(t *testing.T, size int) []byte {
+	t.Helper()
+	public, key, err := ed25519.GenerateKey(rand.Reader)
+	must(t, err)
+	var text []byte
+	for i := int64(1); len(text) < size; i++ {
+		template := &x509.Certificate{SerialNumber: big.NewInt(i), IsCA: true, BasicConstraintsValid: true}
+		der, err := x509.CreateCertificate(rand.Reader, template, template, public, key)
+		must(t, err)
+		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})...)
+	}
+	quoted, _ := json.Marshal(string(text))
+	return quoted
+}
+
+// zones returns an archive of many time zones, as a JSON string.
+func zones(t *testing.T) string {
+	t.Helper()
+	var buf bytes.Buffer
+	archive := zip.NewWriter(&buf)
+	for i := range 600 {
+		w, err := archive.Create(fmt.Sprint("Zone/Z", i))
+		must(t, err)
+		_, err = fmt.Fprint(w, "TZif", strings.Repeat("\x00", 35), "\x01\x00\x00\x00\x04\x00\x00\x00\x00\x00\x00UTC\x00")
+		must(t, err)
+	}
+	must(t, archive.Close())
+	quoted, _ := json.Marshal(buf.Bytes())
+	return string(quoted)
+}
+
+func (c *cluster) status(t *testing.T) futago.ClusterStatus {
+	t.Helper()
+	s, err := c.Status(t.Context())
+	must(t, err)
+	return s
+}
+
+// send sets copies of a model. It returns only refusals; any other error fails the test.
+func (c *cluster) send(t *testing.T, m model, name string, from, count int, dryRun bool) error {
+	t.Helper()
+	method, path, body := m.request(name, from, count)
+	if ca := []byte(`"BUNDLE"`); dryRun {
+		body = bytes.ReplaceAll(body, ca, c.certificate)
+	} else {
+		body = bytes.ReplaceAll(body, ca, c.bundle)
+	}
+	if len(body) > 8<<20 {
+		return futago.Errorf(futago.CodeInvalid, "too large to send")
+	}
+	if dryRun {
+		path += "?dry_run=true"
+	}
+	err := c.Upload(t.Context(), method, path, "", "application/json", body, nil)
+	if code := futago.CodeOf(err); err != nil && code != futago.CodeInvalid && code != futago.CodeConflict && code != futago.CodeNotFound {
+		t.Fatalf("%s %s with %d bytes: %s: %.300v", method, path, len(body), code, err)
+	}
+	return err
+}
+
+// probe returns the time from a syslog message to its mail.
+func (c *cluster) probe(t *testing.T) time.Duration {
+	t.Helper()
+	c.probes++
+	word, begin := fmt.Sprintf("probe%dz", c.probes), time.Now()
+	for _, conn := range c.syslog {
+		_, err := fmt.Fprintf(conn, "<11>Jan  4 08:00:00 elsewhere app: an unrelated trap %s from a device that has nothing to do with it", word)
+		must(t, err)
+	}
+	await(t, "the mail for "+word, func() bool {
+		mails, _ := filepath.Glob(filepath.Join(c.dir, "mailbox", "*"))
+		for _, name := range mails {
+			if text, _ := os.ReadFile(name); strings.Contains(string(text), word) {
+				return true
+			}
+		}
+		return false
+	})
+	return time.Since(begin)
+}
+
+var memoryLine = regexp.MustCompile(`Vm(HWM|Data):.*`)
+
+// peak describes the memory of a host's manager.
+func (c *cluster) peak(member futago.MemberID) string {
+	pid, _ := os.ReadFile(filepath.Join(c.dir, "manager-"+string(member)+".pid"))
+	threads, _ := filepath.Glob("/proc/" + strings.TrimSpace(string(pid)) + "/task/*/children")
+	var sizes []string
+	for _, thread := range threads {
+		children, _ := os.ReadFile(thread)
+		for child := range strings.FieldsSeq(string(children)) {
+			status, _ := os.ReadFile("/proc/" + child + "/status")
+			sizes = append(sizes, memoryLine.FindAllString(string(status), -1)...)
+		}
+	}
+	return strings.Join(strings.Fields(strings.Join(sizes, " ")), " ")
+}
