@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"regexp/syntax"
+	"slices"
 	"strings"
 )
 
@@ -88,12 +89,7 @@ func measure(re *syntax.Regexp, text *int64) (p program) {
 
 // anchored reports whether an expression contains ^ or \A.
 func anchored(re *syntax.Regexp) bool {
-	for _, sub := range re.Sub {
-		if anchored(sub) {
-			return true
-		}
-	}
-	return re.Op == syntax.OpBeginText
+	return re.Op == syntax.OpBeginText || slices.ContainsFunc(re.Sub, anchored)
 }
 
 // Estimate parses a pattern without compiling it.
