@@ -2,6 +2,7 @@ package text
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -86,11 +87,17 @@ type Matcher struct {
 	doc     []byte // tokens of one field, one after the other
 	ends    []int
 	scratch []byte
+	// addresses says that a clause could be part of one.
+	addresses bool
 }
 
 // NewMatcher makes a matcher for q.
 func NewMatcher(q Query) *Matcher {
-	return &Matcher{q: q, missing: make([]bool, len(q))}
+	m := &Matcher{q: q, missing: make([]bool, len(q))}
+	for _, c := range q {
+		m.addresses = m.addresses || strings.Trim(strings.Join(c.Tokens, ""), "0123456789abcdef.") == ""
+	}
+	return m
 }
 
 // Match reports whether every clause is found in some field of the trap.
@@ -100,13 +107,13 @@ func (m *Matcher) Match(t *futago.Trap) bool {
 		m.missing[i] = true
 	}
 	if m.left > 0 {
-		Fields(t, m.field)
+		fields(t, m.field, m.addresses)
 	}
 	return m.left == 0
 }
 
 func (m *Matcher) field(s string) {
-	if m.left == 0 || s == "" {
+	if m.left == 0 || s == "" || m.lacks(s) {
 		return
 	}
 	m.doc, m.ends = m.doc[:0], m.ends[:0]
@@ -120,6 +127,27 @@ func (m *Matcher) field(s string) {
 			m.left--
 		}
 	}
+}
+
+// lacks reports whether a field surely has no missing clause. That costs less than its tokens.
+func (m *Matcher) lacks(s string) bool {
+	m.doc = append(m.doc[:0], s...)
+	var all byte
+	for i, c := range m.doc {
+		if all |= c; 'A' <= c && c <= 'Z' {
+			m.doc[i] = c | 0x20
+		}
+	}
+	if all >= utf8.RuneSelf && !plain(s) {
+		return false
+	}
+	absent := func(token string) bool { return !bytes.Contains(m.doc, []byte(token)) }
+	for i := range m.q {
+		if m.missing[i] && !slices.ContainsFunc(m.q[i].Tokens, absent) {
+			return false
+		}
+	}
+	return true
 }
 
 func (m *Matcher) token(i int) []byte {
@@ -154,9 +182,12 @@ func (m *Matcher) at(c *Clause, at int) bool {
 
 // Fields calls visit for every part of a trap that can be searched. The parts
 // repeat each other to some degree: a message line holds most of them.
-func Fields(t *futago.Trap, visit func(string)) {
-	visit(t.Message)
-	addresses(t.Message, visit)
+func Fields(t *futago.Trap, visit func(string)) { fields(t, visit, true) }
+
+func fields(t *futago.Trap, visit func(string), respelled bool) {
+	if visit(t.Message); respelled {
+		addresses(t.Message, visit)
+	}
 	visit(t.Host)
 	if y := t.Syslog; y != nil {
 		visit(y.App)
@@ -166,8 +197,9 @@ func Fields(t *futago.Trap, visit func(string)) {
 			visit(y.StructuredData[i].ID)
 			for _, p := range y.StructuredData[i].Params {
 				visit(p.Name)
-				visit(p.Value)
-				addresses(p.Value, visit)
+				if visit(p.Value); respelled {
+					addresses(p.Value, visit)
+				}
 			}
 		}
 	}
