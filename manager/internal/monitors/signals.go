@@ -1,6 +1,7 @@
 package monitors
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -161,10 +162,16 @@ func (e *Engine) settle() error {
 // eachProblem visits the open alerts of monitors, except flapping ones that are healthy now.
 func eachProblem(ctx context.Context, r record.Reader, visit func(target, *alert.Alert)) error {
 	for page := (record.Range{Limit: 500}); ; {
-		alerts, err := alert.Live.Scan(ctx, r, page)
-		for i := range alerts {
-			a := &alerts[i]
-			if page.After = alert.DocName(a.ID); a.Source == alert.FromMonitor && a.Open() && a.ExpiresAt.IsZero() {
+		alerts, err := r.Scan(ctx, string(alert.Live), page)
+		for _, d := range alerts {
+			if page.After = d.Name; !bytes.Contains(d.Value, []byte(`"source":"`+alert.FromMonitor+`"`)) {
+				continue // decoding costs far more
+			}
+			a := &alert.Alert{}
+			if err := json.Unmarshal(d.Value, a); err != nil {
+				return err
+			}
+			if a.Source == alert.FromMonitor && a.Open() && a.ExpiresAt.IsZero() {
 				visit(target{a.Name, futago.FacilityID(a.Node)}, a)
 			}
 		}
