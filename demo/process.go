@@ -2,6 +2,7 @@ package demo
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,7 +67,7 @@ func (d *demo) supervise(ctx context.Context, name string, args ...string) {
 				return nil
 			}
 			if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.Exited() && time.Since(started) < startLimit {
-				return fmt.Errorf("%s exited during startup (%w): %s", name, err, lastLine(log))
+				return fmt.Errorf("%s exited during startup (%w): %s", name, cmp.Or(err, errors.New("exit status 0")), lastLine(log))
 			}
 			fmt.Fprintf(d.o.Out, "%s %s exited (%v); it restarts in %s. Watch the console and futago status meanwhile.\n",
 				time.Now().Format(time.TimeOnly), name, err, d.o.Restart)
