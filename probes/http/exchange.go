@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago/internal/legacytls"
 	"github.com/futago/futago/internal/private"
@@ -39,7 +40,8 @@ func (r Request) accepts(status int) bool {
 type Response struct {
 	Status int
 	Body   []byte
-	TLS    *tls.ConnectionState
+	// TLS is the connection, among those of redirects too, whose certificates expire first.
+	TLS *tls.ConnectionState
 }
 
 // Exchange is Look with a custom request. It returns what it received, also with an error.
@@ -103,4 +105,23 @@ func (c *call) read(res *http.Response, contains bool) error {
 		c.page.Text, err = webpage.Decode(c.Response.Body, kind)
 	}
 	return err
+}
+
+func soonestToExpire(res *http.Response) (soonest *tls.ConnectionState) {
+	var end time.Time
+	for ; res != nil; res = res.Request.Response {
+		if res.TLS == nil {
+			continue
+		}
+		chain := res.TLS.PeerCertificates
+		if len(res.TLS.VerifiedChains) > 0 {
+			chain = res.TLS.VerifiedChains[0]
+		}
+		for _, c := range chain {
+			if soonest == nil || c.NotAfter.Before(end) {
+				soonest, end = res.TLS, c.NotAfter
+			}
+		}
+	}
+	return soonest
 }

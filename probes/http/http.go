@@ -139,7 +139,7 @@ func (p Probe) look(ctx context.Context, u *url.URL, r *call) *Failure {
 		return fail(err)
 	}
 	defer res.Body.Close()
-	if r.Response.Status, r.Response.TLS = res.StatusCode, res.TLS; !r.accepts(res.StatusCode) {
+	if r.Response.Status, r.Response.TLS = res.StatusCode, soonestToExpire(res); !r.accepts(res.StatusCode) {
 		return &Failure{Stage: StageStatus, Status: res.StatusCode}
 	}
 	if err := r.unfollowed(res, p.Contains != "" || r.Read > 0); err != nil {
