@@ -51,7 +51,9 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: rules.Runner{Env: m.taskEnv(), Sink: l.alerts}.Run},
 		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status, OpenOrder: m.openOrder, Conflicts: func() (map[futago.FacilityID]string, bool) {
 			return m.agents.Conflicts(private.Key{})
-		}, AgentClocks: func() map[string]time.Duration { return m.agents.Skews(private.Key{}) }}.Run},
+		}, AgentClocks: func() map[string]time.Duration { return m.agents.Skews(private.Key{}) }, Connected: func(node futago.FacilityID) bool {
+			return m.agents.Monitored(private.Key{}).Presence(node).Connected
+		}}.Run},
 		{run: m.resealStarts},
 		{run: catalog.SecretKeeper{Env: m.taskEnv(), Keys: m.dir.Keys(), Alerts: l.alerts}.Run},
 		{run: m.scheduledBackups(l.alerts).Run},

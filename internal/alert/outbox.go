@@ -258,6 +258,8 @@ func (s *State) outgoing(now time.Time, q *queue, d *Delivery, only []string) De
 	for i := range out.Alerts {
 		n := &out.Alerts[i]
 		switch a := s.live[n.ID]; {
+		case a != nil && a.Quiet() && s.traits[d.Channel].Job:
+			n.EndedAt = now
 		case !n.EndedAt.IsZero() || n.Priority == Info || a != nil && a.Open():
 		case a != nil:
 			n.EndedAt = a.ChangedAt

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -164,7 +165,7 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 		}
 		s.touch(a)
 	}
-	return list, withheld == awaitingParents
+	return list, withheld == awaitingParents || p.postponed(a)
 }
 
 // followUps returns what an alert owes a channel that it has notified, by each route that may send it.
@@ -178,7 +179,8 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 	case withheld:
 	case n.Lost != nil && a.Open() && n.Lost.Revision != traits.Revision && traits.Revision != "":
 		reason = "new"
-	case n.Repeats < a.Repeats:
+	case n.Repeats < a.Repeats,
+		traits.Job && a.Flapping && a.Open() && !a.Quiet() && a.ChangedAt.After(n.At) && !a.ChangedAt.After(p.now): // only people are spared each flap
 		reason = "again"
 	case n.Priority != a.Priority && a.Open():
 		reason = "changed"
@@ -200,9 +202,18 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 	return list
 }
 
+// maxPostponed is how long an event's alert that has ended waits for its own node to be up.
+const maxPostponed = 10 * time.Minute
+
+// postponed reports whether an alert has ended while it was withheld, and is yet to be told: an
+// agent delivers the events of an outage just before its node is known to be up again.
+func (p *policy) postponed(a *Alert) bool {
+	return !a.Open() && a.Source == FromRule && a.Blocked && strings.HasSuffix(a.Withheld, ": "+a.Node+" is down") && p.now.Sub(a.ChangedAt).Abs() < maxPostponed
+}
+
 // withheld returns why an alert must not be notified now, or "".
 func (s *State) withheld(p *policy, a *Alert) string {
-	if !a.Open() && a.Withheld != "" && a.Withheld != awaitingParents {
+	if !a.Open() && a.Withheld != "" && a.Withheld != awaitingParents && !p.postponed(a) {
 		return a.Withheld // it ended while it was withheld
 	}
 	if reason := p.silence(a); reason != "" {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/clusterversion"
@@ -176,8 +177,12 @@ func (s *State) signal(now time.Time, sig Signal) {
 	case sig.Priority == OK && a.Flapping:
 		if a.ExpiresAt.IsZero() || a.ExpiresAt.After(now.Add(flapQuiet)) {
 			a.ExpiresAt = now.Add(flapQuiet)
-			s.log(a, now, "healthy, but flapping: "+sig.Message)
 		}
+		if !a.Quiet() {
+			a.Message = clip(quietPrefix+sig.Message, MaxText)
+			s.log(a, now, a.Message)
+		}
+		s.touch(a)
 		return
 	case sig.Priority.Closes():
 		s.resolve(a, now, sig.Message)
@@ -199,6 +204,9 @@ func (s *State) signal(now time.Time, sig Signal) {
 	} else if sig.Again {
 		a.ChangedAt = now
 		s.log(a, now, "again: "+sig.Message)
+	} else if a.Quiet() && !sig.NoData {
+		a.ChangedAt = now
+		s.log(a, now, "failing again: "+sig.Message)
 	} else if sig.NoData && !a.NoData {
 		s.log(a, now, "no data: "+sig.Message)
 	}
@@ -215,6 +223,13 @@ func (s *State) signal(now time.Time, sig Signal) {
 		a.ExpiresAt = now.Add(sig.Expire)
 	}
 	s.touch(a)
+}
+
+const quietPrefix = "healthy, but flapping: "
+
+// Quiet reports whether the subject is healthy, and its alert only stays open because it flaps.
+func (a *Alert) Quiet() bool {
+	return a.Flapping && a.Open() && strings.HasPrefix(a.Message, quietPrefix)
 }
 
 // v3 reports whether the fields and values of cluster version 3 may be stored.

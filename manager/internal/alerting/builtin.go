@@ -49,6 +49,8 @@ type Builtin struct {
 	// OpenOrder decrypts an order and lists its secrets in it. It and Conflicts are optional.
 	OpenOrder func(*futago.RunOrder)
 	Conflicts Conflicts
+	// Connected reports whether an agent serves a node. It is optional.
+	Connected func(futago.FacilityID) bool
 	// AgentClocks is optional.
 	AgentClocks AgentClocks
 }

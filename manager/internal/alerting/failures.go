@@ -172,6 +172,16 @@ func (r *round) raise(ctx context.Context, s *session, list []failure, notify bo
 		u.add(f, s.unit)
 	}
 	r.failing[s.unit] = u
+	detail := ""
+	for i, f := range named[:min(len(named), maxNamed)] {
+		if j := s.job(f.Job); j != nil {
+			cause, output, err := r.evidence(ctx, j)
+			if err != nil {
+				return err
+			}
+			texts[i], detail = texts[i]+cause, detail+output
+		}
+	}
 	message := few(texts, "; ")
 	if earlier := u.jobs(s.id); len(earlier) > 0 {
 		message += "; not succeeded since an earlier session: " + few(earlier, ", ")
@@ -179,16 +189,7 @@ func (r *round) raise(ctx context.Context, s *session, list []failure, notify bo
 	signal := jobSignal(jobFailed, string(s.unit), s.unit, u.priority(), message+s.pointer())
 	// An update must not replace another session's message, which may not have been sent yet.
 	signal.Again, signal.Event = notify || !latest, s.event
-	for _, f := range named[:min(len(named), maxNamed)] {
-		if j := s.job(f.Job); j != nil {
-			output, err := r.output(ctx, j)
-			if err != nil {
-				return err
-			}
-			signal.Detail += output
-		}
-	}
-	signal.Detail = strings.TrimSpace(signal.Detail)
+	signal.Detail = strings.TrimSpace(detail)
 	r.signal(signal)
 	return nil
 }
@@ -207,6 +208,21 @@ func (u *unitFailures) add(f failure, unit futago.JobID) {
 		f.Job, f.Node, f.Where, f.More = unit, "", nil, false
 		u.Failures = []failure{f}
 	}
+}
+
+// evidence returns the last lines of a failed job. If that started another session, they are
+// those of the first job that failed there, which cause describes.
+func (r *round) evidence(ctx context.Context, j *job) (cause, output string, err error) {
+	for runs := j.failedRuns(); len(runs) > 0 && runs[0].Child != ""; runs = j.failedRuns() {
+		child, err := r.session(ctx, runs[0].Child)
+		if err != nil || child == nil || child.whole == nil || len(child.causes(child.whole)) == 0 {
+			return cause, "", err
+		}
+		j = child.causes(child.whole)[0]
+		cause = ": " + child.describe(j)
+	}
+	output, err = r.output(ctx, j)
+	return cause, output, err
 }
 
 // output returns the last lines of a job's worst run.

@@ -85,6 +85,13 @@ func TestSimOnlyASuccessIsARecovery(t *testing.T) {
 			runUnit(s, "u", "b n00")
 			runUnit(s, "u")
 		}, "critical critical removed", "no longer runs a on n01"},
+		"its outcome is unknown": {func(s *tasktest.Sim) {
+			runUnit(s, "u", "b n00")
+			setUnit(s, "{id: u, jobs: [{id: b, on: n00, if_unknown: 0, run: {command: x}}]}")
+			r := sessionRuns(s, startSession(s, "u"))[0]
+			beginRun(s, r)
+			s.Must(s.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunIndeterminate}}))
+		}, "critical", "job b of u failed"},
 		"an operator ends it": {func(s *tasktest.Sim) {
 			id := runUnit(s, "u", "b n00")
 			s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: id, Job: "u", Verb: "end", Value: new(0), By: "test"}}))
@@ -122,6 +129,9 @@ func TestSimSkippedChildIsNoSuccess(t *testing.T) {
 		setUnit(s, fmt.Sprintf(child, false))
 		sessions["succeeded"] = runUnit(s, "parent")
 		wantNotices(s, ops, "job-failed", "critical ok")
+		if n := ops.Notices("job-failed")[0]; !strings.Contains(n.Message, "job a of child failed on n1 with exit code 3") {
+			s.Errorf("got %+v", n)
+		}
 		for result, id := range sessions {
 			page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{Unit: "parent", Result: result})
 			if s.Must(err); len(page.Sessions) != 1 || page.Sessions[0].ID != id {
@@ -131,35 +141,95 @@ func TestSimSkippedChildIsNoSuccess(t *testing.T) {
 	})
 }
 
+// repairSite sends the alerts "port" to a unit. open returns its open sessions by their alerts' keys.
+func repairSite(s *tasktest.Sim, unit string) (open func() map[string]string) {
+	s.AddNodes("n1")
+	s.Must(s.Propose(&command.PutJobQueue{Queue: futago.JobQueue{Name: "two", Places: 2}}))
+	setUnit(s, "{id: repair, jobs: [{id: a, on: n1, queue: two, run: {command: x}}]}")
+	setUnit(s, "{id: outer, jobs: [{id: a, start: {unit: repair}}]}")
+	s.Set(notify.Channels, `{"name":"repair","job":{"unit":%q}}`, unit)
+	s.Set(alert.Routes, `{"name":"repair","alerts":["port"],"channels":["repair"],"group_wait":"0s"}`)
+	return func() map[string]string {
+		time.Sleep(5 * time.Second)
+		page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{Open: true, Unit: futago.JobID(unit)})
+		s.Must(err)
+		ids := map[string]string{}
+		for _, h := range page.Sessions {
+			ids[h.Trigger.Values["key"]] = h.ID
+		}
+		return ids
+	}
+}
+
 func TestSimWaitingRepairIsWithdrawn(t *testing.T) {
+	for _, unit := range []string{"repair", "outer"} {
+		t.Run(unit, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				ops, open := s.RouteAll(), repairSite(s, unit)
+				for _, key := range []string{"begun", "ordered", "queued", "persists"} {
+					raise(s, problem(key, alert.Critical))
+					time.Sleep(time.Second)
+				}
+				r := sessionRuns(s, open()["begun"])[0]
+				if r.Child != "" {
+					r = sessionRuns(s, r.Child)[0]
+				}
+				beginRun(s, r)
+				s.Transfer()
+				raise(s, problem("begun", alert.OK), problem("ordered", alert.OK), problem("queued", alert.OK))
+				if left := open(); len(left) != 2 || left["begun"] == "" || left["persists"] == "" {
+					s.Errorf("the open repairs are %q", left)
+				}
+				wantNotices(s, ops, "job-failed", "")
+			})
+		})
+	}
+}
+
+func TestSimRepairFollowsEachFlap(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops, open := s.RouteAll(), repairSite(s, "repair")
+		for flap := range 8 {
+			for want, p := range []alert.Priority{alert.Critical, alert.OK} {
+				if raise(s, problem("a", p)); len(open()) != 1-want {
+					s.Fatalf("flap %d, %s: the open repairs are %q", flap, p, open())
+				}
+			}
+		}
+		if a := s.Alerts(alert.Query{Name: "port"})[0]; !a.Quiet() || len(ops.Notices("port")) != 11 {
+			s.Errorf("%d notices of %+v", len(ops.Notices("port")), a)
+		}
+	})
+}
+
+func TestSimFileTriggerWithoutAgent(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()
 		s.AddNodes("n1")
-		s.Must(s.Propose(&command.PutJobQueue{Queue: futago.JobQueue{Name: "two", Places: 2}}))
-		setUnit(s, "{id: repair, jobs: [{id: a, on: n1, queue: two, run: {command: x}}]}")
-		s.Set(notify.Channels, `{"name":"repair","job":{"unit":"repair"}}`)
-		s.Set(alert.Routes, `{"name":"repair","alerts":["port"],"channels":["repair"],"group_wait":"0s"}`)
-		open := func() (keys []string, ids map[string]string) {
-			time.Sleep(5 * time.Second)
-			page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{Open: true})
-			s.Must(err)
-			ids = map[string]string{}
-			for _, h := range page.Sessions {
-				keys, ids[h.Trigger.Values["key"]] = append(keys, h.Trigger.Values["key"]), h.ID
-			}
-			return keys, ids
-		}
-		for _, key := range []string{"begun", "ordered", "queued", "persists"} {
-			raise(s, problem(key, alert.Critical))
-			time.Sleep(time.Second)
-		}
-		_, ids := open()
-		beginRun(s, sessionRuns(s, ids["begun"])[0])
-		s.Transfer()
-		raise(s, problem("begun", alert.OK), problem("ordered", alert.OK), problem("queued", alert.OK))
-		if keys, _ := open(); !slices.Equal(keys, []string{"persists", "begun"}) {
-			s.Errorf("the open repairs are %q", keys)
-		}
-		wantNotices(s, ops, "job-failed", "")
+		setUnit(s, payUnit)
+		setTrigger(s, "{name: in, start: {unit: pay}, file: {on: n1, path: /in/*}}")
+		time.Sleep(4 * time.Minute)
+		wantNotices(s, ops, "job-not-started", "")
+		time.Sleep(time.Minute)
+		wantNotices(s, ops, "job-not-started", "critical")
+	})
+}
+
+func TestSimEventsOfAnOutageAreTold(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		s.AddNodes("n1")
+		s.Set(alert.Dependencies, `{"name":"own","on":["n1"],"parents":["n1"],"alerts":["port"]}`)
+		time.Sleep(time.Second)
+		down, logged := problem("", alert.Critical), alert.Signal{Subject: alert.Subject{Source: alert.FromRule, Name: "log", Node: "n1"}, Priority: alert.Warning}
+		down.Node = "n1"
+		raise(s, down)
+		raise(s, logged)
+		wantNotices(s, ops, "log", "")
+		down.Priority, logged.Priority = alert.OK, alert.OK
+		raise(s, logged)
+		wantNotices(s, ops, "log", "")
+		raise(s, down)
+		wantNotices(s, ops, "log", "warning ok")
 	})
 }

@@ -62,8 +62,9 @@ type jobWatch struct {
 	backlog   bool              // the last round was full
 	swept     time.Time
 
-	triggers *task.View[[]watchedTrigger]
-	misses   map[string]miss // as stored
+	triggers  *task.View[[]watchedTrigger]
+	misses    map[string]miss      // as stored
+	unwatched map[string]time.Time // see checkWatch
 }
 
 // round is one pass over what has happened to jobs and triggers. Its signals, documents and
@@ -154,7 +155,7 @@ func (r *round) store() (err error) {
 
 // loadJobs reads the state that the previous leader left.
 func (w *watch) loadJobs(ctx context.Context) error {
-	w.jobs = jobWatch{following: map[string]bool{}, triggers: watchTriggers(), misses: map[string]miss{}}
+	w.jobs = jobWatch{following: map[string]bool{}, triggers: watchTriggers(), misses: map[string]miss{}, unwatched: map[string]time.Time{}}
 	misses, err1 := classMiss.Scan(ctx, w.replica.Records(), record.Range{})
 	for _, m := range misses {
 		w.jobs.misses[m.Trigger] = m
@@ -339,8 +340,8 @@ func (r *round) readSessions(ctx context.Context) error {
 
 // review notifies what is new in a session.
 func (r *round) review(ctx context.Context, s *session) error {
-	if s.whole == nil || s.withdrawn() {
-		return nil
+	if withdrawn, err := r.withdrawn(ctx, s); s.whole == nil || withdrawn || err != nil {
+		return err
 	}
 	name := alert.DocName(s.number)
 	before, found, err := classSessionNote.Get(ctx, r.replica.Records(), name)

@@ -31,7 +31,7 @@ func (w *watch) withdrawRepairs(ctx context.Context) error {
 		a, found, err := alert.Live.Get(ctx, w.replica.Records(), alert.DocName(number))
 		if err != nil {
 			return err
-		} else if found && a.Open() {
+		} else if found && a.Open() && !a.Quiet() {
 			continue
 		}
 		if err := w.withdraw(ctx, id); err != nil {
@@ -47,12 +47,8 @@ func (w *watch) withdraw(ctx context.Context, id string) error {
 	if err != nil || s == nil || s.whole == nil || s.over() || s.whole.Stopping {
 		return err
 	}
-	for _, j := range s.jobs {
-		for _, run := range j.runs {
-			if begun, err := w.begun(ctx, j, run); begun || err != nil {
-				return err
-			}
-		}
+	if begun, err := w.anyBegun(ctx, s); begun || err != nil {
+		return err
 	}
 	err = w.Env.Propose(ctx, w.replica, task.NewID(), &command.OperateSession{Operation: futago.JobOperation{
 		Session: id, Job: s.whole.Job, Verb: futago.JobVerbStop, Comment: withdrawnReason,
@@ -63,12 +59,33 @@ func (w *watch) withdraw(ctx context.Context, id string) error {
 	return err
 }
 
-// begun reports whether a run may have had an effect. A repair that has begun must finish.
+// anyBegun reports whether a session may have had an effect. A repair that has begun must finish.
+func (w *watch) anyBegun(ctx context.Context, s *session) (bool, error) {
+	for _, j := range s.jobs {
+		for _, run := range j.runs {
+			if begun, err := w.begun(ctx, j, run); begun || err != nil {
+				return true, err
+			}
+		}
+	}
+	return false, nil
+}
+
 func (w *watch) begun(ctx context.Context, j *job, run futago.SessionRun) (bool, error) {
 	switch {
-	case j.def.Approval != nil || run.State == futago.JobWaiting || run.State == futago.JobQueued:
-		return j.Times > 1, nil
-	case run.State == futago.JobEnded || run.Node == "" || j.Times > 1:
+	case j.def.Approval != nil || j.def.Monitor != nil || j.def.File != nil: // these change nothing
+		return false, nil
+	case j.Times > 1:
+		return true, nil
+	case run.State == futago.JobWaiting || run.State == futago.JobQueued || j.def.Start != nil && run.Child == "":
+		return false, nil
+	case run.Child != "":
+		child, err := w.session(ctx, run.Child)
+		if err != nil || child == nil {
+			return true, err
+		}
+		return w.anyBegun(ctx, child)
+	case run.State == futago.JobEnded || run.Node == "":
 		return true, nil
 	}
 	stored, err := w.replica.Store.Run(ctx, run.Run)
@@ -78,7 +95,13 @@ func (w *watch) begun(ctx context.Context, j *job, run futago.SessionRun) (bool,
 	return stored.State != futago.RunStateOrdered, err
 }
 
-// withdrawn reports whether withdrawRepairs stopped the session, which is not a failure.
-func (s *session) withdrawn() bool {
-	return s.whole.Reason != futago.JobSet && strings.HasSuffix(s.whole.Detail, ": "+withdrawnReason)
+// withdrawn reports whether withdrawRepairs stopped a session or one around it, which is not a failure.
+func (w *watch) withdrawn(ctx context.Context, s *session) (_ bool, err error) {
+	for s != nil && s.whole != nil && (s.whole.Stopping || s.whole.Reason == futago.JobStopped) {
+		if ours := strings.HasSuffix(s.whole.Detail, ": "+withdrawnReason); ours || s.parent == "" {
+			return ours, nil
+		}
+		s, err = w.session(ctx, s.parent)
+	}
+	return false, err
 }

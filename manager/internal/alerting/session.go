@@ -15,6 +15,7 @@ type session struct {
 	id     string
 	number uint64
 	unit   futago.JobID
+	parent string // the session that started it, if any
 	whole  *job   // nil if the session has expired
 	jobs   []*job // each before those within it
 
@@ -51,6 +52,7 @@ func (w *watch) session(ctx context.Context, id string) (*session, error) {
 		}
 	}
 	s := &session{id: id, number: stored.Number, unit: stored.Start.Unit.ID}
+	s.parent, _, _ = strings.Cut(stored.Start.Trigger.Run, "~")
 	if top := findJob(&stored.Start.Unit.Job, cmp.Or(stored.Start.Job, s.unit)); top != nil {
 		s.whole = s.grow(top, byID, false)
 	}
@@ -111,7 +113,10 @@ func (j *job) endedNormally() bool {
 
 // succeeded reports whether a job ran and ended normally. A net must contain such a job.
 func (j *job) succeeded() bool {
-	return j.endedNormally() && j.Reason == futago.JobRan && (len(j.inner) == 0 || slices.ContainsFunc(j.inner, (*job).succeeded))
+	unknown := func(r futago.SessionRun) bool {
+		return r.End == futago.RunIndeterminate && r.Status == futago.JobNormal
+	}
+	return j.endedNormally() && j.Reason == futago.JobRan && !slices.ContainsFunc(j.runs, unknown) && (len(j.inner) == 0 || slices.ContainsFunc(j.inner, (*job).succeeded))
 }
 
 // overruled returns the job, or the net around it, that an operator ended as normal, if any.
@@ -175,7 +180,7 @@ func (s *session) describe(j *job) string {
 		case j.def.Run != nil:
 			part += fmt.Sprintf("with exit code %d", r.Value)
 		default:
-			part += fmt.Sprintf("with end value %d", r.Value)
+			part += strings.TrimSuffix(fmt.Sprintf("with end value %d: %s", r.Value, r.Detail), ": ")
 		}
 		parts = append(parts, part)
 	}

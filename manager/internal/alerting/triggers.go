@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"time"
@@ -21,6 +22,8 @@ const (
 	jobNotStarted = "job-not-started"
 	// missPause is the least time between two notifications of a trigger that keeps missing starts.
 	missPause = time.Hour
+	// watchGrace lets a host with a file trigger restart, or get its agent.
+	watchGrace = 5 * time.Minute
 )
 
 // miss records that a trigger has started no session since it missed a start.
@@ -140,6 +143,7 @@ func (r *round) checkTriggers(ctx context.Context) error {
 			return err
 		}
 	}
+	maps.DeleteFunc(r.jobs.unwatched, func(name string, _ time.Time) bool { return !enabled[name] })
 	for name, m := range r.jobs.misses {
 		if !enabled[name] && !r.full() {
 			r.closeMiss(m, alert.Removed, "trigger "+name+" was removed or disabled")
@@ -180,6 +184,9 @@ func (r *round) obstacle(ctx context.Context, t *watchedTrigger, now time.Time) 
 	if t.invalid != nil {
 		return t.invalid.Error(), nil //nolint:nilerr // the error is the obstacle
 	}
+	if unwatched, err := r.checkWatch(ctx, t); unwatched || err != nil {
+		return fmt.Sprintf("no agent has watched its files on %s for %s", t.File.On, watchGrace), err
+	}
 	var used []string
 	for _, c := range t.calendars {
 		if !hasEnded(&c, now) {
@@ -203,6 +210,22 @@ func (r *round) obstacle(ctx context.Context, t *watchedTrigger, now time.Time) 
 		}
 	}
 	return "", nil
+}
+
+// checkWatch reports whether none of a file trigger's nodes has had an agent for watchGrace.
+func (r *round) checkWatch(ctx context.Context, t *watchedTrigger) (unwatched bool, _ error) {
+	if t.File == nil || r.Connected == nil {
+		return false, nil
+	}
+	nodes, err := r.replica.Repository(ctx)
+	if err != nil || slices.ContainsFunc(nodes.Nodes(t.File.On), r.Connected) {
+		delete(r.jobs.unwatched, t.Name)
+		return false, err
+	}
+	if r.jobs.unwatched[t.Name].IsZero() {
+		r.jobs.unwatched[t.Name] = time.Now()
+	}
+	return time.Since(r.jobs.unwatched[t.Name]) >= watchGrace, nil
 }
 
 func hasEnded(c *futago.Calendar, now time.Time) bool {

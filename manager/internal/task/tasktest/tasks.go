@@ -73,7 +73,7 @@ func (p *process) startTasks(ctx context.Context) *Term {
 		forwarding.Runner{Env: env, Keys: keys, Alerts: t.Alerts, Dial: p.dial}.Run,
 		triggerrunner.New(env, t.Scheduler, noAgents{}.News).Run,
 		rules.Runner{Env: env, Sink: t.Alerts}.Run,
-		alerting.Builtin{Env: env, Sink: t.Alerts, Status: p.status}.Run,
+		alerting.Builtin{Connected: func(futago.FacilityID) bool { return false }, Env: env, Sink: t.Alerts, Status: p.status}.Run,
 	} {
 		p.running.Go(func() { env.Lead(ctx, run) })
 	}
