@@ -27,6 +27,7 @@ var BuiltIn = []string{
 	"no-quorum",
 	"real-server-down",
 	"redundancy",
+	"rules-overloaded",
 	"safe-mode",
 	"secret-unreadable",
 	"task-panic",

@@ -59,6 +59,7 @@ type matcher struct {
 	severity         futago.Severity
 	source           netip.Prefix
 	pattern, exclude *regexp.Regexp
+	steps            int64           // of both
 	traps            []string        // OIDs
 	literals         func() []clause // clauses, computed once
 }
@@ -94,6 +95,10 @@ func newMatcher(m Match) (x *matcher, err error) {
 	}
 	if x.exclude, err = m.Exclude.compile(); err != nil {
 		return nil, fmt.Errorf("exclude: %w", err)
+	}
+	for _, p := range []Pattern{m.Pattern, m.Exclude} {
+		cost, _ := compiled.Estimate(string(p)) // it has compiled
+		x.steps += cost.Steps
 	}
 	return x, nil
 }

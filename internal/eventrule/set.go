@@ -129,7 +129,10 @@ func (h Hit) wins() bool { return !h.clears && h.rule.Absent == 0 }
 
 // Match returns an occurrence's hits. For each node the first rule wins, but clearing
 // events and the events that absence rules wait for count regardless of the order.
-func (s *Set) Match(o Occurrence) (hits []Hit) {
+func (s *Set) Match(o Occurrence) (hits []Hit) { return s.MatchWithin(o, &Allowance{}) }
+
+// MatchWithin is Match with a limit on the time for this occurrence.
+func (s *Set) MatchWithin(o Occurrence, a *Allowance) (hits []Hit) {
 	if refused(o.Trap) {
 		return nil
 	}
@@ -146,7 +149,7 @@ func (s *Set) Match(o Occurrence) (hits []Hit) {
 		won := false
 		for _, i := range candidates {
 			r := s.rules[i]
-			if r.nodes != nil && !r.nodes[node] || o.since(r.start) == 0 {
+			if r.nodes != nil && !r.nodes[node] || o.since(r.start) == 0 || !a.permits(r, len(v.text)) {
 				continue
 			}
 			m := r.clear

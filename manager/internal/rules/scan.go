@@ -2,6 +2,7 @@ package rules
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -15,6 +16,9 @@ import (
 
 const (
 	page = 2000 // events per read
+	// A page ends after pageTime. If its event is then older than maxLag, the rules are too slow.
+	pageTime = time.Second
+	maxLag   = time.Minute
 	// maxRescan bounds the events that a new leader reads again.
 	maxRescan = 100_000
 	// maxRepeating bounds the repeated events whose counts are followed.
@@ -83,17 +87,30 @@ func (x *run) scan(ctx context.Context, n news) error {
 	return nil
 }
 
+func (x *run) match(o eventrule.Occurrence) []eventrule.Hit {
+	a := eventrule.Allowance{Now: time.Now}
+	hits := x.set.MatchWithin(o, &a)
+	x.state.Settle(o.Event, &a)
+	return hits
+}
+
 func (x *run) scanNew(ctx context.Context, last uint64) error {
 	if last <= x.cursor.Event {
 		return nil
 	}
 	var matches []match
+	start := time.Now()
 	err := x.replica.Store.Follow(ctx, private.Key{}, x.cursor.Event+1, int(last-x.cursor.Event), func(row *store.EventRow, t *futago.Trap) error {
-		if row.ID <= last && row.Reason != futago.ReasonReplayed {
-			o := occurrence(row, t)
-			o.At = x.Env.Clock.Arrival(o.At)
-			if hits := x.set.Match(o); hits != nil {
-				matches = append(matches, match{o, hits})
+		if row.ID > last || row.Reason == futago.ReasonReplayed {
+			return nil
+		}
+		o := occurrence(row, t)
+		if hits := x.match(o); hits != nil {
+			matches = append(matches, match{o, hits})
+		}
+		if time.Since(start) > pageTime { // lets the alerts so far out, and changed rules in
+			if last = row.ID; x.Env.Now().Sub(o.At) > maxLag {
+				x.state.Overloaded("behind", fmt.Sprintf("rules are %s behind the events; simplify their patterns", x.Env.Now().Sub(o.At).Round(time.Second)))
 			}
 		}
 		return nil
@@ -147,7 +164,7 @@ func (x *run) scanRepeats(ctx context.Context, n news) error {
 			return err
 		}
 		o.Trap = &e.Trap
-		if hits := x.set.Match(o); hits != nil {
+		if hits := x.match(o); hits != nil {
 			if err := x.apply(ctx, []match{{o, hits}}); err != nil {
 				return err
 			}
