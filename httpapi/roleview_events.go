@@ -99,7 +99,7 @@ func (v *roleView) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 
 // withoutOutput removes a job's last lines, unless the role could read them in its session.
 func (v *roleView) withoutOutput(a alert.Alert) alert.Alert {
-	if a.Unit == "" && a.Source != alert.FromSystem || v.reads("jobs") && v.reads("runs") && v.role.HasUnit(futago.JobID(a.Unit)) {
+	if a.Unit == "" && a.Source != alert.FromSystem || v.reads("jobs") && v.reads("runs") && v.role.HasUnit(futago.JobID(a.Unit)) && len(v.role.Scopes) == 0 {
 		return a
 	}
 	a.Detail, a.Earlier = "", slices.Clone(a.Earlier)

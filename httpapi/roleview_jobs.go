@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
@@ -72,7 +73,26 @@ func (v *roleView) Session(ctx context.Context, id string) (futago.SessionDetail
 	if err == nil && (!v.reads("jobs") || !v.role.HasUnit(s.Unit)) {
 		return futago.SessionDetail{}, v.role.Deny("access job session %q", id)
 	}
+	if err != nil {
+		return s, err
+	}
+	r, err := v.reach(ctx)
+	s.Whole = withoutCaptures(s.Whole, func(node futago.FacilityID) bool { return err == nil && v.reads("runs") && r.Covers(node) })
 	return s, err
+}
+
+// withoutCaptures leaves out the values that were taken from the output of runs on other nodes than the visible ones.
+func withoutCaptures(j futago.SessionTree, visible func(futago.FacilityID) bool) futago.SessionTree {
+	j.Runs, j.Jobs = slices.Clone(j.Runs), slices.Clone(j.Jobs)
+	for i := range j.Runs {
+		if !visible(j.Runs[i].Node) {
+			j.Runs[i].Output = nil
+		}
+	}
+	for i := range j.Jobs {
+		j.Jobs[i] = withoutCaptures(j.Jobs[i], visible)
+	}
+	return j
 }
 
 func (v *roleView) StartSession(ctx context.Context, a Actor, s futago.JobStart) (string, error) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/futago/futago"
@@ -180,6 +181,12 @@ func (s service) PlanJobs(ctx context.Context, start futago.JobStart, at time.Ti
 		return nil, err
 	}
 	resource.Mask(&u)
+	start.Variables = maps.Clone(start.Variables)
+	for _, v := range u.Variables {
+		if v.Type == futago.JobTypeSecret && start.Variables[v.Name] != "" {
+			start.Variables[v.Name] = futago.Masked
+		}
+	}
 	w := planWorld{index: x, store: ses.store, ctx: ctx}
 	steps, err := jobs.Plan(&w, futago.JobSession{
 		ID: "plan", Unit: u, Job: start.Job, Given: start.Variables, StartedAt: at, Trigger: futago.JobTrigger{Kind: "manual"},

@@ -32,7 +32,9 @@ var (
 	formPair   = regexp.MustCompile(`(?:^|&)([\w.%\[\]-]+)=([^&\s]+)`)
 	jsonPair   = regexp.MustCompile(`"([\w.-]+)"\s*:\s*"((?:[^"\\]|\\.)+)"`)
 	optionPair = regexp.MustCompile(`(?:^|,)(\w+)=([^,]+)`)
-	cookiePair = regexp.MustCompile(`(?:^|;)\s*([^=;\s]+)=([^;]+)`)
+	// settingPair is for connection strings, such as those of PostgreSQL and ODBC.
+	settingPair = regexp.MustCompile(`(?i)(?:^|[;\s])(password|pwd)=('[^']+'|[^;\s]+)`)
+	cookiePair  = regexp.MustCompile(`(?:^|;)\s*([^=;\s]+)=([^;]+)`)
 
 	// The ends of names, in lower case and without separators.
 	credentialName = regexp.MustCompile(`(password|passwd|passphrase|secret|token|authorization|cookie|` +
@@ -83,6 +85,8 @@ func In(field, key, text string) []Span {
 	case field == "headers", field == "env":
 		if strings.Contains(text, "://") {
 			return inURL(text)
+		} else if field == "env" {
+			return slices.DeleteFunc(pairs(settingPair, text, inBody), func(s Span) bool { return s.End-s.Start < MinLength })
 		}
 	case field == "body" && formPair.MatchString(text) && !jsonPair.MatchString(text):
 		return pairs(formPair, text, inBody)
