@@ -132,8 +132,21 @@ func (c *backupCmd) verify(e *env) error {
 	if err := r.Database(io.Discard); err != nil {
 		return err
 	}
-	m := r.Manifest()
-	return e.print(m, func(t *tabwriter.Writer) { showBackup(t, m) })
+	m, checked := r.Manifest(), "not checked; give --passphrase-file"
+	if c.PassphraseFile != "" && len(r.Keys()) > 0 {
+		passphrase, err := c.read(e, "")
+		if err == nil {
+			_, err = backup.OpenKeys(e.ctx, passphrase, m.ClusterID, r.Keys())
+		}
+		if checked = "opens the keys"; err != nil {
+			return err
+		}
+	}
+	return e.print(m, func(t *tabwriter.Writer) {
+		if showBackup(t, m); len(r.Keys()) > 0 {
+			row(t, "Passphrase", checked)
+		}
+	})
 }
 
 // openBackup reads the head of a backup; reading on shows the progress.
