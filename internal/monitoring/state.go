@@ -22,6 +22,7 @@ type itemState struct {
 	noData   bool           // as signalled
 	resend   bool
 	pending  bool // the last result
+	missed   bool // the latest check failed before it reached this item
 	used     bool // it has been seen other than Down
 	listed   bool // by the current result
 }
@@ -103,7 +104,7 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	for _, i := range s.items {
 		switch key := i.last.Key; {
 		case i.listed || !complete && p.selects(key):
-			i.listed = false
+			i.missed, i.listed = !i.listed, false
 			kept = append(kept, i)
 		case i.priority == alert.OK:
 		case key == "" && len(i.exceeded) == 0: // the whole check had failed, and works again
@@ -193,7 +194,9 @@ func (i *itemState) otherRecovery(p *Policy, exceeded []string) bool {
 func (s *State) Verdicts() []Verdict {
 	list := make([]Verdict, len(s.items))
 	for i := range s.items {
-		list[i] = s.items[i].last
+		if list[i] = s.items[i].last; s.items[i].missed && list[i].Priority == alert.OK {
+			list[i] = Verdict{Key: list[i].Key, Priority: alert.Unknown, NoData: true, Message: "the latest check did not reach it"}
+		}
 	}
 	return list
 }

@@ -161,7 +161,7 @@ func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futag
 		return err
 	case obstacle != "":
 		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now, Blocked: true}, 0, "trigger "+t.Name+": "+obstacle)
-	case m.Blocked:
+	case m.Blocked, m.At.After(now.Add(time.Minute)): // a clock that was ahead would keep it open
 		m.Blocked, m.At = false, now
 		return r.keep(m)
 	case state.Problem != "" && !known: // skipped starts are only counted for a while
