@@ -29,7 +29,6 @@ func (f *foldedHits) add(group alert.Subject, h Hit) {
 	if f.added++; g[1][group] == nil {
 		g[1][group] = map[string]Hit{}
 	}
-	h.count = 0
 	g[1][group][h.Key] = h
 }
 
@@ -59,7 +58,12 @@ func (s *State) Apply(h Hit) (effect string) {
 			keys = slices.Sorted(maps.Keys(hits))
 		}
 		for _, key := range slices.Compact(keys) {
-			switch old, found := hits[key]; {
+			old, found := hits[key]
+			// How many occurrences followed a recovery is not known, so all count again.
+			if h.Priority != alert.OK {
+				old.count = 0
+			}
+			switch {
 			case !found:
 			case old.rule != h.rule || old.Event == h.Event || !old.outlasts(h):
 				if key == h.Key || h.clearsAll() {

@@ -10,10 +10,13 @@ import (
 
 // In a storm, equal messages fold into one event. The alerts must be the same as without folding.
 func TestApply_FollowsLastOccurrence(t *testing.T) {
-	set := must(NewSet(config(parseRules(`{name: a, event: {pattern: "(?P<key>.) down"}, clear: {pattern: "(?P<key>.) up|boot"}}`)...)))
+	set := must(NewSet(config(parseRules(`{name: a, event: {pattern: "(?P<key>.) down"}, clear: {pattern: "(?P<key>.) up|boot"}}
+---
+{name: b, event: {pattern: "(?P<key>.) bad"}, clear: {pattern: "(?P<key>.) good"}, count: {events: 2, within: 5m}}`)...)))
 	for messages, open := range map[string]int{
 		"1 down,1 up,1 down": 1, "1 up,1 down,1 up": 0, "1 down,1 up,1 down,1 up": 0, "1 down,1 up,1 up,1 down": 1,
 		"1 down,2 down,boot,1 down": 1, "boot,1 down,boot,2 down": 1, "1 down,2 up,1 down,1 up": 0,
+		"1 bad,1 bad,1 good,1 bad,1 bad": 1, "1 bad,1 bad,1 good": 0, "1 good,1 bad,1 bad,1 good": 0,
 	} {
 		var events []*Occurrence
 		byText := map[string]*Occurrence{}
