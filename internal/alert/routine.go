@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -86,20 +87,24 @@ func (s *State) startRoutine(now time.Time, channel string, t Traits) {
 	slices.Sort(r.alerts)
 }
 
-// mute reports whether channels to people are failing, and no routed one is left that may work.
-func (s *State) mute() (mute bool) {
-	for channel, t := range s.traits {
-		if t.Job || t.Heartbeat > 0 || !s.routed[channel] {
+// mute reports whether a channel to people is failing, and no other tells anybody so.
+func (s *State) mute() bool {
+	failing := func(channel string) bool {
+		t, q := s.traits[channel], s.outbox[channel]
+		return !t.Job && t.Heartbeat == 0 && s.routed[channel] && q != nil && q.streak >= failingAfter && s.open[failingChannel(channel)] != nil &&
+			slices.ContainsFunc(q.list, func(d *Delivery) bool { return d.failures > 0 && !d.overtaken && d.recipients() == nil })
+	}
+	for channel := range s.traits {
+		if !failing(channel) {
 			continue
 		}
-		q := s.outbox[channel]
-		if q == nil || q.streak < failingAfter || s.open[failingChannel(channel)] == nil ||
-			!slices.ContainsFunc(q.list, func(d *Delivery) bool { return d.failures > 0 && !d.overtaken && d.recipients() == nil }) {
-			return false
+		a := s.open[failingChannel(channel)]
+		known := a.Ack != nil || strings.HasPrefix(a.Withheld, "silence") || len(a.Notified) == 0 && a.Withheld == "" // or about to be told
+		if !known && !slices.ContainsFunc(a.Notified, func(n Notified) bool { return !failing(n.Channel) && !s.traits[n.Channel].Job }) {
+			return true
 		}
-		mute = true
 	}
-	return mute
+	return false
 }
 
 // routineMessage returns the heartbeat or renewal that is due. It has no number.

@@ -37,7 +37,7 @@ func (j *Job) send(ctx context.Context, s *Sender, l *letter) error {
 		err := s.StartJob(ctx, fmt.Sprint(l.ID, "/", n.ID), futago.JobStart{Unit: j.Unit, Job: j.Job},
 			futago.JobTrigger{Kind: "event", By: "channel " + l.Channel, Values: l.values(n)})
 		if code := futago.CodeOf(err); err != nil {
-			return &Failure{Err: err, Permanent: code == futago.CodeInvalid || code == futago.CodeNotFound || code == futago.CodeConflict}
+			return &Failure{Err: err, Permanent: code == futago.CodeInvalid || code == futago.CodeNotFound} // a unit that runs alone is free later
 		}
 		return nil
 	})

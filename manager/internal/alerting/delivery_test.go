@@ -133,6 +133,8 @@ func TestSimHeartbeat(t *testing.T) {
 			}
 		}
 		fail := func(http.Header, alert.Message) int { return http.StatusServiceUnavailable }
+		s.Channel("team") // it is idle, and carries no channel-failing
+		s.Set(alert.Routes, `{"name":"team","alerts":["other"],"channels":["team"]}`)
 		expect("at first", 4)
 		watchdog.OnMessage(fail)
 		ops.Await("channel-failing", alert.Critical)
