@@ -88,7 +88,7 @@ func FuzzDecode(f *testing.F) {
 }
 
 func TestOpenIteratorsAreBounded(t *testing.T) {
-	var q querier
+	q := querier{reservation: reservation{pool: &pool{limit: 1 << 40}}}
 	points := make([]Point, maxPoints/2+1)
 	first := q.open(points, nil, nil)
 	if next := q.open(points, nil, first); next.Err() != nil {

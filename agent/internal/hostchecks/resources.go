@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"os/user"
+	"runtime"
 	"slices"
 	"time"
 
@@ -107,6 +109,11 @@ func processes(c *monitoring.Process) measurement {
 		get := func(property func(context.Context) (string, error)) string {
 			v, _ := property(ctx)
 			return v
+		}
+		if c.User != "" && runtime.GOOS == "linux" {
+			if _, err := user.Lookup(c.User); err != nil { // then no process can be found to be that user's
+				return monitoring.Unknown(err.Error()), nil //nolint:nilerr // the error is the result
+			}
 		}
 		pids, err := process.PidsWithContext(ctx)
 		count := 0
