@@ -151,7 +151,7 @@ type blockCursor struct {
 // find returns nil if the event is not in a block.
 func (b *blockCursor) find(ctx context.Context, c *litedb.Conn, id uint64) (*packedEvent, error) {
 	if n := len(b.events); n == 0 || id < b.events[0].ID || id > b.events[n-1].ID {
-		if err := b.flush(c); err != nil {
+		if err := b.flush(c); err != nil { //nolint:contextcheck // apply is not interrupted
 			return nil, err
 		}
 		b.events = nil // decoding overwrites them, even if it fails

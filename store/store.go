@@ -45,7 +45,7 @@ type Store struct {
 
 	longReads atomic.Int32 // calls of readAlone in progress
 
-	followed followed
+	followed *followed
 
 	// mu guards everything below.
 	mu      sync.Mutex
@@ -99,7 +99,7 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	s := &Store{
+	s := &Store{followed: new(followed),
 		o: o, log: o.Logger.With("component", "store"),
 		writing: make(chan struct{}, 1), changed: make(chan struct{}),
 	}
