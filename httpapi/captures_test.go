@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
 )
 
 func TestWithoutCaptures(t *testing.T) {
@@ -12,5 +13,20 @@ func TestWithoutCaptures(t *testing.T) {
 	got := withoutCaptures(whole, func(node futago.FacilityID) bool { return node == "web1" }).Jobs[0].Runs
 	if got[0].Output == nil || got[1].Output != nil || whole.Jobs[0].Runs[1].Output == nil {
 		t.Errorf("got %+v from %+v", got, whole)
+	}
+}
+
+func TestWithoutInputs(t *testing.T) {
+	value := map[string]string{"message": "of another scope"}
+	v := &roleView{role: &access.Role{Scopes: []futago.FacilityID{"WEB"}}}
+	for _, c := range []struct {
+		trigger futago.JobTrigger
+		shown   bool
+	}{{futago.JobTrigger{Kind: "event"}, false}, {futago.JobTrigger{Run: "a~b~1"}, false}, {futago.JobTrigger{Kind: "manual"}, true}} {
+		c.trigger.Values = value
+		got := v.withoutInputs(futago.SessionStart{Trigger: c.trigger, Given: value})
+		if (got.Given["message"] != futago.Masked) != c.shown || (got.Trigger.Values != nil) != c.shown || value["message"] == futago.Masked {
+			t.Errorf("%+v: got %+v", c, got)
+		}
 	}
 }

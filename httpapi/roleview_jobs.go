@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -65,6 +66,9 @@ func (v *roleView) Sessions(ctx context.Context, q futago.SessionQuery) (futago.
 		p, err := v.fullBackend.Sessions(ctx, q)
 		return p.Sessions, p.Next, err
 	}, func(s futago.SessionHead) bool { return v.role.HasUnit(s.Unit) })
+	for i := range list {
+		list[i].SessionStart = v.withoutInputs(list[i].SessionStart)
+	}
 	return futago.SessionPage{Sessions: list, Next: q.Before}, err
 }
 
@@ -77,8 +81,28 @@ func (v *roleView) Session(ctx context.Context, id string) (futago.SessionDetail
 		return s, err
 	}
 	r, err := v.reach(ctx)
+	s.SessionStart = v.withoutInputs(s.SessionStart)
 	s.Whole = withoutCaptures(s.Whole, func(node futago.FacilityID) bool { return err == nil && v.reads("runs") && r.Covers(node) })
 	return s, err
+}
+
+// withoutInputs leaves out what a session took from an event or from another session's runs,
+// unless the role may read all of those.
+func (v *roleView) withoutInputs(s futago.SessionStart) futago.SessionStart {
+	source := ""
+	if s.Trigger.Run != "" {
+		source = "runs"
+	} else if s.Trigger.Kind == "event" {
+		source = "events"
+	}
+	if source == "" || v.reads(source) && len(v.role.Scopes) == 0 {
+		return s
+	}
+	s.Trigger.Values, s.Given = nil, maps.Clone(s.Given)
+	for name := range s.Given {
+		s.Given[name] = futago.Masked
+	}
+	return s
 }
 
 // withoutCaptures leaves out the values that were taken from the output of runs on other nodes than the visible ones.
@@ -87,6 +111,9 @@ func withoutCaptures(j futago.SessionTree, visible func(futago.FacilityID) bool)
 	for i := range j.Runs {
 		if !visible(j.Runs[i].Node) {
 			j.Runs[i].Output = nil
+		}
+		if start := j.Runs[i].Start; start != nil { // the nested session has its variables
+			j.Runs[i].Start = &futago.JobStart{Unit: start.Unit, Job: start.Job}
 		}
 	}
 	for i := range j.Jobs {
