@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/repository"
 )
@@ -32,12 +33,12 @@ func TestAllowanceSkipsCostlyRulesOnly(t *testing.T) {
 		length int
 		each   time.Duration
 		skips  bool
-	}{{20, time.Hour, false}, {8000, time.Millisecond, false}, {8000, 30 * time.Millisecond, true}} {
+	}{{20, time.Hour, false}, {8000, time.Millisecond, false}, {8000, 30 * time.Millisecond, true}, {60_000, 0, true}} {
 		now := time.Unix(1, 0)
-		a := &Allowance{Now: func() time.Time { now = now.Add(x.each); return now }}
+		a := &compiled.Allowance{Now: func() time.Time { now = now.Add(x.each); return now }}
 		trap := &futago.Trap{Kind: futago.KindSyslog, Message: "error payload" + strings.Repeat(" ", x.length)}
-		if hits := set.MatchWithin(Occurrence{Event: 1, Count: 1, Trap: trap}, a); len(hits) != 1 || hits[0].Name != "r39" || a.skipped > 0 != x.skips {
-			t.Errorf("%+v: %d skipped, %+v", x, a.skipped, hits)
+		if hits := set.MatchWithin(Occurrence{Event: 1, Count: 1, Trap: trap}, a); len(hits) != 1 || hits[0].Name != "r39" || a.Skipped > 0 != x.skips {
+			t.Errorf("%+v: %d skipped, %+v", x, a.Skipped, hits)
 		}
 	}
 }

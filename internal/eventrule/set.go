@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/repository"
 )
@@ -129,10 +130,10 @@ func (h Hit) wins() bool { return !h.clears && h.rule.Absent == 0 }
 
 // Match returns an occurrence's hits. For each node the first rule wins, but clearing
 // events and the events that absence rules wait for count regardless of the order.
-func (s *Set) Match(o Occurrence) (hits []Hit) { return s.MatchWithin(o, &Allowance{}) }
+func (s *Set) Match(o Occurrence) (hits []Hit) { return s.MatchWithin(o, &compiled.Allowance{}) }
 
 // MatchWithin is Match with a limit on the time for this occurrence.
-func (s *Set) MatchWithin(o Occurrence, a *Allowance) (hits []Hit) {
+func (s *Set) MatchWithin(o Occurrence, a *compiled.Allowance) (hits []Hit) {
 	if refused(o.Trap) {
 		return nil
 	}
@@ -149,7 +150,7 @@ func (s *Set) MatchWithin(o Occurrence, a *Allowance) (hits []Hit) {
 		won := false
 		for _, i := range candidates {
 			r := s.rules[i]
-			if r.nodes != nil && !r.nodes[node] || o.since(r.start) == 0 || !a.permits(r, len(v.text)) {
+			if r.nodes != nil && !r.nodes[node] || o.since(r.start) == 0 || !a.Permits(r.Name, r.steps(), len(v.text)) {
 				continue
 			}
 			m := r.clear

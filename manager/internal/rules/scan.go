@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
@@ -88,7 +89,7 @@ func (x *run) scan(ctx context.Context, n news) error {
 }
 
 func (x *run) match(o eventrule.Occurrence) []eventrule.Hit {
-	a := eventrule.Allowance{Now: time.Now}
+	a := compiled.Allowance{Now: time.Now}
 	hits := x.set.MatchWithin(o, &a)
 	x.state.Settle(o.Event, &a)
 	return hits

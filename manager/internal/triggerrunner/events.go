@@ -2,10 +2,12 @@ package triggerrunner
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
+	patterns "github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -17,6 +19,7 @@ import (
 const (
 	eventPage          = 1000        // events per scan
 	maxMatches         = 5000        // after which a scan ends, because each holds its values
+	pageTime           = time.Second // after which schedules get their turn
 	checkpointInterval = time.Minute // limits how much a new leader rescans
 )
 
@@ -49,6 +52,8 @@ type matched struct {
 	id     uint64
 	at     time.Time
 	values map[string]string
+	// costliest is set in place of values if the trigger was not tried.
+	costliest string
 }
 
 // scanEvents handles one page of new events and reports whether more remain.
@@ -70,7 +75,13 @@ func (r *Runner) scanEvents(ctx context.Context) (more bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		step := f.OnEvent(f.state, f.id, f.at, f.values, now)
+		step := triggers.Step{State: f.state}
+		if f.costliest == "" {
+			step = f.OnEvent(f.state, f.id, f.at, f.values, now)
+		} else {
+			step.State.Event, step.Reports = f.id, []string{fmt.Sprintf(
+				"trigger %s could not start a session: event %d would take too long, so it was not tried; the costliest trigger is %s", f.Name, f.id, f.costliest)}
+		}
 		if suppressed[f.activeTrigger] = step.Start == nil && len(step.Reports) == 0; suppressed[f.activeTrigger] {
 			f.state = step.State
 			continue
@@ -98,16 +109,24 @@ func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last ui
 	if err != nil {
 		return 0, nil, err
 	}
+	start, skipped := time.Now(), map[*activeTrigger]bool{}
 	err = r.replica.Store.Follow(ctx, private.Key{}, r.scanned+1, eventPage, func(row *store.EventRow, t *futago.Trap) error {
-		if len(found) >= maxMatches {
+		if len(found) >= maxMatches || last > 0 && time.Since(start) > pageTime {
 			return nil // the next scan continues here
 		}
 		last = row.ID
 		if row.Reason == futago.ReasonReplayed {
 			return nil // replayed events are history
 		}
+		allowance := patterns.Allowance{Now: time.Now}
 		for _, a := range listening {
 			if row.ID <= a.state.Event || !a.hears(t) {
+				continue
+			}
+			if !allowance.Permits(a.Name, a.steps, len(t.Message)) {
+				if !skipped[a] { // one report for each page
+					skipped[a], found = true, append(found, matched{activeTrigger: a, id: row.ID, costliest: allowance.Costliest})
+				}
 				continue
 			}
 			at := r.env.Clock.Arrival(time.Unix(0, row.At))
@@ -115,7 +134,7 @@ func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last ui
 				if nodes := x.Trap(t); len(nodes) > 0 {
 					values["node"] = string(nodes[0])
 				}
-				found = append(found, matched{a, row.ID, at, values})
+				found = append(found, matched{a, row.ID, at, values, ""})
 			}
 		}
 		return nil

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	patterns "github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -45,6 +46,7 @@ type activeTrigger struct {
 	state   futago.TriggerState // committed, or ahead in ways that need no log entry
 	next    time.Time           // of the next evaluation; zero for never
 	origins []*futago.Origins   // nil for every sender
+	steps   int64               // of its pattern
 }
 
 // New creates a runner. It calls notify with the nodes whose file watches have changed.
@@ -159,6 +161,10 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 			continue
 		}
 		a := &activeTrigger{Trigger: t.ready, state: state}
+		if t.Event != nil {
+			cost, _ := patterns.Estimate(t.Event.Pattern) // t.err has its fault
+			a.steps = cost.Steps
+		}
 		if err = t.err; err == nil && t.Event != nil && t.Event.From != nil {
 			a.origins, err = places.of(nodes, t.Event.From)
 		}
