@@ -133,7 +133,9 @@ func (c *backupCmd) verify(e *env) error {
 		return err
 	}
 	m, checked := r.Manifest(), "not checked; give --passphrase-file"
-	if c.PassphraseFile != "" && len(r.Keys()) > 0 {
+	if c.PassphraseFile != "" && len(r.Keys()) == 0 {
+		return futago.Errorf(futago.CodeConflict, "the backup is complete, but has no keys for the passphrase to open").WithAction("create one with --passphrase-file")
+	} else if c.PassphraseFile != "" {
 		passphrase, err := c.read(e, "")
 		if err == nil {
 			_, err = backup.OpenKeys(e.ctx, passphrase, m.ClusterID, r.Keys())

@@ -4,16 +4,19 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/controller/local"
+	"github.com/futago/futago/internal/finding"
 )
 
 type statusCmd struct {
-	Check bool `help:"Exit with 1 unless the redundancy is FULL, or only a manager in maintenance is missing, the databases are equal and all secrets can be opened; for monitoring."`
+	Check bool `help:"Exit with 1 unless the redundancy is FULL, or only a manager in maintenance is missing, the databases are equal, all secrets can be opened and nothing is in safe mode; for monitoring."`
 }
 
 // Help shows an example.
@@ -44,6 +47,9 @@ func (c *statusCmd) Run(e *env) error {
 	}
 	if n := len(st.UnreadableSecrets); n > 0 {
 		return futago.Errorf(futago.CodeInternal, "objects whose secrets cannot be opened: %d", n)
+	}
+	if i := slices.IndexFunc(st.Findings, func(f string) bool { return strings.HasPrefix(f, finding.SafeMode) }); i >= 0 {
+		return futago.Errorf(futago.CodeInternal, "%s", st.Findings[i])
 	}
 	return nil
 }
