@@ -61,6 +61,7 @@ type worker struct {
 	replica *task.Replica
 	history retention.History
 	policy  retention.HistoryPolicy
+	stored  *task.View[retention.HistoryPolicy]
 
 	swept    retention.Swept
 	sizes    retention.Sizes
@@ -69,7 +70,7 @@ type worker struct {
 }
 
 func (e Enforcer) on(r *task.Replica) *worker {
-	return &worker{Enforcer: e, replica: r, history: r.Store.History(private.Key{})}
+	return &worker{Enforcer: e, replica: r, history: r.Store.History(private.Key{}), stored: watchPolicy()}
 }
 
 // repeat calls work at an interval, when the policy changes, and when a jump of the clock is confirmed.

@@ -16,9 +16,16 @@ func Policy(ctx context.Context, r *task.Replica) (retention.HistoryPolicy, bool
 	return retention.Policies.Records().Get(ctx, r.Records(), retention.PolicyName)
 }
 
+func watchPolicy() *task.View[retention.HistoryPolicy] {
+	return task.Watch(func(ctx context.Context, r *task.Replica, _ retention.HistoryPolicy) (retention.HistoryPolicy, error) {
+		policy, _, err := Policy(ctx, r)
+		return policy, err
+	}, task.Class(string(retention.Policies.Records())))
+}
+
 func (w *worker) loadPolicy(ctx context.Context) (changed bool, err error) {
 	old := w.policy
-	w.policy, _, err = Policy(ctx, w.replica)
+	w.policy, err = w.stored.Get(ctx, w.replica)
 	return !reflect.DeepEqual(old, w.policy), err
 }
 
