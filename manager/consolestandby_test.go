@@ -62,6 +62,7 @@ func TestConsoleThroughStandby(t *testing.T) {
 		post(303, "/cluster", "verb=switch&host="+string(standby.at))
 		s.awaitReply(standby.at, "/status", `"leader":"`+string(standby.at))
 	}
+	s.awaitReply(standby.at, "/switches", `"cause":"planned"`) // without the old leader, nothing more is recorded
 	s.mustStop(leader)
 	see("/cluster", "planned switchover")
 }
