@@ -85,7 +85,8 @@ func (a *API) addOptions(op *huma.Operation) {
 	query("dry_run", &huma.Schema{Type: huma.TypeBoolean}, "Validate without changing anything.")
 	if op.Method == http.MethodDelete || strings.HasPrefix(op.Path, repositoryPath) {
 		query("force", &huma.Schema{Type: huma.TypeBoolean}, "Remove what is in use. The "+warning.Header+" headers say what that does to its users.")
-	} else {
+	}
+	if op.Method != http.MethodDelete && op.Path != repositoryPath {
 		query("assume", &huma.Schema{Type: huma.TypeArray, Items: text("")}, "CLASS:NAME of an object that the body may refer to although it does not exist.")
 	}
 	if singleObject(op.Path) {

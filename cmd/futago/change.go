@@ -66,7 +66,7 @@ func (c *referencesCmd) Run(e *env) error {
 	}, func(t *tabwriter.Writer, links []resource.Link) {
 		switch {
 		case len(links) > 0 && c.Object == "":
-			row(t, "KIND", "NAME", "FIELD", "MISSING")
+			row(t, "KIND", "NAME", "FIELD", "MISSING OR UNSUITABLE")
 		case len(links) > 0:
 			row(t, "KIND", "NAME", "FIELD", "USES")
 		case c.Object == "":

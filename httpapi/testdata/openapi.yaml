@@ -15766,6 +15766,13 @@ paths:
           name: force
           schema:
             type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:

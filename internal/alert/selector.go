@@ -102,10 +102,28 @@ func matchesName(patterns []string, name string) bool {
 // references takes the Detach of the calendar, because a missing one always operates.
 func (s *Selector) references(calendar func() resource.Effect) []resource.Ref {
 	list := slices.Concat(placeRefs("on", &s.On), alertRefs("alerts", s.Alerts), resource.Patterns("units", resource.ClassJobUnit, s.Units))
-	for i := range s.Except {
-		x := &s.Except[i]
-		list = slices.Concat(list, resource.Each(resource.Ref{Field: "except", Class: resource.ClassFacility}, &x.On),
-			alertRefs("except", x.Alerts), resource.Patterns("except", resource.ClassJobUnit, x.Units))
+	all := slices.Clone(s.Except)
+	dropped := make([]bool, len(all))
+	for i := range all {
+		x := &all[i]
+		// An exclusion without its last node would leave out every node, so it goes as a whole.
+		places := resource.Each(resource.Ref{Field: "except", Class: resource.ClassFacility, Detach: func() resource.Effect {
+			dropped[i] = true
+			return resource.Dropped
+		}}, &x.On)
+		for k, place := range places {
+			places[k].Detach = func() resource.Effect {
+				effect := place.Detach()
+				s.Except = nil
+				for j := range all {
+					if !dropped[j] {
+						s.Except = append(s.Except, all[j])
+					}
+				}
+				return effect
+			}
+		}
+		list = slices.Concat(list, places, alertRefs("except", x.Alerts), resource.Patterns("except", resource.ClassJobUnit, x.Units))
 	}
 	return append(list, resource.Ref{Field: "calendar", Class: resource.ClassCalendar, Name: s.Calendar, Detach: calendar})
 }

@@ -48,6 +48,8 @@ type Plan struct {
 	missing targets
 	// differing has the objects of each kind that may have changed.
 	differing map[resource.Kind][]object
+	// departures are the nodes that the plan takes out of scopes.
+	departures []resource.Departure
 
 	writes           []step
 	removals         []removal
@@ -97,7 +99,7 @@ func NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Pl
 			return nil, fmt.Errorf("%s: %w", c.file(), err)
 		}
 	}
-	return p, nil
+	return p, p.warnOfDepartures(ctx)
 }
 
 func readDir(dir string) (map[string][]byte, error) {

@@ -5,7 +5,9 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
+	"net/url"
 	"reflect"
 	"slices"
 	"time"
@@ -15,11 +17,15 @@ import (
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/warning"
 	"github.com/futago/futago/repository"
 )
 
 // batchFacilities is how many nodes and scopes one request changes.
 const batchFacilities = 10_000
+
+// maxDepartures is for how many scopes that lose nodes a plan looks up the users.
+const maxDepartures = 100
 
 // addRepository plans nodes and scopes. It compares them here, by the manager's own rules,
 // because the whole file can be far larger than a request.
@@ -44,10 +50,45 @@ func (p *Plan) addRepository(ctx context.Context, text []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := p.addFacilityWrites(changed); err != nil || !p.prune {
+	if err := p.addFacilityWrites(changed); err != nil {
 		return err
 	}
-	return p.pruneFacilities(stored, wanted)
+	if p.prune {
+		if err := p.pruneFacilities(stored, wanted); err != nil {
+			return err
+		}
+	}
+	whole := futago.RepositoryChange{Nodes: slices.Clone(changed.Nodes), Scopes: changed.Scopes}
+	for i := range whole.Nodes {
+		whole.Nodes[i].Platform = cmp.Or(whole.Nodes[i].Platform, futago.PlatformOther)
+	}
+	for t := range p.pruned { // only nodes and scopes so far
+		whole.Remove = append(whole.Remove, futago.FacilityID(t.Name))
+	}
+	p.departures = kinds.Departures(x, whole)
+	return nil
+}
+
+// warnOfDepartures warns of the nodes that leave a scope which something continues to use.
+func (p *Plan) warnOfDepartures(ctx context.Context) error {
+	for i, d := range p.departures {
+		if i == maxDepartures {
+			warning.Deliver(ctx, http.Header{warning.Header: {fmt.Sprintf("nodes leave %d more scopes, which may be in use", len(p.departures)-i)}})
+			break
+		}
+		var users []resource.Link
+		err := p.client.Get(ctx, resource.ReferencesPath, url.Values{"to": {kinds.Scopes.Plural + "/" + string(d.Scope)}}, &users)
+		if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+			return err
+		}
+		users = slices.DeleteFunc(resource.AppliedToMembers(users), func(l resource.Link) bool {
+			return slices.ContainsFunc(p.removals, func(r removal) bool { return r.is(l) })
+		})
+		if len(users) > 0 {
+			warning.Deliver(ctx, http.Header{warning.Header: {d.Describe(users)}})
+		}
+	}
+	return nil
 }
 
 // sortByDepth puts each scope after its parent.
@@ -180,10 +221,11 @@ func (p *Plan) pruneFacilities(stored, wanted futago.Repository) error {
 			p.noteFacility(repository.Difference{ID: id, Effect: repository.Removed})
 		}
 	}
+	shown := url.Values{"assume": {resource.AnyDeparture.Class + ":" + resource.AnyDeparture.Name}}
 	batches := slices.AppendSeq(slices.Collect(slices.Chunk(scopes, batchFacilities)), slices.Chunk(nodes, batchFacilities))
 	for _, ids := range batches {
 		p.facilityRemovals = append(p.facilityRemovals, step{repositoryFile, func(ctx context.Context, key string) error {
-			return p.client.Do(ctx, http.MethodPost, repositoryRoute+"/removals", key, ids, nil)
+			return p.client.Do(ctx, http.MethodPost, repositoryRoute+"/removals?"+shown.Encode(), key, ids, nil)
 		}})
 	}
 	return nil

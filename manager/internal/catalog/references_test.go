@@ -231,3 +231,13 @@ func TestWarnings(t *testing.T) {
 		}
 	}
 }
+
+func TestExclusionGoesWithItsLastNode(t *testing.T) {
+	s := newSite(t, clusterversion.Supported)
+	s.Must(s.set(&resource.Request{}, alert.Routes, `[{"name":"r","channels":["x-hook"],
+		"except":[{"on":["x-old"]},{"priorities":["unknown"]},{"on":["x-old","x-web1"],"alerts":["x-link"]}]}]`))
+	s.Must(s.remove(&resource.Request{}, kinds.Nodes, "x-old"))
+	if got, want := s.stored()[object{alert.Routes, "r"}], `"except":[{"priorities":["unknown"]},{"on":["x-web1"],"alerts":["x-link"]}]`; !strings.Contains(got, want) {
+		t.Errorf("got %s", got)
+	}
+}

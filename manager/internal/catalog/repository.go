@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
@@ -33,16 +34,23 @@ func (e Editor) ChangeRepository(ctx context.Context, edit func(*repository.Edit
 		if err := checkNodeTargets(x, c.Nodes); err != nil {
 			return p, err
 		}
-		if err := e.seal(c.Nodes); err != nil || len(c.Remove) == 0 {
+		if err := e.seal(c.Nodes); err != nil {
 			return p, err
 		}
-		nodes, scopes, err := removed(x, c, differences)
-		if err != nil {
-			return p, err
+		catalog, options := Of(e.Replica, e.Keys), resource.Change{Force: request.Force, MayWrite: request.MayWrite, Assumed: request.Assumed}
+		if len(c.Remove) > 0 {
+			nodes, scopes, err := removed(x, c, differences)
+			if err != nil {
+				return p, err
+			}
+			var out resource.Outcome
+			if p.batch, out, err = catalog.PlanFacilityRemoval(ctx, nodes, scopes, options); err != nil {
+				return p, err
+			}
+			p.notes = out.Notes
 		}
-		var out resource.Outcome
-		p.batch, out, err = Of(e.Replica, e.Keys).PlanFacilityRemoval(ctx, nodes, scopes, resource.Change{Force: request.Force, MayWrite: request.MayWrite})
-		p.notes = out.Notes
+		notes, err := catalog.Departures(ctx, kinds.Departures(x, c), options)
+		p.notes = append(notes, p.notes...)
 		return p, err
 	})
 	return differences, err

@@ -60,6 +60,8 @@ var sinceV3 = map[string]string{
 	"silences": `[{"name":"x-rerun","units":["x-other"],"calendar":"x-office"}]`,
 }
 
+var siteTime = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+
 type site struct{ *replicatest.Solo }
 
 func decode[T any](tb testing.TB, text string) (v T) {
@@ -71,7 +73,7 @@ func decode[T any](tb testing.TB, text string) (v T) {
 }
 
 func newSite(t *testing.T, v clusterversion.Version) site {
-	s := site{replicatest.NewSoloAt(t, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), v)}
+	s := site{replicatest.NewSoloAt(t, siteTime, v)}
 	_, err := s.Editor().ChangeRepository(t.Context(), func(e *repository.Edit) error {
 		return e.Import(futago.Repository{Nodes: decode[[]futago.Node](t, objects["nodes"]), Scopes: decode[[]futago.Scope](t, objects["scopes"])}, false)
 	})

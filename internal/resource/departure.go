@@ -1,0 +1,97 @@
+package resource
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+)
+
+// maxNodesNamed is how many nodes the description of a departure names.
+const maxNodesNamed = 5
+
+// AnyDeparture, as an assumed target, lets a scope be removed although its nodes then leave
+// the scopes above it. It is for a client that has already shown the departures.
+var AnyDeparture = Target{"departure", "*"}
+
+// Departure is nodes that still exist after a change, but are no longer in a scope. Whatever
+// uses that scope stops applying to them, although it names nothing that was removed.
+type Departure struct {
+	Scope futago.FacilityID
+	Nodes []futago.FacilityID
+	// Through is the removed scope that had them, if that is the cause.
+	Through futago.FacilityID
+}
+
+// Describe names the nodes and the users of the scope.
+func (d Departure) Describe(users []Link) string {
+	var nodes, names []string
+	for _, n := range d.Nodes[:min(len(d.Nodes), maxNodesNamed)] {
+		nodes = append(nodes, string(n))
+	}
+	for _, l := range users[:min(len(users), maxNamed)] {
+		names = append(names, l.user())
+	}
+	subject, verb := "node", "applies"
+	if len(d.Nodes) > 1 {
+		subject = "nodes"
+	}
+	if len(users) > 1 {
+		verb = "apply"
+	}
+	return fmt.Sprintf("this takes %s %s out of scope %q, so %s no longer %s there",
+		subject, enumerate(nodes, len(d.Nodes)), d.Scope, enumerate(names, len(users)), verb)
+}
+
+// enumerate joins the first names of a list of total entries.
+func enumerate(names []string, total int) string {
+	if more := total - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("%d more", more))
+	}
+	last := len(names) - 1
+	if last == 0 {
+		return names[0]
+	}
+	return strings.Join(names[:last], ", ") + " and " + names[last]
+}
+
+// Departures describes the departures from scopes that are in use. Without force, it refuses
+// those that the removal of a scope causes.
+func (c Catalog) Departures(ctx context.Context, list []Departure, change Change) (notes []string, _ error) {
+	if len(list) == 0 || slices.Contains(change.Assumed, AnyDeparture) {
+		return nil, nil
+	}
+	users := map[Target][]Link{}
+	for _, d := range list {
+		users[Target{ClassFacility, string(d.Scope)}] = nil
+	}
+	links, err := c.view().links(ctx, func(t Target) (bool, error) {
+		_, affected := users[t]
+		return affected, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, l := range links {
+		users[l.To] = append(users[l.To], l)
+	}
+	for _, d := range list {
+		using := AppliedToMembers(users[Target{ClassFacility, string(d.Scope)}])
+		if len(using) == 0 {
+			continue
+		}
+		if d.Through != "" && !change.Force {
+			return nil, futago.Errorf(futago.CodeConflict, "scope %q is in use through its parent: removing %s", d.Through, d.Describe(using)).
+				WithAction("move its nodes to another scope first, or use --force (with --dry-run to see its effects)")
+		}
+		notes = append(notes, d.Describe(using))
+	}
+	return notes, nil
+}
+
+// AppliedToMembers leaves out the users of a scope that only add nodes to it.
+func AppliedToMembers(users []Link) []Link {
+	return slices.DeleteFunc(users, func(l Link) bool { return strings.HasPrefix(l.Field, "rules[") })
+}

@@ -1,0 +1,67 @@
+package catalog_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/repository"
+)
+
+const tree = `{"nodes":[{"id":"a","platform":"linux"},{"id":"b"},{"id":"c"}],
+	"scopes":[{"id":"TOP","nodes":["c"]},{"id":"MID","parent":"TOP"},{"id":"LOW","parent":"MID","nodes":["a","b","c"]},{"id":"SPARE"}]}`
+
+func newTree(t *testing.T) site {
+	s := site{replicatest.NewSoloAt(t, siteTime, clusterversion.Supported)}
+	s.Must(s.merge(&resource.Request{}, tree))
+	s.Must(s.set(&resource.Request{}, monitoring.Monitors, `[{"name":"ping","on":"TOP","ping":{}},{"name":"os","on":"linux","ping":{}}]`))
+	return s
+}
+
+func (s site) merge(r *resource.Request, text string) error {
+	_, err := s.Editor().ChangeRepository(resource.WithRequest(s.Context(), r), func(e *repository.Edit) error {
+		return e.Import(decode[futago.Repository](s, text), false)
+	})
+	return err
+}
+
+func TestRemovingAChildScopeThatIsUsedThroughItsParent(t *testing.T) {
+	const effect = `this takes nodes a and b out of scope "TOP", so monitor "ping" no longer applies there`
+	s := newTree(t)
+	err := s.remove(&resource.Request{}, kinds.Scopes, "LOW")
+	if futago.CodeOf(err) != futago.CodeConflict || !strings.Contains(fmt.Sprint(err), effect) {
+		t.Errorf("without force: %v", err)
+	}
+	for _, r := range []*resource.Request{{Force: true, DryRun: true}, {Force: true}} {
+		if s.Must(s.remove(r, kinds.Scopes, "LOW")); !slices.Equal(r.Notes, []string{effect}) {
+			t.Errorf("with force: %q", r.Notes)
+		}
+	}
+	s.Must(s.remove(&resource.Request{}, kinds.Scopes, "MID")) // it has no nodes
+}
+
+func TestNodesThatLeaveAUsedScopeAreReported(t *testing.T) {
+	for change, want := range map[string]string{
+		`{"scopes":[{"id":"LOW","parent":"MID","nodes":["a"]}]}`:                                           `this takes node b out of scope "TOP", so monitor "ping" no longer applies there`,
+		`{"scopes":[{"id":"MID","parent":"SPARE"}]}`:                                                       `this takes nodes a and b out of scope "TOP", so monitor "ping" no longer applies there`,
+		`{"nodes":[{"id":"a","platform":"windows"}]}`:                                                      `this takes node a out of scope "linux", so monitor "os" no longer applies there`,
+		`{"scopes":[{"id":"LOW","parent":"TOP","nodes":["a","b"]}]}`:                                       ``,
+		`{"scopes":[{"id":"LOW","parent":"MID","nodes":["a"]},{"id":"MID","parent":"TOP","nodes":["b"]}]}`: ``,
+	} {
+		s, r := newTree(t), &resource.Request{}
+		if s.Must(s.merge(r, change)); strings.Join(r.Notes, "\n") != want {
+			t.Errorf("%s: %q", change, r.Notes)
+		}
+	}
+	s, r := newTree(t), &resource.Request{}
+	if s.Must(s.remove(r, kinds.Nodes, "b")); len(r.Notes) > 0 {
+		t.Errorf("a removed node: %q", r.Notes)
+	}
+}
