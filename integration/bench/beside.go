@@ -67,10 +67,10 @@ func suitePeer(ctx context.Context, o *options) error {
 		peer("rsyslog-workers", "TCP, 4 workers with batches of 2,048",
 			`queue.type="LinkedList" queue.size="2000000" queue.dequeueBatchSize="2048" queue.workerThreads="4" queue.workerThreadMinimumMessages="2048"`),
 		futago("tcp", "TCP, a million lines", generate.SyslogBSDStream, 1e6, 1, 0),
-		futago("tcp-rules", "the same with 100 event rules", generate.SyslogBSDStream, 1e6, 1, 100),
+		futago("tcp-rules", "TCP, a million lines, 100 event rules", generate.SyslogBSDStream, 1e6, 1, 100),
 		futago("tcp-short", "TCP, 100,000 lines", generate.SyslogBSDStream, 1e5, 1, 0),
-		futago("udp", "UDP, offered 60,000 a second", generate.SyslogBSD, 60_000, 10, 0),
-		futago("snmp", "SNMPv2c, offered 40,000 a second", generate.SNMPv2c, 40_000, 10, 0),
+		futago("udp", "UDP, offered 60,000 a second, 100 event rules", generate.SyslogBSD, 60_000, 10, 100),
+		futago("snmp", "SNMPv2c, offered 40,000 a second, 100 event rules", generate.SNMPv2c, 40_000, 10, 100),
 	}
 	_, missing := findPostgres()
 	if missing != nil {

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/report"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/store/search"
@@ -171,6 +172,11 @@ func (r *historyResult) fill(ctx context.Context, dir string, events int) error 
 		applied.Horizon = applied.NextEvent
 		if err := tx.Commit(applied); err != nil {
 			return err
+		}
+		for more := true; more; {
+			if more, err = st.History(private.Key{}).Pack(ctx, applied.Horizon, math.MaxInt64); err != nil {
+				return err
+			}
 		}
 	}
 	r.FillSeconds = time.Since(start).Seconds()

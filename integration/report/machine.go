@@ -54,11 +54,16 @@ func LoadAverage() float64 {
 	return f
 }
 
-// commit names the source that was measured.
+// commit names the source that was measured. Documents do not make it dirty, because each
+// benchmark rewrites one before the next starts.
 func commit(ctx context.Context) string {
-	b, err := exec.CommandContext(ctx, "git", "describe", "--always", "--dirty").Output()
+	b, err := exec.CommandContext(ctx, "git", "describe", "--always").Output()
 	if err != nil {
 		return "unknown"
 	}
-	return strings.TrimSpace(string(b))
+	name := strings.TrimSpace(string(b))
+	if exec.CommandContext(ctx, "git", "diff", "--quiet", "HEAD", "--", ":/", ":(top,exclude)*.md").Run() != nil {
+		name += "-dirty"
+	}
+	return name
 }
