@@ -2,6 +2,7 @@ package text
 
 import (
 	"bytes"
+	"encoding/binary"
 	"slices"
 	"strings"
 	"unicode"
@@ -106,14 +107,14 @@ func (m *Matcher) Match(t *futago.Trap) bool {
 	for i := range m.missing {
 		m.missing[i] = true
 	}
-	if m.left > 0 {
+	if m.left > 0 && !m.lacks(t) {
 		fields(t, m.field, m.addresses)
 	}
 	return m.left == 0
 }
 
 func (m *Matcher) field(s string) {
-	if m.left == 0 || s == "" || m.lacks(s) {
+	if m.left == 0 || s == "" {
 		return
 	}
 	m.doc, m.ends = m.doc[:0], m.ends[:0]
@@ -129,25 +130,34 @@ func (m *Matcher) field(s string) {
 	}
 }
 
-// lacks reports whether a field surely has no missing clause. That costs less than its tokens.
-func (m *Matcher) lacks(s string) bool {
-	m.doc = append(m.doc[:0], s...)
-	var all byte
-	for i, c := range m.doc {
-		if all |= c; 'A' <= c && c <= 'Z' {
-			m.doc[i] = c | 0x20
-		}
-	}
-	if all >= utf8.RuneSelf && !plain(s) {
+// lacks reports whether a token is surely in no field. That costs less than the trap's tokens.
+func (m *Matcher) lacks(t *futago.Trap) bool {
+	m.doc = m.doc[:0]
+	fields(t, func(s string) { m.doc = append(append(m.doc, s...), ' ') }, m.addresses)
+	if ascii := lowerASCII(m.doc); !ascii && !plain(string(m.doc)) {
 		return false
 	}
 	absent := func(token string) bool { return !bytes.Contains(m.doc, []byte(token)) }
-	for i := range m.q {
-		if m.missing[i] && !slices.ContainsFunc(m.q[i].Tokens, absent) {
-			return false
+	return slices.ContainsFunc(m.q, func(c Clause) bool { return slices.ContainsFunc(c.Tokens, absent) })
+}
+
+// lowerASCII folds A to Z, eight bytes at a time, and reports whether all bytes are ASCII.
+func lowerASCII(b []byte) bool {
+	const ones, high = 0x0101010101010101, 0x8080808080808080
+	var all uint64
+	for ; len(b) >= 8; b = b[8:] {
+		x := binary.LittleEndian.Uint64(b)
+		low := x &^ high
+		upper := (low + (0x80-'A')*ones) &^ (low + (0x7f-'Z')*ones) &^ x & high
+		binary.LittleEndian.PutUint64(b, x|upper>>2)
+		all |= x
+	}
+	for i, c := range b {
+		if all |= uint64(c); 'A' <= c && c <= 'Z' {
+			b[i] = c | 0x20
 		}
 	}
-	return true
+	return all&high == 0
 }
 
 func (m *Matcher) token(i int) []byte {

@@ -158,3 +158,18 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestLowerASCII(t *testing.T) {
+	for c := range 256 {
+		for at := range 11 {
+			b := []byte("@AZ[`az{ Mm")
+			want := []byte("@az[`az{ mm")
+			if b[at], want[at] = byte(c), byte(c); 'A' <= c && c <= 'Z' {
+				want[at] += 'a' - 'A'
+			}
+			if ascii := lowerASCII(b); string(b) != string(want) || ascii != (c < 128) {
+				t.Fatalf("byte %d at %d: %q, %t", c, at, b, ascii)
+			}
+		}
+	}
+}
