@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -15,16 +16,24 @@ func recipeOf(e *EventRow) trapblock.Recipe {
 	return trapblock.RecipeOf(&t, e.Kind, e.Source, e.Key)
 }
 
-// packedEvent is an event in a block. If it has a recipe, only row sets its Key.
+// packedEvent is an event in a block. If it has a recipe, only row and keyed set its Key.
 type packedEvent struct {
 	EventRow
 	recipe trapblock.Recipe
 }
 
 func (p *packedEvent) row() *EventRow {
+	if p.recipe == trapblock.KeyStored {
+		return &p.EventRow
+	}
+	t, _ := command.DecodeTrap(p.Trap) // the recipe was found with the same trap
+	return p.keyed(&t)
+}
+
+// keyed is row for a caller that has decoded the trap.
+func (p *packedEvent) keyed(t *futago.Trap) *EventRow {
 	if p.recipe != trapblock.KeyStored {
-		t, _ := command.DecodeTrap(p.Trap) // the recipe was found with the same trap
-		p.Key = p.recipe.Key(&t, p.Kind, p.Source)
+		p.Key = p.recipe.Key(t, p.Kind, p.Source)
 	}
 	return &p.EventRow
 }

@@ -136,7 +136,7 @@ func replaceBlocks(ctx context.Context, c *litedb.Conn, first, last uint64, even
 	var data []byte
 	data, err = encodeBlock(events)
 	exec(withBlocks, "INSERT INTO event_blocks (first, data) VALUES (?, ?)", events[0].ID, data)
-	exec(withSpans, "INSERT INTO event_spans VALUES (?, ?, 0, NULL)", events[0].ID, events[len(events)-1].ID)
+	exec(withSpans, insertSpan, events[0].ID, events[len(events)-1].ID, outlineOf(events))
 	return err
 }
 
@@ -216,8 +216,10 @@ func (h history) Pack(ctx context.Context, horizon uint64, before int64) (bool, 
 	return h.s.maintain(ctx, func(g *generation) (bool, error) {
 		c := g.writer
 		events, err := nextToPack(ctx, c, horizon, before)
-		if err != nil || len(events) == 0 {
+		if err != nil {
 			return false, err
+		} else if len(events) == 0 {
+			return g.spanOldBlock(ctx)
 		}
 		if _, err := c.Exec("BEGIN IMMEDIATE"); err != nil {
 			return false, err
@@ -282,8 +284,12 @@ func checkBlocks(ctx context.Context, c *litedb.Conn) error {
 	exists := func(sql string, args ...any) (bool, error) {
 		return c.One(ctx, func(litedb.Row) error { return nil }, sql, args...)
 	}
+	l, err := layoutOf(ctx, c)
+	if err != nil || l < withBlocks {
+		return err
+	}
 	blocks := 0
-	err := eventsFrom(0).eachBlock(ctx, c, func(events []packedEvent) error {
+	err = eventsFrom(0).eachBlock(ctx, c, func(events []packedEvent) error {
 		var summary Tx
 		for i := range events {
 			summary.touchZone(&events[i].EventRow)
@@ -297,13 +303,16 @@ func checkBlocks(ctx context.Context, c *litedb.Conn) error {
 			covered, err = exists("SELECT 1 FROM zones WHERE block = ? AND lo <= ? AND hi >= ? AND ~kinds & ? = 0 AND ~severities & ? = 0",
 				z.block, z.lo, z.hi, z.kinds, z.severities)
 		}
-		if err == nil && (!covered || !ordered || overlaps) {
+		wrongOutline := false
+		if err == nil && l == withSpans {
+			wrongOutline, err = exists("SELECT 1 FROM event_spans WHERE first = ? AND outline != ?", first, outlineOf(events))
+		}
+		if err == nil && (!covered || !ordered || overlaps || wrongOutline) {
 			return litedb.Corrupt(c.Path(), "%s is damaged: block %d does not agree with the other tables", c.Path(), first>>zoneShift)
 		}
 		return err
 	})
-	l, err2 := layoutOf(ctx, c)
-	if err = errors.Join(err, err2); err != nil || l < withBlocks {
+	if err != nil {
 		return err
 	}
 	sql := "SELECT 1 WHERE (SELECT count(*) FROM event_blocks) != ?"

@@ -15,9 +15,13 @@ const spansSchema = `CREATE TABLE IF NOT EXISTS event_spans (
   first    INTEGER PRIMARY KEY, -- as in event_blocks
   last     INTEGER NOT NULL,
   loose    INTEGER NOT NULL,    -- 1 for a chunk that is worth packing
+  outline  BLOB NOT NULL,
   receipts BLOB                 -- of a chunk
 );
 CREATE INDEX IF NOT EXISTS loose_chunks ON event_spans (first) WHERE loose;`
+
+// insertSpan is for a packed block.
+const insertSpan = "INSERT INTO event_spans VALUES (?, ?, 0, ?, NULL)"
 
 // A chunk stays as it arrived if it has this many events, and a quarter of its traps at most are unused.
 const denseChunk = 192
@@ -32,6 +36,7 @@ type chunk struct {
 	frame    []byte
 	parts    int
 	heads    chunkHeads
+	outline  outlineWriter
 	unstored bool
 }
 
@@ -49,6 +54,7 @@ func (c *chunk) Add(e *EventRow, part int, recipe trapblock.Recipe) error {
 		return fmt.Errorf("event %d does not follow %d in its chunk", e.ID, last)
 	}
 	c.heads.add(e, part, recipe)
+	c.outline.add(e)
 	c.receipts, c.unstored = append(c.receipts, e.receipts()), true
 	c.tx.touchZone(e)
 	return nil
@@ -149,7 +155,7 @@ func (c *chunk) flush(tx *Tx) (err error) {
 		if n < denseChunk || 4*n < 3*c.parts {
 			loose = 1
 		}
-		_, err = tx.c.Exec("INSERT OR REPLACE INTO event_spans VALUES (?, ?, ?, ?)", first, c.receipts[n-1].ID, loose, receipts)
+		_, err = tx.c.Exec("INSERT OR REPLACE INTO event_spans VALUES (?, ?, ?, ?, ?)", first, c.receipts[n-1].ID, loose, c.outline.bytes(), receipts)
 	}
 	c.unstored, c.dirty = false, false
 	return err

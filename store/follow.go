@@ -60,7 +60,23 @@ func (f *followed) get(data []byte) (_ *decodedBlock, err error) {
 // Follow is [Store.Traps] for those who read every new event. They share the decoded traps, and
 // must not change them. A row lacks its key, and is valid only during the visit.
 func (s *Store) Follow(ctx context.Context, _ private.Key, fromID uint64, n int, visit func(*EventRow, *futago.Trap) error) error {
-	counted := func(e *EventRow, t *futago.Trap) error {
+	return s.follow(ctx, fromID, n, func(e *packedEvent, t *futago.Trap) error { return visit(&e.EventRow, t) })
+}
+
+// FollowPage returns the page of events after an ID. What their traps refer to is shared as in [Store.Follow].
+func (s *Store) FollowPage(ctx context.Context, _ private.Key, after uint64) (futago.EventPage, error) {
+	p := Page{Complete: true}
+	err := s.follow(ctx, after+1, futago.MaxPage, func(e *packedEvent, t *futago.Trap) error {
+		if p.Next, p.More = e.ID, p.Add(e.keyed(t).event(t), futago.MaxPage); p.More {
+			return litedb.ErrStop
+		}
+		return nil
+	})
+	return p.EventPage(), err
+}
+
+func (s *Store) follow(ctx context.Context, fromID uint64, n int, visit func(*packedEvent, *futago.Trap) error) error {
+	counted := func(e *packedEvent, t *futago.Trap) error {
 		if n--; n < 0 {
 			return litedb.ErrStop
 		}
@@ -81,16 +97,11 @@ func (s *Store) Follow(ctx context.Context, _ private.Key, fromID uint64, n int,
 		return d.events, nil
 	}
 	return s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		return w.merged(ctx, c, func(e *EventRow) error {
-			t, err := command.DecodeTrap(e.Trap)
-			if err != nil {
-				return litedb.Corrupt(c.Path(), "event %d in %s cannot be decoded", e.ID, c.Path()).Wrap(err)
-			}
-			return counted(e, &t)
-		}, func(events []packedEvent) (err error) {
+		row := withTrap(c, func(e *EventRow, t *futago.Trap) error { return counted(&packedEvent{EventRow: *e}, t) })
+		return w.merged(ctx, c, row, func(events []packedEvent) (err error) {
 			for i := 0; i < len(events) && err == nil; i++ {
 				if events[i].ID >= fromID {
-					err = counted(&events[i].EventRow, &block.traps[i])
+					err = counted(&events[i], &block.traps[i])
 				}
 			}
 			return err

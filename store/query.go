@@ -57,10 +57,11 @@ func (p *Page) EventPage() futago.EventPage {
 
 // event decodes a row and reports whether the filter wants it.
 func (f *Filter) event(e *EventRow) (ev futago.Event, ok bool, err error) {
-	if ev, err = e.Event(); err != nil {
+	t, err := e.decodeTrap()
+	if err != nil || f.decode && !f.accept(&t) {
 		return ev, false, err
 	}
-	return ev, !f.decode || f.accept(&ev.Trap), nil
+	return e.event(&t), true, nil
 }
 
 // Events returns a page by walking the history from the cursor on, skipping
@@ -180,16 +181,13 @@ var lookupWhere = "id IN (?" + strings.Repeat(",?", lookupIDs-1) + ")"
 // filter, and visits the events that the filter wants, until visit returns
 // false.
 func (s *Store) Lookup(ctx context.Context, f *Filter, ids []uint64, visit func(futago.Event) bool) error {
+	return s.lookupWith(ctx, func(ctx context.Context, c *litedb.Conn) error { return f.lookup(ctx, c, ids, visit) })
+}
+
+// lookupWith runs a lookup in one snapshot.
+func (s *Store) lookupWith(ctx context.Context, lookup func(context.Context, *litedb.Conn) error) error {
 	err := s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		return consistently(c, func() error {
-			return f.lookup(ctx, c, ids, func(e *EventRow) error {
-				ev, ok, err := f.event(e)
-				if err == nil && ok && !visit(ev) {
-					return errYieldEnd
-				}
-				return err
-			})
-		})
+		return consistently(c, func() error { return lookup(ctx, c) })
 	})
 	if errors.Is(err, errYieldEnd) {
 		return nil
@@ -197,7 +195,18 @@ func (s *Store) Lookup(ctx context.Context, f *Filter, ids []uint64, visit func(
 	return err
 }
 
-func (f *Filter) lookup(ctx context.Context, c *litedb.Conn, ids []uint64, visit func(*EventRow) error) (err error) {
+// lookup returns errYieldEnd when take wants no more.
+func (f *Filter) lookup(ctx context.Context, c *litedb.Conn, ids []uint64, take func(futago.Event) bool) (err error) {
+	if len(ids) == 0 {
+		return nil
+	}
+	visit := func(e *EventRow) error {
+		ev, ok, err := f.event(e)
+		if err == nil && ok && !take(ev) {
+			return errYieldEnd
+		}
+		return err
+	}
 	decoder, _ := decoders.Get().(*blockCursor)
 	defer decoders.Put(decoder)
 	decoder.events = nil
@@ -325,12 +334,17 @@ func (s *Store) Heads(ctx context.Context, fromID uint64, n int, visit func(*Eve
 // n of them: what the search index is built from.
 func (s *Store) Traps(ctx context.Context, fromID uint64, n int, visit func(*EventRow, *futago.Trap) error) error {
 	return s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		return eventsFrom(fromID).limit(ctx, c, n, func(e *EventRow) error {
-			t, err := command.DecodeTrap(e.Trap)
-			if err != nil {
-				return litedb.Corrupt(c.Path(), "event %d in %s cannot be decoded", e.ID, c.Path()).Wrap(err)
-			}
-			return visit(e, &t)
-		})
+		return eventsFrom(fromID).limit(ctx, c, n, withTrap(c, visit))
 	})
+}
+
+// withTrap returns a visitor of rows that decodes their traps for visit.
+func withTrap(c *litedb.Conn, visit func(*EventRow, *futago.Trap) error) func(*EventRow) error {
+	return func(e *EventRow) error {
+		t, err := command.DecodeTrap(e.Trap)
+		if err != nil {
+			return litedb.Corrupt(c.Path(), "event %d in %s cannot be decoded", e.ID, c.Path()).Wrap(err)
+		}
+		return visit(e, &t)
+	}
 }

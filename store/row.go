@@ -60,12 +60,24 @@ func (e *EventRow) receipts() Receipts {
 
 // Event assembles the domain form of a row that was read with its trap.
 func (e *EventRow) Event() (futago.Event, error) {
+	trap, err := e.decodeTrap()
+	if err != nil {
+		return futago.Event{}, err
+	}
+	return e.event(&trap), nil
+}
+
+func (e *EventRow) decodeTrap() (futago.Trap, error) {
 	trap, err := command.DecodeTrap(e.Trap)
 	if err != nil {
-		return futago.Event{}, futago.Errorf(futago.CodeCorrupt, "event %d cannot be decoded", e.ID).Wrap(err)
+		return trap, futago.Errorf(futago.CodeCorrupt, "event %d cannot be decoded", e.ID).Wrap(err)
 	}
+	return trap, nil
+}
+
+func (e *EventRow) event(trap *futago.Trap) futago.Event {
 	ev := futago.Event{
-		ID: e.ID, At: time.Unix(0, e.At).UTC(), Reason: e.Reason, Key: e.Key, Trap: trap,
+		ID: e.ID, At: time.Unix(0, e.At).UTC(), Reason: e.Reason, Key: e.Key, Trap: *trap,
 		Receipts: make([]futago.Receipt, 0, futago.Slots),
 	}
 	for slot := range futago.Slots {
@@ -85,7 +97,7 @@ func (e *EventRow) Event() (futago.Event, error) {
 	if e.Replayed != 0 {
 		ev.Replayed = time.Unix(0, e.Replayed).UTC()
 	}
-	return ev, nil
+	return ev
 }
 
 // stateLen is the length of column state: reason, three numbers per slot, and

@@ -66,6 +66,8 @@ type generation struct {
 	active  sync.WaitGroup // readers
 
 	reclaimer litedb.Reclaimer
+	// spanned is the first ID of the block up to which Pack has added missing spans.
+	spanned uint64
 }
 
 // Page size: an update of receipts writes one page into the WAL, so larger

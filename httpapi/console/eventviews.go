@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/community"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/outline"
 	"github.com/futago/futago/internal/textfile"
 	"github.com/futago/futago/internal/trapview"
 )
@@ -139,8 +140,8 @@ func (c *console) histogramPart(w http.ResponseWriter, r *http.Request, _ Caller
 	f, h := formOf(r.URL.Query()), histogram{}
 	if q, err := f.query(c.localNow(r)); err == nil {
 		var events []futago.Event
-		all, _ := c.eachEvent(ctx, q, histogramEvents, func(e futago.Event) error { // after an error, it shows what was read
-			events = append(events, futago.Event{At: e.At, Trap: futago.Trap{Severity: e.Trap.Severity}})
+		all, _ := c.eachEvent(outline.Suffices(ctx), q, histogramEvents, func(e futago.Event) error { // after an error, it shows what was read
+			events = append(events, futago.Event{At: e.At.Truncate(time.Second), Trap: futago.Trap{Severity: e.Trap.Severity}})
 			return nil
 		})
 		if len(events) > 0 {

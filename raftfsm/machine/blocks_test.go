@@ -173,6 +173,10 @@ func (x *bothPaths) compare() {
 	for i := range min(len(followed), len(want)) {
 		followed[i].Key = want[i].Key
 	}
+	page, err1 := x.old.s.Events(ctx, futago.EventQuery{Ascending: true, Limit: futago.MaxPage})
+	if got, err2 := x.busy.s.FollowPage(ctx, private.Key{}, 0); err1 != nil || err2 != nil || !reflect.DeepEqual(got, page) {
+		x.Fatalf("a destination gets other events (%v, %v)", err1, err2)
+	}
 	for name, got := range map[string][]store.EventRow{"stored": stored(x.busy), "followed": followed} {
 		if len(got) != len(want) {
 			x.Fatalf("%s: %d events, want %d", name, len(got), len(want))

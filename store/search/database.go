@@ -12,7 +12,7 @@ import (
 
 // formVersion changes when terms or their coding do; an index of another one
 // is built anew.
-const formVersion = 4
+const formVersion = 5
 
 const schema = `
 CREATE TABLE segs (

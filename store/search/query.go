@@ -5,6 +5,8 @@ import (
 	"errors"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/outline"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/store/internal/litedb"
 )
@@ -60,6 +62,8 @@ type walk struct {
 	lo, hi uint64 // what is left to look at
 	page   store.Page
 	full   bool
+	// outlines says that the caller needs no contents, and no event has to be verified.
+	outlines bool
 }
 
 func (x *Index) search(ctx, budget context.Context, f *store.Filter, gs []group) (store.Page, error) {
@@ -68,6 +72,7 @@ func (x *Index) search(ctx, budget context.Context, f *store.Filter, gs []group)
 		return store.Page{}, err
 	}
 	w := &walk{x: x, f: f, groups: gs, words: wordsOf(f.Text), lo: max(f.Lo, x.oldest.Load()<<segShift), hi: min(f.Hi, newest), page: store.Page{Complete: true}}
+	w.outlines = outline.Requested(ctx) && decided(f)
 	x.files.RLock()
 	defer x.files.RUnlock()
 	if x.db == nil {
@@ -197,11 +202,7 @@ func (w *walk) segment(ctx, budget context.Context, c *litedb.Conn, seg, first, 
 	ids := found.ids(seg, w.f.Ascending)
 	for len(ids) > 0 {
 		n := min(len(ids), lookupBatch)
-		err := w.x.o.Store.Lookup(ctx, w.f, ids[:n], func(ev futago.Event) bool {
-			w.full = w.page.Add(ev, w.f.Limit)
-			return !w.full
-		})
-		if err != nil {
+		if err := w.lookup(ctx, ids[:n]); err != nil {
 			return err
 		}
 		if w.full {
@@ -221,6 +222,18 @@ func (w *walk) segment(ctx, budget context.Context, c *litedb.Conn, seg, first, 
 	return nil
 }
 
+// lookup adds events to the page until that is full.
+func (w *walk) lookup(ctx context.Context, ids []uint64) error {
+	add := func(ev futago.Event) bool {
+		w.full = w.page.Add(ev, w.f.Limit)
+		return !w.full
+	}
+	if w.outlines {
+		return w.x.o.Store.Outlines(ctx, private.Key{}, w.f, ids, add)
+	}
+	return w.x.o.Store.Lookup(ctx, w.f, ids, add)
+}
+
 // candidates narrows s to the events that meet all groups.
 func (w *walk) candidates(ctx context.Context, c *litedb.Conn, s *set, seg uint64) (empty bool, err error) {
 	if len(w.words) > 0 {
@@ -231,7 +244,7 @@ func (w *walk) candidates(ctx context.Context, c *litedb.Conn, s *set, seg uint6
 	}
 	for i := range w.groups {
 		g := &w.groups[i]
-		if g.weak && s.count() < weakBelow {
+		if g.weak && !w.outlines && s.count() < weakBelow {
 			continue
 		}
 		var u set

@@ -119,10 +119,8 @@ type span struct {
 }
 
 func (s span) has(term []byte) bool {
-	if s.hi == nil {
-		return bytes.Equal(term, s.lo)
-	}
-	return bytes.Compare(term, s.lo) >= 0 && bytes.Compare(term, s.hi) < 0 && (s.only == nil || s.only(term))
+	within := bytes.Equal(term, s.lo) || s.hi != nil && bytes.Compare(term, s.lo) > 0 && bytes.Compare(term, s.hi) < 0
+	return within && (s.only == nil || s.only(term))
 }
 
 // past says that neither term nor what follows it is in the span.

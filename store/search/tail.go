@@ -84,7 +84,7 @@ func (t *tail) add(off uint16, term []byte) uint32 {
 // or adds the events with a term in sp to s.
 func (t *tail) or(s *set, sp span) {
 	if sp.hi == nil {
-		if i, ok := t.terms[string(sp.lo)]; ok {
+		if i, ok := t.terms[string(sp.lo)]; ok && sp.has(sp.lo) {
 			t.lists[i].or(s)
 		}
 		return

@@ -13,7 +13,7 @@ const (
 	classHost     = 'h' // lower-case name as in Trap.Host
 	classKind     = 'k' // one byte
 	classOrigin   = 'o' // see originTerm
-	classSource   = 's' // length of the address, address
+	classSource   = 's' // see sourceTerm
 	classSeverity = 'v' // one byte
 )
 
@@ -30,14 +30,15 @@ type termMaker struct {
 func (m *termMaker) terms(e *store.EventRow, t *futago.Trap, emit func([]byte)) {
 	emit(append(m.buf[:0], classKind, byte(e.Kind)))
 	emit(append(m.buf[:0], classSeverity, byte(e.Severity)))
-	if a := e.Source; a.IsValid() {
-		b := a.AsSlice()
-		emit(append(append(m.buf[:0], classSource, byte(len(b))), b...))
+	o := t.Origin()
+	if e.Source.IsValid() {
+		m.buf = sourceTerm(m.buf[:0], e.Source, o)
+		emit(m.buf)
 	}
 	if t.Host != "" {
 		emit(hostTerm(m.buf[:0], strings.ToLower(t.Host)))
 	}
-	if o := t.Origin(); o != (futago.Origin{}) {
+	if o != (futago.Origin{}) {
 		m.buf = originTerm(m.buf[:0], o)
 		emit(m.buf)
 	}
@@ -83,6 +84,40 @@ func parseOrigin(term []byte) (o futago.Origin) {
 	return o
 }
 
+// sourceTerm is the length of the source address, the address, and the term of the origin. A mark
+// takes the place of the term's class. If it is sameAddress, the term omits the origin's address.
+func sourceTerm(b []byte, source netip.Addr, o futago.Origin) []byte {
+	b = append(append(b, classSource, byte(source.BitLen()/8)), source.AsSlice()...)
+	if o.Address != source {
+		return originTerm(b, o)
+	}
+	mark := len(b)
+	o.Address = netip.Addr{}
+	b = originTerm(b, o)
+	b[mark] = sameAddress
+	return b
+}
+
+const sameAddress = '='
+
+// originOf returns the origin in a term of class origin or source.
+func originOf(term []byte) futago.Origin {
+	if term[0] == classOrigin {
+		return parseOrigin(term)
+	}
+	mark := 2 + int(term[1])
+	o := parseOrigin(term[mark:])
+	if term[mark] == sameAddress {
+		o.Address, _ = netip.AddrFromSlice(term[2:mark])
+	}
+	return o
+}
+
+// fromSource is the span of a source address.
+func fromSource(a []byte) span {
+	return prefix(classSource, string(append([]byte{byte(len(a))}, a...)))
+}
+
 // maxJudged bounds what a query remembers, to some 10 MB: senders may make names up.
 const maxJudged = 100_000
 
@@ -95,28 +130,33 @@ func hinted(hints []futago.Origin) (spans []span) {
 		case h.Host != "":
 			spans = append(spans, prefix(classOrigin, string(rune(originHost))+h.Host))
 		default: // an address: the sender's, or the one that a message names
-			a := h.Address.AsSlice()
-			spans = append(spans, exact(classSource, append([]byte{byte(len(a))}, a...)...), span{lo: originTerm(nil, h)})
+			spans = append(spans, fromSource(h.Address.AsSlice()), span{lo: originTerm(nil, h)})
 		}
 	}
 	return spans
 }
 
-// fromOrigins is a span of the origins that pass. Each is judged once, for there are many
-// segments, with mostly the same ones.
-func fromOrigins(pass func(futago.Origin) bool) span {
-	judged := map[string]bool{}
-	return span{lo: []byte{classOrigin}, hi: []byte{classOrigin + 1}, only: func(term []byte) bool {
-		ok, known := judged[string(term)]
-		if !known {
-			if len(judged) >= maxJudged {
-				clear(judged)
+// fromOrigins returns the condition that an event's origin is in the set. Each origin is checked
+// once, because there are many segments, with mostly the same ones.
+func fromOrigins(set *futago.Origins) group {
+	g, judged := group{spans: hinted(set.Hints)}, map[string]bool{}
+	if set.Hints == nil {
+		g = group{spans: []span{prefix(classOrigin, "")}, weak: true}
+	}
+	for i := range g.spans {
+		g.spans[i].only = func(term []byte) bool {
+			ok, known := judged[string(term)]
+			if !known {
+				if len(judged) >= maxJudged {
+					clear(judged)
+				}
+				ok = set.Has(originOf(term))
+				judged[string(term)] = ok
 			}
-			ok = pass(parseOrigin(term))
-			judged[string(term)] = ok
+			return ok
 		}
-		return ok
-	}}
+	}
+	return g
 }
 
 // group is a condition: the event has a term in one of the spans.
@@ -141,6 +181,9 @@ func prefix(class byte, rest string) span {
 	return span{lo: lo, hi: hi}
 }
 
+// decided reports whether the events that meet all groups pass the filter, except for its period.
+func decided(f *store.Filter) bool { return len(f.Text) == 0 && 1+len(f.Host) < maxTerm }
+
 // groups are the conditions that the index can decide. Every event that the
 // filter wants meets them; the reverse does not hold.
 func groups(f *store.Filter) (list []group) {
@@ -150,14 +193,10 @@ func groups(f *store.Filter) (list []group) {
 	}
 	if f.Source.IsValid() {
 		lo, hi := f.SourceRange()
-		n := byte(len(lo))
-		one(span{
-			lo: append([]byte{classSource, n}, lo...),
-			hi: append(append([]byte{classSource, n}, hi...), 0),
-		})
+		one(span{lo: fromSource(lo).lo, hi: fromSource(hi).hi})
 	}
 	if f.Origins != nil && f.Origins.Hints != nil {
-		list = append(list, group{spans: hinted(f.Origins.Hints)})
+		list = append(list, fromOrigins(f.Origins))
 	}
 	if f.MaxSeverity != nil && *f.MaxSeverity < futago.SeverityDebug {
 		g := group{weak: true}
@@ -173,8 +212,8 @@ func groups(f *store.Filter) (list []group) {
 		}
 		list = append(list, g)
 	}
-	if f.Origins != nil { // last, for it looks at many terms
-		list = append(list, group{spans: []span{fromOrigins(f.Origins.Has)}, weak: true})
+	if f.Origins != nil && f.Origins.Hints == nil { // last, for it looks at many terms
+		list = append(list, fromOrigins(f.Origins))
 	}
 	return list
 }

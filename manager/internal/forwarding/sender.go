@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/community"
 	"github.com/futago/futago/internal/destination"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/timeseries"
@@ -21,6 +22,7 @@ import (
 
 const (
 	pollInterval = time.Second
+	busyInterval = 20 * time.Millisecond
 	maxBackoff   = 30 * time.Second
 	// alertAfter consecutive failures raise an alert.
 	alertAfter = 3
@@ -65,6 +67,7 @@ func (s *sender) run(ctx context.Context) {
 	s.client = destination.NewClient(&s.to, s.Dial)
 	defer s.client.Close()
 	failures, healthy := 0, false // an earlier leader may have left an alert open
+	busy := false                 // the step before had a full page
 	for ctx.Err() == nil {
 		before, more, err := s.cursor, false, broken
 		if err == nil {
@@ -81,7 +84,23 @@ func (s *sender) run(ctx context.Context) {
 		case !healthy && s.cursor != before:
 			failures, healthy = 0, s.submit(ctx, failure(s.to.Name, alert.OK, "the destination receives data again"))
 		case !more:
-			task.Sleep(ctx, pollInterval)
+			s.pause(ctx, busy)
+		}
+		busy = more
+	}
+}
+
+// pause waits for the next poll. A busy sender of events continues as soon as a page is full,
+// while the store still has those events decoded for the other followers.
+func (s *sender) pause(ctx context.Context, busy bool) {
+	if !busy || s.cursor.Samples {
+		task.Sleep(ctx, pollInterval)
+		return
+	}
+	for range pollInterval / busyInterval {
+		task.Sleep(ctx, busyInterval)
+		if newest, err := s.replica.Store.NewestEvent(ctx); err != nil || newest >= s.cursor.Last+futago.MaxPage {
+			return
 		}
 	}
 }
@@ -156,7 +175,7 @@ func (s *sender) sendSamples(ctx context.Context) (last uint64, more bool, err e
 
 // sendEvents hides SNMP communities, as for a viewer.
 func (s *sender) sendEvents(ctx context.Context) (last uint64, more bool, err error) {
-	page, err1 := s.replica.Store.Events(ctx, futago.EventQuery{Ascending: true, After: s.cursor.Last, Limit: futago.MaxPage})
+	page, err1 := s.replica.Store.FollowPage(ctx, private.Key{}, s.cursor.Last)
 	nodes, err2 := s.replica.Repository(ctx)
 	if err := errors.Join(err1, err2); err != nil || len(page.Events) == 0 {
 		return s.cursor.Last, false, err
