@@ -136,7 +136,27 @@ func (v *roleView) MonitorStatus(ctx context.Context, q monitoring.Query) (monit
 // seesObject hides the monitors that check none of the role's nodes.
 func seesObject(r access.Reach, k resource.Kind, o resource.Object) bool {
 	var m struct{ On futago.FacilityID }
-	return k != monitoring.Monitors || json.Unmarshal(o.Value, &m) == nil && (r.Covers(m.On) || slices.ContainsFunc(r.Index.Nodes(m.On), r.Covers))
+	return k != monitoring.Monitors || json.Unmarshal(o.Value, &m) == nil && r.Touches(m.On)
+}
+
+// withOwnOverrides leaves out a monitor's overrides that apply to none of the role's nodes.
+// A role with scopes cannot write monitors, so it never stores the shortened object.
+func withOwnOverrides(r access.Reach, k resource.Kind, o resource.Object) (resource.Object, error) {
+	if k != monitoring.Monitors || r.Scopes == nil {
+		return o, nil
+	}
+	var m monitoring.Monitor
+	if err := json.Unmarshal(o.Value, &m); err != nil {
+		return resource.Object{}, err
+	}
+	own := access.Filter(m.Overrides, func(x monitoring.Override) bool { return x.On == "" || r.Touches(x.On) })
+	if len(own) == len(m.Overrides) {
+		return o, nil
+	}
+	var err error
+	m.Overrides = own
+	o.Value, err = json.Marshal(m)
+	return o, err
 }
 
 // ListObjects ignores the limit; the caller cuts the page.
@@ -146,7 +166,11 @@ func (v *roleView) ListObjects(ctx context.Context, k resource.Kind, within reco
 		return nil, err
 	}
 	all, err := v.fullBackend.ListObjects(ctx, k, record.Range{After: within.After})
-	return access.Filter(all, func(o resource.Object) bool { return seesObject(r, k, o) }), err
+	list := access.Filter(all, func(o resource.Object) bool { return seesObject(r, k, o) })
+	for i := 0; i < len(list) && err == nil; i++ {
+		list[i], err = withOwnOverrides(r, k, list[i])
+	}
+	return list, err
 }
 
 func (v *roleView) GetObject(ctx context.Context, k resource.Kind, name string) (resource.Object, error) {
@@ -155,8 +179,11 @@ func (v *roleView) GetObject(ctx context.Context, k resource.Kind, name string) 
 		return resource.Object{}, err
 	}
 	o, err := v.fullBackend.GetObject(ctx, k, name)
-	if err == nil && !seesObject(r, k, o) {
+	if err != nil {
+		return o, err
+	}
+	if !seesObject(r, k, o) {
 		return resource.Object{}, r.Deny("access %s %q", k.Describe().Name, name)
 	}
-	return o, err
+	return withOwnOverrides(r, k, o)
 }

@@ -141,16 +141,31 @@ func (v *roleView) OperateSession(ctx context.Context, a Actor, op futago.JobOpe
 }
 
 func (v *roleView) Triggers(ctx context.Context) ([]futago.TriggerStatus, error) {
+	r, err := v.reach(ctx)
+	if err != nil {
+		return nil, err
+	}
 	all, err := v.fullBackend.Triggers(ctx)
-	return access.Filter(all, func(t futago.TriggerStatus) bool { return v.role.HasUnit(t.Start.Unit) }), err
+	list := access.Filter(all, func(t futago.TriggerStatus) bool { return v.role.HasUnit(t.Start.Unit) })
+	for i := range list {
+		list[i] = r.MaskTrigger(list[i])
+	}
+	return list, err
 }
 
 func (v *roleView) Trigger(ctx context.Context, name string) (futago.Trigger, error) {
 	t, err := v.fullBackend.Trigger(ctx, name)
-	if err == nil && !v.role.HasUnit(t.Start.Unit) {
+	if err != nil {
+		return t, err
+	}
+	if !v.role.HasUnit(t.Start.Unit) {
 		return futago.Trigger{}, v.role.Deny("access trigger %q", name)
 	}
-	return t, err
+	r, err := v.reach(ctx)
+	if err != nil {
+		return futago.Trigger{}, err
+	}
+	return r.MaskTrigger(futago.TriggerStatus{Trigger: t}).Trigger, nil
 }
 
 func (v *roleView) PlanTriggers(ctx context.Context, from, until time.Time) (futago.TriggerPlan, error) {
@@ -164,13 +179,16 @@ func (v *roleView) checkTrigger(ctx context.Context, t futago.Trigger) error {
 }
 
 func (v *roleView) checkStoredTrigger(ctx context.Context, name string) error {
-	t, err := v.Trigger(ctx, name)
+	t, err := v.fullBackend.Trigger(ctx, name)
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		return nil
 	} else if err != nil {
 		return err
 	}
-	return v.checkTrigger(ctx, t)
+	if err = v.checkTrigger(ctx, t); futago.CodeOf(err) == futago.CodeForbidden { // it names what is outside
+		return v.role.Deny("change trigger %q, which starts or watches something outside its limits", name)
+	}
+	return err
 }
 
 func (v *roleView) PutTrigger(ctx context.Context, a Actor, t futago.Trigger) error {

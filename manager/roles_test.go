@@ -131,6 +131,20 @@ func TestLimitedRole_References(t *testing.T) {
 	c.do(403, "POST", "sessions", `{"unit":"web-m"}`)
 	c.do(403, "PUT", "triggers/t", `{"name":"t","start":{"unit":"web-m"},"schedule":{"cron":"0 0 1 1 *"}}`)
 
+	admin.do(200, "PUT", "jobs/web-m", unit(`"run":{"command":"true"}`))
+	admin.do(200, "PUT", "triggers/e", `{"name":"e","disabled":true,"start":{"unit":"web-m"},"event":{"from":["n1","n2"]}}`)
+	admin.do(200, "PUT", "triggers/f", `{"name":"f","disabled":true,"start":{"unit":"web-m"},"file":{"on":"n2","path":"/in/*"}}`)
+	admin.do(200, "PUT", "monitors/wide", `{"name":"wide","on":"ALL","disabled":true,"cpu":{},"overrides":[{"on":"n2","disabled":true},{"on":"n1","disabled":true}]}`)
+	reader := admin.withRole("reader", `"permissions":{"monitors":"read","triggers":"write","events":"read"},"scopes":["n1"],"units":["web-*"]`)
+	for _, path := range []string{"triggers", "triggers/e", "monitors", "monitors/wide"} {
+		if got, _ := reader.do(200, "GET", path, ""); strings.Contains(got, "n2") || !strings.Contains(got, `"n1"`) {
+			t.Errorf("%s: %s", path, got)
+		}
+	}
+	if got, _ := reader.do(403, "DELETE", "triggers/e", ""); strings.Contains(got, "n2") {
+		t.Errorf("the refusal names the node: %s", got)
+	}
+
 	admin.do(200, "PUT", "jobs/web-m", unit(`"run":{"command":"echo sal''ary; exit 9"}`))
 	admin.start("web-m")
 	id := regexp.MustCompile(`"id":(\d+)`).FindStringSubmatch(admin.await("alerts?name=job-failed", "salary"))[1]

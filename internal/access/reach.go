@@ -235,3 +235,40 @@ func (r Reach) CheckTrigger(t futago.Trigger) error {
 	}
 	return err
 }
+
+// Touches reports whether the role covers a node or scope, or one of the scope's nodes.
+func (r Reach) Touches(id futago.FacilityID) bool {
+	return r.Covers(id) || slices.ContainsFunc(r.Index.Nodes(id), r.Covers)
+}
+
+// MaskTrigger hides the nodes and scopes outside the limits that a trigger watches, and the
+// texts that can name them.
+func (r Reach) MaskTrigger(t futago.TriggerStatus) futago.TriggerStatus {
+	masked := false
+	mask := func(id futago.FacilityID) futago.FacilityID {
+		if r.Covers(id) {
+			return id
+		}
+		masked = true
+		return futago.Masked
+	}
+	if t.Event != nil {
+		t.Event = new(*t.Event)
+		t.Event.From = slices.Clone(t.Event.From)
+		for i, id := range t.Event.From {
+			t.Event.From[i] = mask(id)
+		}
+	}
+	if t.File != nil {
+		t.File = new(*t.File)
+		t.File.On = mask(t.File.On)
+	}
+	if masked && t.Problem != "" {
+		t.Problem = futago.Masked
+	}
+	if masked && t.LeftOut != nil {
+		t.LeftOut = new(*t.LeftOut)
+		t.LeftOut.Why = futago.Masked
+	}
+	return t
+}
