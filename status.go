@@ -18,6 +18,8 @@ type ClusterStatus struct {
 	// UnreadableSecrets names the objects, such as channels/ops, with a secret that the cluster's
 	// key does not open. They have a finding, and need action even when Redundancy is FULL.
 	UnreadableSecrets []string `json:"unreadable_secrets,omitempty"`
+	// Suspended names the objects and tasks that safe mode leaves out. Each has a finding.
+	Suspended []string `json:"suspended,omitempty"`
 	// Backups says for each backup schedule where its latest file is.
 	Backups []string `json:"backups,omitempty"`
 	// Leader acts now; "" when nobody does.

@@ -61,6 +61,9 @@ func TestSafeMode(t *testing.T) {
 	}
 	shows("safe mode: the leader runs without monitor bomb", "status")
 	s.AwaitFull(time.Minute)
+	if out, err := s.Run("b", "status", "--check", "--dir", s.Path("b")); err == nil {
+		t.Errorf("the check passes in safe mode: %s", out)
+	}
 	shows("safe-mode", "alerts")
 	shows("bomb n1 - unknown", "monitor", "status")
 	shows("fine n1 - ok", "monitor", "status")

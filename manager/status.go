@@ -69,6 +69,9 @@ func (m *Manager) status(ctx context.Context) futago.ClusterStatus {
 	} else {
 		st.Findings = append(st.Findings, safeguardFindings(m)...)
 	}
+	for _, s := range m.guard.Suspensions() {
+		st.Suspended = append(st.Suspended, s.Object.String())
+	}
 	m.advise(ctx, &st)
 	if st.Findings = append(st.Findings, placement...); len(placement) > 0 && st.Redundancy == futago.RedundancyFull {
 		st.Redundancy = futago.RedundancySurvivesOne

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -12,7 +11,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/controller/local"
-	"github.com/futago/futago/internal/finding"
 )
 
 type statusCmd struct {
@@ -48,8 +46,8 @@ func (c *statusCmd) Run(e *env) error {
 	if n := len(st.UnreadableSecrets); n > 0 {
 		return futago.Errorf(futago.CodeInternal, "objects whose secrets cannot be opened: %d", n)
 	}
-	if i := slices.IndexFunc(st.Findings, func(f string) bool { return strings.HasPrefix(f, finding.SafeMode) }); i >= 0 {
-		return futago.Errorf(futago.CodeInternal, "%s", st.Findings[i])
+	if len(st.Suspended) > 0 {
+		return futago.Errorf(futago.CodeInternal, "safe mode: the leader runs without %s", strings.Join(st.Suspended, ", "))
 	}
 	return nil
 }

@@ -7,6 +7,5 @@ const (
 	NoAddress    = "its address is unknown"
 	OldCopy      = "runs on an old copy of its data directory"
 	TwoHistories = "the leader contradicts entry"
-	SafeMode     = "safe mode: "
 	Unreachable  = "cannot be reached at its published address"
 )

@@ -14,7 +14,6 @@ import (
 
 	"github.com/futago/futago/internal/destination"
 	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/finding"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/retention"
@@ -103,7 +102,7 @@ func (s Suspension) String() string {
 	case s.Name == "":
 		change = "change or remove one of them"
 	}
-	return fmt.Sprintf(finding.SafeMode+"the leader runs without %s, because %s; %s, or run futago safe-mode end", s.Object, s.Reason, change)
+	return fmt.Sprintf("safe mode: the leader runs without %s, because %s; %s, or run futago safe-mode end", s.Object, s.Reason, change)
 }
 
 // in reports whether a list has it. A pending task has no revision yet.
