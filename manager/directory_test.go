@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/tier"
-	"github.com/futago/futago/manager/internal/clock"
 )
 
 const slapdConfig = `include /etc/ldap/schema/core.schema
@@ -115,7 +114,13 @@ func TestDirectorySignIn(t *testing.T) {
 
 	stop()
 	ahead.Store(int64(2 * time.Minute))
-	time.Sleep(clock.ReviewInterval + time.Second) // until the managers have accepted the step
-	browser.do(503, "GET", "whoami", "", "Cookie", cookie)
+	s.require("the cached membership to expire", func() error { // once the managers have accepted the step
+		res := browser.open("GET", "whoami", "", "Cookie", cookie)
+		defer res.Body.Close()
+		if res.StatusCode != 503 {
+			return fmt.Errorf("status %d", res.StatusCode)
+		}
+		return nil
+	})
 	as("local:a long password").do(200, "GET", "users", "")
 }
