@@ -152,6 +152,9 @@ var outsideApply = map[string]string{
 	"store/checkpoint.go time.NewTicker":        "checkpoints move pages, not content",
 	"store/query.go context.WithTimeout":        "the budget of a client's query",
 	"repository/table.go hash/maphash.MakeSeed": "selects the shard of a map in memory",
+	"internal/compiled/queue.go time.Now":       "ranks the searches of checks; apply runs no Search",
+	"internal/compiled/queue.go time.Since":     "ranks the searches of checks; apply runs no Search",
+	"internal/compiled/search.go time.Since":    "ranks the searches of checks; apply runs no Search",
 	"yamljson/scalar.go time.Local":             "reads an operator's file; entries are JSON",
 }
 

@@ -82,6 +82,7 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &leadership{cancel: cancel, triggers: triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)}
 	l.alerts = alerting.New(m.taskEnv(), m.courier())
+	l.triggers.Alerts = l.alerts
 	l.guests = guests.New(ctx, m.taskEnv(), l.alerts)
 	l.samples = history.NewRecorder(ctx, m.taskEnv(), l.alerts, history.Counter(m.registry))
 	l.monitors = m.newMonitors(ctx, l.alerts, l.samples)

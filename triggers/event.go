@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trapview"
 	"github.com/futago/futago/jobs"
 )
@@ -18,6 +20,11 @@ const Topic = "triggers"
 // Match returns what the trigger knows of an event, nil when it is not for it. Whether the
 // event is from the right nodes is not looked at.
 func (x *Trigger) Match(id uint64, at time.Time, t *futago.Trap) map[string]string {
+	return x.MatchWithin(private.Key{}, &compiled.Allowance{}, id, at, t)
+}
+
+// MatchWithin is Match with a limit on the pattern's time. It returns nil if that is exceeded.
+func (x *Trigger) MatchWithin(_ private.Key, a *compiled.Allowance, id uint64, at time.Time, t *futago.Trap) map[string]string {
 	own := t.Kind == futago.KindInternal
 	switch {
 	case own && t.Own != nil && t.Own.Topic == Topic,
@@ -28,7 +35,7 @@ func (x *Trigger) Match(id uint64, at time.Time, t *futago.Trap) map[string]stri
 		x.source.IsValid() && !x.source.Contains(t.Source.Addr().Unmap().WithZone("")):
 		return nil
 	}
-	text, found := x.find(t)
+	text, found := x.find(a, t)
 	if found == nil {
 		return nil
 	}
@@ -51,16 +58,18 @@ func (x *Trigger) Match(id uint64, at time.Time, t *futago.Trap) map[string]stri
 }
 
 // find tries the pattern on the message, then on the message with its tag.
-func (x *Trigger) find(t *futago.Trap) (text string, found []int) {
-	if found = x.pattern.FindStringSubmatchIndex(t.Message); found != nil || t.Syslog == nil {
+func (x *Trigger) find(a *compiled.Allowance, t *futago.Trap) (text string, found []int) {
+	found, complete := a.Find(x.Name, x.pattern, t.Message)
+	if found != nil || !complete || t.Syslog == nil {
 		return t.Message, found
 	}
 	text = trapview.Line(t)
-	if found = x.pattern.FindStringSubmatchIndex(text); found != nil || t.Syslog.ProcID == "" {
+	if found, complete = a.Find(x.Name, x.pattern, text); found != nil || !complete || t.Syslog.ProcID == "" {
 		return text, found
 	}
 	text = t.Syslog.App + ": " + strings.TrimPrefix(t.Message, " ")
-	return text, x.pattern.FindStringSubmatchIndex(text)
+	found, _ = a.Find(x.Name, x.pattern, text)
+	return text, found
 }
 
 func (x *Trigger) dueValues(due time.Time) map[string]string {

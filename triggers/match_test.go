@@ -1,16 +1,17 @@
 package triggers
 
 import (
-	"regexp"
 	"testing"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
 )
 
 func TestMatch_TagsAndRefusals(t *testing.T) {
 	match := func(pattern string, t futago.Trap) map[string]string {
-		x := Trigger{pattern: regexp.MustCompile(pattern)}
+		re, _ := compiled.Regexp(pattern)
+		x := Trigger{pattern: re}
 		x.Event = &futago.TriggerEvent{}
 		return x.Match(1, time.Time{}, &t)
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/netip"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -19,7 +18,7 @@ import (
 type Trigger struct {
 	futago.Trigger
 	schedule *calendar.Schedule
-	pattern  *regexp.Regexp
+	pattern  *compiled.Pattern
 	severity futago.Severity
 	source   netip.Prefix
 	late     time.Duration

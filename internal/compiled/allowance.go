@@ -1,49 +1,92 @@
 package compiled
 
-import "time"
-
-// The budget cannot foresee a long message that many costly patterns search. So once an event has
-// taken freeWork steps, it is timed: costly patterns are skipped after costlyTime, and the others
-// after cheapTime. A search cannot be interrupted, so one above maxSearch steps never begins.
-const (
-	freeWork   = 10_000_000
-	maxSearch  = 30_000_000
-	cheapSteps = 50
-	costlyTime = 500 * time.Millisecond
-	cheapTime  = 2 * time.Second
+import (
+	"maps"
+	"slices"
+	"time"
 )
 
-// Allowance limits the time that patterns take for one event. Without Now there is no limit.
+const (
+	// cheapSteps is the largest pattern that is never skipped.
+	cheapSteps = 16
+	// byteTime is what a search may take for each byte. An object owes what it takes beyond that.
+	byteTime = 500 * time.Nanosecond
+	// maxDebt is divided among the objects that are barred and the next one, down to minDebt.
+	maxDebt = time.Second
+	minDebt = 20 * time.Millisecond
+	// A debt falls by one part in repayment of the time that passes.
+	repayment = 100
+	// barTime is how long an object that has exceeded its debt gets only short searches.
+	barTime = time.Minute
+)
+
+// Allowance keeps one rule or trigger from using the time of the others, which see the same
+// events one after the other. It is for one goroutine. Without Now there is no limit.
 type Allowance struct {
 	Now func() time.Time
-	// Skipped counts the refusals, and Costliest names the object with the most steps.
-	Skipped   int
-	Costliest string
 
-	work, most int64
-	since      time.Time
+	debts   map[string]debt
+	barred  map[string]time.Time // until when
+	pruned  time.Time
+	skipped []string
+
+	costliest string
+	most      int64
 }
 
-// Permits reports whether an object's patterns of so many steps may search a text of that length.
-func (a *Allowance) Permits(name string, steps int64, length int) bool {
-	if steps > a.most {
-		a.most, a.Costliest = steps, name
+type debt struct {
+	amount time.Duration
+	at     time.Time
+}
+
+func (d debt) left(now time.Time) time.Duration { return max(0, d.amount-now.Sub(d.at)/repayment) }
+
+// Find searches a text for the named object. It returns the positions of the match and its
+// groups. If the search was skipped or stopped, complete is false.
+func (a *Allowance) Find(name string, p *Pattern, text string) (found []int, complete bool) {
+	work := p.work(text)
+	if work > a.most {
+		a.most, a.costliest = work, name
 	}
-	work := steps * int64(length)
-	if a.Now != nil && work > maxSearch {
-		a.Skipped++
-		return false
+	if work <= freeWork || p.steps <= cheapSteps || a.Now == nil || p.excludes(text) {
+		return p.FindStringSubmatchIndex(text), true
 	}
-	if a.work += work; a.work < freeWork || a.Now == nil {
-		return true
+	start := a.Now()
+	if a.prune(start); !start.Before(a.barred[name]) {
+		owed, free := a.debts[name].left(start), time.Duration(len(text))*byteTime
+		limit := max(maxDebt/time.Duration(len(a.barred)+1), minDebt)
+		found, complete = p.find(text, func() bool { return a.Now().Sub(start) < free+max(limit-owed, 0) })
+		end := a.Now()
+		excess := max(0, end.Sub(start)-free)
+		if a.debts[name] = (debt{owed + excess, end}); !complete || excess > 0 && owed+excess >= limit {
+			a.barred[name] = end.Add(barTime)
+		}
 	}
-	now := a.Now()
-	if a.since.IsZero() {
-		a.since = now
+	if !complete && !slices.Contains(a.skipped, name) {
+		a.skipped = append(a.skipped, name)
 	}
-	if taken := now.Sub(a.since); taken < costlyTime || taken < cheapTime && steps <= cheapSteps {
-		return true
+	return found, complete
+}
+
+func (a *Allowance) prune(now time.Time) {
+	if a.debts == nil {
+		a.debts, a.barred = map[string]debt{}, map[string]time.Time{}
 	}
-	a.Skipped++
-	return false
+	if now.Sub(a.pruned) >= time.Second {
+		a.pruned = now
+		maps.DeleteFunc(a.debts, func(_ string, d debt) bool { return d.left(now) == 0 })
+		maps.DeleteFunc(a.barred, func(_ string, until time.Time) bool { return !now.Before(until) })
+	}
+}
+
+// TakeSkipped returns the objects with an incomplete search since the last call.
+func (a *Allowance) TakeSkipped() (names []string) {
+	names, a.skipped = a.skipped, nil
+	return names
+}
+
+// TakeCostliest returns the object with the largest search since the last call, or "".
+func (a *Allowance) TakeCostliest() (name string) {
+	name, a.costliest, a.most = a.costliest, "", 0
+	return name
 }

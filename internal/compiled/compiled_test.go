@@ -28,9 +28,12 @@ func TestEstimateCoversMemory(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for limit, compile := range map[int64]func(string) (*regexp.Regexp, error){c.Bytes: Regexp, c.Bytes + c.OnePass + 1: regexp.Compile} {
+		for limit, compile := range map[int64]func(string) (any, error){
+			c.Bytes:                 func(p string) (any, error) { return Regexp(p) },
+			c.Bytes + c.OnePass + 1: func(p string) (any, error) { return regexp.Compile(p) },
+		} {
 			const copies = 8
-			before, kept := heap(), make([]*regexp.Regexp, copies)
+			before, kept := heap(), make([]any, copies)
 			for i := range kept {
 				kept[i], _ = compile(pattern + strings.Repeat("(?i)", i))
 			}

@@ -39,11 +39,14 @@ type Cost struct {
 	Bytes, OnePass int64
 	// Running is the memory of one search that returns the groups.
 	Running int64
+
+	worst int64 // Steps, with each place at which a literal can overlap itself
 }
 
 // program counts what an expression becomes once its repetitions are written out.
 type program struct {
 	instructions, steps int64
+	overlaps            int64
 	ranges              int64 // in the tables of all instructions
 	first               int64 // in the classes that can match first
 }
@@ -51,6 +54,7 @@ type program struct {
 func (p *program) add(q program, times int64) {
 	p.instructions += q.instructions * times
 	p.steps += q.steps * times
+	p.overlaps += q.overlaps * times
 	p.ranges += q.ranges * times
 }
 
@@ -59,7 +63,7 @@ func measure(re *syntax.Regexp, text *int64) (p program) {
 	*text += 4 * int64(cap(re.Rune))
 	switch n := int64(len(re.Rune)); re.Op {
 	case syntax.OpLiteral:
-		return program{instructions: n, steps: 1, ranges: 4 * n, first: 4} // with folded case
+		return program{instructions: n, steps: 1, overlaps: overlaps(re.Rune), ranges: 4 * n, first: 4} // with folded case
 	case syntax.OpCharClass:
 		return program{instructions: 1, steps: 1, ranges: n / 2, first: n / 2}
 	default:
@@ -87,6 +91,16 @@ func measure(re *syntax.Regexp, text *int64) (p program) {
 	return p
 }
 
+// overlaps counts the further matches of a literal that can be in progress, as in "aaab".
+func overlaps(literal []rune) (n int64) {
+	for i, r := range literal {
+		if i > 0 && r == literal[0] { // the parser has folded the case
+			n++
+		}
+	}
+	return n
+}
+
 // anchored reports whether an expression contains ^ or \A.
 func anchored(re *syntax.Regexp) bool {
 	return re.Op == syntax.OpBeginText || slices.ContainsFunc(re.Sub, anchored)
@@ -100,7 +114,7 @@ func Estimate(pattern string) (Cost, error) {
 	}
 	var text int64
 	p := measure(re, &text)
-	c := Cost{Steps: p.steps, Bytes: regexpBytes + int64(len(pattern)) + text + p.instructions*instructionBytes}
+	c := Cost{Steps: p.steps, worst: p.steps + p.overlaps, Bytes: regexpBytes + int64(len(pattern)) + text + p.instructions*instructionBytes}
 	// Each of two queues has a thread for each active instruction, with the positions of all groups.
 	c.Running = 2 * (20*p.instructions + p.steps*(48+16*int64(re.MaxCap()+1)))
 	if anchored(re) {
@@ -129,21 +143,23 @@ func Check(pattern string) error {
 	return nil
 }
 
-var patterns shared[string, regexp.Regexp]
+var patterns shared[string, Pattern]
 
 // Regexp compiles a pattern, whatever it costs. Callers must not call Longest.
-func Regexp(pattern string) (*regexp.Regexp, error) {
-	return patterns.get(pattern, func() (*regexp.Regexp, error) {
+func Regexp(pattern string) (*Pattern, error) {
+	return patterns.get(pattern, func() (*Pattern, error) {
 		c, err := Estimate(pattern)
 		if err != nil {
 			return nil, err
 		}
+		expression := pattern
 		if c.OnePass > 0 {
-			return regexp.Compile(noOnePass + pattern)
+			expression = noOnePass + pattern
 		}
-		return regexp.Compile(pattern)
+		re, err := regexp.Compile(expression)
+		return &Pattern{Regexp: re, steps: max(1, c.worst)}, err
 	})
 }
 
-// Source returns the pattern of a result of [Regexp].
-func Source(re *regexp.Regexp) string { return strings.TrimPrefix(re.String(), noOnePass) }
+// Source returns the pattern as it was written.
+func Source(p *Pattern) string { return strings.TrimPrefix(p.String(), noOnePass) }

@@ -8,22 +8,14 @@ import "runtime"
 var (
 	// running leaves one CPU for the rest of the process.
 	running = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)-1))
-	// slow has several slots, so that one long call does not block the others.
-	slow = make(chan struct{}, 2*runtime.GOMAXPROCS(0))
 	// starting bounds the tasks that start in each pass through the run queue.
 	starting = make(chan struct{}, 32)
 )
 
 // Run calls work when a CPU is free. work must be short, and must not do I/O or use this package.
-func Run(work func()) { runIn(running, work) }
-
-// RunSlow is for work whose duration the user controls, such as a pattern search. It
-// delays only other calls of RunSlow.
-func RunSlow(work func()) { runIn(slow, work) }
-
-func runIn(slots chan struct{}, work func()) {
-	slots <- struct{}{}
-	defer func() { <-slots }()
+func Run(work func()) {
+	running <- struct{}{}
+	defer func() { <-running }()
 	work()
 }
 

@@ -15,7 +15,7 @@ import (
 func TestAllowanceSkipsCostlyRulesOnly(t *testing.T) {
 	c := Config{Names: mib.NewTable(nil), Nodes: &repository.Index{}}
 	for i := range 40 {
-		pattern := fmt.Sprintf(`^error(\w{1,100}){1,10}[#%%]{%d}`, i+1)
+		pattern := fmt.Sprintf(`error.*(\w{1,100}){1,10}[#%%]{%d}`, i+1)
 		if i == 39 {
 			pattern = "payload"
 		}
@@ -33,12 +33,42 @@ func TestAllowanceSkipsCostlyRulesOnly(t *testing.T) {
 		length int
 		each   time.Duration
 		skips  bool
-	}{{20, time.Hour, false}, {8000, time.Millisecond, false}, {8000, 30 * time.Millisecond, true}, {60_000, 0, true}} {
+	}{{20, time.Hour, false}, {200, 0, false}, {8000, time.Second, true}, {60_000, time.Second, true}} {
 		now := time.Unix(1, 0)
 		a := &compiled.Allowance{Now: func() time.Time { now = now.Add(x.each); return now }}
 		trap := &futago.Trap{Kind: futago.KindSyslog, Message: "error payload" + strings.Repeat(" ", x.length)}
-		if hits := set.MatchWithin(Occurrence{Event: 1, Count: 1, Trap: trap}, a); len(hits) != 1 || hits[0].Name != "r39" || a.Skipped > 0 != x.skips {
-			t.Errorf("%+v: %d skipped, %+v", x, a.Skipped, hits)
+		if hits := set.MatchWithin(Occurrence{Event: 1, Count: 1, Trap: trap}, a); len(hits) != 1 || hits[0].Name != "r39" || len(a.TakeSkipped()) > 0 != x.skips {
+			t.Errorf("%+v: %d hits", x, len(hits))
 		}
+	}
+}
+
+func TestSkippedRulesAreNamedAndRaiseNothing(t *testing.T) {
+	const slow = `(\w{1,200})\s[xy]\d`
+	c := Config{Names: mib.NewTable(nil), Nodes: &repository.Index{}}
+	for _, r := range []Rule{
+		{Name: "exclude", Event: Match{Pattern: "a", Exclude: slow}},
+		{Name: "other-kind", Event: Match{Pattern: slow, Kinds: []futago.Kind{futago.KindSNMPTrap}}},
+		{Name: "severe", Event: Match{Pattern: slow, Severity: "err"}},
+		{Name: "structured", Event: Match{Pattern: slow}},
+	} {
+		x, err := Compile(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Rules = append(c.Rules, x)
+	}
+	set, err := NewSet(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	now := time.Unix(1, 0)
+	a := &compiled.Allowance{Now: func() time.Time { now = now.Add(time.Second); return now }}
+	// The message is short, but the text that rules search is not.
+	trap := &futago.Trap{Kind: futago.KindSyslog, Severity: futago.SeverityInfo, Message: "a", Syslog: &futago.SyslogFields{App: strings.Repeat("a", 60_000)}}
+	hits, state := set.MatchWithin(Occurrence{Event: 7, Count: 1, Trap: trap}, a), newState()
+	state.Settle(7, a)
+	if len(hits) != 0 || len(state.signals) != 2 || state.signals[0].Key != "rule exclude" || !strings.HasPrefix(state.signals[1].Message, "rule structured was not tried on event 7") {
+		t.Errorf("hits %+v, signals %+v", hits, state.signals)
 	}
 }

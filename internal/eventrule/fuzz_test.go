@@ -27,7 +27,7 @@ func FuzzRule(f *testing.F) {
 			t.Fatal(err)
 		}
 		v := newView(&futago.Trap{Kind: futago.KindSyslog, Message: message}, names)
-		if groups, ok := r.event.match(v); ok {
+		if groups, ok := r.event.match(&compiled.Allowance{}, "", v); ok {
 			if (variables{v, r.event, groups, names}).expand(template); len(filter.candidates(v)) == 0 {
 				t.Error("the prefilter hides a match")
 			}

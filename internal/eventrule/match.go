@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -58,8 +57,7 @@ type matcher struct {
 	Match
 	severity         futago.Severity
 	source           netip.Prefix
-	pattern, exclude *regexp.Regexp
-	steps            int64           // of both
+	pattern, exclude *compiled.Pattern
 	traps            []string        // OIDs
 	literals         func() []clause // clauses, computed once
 }
@@ -96,10 +94,6 @@ func newMatcher(m Match) (x *matcher, err error) {
 	if x.exclude, err = m.Exclude.compile(); err != nil {
 		return nil, fmt.Errorf("exclude: %w", err)
 	}
-	for _, p := range []Pattern{m.Pattern, m.Exclude} {
-		cost, _ := compiled.Estimate(string(p)) // it has compiled
-		x.steps += cost.Steps
-	}
 	return x, nil
 }
 
@@ -119,7 +113,7 @@ func (p *Pattern) UnmarshalText(b []byte) error {
 }
 
 // compile returns nil for an empty pattern.
-func (p Pattern) compile() (*regexp.Regexp, error) {
+func (p Pattern) compile() (*compiled.Pattern, error) {
 	switch {
 	case p == "":
 		return nil, nil
@@ -167,17 +161,21 @@ func refused(t *futago.Trap) bool {
 	return t.Kind == futago.KindSNMPTrap && (!t.Parsed || trapview.Refused(t))
 }
 
-func (v view) find(re *regexp.Regexp) []string {
-	if groups := re.FindStringSubmatch(v.Message); groups != nil || v.text == v.Message {
-		return groups
+// find searches each form of the event for a rule.
+func (v view) find(a *compiled.Allowance, rule string, p *compiled.Pattern) (groups []string, complete bool) {
+	for i, text := range [...]string{v.Message, v.text, v.line} {
+		if i == 1 && text == v.Message || i == 2 && (text == "" || v.text == v.Message) {
+			continue
+		}
+		if found, complete := a.Find(rule, p, text); found != nil || !complete {
+			return compiled.Groups(text, found), complete
+		}
 	}
-	if groups := re.FindStringSubmatch(v.text); groups != nil || v.line == "" {
-		return groups
-	}
-	return re.FindStringSubmatch(v.line)
+	return nil, true
 }
 
-func (m *matcher) match(v view) (groups []string, ok bool) {
+// match reports false also if the allowance has skipped a search.
+func (m *matcher) match(a *compiled.Allowance, rule string, v view) (groups []string, ok bool) {
 	switch {
 	case m == nil, v.Severity > m.severity, m.Tag != "" && m.Tag != v.tag,
 		(len(m.Kinds) > 0 || v.Kind == futago.KindInternal) && !slices.Contains(m.Kinds, v.Kind),
@@ -186,9 +184,13 @@ func (m *matcher) match(v view) (groups []string, ok bool) {
 		return nil, false
 	}
 	if m.pattern != nil {
-		if groups = v.find(m.pattern); groups == nil {
+		if groups, _ = v.find(a, rule, m.pattern); groups == nil {
 			return nil, false
 		}
 	}
-	return groups, m.exclude == nil || v.find(m.exclude) == nil
+	if m.exclude == nil {
+		return groups, true
+	}
+	excluded, complete := v.find(a, rule, m.exclude)
+	return groups, complete && excluded == nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/yamljson"
@@ -156,7 +157,7 @@ func TestPrefilterMissesNoMatch(t *testing.T) {
 		}
 		skipped += len(rules) - len(candidate)
 		for i, r := range set.rules {
-			if _, ok := r.event.match(v); ok {
+			if _, ok := r.event.match(&compiled.Allowance{}, "", v); ok {
 				if matches++; !candidate[i] {
 					t.Fatalf("%s is no candidate for %q", r.Event.Pattern, v.text)
 				}

@@ -132,7 +132,7 @@ func (h Hit) wins() bool { return !h.clears && h.rule.Absent == 0 }
 // events and the events that absence rules wait for count regardless of the order.
 func (s *Set) Match(o Occurrence) (hits []Hit) { return s.MatchWithin(o, &compiled.Allowance{}) }
 
-// MatchWithin is Match with a limit on the time for this occurrence.
+// MatchWithin is Match with a limit on the time of each rule.
 func (s *Set) MatchWithin(o Occurrence, a *compiled.Allowance) (hits []Hit) {
 	if refused(o.Trap) {
 		return nil
@@ -150,14 +150,14 @@ func (s *Set) MatchWithin(o Occurrence, a *compiled.Allowance) (hits []Hit) {
 		won := false
 		for _, i := range candidates {
 			r := s.rules[i]
-			if r.nodes != nil && !r.nodes[node] || o.since(r.start) == 0 || !a.Permits(r.Name, r.steps(), len(v.text)) {
+			if r.nodes != nil && !r.nodes[node] || o.since(r.start) == 0 {
 				continue
 			}
 			m := r.clear
-			groups, ok := m.match(v)
+			groups, ok := m.match(a, r.Name, v)
 			if !ok && (!won || r.Absent != 0) {
 				m = r.event
-				groups, ok = m.match(v)
+				groups, ok = m.match(a, r.Name, v)
 			}
 			if !ok {
 				continue

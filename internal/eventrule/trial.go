@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/compiled"
 )
 
 // Draft asks what rules would have done with stored events.
@@ -41,6 +42,7 @@ type Trial struct {
 	limit       int
 	swept       time.Time
 	report      Report
+	allowance   compiled.Allowance
 }
 
 // NewTrial enables the drafts. Each replaces the stored rule of its name.
@@ -66,7 +68,7 @@ func NewTrial(c Config, d Draft) (t *Trial, err error) {
 		}
 		c.Rules = append(c.Rules, draft)
 	}
-	t = &Trial{state: newState(), limit: cmp.Or(d.Limit, 50), report: Report{Findings: []Finding{}}}
+	t = &Trial{allowance: compiled.Allowance{Now: time.Now}, state: newState(), limit: cmp.Or(d.Limit, 50), report: Report{Findings: []Finding{}}}
 	if t.drafts, err = NewSet(c); err != nil {
 		return nil, err
 	}
@@ -79,12 +81,12 @@ func NewTrial(c Config, d Draft) (t *Trial, err error) {
 func (t *Trial) Add(o Occurrence) {
 	t.advance(o.At)
 	t.report.Scanned++
-	hits := t.drafts.Match(o)
+	hits := t.match(t.drafts, o)
 	if hits == nil {
 		return
 	}
 	t.report.Matched++
-	all := t.all.Match(o)
+	all := t.match(t.all, o)
 	for _, h := range hits {
 		i := slices.IndexFunc(all, func(w Hit) bool { return w.wins() && w.Node == h.Node && w.Name != h.Name })
 		if h.wins() && i >= 0 {
@@ -94,6 +96,15 @@ func (t *Trial) Add(o Occurrence) {
 		}
 	}
 	t.state.discard()
+}
+
+// match lists each rule that takes too long as a finding.
+func (t *Trial) match(s *Set, o Occurrence) []Hit {
+	hits := s.MatchWithin(o, &t.allowance)
+	for _, name := range t.allowance.TakeSkipped() {
+		t.found(alert.Signal{Subject: alert.Subject{Source: alert.FromRule, Name: name}, Event: o.Event, Message: "the pattern takes too long for this event"}, o.At, "skipped")
+	}
+	return hits
 }
 
 // advance finds the absences up to a time.

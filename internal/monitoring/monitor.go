@@ -5,7 +5,6 @@ package monitoring
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
@@ -134,7 +133,7 @@ var Monitors = &resource.Declaration[Monitor]{
 type Pattern string
 
 // Regexp compiles a validated pattern, which all its holders share. It returns nil for an empty one.
-func (p Pattern) Regexp() *regexp.Regexp {
+func (p Pattern) Regexp() *compiled.Pattern {
 	if p == "" {
 		return nil
 	}

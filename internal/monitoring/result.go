@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/compiled"
 )
 
 // Limits of one result.
@@ -110,6 +111,14 @@ func Failure(err error) Result {
 		return Unknown(err.Error())
 	}
 	return Result{{Outcome: Failed, Message: err.Error()}}
+}
+
+// Searched returns the result, or no data if a pattern that it depends on ran out of time.
+func (r Result) Searched(s *compiled.Search) Result {
+	if err := s.Err(); err != nil {
+		return Unknown(err.Error())
+	}
+	return r
 }
 
 // Unknown returns the result of a check that has no data.

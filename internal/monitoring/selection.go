@@ -2,8 +2,10 @@ package monitoring
 
 import (
 	"context"
-	"regexp"
 	"slices"
+	"time"
+
+	"github.com/futago/futago/internal/compiled"
 )
 
 // Selection says which discovered items a monitor has on one node.
@@ -14,8 +16,11 @@ type Selection struct {
 	Keys map[string]bool `json:"keys,omitempty"`
 }
 
+// selectTime limits include and exclude for one result.
+const selectTime = 2 * time.Second
+
 type selector struct {
-	include, exclude *regexp.Regexp
+	include, exclude *compiled.Pattern
 	keys             map[string]bool
 }
 
@@ -23,16 +28,32 @@ func (s Selection) compile() selector {
 	return selector{s.Include.Regexp(), s.Exclude.Regexp(), s.Keys}
 }
 
-func (s selector) selects(key string) bool {
+func (s selector) selects(search *compiled.Search, key string) bool {
 	if enabled, overridden := s.keys[key]; overridden || key == "" {
 		return enabled || key == ""
 	}
-	return (s.include == nil || s.include.MatchString(key)) && (s.exclude == nil || !s.exclude.MatchString(key))
+	return (s.include == nil || search.Match(s.include, key)) && (s.exclude == nil || !search.Match(s.exclude, key))
 }
 
-// Select removes the excluded items from a result, in place.
+// keeps is selects for callers that must not wait. If the patterns are too slow, the item stays.
+func (s selector) keeps(brief *compiled.Search, key string) bool {
+	_, overridden := s.keys[key]
+	return s.selects(brief, key) || !overridden && brief.Err() != nil
+}
+
+// Select removes the excluded items from a result, in place. It can wait for other patterns.
 func (s selector) Select(r Result) Result {
-	return slices.DeleteFunc(r, func(i Item) bool { return !s.selects(i.Key) })
+	ctx := context.Background()
+	if s.include != nil || s.exclude != nil {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, selectTime)
+		defer cancel()
+	}
+	search := compiled.NewSearch(ctx)
+	if r = slices.DeleteFunc(r, func(i Item) bool { return !s.selects(search, i.Key) }); search.Err() != nil {
+		return Unknown("include and exclude took more than " + selectTime.String() + " for the items; simplify the patterns")
+	}
+	return r
 }
 
 // Selection returns what the policy selects.

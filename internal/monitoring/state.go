@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/compiled"
 )
 
 // State is what the leader remembers about one monitor on one node. The zero value is healthy.
@@ -100,10 +101,10 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 			changes = append(changes, v)
 		}
 	}
-	kept := s.items[:0]
+	kept, brief := s.items[:0], compiled.Brief()
 	for _, i := range s.items {
 		switch key := i.last.Key; {
-		case i.listed || !complete && p.selects(key):
+		case i.listed || !complete && p.keeps(brief, key):
 			i.missed, i.listed = !i.listed, false
 			kept = append(kept, i)
 		case i.priority == alert.OK:
@@ -132,7 +133,7 @@ func (p *Policy) unjudged(item Item, metrics []string) string {
 // lists reports whether the check returns an item only while it is a problem, so that its
 // absence is the recovery.
 func (p *Policy) lists(key string) bool {
-	return p.PromQL != nil && len(p.ThresholdsOf(key)) == 0 && p.selects(key)
+	return p.PromQL != nil && len(p.ThresholdsOf(key)) == 0 && p.keeps(compiled.Brief(), key)
 }
 
 // Retire forgets all items, and returns the keys of those that had a problem.

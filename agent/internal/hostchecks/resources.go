@@ -16,6 +16,7 @@ import (
 	"github.com/shirou/gopsutil/v4/net"
 	"github.com/shirou/gopsutil/v4/process"
 
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -116,10 +117,10 @@ func processes(c *monitoring.Process) measurement {
 			}
 		}
 		pids, err := process.PidsWithContext(ctx)
-		count := 0
+		count, search := 0, compiled.NewSearch(ctx)
 		for _, pid := range pids {
 			p := &process.Process{Pid: pid}
-			if c.Name != "" && get(p.NameWithContext) != c.Name || pattern != nil && !pattern.MatchString(get(p.CmdlineWithContext)) ||
+			if c.Name != "" && get(p.NameWithContext) != c.Name || pattern != nil && !search.Match(pattern, get(p.CmdlineWithContext)) ||
 				c.User != "" && get(p.UsernameWithContext) != c.User {
 				continue
 			}
@@ -127,6 +128,6 @@ func processes(c *monitoring.Process) measurement {
 				count++
 			}
 		}
-		return monitoring.ProcessCount(count), err
+		return monitoring.ProcessCount(count).Searched(search), err
 	}
 }

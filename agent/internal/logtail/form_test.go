@@ -29,7 +29,7 @@ func TestEncodingsAreRecognised(t *testing.T) {
 			r.write("new.log", data[41:])
 			r.expect(want)
 			r.shell("rm app.log")
-			if b, err := New(&r.log).Preview(); err != nil || len(b.Lines) != 1 || b.Lines[0].Text != want {
+			if b, err := New(&r.log).Preview(t.Context()); err != nil || len(b.Lines) != 1 || b.Lines[0].Text != want {
 				t.Errorf("the preview is %+v, %v", b.Lines, err)
 			}
 		})
@@ -45,7 +45,7 @@ func TestOversizedRecordIsSearchedToItsEnd(t *testing.T) {
 func TestUnreachableFileIsReported(t *testing.T) {
 	r := newRig(t, monitoring.Log{Path: "*.log"})
 	r.shell("ln -s loop.log loop.log")
-	if b, err := New(&r.log).Read(State{}, time.Now()); err == nil || b.Files != 1 {
+	if b, err := New(&r.log).Read(t.Context(), State{}, time.Now()); err == nil || b.Files != 1 {
 		t.Errorf("%d files, %v", b.Files, err)
 	}
 }

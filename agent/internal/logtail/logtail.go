@@ -5,10 +5,10 @@ package logtail
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"io/fs"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -19,6 +19,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/futago/futago/internal/charset"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -44,7 +45,7 @@ type Reader struct {
 
 	log                  *monitoring.Log
 	encoding             encoding.Encoding
-	start, match, ignore *regexp.Regexp
+	start, match, ignore *compiled.Pattern
 }
 
 // New returns the reader of a valid check.
@@ -64,8 +65,10 @@ type Batch struct {
 }
 
 // Read returns the next records, from the oldest file first. The batch is valid even with an
-// error, because one unreadable file must not hold up the others.
-func (r *Reader) Read(before State, now time.Time) (Batch, error) {
+// error, because one unreadable file must not hold up the others. Once ctx has ended, patterns
+// stop, and the next call continues with the record that they had reached.
+func (r *Reader) Read(ctx context.Context, before State, now time.Time) (Batch, error) {
+	search := compiled.NewSearch(ctx)
 	first := before.Changed.IsZero()
 	files, err := list(r.log.Path, before.Cursors)
 	if err != nil && len(files) == 0 {
@@ -90,7 +93,7 @@ func (r *Reader) Read(before State, now time.Time) (Batch, error) {
 		default:
 			f.cursor = &Cursor{}
 		}
-		if failed := r.advance(f, now, &b); f.role == current {
+		if failed := r.advance(search, f, now, &b); f.role == current {
 			b.Files, err = b.Files+1, cmp.Or(err, failed)
 		}
 		b.State.Cursors = append(b.State.Cursors, *f.cursor)
@@ -98,10 +101,10 @@ func (r *Reader) Read(before State, now time.Time) (Batch, error) {
 	if first || !reflect.DeepEqual(b.State.Cursors, before.Cursors) {
 		b.State.Changed = now
 	}
-	return b, err
+	return b, cmp.Or(search.Err(), err)
 }
 
-func (r *Reader) advance(f *file, now time.Time, b *Batch) error {
+func (r *Reader) advance(search *compiled.Search, f *file, now time.Time, b *Batch) error {
 	c := f.cursor
 	if c.Name, c.Missing = f.name, (time.Time{}); c.Stamp != f.Stamp {
 		c.Stamp, c.Grown, c.Done = f.Stamp, now, false
@@ -119,14 +122,14 @@ func (r *Reader) advance(f *file, now time.Time, b *Batch) error {
 	}
 	full := len(data) == chunkBytes
 	f.detect(c.Offset, data)
-	used := r.split(data, full, now.Sub(c.Grown).Abs() >= settle, f, b)
+	used := r.split(search, data, full, now.Sub(c.Grown).Abs() >= settle, f, b)
 	c.consume(data[:used])
-	b.More, c.Done = full || len(b.Lines) >= maxRecords, !full && used == len(data)
+	b.More, c.Done = full || len(b.Lines) >= maxRecords || search.Err() != nil, !full && used == len(data)
 	return nil
 }
 
 // split adds the finished records of a chunk to the batch, and returns their size.
-func (r *Reader) split(data []byte, full, settled bool, f *file, b *Batch) (used int) {
+func (r *Reader) split(search *compiled.Search, data []byte, full, settled bool, f *file, b *Batch) (used int) {
 	c, form := f.cursor, f.form
 	if form != narrow && len(data) > 0 {
 		used = int(c.Offset & 1)
@@ -137,7 +140,7 @@ func (r *Reader) split(data []byte, full, settled bool, f *file, b *Batch) (used
 			used += len(hole)
 			continue
 		}
-		size, finished := r.record(data[used:], form)
+		size, finished := r.record(search, data[used:], form)
 		oversized := !finished && full && used == 0
 		if oversized {
 			if i := form.lastNewline(data); i > 0 {
@@ -147,8 +150,12 @@ func (r *Reader) split(data []byte, full, settled bool, f *file, b *Batch) (used
 			break
 		}
 		text := r.decode(data[used:used+size], form)
-		matched := text != "" && (r.match == nil || r.match.MatchString(text))
-		if !c.Skip && matched && (r.ignore == nil || !r.ignore.MatchString(text)) {
+		matched := text != "" && (r.match == nil || search.Match(r.match, text))
+		wanted := !c.Skip && matched && (r.ignore == nil || !search.Match(r.ignore, text))
+		if search.Err() != nil {
+			break
+		}
+		if wanted {
 			clipped := monitoring.Clip(text, monitoring.MaxLineBytes)
 			b.Lines = append(b.Lines, monitoring.Line{File: f.path, Text: clipped, Truncated: len(clipped) < len(text)})
 		}
@@ -158,13 +165,13 @@ func (r *Reader) split(data []byte, full, settled bool, f *file, b *Batch) (used
 }
 
 // record returns the size of the first record.
-func (r *Reader) record(data []byte, form form) (size int, finished bool) {
+func (r *Reader) record(search *compiled.Search, data []byte, form form) (size int, finished bool) {
 	for size < len(data) {
 		n, ended := form.line(data[size:])
 		if r.start == nil {
 			return n, ended
 		}
-		if size > 0 && r.start.MatchString(r.decode(data[size:size+n], form)) {
+		if size > 0 && search.Match(r.start, r.decode(data[size:size+n], form)) {
 			return size, true
 		}
 		size += n
@@ -196,7 +203,8 @@ func (r *Reader) decode(b []byte, form form) string {
 }
 
 // Preview returns the records in the last 16 KiB of the newest file, for a test or a job.
-func (r *Reader) Preview() (b Batch, _ error) {
+func (r *Reader) Preview(ctx context.Context) (b Batch, _ error) {
+	search := compiled.NewSearch(ctx)
 	files, err := list(r.log.Path, nil)
 	files = slices.DeleteFunc(files, func(f *file) bool { return f.role != current })
 	if b.Files = len(files); b.Files == 0 {
@@ -210,6 +218,6 @@ func (r *Reader) Preview() (b Batch, _ error) {
 	f.cursor = &Cursor{Offset: max(0, f.Size-monitoring.MaxLineBytes), Skip: f.Size > monitoring.MaxLineBytes}
 	data, unreadable := f.read(f.cursor.Offset, monitoring.MaxLineBytes)
 	f.detect(f.cursor.Offset, data)
-	r.split(data, false, true, f, &b)
-	return b, cmp.Or(err, unreadable)
+	r.split(search, data, false, true, f, &b)
+	return b, cmp.Or(search.Err(), err, unreadable)
 }

@@ -1,6 +1,7 @@
 package logtail
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/tier"
 )
@@ -61,7 +63,7 @@ func (r *rig) read() (lines []string) {
 	for more := true; more; {
 		var s State
 		r.must(json.Unmarshal(r.stored, &s))
-		b, err := New(&r.log).Read(s, time.Now().Add(r.ahead))
+		b, err := New(&r.log).Read(r.Context(), s, time.Now().Add(r.ahead))
 		r.must(err)
 		r.stored, err = json.Marshal(b.State)
 		r.must(err)
@@ -78,6 +80,23 @@ func (r *rig) expect(want ...string) {
 	if diff := cmp.Diff(want, r.read()); diff != "" {
 		r.Fatalf("%.2000s", diff)
 	}
+}
+
+func TestSlowPatternLosesNoRecord(t *testing.T) {
+	r := newRig(t, monitoring.Log{Path: "app.log", Ignore: `\d{1,500}x`})
+	long := strings.Repeat("a", 5000)
+	r.write("app.log", "short\n"+long+"\nlast\n")
+	var s State
+	r.must(json.Unmarshal(r.stored, &s))
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	b, err := New(&r.log).Read(ended, s, time.Now())
+	if err == nil || len(b.Lines) != 1 {
+		t.Fatalf("%d lines, %v", len(b.Lines), err)
+	}
+	r.stored, err = json.Marshal(b.State)
+	r.must(err)
+	r.expect(long, "last")
 }
 
 func TestLogrotate(t *testing.T) {
@@ -147,9 +166,9 @@ func FuzzSplit(f *testing.F) {
 		r := New(&monitoring.Log{Start: map[bool]monitoring.Pattern{true: `^\d`}[multi]})
 		data, f := []byte(text[:min(len(text), maxRecords)]), &file{cursor: &Cursor{}}
 		var whole, parts Batch
-		r.split(data, false, true, f, &whole)
-		used := r.split(data[:min(len(data), int(cut))], false, false, f, &parts)
-		r.split(data[used:], false, true, f, &parts)
+		r.split(compiled.NewSearch(context.Background()), data, false, true, f, &whole)
+		used := r.split(compiled.NewSearch(context.Background()), data[:min(len(data), int(cut))], false, false, f, &parts)
+		r.split(compiled.NewSearch(context.Background()), data[used:], false, true, f, &parts)
 		if diff := cmp.Diff(whole, parts); diff != "" {
 			t.Error(diff)
 		}

@@ -24,7 +24,7 @@ func (w *worker) tail(life context.Context) monitoring.Checker {
 				return monitoring.Unknown("reading is paused until the managers have free disk space")
 			}
 			now := time.Now().UTC()
-			b, failed := reader.Read(state, now)
+			b, failed := reader.Read(ctx, state, now)
 			var entries []monitoring.Entry
 			if w.operates(now) {
 				for i := range b.Lines {
@@ -38,6 +38,9 @@ func (w *worker) tail(life context.Context) monitoring.Checker {
 			}
 			if state = b.State; b.More && ctx.Err() == nil {
 				continue
+			}
+			if b.More && failed == nil {
+				return monitoring.Unknown("the check timed out before the end of the log; the next one continues")
 			}
 			rotating := found && b.Files == 0
 			if found = b.Files > 0; rotating {
@@ -61,10 +64,10 @@ func logResult(l *monitoring.Log, b logtail.Batch, err error) monitoring.Result 
 
 // preview shows the last matching record without moving any offset.
 func preview(l *monitoring.Log, charset string) monitoring.Checker {
-	return func(context.Context) monitoring.Result {
+	return func(ctx context.Context) monitoring.Result {
 		reader := logtail.New(l)
 		reader.Charset = charset
-		b, err := reader.Preview()
+		b, err := reader.Preview(ctx)
 		r := logResult(l, b, err)
 		if n := len(b.Lines); n > 0 && err == nil {
 			r[0].Message = fmt.Sprint("last matching record: ", b.Lines[n-1].Text)

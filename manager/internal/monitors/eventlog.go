@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/winrm"
@@ -68,14 +69,18 @@ func (e *Engine) readEventLog(ctx context.Context, in *instance, s winrm.Shell) 
 		if at.Bookmark = (winrm.Bookmark{}); len(page) > 0 {
 			at.Bookmark = page[len(page)-1].Bookmark
 		}
-		events := e.eventsOf(in, page, gap)
+		search := compiled.NewSearch(ctx)
+		events := e.eventsOf(search, in, page, gap)
+		if search.Err() != nil { // the next check reads the page again
+			return count, search.Err()
+		}
 		count, err = count+len(events), e.commitBookmark(in, at, events)
 		more = at.Record < end.Record && time.Since(start) < in.policy.TimeLimit()/2
 	}
 	return count, err
 }
 
-func (e *Engine) eventsOf(in *instance, page []winrm.Event, gap bool) (events []record.Event) {
+func (e *Engine) eventsOf(search *compiled.Search, in *instance, page []winrm.Event, gap bool) (events []record.Event) {
 	log := in.definition.EventLog
 	add := func(level int, text string) {
 		event := lineEvent(&monitoring.Entry{
@@ -94,7 +99,7 @@ func (e *Engine) eventsOf(in *instance, page []winrm.Event, gap bool) (events []
 	match, ignore := log.Match.Regexp(), log.Ignore.Regexp()
 	for _, r := range page {
 		text := fmt.Sprintf("%s %d: %s", r.Source, r.ID, r.Message)
-		if log.Selects(r.Level, r.ID) && (match == nil || match.MatchString(text)) && (ignore == nil || !ignore.MatchString(text)) {
+		if log.Selects(r.Level, r.ID) && (match == nil || search.Match(match, text)) && (ignore == nil || !search.Match(ignore, text)) {
 			add(r.Level, text)
 		}
 	}

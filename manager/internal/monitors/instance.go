@@ -34,7 +34,7 @@ type instance struct {
 	// Engine.mu guards these.
 	state     monitoring.State
 	at        time.Time // of the latest result
-	awaited   time.Time // since when an agent's next result is awaited
+	awaited   time.Time // since when the next result is awaited
 	suspected time.Time // since when the agent has polled without sending it
 	refreshed time.Time // when the messages of its alerts were last replaced
 	ports     []string  // as stored in usedPorts
@@ -58,6 +58,11 @@ func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance 
 		}
 	}
 	return in
+}
+
+// patience is how long a result may take before it is overdue.
+func (in *instance) patience() time.Duration {
+	return 2*in.policy.Interval() + in.policy.TimeLimit() + staleMargin
 }
 
 func (in *instance) stop() {
@@ -102,7 +107,8 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 	result := in.check.Run(ctx, in.policy.TimeLimit())
 	in.hanging = time.Since(start) >= in.policy.TimeLimit()
 	if ctx.Err() == nil {
-		cpuqueue.Run(func() { e.observe(in, at, result) })
+		result = in.policy.Select(result) // not in the shared queue, because patterns can be slow
+		cpuqueue.Run(func() { e.evaluate(in, at, result, true) })
 	}
 }
 

@@ -30,12 +30,18 @@ const (
 	receipts    record.Class[string] = "monitor receipt"
 	receiptName string               = "last"
 
+	stalled = "no check has completed for more than two intervals; the leader may be overloaded"
 	retired = "the monitor no longer runs on this node"
 )
 
-// observe evaluates a result. Every scheduled result, the leader's or an agent's, passes here.
+// observe evaluates a result of the leader or an agent.
 func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (changed bool) {
-	r = in.policy.Select(r)
+	return e.evaluate(in, at, in.policy.Select(r), true)
+}
+
+// evaluate takes the selected items. Every scheduled result passes here. Unless it comes
+// from a check, the instance stays overdue.
+func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, checked bool) (changed bool) {
 	e.o.Metrics.results.Inc()
 	if e.o.History != nil && in.definition != agentConnection {
 		for _, item := range r {
@@ -55,7 +61,9 @@ func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (chang
 	if in.stopped || len(e.signals)+len(e.writes) >= maxQueued {
 		return false
 	}
-	in.at, in.awaited = at, time.Now()
+	if checked {
+		in.at, in.awaited = at, time.Now()
+	}
 	changes := in.state.Observe(in.policy, r)
 	for _, v := range changes {
 		message := cmp.Or(v.Message, strings.TrimSuffix("healthy: "+v.Measurements(), ": "))
@@ -226,26 +234,30 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	for _, in := range c.instances {
 		e.items += in.state.Len()
 		in.state.Reconcile(func(key string) bool { return open[in.subject(key)] })
-		if in.assignment != nil && e.overdue(c, in, now) {
+		if e.overdue(c, in, now) {
 			overdue = append(overdue, in)
 		}
 	}
 	e.mu.Unlock()
 	for _, in := range overdue {
-		e.observe(in, e.wall(now), monitoring.Unknown("the agent is connected, but sends no results for this monitor; see its log"))
+		if in.assignment == nil {
+			e.evaluate(in, e.wall(now), monitoring.Unknown(stalled), false)
+		} else {
+			e.observe(in, e.wall(now), monitoring.Unknown("the agent is connected, but sends no results for this monitor; see its log"))
+		}
 	}
 	return nil
 }
 
-// overdue needs a poll from after the deadline. A lost agent is therefore one alert, that of
-// its connection, however long the leader takes to miss it.
+// overdue needs, for an agent's monitor, a poll from after the deadline. A lost agent is therefore
+// one alert, that of its connection, however long the leader takes to miss it.
 func (e *Engine) overdue(c *config, in *instance, now time.Time) bool {
 	if !c.operates(in.policy.Calendar, e.wall(now)) {
 		in.awaited = now
 	}
-	patience := 2*in.policy.Interval() + in.policy.TimeLimit() + staleMargin
-	if now.Sub(in.awaited) < patience {
-		return false
+	patience := in.patience()
+	if late := now.Sub(in.awaited) >= patience; !late || in.assignment == nil {
+		return late
 	}
 	p := e.o.Agents.Presence(in.node)
 	if !p.Capable || p.Polled.Sub(in.awaited) < patience {

@@ -170,3 +170,26 @@ func TestSimMessageFollowsTheValue(t *testing.T) {
 		}
 	})
 }
+
+func TestSimStuckCheckIsUnknown(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		var stuck atomic.Bool
+		s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
+			for stuck.Load() { // whatever its timeout says
+				time.Sleep(time.Second)
+			}
+			return monitoring.Result{{}}
+		})
+		defer stuck.Store(false)
+		s.AddNodes("n1")
+		s.Set(monitoring.Monitors, `{"name":"shop","on":"linux","every":"1s","timeout":"1s","http":{"url":"http://web.test/"}}`)
+		time.Sleep(5 * time.Second)
+		stuck.Store(true)
+		time.Sleep(35 * time.Second)
+		if a := awaitAlerts(s, false, "shop")[0]; a.Priority != alert.Unknown || !strings.Contains(a.Message, "no check has completed") {
+			s.Errorf("got %+v", a)
+		}
+		stuck.Store(false)
+		awaitAlerts(s, true, "shop")
+	})
+}

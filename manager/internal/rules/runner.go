@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task"
@@ -43,6 +44,9 @@ type run struct {
 	state   *eventrule.State
 	cursor  cursor
 
+	allowance compiled.Allowance
+	risen     []uint64 // repeated events that the last scan had no time for
+
 	stored       uint64 // the committed cursor's event
 	reconfigured bool   // since the last commit
 	committedAt  time.Time
@@ -60,6 +64,7 @@ func (r Runner) open(ctx context.Context, replica *task.Replica) (*run, error) {
 		return nil, err
 	}
 	x := &run{Runner: r, replica: replica, feed: newFeed(replica.Machine), view: watchConfig(), set: new(eventrule.Set), state: state, cursor: c, stored: c.Event}
+	x.allowance.Now = time.Now
 	if resumed {
 		x.sweepAt = time.Now().Add(spoolGrace)
 	}
@@ -116,7 +121,7 @@ func (x *run) step(ctx context.Context) (wait time.Duration, err error) {
 			err = x.commit(ctx)
 		}
 	}
-	if x.cursor.Event+1 < news.next {
+	if x.cursor.Event+1 < news.next || len(x.risen) > 0 {
 		wait = 0
 	}
 	return wait, err
@@ -145,7 +150,7 @@ func (x *run) sweep(ctx context.Context, next uint64) error {
 	if x.marked == 0 && !time.Now().Before(x.sweepAt) {
 		x.marked, x.markedAt = max(next, x.replica.Machine.Applied().NextEvent), x.Env.Now()
 	}
-	if x.marked == 0 || x.cursor.Event+1 < x.marked {
+	if x.marked == 0 || x.cursor.Event+1 < x.marked || len(x.risen) > 0 {
 		return nil
 	}
 	x.marked = 0

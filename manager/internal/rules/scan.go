@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
@@ -76,7 +75,11 @@ func (x *run) scan(ctx context.Context, n news) error {
 	c := &x.cursor
 	c.Event = max(c.Event, min(x.first, n.next)-1)
 	c.raiseFloor(c.Event - min(c.Event, maxRescan))
+	if len(x.risen) > 0 {
+		n.repeated, x.risen = slices.Sorted(slices.Values(append(x.risen, n.repeated...))), nil
+	}
 	if !x.set.Empty() {
+		x.allowance.TakeCostliest()
 		if err := x.scanRepeats(ctx, n); err != nil {
 			return err
 		}
@@ -84,15 +87,27 @@ func (x *run) scan(ctx context.Context, n news) error {
 			return err
 		}
 	}
-	c.raiseFloor(min(n.horizon, c.Event+1))
+	if len(x.risen) == 0 {
+		c.raiseFloor(min(n.horizon, c.Event+1))
+	}
 	return nil
 }
 
 func (x *run) match(o eventrule.Occurrence) []eventrule.Hit {
-	a := compiled.Allowance{Now: time.Now}
-	hits := x.set.MatchWithin(o, &a)
-	x.state.Settle(o.Event, &a)
+	hits := x.set.MatchWithin(o, &x.allowance)
+	x.state.Settle(o.Event, &x.allowance)
 	return hits
+}
+
+// reportLag is called when a page has run out of time at an occurrence.
+func (x *run) reportLag(o eventrule.Occurrence) {
+	if lag := x.Env.Now().Sub(o.At); lag > maxLag {
+		message := fmt.Sprintf("rules are %s behind the events", lag.Round(time.Second))
+		if name := x.allowance.TakeCostliest(); name != "" {
+			message += "; the costliest is " + name
+		}
+		x.state.Overloaded("behind", message)
+	}
 }
 
 func (x *run) scanNew(ctx context.Context, last uint64) error {
@@ -110,9 +125,8 @@ func (x *run) scanNew(ctx context.Context, last uint64) error {
 			matches = append(matches, match{o, hits})
 		}
 		if time.Since(start) > pageTime { // lets the alerts so far out, and changed rules in
-			if last = row.ID; x.Env.Now().Sub(o.At) > maxLag {
-				x.state.Overloaded("behind", fmt.Sprintf("rules are %s behind the events; simplify their patterns", x.Env.Now().Sub(o.At).Round(time.Second)))
-			}
+			last = row.ID
+			x.reportLag(o)
 		}
 		return nil
 	})
@@ -157,7 +171,15 @@ func (x *run) scanRepeats(ctx context.Context, n news) error {
 		}
 	}
 	slices.SortStableFunc(risen, func(a, b eventrule.Occurrence) int { return a.At.Compare(b.At) })
-	for _, o := range risen {
+	start := time.Now()
+	for i, o := range risen {
+		if time.Since(start) > pageTime { // new events get their turn
+			for _, later := range risen[i:] {
+				x.risen = append(x.risen, later.Event)
+			}
+			x.reportLag(o)
+			break
+		}
 		e, err := x.replica.Store.Event(ctx, o.Event)
 		if futago.CodeOf(err) == futago.CodeNotFound { // pruned meanwhile
 			continue

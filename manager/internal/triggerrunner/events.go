@@ -2,12 +2,10 @@ package triggerrunner
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
-	patterns "github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -52,8 +50,6 @@ type matched struct {
 	id     uint64
 	at     time.Time
 	values map[string]string
-	// costliest is set in place of values if the trigger was not tried.
-	costliest string
 }
 
 // scanEvents handles one page of new events and reports whether more remain.
@@ -65,7 +61,8 @@ func (r *Runner) scanEvents(ctx context.Context) (more bool, err error) {
 		r.backlog.Store(0)
 		return false, r.checkpoint(ctx, listening)
 	}
-	last, found, err := r.match(ctx, listening)
+	start := time.Now()
+	last, arrived, found, err := r.match(ctx, listening)
 	if err != nil {
 		return false, err
 	}
@@ -75,13 +72,7 @@ func (r *Runner) scanEvents(ctx context.Context) (more bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		step := triggers.Step{State: f.state}
-		if f.costliest == "" {
-			step = f.OnEvent(f.state, f.id, f.at, f.values, now)
-		} else {
-			step.State.Event, step.Reports = f.id, []string{fmt.Sprintf(
-				"trigger %s could not start a session: event %d would take too long, so it was not tried; the costliest trigger is %s", f.Name, f.id, f.costliest)}
-		}
+		step := f.OnEvent(f.state, f.id, f.at, f.values, now)
 		if suppressed[f.activeTrigger] = step.Start == nil && len(step.Reports) == 0; suppressed[f.activeTrigger] {
 			f.state = step.State
 			continue
@@ -99,47 +90,44 @@ func (r *Runner) scanEvents(ctx context.Context) (more bool, err error) {
 		}
 	}
 	r.scanned = max(last, r.scanned)
+	if r.scanned < newest && last > 0 && time.Since(start) > pageTime {
+		r.reportLag(ctx, r.env.Now().Sub(arrived))
+	}
 	r.backlog.Store(newest - min(r.scanned, newest))
 	return r.scanned < newest && last > 0, r.checkpoint(ctx, listening)
 }
 
-// match reads one page of events and returns its last ID and the matches.
-func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last uint64, found []matched, err error) {
+// match reads one page of events and returns the ID and arrival of the last, and the matches.
+func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last uint64, arrived time.Time, found []matched, err error) {
 	x, err := r.replica.Repository(ctx)
 	if err != nil {
-		return 0, nil, err
+		return 0, arrived, nil, err
 	}
-	start, skipped := time.Now(), map[*activeTrigger]bool{}
+	start := time.Now()
+	r.allowance.TakeCostliest()
 	err = r.replica.Store.Follow(ctx, private.Key{}, r.scanned+1, eventPage, func(row *store.EventRow, t *futago.Trap) error {
 		if len(found) >= maxMatches || last > 0 && time.Since(start) > pageTime {
 			return nil // the next scan continues here
 		}
-		last = row.ID
+		last, arrived = row.ID, r.env.Clock.Arrival(time.Unix(0, row.At))
 		if row.Reason == futago.ReasonReplayed {
 			return nil // replayed events are history
 		}
-		allowance := patterns.Allowance{Now: time.Now}
 		for _, a := range listening {
 			if row.ID <= a.state.Event || !a.hears(t) {
 				continue
 			}
-			if !allowance.Permits(a.Name, a.steps, len(t.Message)) {
-				if !skipped[a] { // one report for each page
-					skipped[a], found = true, append(found, matched{activeTrigger: a, id: row.ID, costliest: allowance.Costliest})
-				}
-				continue
-			}
-			at := r.env.Clock.Arrival(time.Unix(0, row.At))
-			if values := a.Match(row.ID, at, t); values != nil {
+			if values := a.MatchWithin(private.Key{}, &r.allowance, row.ID, arrived, t); values != nil {
 				if nodes := x.Trap(t); len(nodes) > 0 {
 					values["node"] = string(nodes[0])
 				}
-				found = append(found, matched{a, row.ID, at, values, ""})
+				found = append(found, matched{a, row.ID, arrived, values})
 			}
 		}
+		r.countSkips(row.ID)
 		return nil
 	})
-	return last, found, err
+	return last, arrived, found, err
 }
 
 // checkpoint periodically commits the scan position.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	patterns "github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
@@ -22,6 +23,9 @@ import (
 // if another leader committed one first. After any error the runner reloads the committed
 // state, so it retries everything that was not handled.
 type Runner struct {
+	// Alerts, if set before Run, is told when the triggers fall behind the events.
+	Alerts alert.Sink
+
 	env       task.Env
 	scheduler *scheduler.Scheduler
 	notify    func(...futago.FacilityID)
@@ -35,6 +39,9 @@ type Runner struct {
 	sorted, listening []*activeTrigger // all active ones, and those for events, by name
 	scanned           uint64           // ID of the last event scanned
 	checkpointed      time.Time
+	allowance         patterns.Allowance
+	skips             map[string]*skips // by trigger
+	lagReported       time.Time
 
 	watches atomic.Pointer[watches] // nil until the triggers are loaded
 	backlog atomic.Uint64
@@ -46,13 +53,15 @@ type activeTrigger struct {
 	state   futago.TriggerState // committed, or ahead in ways that need no log entry
 	next    time.Time           // of the next evaluation; zero for never
 	origins []*futago.Origins   // nil for every sender
-	steps   int64               // of its pattern
 }
 
 // New creates a runner. It calls notify with the nodes whose file watches have changed.
 func New(env task.Env, jobs *scheduler.Scheduler, notify func(...futago.FacilityID)) *Runner {
 	stored := watchTriggers()
-	return &Runner{env: env, scheduler: jobs, notify: notify, stored: stored, sources: task.From(stored, task.Nodes)}
+	return &Runner{
+		env: env, scheduler: jobs, notify: notify, stored: stored, sources: task.From(stored, task.Nodes),
+		allowance: patterns.Allowance{Now: time.Now}, skips: map[string]*skips{},
+	}
 }
 
 // Run evaluates triggers until ctx is done.
@@ -103,10 +112,13 @@ func (r *Runner) evaluate(ctx context.Context, replica *task.Replica) (next time
 		}
 	}
 	more, err := r.scanEvents(ctx)
+	if err != nil {
+		return next, err
+	}
 	if more {
 		next = r.env.Now()
 	}
-	return next, err
+	return next, r.reportSkips(ctx)
 }
 
 // invalidateOn forces a reload after an error, because the failed transition or a competing
@@ -161,10 +173,6 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 			continue
 		}
 		a := &activeTrigger{Trigger: t.ready, state: state}
-		if t.Event != nil {
-			cost, _ := patterns.Estimate(t.Event.Pattern) // t.err has its fault
-			a.steps = cost.Steps
-		}
 		if err = t.err; err == nil && t.Event != nil && t.Event.From != nil {
 			a.origins, err = places.of(nodes, t.Event.From)
 		}

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"crypto/tls"
 	"fmt"
-	"regexp"
 	"time"
 
 	"github.com/futago/futago"
@@ -68,8 +67,8 @@ func certificateDays(s *tls.ConnectionState) float64 {
 }
 
 // textItem shows a value that is not a number, and fails if the value does not match.
-func textItem(text string, expect *regexp.Regexp) (item monitoring.Item) {
-	if expect != nil && !expect.MatchString(text) {
+func textItem(search *compiled.Search, text string, expect *compiled.Pattern) (item monitoring.Item) {
+	if expect != nil && !search.Match(expect, text) {
 		return monitoring.Item{Outcome: monitoring.Failed, Message: fmt.Sprintf("%.200q does not match %q", text, compiled.Source(expect))}
 	}
 	if _, numeric := monitoring.ParseNumber(text); !numeric {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 	"github.com/futago/futago/probes/snmp"
 )
@@ -163,7 +164,7 @@ func TestSNMPCounters(t *testing.T) {
 			s := snmpCheck{SNMP: m.SNMP}
 			for i, want := range []string{"waiting", c.want} {
 				reading := snmp.Reading{sysUpTime: {"": {Text: fmt.Sprint(c.uptime[i])}}, "1.2.3": {"": {Text: fmt.Sprint(c.values[i]), CounterBits: c.bits}}}
-				monitoringtest.Expect(t, m, s.evaluate(time.Unix(int64(10*i), 0), reading).Bounded(), want)
+				monitoringtest.Expect(t, m, s.evaluate(compiled.NewSearch(t.Context()), time.Unix(int64(10*i), 0), reading).Bounded(), want)
 			}
 		})
 	}

@@ -11,13 +11,11 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/compiled"
-	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/runoutput"
@@ -55,7 +53,7 @@ func webOptions(trust monitoring.Trust, c monitoring.Client) (webpage.Options, e
 
 type httpStep struct {
 	*monitoring.Step
-	expect, reject *regexp.Regexp
+	expect, reject *compiled.Pattern
 }
 
 func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
@@ -135,17 +133,19 @@ func (s httpStep) run(ctx context.Context, o webpage.Options, vars monitoring.Va
 		return res, page, futago.Errorf(futago.CodeInvalid, "the response of %s has no body to search for %q", address, s.Reject)
 	}
 	if err == nil && o.Text {
-		cpuqueue.RunSlow(func() { err = s.match(page, address, vars) })
+		search := compiled.NewSearch(ctx)
+		err = s.match(search, page, address, vars)
+		err = cmp.Or(search.Err(), err)
 	}
 	return res, page, err
 }
 
-func (s httpStep) match(page webpage.Page, address string, vars monitoring.Variables) error {
-	if s.reject != nil && s.reject.MatchString(page.Text) {
+func (s httpStep) match(search *compiled.Search, page webpage.Page, address string, vars monitoring.Variables) error {
+	if s.reject != nil && search.Match(s.reject, page.Text) {
 		return fmt.Errorf("the body of %s matches %q", address, s.Reject)
 	}
 	if s.expect != nil {
-		groups := s.expect.FindStringSubmatch(page.Text)
+		groups := compiled.Groups(page.Text, search.Find(s.expect, page.Text))
 		if groups == nil && page.Partial {
 			return fmt.Errorf("the body of %s does not match %q in its first 1 MiB", address, s.Expect)
 		} else if groups == nil {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/probes/dns"
 	"github.com/futago/futago/probes/icmp"
@@ -84,10 +85,11 @@ func resolve(c *monitoring.DNS) addressCheck {
 		start := time.Now()
 		answers, err := dns.Probe{Server: to, Name: c.Name, Type: c.Type}.Query(ctx)
 		item := latency(start).With("answers", float64(len(answers)))
-		if item.Message = strings.Join(answers, ", "); expect != nil && !slices.ContainsFunc(answers, expect.MatchString) {
+		search := compiled.NewSearch(ctx)
+		if item.Message = strings.Join(answers, ", "); expect != nil && !slices.ContainsFunc(answers, func(a string) bool { return search.Match(expect, a) }) {
 			item.Outcome, item.Message = monitoring.Failed, fmt.Sprintf("no answer for %s matches %q: %s", c.Name, c.Expect, item.Message)
 		}
-		return monitoring.Result{item}, err
+		return monitoring.Result{item}.Searched(search), err
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"runtime"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -33,5 +34,17 @@ func TestPatternsBypassTheSharedQueue(t *testing.T) {
 	case <-done:
 	case <-time.After(10 * time.Second):
 		t.Fatal("the pattern waits for the shared queue")
+	}
+}
+
+func TestSlowPatternIsUnknownAtTheTimeout(t *testing.T) {
+	page := strings.Repeat("a", 1_000_000)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(page)) }))
+	t.Cleanup(server.Close)
+	for _, field := range []string{"expect", "reject"} {
+		t.Run(field, func(t *testing.T) {
+			t.Parallel()
+			expect(t, `^unknown .*timed out searching 1000000 bytes for the pattern`, `timeout: 1s, http: {url: %q, %s: '(\w{1,1000})\s[xy]\d'}`, server.URL, field)
+		})
 	}
 }

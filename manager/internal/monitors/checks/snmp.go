@@ -7,7 +7,6 @@ import (
 	"maps"
 	"math"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/charset"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
@@ -64,7 +64,7 @@ var snmpTables = map[string][]string{
 
 type snmpCheck struct {
 	*monitoring.SNMP
-	pattern *regexp.Regexp
+	pattern *compiled.Pattern
 	rates   monitoring.Rates[uint64]
 	uptime  float64 // seconds, or NaN
 	// disproved has the speeds that traffic has far exceeded, by interface.
@@ -88,7 +88,8 @@ func newSNMP(c *monitoring.SNMP, n *futago.Node, keys resource.Keys) monitoring.
 		if err != nil {
 			return nil, err
 		}
-		return s.evaluate(time.Now(), reading), nil
+		search := compiled.NewSearch(ctx)
+		return s.evaluate(search, time.Now(), reading).Searched(search), nil
 	})
 }
 
@@ -129,7 +130,7 @@ func (r snmpRow) number(column string) float64 {
 	return math.NaN()
 }
 
-func (s *snmpCheck) evaluate(now time.Time, reading snmp.Reading) (r monitoring.Result) {
+func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snmp.Reading) (r monitoring.Result) {
 	s.rates.Sample(now)
 	uptime := snmpRow{Reading: reading}.number(sysUpTime) / 100
 	if uptime < s.uptime || uptime < s.rates.Elapsed.Seconds() {
@@ -146,7 +147,7 @@ func (s *snmpCheck) evaluate(now time.Time, reading snmp.Reading) (r monitoring.
 		case "cpu":
 			sum += row.number(column)
 		case "processes":
-			if s.pattern == nil || s.pattern.MatchString(strings.TrimSpace(row.text(column)+" "+row.text(hrSWRunParameters))) {
+			if s.pattern == nil || search.Match(s.pattern, strings.TrimSpace(row.text(column)+" "+row.text(hrSWRunParameters))) {
 				sum++
 			}
 		case "storage":
@@ -154,7 +155,7 @@ func (s *snmpCheck) evaluate(now time.Time, reading snmp.Reading) (r monitoring.
 		case "interfaces":
 			r = s.appendInterface(r, row)
 		default:
-			r = append(r, s.variable(row, column))
+			r = append(r, s.variable(search, row, column))
 		}
 	}
 	switch {
@@ -182,8 +183,8 @@ func (s *snmpCheck) rate(row snmpRow, key string, columns ...string) float64 {
 	return math.Inf(1)
 }
 
-func (s *snmpCheck) variable(row snmpRow, column string) monitoring.Item {
-	item := textItem(row.text(column), s.pattern)
+func (s *snmpCheck) variable(search *compiled.Search, row snmpRow, column string) monitoring.Item {
+	item := textItem(search, row.text(column), s.pattern)
 	if item.Key = cmp.Or(row.text(s.Labels), row.index); row.Reading[column][row.index].CounterBits > 0 {
 		return item.WithRate("value", s.rate(row, item.Key, column))
 	}

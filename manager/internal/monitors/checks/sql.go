@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/probes/sql"
 )
@@ -31,8 +32,9 @@ func newSQL(c *monitoring.SQL, n *futago.Node) monitoring.Checker {
 		case key < 0 && (len(rows) != 1 || len(columns) == 0):
 			return monitoring.Unknown(fmt.Sprintf("the query returned %d rows of %d columns; without key it must return one row", len(rows), len(columns)))
 		}
+		search := compiled.NewSearch(ctx)
 		for _, row := range rows {
-			item := textItem(row[len(row)-1], expect)
+			item := textItem(search, row[len(row)-1], expect)
 			for i, cell := range row {
 				if v, numeric := monitoring.ParseNumber(cmp.Or(booleans[cell], cell)); i == key {
 					item.Key = cmp.Or(cell, "NULL")
@@ -42,6 +44,6 @@ func newSQL(c *monitoring.SQL, n *futago.Node) monitoring.Checker {
 			}
 			r = append(r, item)
 		}
-		return r
+		return r.Searched(search)
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"math"
 	"net"
 	"net/netip"
-	"regexp"
 	"strings"
 	"time"
 
@@ -54,7 +53,7 @@ func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
 			if _, err := io.WriteString(conn, c.Send); err != nil || banner == nil {
 				return err
 			}
-			return awaitBanner(reply, to, banner, charset.OfNode(n.Variables))
+			return awaitBanner(compiled.NewSearch(ctx), reply, to, banner, charset.OfNode(n.Variables))
 		}
 		if !encrypted && c.Send == "" && banner == nil {
 			talk = nil
@@ -64,7 +63,7 @@ func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
 	}
 }
 
-func awaitBanner(reply io.Reader, from netip.AddrPort, banner *regexp.Regexp, setting string) error {
+func awaitBanner(search *compiled.Search, reply io.Reader, from netip.AddrPort, banner *compiled.Pattern, setting string) error {
 	buf, size := make([]byte, maxBanner), 0
 	for {
 		n, err := io.ReadAtLeast(reply, buf[size:], 1)
@@ -72,8 +71,10 @@ func awaitBanner(reply io.Reader, from netip.AddrPort, banner *regexp.Regexp, se
 		switch text, _ := charset.Decode(buf[:size], setting); {
 		case size == 0:
 			return fmt.Errorf("%s sent no banner: %w", from, network.Cause(err))
-		case banner.Match(buf[:size]) || banner.MatchString(text):
+		case n > 0 && (search.Match(banner, string(buf[:size])) || text != string(buf[:size]) && search.Match(banner, text)):
 			return nil
+		case search.Err() != nil:
+			return search.Err()
 		case err != nil:
 			return fmt.Errorf("the banner of %s does not match %q: %.200q", from, compiled.Source(banner), text)
 		}

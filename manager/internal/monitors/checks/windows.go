@@ -5,10 +5,10 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/winrm"
@@ -119,14 +119,19 @@ func newWQL(c *monitoring.WQL, n *futago.Node, keys resource.Keys) monitoring.Ch
 	if err != nil {
 		return monitoring.Constant(err)
 	}
-	expect := map[string]*regexp.Regexp{}
+	expect := map[string]*compiled.Pattern{}
 	for name, p := range c.Expect {
 		expect[name] = p.Regexp()
 	}
-	return wmiCheck{c.Namespace, query, func(objects []winrm.Object) monitoring.Result { return wqlResult(c, expect, objects) }}.on(n, keys)
+	var search *compiled.Search // of the current call
+	check := wmiCheck{c.Namespace, query, func(objects []winrm.Object) monitoring.Result { return wqlResult(search, c, expect, objects) }}.on(n, keys)
+	return func(ctx context.Context) monitoring.Result {
+		search = compiled.NewSearch(ctx)
+		return check(ctx).Searched(search)
+	}
 }
 
-func wqlResult(c *monitoring.WQL, expect map[string]*regexp.Regexp, objects []winrm.Object) monitoring.Result {
+func wqlResult(search *compiled.Search, c *monitoring.WQL, expect map[string]*compiled.Pattern, objects []winrm.Object) monitoring.Result {
 	if c.Key == "" && len(objects) != 1 {
 		return monitoring.Unknown(fmt.Sprintf("the query returned %d instances; without key it must return one", len(objects)))
 	}
@@ -143,7 +148,7 @@ func wqlResult(c *monitoring.WQL, expect map[string]*regexp.Regexp, objects []wi
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Expect)) {
 		for i, o := range objects {
-			if item := textItem(property(o, name), expect[name]); item.Outcome != "" {
+			if item := textItem(search, property(o, name), expect[name]); item.Outcome != "" {
 				r[i].Outcome, r[i].Message = item.Outcome, name+": "+item.Message
 			}
 		}

@@ -66,12 +66,14 @@ func (p *process) startTasks(ctx context.Context) *Term {
 	t.Monitors = monitors.New(ctx, env, monitors.Options{
 		Keys: keys, Alerts: t.Alerts, Agents: noAgents{}, Metrics: monitors.NewMetrics(registry), Memory: func(int) {}, History: samples, Checker: p.sim.newChecker,
 	})
+	triggers := triggerrunner.New(env, t.Scheduler, noAgents{}.News)
+	triggers.Alerts = t.Alerts
 	for _, run := range []func(context.Context){
 		t.Scheduler.Run, t.Monitors.Run, samples.Run, t.Alerts.Run, env.Unless(safemode.Retention, t.Enforcer.Run), env.StoreClock,
 		task.Jobs{Env: env, Kinds: []func(*futago.RunOrder) task.Job{t.Monitors.Job}}.Run,
 		env.Unless(safemode.Compaction, history.Compactor{Env: env, Recorder: samples, Forwarded: destination.Forwarded, Free: p.disk.freeBytes}.Run),
 		forwarding.Runner{Env: env, Keys: keys, Alerts: t.Alerts, Dial: p.dial}.Run,
-		triggerrunner.New(env, t.Scheduler, noAgents{}.News).Run,
+		triggers.Run,
 		rules.Runner{Env: env, Sink: t.Alerts}.Run,
 		alerting.Builtin{Connected: func(futago.FacilityID) bool { return false }, Env: env, Sink: t.Alerts, Status: p.status}.Run,
 	} {

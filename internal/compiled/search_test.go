@@ -1,0 +1,96 @@
+package compiled
+
+import (
+	"context"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+)
+
+const slowPattern = `(\w{1,1000})\s[xy]\d`
+
+func mustCompile(t *testing.T, pattern string) *Pattern {
+	t.Helper()
+	p, err := Regexp(pattern)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+func TestLongSearchAgreesWithRegexp(t *testing.T) {
+	text := strings.Repeat("é -\xff", 1800) + "\nid=42 end"
+	for _, pattern := range []string{`(?P<n>\d{1,300}) (x)?end$`, `^id=\d{1,300}`, `(?m)^id=(\d{1,300})\b`, `\x{FFFD}\n\w{1,300}`, `absent\w{1,300}`} {
+		p, s := mustCompile(t, pattern), NewSearch(t.Context())
+		if got, want := Groups(text, s.Find(p, text)), p.FindStringSubmatch(text); !slices.Equal(got, want) || s.Err() != nil || p.work(text) <= directWork {
+			t.Errorf("%s: got %q, %v, want %q", pattern, got, s.Err(), want)
+		}
+	}
+}
+
+func TestStoppedSearchMatchesNothing(t *testing.T) {
+	text := strings.Repeat("a", 1<<20) + "!"
+	for _, pattern := range []string{`\w{1,1000}$`, "(?i)" + strings.Repeat("a", 2000) + "b"} {
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+		s := NewSearch(ctx)
+		if s.Match(mustCompile(t, pattern), text) || futago.CodeOf(s.Err()) != futago.CodeInvalid {
+			t.Errorf("%.20s: %v", pattern, s.Err())
+		}
+		cancel()
+	}
+}
+
+// The slow searches would run for minutes, so the quick one ends only by overtaking them.
+func TestQuickSearchOvertakesSlowOnes(t *testing.T) {
+	slow, text := mustCompile(t, slowPattern), strings.Repeat("a", 8<<20)
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	for range 50 + runtime.GOMAXPROCS(0) {
+		running.Go(func() {
+			s := NewSearch(ctx)
+			if s.Match(slow, text); s.Err() == nil {
+				t.Error("a slow search has ended before the quick one")
+			}
+		})
+	}
+	for queued := 0; queued < 50; runtime.Gosched() {
+		searches.mu.Lock()
+		queued = len(searches.waiting)
+		searches.mu.Unlock()
+	}
+	if !NewSearch(ctx).Match(mustCompile(t, `[b-z]{1,9}$`), text[:30_000]+"z") {
+		t.Error("no match")
+	}
+	cancel()
+	if running.Wait(); searches.free != runtime.GOMAXPROCS(0) || len(searches.waiting) != 0 {
+		t.Errorf("%d slots are free, and %d searches wait", searches.free, len(searches.waiting))
+	}
+}
+
+func TestAllowanceBarsOnlyTheSlowObject(t *testing.T) {
+	now, tick := time.Unix(1, 0), time.Duration(0)
+	a := Allowance{Now: func() time.Time { now = now.Add(tick); return now }}
+	long := strings.Repeat("a", 60_000)
+	try := func(name, pattern, text string, each time.Duration, want bool) {
+		t.Helper()
+		tick = each
+		if _, complete := a.Find(name, mustCompile(t, pattern), text); complete != want || slices.Equal(a.TakeSkipped(), []string{name}) == want {
+			t.Errorf("%s on %d bytes: complete is %t", name, len(text), complete)
+		}
+	}
+	try("slow", slowPattern, long, 100*time.Millisecond, false)
+	try("slow", slowPattern, long, 0, false)
+	try("slow", slowPattern, "short", time.Second, true)
+	try("small", `\w+ x`, long, time.Second, true)
+	try("large but quick", `\d{1,200}x`, long, 0, true)
+	if name := a.TakeCostliest(); name != "slow" {
+		t.Errorf("the costliest is %q", name)
+	}
+	now = now.Add(10 * time.Minute)
+	try("slow", slowPattern, strings.Repeat(" ", 6000), 0, true)
+}
