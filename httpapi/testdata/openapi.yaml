@@ -1329,6 +1329,12 @@ components:
             - b
             - w
           type: string
+        suspended:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         term:
           format: int64
           minimum: 0
