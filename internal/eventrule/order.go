@@ -21,6 +21,9 @@ type foldedHits struct {
 	added       int
 }
 
+// lastHits keeps hits without data apart, because they do not replace a verdict.
+type lastHits struct{ verdicts, gaps foldedHits }
+
 func (f *foldedHits) add(group alert.Subject, h Hit) {
 	g := &f.generations
 	if f.added%maxFolded == 0 {
@@ -51,8 +54,30 @@ func (s *State) Apply(h Hit) (effect string) {
 	effect = s.apply(h)
 	group := h.Subject
 	group.Key = ""
-	outlasted := false
-	for _, generation := range s.folded.generations {
+	later := s.folded.verdicts.outlasting(group, h, !h.NoData)
+	for _, old := range later {
+		s.apply(old)
+	}
+	outlasted := slices.ContainsFunc(later, func(old Hit) bool { return old.Key == h.Key })
+	for _, gap := range s.folded.gaps.outlasting(group, h, true) {
+		if !slices.ContainsFunc(later, func(old Hit) bool { return old.Key == gap.Key && old.outlasts(gap) }) {
+			s.apply(gap)
+		}
+		outlasted = outlasted || h.NoData && gap.Key == h.Key
+	}
+	switch {
+	case !h.folded || outlasted:
+	case h.NoData:
+		s.folded.gaps.add(group, h)
+	default:
+		s.folded.verdicts.add(group, h)
+	}
+	return effect
+}
+
+// outlasting returns the hits that must be applied again after h. If h replaces the others, it forgets them.
+func (f *foldedHits) outlasting(group alert.Subject, h Hit, replaces bool) (list []Hit) {
+	for _, generation := range f.generations {
 		hits, keys := generation[group], []string{"", h.Key}
 		if h.clearsAll() {
 			keys = slices.Sorted(maps.Keys(hits))
@@ -66,20 +91,16 @@ func (s *State) Apply(h Hit) (effect string) {
 			switch {
 			case !found:
 			case old.rule != h.rule || old.Event == h.Event || !old.outlasts(h):
-				if key == h.Key || h.clearsAll() {
+				if replaces && (key == h.Key || h.clearsAll()) {
 					delete(hits, key)
 				}
 			case key == h.Key || h.clearsAll():
-				s.apply(old)
-				outlasted = outlasted || key == h.Key
+				list = append(list, old)
 			case old.clearsAll():
-				old.Key, outlasted = h.Key, true
-				s.apply(old)
+				old.Key = h.Key
+				list = append(list, old)
 			}
 		}
 	}
-	if h.folded && !outlasted {
-		s.folded.add(group, h)
-	}
-	return effect
+	return list
 }

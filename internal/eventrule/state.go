@@ -68,7 +68,7 @@ type State struct {
 	// or that an operator resolved, after the state was loaded.
 	open   map[alert.Subject]map[string]alert.Priority
 	raised int
-	folded foldedHits
+	folded lastHits
 
 	signals []alert.Signal
 	last    map[alert.Subject]int // position in signals

@@ -133,6 +133,8 @@ func (v variables) priority(r *Compiled) alert.Priority {
 		return alert.Critical
 	case t.reaches(x, t.Warning):
 		return alert.Warning
+	case math.IsInf(x, 0): // a broken sensor, not a recovery
+		return alert.Unknown
 	}
 	return alert.OK
 }
