@@ -65,7 +65,7 @@ func (p *Policy) ThresholdsOf(key string) Thresholds {
 // Verdict is an item after thresholds.
 type Verdict struct {
 	Key      string         `json:"key"`
-	Priority alert.Priority `json:"priority" enum:"critical,warning,unknown,ok"`
+	Priority alert.Priority `json:"priority" enum:"critical,warning,unknown,ok,not monitored"`
 	NoData   bool           `json:"no_data,omitempty"`
 	Message  string         `json:"message,omitempty"`
 	Values   []Value        `json:"values,omitempty"`
@@ -101,6 +101,7 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 		return v, nil
 	}
 	var reasons []string
+	unreadable := false // a metric that was beyond its threshold
 	for _, metric := range slices.Sorted(maps.Keys(thresholds)) {
 		t, priority, reason := thresholds[metric], alert.OK, ""
 		if i := slices.IndexFunc(item.Values, func(v Value) bool { return v.Metric == metric }); i >= 0 {
@@ -109,11 +110,17 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 			}
 		} else if item.Outcome == "" && t != (Threshold{}) && !p.optional(metric, thresholds) {
 			priority, reason = alert.Unknown, "there is no numeric value for "+metric
+			if slices.Contains(before.exceeded, metric) {
+				exceeded, unreadable = append(exceeded, metric), true
+			}
 		}
 		if priority.Rank() > v.Priority.Rank() {
 			v.Priority, v.NoData = priority, priority == alert.Unknown
 		}
 		reasons = append(reasons, reason)
+	}
+	if unreadable && v.Priority.Rank() < before.priority.Rank() { // a lesser problem of another metric is no improvement
+		v.Priority, v.NoData = alert.Unknown, true
 	}
 	v.Message = strings.Join(slices.DeleteFunc(append(reasons, v.Message), func(s string) bool { return s == "" }), "; ")
 	return v, exceeded

@@ -25,6 +25,7 @@ type itemState struct {
 	pending  bool // the last result
 	missed   bool // the latest check failed before it reached this item
 	used     bool // it has been seen other than Down
+	idle     bool // it is Down, and has never been used
 	listed   bool // by the current result
 }
 
@@ -161,6 +162,7 @@ func (s *State) Refresh() (changed []Verdict) {
 func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	v, exceeded := p.judge(item, i)
 	i.last, i.listed, i.used = v, true, i.used || item.Outcome != Down && item.Outcome != NoData
+	i.idle = item.Outcome == Down && !i.used
 	if i.pending = item.Outcome == Pending; i.pending {
 		return false
 	}
@@ -197,6 +199,8 @@ func (s *State) Verdicts() []Verdict {
 	for i := range s.items {
 		if list[i] = s.items[i].last; s.items[i].missed && list[i].Priority == alert.OK {
 			list[i] = Verdict{Key: list[i].Key, Priority: alert.Unknown, NoData: true, Message: "the latest check did not reach it"}
+		} else if s.items[i].idle && list[i].Priority == alert.OK {
+			list[i].Priority = alert.NotMonitored
 		}
 	}
 	return list

@@ -22,11 +22,12 @@ type Status struct {
 }
 
 // Worst returns the highest priority of the items. Without any, the state is unknown.
+// It is not monitored if none of them is.
 func (s *Status) Worst() alert.Priority {
 	if len(s.Items) == 0 {
 		return alert.Unknown
 	}
-	worst := alert.OK
+	worst := alert.NotMonitored
 	for _, v := range s.Items {
 		if v.Priority.Rank() > worst.Rank() {
 			worst = v.Priority

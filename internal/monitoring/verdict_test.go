@@ -3,6 +3,7 @@ package monitoring_test
 import (
 	"context"
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 	"time"
@@ -30,6 +31,7 @@ func TestOKNeedsEvidence(t *testing.T) {
 		{"network: {}, allow_empty: true", nil, "^ok", "1 true"},
 		{"network: {}, allow_empty: true", monitoring.Unknown("broken"), "^unknown", "0 false"},
 		{"network: {}", monitoring.Result{{Key: "lo", Outcome: monitoring.Pending}}, "^lo unknown", "1 true"},
+		{"network: {}", monitoring.Result{{Key: "spare", Outcome: monitoring.Down}}, "^spare not monitored", "1 true"},
 		{"ping: {}", failed, "^critical", "0 true"},
 		{"tcp: {port: 1}, thresholds: {certificate_days: {below: true, warning: 9}}", monitoring.Result{{}}, "^unknown .*certificate_days", "1 true"},
 		{
@@ -67,6 +69,18 @@ func TestOnlyARecoveryIsOK(t *testing.T) {
 		changes := s.Observe(p, p.Select(append(monitoring.Result{}, c.second...)))
 		if n := len(changes); n == 0 || changes[n-1].Key != "a" || changes[n-1].Priority != c.want {
 			t.Errorf("%s: got %+v, want %s", name, changes, c.want)
+		}
+	}
+}
+
+func TestUnreadableMetricLowersNothing(t *testing.T) {
+	var s monitoring.State
+	p := monitoring.NewPolicy(monitoringtest.Parse(t, "command: {run: [x]}, thresholds: {a: {critical: 90, recover: 70}, b: {warning: 80}}"))
+	for i, c := range []struct{ a, b float64 }{{95, 85}, {math.Inf(-1), 85}, {math.NaN(), 10}, {75, 10}} {
+		for _, v := range s.Observe(p, monitoring.Result{monitoring.Item{}.With("a", c.a).With("b", c.b)}.Bounded()) {
+			if v.Priority != alert.Critical && !v.NoData {
+				t.Errorf("result %d: got %+v", i, v)
+			}
 		}
 	}
 }

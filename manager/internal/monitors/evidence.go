@@ -18,8 +18,9 @@ func (e *Engine) Evidence(ctx context.Context) (alert.Evidence, error) {
 		if in.monitor == monitoring.AgentConnection || evidence[in.node] == alert.Unknown {
 			continue
 		}
-		evidence[in.node] = alert.OK
-		if s := e.status(in); s.Worst() != alert.OK {
+		if s := e.status(in); s.Worst() == alert.OK {
+			evidence[in.node] = alert.OK
+		} else if s.Worst() != alert.NotMonitored {
 			evidence[in.node] = alert.Unknown
 		}
 	}

@@ -16,7 +16,7 @@ import (
 const agentDelay = 2 * time.Minute
 
 // endValues are the exit codes of Nagios plugins.
-var endValues = map[alert.Priority]int{alert.OK: 0, alert.Warning: 1, alert.Critical: 2, alert.Unknown: 3}
+var endValues = map[alert.Priority]int{alert.OK: 0, alert.Warning: 1, alert.Critical: 2, alert.Unknown: 3, alert.NotMonitored: 3}
 
 // Job returns the performer of a monitor job's run, or nil for any other order.
 func (e *Engine) Job(o *futago.RunOrder) task.Job {

@@ -141,7 +141,7 @@ func TestSNMPStorage(t *testing.T) {
 func TestSNMPDevices(t *testing.T) {
 	t.Parallel()
 	for _, d := range []*device{{most: 10}, {most: 1}, {most: 10, drop: true}, {replyFrom: "127.0.0.66"}} {
-		expectOn(t, d.ports(48).serve(t), `^(Gi0/\d+ ok [^\n]*\n){47}Gi0/9 ok`, "snmp: {table: interfaces}")
+		expectOn(t, d.ports(48).serve(t), `^(Gi0/\d+ ok [^\n]*\n){42}Gi0/48 not monitored [^\n]*\n(Gi0/\d ok [^\n]*\n){4}Gi0/9 ok`, "snmp: {table: interfaces}")
 	}
 	d := new(device).ports(7)
 	d.set("1.3.6.1.4.1.32473", 1, "\xa4\xbb\x6d\xc1\xd2\xe3")
