@@ -68,7 +68,14 @@ func (o orders) Topics(ctx context.Context, nodes []futago.FacilityID) ([]futago
 
 func (o orders) StartRun(ctx context.Context, a futago.Agent, s futago.RunStart) (futago.RunGrant, error) {
 	s.Agent = a.ID
-	err := o.decide(ctx, a, s.Run, &command.StartRun{Start: s}, func(r *futago.Run) (bool, *futago.Error) { return runs.Start(r, &s, o.m.now()) })
+	ses, err := o.m.session()
+	if err == nil {
+		err = ses.repairs.Check(ctx, o.m.taskEnv(), ses.replica, s.Run)
+	}
+	if err != nil {
+		return futago.RunGrant{}, err
+	}
+	err = o.decide(ctx, a, s.Run, &command.StartRun{Start: s}, func(r *futago.Run) (bool, *futago.Error) { return runs.Start(r, &s, o.m.now()) })
 	switch futago.CodeOf(err) {
 	case "":
 		return futago.RunGrant{Granted: true}, nil

@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/applyfault"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/expiry"
 	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/task"
@@ -43,6 +44,7 @@ type session struct {
 	skipped []applyfault.Entry
 	halted  atomic.Pointer[applyfault.PanicError] // set when Raft is closed and only reads work
 	mibs    *task.View[*mib.Table]
+	repairs alerting.RepairGate
 }
 
 // openSession opens the database and starts Raft on it.

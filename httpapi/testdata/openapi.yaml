@@ -420,6 +420,14 @@ components:
           type:
             - array
             - "null"
+        ending:
+          description: How the alert ended.
+          enum:
+            - resolved
+            - expired
+            - closed
+            - removed
+          type: string
         event:
           format: int64
           minimum: 0
@@ -436,12 +444,25 @@ components:
           type: string
         flapping:
           type: boolean
+        healthy:
+          description: The subject has recovered, and the alert stays open only because it flaps.
+          type: boolean
         history:
           items:
             $ref: "#/components/schemas/AlertEntry"
           type:
             - array
             - "null"
+        hold:
+          description: What withholds the alert for now.
+          enum:
+            - silence
+            - calendar
+            - node-down
+            - parent-down
+            - parent-check
+            - parent-recovery
+          type: string
         hold_until:
           format: date-time
           type: string
@@ -472,6 +493,12 @@ components:
           type:
             - array
             - "null"
+        partial:
+          description: "Of channel-failing: the channel still reaches some of its recipients."
+          type: boolean
+        peak:
+          $ref: "#/components/schemas/AlertPeak"
+          description: A worse state that has passed, and whose notifications are still due.
         priority:
           enum:
             - critical
@@ -668,6 +695,8 @@ components:
           format: int64
           minimum: 0
           type: integer
+        resent:
+          type: boolean
         route:
           type: string
       required:
@@ -680,6 +709,8 @@ components:
       properties:
         detail:
           type: string
+        held:
+          type: boolean
         message:
           type: string
         priority:
@@ -769,6 +800,25 @@ components:
             - "null"
       required:
         - alerts
+      type: object
+    AlertPeak:
+      properties:
+        after:
+          format: int64
+          minimum: 0
+          type: integer
+        message:
+          type: string
+        priority:
+          type: string
+        since:
+          format: date-time
+          type: string
+      required:
+        - since
+        - after
+        - priority
+        - message
       type: object
     AlertProblem:
       properties:
@@ -4996,6 +5046,7 @@ components:
             - warning
             - unknown
             - ok
+            - not monitored
           type: string
         values:
           items:

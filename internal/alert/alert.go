@@ -155,6 +155,7 @@ type Alert struct {
 	Unit    string       `json:"unit,omitzero" since:"3" doc:"The job unit that the alert is about."`
 	Repeats uint64       `json:"repeats,omitzero" since:"3" doc:"Further occurrences that are each notified, such as failed sessions."`
 	Earlier []Occurrence `json:"earlier,omitzero" since:"3" doc:"The occurrences before the latest whose notifications may still be due."`
+	Peak    *Peak        `json:"peak,omitzero" since:"3" doc:"A worse state that has passed, and whose notifications are still due."`
 
 	Since     time.Time `json:"since"`
 	ChangedAt time.Time `json:"changed_at"`
@@ -163,10 +164,14 @@ type Alert struct {
 	// Problem is the last state before the recovery.
 	Problem    *Problem `json:"problem,omitempty"`
 	Flapping   bool     `json:"flapping,omitempty"`
+	Healthy    bool     `json:"healthy,omitzero" since:"3" doc:"The subject has recovered, and the alert stays open only because it flaps."`
+	Ending     string   `json:"ending,omitzero" since:"3" enum:"resolved,expired,closed,removed" doc:"How the alert ended."`
+	Partial    bool     `json:"partial,omitzero" since:"3" doc:"Of channel-failing: the channel still reaches some of its recipients."`
 	Ack        *Ack     `json:"acknowledged,omitempty"`
 	Registered bool     `json:"registered,omitzero" since:"3" doc:"Its node is a registered one, whose removal closes the alert."`
 	// Withheld says why no notification is sent now.
 	Withheld string `json:"withheld,omitempty"`
+	Hold     Hold   `json:"hold,omitzero" since:"3" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery" doc:"What withholds the alert for now."`
 	// Blocked says that the node's parents are down; HoldUntil is the end of the wait after that.
 	Blocked   bool      `json:"blocked,omitempty"`
 	HoldUntil time.Time `json:"hold_until,omitzero"`
@@ -195,6 +200,8 @@ type Occurrence struct {
 	Detail string `json:"detail,omitempty"`
 	// Repeats is the alert's at that time.
 	Repeats uint64 `json:"repeats"`
+	// Held says that the alert was withheld when the next occurrence came.
+	Held bool `json:"held,omitempty"`
 }
 
 // Ack is an acknowledgement. It stops reminders and escalation until it expires or the
@@ -216,9 +223,12 @@ type Notified struct {
 	// Delivery is the number of its message.
 	Delivery uint64 `json:"delivery,omitzero" since:"3"`
 	Lost     *Loss  `json:"lost,omitzero" since:"3"`
+	// Resent says that its message replaces one that was lost.
+	Resent bool `json:"resent,omitzero" since:"3"`
 }
 
-// Loss says that a message was abandoned. It is sent again once the channel has another revision.
+// Loss says that a message was abandoned. It is sent again when the channel has another
+// revision, and once when the channel delivers again.
 type Loss struct {
 	Error    string `json:"error"`
 	Revision string `json:"revision"`
@@ -246,7 +256,9 @@ const (
 // ending is the reason of the notification of a closed alert.
 func (a *Alert) ending() string {
 	switch {
-	case a.Message == expiredText:
+	case a.Ending != "":
+		return a.Ending
+	case a.Message == expiredText: // as stored below version 3
 		return Expired
 	case a.Message == byHandText:
 		return Closed
@@ -296,11 +308,12 @@ func (a *Alert) LastProblem() Problem {
 }
 
 // occurrence returns the oldest occurrence that is kept from a number on, or else the latest.
-func (a *Alert) occurrence(from uint64) Occurrence {
-	if i := slices.IndexFunc(a.Earlier, func(o Occurrence) bool { return o.Repeats >= from }); i >= 0 {
+// A job is not started for each of those that were withheld.
+func (a *Alert) occurrence(from uint64, job bool) Occurrence {
+	if i := slices.IndexFunc(a.Earlier, func(o Occurrence) bool { return o.Repeats >= from && (!job || !o.Held) }); i >= 0 {
 		return a.Earlier[i]
 	}
-	return Occurrence{a.LastProblem(), a.Detail, a.Repeats}
+	return Occurrence{Problem: a.LastProblem(), Detail: a.Detail, Repeats: a.Repeats}
 }
 
 // Message is one notification, and the default body of a webhook.

@@ -84,6 +84,10 @@ func (s *State) Record(now time.Time, r Attempt) {
 	if progress || ended {
 		q.progressAt, q.retryFrom, q.streak, d.failures = now, time.Time{}, 0, 0
 	}
+	if a := s.open[failingChannel(r.Channel)]; a != nil && progress && d.recipients() != nil {
+		a.Partial = true
+		s.touch(a)
+	}
 	switch {
 	case r.Removed:
 		s.abandon(now, d)
@@ -91,7 +95,7 @@ func (s *State) Record(now time.Time, r Attempt) {
 		s.store(Outbox, d)
 	case r.Partial:
 		d.Partial = true
-		s.failing(now, r.Channel, r.Error)
+		s.failing(now, r.Channel, r.Error, true)
 		s.abandon(now, d)
 	case ended:
 		s.delivered(now, q, d)
@@ -140,10 +144,23 @@ func (s *State) delivered(now time.Time, q *queue, d *Delivery) {
 	s.working(now, d.Channel)
 }
 
-func (s *State) failing(now time.Time, channel, reason string) {
-	if !s.Alone {
-		s.signal(now, Signal{Subject: failingChannel(channel), Priority: Critical, Message: "channel " + channel + " cannot deliver: " + reason})
+// failing raises channel-failing. Partial says that the message has reached some recipients.
+func (s *State) failing(now time.Time, channel, reason string, partial bool) {
+	if s.Alone {
+		return
 	}
+	subject := failingChannel(channel)
+	partial = partial && (s.open[subject] == nil || s.open[subject].Partial || s.open[subject].Quiet() || s.delivers(channel))
+	s.signal(now, Signal{Subject: subject, Priority: Critical, Message: "channel " + channel + " cannot deliver: " + reason})
+	if a := s.open[subject]; a != nil {
+		a.Partial = partial
+	}
+}
+
+// delivers reports whether the last attempt on a channel reached its receiver.
+func (s *State) delivers(channel string) bool {
+	q := s.outbox[channel]
+	return q != nil && q.streak == 0 && !q.progressAt.IsZero()
 }
 
 // working resolves channel-failing, unless another message still fails, or part of a failed one is untried.
@@ -166,12 +183,12 @@ func (s *State) failed(now time.Time, q *queue, d *Delivery, r Attempt, progress
 		if d.suspect = d.suspect || d.overtaken && d.failures >= probeAfter; !d.suspect || d.RetryAt.Before(q.pausedUntil) {
 			d.RetryAt = q.pausedUntil
 		}
-		failing = failing && now.Sub(d.start) >= busyPatience && now.Sub(q.progressAt) >= busyPatience
+		failing = failing && now.Sub(d.start) >= busyPatience && now.Sub(q.progressAt) >= busyPatience || r.RetryAfter > busyPatience
 	} else {
 		d.suspect = r.Permanent || r.Refused || d.overtaken && d.failures >= failingAfter
 	}
 	if failing {
-		s.failing(now, r.Channel, r.Error)
+		s.failing(now, r.Channel, r.Error, d.recipients() != nil)
 	}
 	// Without another message to compare it with, only its halves can show where the fault lies.
 	probe := r.Crashed && d.failures >= failingAfter && d.Order == 0 && q.streak == d.failures

@@ -11,6 +11,7 @@ import (
 
 // blocking is why an alert's node is cut off or down, or "", and the longest wait of its dependencies.
 type blocking struct {
+	hold   Hold
 	reason string
 	wait   time.Duration
 }
@@ -63,15 +64,15 @@ func (x *dependencies) changed(p *policy, node string) {
 }
 
 // dependency returns why an alert's node is cut off or down, or "", and the longest wait of its dependencies.
-func (p *policy) dependency(a *Alert, critical map[string]map[Subject]bool) (reason string, wait time.Duration) {
+func (p *policy) dependency(a *Alert, critical map[string]map[Subject]bool) blocking {
 	x := &p.dependencies
 	if len(x.list) == 0 {
-		return "", 0
+		return blocking{}
 	}
 	if x.outdated {
 		x.outdated, x.critical, x.known, x.down, x.cycles = false, critical, findings[blocking]{}, map[vertex]bool{}, components{}
 	}
-	b := x.known.of(a, func() blocking {
+	return x.known.of(a, func() blocking {
 		own, others := p.dependenciesOf(a.Node)
 		b, node := p.ownDependency(a, own), vertex{id: futago.FacilityID(a.Node)}
 		for _, i := range others {
@@ -80,12 +81,11 @@ func (p *policy) dependency(a *Alert, critical map[string]map[Subject]bool) (rea
 		for _, i := range slices.Backward(others) {
 			// In a cycle, every node would withhold the next one's alerts.
 			if parent := p.downParent(i); parent != "" && x.cycles.of(node, p.leadsTo) != x.cycles.of(vertex{kind: ofDependency, dependency: i}, p.leadsTo) {
-				return blocking{fmt.Sprintf("dependency %s: %s is down", x.list[i].Name, parent), b.wait}
+				return blocking{holdParentDown, fmt.Sprintf("dependency %s: %s is down", x.list[i].Name, parent), b.wait}
 			}
 		}
 		return b
 	})
-	return b.reason, b.wait
 }
 
 // dependenciesOf returns the dependencies on a node: those in which it is a parent too, and the others.
@@ -114,7 +114,7 @@ func (p *policy) ownDependency(a *Alert, own []int) (b blocking) {
 		}
 		down := p.isDown(futago.FacilityID(a.Node), d)
 		if down {
-			b.reason = fmt.Sprintf("dependency %s: %s is down", d.Name, a.Node)
+			b.hold, b.reason = holdNodeDown, fmt.Sprintf("dependency %s: %s is down", d.Name, a.Node)
 		}
 		// An event or a measured value shows that the node was up, so it need not wait.
 		if down || a.Source == FromMonitor && len(a.Exceeded) == 0 {

@@ -105,7 +105,7 @@ func (s *State) Operate(now time.Time, r Request) {
 			text = "silenced for " + r.For.D().String() + " by " + r.By
 		case ActionResolve:
 			text = "closed by " + r.By
-			s.signal(now, Signal{Subject: a.Subject, Priority: Removed, Message: byHandText})
+			s.close(a, now, Closed, byHandText)
 		}
 		if r.Comment != "" {
 			text += ": " + r.Comment

@@ -251,6 +251,16 @@ func (s *State) Ready(now time.Time) (list []Delivery) {
 	return list
 }
 
+// PauseEnd returns when the next pause of a busy receiver ends, or the zero time.
+func (s *State) PauseEnd(now time.Time) (end time.Time) {
+	for _, q := range s.outbox {
+		if q.pausedUntil.After(now) && (end.IsZero() || q.pausedUntil.Before(end)) {
+			end = q.pausedUntil
+		}
+	}
+	return end
+}
+
 // outgoing returns a copy of a message with what has become known since it was queued.
 func (s *State) outgoing(now time.Time, q *queue, d *Delivery, only []string) Delivery {
 	out := *d

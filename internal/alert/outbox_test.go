@@ -132,9 +132,21 @@ func TestAbandonedMessage(t *testing.T) {
 	w.config.Traits = map[string]alert.Traits{"ops": {Revision: "1"}}
 	w.broken = map[string]alert.Attempt{"ops": {Error: "400", Permanent: true}}
 	w.play("a=critical; 1s; 2s", true)
-	w.broken = nil
-	w.play("b=critical > ops:b=critical", true)
 	w.shows(1, "not delivered on ops: 400")
+
+	// It is tried once more when the channel delivers again, and then only after a change.
+	attempts := 0
+	w.reply = func(d alert.Delivery) (a alert.Attempt) {
+		if d.Alerts[0].Node == "a" {
+			a, attempts = w.broken["ops"], attempts+1
+		}
+		return a
+	}
+	if w.play("b=critical > ops:b=critical; 1s; 1s; 2s; b=warning > ops:b=warning; 1s; 1m", false); attempts != 3 {
+		t.Errorf("%d further attempts", attempts)
+	}
+	w.shows(1, "not delivered on ops: 400")
+	w.reply, w.broken = nil, nil
 	w.config.Traits["ops"] = alert.Traits{Revision: "2"}
 	w.play("1s > ops:a=critical", true)
 	w.shows(1, "notified")
@@ -144,6 +156,48 @@ func TestAbandonedMessage(t *testing.T) {
 	w.play("gw=critical gw2=critical gw2=ok"+strings.Repeat("; 1h", 200), false)
 	w.broken = nil
 	w.play("5m > ops:gw=critical", false)
+}
+
+func TestHeartbeatStopsWhileNobodyCanBeTold(t *testing.T) {
+	refused, down := alert.Attempt{Error: "400", Permanent: true}, alert.Attempt{Error: "503"}
+	partial := alert.Attempt{Error: "550", Partial: true, Done: []string{"ann"}}
+	for name, c := range map[string]struct {
+		mail, ops alert.Attempt
+		beats     bool
+	}{
+		"abandoned":       {refused, refused, false},
+		"down":            {down, down, false},
+		"mixed":           {refused, down, false},
+		"refused":         {alert.Attempt{Error: "403", Refused: true}, refused, false},
+		"a long pause":    {alert.Attempt{Error: "429", RetryAfter: time.Hour}, refused, false},
+		"one works":       {refused, alert.Attempt{}, true},
+		"some recipients": {partial, refused, true},
+	} {
+		for _, failover := range []bool{false, true} {
+			w := newWorld(t, "routes: [{name: r, channels: [mail, ops], group_wait: 0s}]")
+			w.config.Traits = map[string]alert.Traits{"mail": {}, "ops": {}, "alive": {Heartbeat: time.Minute}}
+			w.broken = map[string]alert.Attempt{"mail": c.mail, "ops": c.ops}
+			w.step("a=critical a=ok")
+			for range 40 {
+				if w.step("5s"); failover {
+					w.failover()
+				}
+			}
+			if got := w.step("1m"); strings.Contains(got, "alive") != c.beats {
+				t.Errorf("%s, failover %t: sent %q", name, failover, got)
+			}
+			w.broken = nil
+			if w.step("1h b=critical"); !strings.Contains(w.step("5m")+w.step("5m"), "alive") {
+				t.Errorf("%s, failover %t: the heartbeat did not resume", name, failover)
+			}
+		}
+	}
+}
+
+func TestPeakStartsNoJob(t *testing.T) {
+	w := newWorld(t, "routes: [{name: r, channels: [fix, ops], priorities: critical}]")
+	w.config.Traits = map[string]alert.Traits{"fix": {Job: true}}
+	w.play("a=critical a=warning; 30s > ops:a=critical ops:a=warning; 1h", true)
 }
 
 func TestEscalationAndFailingChannel(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -26,6 +25,7 @@ type due struct {
 	channel string
 	reason  string
 	at      time.Time // when its group must be sent at the latest
+	peak    bool      // it reports the alert's Peak
 }
 
 // ends reports whether it is the notification of a closed alert's end.
@@ -66,8 +66,11 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 			s.active[id] = true
 			continue
 		}
-		if (len(a.Earlier) > 0 || a.Delayed != "") && !waiting {
-			a.Earlier, a.Delayed, s.dirty[id] = nil, "", true
+		if len(a.Earlier) > 0 && !waiting && !a.owesOccurrences() {
+			a.Earlier, s.dirty[id] = nil, true
+		}
+		if a.Delayed != "" && !waiting {
+			a.Delayed, s.dirty[id] = "", true
 		}
 		if delete(s.active, id); !a.Open() && !waiting {
 			s.archive(a)
@@ -127,10 +130,10 @@ func (s *State) expire(a *Alert, now time.Time) {
 	}
 	switch {
 	case a.ExpiresAt.IsZero() || now.Before(a.ExpiresAt) || now.Before(s.ExpireFrom):
-	case a.Flapping && a.Source != FromRule: // whose signals may expire
-		s.resolve(a, now, "healthy for "+flapQuiet.String()+" after flapping")
+	case a.Quiet():
+		s.close(a, now, Resolved, "healthy for "+flapQuiet.String()+" after flapping")
 	default:
-		s.resolve(a, now, expiredText)
+		s.close(a, now, Expired, expiredText)
 	}
 }
 
@@ -142,11 +145,14 @@ func (s *State) archive(a *Alert) {
 	put(s, Archive, DocName(a.ID), s.storable(*a))
 }
 
-const awaitingParents = "waiting for the next check of the node's parents"
+// owesOccurrences reports whether earlier occurrences must be kept for the end of a silence or the like.
+func (a *Alert) owesOccurrences() bool {
+	return a.Open() && (a.Hold != "" || slices.ContainsFunc(a.Notified, func(n Notified) bool { return n.Repeats < a.Repeats }))
+}
 
 // evaluate returns what an alert owes now, and whether it waits to learn that.
 func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
-	withheld := s.withheld(p, a)
+	hold, withheld := s.withheld(p, a)
 	routes, closed := p.routesOf(a)
 	if a.Open() {
 		s.count(p, a, routes, withheld != "" || a.Ack != nil)
@@ -157,27 +163,32 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 	if withheld == "" && a.Ack == nil {
 		var first []due
 		first, withheld = p.firstNotices(a, routes, closed)
-		list = append(list, first...)
+		if list = append(list, first...); withheld != "" && withheld == closed {
+			hold = holdCalendar
+		}
 	}
-	if withheld != a.Withheld {
-		if a.Withheld = withheld; withheld != "" {
+	waiting = hold == holdParentCheck || p.postponed(a, hold)
+	if peak := s.peakNotices(p, a, hold); len(peak) > 0 {
+		list, hold, withheld = withPeak(list, peak), "", ""
+	} else if a.Peak != nil && !waiting {
+		a.Peak, s.dirty[a.ID] = nil, true
+	}
+	if withheld != a.Withheld || hold != a.Hold {
+		if a.Withheld, a.Hold = withheld, hold; withheld != "" {
 			s.log(a, p.now, "withheld: "+withheld)
 		}
 		s.touch(a)
 	}
-	return list, withheld == awaitingParents || p.postponed(a)
+	return list, waiting
 }
 
 // followUps returns what an alert owes a channel that it has notified, by each route that may send it.
 func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, withheld bool) (list []due) {
 	last, traits := p.route(n.Route), p.Traits[n.Channel]
-	routes = slices.DeleteFunc(slices.Clone(routes), func(r *Route) bool {
-		return r != last && !slices.ContainsFunc(p.reached(a, r), func(s Step) bool { return slices.Contains(s.Channels, n.Channel) })
-	})
 	reason := ""
 	switch {
 	case withheld:
-	case n.Lost != nil && a.Open() && n.Lost.Revision != traits.Revision && traits.Revision != "":
+	case n.Lost != nil && a.Open() && (n.Lost.Revision != traits.Revision && traits.Revision != "" || !n.Resent && s.delivers(n.Channel)):
 		reason = "new"
 	case n.Repeats < a.Repeats,
 		traits.Job && a.Flapping && a.Open() && !a.Quiet() && a.ChangedAt.After(n.At) && !a.ChangedAt.After(p.now): // only people are spared each flap
@@ -185,54 +196,31 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 	case n.Priority != a.Priority && a.Open():
 		reason = "changed"
 	}
-	if reason != "" && len(routes) == 0 && p.operates(last.Calendar) {
-		routes = append(routes, last) // which no longer selects the alert
-	}
-	for _, r := range routes {
+	for _, r := range p.routesTo(a, n, routes, reason != "") {
 		if reason != "" {
-			list = append(list, due{a, r, n.Channel, reason, a.ChangedAt.Add(r.wait())})
+			list = append(list, due{alert: a, route: r, channel: n.Channel, reason: reason, at: a.ChangedAt.Add(r.wait())})
 		} else if a.Open() && !withheld && a.Ack == nil && r.Repeat > 0 && p.now.Sub(n.At).Abs() >= r.Repeat.D() && !traits.Job && !s.owes(n.Channel, a.Subject) {
-			list = append(list, due{a, r, n.Channel, "reminder", p.now})
+			list = append(list, due{alert: a, route: r, channel: n.Channel, reason: "reminder", at: p.now})
 		}
 	}
 	if len(list) == 0 && !a.Open() { // regardless of silences and calendars
-		return []due{{a, last, n.Channel, a.ending(), a.ChangedAt.Add(last.wait())}}
+		return []due{{alert: a, route: last, channel: n.Channel, reason: a.ending(), at: a.ChangedAt.Add(last.wait())}}
 	}
 	slices.SortStableFunc(list, func(x, y due) int { return x.at.Compare(y.at) })
 	return list
 }
 
-// maxPostponed is how long an event's alert that has ended waits for its own node to be up.
-const maxPostponed = 10 * time.Minute
-
-// postponed reports whether an alert has ended while it was withheld, and is yet to be told: an
-// agent delivers the events of an outage just before its node is known to be up again.
-func (p *policy) postponed(a *Alert) bool {
-	return !a.Open() && a.Source == FromRule && a.Blocked && strings.HasSuffix(a.Withheld, ": "+a.Node+" is down") && p.now.Sub(a.ChangedAt).Abs() < maxPostponed
-}
-
-// withheld returns why an alert must not be notified now, or "".
-func (s *State) withheld(p *policy, a *Alert) string {
-	if !a.Open() && a.Withheld != "" && a.Withheld != awaitingParents && !p.postponed(a) {
-		return a.Withheld // it ended while it was withheld
+// routesTo returns those of an alert's routes that lead to a channel which it has notified. Without
+// any, news goes by the route of the last notification, although that no longer selects the alert.
+func (p *policy) routesTo(a *Alert, n Notified, routes []*Route, news bool) []*Route {
+	last := p.route(n.Route)
+	routes = slices.DeleteFunc(slices.Clone(routes), func(r *Route) bool {
+		return r != last && !slices.ContainsFunc(p.reached(a, r), func(s Step) bool { return slices.Contains(s.Channels, n.Channel) })
+	})
+	if news && len(routes) == 0 && p.operates(last.Calendar) {
+		return []*Route{last}
 	}
-	if reason := p.silence(a); reason != "" {
-		return reason
-	}
-	reason, wait := p.dependency(a, s.critical)
-	if blocked := reason != ""; blocked != a.Blocked {
-		a.Blocked, a.HoldUntil = blocked, p.now.Add(wait)
-		s.touch(a)
-	}
-	switch {
-	case a.Blocked || wait == 0:
-		return reason
-	case !passed(p.now, a.HoldUntil, wait):
-		return "the node's parents have just recovered"
-	case !passed(p.now, a.Since.Add(wait), wait):
-		return awaitingParents
-	}
-	return ""
+	return routes
 }
 
 // routesOf returns the routes that select an alert now, and names one that its calendar excludes.

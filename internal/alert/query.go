@@ -32,7 +32,8 @@ type Page struct {
 	Nodes map[futago.FacilityID]Priority `json:"-"`
 }
 
-// NotMonitored is the status of a node that has neither an alert nor a monitor. No alert has it.
+// NotMonitored is the status of a node that has neither an alert nor a monitor, and the verdict of
+// a port that has never been in use. No alert has it.
 const NotMonitored Priority = "not monitored"
 
 // Evidence is what the monitors say of each node that has any: OK if all are healthy, otherwise Unknown.

@@ -18,6 +18,6 @@ func (s *State) followNode(now time.Time, a *Alert, nodes *repository.Index) {
 		a.Registered = true
 		s.touch(a)
 	case !exists && a.Registered:
-		s.close(a, now, Removed, "the node was removed")
+		s.close(a, now, string(Removed), "the node was removed")
 	}
 }

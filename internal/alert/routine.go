@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -87,20 +86,24 @@ func (s *State) startRoutine(now time.Time, channel string, t Traits) {
 	slices.Sort(r.alerts)
 }
 
-// mute reports whether a channel to people is failing, and no other tells anybody so.
+// mute reports whether a channel to people is failing, and no other tells anybody so. It goes by
+// channel-failing, which outlasts abandoned messages and failovers.
 func (s *State) mute() bool {
 	failing := func(channel string) bool {
-		t, q := s.traits[channel], s.outbox[channel]
-		return !t.Job && t.Heartbeat == 0 && s.routed[channel] && q != nil && q.streak >= failingAfter && s.open[failingChannel(channel)] != nil &&
-			slices.ContainsFunc(q.list, func(d *Delivery) bool { return d.failures > 0 && !d.overtaken && d.recipients() == nil })
+		a := s.open[failingChannel(channel)]
+		return a != nil && !a.Partial && !a.Quiet()
 	}
-	for channel := range s.traits {
-		if !failing(channel) {
+	told := func(n Notified) bool {
+		t, exists := s.traits[n.Channel]
+		return exists && !t.Job && n.Lost == nil && !failing(n.Channel)
+	}
+	for channel, t := range s.traits {
+		if t.Job || t.Heartbeat > 0 || !s.routed[channel] || !failing(channel) {
 			continue
 		}
 		a := s.open[failingChannel(channel)]
-		known := a.Ack != nil || strings.HasPrefix(a.Withheld, "silence") || len(a.Notified) == 0 && a.Withheld == "" // or about to be told
-		if !known && !slices.ContainsFunc(a.Notified, func(n Notified) bool { return !failing(n.Channel) && !s.traits[n.Channel].Job }) {
+		pending := len(a.Notified) == 0 && a.Withheld == "" && a.Delayed == ""
+		if a.Ack == nil && a.Hold != holdSilence && !pending && !slices.ContainsFunc(a.Notified, told) {
 			return true
 		}
 	}
@@ -144,7 +147,7 @@ func (s *State) recordRoutine(now time.Time, q *queue, result Attempt) {
 		r.failures++
 		r.running, r.at = false, now.Add(min(max(backoff(r.failures, maxPause), result.RetryAfter), cmp.Or(t.Heartbeat, renewInterval)))
 		if r.failures >= failingAfter && !result.Removed {
-			s.failing(now, result.Channel, result.Error)
+			s.failing(now, result.Channel, result.Error, false)
 		}
 		return
 	case t.Heartbeat > 0:

@@ -21,7 +21,14 @@ const criticalLane = " critical"
 
 func (d due) lane() string { return d.route.Name + "/" + d.channel }
 
-func (d due) critical() bool { return !d.ends() && d.alert.LastProblem().Priority == Critical }
+func (d due) priority() Priority {
+	if d.peak {
+		return d.alert.Peak.Priority
+	}
+	return d.alert.LastProblem().Priority
+}
+
+func (d due) critical() bool { return !d.ends() && d.priority() == Critical }
 
 // allowance returns how many messages like d the route's limit permits now and, if none,
 // when it permits the next. Other messages do not use up the allowance of critical ones.
@@ -71,7 +78,7 @@ func (d due) rank() int {
 	if d.ends() {
 		return 0
 	}
-	return max(0, d.alert.LastProblem().Priority.Rank())
+	return max(0, d.priority().Rank())
 }
 
 // sendGroups queues a message for each group, or a digest if they are more than there is room for.
@@ -147,7 +154,7 @@ func ripeGroups(now time.Time, list []due, byUrgency bool) (groups [][]due) {
 			case "node":
 				k.node = d.alert.Node
 			case "priority":
-				k.priority = d.alert.LastProblem().Priority
+				k.priority = d.priority()
 			}
 		}
 		if _, known := index[k]; !known {
@@ -168,17 +175,17 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 	for _, d := range group {
 		a := d.alert
 		n := Notice{ID: a.ID, Subject: a.Subject, Priority: a.Priority, Message: a.Message, Since: a.Since, Reason: d.reason, NoData: a.NoData, Flapping: a.Flapping}
-		o := a.occurrence(a.Repeats)
+		next, resent, job := a.Repeats, false, s.traits[m.Channel].Job
 		if d.reason == "new" {
-			o = a.occurrence(0)
+			next = 0
 		}
 		if n.Unit = a.Unit; a.Priority.Closes() && s.v3() {
 			n.EndedAt = a.ChangedAt
 		}
 		if i := a.notified(m.Channel); i >= 0 {
-			n.Previous, o = a.Notified[i].Priority, a.occurrence(a.Notified[i].Repeats+1)
+			n.Previous, next = a.Notified[i].Priority, a.Notified[i].Repeats+1
 			if d.reason == "new" { // the last message was lost
-				n.Previous = ""
+				n.Previous, resent = "", true
 			}
 			a.Notified = slices.Delete(a.Notified, i, i+1)
 		}
@@ -188,8 +195,14 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		case d.ends():
 			a.Closed = append(a.Closed, m.Channel)
 		default:
-			n.Priority, n.Message, n.Detail = o.Priority, o.Message, o.Detail
-			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, At: now, Repeats: o.Repeats, Delivery: m.Number})
+			o := a.occurrence(next, job)
+			if d.peak {
+				o.Problem, n.NoData = a.Peak.Problem, false
+			}
+			if n.Priority, n.Message, n.Detail = o.Priority, o.Message, o.Detail; o.Repeats > next && !job {
+				n.Message += fmt.Sprintf("; earlier occurrences without a notification: %d, see futago alert why %d", o.Repeats-next, a.ID)
+			}
+			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})
 		}
 		m.Alerts, a.Delayed = append(m.Alerts, n), ""
 		s.log(a, now, fmt.Sprintf("notification (%s) to channel %s by route %s", d.reason, m.Channel, m.Route)).Delivery = m.Number

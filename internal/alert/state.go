@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/clusterversion"
@@ -86,6 +85,7 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 			s.active[a.ID] = true // its end precedes the next alert of its subject
 		}
 		s.index(&a)
+		a.restoreHold()
 		if i := slices.IndexFunc(a.History, func(e Entry) bool { return e.Delivery != 0 }); i >= 0 && len(a.Notified) > 0 && a.Notified[0].Delivery == 0 {
 			a.toldAt = a.History[i].At
 		}
@@ -125,8 +125,9 @@ func (s *State) Flush() (b record.Batch, changed bool, err error) {
 func (s *State) storable(a Alert) Alert {
 	if !s.v3() {
 		a.Delayed, a.Clocks, a.Notified = "", nil, slices.Clone(a.Notified)
+		a.Peak, a.Hold, a.Ending, a.Healthy, a.Partial = nil, "", "", false, false
 		for i := range a.Notified {
-			a.Notified[i].Delivery, a.Notified[i].Lost = 0, nil
+			a.Notified[i].Delivery, a.Notified[i].Lost, a.Notified[i].Resent = 0, nil, false
 		}
 	}
 	return a
@@ -172,20 +173,20 @@ func (s *State) signal(now time.Time, sig Signal) {
 		s.touch(a)
 		return
 	case sig.Priority == Removed && s.Version >= Removed.MinVersion():
-		s.close(a, now, Removed, sig.Message)
+		s.close(a, now, string(Removed), sig.Message)
 		return
 	case sig.Priority == OK && a.Flapping:
-		if a.ExpiresAt.IsZero() || a.ExpiresAt.After(now.Add(flapQuiet)) {
+		if !a.Quiet() || a.ExpiresAt.After(now.Add(flapQuiet)) {
 			a.ExpiresAt = now.Add(flapQuiet)
 		}
-		if !a.Quiet() {
-			a.Message = clip(quietPrefix+sig.Message, MaxText)
+		if !a.Healthy {
+			a.Healthy, a.NoData, a.Message = true, false, clip("healthy, but flapping: "+sig.Message, MaxText)
 			s.log(a, now, a.Message)
 		}
 		s.touch(a)
 		return
 	case sig.Priority.Closes():
-		s.resolve(a, now, sig.Message)
+		s.close(a, now, Resolved, sig.Message)
 		return
 	case a == nil && len(s.live) >= capacity(sig.Source) && sig.Subject != overflow:
 		s.drop(now, sig)
@@ -193,11 +194,12 @@ func (s *State) signal(now time.Time, sig Signal) {
 	case a == nil:
 		a, sig.Again = s.raise(now, sig.Subject), false
 	case sig.Again:
-		a.Earlier = append(a.Earlier[max(0, len(a.Earlier)+1-maxEarlier):], Occurrence{a.LastProblem(), clipStart(a.Detail, MaxText), a.Repeats})
+		a.Earlier = append(a.Earlier[max(0, len(a.Earlier)+1-maxEarlier):], Occurrence{a.LastProblem(), clipStart(a.Detail, MaxText), a.Repeats, a.Hold != ""})
 		a.Repeats++
 	}
 	worse := sig.Priority.Rank() > a.Priority.Rank()
 	if worse || sig.Priority != a.Priority && !sig.NoData && !a.Flapping {
+		s.notePeak(a, sig.Priority)
 		a.Priority, a.ChangedAt = sig.Priority, now
 		s.log(a, now, string(sig.Priority)+": "+sig.Message)
 		s.index(a)
@@ -212,24 +214,24 @@ func (s *State) signal(now time.Time, sig Signal) {
 	}
 	if worse {
 		s.countFlap(a, now)
+		a.Withheld, a.Hold = "", "" // other routes and silences may select it now
 		if a.Ack != nil {
 			a.Ack = nil
 			s.log(a, now, "the acknowledgement ended because the alert got worse")
 		}
 	}
 	a.Message, a.NoData, a.Event, a.ExpiresAt = sig.Message, sig.NoData, sig.Event, time.Time{}
-	a.Exceeded, a.Detail, a.Unit = sig.Exceeded, sig.Detail, sig.Unit
+	a.Exceeded, a.Detail, a.Unit, a.Healthy = sig.Exceeded, sig.Detail, sig.Unit, false
 	if a.Count++; sig.Expire > 0 {
 		a.ExpiresAt = now.Add(sig.Expire)
 	}
 	s.touch(a)
 }
 
-const quietPrefix = "healthy, but flapping: "
-
 // Quiet reports whether the subject is healthy, and its alert only stays open because it flaps.
 func (a *Alert) Quiet() bool {
-	return a.Flapping && a.Open() && strings.HasPrefix(a.Message, quietPrefix)
+	// Below version 3, Healthy is not stored. A monitor's alert expires for no other reason.
+	return a.Flapping && a.Open() && (a.Healthy || a.Source == FromMonitor && !a.ExpiresAt.IsZero())
 }
 
 // v3 reports whether the fields and values of cluster version 3 may be stored.
@@ -293,10 +295,13 @@ func since(times []time.Time, t time.Time) []time.Time {
 	return times
 }
 
-func (s *State) resolve(a *Alert, now time.Time, message string) { s.close(a, now, OK, message) }
-
-func (s *State) close(a *Alert, now time.Time, as Priority, message string) {
-	a.Exceeded, a.Clocks = nil, nil
+func (s *State) close(a *Alert, now time.Time, ending, message string) {
+	as := OK
+	if s.Version >= Removed.MinVersion() && (ending == Closed || ending == string(Removed)) {
+		as = Removed
+	}
+	s.notePeak(a, as)
+	a.Exceeded, a.Clocks, a.Healthy, a.Ending = nil, nil, false, ending
 	a.Problem = &Problem{a.Priority, a.Message}
 	a.Priority, a.Message, a.NoData, a.ChangedAt, a.ExpiresAt = as, message, false, now, time.Time{}
 	s.index(a)

@@ -146,6 +146,32 @@ func TestNotifications(t *testing.T) {
 			"routes: [{name: r, channels: ops, group_wait: 0s, on: site, priorities: critical}]",
 			"b=critical a=warning; a=critical > ops:a=critical; a=warning > ops:a=warning; a=ok b=ok > ops:a=ok",
 		},
+		"peak": {
+			"routes: [{name: r, channels: ops}]",
+			"a=warning; 30s > ops:a=warning; a=critical; 1s a=warning; 29s > ops:a=critical; 1s > ops:a=warning; 1h a=critical a=ok; 30s > ops:a=critical ops:a=ok; 1h",
+		},
+		"peak before the first message": {
+			"routes: [{name: r, channels: ops}]",
+			"a=warning a=critical a=warning; 30s > ops:a=critical ops:a=warning; b=critical b=warning b=ok; 30s > ops:b=critical ops:b=ok; 1h",
+		},
+		"peak on its own route": {
+			"routes: [{name: r, channels: pager, priorities: critical}]",
+			"a=warning b=warning; a=critical a=warning b=critical b=ok; 30s > pager:a=critical,b=critical pager:a=warning pager:b=ok; 1h",
+		},
+		"peak at a limit": {
+			"routes: [{name: r, channels: ops, group_wait: 0s, limit: {messages: 1, within: 1h}}]",
+			"a=warning > ops:a=warning; b=critical > ops:b=critical; a=critical; a=warning; 1h > ops:a=critical; 1h > ops:a=warning",
+		},
+		"peak in a silence": {
+			atOnce + "silences: [{name: s, calendar: nine}]", "a=warning > ops:a=warning; 1h a=critical a=warning; 1h",
+		},
+		"peak beyond a silence": {
+			atOnce + "silences: [{name: s, priorities: warning}]", "a=warning; a=critical a=warning > ops:a=critical; 1h; a=ok > ops:a=ok",
+		},
+		"occurrences in a silence": {
+			atOnce + "silences: [{name: s, calendar: nine}]",
+			"a=again > ops:a=critical; 1h a=again; a=again; 1h > ops:a=critical ops:a=critical; 23h b=again; b=again; 1h > ops:b=critical ops:b=critical",
+		},
 		"info": {
 			"routes: [{name: r, channels: ops, group_wait: 0s}, {name: i, channels: log, priorities: info, group_wait: 0s, repeat: 1m}]",
 			"a=critical > ops:a=critical; a=info a=info > log:a=info log:a=info; 1h; a=ok > ops:a=ok",
@@ -239,6 +265,40 @@ func TestJobSignals(t *testing.T) {
 			t.Errorf("version %d has the detail %q", version, d)
 		}
 	}
+}
+
+func TestOccurrencesBeyondTheLimitAreCounted(t *testing.T) {
+	w, got := newWorld(t, "routes: [{name: r, channels: [ops, fix], group_wait: 0s}]\nsilences: [{name: s, calendar: nine}]"), map[string][]string{}
+	w.config.Traits = map[string]alert.Traits{"ops": {}, "fix": {Job: true}}
+	w.reply = func(d alert.Delivery) (accepted alert.Attempt) {
+		got[d.Channel] = append(got[d.Channel], d.Alerts[0].Message)
+		return accepted
+	}
+	w.play("1h"+strings.Repeat("; a=again", 14), true)
+	if w.step("1h"); len(got["fix"]) != 1 || len(got["ops"]) != 11 || !strings.Contains(got["ops"][0], "without a notification: 3,") {
+		t.Errorf("got %q", got)
+	}
+}
+
+// An event can have any text, including the state machine's own.
+func TestTextIsNotState(t *testing.T) {
+	w := newWorld(t, atOnce)
+	signal := func(p alert.Priority, text string) {
+		w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Subject: alert.Subject{Source: alert.FromRule}, Priority: p, Message: text}}})
+		w.step("")
+	}
+	for range 6 {
+		signal(alert.OK, "expired: no further occurrence was reported")
+		signal(alert.Critical, "healthy, but flapping: down")
+	}
+	w.shows(1, "resolved after 0s")
+	if a := must(alert.Get(t.Context(), &w.log, 6)); !a.Flapping || a.Quiet() {
+		t.Errorf("got %+v", a)
+	}
+	signal(alert.OK, "up")
+	w.failover()
+	w.step("5m")
+	w.shows(6, "resolved after 5m0s")
 }
 
 func TestFlapping(t *testing.T) {

@@ -147,6 +147,18 @@ func TestSimHeartbeat(t *testing.T) {
 		ops.OnMessage(nil)
 		ops.Await("port", alert.Critical)
 		expect("afterwards", 4)
+
+		ops.OnMessage(func(http.Header, alert.Message) int { return http.StatusBadRequest })
+		raise(s, problem("2", alert.Critical))
+		expect("after the message was abandoned", 0)
+		s.Transfer()
+		expect("under the next leader", 0)
+		ops.OnMessage(nil)
+		raise(s, problem("3", alert.Critical))
+		expect("after a delivery", 4)
+		if !slices.ContainsFunc(ops.Notices("port"), func(n alert.Notice) bool { return n.Key == "2" }) {
+			s.Error("the abandoned alert was not sent again")
+		}
 		s.Kill(tasktest.B)
 		s.Kill(tasktest.W)
 		expect("without a quorum", 0)

@@ -122,8 +122,14 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 			return err
 		}
 		e.reply(nil)
+		// Waiting for the next sweep would add up to a second to each pause, and waste a rate limit.
+		var resume <-chan time.Time
+		if end := state.PauseEnd(e.now()); !end.IsZero() {
+			resume = time.After(end.Sub(e.now()))
+		}
 		e.dispatch(ctx, replica, cfg, state)
 		select {
+		case <-resume:
 		case in := <-e.inputs:
 			e.waiting = in.done
 			clock.follow(state)

@@ -34,6 +34,8 @@ type scenario struct {
 	receivers map[string]*tasktest.Receiver
 	// undo has what calm must do to restore the configuration, by what was changed.
 	undo map[string]func()
+	// unrouted is set once the route of the channel grouped has been removed.
+	unrouted bool
 }
 
 // actions is what a step may do. One that is listed twice is twice as likely.
@@ -44,13 +46,15 @@ var actions = []func(*scenario){
 	(*scenario).changeReceiver, (*scenario).editMonitor, (*scenario).stepClock,
 	(*scenario).changeReceiver, (*scenario).storm, (*scenario).silence, (*scenario).editChannel,
 	(*scenario).removeMonitor, (*scenario).removeNode, (*scenario).removeRoute, (*scenario).verifyShown,
+	(*scenario).spike,
 }
 
 func TestSimAlertsUnderFailover(t *testing.T) {
 	tasktest.Seeds(t, 12, func(s *tasktest.Sim) {
-		x := &scenario{s, newWorld(), map[string]*tasktest.Receiver{"ops": s.RouteAll(), "grouped": s.Channel("grouped")}, map[string]func(){}}
+		x := &scenario{s, newWorld(), map[string]*tasktest.Receiver{"ops": s.RouteAll(), "grouped": s.Channel("grouped")}, map[string]func(){}, false}
 		x.setRoute()
 		s.Set(eventrule.Rules, `{"name":"event","event":{"pattern":"event (?P<key>\\d+)"}}`)
+		s.Set(eventrule.Rules, `{"name":"level","event":{"pattern":"level (?P<key>\\d+)=(?P<value>.+)"},"threshold":{"warning":30,"critical":35}}`)
 		s.AddNodes(nodes...)
 		s.OnCheck(x.world.check)
 		x.editMonitor()
@@ -79,6 +83,17 @@ func (x *scenario) sendEvent() {
 	text := x.world.event()
 	x.Note("%s", text)
 	x.Syslog(text)
+}
+
+// spike sends the readings of a new sensor at once, so that they fall within a group's wait.
+func (x *scenario) spike() {
+	readings := make([]string, 2+x.Rand.IntN(4))
+	for i := range readings {
+		readings[i] = []string{"10", "32", "40", "err", "-Inf"}[x.Rand.IntN(5)]
+	}
+	texts := x.world.sensor(readings)
+	x.Note("%q", texts)
+	x.Syslog(texts...)
 }
 
 // changeInDoubt has alerts change while commits have unknown outcomes, which chance alone rarely does.
@@ -143,6 +158,7 @@ func (x *scenario) remove(what string, remove, restore func()) {
 }
 
 func (x *scenario) removeRoute() {
+	x.unrouted = true
 	x.remove("route", func() { x.Remove(alert.Routes, "grouped") }, x.setRoute)
 }
 
@@ -196,7 +212,7 @@ func (x *scenario) drain() {
 			return fmt.Errorf("the outbox has %+v", queued)
 		}
 		for name, r := range x.receivers {
-			if violations := x.world.judge(r.Accepted()); len(violations) > 0 {
+			if violations := x.world.judge(r.Accepted(), name == "ops" || !x.unrouted); len(violations) > 0 {
 				return fmt.Errorf("channel %s: %q\nit has %+v", name, violations, r.Accepted())
 			}
 		}

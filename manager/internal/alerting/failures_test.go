@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -184,6 +185,61 @@ func TestSimWaitingRepairIsWithdrawn(t *testing.T) {
 			})
 		})
 	}
+}
+
+// An agent asks for the run before the next check of the waiting sessions.
+func TestSimRepairIsNotGrantedAfterTheRecovery(t *testing.T) {
+	for _, unit := range []string{"repair", "outer"} {
+		t.Run(unit, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				ops, open, gate := s.RouteAll(), repairSite(s, unit), new(alerting.RepairGate)
+				raise(s, problem("a", alert.Critical))
+				r := sessionRuns(s, open()["a"])[0]
+				if r.Child != "" {
+					r = sessionRuns(s, r.Child)[0]
+				}
+				ordered := func() bool {
+					s.Must(gate.Check(s.Context(), s.Leader().Env, s.Leader().Replica, r.Run))
+					run, err := s.Leader().Replica.Store.Run(s.Context(), r.Run)
+					s.Must(err)
+					return run.State == futago.RunStateOrdered
+				}
+				if !ordered() {
+					s.Fatal("the repair was stopped while the problem persists")
+				}
+				if raise(s, problem("a", alert.OK)); ordered() {
+					s.Error("the repair can still begin")
+				}
+				wantNotices(s, ops, "job-failed", "")
+			})
+		})
+	}
+}
+
+func TestSimOperatorCannotWithdraw(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops, open := s.RouteAll(), repairSite(s, "repair")
+		raise(s, problem("a", alert.Critical))
+		s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{
+			Session: open()["a"], Job: "repair", Verb: futago.JobVerbStop, Comment: "the problem ended before the repair began",
+		}}))
+		wantNotices(s, ops, "job-failed", "critical")
+	})
+}
+
+func TestSimOlderSessionResolvesNothing(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setUnit(s, "{id: pay, jobs: [{id: a, approval: {question: 'A?'}}]}")
+		time.Sleep(time.Second)
+		older := startSession(s, "pay")
+		operate(s, startSession(s, "pay"), "a", "deny")
+		wantNotices(s, ops, "job-failed", "critical")
+		operate(s, older, "a", "approve")
+		wantNotices(s, ops, "job-failed", "critical")
+		operate(s, startSession(s, "pay"), "a", "approve")
+		wantNotices(s, ops, "job-failed", "critical ok")
+	})
 }
 
 func TestSimRepairFollowsEachFlap(t *testing.T) {

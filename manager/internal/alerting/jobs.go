@@ -59,6 +59,7 @@ type jobWatch struct {
 	unsaved   int               // new sessions since that was stored
 	following map[string]bool   // sessions that may owe a start or end notification
 	repairs   map[string]uint64 // see noteRepair
+	pruned    string            // the last session that pruneWithdrawn read
 	backlog   bool              // the last round was full
 	swept     time.Time
 
@@ -119,7 +120,7 @@ func (r *round) run(ctx context.Context, changed bool) error {
 	sweep := time.Since(r.jobs.swept) >= statusInterval
 	if sweep {
 		r.jobs.swept = time.Now()
-		if err := errors.Join(r.closeRemovedUnits(ctx), r.pruneNotes(ctx)); err != nil {
+		if err := errors.Join(r.closeRemovedUnits(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx)); err != nil {
 			return err
 		}
 	}

@@ -75,12 +75,27 @@ func (r *round) repairs(ctx context.Context, s *session, u *unitFailures, f fail
 	if !j.succeeded() || f.Node != "" && f.Session != s.id && !slices.ContainsFunc(j.runs, there) {
 		return false, nil
 	}
+	if older, err := r.precedes(ctx, s, j, f); older || err != nil {
+		return false, err
+	}
 	for _, run := range j.runs {
 		if failing, err := r.stillFailing(ctx, run.Child); failing || err != nil {
 			return false, err
 		}
 	}
 	return true, r.noteUntried(ctx, s, u, f)
+}
+
+// precedes reports whether a session began before that of a failure, so that its success says nothing about it.
+func (r *round) precedes(ctx context.Context, s *session, j *job, f failure) (bool, error) {
+	if f.Session == s.id {
+		return false, nil
+	}
+	failed, err := r.session(ctx, f.Session)
+	if failed == nil { // it has expired
+		return j.StartedAt.Before(f.At), err
+	}
+	return s.number < failed.number, nil
 }
 
 // stillFailing reports whether a nested session ended with a job that has not succeeded since it failed.

@@ -19,6 +19,7 @@ type session struct {
 	whole  *job   // nil if the session has expired
 	jobs   []*job // each before those within it
 
+	repairs  uint64   // the alert that started it, if any
 	event    uint64   // that led to it, if any
 	reported *failure // of the whole, according to that event
 }
@@ -51,7 +52,7 @@ func (w *watch) session(ctx context.Context, id string) (*session, error) {
 			j.runs = append(j.runs, run)
 		}
 	}
-	s := &session{id: id, number: stored.Number, unit: stored.Start.Unit.ID}
+	s := &session{id: id, number: stored.Number, unit: stored.Start.Unit.ID, repairs: repairedAlert(stored.Start.Trigger)}
 	s.parent, _, _ = strings.Cut(stored.Start.Trigger.Run, "~")
 	if top := findJob(&stored.Start.Unit.Job, cmp.Or(stored.Start.Job, s.unit)); top != nil {
 		s.whole = s.grow(top, byID, false)

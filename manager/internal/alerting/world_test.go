@@ -25,6 +25,8 @@ type world struct {
 	mu     sync.Mutex
 	faults map[futago.FacilityID][]*fault
 	events int
+	// sensors has the readings of each.
+	sensors [][]string
 	// unwatched is when each node's monitoring was first removed.
 	unwatched map[futago.FacilityID]time.Time
 }
@@ -83,6 +85,30 @@ func (w *world) event() string {
 	return fmt.Sprint("event ", w.events)
 }
 
+// sensor returns the events for the readings of a new sensor. They differ, so that none is taken for a copy.
+func (w *world) sensor(readings []string) (texts []string) {
+	for i, value := range readings {
+		texts = append(texts, fmt.Sprintf("reading %d: level %d=%s", i, len(w.sensors), value))
+	}
+	w.sensors = append(w.sensors, readings)
+	return texts
+}
+
+// judgeSensor reports whether the last priority that was told is the sensor's state, and whether
+// critical was told if it was reached and its notification is certain.
+func judgeSensor(readings []string, told []alert.Priority, always bool) bool {
+	state := alert.OK
+	for _, value := range readings {
+		if p := map[string]alert.Priority{"10": alert.OK, "32": alert.Warning, "40": alert.Critical}[value]; p != "" {
+			state = p
+		} else if state == alert.OK {
+			state = alert.Unknown
+		}
+	}
+	reached, heard := slices.Contains(readings, "40"), slices.Contains(told, alert.Critical)
+	return append([]alert.Priority{alert.OK}, told...)[len(told)] == state && (heard == reached || reached && !always)
+}
+
 // mustBeKnown records that the cluster has had the time to notice the present state.
 func (w *world) mustBeKnown() {
 	w.mu.Lock()
@@ -100,12 +126,14 @@ type incident struct {
 	removed     bool // then last is only the latest that it can cover
 }
 
-// judge returns how a receiver's messages contradict what happened.
-func (w *world) judge(accepted []tasktest.Accepted) (violations []string) {
+// judge returns how a receiver's messages contradict what happened. Without always, its
+// route was missing for a time.
+func (w *world) judge(accepted []tasktest.Accepted, always bool) (violations []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	fail := func(format string, args ...any) { violations = append(violations, fmt.Sprintf(format, args...)) }
 	seen, events, incidents := map[string]bool{}, map[string]int{}, map[futago.FacilityID][]incident{}
+	levels := map[string][]alert.Priority{}
 	for _, m := range accepted {
 		for _, n := range m.Alerts {
 			// Delivery is at least once, and the ID tells a receiver so. The parts of a split message extend it.
@@ -116,7 +144,11 @@ func (w *world) judge(accepted []tasktest.Accepted) (violations []string) {
 			seen[id] = true
 			switch node := futago.FacilityID(n.Node); n.Source {
 			case alert.FromRule:
-				events[n.Key]++
+				if n.Name == "level" {
+					levels[n.Key] = append(levels[n.Key], n.Priority)
+				} else {
+					events[n.Key]++
+				}
 			case alert.FromMonitor:
 				var ok bool
 				if incidents[node], ok = follow(incidents[node], w.faults[node], n, m.Time); !ok || n.Priority == alert.Removed && (w.unwatched[node].IsZero() || m.Time.Before(w.unwatched[node])) {
@@ -129,6 +161,11 @@ func (w *world) judge(accepted []tasktest.Accepted) (violations []string) {
 	for i := 1; i <= max(w.events, len(events)); i++ {
 		if n := events[fmt.Sprint(i)]; n != 1 || i > w.events {
 			fail("event %d of %d was told %d times", i, w.events, n)
+		}
+	}
+	for i, readings := range w.sensors {
+		if told := levels[fmt.Sprint(i)]; !judgeSensor(readings, told, always) {
+			fail("sensor %d read %q, but %q was told", i, readings, told)
 		}
 	}
 	for node, list := range w.faults {

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -38,6 +39,7 @@ type Options struct {
 
 // Runner belongs to one leadership term.
 type Runner struct {
+	repairs alerting.RepairGate
 	env     task.Env
 	o       Options
 	outputs sync.Map // *output by run

@@ -109,6 +109,9 @@ func (w *worker) begin(ctx context.Context) error {
 		defer cancel()
 		return errors.Join(err, w.host.release(grace))
 	}
+	if err := w.repairs.Check(ctx, w.env, w.replica, w.name); err != nil {
+		return err
+	}
 	granted, err := w.commit(ctx, &command.StartRun{Start: futago.RunStart{
 		Run: w.name, Facility: w.node, Request: w.session.Request, Agent: Agent, At: w.env.Now().UTC(),
 		Instance: w.session.Protocol + " from manager " + string(w.env.Member),
