@@ -205,6 +205,10 @@ func (e *Engine) ended(res *futago.RunResult) {
 	}
 	value, status := -1, futago.JobAbnormal
 	switch {
+	case res.End == futago.RunExited && s.tooSlowToCapture(j.def.ID, res):
+		s.finish(i, n, res.End, status, value, fmt.Sprintf(
+			"exited with %d, but the patterns of its variables are too costly for its kept output; simplify them, or lower keep_output", res.ExitCode))
+		return
 	case res.End == futago.RunExited:
 		value = res.ExitCode
 		status = s.statusOf(j.def, value)

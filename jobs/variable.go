@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/wincmd"
 )
 
@@ -199,6 +200,22 @@ func (s *session) patterns(job futago.JobID) map[string]string {
 		}
 	}
 	return patterns
+}
+
+// maxCapture limits the steps of [search] for one result, because it runs while an entry is applied.
+const maxCapture = 30_000_000
+
+// tooSlowToCapture reports whether a result leaves more than maxCapture steps to the manager.
+func (s *session) tooSlowToCapture(job futago.JobID, res *futago.RunResult) bool {
+	if res.Captured != nil || s.ClusterVersion < 3 {
+		return false
+	}
+	var steps int64
+	for _, pattern := range s.patterns(job) {
+		cost, _ := compiled.Estimate(pattern) // it was validated
+		steps += cost.Worst
+	}
+	return steps*int64(len(res.Stdout.Tail)) > maxCapture
 }
 
 // capture finds the variables that a job's output has values for.

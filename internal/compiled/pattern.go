@@ -39,8 +39,9 @@ type Cost struct {
 	Bytes, OnePass int64
 	// Running is the memory of one search that returns the groups.
 	Running int64
-
-	worst int64 // Steps, with each place at which a literal can overlap itself
+	// Worst is Steps with each place at which a literal can overlap itself. The job engine uses
+	// it while it applies an entry, so a change needs a new cluster version.
+	Worst int64
 }
 
 // program counts what an expression becomes once its repetitions are written out.
@@ -114,7 +115,7 @@ func Estimate(pattern string) (Cost, error) {
 	}
 	var text int64
 	p := measure(re, &text)
-	c := Cost{Steps: p.steps, worst: p.steps + p.overlaps, Bytes: regexpBytes + int64(len(pattern)) + text + p.instructions*instructionBytes}
+	c := Cost{Steps: p.steps, Worst: p.steps + p.overlaps, Bytes: regexpBytes + int64(len(pattern)) + text + p.instructions*instructionBytes}
 	// Each of two queues has a thread for each active instruction, with the positions of all groups.
 	c.Running = 2 * (20*p.instructions + p.steps*(48+16*int64(re.MaxCap()+1)))
 	if anchored(re) {
@@ -157,7 +158,7 @@ func Regexp(pattern string) (*Pattern, error) {
 			expression = noOnePass + pattern
 		}
 		re, err := regexp.Compile(expression)
-		return &Pattern{Regexp: re, steps: max(1, c.worst)}, err
+		return &Pattern{Regexp: re, steps: max(1, c.Worst)}, err
 	})
 }
 

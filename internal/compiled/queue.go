@@ -13,6 +13,9 @@ import (
 // quickSearch is the running time of the first rank. Each further rank doubles it.
 const quickSearch = 5 * time.Millisecond
 
+// maxWaiting bounds the bytes of the texts that wait. Above it, the slowest search is dropped.
+const maxWaiting = 64 << 20
+
 // searches has a slot for each CPU. Hundreds of runnable searches would starve heartbeats.
 var searches = queue{free: runtime.GOMAXPROCS(0)}
 
@@ -23,13 +26,16 @@ type queue struct {
 	free     int
 	arrivals uint64
 	waiting  []*turn
+	bytes    int // of waiting
 }
 
 // turn is one search in the queue.
 type turn struct {
 	pattern *Pattern
+	bytes   int // of the text; 0 if it must not be dropped
 	arrival uint64
-	granted chan struct{}
+	called  chan struct{} // closed when it gets a slot or is dropped
+	dropped bool
 	running bool          // guarded by the queue's mutex
 	since   time.Time     // when it got its slot
 	ran     time.Duration // before that
@@ -37,7 +43,17 @@ type turn struct {
 
 func (t *turn) rank() int { return bits.Len64(uint64(t.pattern.took.Load() / int64(quickSearch))) }
 
-// enter waits for a slot, and reports false if ctx ends first.
+func byTurn(a, b *turn) int { return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.arrival, b.arrival)) }
+
+// remove ends a wait. The caller holds mu.
+func (q *queue) remove(t *turn) {
+	if i := slices.Index(q.waiting, t); i >= 0 {
+		q.waiting, q.bytes = slices.Delete(q.waiting, i, i+1), q.bytes-t.bytes
+		close(t.called)
+	}
+}
+
+// enter waits for a slot, and reports false if ctx ends first or the search is dropped.
 func (q *queue) enter(ctx context.Context, t *turn) bool {
 	if ctx.Err() != nil {
 		return false
@@ -53,12 +69,17 @@ func (q *queue) enter(ctx context.Context, t *turn) bool {
 		q.mu.Unlock()
 		return true
 	}
-	t.granted, q.waiting = make(chan struct{}), append(q.waiting, t)
+	t.called, q.waiting, q.bytes = make(chan struct{}), append(q.waiting, t), q.bytes+t.bytes
+	for q.bytes > maxWaiting {
+		last := slices.MaxFunc(q.waiting, func(a, b *turn) int { return cmp.Or(min(a.bytes, 1)-min(b.bytes, 1), byTurn(a, b)) })
+		last.dropped = true
+		q.remove(last)
+	}
 	q.mu.Unlock()
 	select {
-	case <-t.granted:
+	case <-t.called:
 		t.since = time.Now()
-		return true
+		return !t.dropped
 	case <-ctx.Done():
 		q.leave(t)
 		return false
@@ -69,17 +90,16 @@ func (q *queue) enter(ctx context.Context, t *turn) bool {
 func (q *queue) leave(t *turn) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	gone := t
-	if t.running {
-		if t.running = false; len(q.waiting) == 0 {
-			q.free++
-			return
-		}
-		gone = slices.MinFunc(q.waiting, func(a, b *turn) int { return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.arrival, b.arrival)) })
-		gone.running = true
-		close(gone.granted)
+	switch {
+	case !t.running:
+		q.remove(t)
+	case len(q.waiting) == 0:
+		t.running, q.free = false, q.free+1
+	default:
+		next := slices.MinFunc(q.waiting, byTurn)
+		t.running, next.running = false, true
+		q.remove(next)
 	}
-	q.waiting = slices.DeleteFunc(q.waiting, func(w *turn) bool { return w == gone })
 }
 
 // proceed lets quicker searches go first, and reports false once ctx has ended.

@@ -66,6 +66,12 @@ func (r *pausingReader) ReadRune() (c rune, size int, err error) {
 	return r.text.ReadRune()
 }
 
+// Await returns the positions of the first match and its groups, however long that takes. It
+// yields to quicker searches.
+func (p *Pattern) Await(text string) []int {
+	return (&Search{ctx: context.Background(), patient: true}).Find(p, text)
+}
+
 // Groups returns the texts at the positions of a match, or nil without one.
 func Groups(text string, found []int) []string {
 	if found == nil {
@@ -83,9 +89,10 @@ func Groups(text string, found []int) []string {
 // Search runs the patterns of one check until its context ends. After that nothing matches,
 // so the caller must consult Err before it uses any result.
 type Search struct {
-	ctx  context.Context // nil if brief
-	work int64
-	err  error
+	ctx     context.Context // nil if brief
+	work    int64
+	err     error
+	patient bool // the queue never drops it
 }
 
 // NewSearch returns a search for one goroutine.
@@ -109,11 +116,18 @@ func (s *Search) Find(p *Pattern, text string) (found []int) {
 	if s.work += p.work(text); s.work <= freeWork {
 		return p.FindStringSubmatchIndex(text)
 	}
-	t := &turn{pattern: p}
+	t := &turn{pattern: p, bytes: len(text)}
+	if s.patient {
+		t.bytes = 0
+	}
 	complete := s.ctx != nil && searches.enter(s.ctx, t)
 	if complete {
 		defer searches.leave(t)
 		found, complete = p.find(text, func() bool { return searches.proceed(s.ctx, t) })
+	}
+	if t.dropped {
+		s.err = futago.Errorf(futago.CodeInvalid, "too much text waits to be searched, and the pattern %.60q is among the slowest; simplify it", Source(p))
+		return nil
 	}
 	if !complete {
 		s.err = futago.Errorf(futago.CodeInvalid, "timed out searching %d bytes for the pattern %.60q; simplify it, or raise timeout", len(text), Source(p))

@@ -45,9 +45,9 @@ func TestStoppedSearchMatchesNothing(t *testing.T) {
 	}
 }
 
-// The slow searches would run for minutes, so the quick one ends only by overtaking them.
+// The slow searches would run for many minutes together, so the quick one ends only by overtaking them.
 func TestQuickSearchOvertakesSlowOnes(t *testing.T) {
-	slow, text := mustCompile(t, slowPattern), strings.Repeat("a", 8<<20)
+	slow, text := mustCompile(t, slowPattern), strings.Repeat("a", 1<<20)
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	for range 50 + runtime.GOMAXPROCS(0) {
@@ -62,6 +62,9 @@ func TestQuickSearchOvertakesSlowOnes(t *testing.T) {
 		searches.mu.Lock()
 		queued = len(searches.waiting)
 		searches.mu.Unlock()
+	}
+	if s := NewSearch(ctx); s.Match(slow, strings.Repeat(text, 15)) || !strings.Contains(s.Err().Error(), "too much text") {
+		t.Errorf("above the queue's limit: %v", s.Err())
 	}
 	if !NewSearch(ctx).Match(mustCompile(t, `[b-z]{1,9}$`), text[:30_000]+"z") {
 		t.Error("no match")

@@ -2,10 +2,10 @@ package runoutput
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 
 	"github.com/futago/futago/internal/bytetext"
+	"github.com/futago/futago/internal/compiled"
 )
 
 // Limits of a search, in bytes.
@@ -18,7 +18,7 @@ const (
 
 // Search finds the first match of each pattern in a stream of any length, in bounded memory.
 type Search struct {
-	open  map[string]*regexp.Regexp // group 1 is the whole pattern
+	open  map[string]*compiled.Pattern // group 1 is the whole pattern
 	found map[string]string
 	buf   []byte
 	moved bool // buf no longer begins at the start of the stream
@@ -29,9 +29,9 @@ func NewSearch(patterns map[string]string) *Search {
 	if len(patterns) == 0 {
 		return &Search{}
 	}
-	s := &Search{open: map[string]*regexp.Regexp{}, found: map[string]string{}}
+	s := &Search{open: map[string]*compiled.Pattern{}, found: map[string]string{}}
 	for name, p := range patterns {
-		re, err := regexp.Compile("(" + p + ")")
+		re, err := compiled.Regexp("(" + p + ")")
 		if err != nil {
 			return &Search{} // the manager searches the kept output instead
 		}
@@ -53,16 +53,21 @@ func (s *Search) Add(p []byte) {
 }
 
 // scan accepts matches that start at or before cut.
+// It has no time limit, because a value must not depend on load, but it yields to quicker searches.
 func (s *Search) scan(cut int) {
+	if len(s.open) == 0 {
+		return
+	}
+	text := string(s.buf)
 	for name, re := range s.open {
-		m := re.FindSubmatchIndex(s.buf)
+		m := re.Await(text)
 		if m != nil && m[0] == 0 && s.moved {
 			// The first byte was searched with the previous window. It is only context for ^ and \b.
-			shifted, err := regexp.Compile("(?s:.)" + re.String())
+			shifted, err := compiled.Regexp("(?s:.)" + compiled.Source(re))
 			if err != nil {
 				continue
 			}
-			m = shifted.FindSubmatchIndex(s.buf)
+			m = shifted.Await(text)
 		}
 		if m == nil || m[2] > cut {
 			continue

@@ -18,6 +18,8 @@ const (
 	// maxLabelBytes limits the labels of one series, and maxPatternMemory the patterns of one query.
 	maxLabelBytes    = 64 << 10
 	maxPatternMemory = 16 << 20
+	// maxReplaceSteps limits one call of label_replace, which the engine does not interrupt.
+	maxReplaceSteps = 2e9
 
 	seriesBytes = 256 // in the engine, besides labels and points
 	pointBytes  = 16
@@ -188,6 +190,12 @@ func (e *estimate) result(node parser.Expr, inputs []shape, g grid) shape {
 		}
 		return s
 	case *parser.Call:
+		if n.Func.Name == "label_replace" {
+			c, _ := compiled.Estimate(text(n.Args[4])) // the engine reports syntax errors
+			if inputs[0].series*inputs[0].labels[text(n.Args[3])]*float64(c.Worst) > maxReplaceSteps {
+				e.err = futago.Errorf(futago.CodeInvalid, "the regular expression of label_replace is too costly for so many or so long labels")
+			}
+		}
 		return call(n, inputs)
 	case *parser.AggregateExpr:
 		return e.aggregate(n, inputs[0], g)

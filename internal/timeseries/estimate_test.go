@@ -42,6 +42,7 @@ func TestQueryMemoryIsBounded(t *testing.T) {
 		{"separator", nested(`label_join(%s,"a","`+strings.Repeat("x", 1000)+`"`+strings.Repeat(`,"b"`, 1000)+`)`, seed, 1), 0, "labels of more than"},
 		{"replace", nested(`label_replace(%s,"a","$1$1$1$1$1$1$1$1$1$1","a","(.*)")`, seed, 9), 0, "labels of more than"},
 		{"through a group", nested(`label_join(vector(1) * on() group_left(a) sum by (a) (%s),"a","","a","a","a","a")`, seed, 15), 0, "labels of more than"},
+		{"slow replace", `label_replace(label_replace(last_over_time(` + changing + `[300s:1s]),"a","` + strings.Repeat("x", 10000) + `","",""),"b","","a",".*x{1,1000}y")`, 0, "too costly"},
 		{"values in a subquery", `count(last_over_time(` + changing + `[100000s:1s]))`, 0, "MiB of memory"},
 		{"values of a subquery", `count_values("v", max_over_time(vector(time())[5s:1s]))`, 11000, "MiB of memory"},
 		{"changing group", `(` + many + `) * on() group_left(v) ` + changing, 1000, "MiB of memory"},

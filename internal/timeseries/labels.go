@@ -115,6 +115,9 @@ func (s Source) each(ctx context.Context, sel selector, visit func(samples.Serie
 		}
 		set := labelsOf(&series, sel.summary)
 		for _, m := range sel.matchers {
+			if err := ctx.Err(); err != nil { // patterns can be slow, and need not select anything
+				return err
+			}
 			if m.Name == labelScope && !s.inScope(series.Node, m) || m.Name != labelScope && !m.Matches(set.Get(m.Name)) {
 				return nil
 			}

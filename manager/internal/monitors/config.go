@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/futago/futago"
@@ -45,6 +46,7 @@ type definition struct {
 	err      error // why it cannot run
 	masked   sharedMask
 	object   safemode.Object
+	slow     atomic.Bool // its last PromQL query took slowQuery or longer
 }
 
 var agentConnection = &definition{Policy: monitoring.NewPolicy(&monitoring.Monitor{

@@ -46,17 +46,18 @@ type Engine struct {
 	env task.Env
 	o   Options
 	// term ends with the leadership. Commits use it, so that no request abandons one.
-	term      context.Context
-	views     views
-	names     *task.View[*mib.Table]
-	config    atomic.Pointer[config]
-	wake      chan struct{}
-	queries   chan struct{} // one element for each PromQL check in progress
-	items     int           // as of the last sweep
-	inFlight  atomic.Int64
-	pauseLogs atomic.Bool
-	requests  requests
-	reporting sync.Map // IDs of agents with a report in progress, and targets whose event log is being read
+	term        context.Context
+	views       views
+	names       *task.View[*mib.Table]
+	config      atomic.Pointer[config]
+	wake        chan struct{}
+	queries     chan struct{} // one element for each PromQL check in progress
+	slowQueries chan struct{} // one element while one of them is slow
+	items       int           // as of the last sweep
+	inFlight    atomic.Int64
+	pauseLogs   atomic.Bool
+	requests    requests
+	reporting   sync.Map // IDs of agents with a report in progress, and targets whose event log is being read
 
 	committing task.Mutex // orders commits; taken before mu
 	doubtful   *queuePart // of a failed commit; guarded by committing
@@ -71,7 +72,7 @@ type Engine struct {
 func New(term context.Context, env task.Env, o Options) *Engine {
 	return &Engine{
 		env: env, o: o, term: term, views: newViews(o.Keys), names: watchNames(),
-		wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), committing: task.NewMutex(),
+		wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), slowQueries: make(chan struct{}, 1), committing: task.NewMutex(),
 	}
 }
 

@@ -37,7 +37,11 @@ func newPrometheus(c *monitoring.Prometheus) monitoring.Checker {
 			return monitoring.Failure(err)
 		}
 		at := time.Now()
-		cpuqueue.Run(func() { r = evaluateSeries(c, res.Body, &rates, at) })
+		cpuqueue.Run(func() {
+			if r = monitoring.Unknown("the check timed out waiting for a CPU to parse the response"); ctx.Err() == nil {
+				r = evaluateSeries(c, res.Body, &rates, at)
+			}
+		})
 		return r
 	}
 }
