@@ -115,7 +115,7 @@ func (t Timing) Validate() error {
 }
 
 // Pulse is how often a manager shows its controller a sign of life and its proofs.
-func (t Timers) Pulse() time.Duration { return max(t.Heartbeat/20, 5*time.Millisecond) }
+func (t Timers) Pulse() time.Duration { return max(min(t.Heartbeat/10, t.Hang/5), 5*time.Millisecond) }
 
 // Groups is for how long an answer of the leader lets a host run failover groups. While the
 // managers switch, no host is answered: a host that has just not been answered any more has

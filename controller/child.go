@@ -261,8 +261,9 @@ func (c *Controller) runOnce(ctx context.Context) error {
 	}
 	c.manager.began(p.PID(), conn, c.now(), c.timers, c.stall())
 	var wg sync.WaitGroup
-	wg.Go(func() { c.listenTo(ctx, p, conn) })
-	c.await(ctx, p)
+	pulsed := make(chan struct{}, 1)
+	wg.Go(func() { c.listenTo(ctx, p, conn, pulsed) })
+	c.await(ctx, p, pulsed)
 	c.buried(ctx, p.Exit())
 	<-p.Done() // what it still holds, its successor needs
 	_ = conn.Close()
@@ -275,8 +276,9 @@ func (c *Controller) runOnce(ctx context.Context) error {
 }
 
 // await returns when no code of the process runs any more.
-func (c *Controller) await(ctx context.Context, p Process) {
-	watch := time.NewTicker(c.timers.Pulse())
+// It answers and checks at each pulse, so its own timer only fires while pulses are missing.
+func (c *Controller) await(ctx context.Context, p Process, pulsed <-chan struct{}) {
+	watch := time.NewTimer(c.timers.Pulse())
 	defer watch.Stop()
 	for {
 		select {
@@ -290,13 +292,16 @@ func (c *Controller) await(ctx context.Context, p Process) {
 			}
 			<-p.Gone()
 			return
+		case <-pulsed:
+			watch.Reset(c.timers.Pulse() * 3 / 2)
 		case <-watch.C:
-			// One that does not read hangs, and is found out below.
-			_ = c.manager.send(control.Message{Beat: true})
-			if c.manager.hangs(c.timers.Hang, c.otherLeads()) {
-				if err := p.Kill(); err != nil {
-					c.log.Error("the manager process hangs and cannot be killed", "err", err)
-				}
+			watch.Reset(c.timers.Pulse() / 2)
+		}
+		// One that does not read hangs, and is found out below.
+		_ = c.manager.send(control.Message{Beat: true})
+		if c.manager.hangs(c.timers.Hang, c.otherLeads()) {
+			if err := p.Kill(); err != nil {
+				c.log.Error("the manager process hangs and cannot be killed", "err", err)
 			}
 		}
 	}
@@ -342,7 +347,7 @@ func (c *Controller) buried(ctx context.Context, e supervise.Exit) {
 }
 
 // listenTo takes in what a manager process says until its link ends.
-func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn) {
+func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn, pulsed chan<- struct{}) {
 	for {
 		m, err := conn.Receive()
 		if err != nil {
@@ -351,6 +356,10 @@ func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn
 		switch {
 		case m.Pulse != nil:
 			first := c.manager.beat(*m.Pulse)
+			select {
+			case pulsed <- struct{}{}:
+			default:
+			}
 			if c.reign != nil {
 				c.reign.pulse(ctx, *m.Pulse)
 			}

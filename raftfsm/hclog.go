@@ -2,6 +2,7 @@ package raftfsm
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -46,6 +47,9 @@ func level(l hclog.Level) slog.Level {
 
 func (r *raftLogger) Log(l hclog.Level, msg string, args ...any) {
 	for i, a := range args {
+		if err, ok := a.(error); ok && errors.Is(err, errIdleOver) {
+			l = hclog.Debug
+		}
 		if f, ok := a.(hclog.Format); ok {
 			args[i] = formatOf(f)
 		}

@@ -94,6 +94,8 @@ type guardedLog struct {
 	fail     func(error)
 	// applied is the state machine's last entry; nil in tests without one.
 	applied func() uint64
+	// begins, if set, is called with the last index of each write before it starts.
+	begins  func(last uint64)
 	writing spells
 	newest  atomic.Pointer[termStart] // of the highest term written
 }
@@ -124,6 +126,9 @@ func (g *guardedLog) IsMonotonic() bool { return true }
 func (g *guardedLog) StoreLog(l *raft.Log) error { return g.StoreLogs([]*raft.Log{l}) }
 
 func (g *guardedLog) StoreLogs(ls []*raft.Log) error {
+	if g.begins != nil && len(ls) > 0 {
+		g.begins(ls[len(ls)-1].Index)
+	}
 	g.backlog.wait(backlogBytes, g.patience)
 	n := 0
 	for _, l := range ls {

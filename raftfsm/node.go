@@ -91,6 +91,7 @@ type Node struct {
 	reloadMu   sync.Mutex    // held by reload
 	touching   chan struct{} // full while a Touch is under way
 
+	packer  packer
 	pending sync.WaitGroup // answers under way
 	inRaft  atomic.Int64   // entries that the library has not answered
 	gate    sync.RWMutex   // guards closing
@@ -118,6 +119,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := errors.Join(rulesoff.Apply(&n.contacts.off, "Proof", n.log), rulesoff.Apply(&n.off, "Version", n.log)); err != nil {
 		return nil, err
 	}
+	n.packer.submit = n.submitLocal
 	n.fsm = &fsm{n: n, piece: piece{size: applyBytes / 8, least: 16 << 10, most: applyBytes, aim: applyTime}}
 	for _, m := range []futago.MemberID{futago.MemberA, futago.MemberB, futago.MemberW} {
 		if m != n.member {
@@ -175,7 +177,7 @@ func (n *Node) start(ctx context.Context, node cluster.Node) (err error) {
 	} else {
 		n.inbound.refused = n.standInstead // a register refuses no holder
 	}
-	trans := &outbound{inner, n.contacts, appendBytes}
+	trans := n.delayWhenIdle(&outbound{inner, n.contacts, appendBytes})
 	if err := n.bootstrap(node, conf, trans); err != nil {
 		return err
 	}

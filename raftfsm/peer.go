@@ -152,7 +152,7 @@ func (n *Node) serveProposal(w http.ResponseWriter, r *http.Request) proposeResp
 	if err != nil {
 		return proposeResponse{Error: link.ErrorOf(err)}
 	}
-	f := n.submitLocal(b, nil)
+	f := n.submitProposal(b)
 	select {
 	case <-f.done:
 		return proposeResponse{Result: f.res, Error: link.ErrorOf(f.err)}

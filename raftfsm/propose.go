@@ -92,7 +92,7 @@ func (n *Node) proposeOnce(ctx context.Context, data []byte, turn <-chan struct{
 	case !ok:
 		return machine.Result{}, errNoLeader()
 	case leader == n.member:
-		f := n.submitLocal(data, nil)
+		f := n.submitProposal(data)
 		select {
 		case <-f.done:
 			return f.res, f.err

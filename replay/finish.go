@@ -65,6 +65,12 @@ func (h *History) note(ctx context.Context, changes map[string]Change, e machine
 	if err != nil {
 		return err
 	}
+	if pack, ok := c.(entry.Of[entry.Pack]); ok {
+		for i, parts := 0, pack.Content().Parts; err == nil && i < len(parts); i++ {
+			err = h.note(ctx, changes, machine.Entry{Data: parts[i]})
+		}
+		return err
+	}
 	p := c.(command.Proposal)
 	refused, err := h.refused(ctx, p.Header().ID)
 	if err != nil || refused {

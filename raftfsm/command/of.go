@@ -27,6 +27,8 @@ func internalForm(t Type) (form, bool) {
 	switch entry.Number(t) {
 	case entry.Define{}.Type():
 		return formFor[entry.Define](), true
+	case entry.Pack{}.Type():
+		return formFor[entry.Pack](), true
 	case entry.RaiseVersion{}.Type():
 		return formFor[entry.RaiseVersion](), true
 	case entry.WriteRecords{}.Type():

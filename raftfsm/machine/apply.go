@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/tzdata"
 	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/raftfsm/runs"
 	"github.com/futago/futago/store"
 )
 
@@ -43,6 +44,8 @@ type transaction struct {
 	agents  []mirrored[futago.Agent]
 	tokens  []mirrored[futago.Token]
 	starts  bool // jobs may have ordered other sessions than before
+
+	pool *runs.Pool // of the last entry that had one
 
 	zones *json.RawMessage // the time zone rules, if they were changed
 
@@ -142,6 +145,8 @@ func (t *transaction) entry(e *Entry, c command.Entry) (Result, error) {
 	switch c := c.(type) {
 	case skippedEntry:
 		res, err = t.skip(e, c.Entry)
+	case packedEntry:
+		res, err = t.pack(e, c)
 	case *command.TrapBatch:
 		if err = t.logTime(c.ProposedAt); err == nil {
 			res.Batch, err = t.batch(c)
@@ -161,8 +166,7 @@ func (t *transaction) entry(e *Entry, c command.Entry) (Result, error) {
 		(*hook)(e.Data)
 	}
 	h := sum(e, m.buf)
-	p, proposal := c.(command.Proposal)
-	milestone := proposal && !selfEvident(p) || e.Index/milestoneEach != m.applied.Index/milestoneEach
+	milestone := slices.ContainsFunc(proposalsOf(c), func(p command.Proposal) bool { return !selfEvident(p) }) || e.Index/milestoneEach != m.applied.Index/milestoneEach
 	m.applied.Index, m.applied.Term, m.applied.Hash = e.Index, e.Term, h.hash
 	t.now = append(t.now, h)
 	if milestone {

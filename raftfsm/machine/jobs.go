@@ -159,7 +159,10 @@ type director struct {
 func (t *transaction) director(p command.Proposal, entry uint64) *director {
 	t.m.world.tx = t.tx
 	d := &director{t: t, now: p.Header().At.UTC()}
-	d.pool = &runs.Pool{Table: runTable{t.tx, t}, Entry: entry, Ended: d.ended}
+	if t.pool == nil || t.pool.Entry != entry { // the parts of a pack continue one series of ids
+		t.pool = &runs.Pool{Table: runTable{t.tx, t}, Entry: entry}
+	}
+	d.pool, t.pool.Ended = t.pool, d.ended
 	return d
 }
 

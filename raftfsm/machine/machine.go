@@ -49,6 +49,8 @@ type Result struct {
 	Code    futago.Code `json:"code,omitempty"`
 	Message string      `json:"message,omitempty"`
 	Action  string      `json:"action,omitempty"`
+
+	parts *[]Result // of a pack; a pointer keeps Result comparable
 }
 
 // Err returns the refusal as a *futago.Error, nil when there was none.

@@ -53,10 +53,18 @@ func (m *Machine) applyRecovering(ctx context.Context, entries []Entry) (results
 // tryDecode returns nil if the decoder fails or is what panics.
 func tryDecode(data []byte) command.Entry {
 	defer func() { _ = recover() }()
-	if c, err := command.Decode(data); err == nil {
+	if c, err := decodeEntry(data); err == nil {
 		return c
 	}
 	return nil
+}
+
+func decodeEntry(data []byte) (command.Entry, error) {
+	c, err := command.Decode(data)
+	if err != nil {
+		return nil, err
+	}
+	return unpack(c)
 }
 
 // describe is part of the running hash of a skipped entry.
@@ -64,6 +72,8 @@ func describe(c command.Entry) string {
 	switch c := c.(type) {
 	case *command.TrapBatch:
 		return fmt.Sprintf("%d traps received by manager %s", len(c.Copies), c.Member)
+	case packedEntry:
+		return fmt.Sprintf("%d concurrent proposals", len(c.parts))
 	case command.Proposal:
 		return fmt.Sprintf("%v by %q", c.EntryType(), c.Header().By)
 	default:
@@ -79,7 +89,7 @@ func (m *Machine) decodeOrSkip(e *Entry) (command.Entry, error) {
 	if slices.ContainsFunc(m.skipped, func(s applyfault.Entry) bool { return s.Index == e.Index && s == applyfault.Identify(e.Index, e.Data) }) {
 		return skippedEntry{tryDecode(e.Data)}, nil
 	}
-	return command.Decode(e.Data)
+	return decodeEntry(e.Data)
 }
 
 // skip records an event in place of an entry. It also stores a refusal or advances the
@@ -91,22 +101,29 @@ func (t *transaction) skip(e *Entry, original command.Entry) (Result, error) {
 	if _, err := t.internal(time.Unix(0, m.applied.LogTime), futago.InternalField{Topic: "entry-skipped"}, futago.SeverityCritical, res.Message); err != nil {
 		return res, err
 	}
-	switch c := original.(type) {
-	case *command.TrapBatch:
+	if c, ok := original.(*command.TrapBatch); ok {
 		slot, _ := c.Member.Slot() // checked by Decode
 		s := &m.spools[slot]
 		if applied, _, ok := s.accept(c); ok {
 			s.mark.Seq, s.moved = s.mark.Seq+uint64(len(c.Copies)-applied), true
 		}
-	case command.Proposal:
-		if _, found, err := t.stored(c.Header().ID); found || err != nil {
+	}
+	for _, p := range proposalsOf(original) {
+		if err := t.refuse(p.Header(), res); err != nil {
 			return res, err
 		}
-		b, err := json.Marshal(res)
-		if err != nil {
-			return res, err
-		}
-		return res, t.tx.PutProposal(c.Header().ID, max(m.applied.LogTime, c.Header().At.UnixNano()), b)
 	}
 	return res, nil
+}
+
+// refuse stores the result of a skipped proposal, unless it has one.
+func (t *transaction) refuse(meta *command.Meta, res Result) error {
+	if _, found, err := t.stored(meta.ID); found || err != nil {
+		return err
+	}
+	b, err := json.Marshal(res)
+	if err != nil {
+		return err
+	}
+	return t.tx.PutProposal(meta.ID, max(t.m.applied.LogTime, meta.At.UnixNano()), b)
 }

@@ -12,6 +12,17 @@ import (
 type revisions struct {
 	loads   uint64 // of the whole state, which may change any class
 	byClass map[string]uint64
+	next    chan struct{} // closed at the next change; nil while nobody waits
+}
+
+// Revised returns a channel that is closed when the revision of any class next grows.
+func (m *Machine) Revised(private.Key) <-chan struct{} {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.revisions.next == nil {
+		m.revisions.next = make(chan struct{})
+	}
+	return m.revisions.next
 }
 
 // Revision grows with each committed change to one of the classes, and with each restore.
@@ -44,6 +55,10 @@ func (t *transaction) touch(class string) {
 func (r *revisions) take(pending *revisions) {
 	if r.byClass == nil {
 		r.byClass = map[string]uint64{}
+	}
+	if r.next != nil && pending.loads+uint64(len(pending.byClass)) > 0 {
+		close(r.next)
+		r.next = nil
 	}
 	r.loads += pending.loads
 	for class, n := range pending.byClass {

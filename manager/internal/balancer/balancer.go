@@ -24,6 +24,7 @@ import (
 
 const (
 	pollInterval  = 100 * time.Millisecond
+	idleInterval  = time.Second // without virtual services
 	alertInterval = 500 * time.Millisecond
 )
 
@@ -95,9 +96,8 @@ func (b *Balancer) serve(ctx context.Context, replica *task.Replica) error {
 	if err != nil {
 		return err
 	}
-	tick := time.NewTicker(pollInterval)
-	defer tick.Stop()
 	for due := time.Now(); ; {
+		groups := replica.Machine.GroupsChanged()
 		if err := b.Refresh(ctx, replica); err != nil {
 			return err
 		}
@@ -107,8 +107,13 @@ func (b *Balancer) serve(ctx context.Context, replica *task.Replica) error {
 				return err
 			}
 		}
+		pause := pollInterval
+		if len(b.current().services) == 0 {
+			pause = idleInterval
+		}
 		select {
-		case <-tick.C:
+		case <-time.After(pause):
+		case <-groups:
 		case <-replica.Closed:
 			return nil
 		case <-ctx.Done():

@@ -19,10 +19,7 @@ import (
 	"github.com/futago/futago/manager/internal/task"
 )
 
-const (
-	configInterval = 100 * time.Millisecond
-	sequence       = "destinations"
-)
+const sequence = "destinations"
 
 // Runner is the leader task.
 type Runner struct {
@@ -60,19 +57,13 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 	for _, s := range senders {
 		running.Go(func() { s.run(ctx) })
 	}
-	for {
-		select {
-		case <-time.After(configInterval):
-		case <-replica.Closed:
-			return nil
-		case <-ctx.Done():
-			return nil
-		}
+	for poll := new(task.Poller); poll.Wait(ctx, replica); {
 		current, err := view.Get(ctx, replica)
 		if err != nil || generation != r.Env.Guard.Generation() || !slices.EqualFunc(docs, current, func(a, b record.Doc) bool { return bytes.Equal(a.Value, b.Value) }) {
 			return err
 		}
 	}
+	return nil
 }
 
 // open creates the cursors of new destinations, and deletes those of removed ones.

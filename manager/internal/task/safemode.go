@@ -8,13 +8,12 @@ import (
 	"github.com/futago/futago/manager/internal/safemode"
 )
 
-const guardInterval = 200 * time.Millisecond
-
 // SyncSafeMode exchanges suspensions with the log until ctx is done. Every member calls it.
 func (e Env) SyncSafeMode(ctx context.Context) {
 	stored := From(Class(safemode.Class))
 	objects := From(Class(safemode.Monitors.Class()), Class(safemode.Rules.Class()), Class(safemode.Destinations.Class()), Class(safemode.Retention.Class()), Class(safemode.Class))
 	var loaded, checked Revision
+	var poll Poller
 	e.loop(ctx, "safe mode", memberWait, func(ctx context.Context, r *Replica) error {
 		if now := stored.Revision(r); now != loaded {
 			if err := e.Guard.Load(ctx, r.Records()); err != nil {
@@ -31,7 +30,7 @@ func (e Env) SyncSafeMode(ctx context.Context) {
 			checked = now
 		}
 		e.Guard.Age()
-		Sleep(ctx, guardInterval)
+		poll.Wait(ctx, r)
 		return nil
 	})
 }
