@@ -73,8 +73,9 @@ func (m *child) began(pid int, conn *control.Conn, at time.Time, t config.Timers
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.conn, m.pulse, m.killed, m.drill, m.beaten = conn, control.Pulse{}, "", "", 0
-	m.watch = supervise.NewWatch(startLimit, t.Pulse())
-	m.writing, m.applying = supervise.NewWatch(stall, t.Pulse()), supervise.NewWatch(stall, t.Pulse())
+	interval := latePulse(t) / 2 // a watch counts at most two intervals for each check
+	m.watch = supervise.NewWatch(startLimit, interval)
+	m.writing, m.applying = supervise.NewWatch(stall, interval), supervise.NewWatch(stall, interval)
 	m.watch.Alive(control.Now()) // the others begin with the first pulse: until then nothing is known
 	m.status.State, m.status.PID, m.status.StartedAt = futago.ProcessRunning, pid, at.UTC()
 }
@@ -275,6 +276,9 @@ func (c *Controller) runOnce(ctx context.Context) error {
 	return nil
 }
 
+// latePulse is the longest pause between two checks of the manager.
+func latePulse(t config.Timers) time.Duration { return t.Pulse() * 3 / 2 }
+
 // await returns when no code of the process runs any more.
 // It answers and checks at each pulse, so its own timer only fires while pulses are missing.
 func (c *Controller) await(ctx context.Context, p Process, pulsed <-chan struct{}) {
@@ -293,7 +297,7 @@ func (c *Controller) await(ctx context.Context, p Process, pulsed <-chan struct{
 			<-p.Gone()
 			return
 		case <-pulsed:
-			watch.Reset(c.timers.Pulse() * 3 / 2)
+			watch.Reset(latePulse(c.timers))
 		case <-watch.C:
 			watch.Reset(c.timers.Pulse() / 2)
 		}
