@@ -73,7 +73,11 @@ func (a *API) Handler() http.Handler { return a.handler(a.authenticate, a.identi
 
 // LocalHandler serves this host's own socket: who may open it may do anything.
 func (a *API) LocalHandler() http.Handler {
-	return a.handler(localOnly, func(*http.Request) (caller, error) { return localOperator, nil })
+	// Building the routes is a large part of a manager's start, and a failover does not need these.
+	routes := sync.OnceValue(func() http.Handler {
+		return a.handler(localOnly, func(*http.Request) (caller, error) { return localOperator, nil })
+	})
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { routes().ServeHTTP(w, r) })
 }
 
 func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*http.Request) (caller, error)) http.Handler {

@@ -14,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/yamljson"
 )
@@ -40,6 +41,7 @@ func (r *rig) fate(run string) futago.RunResult {
 
 // A net of 200 jobs comes to the same end, whatever the order in which its runs end.
 func TestEngine_OrderOfEndsDoesNotMatter(t *testing.T) {
+	tier.Lab(t)
 	rapid.Check(t, func(t *rapid.T) {
 		seed := rapid.Uint64().Draw(t, "seed")
 		m := &maker{Rand: rand.New(rand.NewPCG(seed, 0))}

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/tier"
 )
 
 // routeAll sends every alert to a webhook, and returns a function that waits for one.
@@ -83,6 +84,7 @@ func TestAlerts_APIAndConsole(t *testing.T) {
 }
 
 func TestAlerts_GroupFailover(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newPair(t)
 	await := s.routeAll(futago.MemberA)

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/tier"
 )
 
 // remote is a plain HTTPS client of one manager.
@@ -94,6 +95,7 @@ func (s *site) awaitRecords(at futago.MemberID) remote {
 }
 
 func TestAutomationThroughStandby(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newSite(t, cluster.ThirdVoteRegister).steadyPair()
 	c := s.awaitRecords(s.leader(futago.MemberA).Peer())

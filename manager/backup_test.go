@@ -269,6 +269,7 @@ func TestManager_RestoreThirdMember(t *testing.T) {
 // TestManager_RestoreAndOldPair lets both old managers come back together. They
 // are a majority, but the record says that they are replaced.
 func TestManager_RestoreAndOldPair(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newPair(t)
 	file := s.backup(futago.MemberA, passphrase)

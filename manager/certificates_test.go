@@ -30,6 +30,7 @@ func (s *site) selfSigned(valid time.Duration, address string) (chain, key strin
 }
 
 func TestSiteCertificate(t *testing.T) {
+	tier.Lab(t)
 	admin := newAdmin(t)
 	s := admin.s
 	serves := func(name string, trust *x509.CertPool) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/tier"
 )
 
 // mark is in the text of the events of these tests, to find them in files.
@@ -135,6 +136,7 @@ func moveDatabase(t *testing.T, dir string) {
 
 // TestManager_DamageMended damages what a member can do without, or make anew.
 func TestManager_DamageMended(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newPair(t)
 	s.send(mark, futago.MemberA, futago.MemberB)
@@ -165,6 +167,7 @@ var errNotYet = errors.New("not yet")
 // TestManager_DamagedEvent flips a bit in the text of one event in b's database:
 // the event is reported as damaged, and never shown as something else.
 func TestManager_DamagedEvent(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newPair(t)
 	s.send(mark, futago.MemberA, futago.MemberB)

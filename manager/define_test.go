@@ -7,9 +7,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestDefine_Limits(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newPair(t)
 	at := s.leader(futago.MemberA)

@@ -10,11 +10,13 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/tier"
 )
 
 // TestManager_AnotherCluster puts a manager of another cluster at a's address:
 // both sides refuse each other, write it down, and b's status names it.
 func TestManager_AnotherCluster(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newPair(t)
 	s.mustStop(futago.MemberA)
@@ -36,6 +38,7 @@ func TestManager_AnotherCluster(t *testing.T) {
 
 // TestManager_Copy starts a copy of a's directory on another host while a runs.
 func TestManager_Copy(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newPair(t)
 	other := newSite(t, cluster.ThirdVoteManager)

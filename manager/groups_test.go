@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/groups/report"
+	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -161,6 +162,7 @@ func TestGroups_ManagerDies(t *testing.T) {
 // TestGroups_HostSilent: a group goes to the other host when its own is not heard, and that is
 // an event. The standby knows it from the leader.
 func TestGroups_HostSilent(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newPair(t)
 	a, b := s.run(futago.MemberA), s.run(futago.MemberB)

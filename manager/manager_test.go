@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/tier"
 )
 
 func TestManager_HandsOver(t *testing.T) {
@@ -106,6 +107,7 @@ func TestManager_Rejoin(t *testing.T) {
 // TestManager_ReplacedDirectory brings a directory back whose place another one
 // has taken meanwhile: it must take no part and say why.
 func TestManager_ReplacedDirectory(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newPair(t)
 	s.mustStop(futago.MemberB)

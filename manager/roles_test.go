@@ -54,6 +54,7 @@ var builtInOnly = regexp.MustCompile(`^/api/v1/(backup-schedules|certificates|de
 
 // TestEveryRouteForCustomRoles takes the routes from the OpenAPI document, so it covers new ones.
 func TestEveryRouteForCustomRoles(t *testing.T) {
+	tier.Lab(t)
 	admin := newAdmin(t)
 	var doc struct {
 		Paths map[string]map[string]struct {
