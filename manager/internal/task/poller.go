@@ -31,7 +31,9 @@ func (p *Poller) Wait(ctx context.Context, r *Replica) bool {
 		case <-r.Closed:
 		case <-ctx.Done():
 		}
-		Sleep(ctx, pollBusy-time.Since(p.woke))
+		if rest := pollBusy - time.Since(p.woke); rest > 0 {
+			Sleep(ctx, rest)
+		}
 	}
 	p.revised, p.woke = r.Machine.Revised(private.Key{}), time.Now()
 	select {
