@@ -133,8 +133,8 @@ func TestLimitedRole_References(t *testing.T) {
 	c.do(403, "PUT", "triggers/t", `{"name":"t","start":{"unit":"web-m"},"schedule":{"cron":"0 0 1 1 *"}}`)
 
 	admin.do(200, "PUT", "jobs/web-m", unit(`"run":{"command":"true"}`))
-	admin.do(200, "PUT", "triggers/e", `{"name":"e","disabled":true,"start":{"unit":"web-m"},"event":{"from":["n1","n2"]}}`)
-	admin.do(200, "PUT", "triggers/f", `{"name":"f","disabled":true,"start":{"unit":"web-m"},"file":{"on":"n2","path":"/in/*"}}`)
+	admin.do(204, "PUT", "triggers/e", `{"name":"e","disabled":true,"start":{"unit":"web-m"},"event":{"from":["n1","n2"]}}`)
+	admin.do(204, "PUT", "triggers/f", `{"name":"f","disabled":true,"start":{"unit":"web-m"},"file":{"on":"n2","path":"/in/*"}}`)
 	admin.do(200, "PUT", "monitors/wide", `{"name":"wide","on":"ALL","disabled":true,"cpu":{},"overrides":[{"on":"n2","disabled":true},{"on":"n1","disabled":true}]}`)
 	reader := admin.withRole("reader", `"permissions":{"monitors":"read","triggers":"write","events":"read"},"scopes":["n1"],"units":["web-*"]`)
 	for _, path := range []string{"triggers", "triggers/e", "monitors", "monitors/wide"} {
