@@ -42,6 +42,8 @@ func (s selector) keeps(brief *compiled.Search, key string) bool {
 }
 
 // Select removes the excluded items from a result, in place. It can wait for other patterns.
+//
+//nolint:contextcheck // it has its own limit, because the check may have used up its timeout
 func (s selector) Select(r Result) Result {
 	ctx := context.Background()
 	if s.include != nil || s.exclude != nil {
