@@ -12,6 +12,8 @@ import (
 	"net"
 	"testing"
 	"time"
+
+	"github.com/futago/futago/internal/tier"
 )
 
 // selfSigned returns a certificate for console.example and an address, and its key.
