@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"hash/maphash"
 	"math/bits"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -28,12 +29,19 @@ const shortPrefix, longPrefix = 4, 8
 
 type page [pageRows]uint64
 
-// wordFilter is the summary of a segment. Its number of pages is a power of two.
+// groupPage is one group's bits of a page.
+type groupPage [pageRows / 64]uint64
+
+// wordFilter is the summary of the segment that is being built. The groups are not interleaved
+// yet, so that the one that grows fits the processor's cache.
 type wordFilter struct {
-	pages []page
-	// seen has the hashes of texts that the current group is known to have.
-	seen         [1 << 12]uint64
-	fresh, token []byte
+	filters [segSize >> groupShift]*[maxPages]groupPage
+	group   uint64 // that grows
+	// seen has the hashes of texts that the group is known to have.
+	seen       [1 << 12]uint64
+	part, rest futago.Trap // of the current event
+	token      []byte
+	emit       func([]byte) // add, which would be allocated for each use
 }
 
 const (
@@ -43,10 +51,10 @@ const (
 
 var seenSeed = maphash.MakeSeed()
 
-// first reports whether a group may lack a text so far. A part of a message also yields its addresses.
-func (f *wordFilter) first(group uint64, s string, part uint64) bool {
+// first reports whether the group may lack a text so far. A part of a message also yields its addresses.
+func (f *wordFilter) first(s string, part uint64) bool {
 	h := maphash.String(seenSeed, s)
-	slot, mark := &f.seen[h>>32%uint64(len(f.seen))], h+2*group+part
+	slot, mark := &f.seen[(h>>32+part)%uint64(len(f.seen))], h+2*f.group+part
 	first := *slot != mark
 	*slot = mark
 	return first
@@ -55,27 +63,36 @@ func (f *wordFilter) first(group uint64, s string, part uint64) bool {
 // addTrap adds the words of the event with an offset. No token spans a space, and most of what
 // lies between spaces is in the group already.
 func (f *wordFilter) addTrap(off uint16, t *futago.Trap) {
-	group := uint64(off >> groupShift)
-	f.fresh = f.fresh[:0]
-	for part := range strings.SplitSeq(t.Message, " ") {
-		if f.first(group, part, 1) {
-			f.fresh = append(append(f.fresh, part...), ' ')
+	if f.group = uint64(off >> groupShift); f.filters[f.group] == nil {
+		f.filters[f.group], f.emit = new([maxPages]groupPage), f.add
+	}
+	for f.part.Message = range strings.SplitSeq(t.Message, " ") {
+		if f.first(f.part.Message, 1) {
+			text.Fields(&f.part, f.addTokens)
 		}
 	}
-	rest := *t
-	rest.Message = string(f.fresh)
-	text.Fields(&rest, func(s string) {
-		if s != "" && f.first(group, s, 0) {
-			f.token = text.Tokens(s, f.token, func(token []byte) { f.add(group, token) })
+	f.rest = *t
+	f.rest.Message = ""
+	text.Fields(&f.rest, func(s string) {
+		for part := range strings.SplitSeq(s, " ") {
+			if part != "" && f.first(part, 0) {
+				f.addTokens(part)
+			}
 		}
 	})
 }
 
-func (f *wordFilter) add(group uint64, token []byte) {
-	f.set(group, hashOf(token))
+func (f *wordFilter) addTokens(s string) {
+	if s != "" {
+		f.token = text.Tokens(s, f.token, f.emit)
+	}
+}
+
+func (f *wordFilter) add(token []byte) {
+	f.set(hashOf(token))
 	for _, n := range prefixLengths(token) {
 		if n > 0 {
-			f.set(group, hashOf(token[:n])^prefixMark)
+			f.set(hashOf(token[:n]) ^ prefixMark)
 		}
 	}
 }
@@ -124,15 +141,22 @@ func (w *word) nextRow() (row uint64) {
 	return row
 }
 
-func (f *wordFilter) set(group, h uint64) {
-	if f.pages == nil {
-		f.pages = make([]page, maxPages)
-	}
+func (f *wordFilter) set(h uint64) {
 	w := wordOf(h)
-	p := &f.pages[w.page%maxPages]
+	p := &f.filters[f.group][w.page%maxPages]
 	for range wordRows {
-		p[w.nextRow()] |= 1 << group
+		row := w.nextRow()
+		p[row/64] |= 1 << (row % 64)
 	}
+}
+
+func (p *groupPage) has(w word) bool {
+	for range wordRows {
+		if row := w.nextRow(); p[row/64]>>(row%64)&1 == 0 {
+			return false
+		}
+	}
+	return true
 }
 
 // groups returns a bit for each group that may have the word.
@@ -144,28 +168,64 @@ func (p *page) groups(w word) uint64 {
 	return found
 }
 
-func (f *wordFilter) groups(w word) uint64 {
-	if f.pages == nil {
-		return 0
+func (f *wordFilter) groups(w word) (found uint64) {
+	for group, filter := range f.filters {
+		if filter != nil && filter[w.page%maxPages].has(w) {
+			found |= 1 << group
+		}
 	}
-	return f.pages[w.page%maxPages].groups(w)
+	return found
+}
+
+// interleaved returns the pages at full size.
+func (f *wordFilter) interleaved() []page {
+	pages := make([]page, maxPages)
+	for i := range pages {
+		for group, filter := range f.filters {
+			if filter == nil {
+				continue
+			}
+			for k, rows := range filter[i] {
+				pages[i][64*k+group] = rows
+			}
+		}
+		for square := range slices.Chunk(pages[i][:], 64) {
+			transpose((*[64]uint64)(square))
+		}
+	}
+	return pages
+}
+
+// transpose mirrors a square of bits, by swapping ever smaller squares.
+func transpose(a *[64]uint64) {
+	for size, mask := 32, uint64(1<<32-1); size > 0; size, mask = size/2, mask^mask<<(size/2) {
+		for i := 0; i < 64; i = (i + size + 1) &^ size {
+			differ := (a[i]>>size ^ a[i+size]) & mask
+			a[i], a[i+size] = a[i]^differ<<size, a[i+size]^differ
+		}
+	}
 }
 
 // folded returns the smallest form in which no group's filter is too full on average.
 func (f *wordFilter) folded() []page {
-	pages, used := f.pages, uint64(0)
+	pages := f.interleaved()
 	for len(pages) > 1 {
-		half, ones := make([]page, len(pages)/2), 0
-		for i := range half {
-			for k := range half[i] {
-				row := pages[i][k] | pages[i+len(half)][k]
-				half[i][k], ones, used = row, ones+bits.OnesCount64(row), used|row
+		low, high, ones, used := pages[:len(pages)/2], pages[len(pages)/2:], 0, uint64(0)
+		for i := range low {
+			for k := range low[i] {
+				row := low[i][k] | high[i][k]
+				ones, used = ones+bits.OnesCount64(row), used|row
 			}
 		}
-		if float64(ones) > maxFill*float64(len(half)*pageRows*bits.OnesCount64(used)) {
+		if float64(ones) > maxFill*float64(len(low)*pageRows*bits.OnesCount64(used)) {
 			break
 		}
-		pages = half
+		for i := range low {
+			for k := range low[i] {
+				low[i][k] |= high[i][k]
+			}
+		}
+		pages = low
 	}
 	return pages
 }

@@ -62,7 +62,9 @@ func respell(s string, visit func(string)) {
 	case bare:
 		mac, _ = hex.DecodeString(s)
 	case dotted, paired:
-		mac, _ = net.ParseMAC(s)
+		if s[2] == ':' || s[2] == '-' || s[4] == '.' { // spares the cost of most errors
+			mac, _ = net.ParseMAC(s)
+		}
 	}
 	if len(mac) == 6 && (len(s) != bare || strings.Trim(s, "0123456789") != "") {
 		h := hex.EncodeToString(mac)
