@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/spool"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -72,6 +73,7 @@ type Forwarder struct {
 	o    Options
 	log  *slog.Logger
 	kick chan struct{}
+	fill bool // see FillBatches
 
 	mu       sync.Mutex // guards what follows
 	st       Status
@@ -134,6 +136,10 @@ func New(o Options) *Forwarder {
 	}
 	return &Forwarder{o: o, log: o.Logger.With("component", "forward"), kick: make(chan struct{}, 1)}
 }
+
+// FillBatches lets a fast stream for which no sender waits gather for up to four linger times.
+// Call it before Run.
+func (f *Forwarder) FillBatches(private.Key) { f.fill = true }
 
 // Status returns the present state.
 func (f *Forwarder) Status() Status {

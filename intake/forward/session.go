@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -92,6 +93,7 @@ func (s *session) send() error {
 	var prev *flight
 	for {
 		s.gather(next)
+		s.fill(next)
 		b, err := sp.Read(s.ctx, next, f.o.MaxCopies, f.o.MaxBytes)
 		if stopped(s.ctx) {
 			return nil
@@ -151,6 +153,26 @@ func (s *session) gather(next uint64) {
 			return
 		case <-s.ctx.Done():
 			return
+		}
+	}
+}
+
+// fillRounds bounds the linger times that a steady stream adds.
+const fillRounds = 3
+
+// fill lets a batch grow while records keep coming fast and no sender waits for an answer.
+// Large batches are stored as they are, and small ones as rows or chunks that are packed later.
+func (s *session) fill(next uint64) {
+	o, had := &s.f.o, next-1
+	for round := 0; round < fillRounds && s.f.fill && s.busy && !stopped(s.ctx); round++ {
+		last := o.Spool.Last()
+		if last < had+gatherFrom || 2*(last+1-next) >= uint64(o.MaxCopies) || o.Spool.Awaited(private.Key{}) {
+			return
+		}
+		had = last
+		select {
+		case <-time.After(o.Linger):
+		case <-s.ctx.Done():
 		}
 	}
 }

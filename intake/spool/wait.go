@@ -3,6 +3,8 @@ package spool
 import (
 	"container/heap"
 	"context"
+
+	"github.com/futago/futago/internal/private"
 )
 
 // waiter waits for one position.
@@ -55,6 +57,13 @@ func (h *waiterHeap) fail(upTo uint64, err error) {
 		w.err = err
 		close(w.done)
 	}
+}
+
+// Awaited reports whether any goroutine is in [Spool.WaitAcked].
+func (s *Spool) Awaited(private.Key) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.waiters) > 0
 }
 
 // WaitAcked returns nil once the log holds the record at a position. Thousands

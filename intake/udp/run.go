@@ -22,6 +22,15 @@ const stepBack = time.Second
 // only up to the oldest such word.
 const idleEvery = 200 * time.Millisecond
 
+// From floodDatagrams in each floodPause on, an empty socket is read again after that pause
+// rather than at the next datagram: a wake-up and a write for every few datagrams would cost more
+// than the rest of their intake. That needs a buffer of floodBuffer bytes.
+const (
+	floodPause     = time.Millisecond
+	floodDatagrams = 4
+	floodBuffer    = 4 << 20
+)
+
 // drainLimit bounds how long a stopping Run reads what is left in the socket.
 const drainLimit = 5 * time.Second
 
@@ -75,6 +84,10 @@ func (c *Conn) Run(ctx context.Context, handle func([]Datagram) error, idle func
 		if ctx.Err() != nil {
 			return l.drain()
 		}
+		if l.flooded {
+			l.flooded = false
+			time.Sleep(floodPause)
+		}
 	}
 }
 
@@ -91,6 +104,21 @@ type loop struct {
 	done   <-chan struct{}
 	floor  int64 // no later datagram may have a time stamp at or below this
 	err    error
+
+	flooded bool      // Run has to pause
+	arrived int       // datagrams
+	since   time.Time // when arrived was 0
+}
+
+// floods reports whether datagrams arrived fast since the last check.
+func (l *loop) floods(now time.Time) bool {
+	elapsed := now.Sub(l.since)
+	if elapsed < floodPause {
+		return false
+	}
+	fast := time.Duration(l.arrived)*floodPause >= floodDatagrams*elapsed
+	l.arrived, l.since = 0, now
+	return fast && l.c.granted >= floodBuffer
 }
 
 // read is called with a socket that may have something. It returns false to be
@@ -113,7 +141,8 @@ func (l *loop) read(fd uintptr) bool {
 		if empty {
 			l.floor = max(l.floor, before.UnixNano())
 			l.idle(before)
-			return false
+			l.flooded = l.floods(before)
+			return l.flooded
 		}
 	}
 }
@@ -143,6 +172,7 @@ func (l *loop) once(fd int) (empty bool, err error) {
 	if err := l.handle(ds); err != nil {
 		return false, err
 	}
+	l.arrived += len(ds)
 	l.c.received.Add(uint64(len(ds)))
 	l.c.bytes.Add(bytes)
 	l.c.truncated.Add(cut)
