@@ -82,6 +82,11 @@ type column struct {
 }
 
 func (c *column) number() int64 {
+	if len(c.rest) > 0 && c.rest[0] < 0x80 { // most have one byte
+		v := int64(c.rest[0])
+		c.rest = c.rest[1:]
+		return v>>1 ^ -(v & 1)
+	}
 	v, n := binary.Varint(c.rest)
 	c.rest, c.bad = c.rest[max(n, 0):], c.bad || n <= 0
 	return v

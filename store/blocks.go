@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 	"math"
-	"slices"
+	"sort"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/store/internal/litedb"
@@ -159,7 +159,7 @@ func (b *blockCursor) find(ctx context.Context, c *litedb.Conn, id uint64) (*pac
 			return nil, err
 		}
 	}
-	if i, ok := slices.BinarySearchFunc(b.events, id, func(e packedEvent, id uint64) int { return cmp.Compare(e.ID, id) }); ok {
+	if i := sort.Search(len(b.events), func(i int) bool { return b.events[i].ID >= id }); i < len(b.events) && b.events[i].ID == id {
 		return &b.events[i], nil
 	}
 	return nil, nil

@@ -152,7 +152,7 @@ func (p *packedEvent) detach(headOnly bool) *EventRow {
 // passes spares most packed events the cost of detach. A trap that cannot be decoded passes,
 // so that the visitor reports it.
 func (f *Filter) passes(e *EventRow) bool {
-	if ok := f.admits(e); !ok || !f.decode {
+	if ok := f.admits(e) && !f.lacksWords(e); !ok || !f.decode {
 		return ok
 	}
 	t, err := command.DecodeTrap(e.Trap)

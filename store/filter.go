@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store/text"
 )
 
@@ -30,6 +32,7 @@ type Filter struct {
 	where    string
 	args     []any
 	match    *text.Matcher
+	screen   func(trap []byte) bool
 	decode   bool // the trap has to be looked at
 }
 
@@ -93,7 +96,7 @@ func NewFilter(q futago.EventQuery, origins *futago.Origins) (*Filter, error) {
 	f.where = w.String()
 	f.Host = strings.ToLower(strings.TrimSpace(q.Host))
 	f.Text = text.Parse(q.Text)
-	f.match = text.NewMatcher(f.Text)
+	f.match, f.screen = text.NewMatcher(f.Text), f.Text.Screen(private.Key{}, command.Dictionary(private.Key{}))
 	f.decode = f.Host != "" || len(f.Text) > 0 || f.Origins != nil
 	return f, nil
 }
@@ -139,6 +142,11 @@ func nanoseconds(t time.Time) int64 {
 		return math.MaxInt64
 	}
 	return t.UnixNano()
+}
+
+// lacksWords rules out most events that a search does not want, before their traps are decoded.
+func (f *Filter) lacksWords(e *EventRow) bool {
+	return len(f.Text) > 0 && e.Kind != futago.KindSNMPTrap && !f.screen(e.Trap)
 }
 
 // accept decides what SQL cannot.

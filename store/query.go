@@ -57,6 +57,9 @@ func (p *Page) EventPage() futago.EventPage {
 
 // event decodes a row and reports whether the filter wants it.
 func (f *Filter) event(e *EventRow) (ev futago.Event, ok bool, err error) {
+	if f.lacksWords(e) {
+		return ev, false, nil
+	}
 	t, err := e.decodeTrap()
 	if err != nil || f.decode && !f.accept(&t) {
 		return ev, false, err

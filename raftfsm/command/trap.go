@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 )
 
 // trapVersion is the first byte of an encoded trap. A change of the form takes
@@ -52,6 +53,9 @@ var words = [...]string{
 	"TimeTicks", "Opaque", "Counter64", "NULL", "Integer32", "Unsigned32", "BITS",
 	"NUM", "STRING",
 }
+
+// Dictionary returns the texts that an encoded trap may have as a number. It has the bytes of all others.
+func Dictionary(private.Key) []string { return words[:] }
 
 type trapWriter struct {
 	b   []byte

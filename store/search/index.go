@@ -59,7 +59,7 @@ type Index struct {
 	tail  *tail
 	parts []uint16 // stored parts of each segment
 
-	maxTerms int // constant of the same name; tests make it small
+	maxTerms, lookupBatch int // constants of the same names; tests make them small
 
 	all     *store.Filter // matches every event
 	oldest  atomic.Uint64 // earlier segments have expired
@@ -102,7 +102,7 @@ func Open(ctx context.Context, o Options) (*Index, error) {
 	if err != nil {
 		return nil, err
 	}
-	x := &Index{all: all, o: o, log: o.Logger.With("component", "search"), wake: make(chan struct{}, 1), maxTerms: maxTerms}
+	x := &Index{all: all, o: o, log: o.Logger.With("component", "search"), wake: make(chan struct{}, 1), maxTerms: maxTerms, lookupBatch: lookupBatch}
 	if err := x.reopen(ctx); err != nil {
 		x.log.Warn("the search index cannot be used and is rebuilt", "err", err)
 		if err := x.rebuild(ctx); err != nil {

@@ -118,7 +118,7 @@ func BenchmarkPacked(b *testing.B) {
 			b.Logf("bytes per event: %.1f raw, %.1f stored, %.1f index", float64(raw)/float64(id), float64(used)/float64(id), float64(fi.Size())/float64(id))
 		}
 	}
-	for _, text := range []string{"publickey", "orders 4711", "publickey user17", "absent"} {
+	for _, text := range []string{"publickey", "orders 4711", "publickey user17", "status 4711", "absent"} {
 		b.Run(text, func(b *testing.B) {
 			for b.Loop() {
 				_, err := x.Events(b.Context(), futago.EventQuery{Text: text})

@@ -14,8 +14,9 @@ import (
 // weakBelow: with fewer candidates than this, weak groups are not looked up.
 const weakBelow = 64
 
-// lookupBatch is how many candidates are verified between two looks at the budget.
-const lookupBatch = 1 << groupShift
+// lookupBatch is how many candidates are verified between two looks at the budget. A block
+// is decoded again for each batch that meets it.
+const lookupBatch = 4096
 
 // Events answers a query with the same result as [store.Store.Events], and
 // mostly much sooner. Where the index is damaged or missing it answers
@@ -201,7 +202,7 @@ func (w *walk) segment(ctx, budget context.Context, c *litedb.Conn, seg, first, 
 	}
 	ids := found.ids(seg, w.f.Ascending)
 	for len(ids) > 0 {
-		n := min(len(ids), lookupBatch)
+		n := min(len(ids), w.x.lookupBatch)
 		if err := w.lookup(ctx, ids[:n]); err != nil {
 			return err
 		}

@@ -397,9 +397,10 @@ func TestIndex_PagesGoOnWhereTheBudgetEnded(t *testing.T) {
 			newest := at(4000 * step)
 			fillEvery(t, s, step, 1, newest)
 			x := openIndex(t, s)
+			x.lookupBatch = 512
 			index(t, x, newest-800*step)
 			for _, asc := range []bool{false, true} {
-				q := futago.EventQuery{Text: "n*", Ascending: asc, Limit: lookupBatch + 50} // every event
+				q := futago.EventQuery{Text: "n*", Ascending: asc, Limit: x.lookupBatch + 50} // every event
 				x.o.Budget = time.Hour
 				want, n := all(t, x, q)
 				if n != 0 {
@@ -410,7 +411,7 @@ func TestIndex_PagesGoOnWhereTheBudgetEnded(t *testing.T) {
 				if n == 0 {
 					t.Error("no page was cut short")
 				}
-				if !slices.Equal(got, want) || len(want) < lookupBatch {
+				if !slices.Equal(got, want) || len(want) < x.lookupBatch {
 					t.Errorf("ascending %v: %d events in short pages, want %d", asc, len(got), len(want))
 				}
 			}

@@ -96,7 +96,7 @@ type Matcher struct {
 func NewMatcher(q Query) *Matcher {
 	m := &Matcher{q: q, missing: make([]bool, len(q))}
 	for _, c := range q {
-		m.addresses = m.addresses || strings.Trim(strings.Join(c.Tokens, ""), "0123456789abcdef.") == ""
+		m.addresses = m.addresses || inAddress(strings.Join(c.Tokens, ""))
 	}
 	return m
 }

@@ -1,0 +1,56 @@
+package text
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/futago/futago/internal/private"
+)
+
+// Screen returns a test that rules out most traps without decoding them. It takes bytes that
+// contain each of a trap's fields, except those that are words of the dictionary, and reports
+// whether the query may match. It is for one goroutine, and not for SNMP traps, whose MIB names
+// are searched too.
+func (q Query) Screen(_ private.Key, dictionary []string) func(encoded []byte) bool {
+	var needles [][]byte
+	known := strings.ToLower(strings.Join(dictionary, " "))
+	for _, c := range q {
+		for _, token := range c.Tokens {
+			if plain(token) && !inAddress(token) && !strings.Contains(known, token) {
+				needles = append(needles, []byte(token))
+			}
+		}
+	}
+	var folded []byte
+	return func(encoded []byte) bool {
+		if len(needles) == 0 {
+			return true
+		}
+		folded = append(folded[:0], encoded...)
+		lowerASCII(folded)
+		return !slices.ContainsFunc(needles, func(n []byte) bool { return !bytes.Contains(folded, n) }) || mayChange(encoded)
+	}
+}
+
+// inAddress reports whether a text could be part of an address in one of its spellings.
+func inAddress(s string) bool { return strings.Trim(s, "0123456789abcdef.") == "" }
+
+// mayChange reports whether normalisation could change any part of b.
+func mayChange(b []byte) bool {
+	const firstLead = 0xc2 // of a character with several bytes
+	for i, c := range b {
+		if c < firstLead {
+			continue
+		}
+		if r, n := utf8.DecodeRune(b[i:]); n > 1 && !commonCJK(r) {
+			if p := norm.NFKC.Properties(b[i:]); p.Decomposition() != nil || !p.BoundaryBefore() {
+				return true
+			}
+		}
+	}
+	return false
+}

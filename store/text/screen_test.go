@@ -1,0 +1,34 @@
+package text
+
+import (
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+)
+
+func TestScreen_PassesWhatMatches(t *testing.T) {
+	pieces := rapid.SampledFrom([]string{
+		" ", "-", "link", "LINK", "ｌｉｎｋ", "lin\u212a", "l\u0130nk", "lI\u0307nk", "ﬁle", "file", "x²", "é", "e\u0301", "Σ", "\xe3", "\x81",
+		"障害", "ガ", "カ\u3099", "ｶﾞ", "한", "\u1112\u1161\u11ab", "00:1A:2B:3C:4D:5E", "2001:0db8:0:0:0:0:0:1", "7",
+	})
+	rapid.Check(t, func(t *rapid.T) {
+		trap := &futago.Trap{Message: strings.Join(rapid.SliceOfN(pieces, 1, 5).Draw(t, "message"), ""), Host: "Bare"}
+		encoded := pieces.Draw(t, "before") + trap.Message + pieces.Draw(t, "after")
+		Fields(trap, func(s string) {
+			Tokens(s, nil, func(token []byte) {
+				if q := Parse(string(token)); NewMatcher(q).Match(trap) && !q.Screen(private.Key{}, []string{"Bare"})([]byte(encoded)) {
+					t.Errorf("%q is ruled out for %q", encoded, token)
+				}
+			})
+		})
+	})
+	for query, want := range map[string]bool{"link down": false, "LINK u*": true, "link 復旧": false, "障害": true} {
+		if got := Parse(query).Screen(private.Key{}, nil)([]byte("\xff\x80Link up 障害")); got != want {
+			t.Errorf("%s: %t", query, got)
+		}
+	}
+}
