@@ -11,6 +11,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/report"
 	"github.com/futago/futago/internal/eventrule"
@@ -22,6 +24,8 @@ type cost struct {
 	CPU     float64 `json:"cpu_us"`
 	Written float64 `json:"written_bytes"`
 	Stored  float64 `json:"stored_bytes"`
+	// Search is how long it took to rule out a word right after the last commit. That reads all that is not indexed.
+	Search float64 `json:"search_ms,omitempty"`
 }
 
 // contender is one row of the comparison.
@@ -52,7 +56,7 @@ const (
 
 // suitePeer gives the same lines to rsyslog with PostgreSQL and to a new cluster, in turns.
 func suitePeer(ctx context.Context, o *options) error {
-	futago := func(id, name string, flavour generate.Flavour, rate, seconds float64, rules int) *contender {
+	ours := func(id, name string, flavour generate.Flavour, rate, seconds float64, rules int) *contender {
 		l := load{Name: id, flavour: flavour, rate: rate, seconds: seconds, port: syslogPort}
 		if flavour == generate.SNMPv2c {
 			l.port = snmpPort
@@ -66,11 +70,11 @@ func suitePeer(ctx context.Context, o *options) error {
 		peer("rsyslog", "TCP, defaults", ""),
 		peer("rsyslog-workers", "TCP, 4 workers with batches of 2,048",
 			`queue.type="LinkedList" queue.size="2000000" queue.dequeueBatchSize="2048" queue.workerThreads="4" queue.workerThreadMinimumMessages="2048"`),
-		futago("tcp", "TCP, a million lines", generate.SyslogBSDStream, 1e6, 1, 0),
-		futago("tcp-rules", "TCP, a million lines, 100 event rules", generate.SyslogBSDStream, 1e6, 1, 100),
-		futago("tcp-short", "TCP, 100,000 lines", generate.SyslogBSDStream, 1e5, 1, 0),
-		futago("udp", "UDP, offered 60,000 a second, 100 event rules", generate.SyslogBSD, 60_000, 10, 100),
-		futago("snmp", "SNMPv2c, offered 40,000 a second, 100 event rules", generate.SNMPv2c, 40_000, 10, 100),
+		ours("tcp", "TCP, a million lines", generate.SyslogBSDStream, 1e6, 1, 0),
+		ours("tcp-rules", "TCP, a million lines, 100 event rules", generate.SyslogBSDStream, 1e6, 1, 100),
+		ours("tcp-short", "TCP, 100,000 lines", generate.SyslogBSDStream, 1e5, 1, 0),
+		ours("udp", "UDP, offered 60,000 a second, 100 event rules", generate.SyslogBSD, 60_000, 10, 100),
+		ours("snmp", "SNMPv2c, offered 40,000 a second, 100 event rules", generate.SNMPv2c, 40_000, 10, 100),
 	}
 	_, missing := findPostgres()
 	if missing != nil {
@@ -83,7 +87,7 @@ func suitePeer(ctx context.Context, o *options) error {
 			if err != nil {
 				return fmt.Errorf("%s: %w", c.Name, err)
 			}
-			fmt.Fprintf(os.Stderr, "bench: %-15s %.0f/s, %.1f µs, %.0f B written, %.1f B stored\n", c.id, r.Rate, r.CPU, r.Written, r.Stored)
+			fmt.Fprintf(os.Stderr, "bench: %-15s %.0f/s, %.1f µs, %.0f B written, %.1f B stored, searched in %.0f ms\n", c.id, r.Rate, r.CPU, r.Written, r.Stored, r.Search)
 			c.Runs = append(c.Runs, r)
 		}
 		if o.profile != "" {
@@ -147,6 +151,9 @@ func measureCost(ctx context.Context, o *options, l load, rules int, run uint32)
 		err = awaitRules(ctx, api, leader.host, run)
 	}
 	out := &cost{Rate: n / (n/r.Committed + time.Since(start).Seconds())}
+	if err == nil {
+		out.Search, err = searchAll(ctx, api)
+	}
 	time.Sleep(background)
 	out.CPU, out.Written = float64((c.managersCPU()-used).Microseconds())/n, float64(c.managersWritten()-wrote)/n
 	c.stop()
@@ -155,6 +162,17 @@ func measureCost(ctx context.Context, o *options, l load, rules int, run uint32)
 	}
 	out.Stored = float64(sizeOf(filepath.Join(leader.dir, "state.db"))+sizeOf(filepath.Join(leader.dir, "search.db"))) / n
 	return out, err
+}
+
+// searchAll returns the milliseconds that a search for an absent word takes, over all of its pages.
+func searchAll(ctx context.Context, api *client.Client) (float64, error) {
+	start := time.Now()
+	for q := (futago.EventQuery{Text: "nowhere"}); ; {
+		page, err := api.Events(ctx, q)
+		if q.Before = page.Next; err != nil || page.Next == 0 {
+			return float64(time.Since(start).Microseconds()) / 1000, err
+		}
+	}
 }
 
 func (c *testCluster) managersWritten() (sum int64) {
@@ -171,12 +189,12 @@ func renderPeer(b *bytes.Buffer, o *options) error {
 	}
 	b.WriteString(s.Heading("Beside rsyslog and PostgreSQL with a synchronous standby"))
 	fmt.Fprintf(b, "| | stored on both, a second | CPU a message, both hosts | written a message, both hosts | stored an event |\n|---|---|---|---|---|\n")
-	var ours, best float64
+	var ours, best, search float64
 	for _, c := range s.Results {
 		rate := c.median(func(r *cost) float64 { return r.Rate })
 		fmt.Fprintf(b, "| %s | %.0f | %.1f µs | %.0f B | %.0f B |\n", c.Name, rate,
 			c.median(func(r *cost) float64 { return r.CPU }), c.median(func(r *cost) float64 { return r.Written }), c.median(func(r *cost) float64 { return r.Stored }))
-		if c.Peer {
+		if search = max(search, c.median(func(r *cost) float64 { return r.Search })); c.Peer {
 			best = max(best, rate)
 		} else if ours == 0 {
 			ours = rate
@@ -185,6 +203,9 @@ func renderPeer(b *bytes.Buffer, o *options) error {
 	fmt.Fprintf(b, "\nMedians of %d runs. A line has %.0f bytes on average.", besideRounds, meanLine())
 	if best > 0 {
 		fmt.Fprintf(b, " Over TCP, Futago stores %.1f times as many lines a second as the faster peer.", ours/best)
+	}
+	if search > 0 {
+		fmt.Fprintf(b, " Right after the last commit, a search through all events takes at most %.0f ms.", search)
 	}
 	b.WriteString("\n\n")
 	return nil
