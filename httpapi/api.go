@@ -116,6 +116,7 @@ func (a *API) operations(api huma.API) {
 	a.resourceOperations(api)
 	a.referenceOperation(api)
 	a.monitorOperations(api)
+	a.deviceOperations(api)
 	a.guestOperations(api)
 	a.winrmOperations(api)
 	a.purgeOperation(api)

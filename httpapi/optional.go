@@ -14,6 +14,7 @@ type completeBackend interface {
 	balancerBackend
 	contactBackend
 	defineBackend
+	deviceBackend
 	directoryBackend
 	forwardBackend
 	fullBackend

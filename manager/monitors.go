@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
@@ -65,6 +66,14 @@ func (s service) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monit
 		return nil, err
 	}
 	return e.Test(ctx, &m)
+}
+
+func (s service) WalkSNMP(ctx context.Context, q device.WalkRequest) (device.WalkPage, error) {
+	e, err := s.monitors()
+	if err != nil {
+		return device.WalkPage{}, err
+	}
+	return e.Walk(ctx, q)
 }
 
 var monitorsQuery = leaderQuery[monitoring.Page]{

@@ -51,6 +51,8 @@ type cli struct {
 	Event  eventNoun `cmd:"" help:"Search, follow and confirm events."`
 
 	Monitor monitorsCmd `cmd:"" aliases:"monitors" set:"kind=monitor" help:"Check nodes and services at an interval."`
+	Profile profilesCmd `cmd:"" aliases:"profiles" set:"kind=profile" help:"Say where devices keep their CPU, memory, sensors and inventory."`
+	SNMP    snmpCmd     `cmd:"" name:"snmp" help:"Read a node's SNMP variables."`
 	alertingCmds
 	ruleCmds
 	guestCmds

@@ -19,7 +19,7 @@ import (
 )
 
 type monitorTemplateCmd struct {
-	Template string            `arg:"" help:"linux-host, windows-host, snmp-switch or web-site."`
+	Template string            `arg:"" help:"linux-host, windows-host, snmp-switch, snmp-health or web-site."`
 	On       futago.FacilityID `help:"The node or scope. Default: the scope named after the template."`
 }
 
@@ -33,7 +33,7 @@ func (c *monitorTemplateCmd) Run(e *env) error {
 }
 
 type monitorAddCmd struct {
-	Template string   `arg:"" help:"linux-host, windows-host, snmp-switch or web-site."`
+	Template string   `arg:"" help:"linux-host, windows-host, snmp-switch, snmp-health or web-site."`
 	Names    []string `arg:"" name:"name" help:"Nodes or enrolled agents. A node is created for an agent that has none."`
 	URL      string   `help:"For web-site: the page to check. The node is created if necessary."`
 }

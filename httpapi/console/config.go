@@ -53,7 +53,7 @@ func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller)
 	}
 	if b.editable = b.Kinds[i]; plural == monitoring.Monitors.Plural {
 		all := map[string][]monitoring.Monitor{}
-		for _, name := range []string{"linux-host", "windows-host", "snmp-switch", "web-site"} {
+		for _, name := range []string{"linux-host", "windows-host", "snmp-switch", "snmp-health", "web-site"} {
 			var err error
 			if all[name], err = templates.Monitors(name, futago.ScopeAll); err != nil {
 				return err

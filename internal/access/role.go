@@ -34,7 +34,7 @@ var ceilings = map[string]struct{ unlimited, limited Level }{
 	"jobs": {Write, Write}, "triggers": {Write, Write},
 	"nodes": {Write, Read}, "agents": {Write, Read}, "monitors": {Write, Read}, "calendars": {Write, Read}, "job-queues": {Write, Read},
 	"groups": {Operate, ""}, "settings": {Write, ""}, "channels": {Write, ""}, "routes": {Write, ""},
-	"silences": {Write, ""}, "dependencies": {Write, ""}, "rules": {Write, ""}, "mibs": {Write, ""},
+	"silences": {Write, ""}, "dependencies": {Write, ""}, "rules": {Write, ""}, "mibs": {Write, ""}, "profiles": {Write, ""},
 }
 
 // MaxCutOff is how long a manager that knows no leader still grants admin rights over the

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
@@ -50,4 +51,5 @@ func TestExamples(t *testing.T) {
 	examples(t, alert.Dependencies)
 	examples(t, kinds.Guests)
 	examples(t, retention.BackupSchedules)
+	examples(t, device.Profiles)
 }

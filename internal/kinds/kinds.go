@@ -7,6 +7,7 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/destination"
+	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
@@ -38,6 +39,7 @@ var All = []resource.Kind{
 	alert.Silences,
 	alert.Dependencies,
 	mib.Modules,
+	device.Profiles,
 	eventrule.Rules,
 	Guests,
 	destination.Destinations,

@@ -140,7 +140,7 @@ func (p *Policy) optional(metric string, all Thresholds) bool {
 	case metric == "certificate_days": // one monitor may cover http:// and https:// sites
 		return p.HTTP != nil && len(all) > 1
 	case p.SNMP != nil:
-		return p.SNMP.Table == "interfaces"
+		return p.SNMP.Table == "interfaces" || p.SNMP.Table == "sensors"
 	}
 	return slices.Contains([]string{"swap_percent", "inodes_percent", "load_per_cpu", "iowait_percent", "steal_percent"}, metric)
 }

@@ -205,13 +205,17 @@ type SNMP struct {
 	Walk    string  `json:"walk,omitempty" vars:"text" doc:"The OID of a table column."`
 	Labels  string  `json:"labels,omitempty" doc:"The column that names the rows of a walk."`
 	Expect  Pattern `json:"expect,omitempty" doc:"Must match each value of a get or walk."`
-	Table   string  `json:"table,omitempty" doc:"cpu, storage, interfaces or processes."`
+	Table   string  `json:"table,omitempty" doc:"system, cpu, memory, sensors, storage, interfaces or processes."`
 	Process Pattern `json:"process,omitempty" doc:"Counts the processes whose name and arguments match."`
 }
+
+// SensorMetrics are the values that a device's sensor may have.
+const SensorMetrics = "celsius rpm volts amperes watts hertz dbm humidity_percent load_percent charge_percent level_percent runtime_minutes"
 
 var (
 	snmpMetrics = map[string]string{
 		"": "value", "cpu": "used_percent", "storage": "used_percent free_bytes", "interfaces": "up used_percent " + trafficMetrics, "processes": "count",
+		"memory": "used_percent", "sensors": SensorMetrics, "system": "uptime_seconds",
 	}
 	numericOID = regexp.MustCompile(`^(\.?[0-2](\.([0-9]{1,10}|\{\{[^{}]+\}\}))+)?$`)
 	namedOID   = regexp.MustCompile(`^([A-Za-z][\w-]*::)?[A-Za-z][\w-]*(\.([0-9]{1,10}|\{\{[^{}]+\}\}))*$`)
@@ -222,9 +226,14 @@ func (s SNMP) Named() bool {
 	return slices.ContainsFunc([]string{s.Get, s.Walk, s.Labels}, namedOID.MatchString)
 }
 
-// MinVersion keeps names from a leader that would send them as OIDs.
+// Profiled reports whether device profiles serve the check.
+func (s SNMP) Profiled() bool {
+	return slices.Contains([]string{"system", "cpu", "memory", "sensors"}, s.Table)
+}
+
+// MinVersion keeps names from a leader that would send them as OIDs, and tables from one that lacks them.
 func (s SNMP) MinVersion() clusterversion.Version {
-	if s.Named() {
+	if s.Named() || s.Profiled() && s.Table != "cpu" {
 		return clusterversion.V3
 	}
 	return clusterversion.V1
@@ -236,7 +245,7 @@ func (s SNMP) validate() error {
 	}
 	first := cmp.Or(s.Get, s.Walk, s.Table)
 	return cmp.Or(require(first != "" && first == s.Get+s.Walk+s.Table, "get, walk or table: exactly one is required"),
-		oid("get", s.Get), oid("walk", s.Walk), oid("labels", s.Labels), oneOf("table", s.Table, "cpu", "storage", "interfaces", "processes"),
+		oid("get", s.Get), oid("walk", s.Walk), oid("labels", s.Labels), oneOf("table", s.Table, "system", "cpu", "memory", "sensors", "storage", "interfaces", "processes"),
 		require(s.Labels == "" || s.Walk != "", "labels: needs walk"), require(s.Expect == "" || s.Table == "", "expect: needs get or walk"),
 		require(s.Process == "" || s.Table == "processes", "process: needs table: processes"), s.Expect.validate("expect"), s.Process.validate("process"))
 }

@@ -57,24 +57,37 @@ func (p Probe) Read(ctx context.Context) (Reading, error) {
 // ReadText is Read for this module's monitors. Decode returns the text of an octet string,
 // or false if it is binary.
 func (p Probe) ReadText(ctx context.Context, _ private.Key, decode func(oid string, b []byte) (string, bool)) (Reading, error) {
-	c, r := &session{GoSNMP: p.client(ctx), decode: decode}, Reading{}
+	r := Reading{}
+	err := p.run(ctx, decode, func(c *session) (err error) {
+		for i := 0; err == nil && i < len(p.Get); i++ {
+			r[p.Get[i]], err = c.get(p.Get[i])
+		}
+		for i := 0; err == nil && i < len(p.Walk); i++ {
+			r[p.Walk[i]], err = c.walk("." + strings.TrimPrefix(p.Walk[i], ".") + ".")
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+// run makes the requests of one check.
+func (p Probe) run(ctx context.Context, decode func(oid string, b []byte) (string, bool), requests func(*session) error) error {
+	c := &session{GoSNMP: p.client(ctx), decode: decode}
 	err := c.Connect()
 	if err == nil {
 		conn := c.Conn
 		defer conn.Close()
 		defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+		err = requests(c)
 	}
-	for i := 0; err == nil && i < len(p.Get); i++ {
-		r[p.Get[i]], err = c.get(p.Get[i])
+	if err == nil || futago.CodeOf(err) == futago.CodeInvalid { // the caller's own refusal
+		return err
 	}
-	for i := 0; err == nil && i < len(p.Walk); i++ {
-		r[p.Walk[i]], err = c.walk("." + strings.TrimPrefix(p.Walk[i], ".") + ".")
-	}
-	if err != nil {
-		return nil, futago.Errorf(futago.CodeUnavailable, "SNMP request to %s failed", netip.AddrPortFrom(p.Address, c.Port)).
-			Wrap(cmp.Or(ctx.Err(), network.Cause(err))).WithAction("check the agent and the node's SNMP settings")
-	}
-	return r, nil
+	return futago.Errorf(futago.CodeUnavailable, "SNMP request to %s failed", netip.AddrPortFrom(p.Address, c.Port)).
+		Wrap(cmp.Or(ctx.Err(), network.Cause(err))).WithAction("check the agent and the node's SNMP settings")
 }
 
 var (
@@ -153,14 +166,18 @@ func (c *session) get(oid string) (map[string]Variable, error) {
 	return map[string]Variable{"": c.convert(list[0])}, nil
 }
 
+// bulkSize is how many variables to ask for at first.
+func (c *session) bulkSize() uint32 {
+	if c.Version == gosnmp.Version1 || c.bulkFailed && !c.bulkWorked {
+		return 1
+	}
+	return 25
+}
+
 // walk differs from the library's in that an error status is not the end of the table:
 // missing rows would resolve their alerts.
 func (c *session) walk(prefix string) (map[string]Variable, error) {
-	count := uint32(25)
-	if c.Version == gosnmp.Version1 || c.bulkFailed && !c.bulkWorked {
-		count = 1
-	}
-	rows := map[string]Variable{}
+	count, rows := c.bulkSize(), map[string]Variable{}
 	for last := strings.TrimSuffix(prefix, "."); len(rows) <= maxRows; {
 		list, worked, err := c.next(last, count)
 		if count = worked; len(list) == 0 {

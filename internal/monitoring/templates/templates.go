@@ -17,7 +17,7 @@ var files embed.FS
 func Monitors(name string, on futago.FacilityID) ([]monitoring.Monitor, error) {
 	doc, err := files.ReadFile(name + ".yaml")
 	if err != nil {
-		return nil, futago.Errorf(futago.CodeInvalid, "template %q does not exist", name).WithAction("use linux-host, windows-host, snmp-switch or web-site")
+		return nil, futago.Errorf(futago.CodeInvalid, "template %q does not exist", name).WithAction("use linux-host, windows-host, snmp-switch, snmp-health or web-site")
 	}
 	list, err := yamljson.Read[monitoring.Monitor](doc)
 	for i := range list {
@@ -27,7 +27,7 @@ func Monitors(name string, on futago.FacilityID) ([]monitoring.Monitor, error) {
 }
 
 // hostAlerts name, for each template of a host, the alert that says that the host is down.
-var hostAlerts = map[string]string{"linux-host": monitoring.AgentConnection, "windows-host": "windows-connection", "snmp-switch": "switch-ping"}
+var hostAlerts = map[string]string{"linux-host": monitoring.AgentConnection, "windows-host": "windows-connection", "snmp-switch": "switch-ping", "snmp-health": "device-system"}
 
 // Dependencies returns the dependency, if any, by which a host that is down withholds its other alerts.
 func Dependencies(name string, on futago.FacilityID) []alert.Dependency {

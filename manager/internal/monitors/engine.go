@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/record"
@@ -49,6 +50,7 @@ type Engine struct {
 	term        context.Context
 	views       views
 	names       *task.View[*mib.Table]
+	profiles    *task.View[*device.Set]
 	config      atomic.Pointer[config]
 	wake        chan struct{}
 	queries     chan struct{} // one element for each PromQL check in progress
@@ -70,8 +72,9 @@ type Engine struct {
 
 // New creates the engine of a leadership term.
 func New(term context.Context, env task.Env, o Options) *Engine {
+	names := watchNames()
 	return &Engine{
-		env: env, o: o, term: term, views: newViews(o.Keys), names: watchNames(),
+		env: env, o: o, term: term, views: newViews(o.Keys), names: names, profiles: watchProfiles(names),
 		wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), slowQueries: make(chan struct{}, 1), committing: task.NewMutex(),
 	}
 }

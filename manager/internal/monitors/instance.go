@@ -133,6 +133,9 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 	if check.EventLog != nil {
 		return e.eventLogChecker(in)
 	}
+	if check.SNMP != nil && check.SNMP.Profiled() && e.o.Checker == nil {
+		return e.deviceChecker(check.SNMP.Table, in.host)
+	}
 	if check.SNMP != nil && check.SNMP.Named() {
 		return e.namedSNMPChecker(*check.SNMP, in.host)
 	}

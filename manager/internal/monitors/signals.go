@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task"
@@ -24,7 +25,7 @@ const (
 	// An alert's message is refreshed at most every minRefresh, and all together once per refreshPace.
 	minRefresh  = 5 * time.Second
 	refreshPace = 20 * time.Millisecond
-	// usedPorts is the stored class of the SNMP interfaces and Windows services that have been up, by target.
+	// usedPorts is the stored class of the SNMP interfaces, sensors and Windows services that have been up, by target.
 	usedPorts = "monitor ports"
 	// receipts has one document: the ID of the last committed input.
 	receipts    record.Class[string] = "monitor receipt"
@@ -71,7 +72,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		e.notify()
 	}
 	e.refresh(in)
-	if s, w := in.policy.SNMP, in.policy.WindowsService; s != nil && s.Table == "interfaces" || w != nil && w.Name == "" {
+	if s, w := in.policy.SNMP, in.policy.WindowsService; s != nil && (s.Table == "interfaces" || s.Table == device.Sensors) || w != nil && w.Name == "" {
 		e.storePorts(in, in.state.Used())
 	}
 	return len(changes) > 0

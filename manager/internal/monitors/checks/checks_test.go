@@ -1,6 +1,7 @@
 package checks
 
 import (
+	"context"
 	"encoding/binary"
 	"encoding/pem"
 	"fmt"
@@ -16,6 +17,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/compiled"
+	"github.com/futago/futago/internal/device"
+	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 	"github.com/futago/futago/probes/snmp"
 )
@@ -33,7 +36,11 @@ func expectOn(t *testing.T, n *futago.Node, want, format string, args ...any) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	monitoringtest.Expect(t, m, New(&c, n, monitoringtest.Keys{}).RunOnce(t.Context(), m.TimeLimit()), want)
+	check := New(&c, n, monitoringtest.Keys{})
+	if c.SNMP != nil && c.SNMP.Profiled() {
+		check = Device(c.SNMP.Table, n, monitoringtest.Keys{}, func(context.Context) (*device.Set, error) { return device.NewSet(nil, mib.NewTable(nil).Resolve) })
+	}
+	monitoringtest.Expect(t, m, check.RunOnce(t.Context(), m.TimeLimit()), want)
 }
 
 func expect(t *testing.T, want, format string, args ...any) {

@@ -6,8 +6,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 	"github.com/futago/futago/internal/tier"
 )
@@ -36,7 +38,7 @@ func TestSnmpd(t *testing.T) {
 	t.Parallel()
 	// snmpd needs a minute to measure the processors, so their load is overridden.
 	config := "rocommunity secret 127.0.0.1\nsysLocation rack 7\ncreateUser mon SHA-256 authpass1 AES privpass1\nrouser mon priv\n" +
-		fmt.Sprintf("override .%s.1 integer 20\noverride .%[1]s.2 integer 50\n", hrProcessorLoad)
+		fmt.Sprintf("override .%s.1 integer 20\noverride .%[1]s.2 integer 50\n", "1.3.6.1.2.1.25.3.3.1.2")
 	if err := os.WriteFile(filepath.Join(p.Dir, "config"), []byte(config), 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -57,12 +59,18 @@ func TestSnmpd(t *testing.T) {
 			"get: 1.3.6.1.2.1.1.99.0":                         `^unknown .*no value`,
 			"walk: " + ifAdminStatus + ", labels: " + ifDescr: `(?m)^lo ok value=1$`,
 			"table: cpu":                         `^ok used_percent=35$`,
+			"table: memory":                      `^Memory ok used_percent=\d`,
+			"table: system":                      `uptime_seconds=\d`,
 			"table: storage":                     `Physical memory ok used_percent=\S+ free_bytes=\d`,
 			"table: interfaces":                  `(?m)^lo ok up=1 in_bps=\S+ out_bps=`,
 			"table: processes, process: ^absent": `^critical count=0`,
 			fmt.Sprintf("table: processes, process: '^snmpd .*:%d'", p.Port): `^ok count=1$`,
 		} {
 			expectOn(t, n, want, "snmp: {%s}", fields)
+		}
+		page, err := Walk(t.Context(), device.WalkRequest{OID: "1.3.6.1.2.1.1", After: "1.3.6.1.2.1.1.4.0", Limit: 2}, n, monitoringtest.Keys{}, time.Minute)
+		if err != nil || len(page.Variables) != 2 || page.Variables[1].Value != "rack 7" || page.Next != "1.3.6.1.2.1.1.6.0" {
+			t.Errorf("version %s: %v, %v", version, page, err)
 		}
 	}
 	n.SNMP.User.AuthPass = "wrongpass"

@@ -3,7 +3,6 @@ package checks
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"math"
 	"net/netip"
@@ -47,14 +46,12 @@ const (
 	hrStorageUnits    = "1.3.6.1.2.1.25.2.3.1.4"
 	hrStorageSize     = "1.3.6.1.2.1.25.2.3.1.5"
 	hrStorageUsed     = "1.3.6.1.2.1.25.2.3.1.6"
-	hrProcessorLoad   = "1.3.6.1.2.1.25.3.3.1.2"
 	hrSWRunName       = "1.3.6.1.2.1.25.4.2.1.2"
 	hrSWRunParameters = "1.3.6.1.2.1.25.4.2.1.5"
 )
 
 // snmpTables lists the columns to walk. The first one defines the rows.
 var snmpTables = map[string][]string{
-	"cpu":       {hrProcessorLoad},
 	"storage":   {hrStorageDescr, hrStorageType, hrStorageUnits, hrStorageSize, hrStorageUsed},
 	"processes": {hrSWRunName, hrSWRunParameters},
 	"interfaces": {
@@ -72,14 +69,11 @@ type snmpCheck struct {
 }
 
 func newSNMP(c *monitoring.SNMP, n *futago.Node, keys resource.Keys) monitoring.Checker {
-	opened, err := futago.Node{SNMP: cmp.Or(n.SNMP, &futago.SNMPAccess{})}.WithSecrets(func(_ string, s futago.Secret) (futago.Secret, error) {
-		plain, err := keys.Open(s)
-		return futago.Secret(plain), err
-	})
+	access, err := snmpAccess(n, keys)
 	if err != nil {
-		return monitoring.Constant(fmt.Errorf("the node's SNMP secrets cannot be opened: %w", err))
+		return monitoring.Constant(err)
 	}
-	p := snmp.Probe{Access: *opened.SNMP, Get: strings.Fields(sysUpTime + " " + c.Get), Walk: append(strings.Fields(c.Walk+" "+c.Labels), snmpTables[c.Table]...)}
+	p := snmp.Probe{Access: access, Get: strings.Fields(sysUpTime + " " + c.Get), Walk: append(strings.Fields(c.Walk+" "+c.Labels), snmpTables[c.Table]...)}
 	s := &snmpCheck{SNMP: c, pattern: cmp.Or(c.Expect, c.Process).Regexp()}
 	decode := snmpText(c.Labels, charset.OfNode(n.Variables))
 	return at(monitoring.Endpoint{}, n, 0, func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
@@ -141,14 +135,12 @@ func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snm
 	if s.Table != "" {
 		column = snmpTables[s.Table][0]
 	}
-	indexes, sum := slices.Sorted(maps.Keys(reading[column])), 0.0
+	indexes, processes := slices.Sorted(maps.Keys(reading[column])), 0
 	for _, index := range indexes {
 		switch row := (snmpRow{reading, index}); s.Table {
-		case "cpu":
-			sum += row.number(column)
 		case "processes":
 			if s.pattern == nil || search.Match(s.pattern, strings.TrimSpace(row.text(column)+" "+row.text(hrSWRunParameters))) {
-				sum++
+				processes++
 			}
 		case "storage":
 			r = appendStorage(r, row)
@@ -161,12 +153,10 @@ func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snm
 	switch {
 	case len(indexes) == 0 && s.Walk != "":
 		return r.OrUnknown("the SNMP agent has no value for " + column)
-	case len(indexes) == 0, math.IsNaN(sum):
+	case len(indexes) == 0:
 		return monitoring.Unknown("the SNMP agent has no value for " + column)
-	case s.Table == "cpu":
-		return monitoring.Result{monitoring.Item{}.With("used_percent", sum/float64(len(indexes)))}
 	case s.Table == "processes":
-		return monitoring.ProcessCount(int(sum))
+		return monitoring.ProcessCount(processes)
 	}
 	return r
 }

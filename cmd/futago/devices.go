@@ -1,0 +1,160 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/device"
+	"github.com/futago/futago/internal/device/snmpagent"
+	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/yamljson"
+)
+
+type profilesCmd struct {
+	kindCmd[device.Profile]
+	Shipped profileShippedCmd `cmd:"" help:"List the profiles that come with Futago, or print one."`
+	Test    profileTestCmd    `cmd:"" help:"Show what the profiles read from a node, or only those in a file, without storing anything."`
+}
+
+type profileShippedCmd struct {
+	Name string `arg:"" optional:"" help:"Print this one as YAML, to change it and set it in its place."`
+}
+
+// Run lists or prints.
+func (c *profileShippedCmd) Run(e *env) error {
+	all := device.Shipped()
+	if c.Name == "" {
+		return e.print(all, func(t *tabwriter.Writer) {
+			row(t, "PROFILE", "TABLES", "DESCRIPTION")
+			for _, p := range all {
+				row(t, p.Name, strings.Join(p.Covers(), ", "), p.Description)
+			}
+		})
+	}
+	i := slices.IndexFunc(all, func(p *device.Profile) bool { return p.Name == c.Name })
+	if i < 0 {
+		return futago.Errorf(futago.CodeNotFound, "no shipped profile is named %q", c.Name).WithAction("see futago profile shipped")
+	}
+	return e.print(all[i], func(t *tabwriter.Writer) {
+		_ = yamljson.Write(t, all[i:i+1]) // Flush reports write errors
+	})
+}
+
+type profileTestCmd struct {
+	Node futago.FacilityID `arg:"" help:"The device."`
+	File string            `arg:"" optional:"" help:"YAML or JSON, with --- between documents. - is standard input."`
+}
+
+// profileReading is what one table gives.
+type profileReading struct {
+	Table    string               `json:"table"`
+	Profiles []string             `json:"profiles"`
+	Items    []monitoring.Verdict `json:"items"`
+}
+
+// Run reads each table once. The profiles run here, and the manager relays their requests.
+func (c *profileTestCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *[]profileReading) error {
+		set, tables, err := c.profiles(e, cl)
+		if err != nil {
+			return err
+		}
+		for _, table := range tables {
+			reader := device.Reader{Table: table}
+			result, err := reader.Read(e.ctx, set, remoteAgent(e, cl, c.Node), time.Now())
+			if err != nil {
+				return err
+			}
+			policy := monitoring.NewPolicy(&monitoring.Monitor{Check: monitoring.Check{SNMP: &monitoring.SNMP{Table: table}}})
+			*out = append(*out, profileReading{table, reader.Profiles(), policy.Judge(result.Bounded())})
+		}
+		return nil
+	}, func(t *tabwriter.Writer, readings []profileReading) {
+		row(t, "TABLE", "PROFILES", "KEY", "VERDICT", "RESULT")
+		for _, r := range readings {
+			for _, v := range r.Items {
+				row(t, r.Table, dash(strings.Join(r.Profiles, ",")), printable(dash(v.Key)), v.Priority, printable(strings.TrimSpace(v.Measurements()+"  "+v.Message)))
+			}
+		}
+	})
+}
+
+// profiles returns the set to test, and the tables that it covers.
+func (c *profileTestCmd) profiles(e *env, cl *client.Client) (set *device.Set, tables []string, err error) {
+	var modules []mib.Module
+	var list []device.Profile
+	if err := cl.Get(e.ctx, mib.Modules.Path(), nil, &modules); err != nil {
+		return nil, nil, err
+	}
+	resolve := mib.NewTable(modules).Resolve
+	if c.File == "" {
+		if err := cl.Get(e.ctx, device.Profiles.Path(), nil, &list); err != nil {
+			return nil, nil, err
+		}
+		set, err = device.NewSet(list, resolve)
+		return set, device.Tables, err
+	}
+	file, err := readFile(c.File)
+	if err != nil {
+		return nil, nil, err
+	}
+	if list, err = yamljson.Read[device.Profile](file); err == nil {
+		set, err = device.Only(list, resolve)
+	}
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", c.File, err)
+	}
+	tables = slices.DeleteFunc(slices.Clone(device.Tables), func(table string) bool {
+		return !slices.ContainsFunc(list, func(p device.Profile) bool { return slices.Contains(p.Covers(), table) })
+	})
+	if len(tables) == 0 {
+		return nil, nil, futago.Errorf(futago.CodeInvalid, "there is no profile in %s", c.File).WithAction("see futago profile set --help")
+	}
+	return set, tables, nil
+}
+
+func remoteAgent(e *env, cl *client.Client, node futago.FacilityID) device.Remote {
+	return func(q device.WalkRequest) (page device.WalkPage, err error) {
+		q.Node = node
+		err = cl.Do(e.ctx, http.MethodPost, device.WalkPath, newKey(), q, &page)
+		return page, err
+	}
+}
+
+type snmpCmd struct {
+	Walk snmpWalkCmd `cmd:"" help:"Print a node's SNMP variables, read by the leader with the node's settings."`
+}
+
+type snmpWalkCmd struct {
+	Node futago.FacilityID `arg:"" help:"The device."`
+	OID  string            `arg:"" name:"oid" optional:"" help:"Only this subtree or variable, numeric or with a name from a MIB."`
+}
+
+// Run prints what was read before any error.
+func (c *snmpWalkCmd) Run(e *env) error {
+	var failure error
+	err := call(e, func(cl *client.Client, out *[]snmpagent.Variable) error {
+		failure = remoteAgent(e, cl, c.Node).Each(c.OID, func(v snmpagent.Variable) { *out = append(*out, v) })
+		if len(*out) > 0 {
+			return nil
+		} else if failure != nil {
+			return failure
+		}
+		return futago.Errorf(futago.CodeNotFound, "the SNMP agent of %s has no variables there", c.Node)
+	}, func(t *tabwriter.Writer, list []snmpagent.Variable) {
+		for _, v := range list {
+			row(t, v.OID+" = "+printable(v.Value))
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return failure
+}

@@ -1,0 +1,135 @@
+name: net-snmp
+description: Net-SNMP on Linux and BSD (UCD-SNMP-MIB, LM-SENSORS-MIB)
+fallback: true
+cpu:
+# Agents that do not compute these report three zeros.
+- under: 1.3.6.1.4.1.2021.11
+  columns: {user: 9.0, system: 10.0, idle: 11.0}
+  when: "first(user + system + idle, idle) > 0"
+  values: {used_percent: 100 - idle}
+memory:
+- key: Memory
+  under: 1.3.6.1.4.1.2021.4
+  columns: {total: 5.0, free: 6.0, buffers: 14.0, cached: 15.0, available: 27.0}
+  values: {used_percent: "100 - 100 * first(only(available, available > 0), free + first(buffers, 0) + first(cached, 0)) / total"}
+sensors:
+- key: "{name}"
+  under: 1.3.6.1.4.1.2021.13.16.2.1
+  columns: {name: 2, value: 3}
+  when: value > 0
+  values: {celsius: value / 1000}
+- key: "{name}"
+  under: 1.3.6.1.4.1.2021.13.16.3.1
+  columns: {name: 2, value: 3}
+  values: {rpm: value}
+---
+name: host-resources
+description: Processors of servers and many appliances (HOST-RESOURCES-MIB)
+fallback: true
+cpu:
+- columns: {busy: 1.3.6.1.2.1.25.3.3.1.2}
+  values: {used_percent: busy}
+---
+name: storage-table
+description: Memory of Windows and many appliances (HOST-RESOURCES-MIB)
+fallback: true
+memory:
+# Net-SNMP and Arista count buffers and cache as used, and list them in rows of their own.
+- key: "{name}"
+  under: 1.3.6.1.2.1.25.2.3.1
+  columns: {kind: 2, name: 3, size: 5, used: 6}
+  when: '(kind == ".1.3.6.1.2.1.25.2.1.2" || name == "Real Memory") && !match(name, `Buffers|Cache`) && !(index == 2 && name[1] == "Physical memory")'
+  values: {used_percent: '100 * first(only(used - used[6] - used[7], name[7] == "Cached memory" && used >= used[6] + used[7]), only(used - used[2] - used[3], name[3] == "RAM (Cache)"), used) / size'}
+---
+name: entity
+description: Inventory and sensors of modular devices (ENTITY-MIB, ENTITY-SENSOR-MIB, ENTITY-STATE-MIB)
+fallback: true
+system:
+- under: 1.3.6.1.2.1.47.1.1.1.1
+  columns: {class: 5, software: 10, serial: 11, model: 13}
+  when: class == 3
+  values: {model: model, serial: serial, firmware: software}
+- under: 1.3.6.1.2.1.47.1.1.1.1
+  columns: {software: 10.1, serial: 11.1, model: 13.1}
+  values: {model: model, serial: serial, firmware: software}
+sensors:
+- key: "{name}"
+  under: 1.3.6.1.2.1.99.1.1.1
+  columns: {kind: 1, scale: 2, precision: 3, value: 4, state: 5, name: 1.3.6.1.2.1.47.1.1.1.1.7}
+  when: state != 2 && (kind == 8 || kind == 9 || kind == 10)
+  values: {celsius: "only(value * pow(10, 3 * (scale - 9) - precision), kind == 8 && state != 3)", humidity_percent: "only(value * pow(10, 3 * (scale - 9) - precision), kind == 9 && state != 3)", rpm: "only(value * pow(10, 3 * (scale - 9) - precision), kind == 10 && state != 3)"}
+  state:
+    ok: {1: ok}
+    absent: {3: not operational}
+- key: "{name} state"
+  columns: {state: 1.3.6.1.2.1.131.1.1.1.3, class: 1.3.6.1.2.1.47.1.1.1.1.5, name: 1.3.6.1.2.1.47.1.1.1.1.7}
+  when: (class == 6 || class == 7) && state != 1
+  state:
+    ok: {3: enabled}
+    warning: {4: testing}
+    absent: {2: disabled}
+---
+name: ups
+description: Uninterruptible power supplies (UPS-MIB)
+fallback: true
+system:
+- under: 1.3.6.1.2.1.33.1.1
+  columns: {model: 2.0, firmware: 3.0}
+  values: {model: model, firmware: firmware}
+sensors:
+- key: Battery
+  under: 1.3.6.1.2.1.33.1.2
+  columns: {state: 1.0, minutes: 3.0, charge: 4.0, temperature: 7.0}
+  when: state != 1
+  values: {runtime_minutes: minutes, charge_percent: charge, celsius: temperature}
+  state:
+    ok: {2: normal}
+    critical: {3: low, 4: depleted}
+- key: Output source
+  under: 1.3.6.1.2.1.33.1.4
+  columns: {state: 1.0}
+  when: state != 1
+  state:
+    ok: {3: normal, 6: boosting, 7: reducing}
+    warning: {4: on bypass}
+    critical: {2: no output, 5: on battery}
+- key: "Output {index}"
+  under: 1.3.6.1.2.1.33.1.4.4.1
+  columns: {volts: 2, load: 5}
+  values: {volts: volts, load_percent: load}
+- key: "Input {index}"
+  under: 1.3.6.1.2.1.33.1.3.3.1
+  columns: {frequency: 2, volts: 3}
+  values: {volts: volts, hertz: frequency / 10}
+- key: Alarms
+  under: 1.3.6.1.2.1.33.1.6
+  columns: {alarms: 1.0}
+  state:
+    of: alarms > 0
+    ok: {0: none}
+    warning: {1: the UPS reports an alarm}
+---
+name: printer
+description: Printers and their supplies (Printer-MIB)
+fallback: true
+system:
+- columns: {serial: 1.3.6.1.2.1.43.5.1.1.17.1, model: 1.3.6.1.2.1.25.3.2.1.3.1}
+  when: serial
+  values: {model: model, serial: serial}
+sensors:
+# A negative level means that the printer cannot measure it.
+- key: "{name}"
+  under: 1.3.6.1.2.1.43.11.1.1
+  columns: {name: 6, capacity: 8, level: 9}
+  when: capacity > 0 && level >= 0
+  values: {level_percent: 100 * level / capacity}
+  state:
+    of: level == 0
+    ok: {0: available}
+    warning: {1: empty}
+- key: "Printer {index}"
+  columns: {state: 1.3.6.1.2.1.25.3.2.1.5, printer: 1.3.6.1.2.1.25.3.5.1.1}
+  when: printer && state != 1
+  state:
+    ok: {2: running, 3: "running, with a notice", 4: testing}
+    critical: {5: down}

@@ -1,0 +1,226 @@
+package device
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/futago/futago/internal/compiled"
+	"github.com/futago/futago/internal/device/snmpagent"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+const (
+	sysObjectID = "1.3.6.1.2.1.1.2.0"
+	// redetect is how long the sources that a device answered are the only ones read.
+	redetect = time.Hour
+	// maxEnterprises bounds the search for the private MIBs of a device.
+	maxEnterprises = 32
+	// maxVariables bounds the memory of one check.
+	maxVariables = 100_000
+)
+
+// Reader reads one table of one device. It remembers which sources the device answers, so
+// calls must not overlap.
+type Reader struct {
+	Table string
+
+	set      *Set
+	object   string
+	sources  []*source
+	detected time.Time
+	uptime   uptime
+}
+
+// Read returns an error if the device did not answer every request.
+func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now time.Time) (monitoring.Result, error) {
+	object, err := agent.Get(sysObjectID)
+	if err != nil {
+		return nil, err
+	}
+	object = strings.TrimPrefix(object, ".")
+	v := &visit{Agent: agent, set: set, table: r.Table, object: object, search: compiled.NewSearch(ctx), read: map[string]column{}}
+	detect, sources := set != r.set || object != r.object || len(r.sources) == 0 || now.Sub(r.detected) >= redetect, r.sources
+	if detect {
+		known := v.enterprises()
+		for _, s := range r.sources { // in case the search was cut short
+			known = append(known, s.enterprise())
+		}
+		sources = set.candidates(r.Table, object, known)
+	}
+	answered, err := v.readAll(ctx, sources)
+	if err != nil {
+		return nil, err
+	} else if v.search.Err() != nil {
+		return monitoring.Unknown("the patterns of a device profile took too long; simplify them"), nil
+	}
+	if detect {
+		r.set, r.object, r.sources, r.detected = set, object, answered, now
+	} else if len(answered) == 0 {
+		r.sources = nil
+	}
+	if r.Table == System {
+		return r.uptime.read(agent, now, v.inventory)
+	}
+	return v.result(), nil
+}
+
+// Profiles returns the names of the profiles that the device answered.
+func (r *Reader) Profiles() (names []string) {
+	for _, s := range r.sources {
+		names = append(names, s.profile)
+	}
+	return slices.Compact(names)
+}
+
+// visit is one check.
+type visit struct {
+	snmpagent.Agent
+	set    *Set
+	table  string
+	object string // sysObjectID
+	search *compiled.Search
+
+	read      map[string]column // by OID
+	variables int
+	items     monitoring.Result
+	inventory Inventory
+	unnamed   []monitoring.Item // sources with an OID name that no MIB defines
+}
+
+// enterprises lists the private MIBs of the device. Many devices have their maker's
+// sysObjectID and a supplier's MIB, or Net-SNMP's sysObjectID and their maker's MIB.
+func (v *visit) enterprises() []string {
+	found := []string{enterpriseOf(v.object)}
+	for after, last := enterprises, uint64(0); len(found) <= maxEnterprises; {
+		next, _ := v.After(after, 1) // an agent that fails here may still answer for its own MIB
+		oid := append(next, snmpagent.Variable{})[0].OID
+		number, err := strconv.ParseUint(enterpriseOf(oid), 10, 31)
+		if err != nil || number <= last {
+			break
+		}
+		found, after, last = append(found, enterpriseOf(oid)), fmt.Sprint(enterprises, ".", number+1), number
+	}
+	return found
+}
+
+// readAll returns the sources that gave something. Sensors only need rows, because one that is
+// left out now may have a value at the next check.
+func (v *visit) readAll(ctx context.Context, sources []*source) (answered []*source, _ error) {
+	for _, s := range sources {
+		if len(v.items) > 0 && v.table != Sensors || v.inventory.complete() {
+			break
+		}
+		rows, err := v.rows(s)
+		before, known := len(v.items), v.inventory
+		for i := 0; err == nil && i < len(rows); i++ {
+			v.take(s, rows[i])
+			err = ctx.Err()
+		}
+		if err != nil {
+			return nil, err
+		}
+		if len(v.items) > before || v.inventory != known || v.table == Sensors && len(rows) > 0 {
+			answered = append(answered, s)
+		}
+	}
+	return answered, nil
+}
+
+func (v *visit) take(s *source, r row) {
+	switch {
+	case s.when != nil && !s.when(r).holds():
+	case v.table == System:
+		v.inventory.fill(s, r)
+	default:
+		if item, ok := s.item(v.table, r); ok {
+			v.items = append(v.items, item)
+		}
+	}
+}
+
+// rows reads a source's columns, and returns its rows in the order of their indexes.
+func (v *visit) rows(s *source) (rows []row, err error) {
+	columns, indexes := map[string]column{}, map[string]bool{}
+	for _, name := range s.rows {
+		if columns[name], err = v.column(s, name); err != nil {
+			return nil, err
+		}
+		for index := range columns[name] {
+			indexes[index] = true
+		}
+	}
+	if len(indexes) == 0 {
+		return nil, nil
+	} else if len(indexes) > 1 {
+		delete(indexes, "") // a single variable only accompanies the rows
+	}
+	for name := range s.columns {
+		if columns[name], err = v.column(s, name); err != nil {
+			return nil, err
+		}
+	}
+	for _, index := range slices.SortedFunc(maps.Keys(indexes), CompareOIDs) {
+		rows = append(rows, row{columns, index, v.search})
+	}
+	return rows, nil
+}
+
+// column reads an OID once for each check. As snmpwalk does, it takes one with nothing below
+// it for a single variable.
+func (v *visit) column(s *source, name string) (c column, err error) {
+	oid := s.columns[name]
+	if c, read := v.read[oid]; read {
+		return c, nil
+	}
+	numeric, err := v.set.resolve(strings.NewReplacer(product, v.object, family, v.object[:max(0, strings.LastIndexByte(v.object, '.'))]).Replace(oid))
+	if err == nil && !arcs.MatchString(numeric) { // the device has no sysObjectID
+		return nil, nil
+	}
+	if err != nil {
+		v.unnamed = append(v.unnamed, monitoring.Item{Key: "profile " + s.profile, Outcome: monitoring.NoData, Message: err.Error()})
+		v.read[oid] = nil
+		return nil, nil
+	}
+	if !strings.HasSuffix(numeric, ".0") {
+		c, err = v.Walk(numeric)
+	}
+	if len(c) == 0 && err == nil {
+		var text string
+		if text, err = v.Get(numeric); text != "" {
+			c = column{"": text}
+		}
+	}
+	if v.read[oid], v.variables = c, v.variables+len(c); err == nil && v.variables > maxVariables {
+		err = invalidf("the profiles read more than %d variables from this device", maxVariables)
+	}
+	return c, err
+}
+
+func (v *visit) result() monitoring.Result {
+	switch {
+	case len(v.items) == 0 && len(v.unnamed) > 0:
+		return monitoring.Unknown(v.unnamed[0].Key + ": " + v.unnamed[0].Message)
+	case len(v.items) == 0:
+		return v.items.OrUnknown(fmt.Sprintf("no device profile finds %s values on this device (sysObjectID %s); see futago profile", v.table, cmp.Or(v.object, "missing")))
+	case v.table == CPU:
+		sum := 0.0
+		for _, item := range v.items {
+			sum += item.Values[0].Value
+		}
+		return monitoring.Result{monitoring.Item{}.With("used_percent", sum/float64(len(v.items)))}
+	}
+	return append(v.items, slices.CompactFunc(v.unnamed, func(a, b monitoring.Item) bool { return a.Key == b.Key })...)
+}
+
+// CompareOIDs orders numeric OIDs as an agent does.
+func CompareOIDs(a, b string) int {
+	return slices.CompareFunc(strings.Split(a, "."), strings.Split(b, "."), func(x, y string) int {
+		return cmp.Or(len(x)-len(y), strings.Compare(x, y))
+	})
+}
