@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/finding"
 	"github.com/futago/futago/manager/forecast"
 )
 
@@ -74,7 +75,7 @@ func (j *judgement) members() (managers int, behind bool) {
 		case ms.Reachable:
 			j.find("%s does not take part: %s", name(ms.Member), detail(ms.Local))
 		case ms.Address == "":
-			j.find("manager %s has not joined yet: issue a token (futago token join --member %[1]s) and run futago join on its host", ms.Member)
+			j.find("manager %s "+finding.NotJoined+": issue a token (futago token join --member %[1]s) and run futago join on its host", ms.Member)
 		case j.hostAnswers(ms.Member):
 			j.find("manager %s does not answer, but its host does: its controller restarts it, or reports there why it cannot (futago status) (%s)", ms.Member, ms.Problem)
 		default:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/finding"
 )
 
 // survives says what each redundancy word means.
@@ -17,6 +18,11 @@ var survives = map[futago.Redundancy]string{
 	futago.RedundancySurvivesOne: "only the manager that is catching up may fail",
 	futago.RedundancyNoSpare:     "the service is running, and the next failure stops it",
 	futago.RedundancyStoppedSafe: "writes are suspended until a member returns; traps are spooled",
+}
+
+// awaitsJoin reports whether a manager has yet to join, which recover cannot repair.
+func awaitsJoin(findings []string) bool {
+	return slices.ContainsFunc(findings, func(f string) bool { return strings.Contains(f, finding.NotJoined) })
 }
 
 // showStatus writes the screen that an operator looks at first: how redundant the
@@ -30,7 +36,7 @@ func showStatus(t *tabwriter.Writer, s futago.ClusterStatus) {
 	for _, f := range s.Findings {
 		fmt.Fprintf(t, "  ! %s\n", printable(f))
 	}
-	if s.Redundancy != futago.RedundancyFull && !announced(&s) {
+	if s.Redundancy != futago.RedundancyFull && !announced(&s) && !awaitsJoin(s.Findings) {
 		fmt.Fprintln(t, "  To repair it, run futago recover on the host with the fault.")
 	}
 	for _, a := range s.Advice {

@@ -28,35 +28,22 @@ const sealedPattern = `\{\{` + futago.SealedPrefix + `[A-Za-z0-9+/]+\}\}`
 var (
 	sealed     = regexp.MustCompile(sealedPattern)
 	userinfo   = regexp.MustCompile(`(\w+)://((?:` + sealedPattern + `|[^/?#\s])+)@`)
-	queryPair  = regexp.MustCompile(`[?&]([^=&?#\s]+)=([^&#\s]+)`)
-	formPair   = regexp.MustCompile(`(?:^|&)([\w.%\[\]-]+)=([^&\s]+)`)
-	jsonPair   = regexp.MustCompile(`"([\w.-]+)"\s*:\s*"((?:[^"\\]|\\.)+)"`)
+	queryPair  = regexp.MustCompile(`[?&#]([^=&?#\s]+)=([^&#\s]+)`)
+	formPair   = regexp.MustCompile(`(?:^|&)([\w.%\[\]$:+-]+)=([^&\s]+)`)
+	jsonPair   = regexp.MustCompile(`"([\w.\[\]$:@ -]+)"\s*:\s*"((?:[^"\\]|\\.)+)"`)
 	optionPair = regexp.MustCompile(`(?:^|,)(\w+)=([^,]+)`)
 	// settingPair is for connection strings, such as those of PostgreSQL and ODBC.
 	settingPair = regexp.MustCompile(`(?i)(?:^|[;\s])(password|pwd)=('[^']+'|[^;\s]+)`)
 	cookiePair  = regexp.MustCompile(`(?:^|;)\s*([^=;\s]+)=([^;]+)`)
-
-	// The ends of names, in lower case and without separators.
-	credentialName = regexp.MustCompile(`(password|passwd|passphrase|secret|token|authorization|cookie|` +
-		`(api|access|secret|private|auth|app|application|routing|subscription|license|integration|service)key)\d?$`)
-	shortName = regexp.MustCompile(`(^|[_.-])(pass|pwd|pw|auth|sig|signature|session|sessionid|jwt|credentials?)$`)
-	envName   = regexp.MustCompile(`_(pass|pwd)$`)
-	separator = strings.NewReplacer("-", "", "_", "", ".", "", "]", "")
+	// xmlPair is an element with only text, as in a SOAP request.
+	xmlPair = regexp.MustCompile(`<([\w:.-]+)(?:\s[^<>]*)?>([^<]+)</`)
+	// partPair is a field of a multipart form.
+	partPair = regexp.MustCompile(`(?i)form-data; *name="([^"]+)"\r?\n(?:[^\r\n]+\r?\n)*\r?\n([^\r\n]+)`)
+	// mysqlLogin and oracleLogin are the forms user:password@tcp(host) and user/password@database.
+	mysqlLogin  = regexp.MustCompile(`^([\w.-]+):(.+)@(?:tcp|unix)\(`)
+	oracleLogin = regexp.MustCompile(`(?:^|^jdbc:oracle:\w+:)([\w$#]+)/(` + sealedPattern + `|[^\s@/]+)@\S`)
+	loginName   = regexp.MustCompile(`(?i)conn|dsn|login|userid|ora|db|database|jdbc`)
 )
-
-// Named reports whether a name, such as X-Api-Key or DB_PASSWORD, is that of a credential.
-func Named(name string) bool {
-	name = strings.ToLower(name)
-	return credentialName.MatchString(separator.Replace(name)) || envName.MatchString(name)
-}
-
-// inBody adds the names that are too common elsewhere.
-func inBody(name string) bool { return Named(name) || shortName.MatchString(strings.ToLower(name)) }
-
-func inRequest(name string) bool {
-	lower := strings.ToLower(name)
-	return inBody(name) || lower == "key" || strings.HasSuffix(lower, "-key") && lower != "idempotency-key"
-}
 
 // IsURL reports whether a JSON field holds URLs that Futago requests. It only prints console_url.
 func IsURL(field string) bool {
@@ -79,24 +66,57 @@ func In(field, key, text string) []Span {
 	case field == "headers" && inRequest(key) && literal(text):
 		return whole
 	case field == "headers" && strings.EqualFold(key, "Cookie"):
-		return pairs(cookiePair, text, func(string) bool { return true })
+		return pairs(cookiePair, text, anyName)
 	case field == "env" && Named(key) && literal(text) && len(text) >= MinLength:
 		return whole
-	case field == "headers", field == "env":
-		if strings.Contains(text, "://") {
-			return inURL(text)
-		} else if field == "env" {
-			return slices.DeleteFunc(pairs(settingPair, text, inBody), func(s Span) bool { return s.End-s.Start < MinLength })
-		}
-	case field == "body" && formPair.MatchString(text) && !jsonPair.MatchString(text):
-		return pairs(formPair, text, inBody)
+	case field == "headers" && strings.Contains(text, "://"):
+		return inURL(text)
+	case field == "env":
+		return inConnection(key, text)
 	case field == "body":
-		return pairs(jsonPair, text, inBody)
+		return inBodyText(text)
 	case field == "options":
 		return pairs(optionPair, text, func(name string) bool { return Named(name) || name == "pass" })
 	}
 	return nil
 }
+
+// inConnection finds the passwords in a URL or a database's connection string.
+func inConnection(name, text string) []Span {
+	list := slices.Concat(pairs(settingPair, text, inBody), pairs(mysqlLogin, text, anyName))
+	if loginName.MatchString(name) || strings.HasPrefix(text, "jdbc:") {
+		list = append(list, pairs(oracleLogin, text, anyName)...)
+	}
+	list = slices.DeleteFunc(list, func(s Span) bool { return s.End-s.Start < MinLength })
+	if strings.Contains(text, "://") {
+		list = append(inURL(text), list...)
+	}
+	return disjoint(list)
+}
+
+// inBodyText does not rely on a content type. A form's field can hold JSON or XML.
+func inBodyText(text string) []Span {
+	list := slices.Concat(pairs(jsonPair, text, inBody), pairs(xmlPair, text, inBody), pairs(partPair, text, inBody))
+	if start := strings.TrimSpace(text) + " "; !strings.Contains(`{[<`, start[:1]) { // there, a form's value would run past its quote or tag
+		list = append(list, pairs(formPair, text, inBody)...)
+	}
+	return disjoint(list)
+}
+
+// disjoint sorts spans, and joins those that overlap.
+func disjoint(list []Span) (joined []Span) {
+	slices.SortStableFunc(list, func(a, b Span) int { return a.Start - b.Start })
+	for _, s := range list {
+		if last := len(joined) - 1; last >= 0 && s.Start < joined[last].End {
+			joined[last].End = max(joined[last].End, s.End)
+		} else {
+			joined = append(joined, s)
+		}
+	}
+	return joined
+}
+
+func anyName(string) bool { return true }
 
 func literal(text string) bool { return !strings.Contains(text, "{{") || IsSealed(text) }
 

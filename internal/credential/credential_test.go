@@ -1,14 +1,21 @@
 package credential
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestConnectionStringsInEnv(t *testing.T) {
 	for text, want := range map[string]string{
-		"host=x password=s3cret-1 user=a":   "s3cret-1",
-		"host=x password='two words' a=b":   "'two words'",
-		"Server=x;Uid=a;Pwd=s3cret-2;Tls=1": "s3cret-2",
-		"host=x password={{PW}}":            "",
-		"-Xmx1g nopassword=visible":         "",
+		"host=x password=s3cret-1 user=a":                   "s3cret-1",
+		"host=x password='two words' a=b":                   "'two words'",
+		"Server=x;Uid=a;Pwd=s3cret-2;Tls=1":                 "s3cret-2",
+		"u:s3cret-3@tcp(h:3306)/db":                         "s3cret-3",
+		"scott/s3cret-4@orcl":                               "s3cret-4",
+		"jdbc:oracle:thin:scott/s3cret-5@//h:1521/x":        "s3cret-5",
+		"jdbc:sqlserver://h;user=a;password=s3cret-6;tls=1": "s3cret-6",
+		"host=x password={{PW}}":                            "",
+		"-Xmx1g nopassword=visible":                         "",
 	} {
 		got := ""
 		for _, s := range In("env", "DSN", text) {
@@ -16,6 +23,37 @@ func TestConnectionStringsInEnv(t *testing.T) {
 		}
 		if got != want {
 			t.Errorf("%s: got %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestNames(t *testing.T) {
+	for name := range strings.FieldsSeq(`DB_PASSWORD_PROD SSHPASS PGPASS PGPASSWORD DBPASS MYSQL_PWD SECRET_KEY_BASE REDISCLI_AUTH VAULT_SECRET_ID
+		password_confirmation user%5Bpassword%5D user[password] clientSecret X-Api-Key AWS_SECRET_ACCESS_KEY token2`) {
+		if !Named(name) {
+			t.Errorf("%s is not found", name)
+		}
+	}
+	for name := range strings.FieldsSeq(`PWD OLDPWD BYPASS PASSWORD_FILE token_type TOKEN_URL AWS_ACCESS_KEY_ID SSH_AUTH_SOCK TOKENIZER SECRETARY LANG`) {
+		if Named(name) {
+			t.Errorf("%s is taken for a credential", name)
+		}
+	}
+}
+
+func TestRequests(t *testing.T) {
+	for _, c := range [][2]string{
+		{"url", "http://h/?user%5Bname%5D=bob&user%5Bpassword%5D=S3CRET"},
+		{"url", "http://h/#access_token=S3CRET&x=1"},
+		{"body", "user%5Bname%5D=bob&user%5Bpassword%5D=S3CRET"},
+		{"body", "ctl00$Login$Password=S3CRET&ok=1"},
+		{"body", `data={"user":"bob","pass":"S3CRET"}`},
+		{"body", `{"user[password]":"S3CRET","next":"/?a=1&pass=x"}`},
+		{"body", `<s:Header><w:Username>bob</w:Username><w:Password Type="text">S3CRET</w:Password></s:Header>`},
+		{"body", "--b\r\nContent-Disposition: form-data; name=\"password\"\r\n\r\nS3CRET\r\n--b--"},
+	} {
+		if spans := In(c[0], "", c[1]); len(spans) != 1 || c[1][spans[0].Start:spans[0].End] != "S3CRET" {
+			t.Errorf("%s: %v", c[1], spans)
 		}
 	}
 }

@@ -5,6 +5,7 @@ package finding
 // The phrases.
 const (
 	NoAddress    = "its address is unknown"
+	NotJoined    = "has not joined yet"
 	OldCopy      = "runs on an old copy of its data directory"
 	TwoHistories = "the leader contradicts entry"
 	Unreachable  = "cannot be reached at its published address"
