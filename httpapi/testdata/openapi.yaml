@@ -1617,6 +1617,163 @@ components:
       required:
         - address
       type: object
+    DeviceLimits:
+      additionalProperties: false
+      properties:
+        critical:
+          type: string
+        low_critical:
+          type: string
+        low_warning:
+          type: string
+        warning:
+          type: string
+      type: object
+    DeviceProfile:
+      additionalProperties: false
+      properties:
+        cpu:
+          description: The first source with values counts; its rows are averaged.
+          items:
+            $ref: "#/components/schemas/DeviceSource"
+          type:
+            - array
+            - "null"
+        description:
+          type: string
+        disabled:
+          description: Turns off the shipped profile of this name.
+          type: boolean
+        fallback:
+          description: Is tried after the other profiles, as a standard MIB is after a vendor's.
+          type: boolean
+        memory:
+          description: The first source with values counts; each row is an item.
+          items:
+            $ref: "#/components/schemas/DeviceSource"
+          type:
+            - array
+            - "null"
+        name:
+          type: string
+        objects:
+          description: "Applies only to devices whose sysObjectID is at or below one of these. Default: any device that answers."
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        sensors:
+          description: Each row of each source is an item.
+          items:
+            $ref: "#/components/schemas/DeviceSource"
+          type:
+            - array
+            - "null"
+        system:
+          description: The first model, serial and firmware that are found count.
+          items:
+            $ref: "#/components/schemas/DeviceSource"
+          type:
+            - array
+            - "null"
+      required:
+        - name
+      type: object
+    DeviceSource:
+      additionalProperties: false
+      properties:
+        columns:
+          additionalProperties:
+            type: string
+          description: OIDs by the names that expressions use.
+          type: object
+        key:
+          description: Names a row. {column} and {index} stand for their values.
+          type: string
+        limits:
+          $ref: "#/components/schemas/DeviceLimits"
+          description: The device's own limits of the only value.
+        state:
+          $ref: "#/components/schemas/DeviceState"
+        under:
+          description: An OID that numeric columns continue, unless they start with 1.3.6.1. {product} is the device's sysObjectID, and {family} is that without its last number.
+          type: string
+        values:
+          additionalProperties:
+            type: string
+          description: Expressions by metric.
+          type: object
+        when:
+          description: A condition that selects rows.
+          type: string
+      required:
+        - columns
+      type: object
+    DeviceState:
+      additionalProperties: false
+      properties:
+        absent:
+          additionalProperties:
+            type: string
+          description: "An empty slot: a failure only if the part was there before."
+          type: object
+        critical:
+          additionalProperties:
+            type: string
+          type: object
+        of:
+          description: "An expression. Default: the column named state."
+          type: string
+        ok:
+          additionalProperties:
+            type: string
+          type: object
+        warning:
+          additionalProperties:
+            type: string
+          type: object
+      type: object
+    DeviceWalkPage:
+      properties:
+        next:
+          description: Set if there may be more.
+          type: string
+        variables:
+          items:
+            $ref: "#/components/schemas/SnmpagentVariable"
+          type:
+            - array
+            - "null"
+      required:
+        - variables
+      type: object
+    DeviceWalkRequest:
+      additionalProperties: false
+      properties:
+        after:
+          description: The next of the previous page.
+          maxLength: 1000
+          pattern: ^[0-9]+(\.[0-9]+)+$
+          type: string
+        limit:
+          description: "Default: 2000."
+          format: int64
+          maximum: 2000
+          minimum: 0
+          type: integer
+        node:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        oid:
+          description: "Numeric, or with a name from a MIB. Default: all variables."
+          maxLength: 1000
+          type: string
+      required:
+        - node
+      type: object
     Difference:
       properties:
         effect:
@@ -4836,7 +4993,7 @@ components:
           description: Counts the processes whose name and arguments match.
           type: string
         table:
-          description: cpu, storage, interfaces or processes.
+          description: system, cpu, memory, sensors, storage, interfaces or processes.
           type: string
         walk:
           description: The OID of a table column.
@@ -7453,6 +7610,16 @@ components:
         - session
         - job
         - state
+      type: object
+    SnmpagentVariable:
+      properties:
+        oid:
+          type: string
+        value:
+          type: string
+      required:
+        - oid
+        - value
       type: object
     SourceRule:
       additionalProperties: false
@@ -15407,6 +15574,378 @@ paths:
         - repository
       x-futago-permission: nodes:write
       x-futago-role: operator
+  /api/v1/profiles:
+    get:
+      description: Sorted by name. Requires the role viewer.
+      operationId: list-profiles
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/DeviceProfile"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List profiles
+      tags:
+        - settings
+      x-futago-permission: profiles:read
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Requires the role operator.
+      operationId: set-profiles
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/DeviceProfile"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several profiles
+      tags:
+        - settings
+      x-futago-permission: profiles:write
+      x-futago-role: operator
+  /api/v1/profiles/{name}:
+    delete:
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
+      operationId: delete-profile
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one profile
+      tags:
+        - settings
+      x-futago-permission: profiles:write
+      x-futago-role: operator
+    get:
+      description: As it was set, with secrets masked. Requires the role viewer.
+      operationId: get-profile
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DeviceProfile"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one profile
+      tags:
+        - settings
+      x-futago-permission: profiles:read
+      x-futago-role: viewer
+    put:
+      description: A device profile says which SNMP variables hold a device's CPU, memory, sensors and inventory. It replaces a shipped profile of the same name. Requires the role operator.
+      operationId: put-profile
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DeviceProfile"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DeviceProfile"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one profile
+      tags:
+        - settings
+      x-futago-permission: profiles:write
+      x-futago-role: operator
   /api/v1/purge:
     post:
       description: One request works for about two seconds. Repeat it while the reply has next. Requires the role admin.
@@ -19057,6 +19596,66 @@ paths:
       tags:
         - settings
       x-futago-permission: silences:write
+      x-futago-role: operator
+  /api/v1/snmp/walk:
+    post:
+      description: The leader reads them with the node's SNMP settings. A device that does not answer gives 409. Requires the role operator.
+      operationId: walk-snmp
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DeviceWalkRequest"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DeviceWalkPage"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Read a node's SNMP variables
+      tags:
+        - events
+      x-futago-permission: monitors:write
       x-futago-role: operator
   /api/v1/status:
     get:
