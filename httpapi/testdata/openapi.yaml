@@ -1689,7 +1689,7 @@ components:
           description: OIDs by the names that expressions use.
           type: object
         key:
-          description: Names a row. {column} and {index} stand for their values.
+          description: Names a row. An expression in braces, such as {index}, stands for its value.
           type: string
         limits:
           $ref: "#/components/schemas/DeviceLimits"

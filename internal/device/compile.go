@@ -2,7 +2,6 @@ package device
 
 import (
 	"cmp"
-	"fmt"
 	"go/token"
 	"maps"
 	"regexp"
@@ -36,7 +35,8 @@ type program struct {
 type source struct {
 	profile string
 	key     string
-	columns map[string]string // absolute OIDs, or names
+	fillers map[string]expression // by placeholder of the key
+	columns map[string]string     // absolute OIDs, or names
 	// rows are the columns whose indexes make the rows. The others are read only if these exist.
 	rows   []string
 	when   expression // nil selects all
@@ -124,7 +124,7 @@ func (b *builder) source(table string, s Source) (out *source, err error) {
 	if s.When != "" {
 		out.when, err = b.parse("when", s.When)
 	}
-	return out, cmp.Or(err, b.limits(out, s.Limits), b.key(s.Key))
+	return out, cmp.Or(err, b.limits(out, s.Limits), b.key(out))
 }
 
 func absoluteColumns(s Source) (map[string]string, error) {
@@ -202,13 +202,14 @@ func (b *builder) limits(out *source, l *Limits) error {
 	return nil
 }
 
-func (b *builder) key(text string) error {
-	if len(text) > maxExpression {
+func (b *builder) key(out *source) (err error) {
+	if len(out.key) > maxExpression {
 		return invalidf("key: is longer than %d bytes", maxExpression)
 	}
-	for _, m := range placeholder.FindAllStringSubmatch(text, -1) {
-		if _, err := b.column(m[1]); err != nil {
-			return fmt.Errorf("key: %w", err)
+	out.fillers = map[string]expression{}
+	for _, m := range placeholder.FindAllStringSubmatch(out.key, -1) {
+		if out.fillers[m[0]], err = b.parse("key", m[1]); err != nil {
+			return err
 		}
 	}
 	return nil

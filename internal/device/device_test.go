@@ -72,6 +72,7 @@ func TestShipped(t *testing.T) {
 			"fans", Sensors, "E.9.9.13.1.4.1.2.1=left; E.9.9.13.1.4.1.3.1=1; E.9.9.13.1.4.1.2.2=right; E.9.9.13.1.4.1.3.2=6; E.9.9.13.1.4.1.3.3=5; E.9.9.13.1.4.1.3.10=77",
 			`Fan left [] normal; Fan right failed [] not functioning; Fan 3 down [] not present; Fan 10 no-data [] the state "77" is not in profile cisco`,
 		},
+		{"a name with the state in it", Sensors, "E.9.9.13.1.5.1.2.1=Sw1, PS1 Faulty, RPS NotExist; E.9.9.13.1.5.1.3.1=6", "Power Sw1, PS1 failed [] not functioning"},
 		{"scale and precision", Sensors, "M.99.1.1.1.1.7=8; M.99.1.1.1.2.7=8; M.99.1.1.1.3.7=1; M.99.1.1.1.4.7=415000; M.99.1.1.1.5.7=1; M.47.1.1.1.1.7.7=Inlet", "Inlet [celsius=41.5] ok"},
 		{"the device's own limit", Sensors, "E.171.12.11.1.8.1.2.1=81; E.171.12.11.1.8.1.3.1=79; M.1.2.0=.E.171.10.1", "Temperature 1 degraded [celsius=81] celsius is 81, above the device's limit of 79"},
 		{"a placeholder is no temperature", Sensors, "E.25506.2.6.1.1.1.1.12.1=65535; E.25506.2.6.1.1.1.1.12.2=40", "2 [celsius=40]"},

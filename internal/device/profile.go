@@ -50,7 +50,7 @@ type Profile struct {
 
 // Source is the columns of one SNMP table, or some single variables, and what they mean.
 type Source struct {
-	Key     string            `json:"key,omitempty" doc:"Names a row. {column} and {index} stand for their values."`
+	Key     string            `json:"key,omitempty" doc:"Names a row. An expression in braces, such as {index}, stands for its value."`
 	Under   string            `json:"under,omitempty" doc:"An OID that numeric columns continue, unless they start with 1.3.6.1. {product} is the device's sysObjectID, and {family} is that without its last number."`
 	Columns map[string]string `json:"columns" doc:"OIDs by the names that expressions use."`
 	When    string            `json:"when,omitempty" doc:"A condition that selects rows."`

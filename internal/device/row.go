@@ -33,10 +33,7 @@ func (r row) get(name string) value {
 func (s *source) name(r row) string {
 	named := false
 	key := placeholder.ReplaceAllStringFunc(s.key, func(p string) string {
-		text := r.index
-		if name := p[1 : len(p)-1]; name != "index" {
-			text = r.get(name).text
-		}
+		text := s.fillers[p](r).text
 		named = named || text != ""
 		return text
 	})

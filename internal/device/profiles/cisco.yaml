@@ -24,7 +24,8 @@ memory:
   columns: {used: 12, free: 13, bigUsed: 17, bigFree: 19}
   values: {used_percent: "first(100 * bigUsed / (bigUsed + bigFree), 100 * used / (used + free))"}
 sensors:
-- key: "Temperature {name}"
+# Some models put the state into the name.
+- key: 'Temperature {first(match(name, `(?i)^(.+?),? (?:normal|green|yellow|red|faulty|not ?present|not ?exist|critical|warning|shutdown)\b`), name)}'
   under: 1.3.6.1.4.1.9.9.13.1.3.1
   columns: {name: 2, value: 3, state: 6}
   values: {celsius: value}
@@ -33,7 +34,7 @@ sensors:
     warning: {2: warning}
     critical: {3: critical, 4: shut down, 6: not functioning}
     absent: {5: not present}
-- key: "Fan {name}"
+- key: 'Fan {first(match(name, `(?i)^(.+?),? (?:normal|green|yellow|red|faulty|not ?present|not ?exist|critical|warning|shutdown)\b`), name)}'
   under: 1.3.6.1.4.1.9.9.13.1.4.1
   columns: {name: 2, state: 3}
   state:
@@ -41,7 +42,7 @@ sensors:
     warning: {2: warning}
     critical: {3: critical, 4: shut down, 6: not functioning}
     absent: {5: not present}
-- key: "Power {name}"
+- key: 'Power {first(match(name, `(?i)^(.+?),? (?:normal|green|yellow|red|faulty|not ?present|not ?exist|critical|warning|shutdown)\b`), name)}'
   under: 1.3.6.1.4.1.9.9.13.1.5.1
   columns: {name: 2, state: 3}
   state:
