@@ -81,7 +81,7 @@ var owners = map[string][]string{
 // exceptions within a denied prefix.
 var exceptions = map[string][]string{
 	module + "/httpapi":    {module + "/raftfsm/command"},
-	module + "/probes/...": {module, module + "/probes/network", module + "/internal/private", module + "/internal/legacytls", module + "/internal/webpage", module + "/internal/charset"},
+	module + "/probes/...": {module, module + "/probes/network", module + "/internal/private", module + "/internal/legacytls", module + "/internal/webpage", module + "/internal/charset", module + "/internal/device/snmpagent"},
 }
 
 type goPackage struct {

@@ -25,7 +25,7 @@ memory:
   values: {used_percent: "first(100 * bigUsed / (bigUsed + bigFree), 100 * used / (used + free))"}
 sensors:
 # Some models put the state into the name.
-- key: 'Temperature {first(match(name, `(?i)^(.+?),? (?:normal|green|yellow|red|faulty|not ?present|not ?exist|critical|warning|shutdown)\b`), name)}'
+- key: 'Temperature {first(match(name, `(?i)^(.+?),? (?:normal|green|yellow|red|faulty|failed|not ?present|not ?exist|critical|warning|shutdown)\b`), name)}'
   under: 1.3.6.1.4.1.9.9.13.1.3.1
   columns: {name: 2, value: 3, state: 6}
   values: {celsius: value}
@@ -34,7 +34,7 @@ sensors:
     warning: {2: warning}
     critical: {3: critical, 4: shut down, 6: not functioning}
     absent: {5: not present}
-- key: 'Fan {first(match(name, `(?i)^(.+?),? (?:normal|green|yellow|red|faulty|not ?present|not ?exist|critical|warning|shutdown)\b`), name)}'
+- key: 'Fan {first(match(name, `(?i)^(.+?),? (?:normal|green|yellow|red|faulty|failed|not ?present|not ?exist|critical|warning|shutdown)\b`), name)}'
   under: 1.3.6.1.4.1.9.9.13.1.4.1
   columns: {name: 2, state: 3}
   state:
@@ -42,7 +42,7 @@ sensors:
     warning: {2: warning}
     critical: {3: critical, 4: shut down, 6: not functioning}
     absent: {5: not present}
-- key: 'Power {first(match(name, `(?i)^(.+?),? (?:normal|green|yellow|red|faulty|not ?present|not ?exist|critical|warning|shutdown)\b`), name)}'
+- key: 'Power {first(match(name, `(?i)^(.+?),? (?:normal|green|yellow|red|faulty|failed|not ?present|not ?exist|critical|warning|shutdown)\b`), name)}'
   under: 1.3.6.1.4.1.9.9.13.1.5.1
   columns: {name: 2, state: 3}
   state:

@@ -135,7 +135,7 @@ func TestSNMPAgreesWithSnmpwalk(t *testing.T) {
 		return fmt.Sprintf("MIBS= SNMP_PERSISTENT_DIR=$PWD snmpwalk -v2c -c public -t 1 -r 1 -Oqn 127.0.0.1:%d %s 2>/dev/null", n.SNMP.Port, oid)
 	}
 	row := regexp.MustCompile(`(?m)^\.` + ifName + `\.(\d+) "(.*)"$`)
-	for _, d := range []*device{{}, {most: 10}, {most: 1}, {most: 10, drop: true}, {replyFrom: "127.0.0.66"}} {
+	for _, d := range []*fakeDevice{{}, {most: 10}, {most: 1}, {most: 10, drop: true}, {replyFrom: "127.0.0.66"}} {
 		n := d.ports(48).serve(t)
 		var want []string
 		for _, m := range row.FindAllStringSubmatch(p.Run(walk(n, ifName)), -1) {

@@ -16,8 +16,8 @@ import (
 	"github.com/futago/futago/probes/snmp"
 )
 
-// device is an SNMP agent with the habits of real ones.
-type device struct {
+// fakeDevice is an SNMP agent with the habits of real ones.
+type fakeDevice struct {
 	variables []gosnmp.SnmpPDU
 	// A reply with more than most variables is an error, or with drop is lost.
 	most      int
@@ -33,7 +33,7 @@ func compareOIDs(a, b string) int {
 	})
 }
 
-func (d *device) set(column string, index int, value any) {
+func (d *fakeDevice) set(column string, index int, value any) {
 	v := gosnmp.SnmpPDU{Name: fmt.Sprint(".", column, ".", index), Type: gosnmp.Integer, Value: value}
 	if text, ok := value.(string); ok && strings.HasPrefix(text, ".1.") {
 		v.Type = gosnmp.ObjectIdentifier
@@ -43,7 +43,7 @@ func (d *device) set(column string, index int, value any) {
 	d.variables = append(d.variables, v)
 }
 
-func (d *device) storage(name, kind string, size, used int) *device {
+func (d *fakeDevice) storage(name, kind string, size, used int) *fakeDevice {
 	index := len(d.variables) + 1
 	for column, value := range map[string]any{hrStorageDescr: name, hrStorageType: kind, hrStorageUnits: 1024, hrStorageSize: size, hrStorageUsed: used} {
 		if value != -1 {
@@ -53,7 +53,7 @@ func (d *device) storage(name, kind string, size, used int) *device {
 	return d
 }
 
-func (d *device) ports(n int) *device {
+func (d *fakeDevice) ports(n int) *fakeDevice {
 	for i := 1; i <= n; i++ {
 		d.set(ifOperStatus, i, 1+i/n)
 		d.set(ifName, i, fmt.Sprint("Gi0/", i))
@@ -62,7 +62,7 @@ func (d *device) ports(n int) *device {
 	return d
 }
 
-func (d *device) answer(request *gosnmp.SnmpPacket) (list []gosnmp.SnmpPDU) {
+func (d *fakeDevice) answer(request *gosnmp.SnmpPacket) (list []gosnmp.SnmpPDU) {
 	asked := request.Variables[0].Name
 	at, found := slices.BinarySearchFunc(d.variables, asked, func(v gosnmp.SnmpPDU, oid string) int { return compareOIDs(v.Name, oid) })
 	switch {
@@ -79,7 +79,7 @@ func (d *device) answer(request *gosnmp.SnmpPacket) (list []gosnmp.SnmpPDU) {
 	return d.variables[at:min(len(d.variables), at+max(1, int(request.MaxRepetitions)))]
 }
 
-func (d *device) serve(t *testing.T) *futago.Node {
+func (d *fakeDevice) serve(t *testing.T) *futago.Node {
 	slices.SortFunc(d.variables, func(a, b gosnmp.SnmpPDU) int { return compareOIDs(a.Name, b.Name) })
 	in := listenUDP(t)
 	out := in
@@ -120,18 +120,18 @@ func (d *device) serve(t *testing.T) *futago.Node {
 func TestSNMPStorage(t *testing.T) {
 	t.Parallel()
 	const other, ram, disk = hrStorageTypes + "1", hrStorageTypes + "2", hrStorageTypes + "4"
-	linux := func() *device {
-		return new(device).storage("Physical memory", ram, 8000, 7760).storage("Memory buffers", other, 8000, 400).storage("Cached memory", other, 5600, 5600)
+	linux := func() *fakeDevice {
+		return new(fakeDevice).storage("Physical memory", ram, 8000, 7760).storage("Memory buffers", other, 8000, 400).storage("Cached memory", other, 5600, 5600)
 	}
-	for want, d := range map[string]*device{
+	for want, d := range map[string]*fakeDevice{
 		`^Physical memory ok used_percent=22 \S+$`:  linux(),
 		`^Physical memory critical used_percent=95`: linux().storage("Available memory", other, 400, 0),
-		`^/var critical`:      new(device).storage("/var", hrFSTypes+"3", 100, 99),
-		`^/srv critical`:      new(device).storage("/srv", other, 100, 99),
-		`^/var unknown`:       new(device).storage("/var", disk, 100, -1),
-		`^unknown .*no items`: new(device).storage("/cd", hrStorageTypes+"7", 100, 100),
-		`^D:\\ Label:データ ok`:  new(device).storage("D:\\ Label:\x83\x66\x81\x5b\x83\x5e", disk, 100, 20),
-		`^/dev/md1, mounted on: /data critical [^\n]*$`: new(device).storage("devfs: dev file system, mounted on: /dev", disk, 1, 1).
+		`^/var critical`:      new(fakeDevice).storage("/var", hrFSTypes+"3", 100, 99),
+		`^/srv critical`:      new(fakeDevice).storage("/srv", other, 100, 99),
+		`^/var unknown`:       new(fakeDevice).storage("/var", disk, 100, -1),
+		`^unknown .*no items`: new(fakeDevice).storage("/cd", hrStorageTypes+"7", 100, 100),
+		`^D:\\ Label:データ ok`:  new(fakeDevice).storage("D:\\ Label:\x83\x66\x81\x5b\x83\x5e", disk, 100, 20),
+		`^/dev/md1, mounted on: /data critical [^\n]*$`: new(fakeDevice).storage("devfs: dev file system, mounted on: /dev", disk, 1, 1).
 			storage("/dev/md0, mounted on: /packages/mnt/base", disk, 9, 9).storage("/snap/core/1", disk, 9, 9).storage("/dev/md1, mounted on: /data", disk, 9, 9),
 	} {
 		expectOn(t, d.serve(t), want, "snmp: {table: storage}, thresholds: {used_percent: {warning: 80, critical: 90}}")
@@ -140,10 +140,10 @@ func TestSNMPStorage(t *testing.T) {
 
 func TestSNMPDevices(t *testing.T) {
 	t.Parallel()
-	for _, d := range []*device{{most: 10}, {most: 1}, {most: 10, drop: true}, {replyFrom: "127.0.0.66"}} {
+	for _, d := range []*fakeDevice{{most: 10}, {most: 1}, {most: 10, drop: true}, {replyFrom: "127.0.0.66"}} {
 		expectOn(t, d.ports(48).serve(t), `^(Gi0/\d+ ok [^\n]*\n){42}Gi0/48 not monitored [^\n]*\n(Gi0/\d ok [^\n]*\n){4}Gi0/9 ok`, "snmp: {table: interfaces}")
 	}
-	d := new(device).ports(7)
+	d := new(fakeDevice).ports(7)
 	d.set("1.3.6.1.4.1.32473", 1, "\xa4\xbb\x6d\xc1\xd2\xe3")
 	d.set("1.3.6.1.4.1.32473", 2, "fan "+sjisError)
 	n := d.serve(t)
