@@ -6554,6 +6554,9 @@ components:
         object:
           description: Its name.
           type: string
+        pattern:
+          description: The name has wildcards.
+          type: boolean
         problem:
           description: Why a target that exists is unsuitable.
           type: string

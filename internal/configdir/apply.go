@@ -66,7 +66,7 @@ func (p *Plan) Apply(ctx context.Context) error {
 	}
 	for i, s := range append(steps, p.facilityRemovals...) {
 		ctx := ctx
-		if i < len(p.writes) {
+		if i < len(p.writes) || s.file == repositoryFile && i-len(steps) < p.heldSteps {
 			ctx = withoutWarnings(ctx) // the validation gave them, and knew what was to come
 		}
 		if err := s.persist(ctx); err != nil && i > 0 {
@@ -76,6 +76,10 @@ func (p *Plan) Apply(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+func warn(ctx context.Context, text string) {
+	warning.Deliver(ctx, http.Header{warning.Header: {text}})
 }
 
 func withoutWarnings(ctx context.Context) context.Context {

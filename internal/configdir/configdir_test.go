@@ -8,8 +8,10 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/repository"
 )
 
@@ -46,8 +48,8 @@ func TestRepositoryIsSentInParts(t *testing.T) {
 	}
 	r.Scopes = []futago.Scope{big, {ID: "SMALL"}}
 	var p Plan
-	if err := p.addFacilityWrites(r); err != nil || len(p.writes) != 4 {
-		t.Errorf("%d requests, want two of nodes and one for each scope: %v", len(p.writes), err)
+	if steps, err := p.facilityWrites(r); err != nil || len(steps) != 4 {
+		t.Errorf("%d requests, want two of nodes and one for each scope: %v", len(steps), err)
 	}
 }
 
@@ -72,5 +74,19 @@ func TestStepIsRepeatedWithItsKey(t *testing.T) {
 				t.Errorf("%s: %v after %q", name, err, keys)
 			}
 		})
+	}
+}
+
+// While a parent scope is renamed, the nodes below it are in the old scope and the new one.
+func TestNodesLeaveScopesLast(t *testing.T) {
+	ids := func(list ...futago.FacilityID) []futago.FacilityID { return list }
+	x := repository.New([]futago.Node{{ID: "n1"}, {ID: "n2"}}, []futago.Scope{{ID: "WEB", Nodes: ids("n1")}, {ID: "EU", Parent: "WEB", Nodes: ids("n2")}})
+	first, last := holdDepartures(x, futago.Repository{Scopes: []futago.Scope{{ID: "WWW", Nodes: ids("n1")}, {ID: "EU", Parent: "WWW", Nodes: ids("n2")}}})
+	x = x.Updated(private.Key{}, changeOf(first), 0, time.Time{})
+	if before, after := x.Nodes("WEB"), x.Nodes("WWW"); !slices.Equal(before, ids("n1", "n2")) || !slices.Equal(after, before) {
+		t.Errorf("in between, WEB has %v and WWW %v", before, after)
+	}
+	if x = x.Updated(private.Key{}, changeOf(last), 0, time.Time{}); !slices.Equal(x.Nodes("WEB"), ids("n1")) {
+		t.Errorf("in the end, WEB has %v", x.Nodes("WEB"))
 	}
 }

@@ -51,9 +51,11 @@ type Plan struct {
 	// departures are the nodes that the plan takes out of scopes.
 	departures []resource.Departure
 
-	writes           []step
-	removals         []removal
+	writes   []step
+	removals []removal
+	// facilityRemovals come last: the departures that were held back, then scopes and nodes.
 	facilityRemovals []step
+	heldSteps        int
 }
 
 // NewPlan reads and validates a directory, and compares it with the cluster. A kind without
@@ -210,7 +212,7 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 
 func (p *Plan) addSection(ctx context.Context, c comparison) error {
 	for _, o := range c.wanted {
-		if err := p.checkPruned(c.section, o); err != nil {
+		if err := p.checkPruned(ctx, c.section, o); err != nil {
 			return err
 		}
 	}

@@ -64,9 +64,13 @@ func (set targets) named(refs []resource.Ref) (list []resource.Target) {
 	return list
 }
 
-// checkPruned refuses an object that needs something which the plan removes.
-func (p *Plan) checkPruned(s section, o object) error {
-	for _, r := range o.refs {
+// checkPruned refuses an object that needs something which the plan removes, and warns of a
+// wildcard that loses its last match.
+func (p *Plan) checkPruned(ctx context.Context, s section, o object) error {
+	for i, r := range o.refs {
+		if ref := o.refs[i : i+1]; r.Pattern && len(p.pruned.named(ref)) > 0 && len(p.provided.named(ref)) == 0 {
+			warn(ctx, resource.Link{Kind: s.info.Name, Object: o.name, Field: r.Field, To: r.Target()}.Unmatched())
+		}
 		if t := r.Target(); p.pruned[t] && !p.provided[t] {
 			return futago.Errorf(futago.CodeInvalid, "%s %q: %s: %s would be pruned", s.info.Name, o.name, r.Field, t).
 				WithAction("add it to its file, or remove the reference")
@@ -109,6 +113,7 @@ func (r removal) is(l resource.Link) bool { return l.Kind == r.info.Name && l.Ob
 func (r removal) onlyUsedBy(ctx context.Context, c *client.Client, list []removal) bool {
 	var links []resource.Link
 	err := c.Get(ctx, resource.ReferencesPath, url.Values{"to": {fmt.Sprintf("%s/%s", r.info.Plural, r.name)}}, &links)
+	links = slices.DeleteFunc(links, func(l resource.Link) bool { return l.Pattern }) // they prevent nothing
 	return err == nil && len(links) > 0 && !slices.ContainsFunc(links, func(l resource.Link) bool {
 		return !slices.ContainsFunc(list, func(other removal) bool { return other.is(l) })
 	})

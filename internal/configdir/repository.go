@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"net/url"
 	"reflect"
@@ -17,15 +16,11 @@ import (
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/warning"
 	"github.com/futago/futago/repository"
 )
 
 // batchFacilities is how many nodes and scopes one request changes.
 const batchFacilities = 10_000
-
-// maxDepartures is for how many scopes that lose nodes a plan looks up the users.
-const maxDepartures = 100
 
 // addRepository plans nodes and scopes. It compares them here, by the manager's own rules,
 // because the whole file can be far larger than a request.
@@ -50,7 +45,7 @@ func (p *Plan) addRepository(ctx context.Context, text []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := p.addFacilityWrites(changed); err != nil {
+	if err := p.addFacilityChanges(x, changed); err != nil {
 		return err
 	}
 	if p.prune {
@@ -58,36 +53,11 @@ func (p *Plan) addRepository(ctx context.Context, text []byte) error {
 			return err
 		}
 	}
-	whole := futago.RepositoryChange{Nodes: slices.Clone(changed.Nodes), Scopes: changed.Scopes}
-	for i := range whole.Nodes {
-		whole.Nodes[i].Platform = cmp.Or(whole.Nodes[i].Platform, futago.PlatformOther)
-	}
+	whole := changeOf(changed)
 	for t := range p.pruned { // only nodes and scopes so far
 		whole.Remove = append(whole.Remove, futago.FacilityID(t.Name))
 	}
 	p.departures = kinds.Departures(x, whole)
-	return nil
-}
-
-// warnOfDepartures warns of the nodes that leave a scope which something continues to use.
-func (p *Plan) warnOfDepartures(ctx context.Context) error {
-	for i, d := range p.departures {
-		if i == maxDepartures {
-			warning.Deliver(ctx, http.Header{warning.Header: {fmt.Sprintf("nodes leave %d more scopes, which may be in use", len(p.departures)-i)}})
-			break
-		}
-		var users []resource.Link
-		err := p.client.Get(ctx, resource.ReferencesPath, url.Values{"to": {kinds.Scopes.Plural + "/" + string(d.Scope)}}, &users)
-		if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
-			return err
-		}
-		users = slices.DeleteFunc(resource.AppliedToMembers(users), func(l resource.Link) bool {
-			return slices.ContainsFunc(p.removals, func(r removal) bool { return r.is(l) })
-		})
-		if len(users) > 0 {
-			warning.Deliver(ctx, http.Header{warning.Header: {d.Describe(users)}})
-		}
-	}
 	return nil
 }
 
@@ -147,15 +117,15 @@ func (p *Plan) noteFacility(d repository.Difference) {
 	}
 }
 
-// addFacilityWrites imports the changed nodes and scopes, in one request if they fit.
-func (p *Plan) addFacilityWrites(changed futago.Repository) error {
+// facilityWrites imports the changed nodes and scopes, in one request if they fit.
+func (p *Plan) facilityWrites(changed futago.Repository) (steps []step, _ error) {
 	type request struct {
 		Revision uint64            `json:"revision,omitempty"`
 		Nodes    []json.RawMessage `json:"nodes,omitempty"`
 		Scopes   []json.RawMessage `json:"scopes,omitempty"`
 	}
 	put := func(route string, body []byte) {
-		p.writes = append(p.writes, step{repositoryFile, func(ctx context.Context, key string) error {
+		steps = append(steps, step{repositoryFile, func(ctx context.Context, key string) error {
 			return p.client.Upload(ctx, http.MethodPut, route, key, "application/json", body, nil)
 		}})
 	}
@@ -176,7 +146,7 @@ func (p *Plan) addFacilityWrites(changed futago.Repository) error {
 	for i := range changed.Nodes {
 		doc, err := encode(reflect.ValueOf(&changed.Nodes[i]))
 		if err != nil {
-			return err
+			return nil, err
 		}
 		add(&r.Nodes, doc)
 	}
@@ -189,7 +159,7 @@ func (p *Plan) addFacilityWrites(changed futago.Repository) error {
 		}
 	}
 	flush()
-	return nil
+	return steps, nil
 }
 
 // pruneFacilities removes scopes before their parents, and nodes once no scope lists them.

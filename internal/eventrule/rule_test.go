@@ -168,3 +168,15 @@ func TestPrefilterMissesNoMatch(t *testing.T) {
 		t.Errorf("%d matches, %d rules skipped", matches, skipped)
 	}
 }
+
+func TestAlertClosesWhenItsNodeLeavesTheRule(t *testing.T) {
+	state := newState()
+	for _, h := range must(NewSet(config(parseRules(`{name: a, on: web, event: {pattern: x}}`)...))).Match(Occurrence{Trap: trap("x=1"), At: minute(0), Count: 1}) {
+		state.Apply(h)
+	}
+	must(state.Flush())
+	state.Sweep(must(NewSet(config(parseRules(`{name: a, on: UNREGISTERED, event: {pattern: x}}`)...))), minute(1))
+	if got := must(state.Flush()).Signals; len(got) != 1 || got[0].Priority != "removed" {
+		t.Errorf("got %v", got)
+	}
+}

@@ -238,7 +238,7 @@ func (s *State) Sweep(set *Set, now time.Time) {
 		return alert.Signal{Subject: subject, Priority: alert.Removed, Message: "the rule no longer applies"}
 	}
 	for subject := range s.open {
-		if r := set.byName[subject.Name]; subject.Source == alert.FromRule && (r == nil || r.Ignore) && !set.suspended[subject.Name] && !s.Full() {
+		if r := set.byName[subject.Name]; subject.Source == alert.FromRule && (r == nil || r.Ignore || set.left(r, subject.Node)) && !set.suspended[subject.Name] && !s.Full() {
 			s.resolveAll(obsolete(subject))
 		}
 	}
@@ -250,6 +250,12 @@ func (s *State) Sweep(set *Set, now time.Time) {
 		}
 	}
 	s.awaitAll(set, now)
+}
+
+// left reports whether a node is no longer among the rule's, so that its clearing event would not match.
+func (s *Set) left(r *Compiled, node string) bool {
+	_, registered := s.config.Nodes.Node(futago.FacilityID(node))
+	return registered && r.nodes != nil && !r.nodes[futago.FacilityID(node)]
 }
 
 func (t *tally) needed(r *Compiled, now time.Time) bool {

@@ -35,7 +35,7 @@ func Departures(x *repository.Index, c futago.RepositoryChange) (list []resource
 				d.Through = removed
 			}
 		}
-		if len(d.Nodes) > 0 {
+		if d.Emptied = len(d.Nodes)+len(members) == 0 && len(x.Nodes(id)) > 0; d.Emptied || len(d.Nodes) > 0 {
 			list = append(list, d)
 		}
 	}

@@ -270,10 +270,8 @@ func (v *view) checkReferences(ctx context.Context, k Kind, d record.Doc, old js
 		case err != nil:
 			return nil, err
 		case found || r.Quiet:
-		case r.Pattern:
-			warnings = append(warnings, fmt.Sprintf("%s %q: %s: no %s matches %q", k.Describe().Name, d.Name, r.Field, r.Class, r.Name))
 		case r.Optional || slices.ContainsFunc(stored, func(s Ref) bool { return s.Target() == t }):
-			warnings = append(warnings, Link{Kind: k.Describe().Name, Object: d.Name, Field: r.Field, To: t}.Missing())
+			warnings = append(warnings, Link{Kind: k.Describe().Name, Object: d.Name, Field: r.Field, To: t, Pattern: r.Pattern}.Missing())
 		default:
 			action := "create it first"
 			if r.Create != "" {

@@ -23,6 +23,8 @@ type Departure struct {
 	Nodes []futago.FacilityID
 	// Through is the removed scope that had them, if that is the cause.
 	Through futago.FacilityID
+	// Emptied says that the scope's last nodes are removed. Nodes is then empty.
+	Emptied bool
 }
 
 // Describe names the nodes and the users of the scope.
@@ -31,18 +33,29 @@ func (d Departure) Describe(users []Link) string {
 	for _, n := range d.Nodes[:min(len(d.Nodes), maxNodesNamed)] {
 		nodes = append(nodes, string(n))
 	}
-	for _, l := range users[:min(len(users), maxNamed)] {
-		names = append(names, l.user())
+	seen := map[string]bool{}
+	for _, l := range users {
+		name := l.user()
+		if l.Field == "except" || l.Field == "overrides" {
+			name = "an entry in " + l.Field + " of " + name
+		}
+		if !seen[name] {
+			seen[name], names = true, append(names, name)
+		}
+	}
+	names = names[:min(len(names), maxNamed)]
+	if d.Emptied {
+		return fmt.Sprintf("this leaves scope %q without nodes for %s", d.Scope, enumerate(names, len(seen)))
 	}
 	subject, verb := "node", "applies"
 	if len(d.Nodes) > 1 {
 		subject = "nodes"
 	}
-	if len(users) > 1 {
+	if len(seen) > 1 {
 		verb = "apply"
 	}
 	return fmt.Sprintf("this takes %s %s out of scope %q, so %s no longer %s there",
-		subject, enumerate(nodes, len(d.Nodes)), d.Scope, enumerate(names, len(users)), verb)
+		subject, enumerate(nodes, len(d.Nodes)), d.Scope, enumerate(names, len(seen)), verb)
 }
 
 // enumerate joins the first names of a list of total entries.
@@ -67,8 +80,8 @@ func (c Catalog) Departures(ctx context.Context, list []Departure, change Change
 	for _, d := range list {
 		users[Target{ClassFacility, string(d.Scope)}] = nil
 	}
-	links, err := c.view().links(ctx, func(t Target) (bool, error) {
-		_, affected := users[t]
+	links, err := c.view().links(ctx, func(r Ref) (bool, error) {
+		_, affected := users[r.Target()]
 		return affected, nil
 	})
 	if err != nil {

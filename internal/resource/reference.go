@@ -40,7 +40,7 @@ type Ref struct {
 	Code futago.Code
 	// Create is the command that creates the target, for that error.
 	Create string
-	// Pattern says that Name has wildcards. It only warns if nothing matches when it is set.
+	// Pattern says that Name has wildcards. It never prevents a change, and only warns if nothing matches.
 	Pattern bool
 	// Owner says that the object serves only its target, and is removed with that node.
 	Owner bool
@@ -150,6 +150,7 @@ type Link struct {
 	Field   string `json:"field"`
 	To      Target `json:"to"`
 	Problem string `json:"problem,omitempty" doc:"Why a target that exists is unsuitable."`
+	Pattern bool   `json:"pattern,omitempty" doc:"The name has wildcards."`
 }
 
 func (l Link) user() string { return fmt.Sprintf("%s %q", l.Kind, l.Object) }
@@ -158,6 +159,13 @@ func (l Link) user() string { return fmt.Sprintf("%s %q", l.Kind, l.Object) }
 func (l Link) Missing() string {
 	if l.Problem != "" {
 		return l.user() + ": " + l.Problem
+	} else if l.Pattern {
+		return fmt.Sprintf("%s: %s: no %s matches %q", l.user(), l.Field, l.To.Class, l.To.Name)
 	}
 	return fmt.Sprintf("%s: %s: %s does not exist", l.user(), l.Field, l.To)
+}
+
+// Unmatched describes a wildcard whose last match is being removed.
+func (l Link) Unmatched() string {
+	return fmt.Sprintf("this leaves %s without any %s that matches %q (%s)", l.user(), l.To.Class, l.To.Name, l.Field)
 }

@@ -2,8 +2,10 @@ package resource
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -185,7 +187,29 @@ func (r *removal) plan(ctx context.Context, change Change) (writes []record.Doc,
 			writes = append(writes, c.doc)
 		}
 	}
-	return append(writes, roots...), notes, r.validateDependents(ctx, done)
+	writes = append(writes, roots...)
+	unmatched, err := r.unmatched(ctx, writes)
+	return writes, append(notes, unmatched...), cmp.Or(err, r.validateDependents(ctx, done))
+}
+
+// unmatched describes the wildcards that lose their last match.
+func (r *removal) unmatched(ctx context.Context, writes []record.Doc) (notes []string, _ error) {
+	lost := slices.DeleteFunc(slices.Collect(maps.Keys(r.lost)), func(t Target) bool { return t.Class == ClassFacility })
+	if len(lost) == 0 {
+		return nil, nil
+	}
+	after := r.view(writes...)
+	links, err := after.links(ctx, func(ref Ref) (bool, error) {
+		if !ref.Pattern || !slices.ContainsFunc(lost, ref.Matches) {
+			return false, nil
+		}
+		found, err := after.resolves(ctx, ref)
+		return !found, err
+	})
+	for _, l := range links {
+		notes = append(notes, l.Unmatched())
+	}
+	return notes, err
 }
 
 func (r *removal) validateDependents(ctx context.Context, done []consequence) error {
@@ -307,7 +331,7 @@ func (c Catalog) brokenBy(ctx context.Context, k Kind, writes []record.Doc) (not
 	if len(lost) == 0 {
 		return nil, nil
 	}
-	links, err := c.view(writes...).links(ctx, func(t Target) (bool, error) { return lost[t], nil })
+	links, err := c.view(writes...).links(ctx, func(r Ref) (bool, error) { return lost[r.Target()], nil })
 	for _, l := range links {
 		notes = append(notes, consequence{effect: Broken, link: l}.String())
 	}

@@ -124,22 +124,22 @@ func (v *view) eachReferrer(ctx context.Context, visit func(Kind, record.Doc) er
 }
 
 // links returns the stored references that keep selects, in the order of the kinds.
-func (v *view) links(ctx context.Context, keep func(Target) (bool, error)) (list []Link, _ error) {
+func (v *view) links(ctx context.Context, keep func(Ref) (bool, error)) (list []Link, _ error) {
 	err := v.eachReferrer(ctx, func(k Kind, d record.Doc) error {
 		refs, err := k.Refs(d.Value)
 		if err != nil {
 			return err
 		}
-		seen := map[Target]bool{}
+		seen := map[Link]bool{}
 		for _, r := range refs {
-			t := r.Target()
-			if r.Pattern || seen[t] || t.Class == ClassJob && seen[unitOf(t)] {
+			l := Link{Kind: k.Describe().Name, Object: d.Name, Field: r.Field, To: r.Target(), Pattern: r.Pattern}
+			if unit := (Link{Kind: l.Kind, Object: l.Object, Field: l.Field, To: unitOf(l.To)}); seen[l] || r.Class == ClassJob && seen[unit] {
 				continue
 			}
-			if kept, err := keep(t); err != nil {
+			if kept, err := keep(r); err != nil {
 				return err
 			} else if kept {
-				seen[t], list = true, append(list, Link{Kind: k.Describe().Name, Object: d.Name, Field: r.Field, To: t})
+				seen[l], list = true, append(list, l)
 			}
 		}
 		return nil
@@ -152,9 +152,10 @@ func unitOf(job Target) Target { return Target{ClassJobUnit, path.Dir(job.Name)}
 // Dangling returns the stored references whose targets do not exist.
 func (c Catalog) Dangling(ctx context.Context) ([]Link, error) {
 	v, missing := c.view(), map[Target]bool{}
-	return v.links(ctx, func(t Target) (bool, error) {
+	return v.links(ctx, func(r Ref) (bool, error) {
+		t := r.Target()
 		if _, known := missing[t]; !known {
-			found, err := v.exists(ctx, t)
+			found, err := v.resolves(ctx, r)
 			if err != nil {
 				return false, err
 			}
@@ -179,5 +180,5 @@ func (c Catalog) Users(ctx context.Context, k Kind, name string) ([]Link, error)
 	if err != nil {
 		return nil, err
 	}
-	return c.view().links(ctx, func(t Target) (bool, error) { return slices.Contains(targets, t), nil })
+	return c.view().links(ctx, func(r Ref) (bool, error) { return slices.ContainsFunc(targets, r.Matches), nil })
 }

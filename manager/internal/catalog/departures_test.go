@@ -65,3 +65,13 @@ func TestNodesThatLeaveAUsedScopeAreReported(t *testing.T) {
 		t.Errorf("a removed node: %q", r.Notes)
 	}
 }
+
+func TestRemovingTheLastNodeOfAUsedScope(t *testing.T) {
+	s, r := newTree(t), &resource.Request{}
+	s.Must(s.remove(r, kinds.Nodes, "b"))
+	s.Must(s.remove(r, kinds.Nodes, "c"))
+	s.Must(s.remove(r, kinds.Nodes, "a"))
+	if want := `this leaves scope "TOP" without nodes for monitor "ping"`; !slices.Equal(r.Notes, []string{want}) {
+		t.Errorf("got %q", r.Notes)
+	}
+}

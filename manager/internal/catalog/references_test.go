@@ -241,3 +241,17 @@ func TestExclusionGoesWithItsLastNode(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestWildcardLosesItsLastMatch(t *testing.T) {
+	s, r := newSite(t, clusterversion.Supported), &resource.Request{}
+	s.Must(s.set(r, monitoring.Monitors, `[{"name":"db1","on":"x-WEB","ping":{}},{"name":"db2","on":"x-WEB","ping":{}}]`))
+	s.Must(s.set(r, alert.Routes, `[{"name":"pager","alerts":["db*"],"channels":["x-hook"]}]`))
+	s.Must(s.remove(r, monitoring.Monitors, "db1"))
+	s.Must(s.remove(r, monitoring.Monitors, "db2"))
+	if want := `this leaves route "pager" without any alert that matches "db*" (alerts)`; !slices.Equal(r.Notes, []string{want}) {
+		t.Errorf("got %q", r.Notes)
+	}
+	if links := s.dangling(); len(links) != 1 || links[0].Missing() != `route "pager": alerts: no alert matches "db*"` {
+		t.Errorf("dangling: %v", links)
+	}
+}
