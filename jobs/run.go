@@ -218,6 +218,7 @@ func (e *Engine) ended(res *futago.RunResult) {
 		status = s.statusOf(j.def, value)
 	}
 	s.finish(i, n, res.End, status, value, explain(res))
+	s.reportRound(i, n, res)
 }
 
 // finish ends a run that is under way, and gives its place on the node back.
