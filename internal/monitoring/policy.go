@@ -104,12 +104,16 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 	unreadable := false // a metric that was beyond its threshold
 	for _, metric := range slices.Sorted(maps.Keys(thresholds)) {
 		t, priority, reason := thresholds[metric], alert.OK, ""
-		if i := slices.IndexFunc(item.Values, func(v Value) bool { return v.Metric == metric }); i >= 0 {
-			if priority, reason = t.judge(item.Values[i], slices.Contains(before.exceeded, metric)); priority != alert.OK {
-				exceeded = append(exceeded, metric)
+		worst, found := t.worst(item.Values, metric)
+		if found {
+			priority, reason = t.judge(worst, slices.Contains(before.exceeded, metric))
+		}
+		if priority != alert.OK {
+			exceeded = append(exceeded, metric)
+		} else if item.Outcome == "" && t != (Threshold{}) && (!found && !p.optional(metric, thresholds) || slices.Contains(item.Incomplete, metric)) {
+			if priority, reason = alert.Unknown, "there is no numeric value for "+metric; found {
+				reason = "a value of " + metric + " is not numeric or was cut off"
 			}
-		} else if item.Outcome == "" && t != (Threshold{}) && !p.optional(metric, thresholds) {
-			priority, reason = alert.Unknown, "there is no numeric value for "+metric
 			if slices.Contains(before.exceeded, metric) {
 				exceeded, unreadable = append(exceeded, metric), true
 			}

@@ -19,6 +19,9 @@ const (
 	MaxLineBytes     = 16 << 10
 )
 
+// LogHeartbeat is how often a log monitor repeats an unchanged result.
+const LogHeartbeat = 30 * time.Second
+
 // Plan is everything that an agent checks. The agent fetches it when its poll is answered
 // with a new revision.
 type Plan struct {
@@ -101,4 +104,6 @@ type Agents interface {
 	Served(a futago.Agent) (current, former []futago.FacilityID, err error)
 	// News has the agents of the nodes check their plans' revisions.
 	News(nodes ...futago.FacilityID)
+	// Prod answers their long polls, so that an agent that does not poll again is missed.
+	Prod(nodes ...futago.FacilityID)
 }

@@ -94,6 +94,8 @@ type Item struct {
 	Values  []Value `json:"values,omitempty"`
 	// Empty says that the check ran and has no data because it found no items.
 	Empty bool `json:"empty,omitempty"`
+	// Incomplete lists the metrics in Values of which another value was unreadable or cut off.
+	Incomplete []string `json:"incomplete,omitempty"`
 }
 
 // With returns the item with one more value.
@@ -143,11 +145,52 @@ func (r Result) Bounded() Result {
 			seen[key]++
 		}
 		seen[item.Key]++
+		item.boundValues()
 		item.Message = Clip(item.Message, maxMessage)
-		item.Values = slices.DeleteFunc(item.Values, func(v Value) bool { return !finite(v.Value) || len(v.Metric)+len(v.Unit) > maxName })
-		item.Values = item.Values[:min(len(item.Values), MaxValues)]
 	}
 	return r
+}
+
+// boundValues drops the values that cannot be kept, and notes which metrics that leaves incomplete.
+func (i *Item) boundValues() {
+	lost, kept, cut := i.Incomplete, i.Values[:0], 0
+	for _, v := range i.Values {
+		switch {
+		case !finite(v.Value) || len(v.Metric)+len(v.Unit) > maxName:
+			lost = append(lost, v.Metric)
+		case len(kept) == MaxValues:
+			lost, cut = append(lost, v.Metric), cut+1
+		default:
+			kept = append(kept, v)
+		}
+	}
+	i.Values, i.Incomplete = kept, nil
+	for _, v := range kept {
+		if slices.Contains(lost, v.Metric) && !slices.Contains(i.Incomplete, v.Metric) {
+			i.Incomplete = append(i.Incomplete, v.Metric)
+		}
+	}
+	if cut > 0 {
+		i.Message = strings.TrimSuffix(fmt.Sprintf("only the first %d of %d values are used; %s", MaxValues, MaxValues+cut, i.Message), "; ")
+	}
+}
+
+// Distinct yields the values under names of their own: the second value of temp is "temp #2".
+func (i Item) Distinct(yield func(Value) bool) {
+	for n, v := range i.Values {
+		count := 1
+		for _, earlier := range i.Values[:n] {
+			if earlier.Metric == v.Metric {
+				count++
+			}
+		}
+		if count > 1 {
+			v.Metric = fmt.Sprintf("%s #%d", v.Metric, count)
+		}
+		if !yield(v) {
+			return
+		}
+	}
 }
 
 // Clip returns valid UTF-8 of at most limit bytes.

@@ -71,7 +71,7 @@ func (c Checker) Selecting(s Selection) Checker {
 	return func(ctx context.Context) Result {
 		r := c(ctx)
 		if len(r) > MaxItems {
-			return selector.Select(r)
+			return selector.Select(r) //nolint:contextcheck // it has its own time limit
 		}
 		return r
 	}

@@ -47,6 +47,16 @@ func (all Thresholds) validate(metrics []string) error {
 	return require(len(all) <= MaxValues, fmt.Sprintf("thresholds: has more than %d entries", MaxValues))
 }
 
+// worst returns the value of a metric that is furthest in the direction of the limits.
+func (t Threshold) worst(values []Value, metric string) (worst Value, found bool) {
+	for _, v := range values {
+		if v.Metric == metric && (!found || t.exceeds(v.Value, &worst.Value)) {
+			worst, found = v, true
+		}
+	}
+	return worst, found
+}
+
 // judge applies the recovery limit only if the threshold was exceeded before.
 func (t Threshold) judge(v Value, exceeded bool) (p alert.Priority, reason string) {
 	side, limit := "above", t.Critical

@@ -40,6 +40,17 @@ func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
 	return monitoring.Presence{Expected: !l.counted}
 }
 
+func (l monitored) Prod(nodes ...futago.FacilityID) {
+	l.mu.Lock()
+	for _, n := range nodes {
+		for _, s := range l.serving[n] {
+			s.told = false
+		}
+	}
+	l.mu.Unlock()
+	l.News(nodes...)
+}
+
 func (l monitored) Served(a futago.Agent) (current, former []futago.FacilityID, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -127,10 +127,12 @@ func measureCommand(c *monitoring.Command, setting string, mask *monitoring.Mask
 
 // subtract replaces values with their differences, and returns the original ones.
 func subtract(r monitoring.Result, previous map[string]float64) map[string]float64 {
-	current := map[string]float64{}
+	current, seen := map[string]float64{}, map[string]int{}
 	for i, item := range r {
-		current[item.Key] = item.Values[0].Value
-		if before, known := previous[item.Key]; known {
+		seen[item.Key]++
+		name := fmt.Sprint(seen[item.Key], " ", item.Key) // a name may repeat
+		current[name] = item.Values[0].Value
+		if before, known := previous[name]; known {
 			item.Values[0].Value -= before
 		} else {
 			r[i] = monitoring.Item{Key: item.Key, Outcome: monitoring.Pending}

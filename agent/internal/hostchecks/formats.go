@@ -38,12 +38,22 @@ func parseNagios(out output) monitoring.Item {
 	details, more, _ := strings.Cut(rest, "|")
 	item := monitoring.Item{Message: cmp.Or(strings.TrimSpace(strings.TrimSpace(summary)+"\n"+details), out.stderr, fmt.Sprint("exit code ", out.code))}
 	item.Outcome = []monitoring.Outcome{"", monitoring.Degraded, monitoring.Failed, monitoring.NoData}[min(out.code, 3)]
-	for _, m := range perfDatum.FindAllStringSubmatch(data+"\n"+more, monitoring.MaxValues) {
-		if v, ok := monitoring.ParseNumber(strings.Replace(m[3], ",", ".", 1)); ok {
-			item = item.With(strings.ReplaceAll(m[1], "''", "'")+m[2], v)
+	unread := map[string]bool{}
+	for _, m := range perfDatum.FindAllStringSubmatch(data+"\n"+more, -1) {
+		label := strings.ReplaceAll(m[1], "''", "'") + m[2]
+		if v, ok := monitoring.ParseNumber(strings.Replace(m[3], ",", ".", 1)); !ok {
+			unread[label] = true
+		} else {
+			item = item.With(label, v)
 			if m[4] != "c" { // a counter
 				item.Values[len(item.Values)-1].Unit = monitoring.Clip(m[4], maxUnit)
 			}
+		}
+	}
+	cut := out.truncated && (more != "" || rest == "") // within the performance data
+	for _, v := range item.Values {
+		if cut || unread[v.Metric] {
+			item.Incomplete = append(item.Incomplete, v.Metric)
 		}
 	}
 	return item

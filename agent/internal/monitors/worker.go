@@ -13,8 +13,6 @@ import (
 )
 
 const (
-	// logHeartbeat is how often a log monitor repeats an unchanged result.
-	logHeartbeat = 30 * time.Second
 	// stuckAfter is how long a check may overrun its timeout before it is left behind.
 	stuckAfter    = 2 * time.Second
 	directTimeout = 10 * time.Second
@@ -81,7 +79,7 @@ func (w *worker) run(ctx context.Context, due time.Time) {
 		return
 	}
 	r := sendable(w.check.Run(ctx, w.Timeout.D()))
-	if ctx.Err() != nil || isLog && (!w.operates(due) || reflect.DeepEqual(r, w.last) && due.Sub(w.reported) < logHeartbeat) {
+	if ctx.Err() != nil || isLog && (!w.operates(due) || reflect.DeepEqual(r, w.last) && due.Sub(w.reported) < monitoring.LogHeartbeat) {
 		return
 	}
 	w.last, w.reported = r, due

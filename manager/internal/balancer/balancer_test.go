@@ -44,6 +44,7 @@ func configWith(t *testing.T, n2 string, drained ...drain) *config {
 type agents struct{}
 
 func (agents) Presence(futago.FacilityID) monitoring.Presence { return monitoring.Presence{} }
+func (agents) Prod(...futago.FacilityID)                      {}
 func (agents) News(...futago.FacilityID)                      {}
 func (agents) Served(a futago.Agent) (current, former []futago.FacilityID, _ error) {
 	return []futago.FacilityID{futago.FacilityID(a.Name)}, nil, nil

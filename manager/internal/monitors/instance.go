@@ -35,7 +35,7 @@ type instance struct {
 	state     monitoring.State
 	at        time.Time // of the latest result
 	awaited   time.Time // since when the next result is awaited
-	suspected time.Time // since when the agent has polled without sending it
+	inquiry   inquiry   // into why the agent has not sent it
 	refreshed time.Time // when the messages of its alerts were last replaced
 	ports     []string  // as stored in usedPorts
 	stopped   bool
@@ -62,7 +62,11 @@ func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance 
 
 // patience is how long a result may take before it is overdue.
 func (in *instance) patience() time.Duration {
-	return 2*in.policy.Interval() + in.policy.TimeLimit() + staleMargin
+	patience := 2*in.policy.Interval() + in.policy.TimeLimit() + staleMargin
+	if in.policy.Log != nil {
+		patience += monitoring.LogHeartbeat
+	}
+	return patience
 }
 
 func (in *instance) stop() {
@@ -162,6 +166,6 @@ func (e *Engine) agentChecker(node futago.FacilityID) monitoring.Checker {
 		case p.Expected && !seen:
 			return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for the agent to connect to this leader"}}
 		}
-		return monitoring.Result{monitoring.Item{Outcome: monitoring.Failed, Message: "no agent is connected; see futago agents"}.With("connected", 0)}
+		return monitoring.Result{monitoring.Item{Outcome: monitoring.Failed, Message: "no agent is connected: it is down, hung or unreachable; see futago agents"}.With("connected", 0)}
 	}
 }

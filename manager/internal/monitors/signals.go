@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -46,7 +47,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	e.o.Metrics.results.Inc()
 	if e.o.History != nil && in.definition != agentConnection {
 		for _, item := range r {
-			for _, v := range item.Values {
+			for v := range item.Distinct {
 				e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: in.policy.Kind.Name, Node: in.node, Key: item.Key, Value: in.policy.Kind.Rounded(v), At: at})
 			}
 		}
@@ -63,7 +64,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		return false
 	}
 	if checked {
-		in.at, in.awaited = at, time.Now()
+		in.at, in.awaited, in.inquiry = at, time.Now(), inquiry{}
 	}
 	changes := in.state.Observe(in.policy, r)
 	for _, v := range changes {
@@ -224,7 +225,7 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 		return err
 	}
 	var overdue []*instance
-	now := time.Now()
+	now, prod := time.Now(), map[futago.FacilityID]bool{}
 	e.mu.Lock()
 	for _, s := range e.signals {
 		if !s.Refresh {
@@ -235,38 +236,20 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	for _, in := range c.instances {
 		e.items += in.state.Len()
 		in.state.Reconcile(func(key string) bool { return open[in.subject(key)] })
-		if e.overdue(c, in, now) {
+		if e.overdue(c, in, now, prod) {
 			overdue = append(overdue, in)
 		}
 	}
 	e.mu.Unlock()
+	if len(prod) > 0 {
+		e.o.Agents.Prod(slices.Collect(maps.Keys(prod))...)
+	}
 	for _, in := range overdue {
-		if in.assignment == nil {
-			e.evaluate(in, e.wall(now), monitoring.Unknown(stalled), false)
-		} else {
-			e.observe(in, e.wall(now), monitoring.Unknown("the agent is connected, but sends no results for this monitor; see its log"))
+		message := stalled
+		if in.assignment != nil {
+			message = "the agent is connected, but sends no results for this monitor; see its log"
 		}
+		e.evaluate(in, e.wall(now), monitoring.Unknown(message), false)
 	}
 	return nil
-}
-
-// overdue needs, for an agent's monitor, a poll from after the deadline. A lost agent is therefore
-// one alert, that of its connection, however long the leader takes to miss it.
-func (e *Engine) overdue(c *config, in *instance, now time.Time) bool {
-	if !c.operates(in.policy.Calendar, e.wall(now)) {
-		in.awaited = now
-	}
-	patience := in.patience()
-	if late := now.Sub(in.awaited) >= patience; !late || in.assignment == nil {
-		return late
-	}
-	p := e.o.Agents.Presence(in.node)
-	if !p.Capable || p.Polled.Sub(in.awaited) < patience {
-		return false
-	}
-	// The first poll after an outage precedes the results that waited in the outbox.
-	if in.suspected.Before(in.awaited) || in.suspected.Before(p.Since) {
-		in.suspected = now
-	}
-	return p.Polled.Sub(in.suspected) > staleMargin
 }

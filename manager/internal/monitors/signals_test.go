@@ -2,9 +2,11 @@ package monitors
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 	"github.com/futago/futago/manager/internal/task"
@@ -17,22 +19,45 @@ type oneAgent struct {
 
 func (a *oneAgent) Presence(futago.FacilityID) monitoring.Presence { return a.presence }
 
-func TestOnlyAPollingAgentIsOverdue(t *testing.T) {
-	d := &definition{Policy: monitoring.NewPolicy(monitoringtest.Parse(t, "every: 1s, cpu: {}"))}
-	in, agent := newInstance(d, d.Policy, &futago.Node{ID: "n1"}), &oneAgent{}
-	e, start := &Engine{env: task.Env{Now: time.Now}, o: Options{Agents: agent}}, in.awaited
-	for _, step := range []struct {
-		name        string
-		now, polled time.Duration
-		want        bool
+func TestAgentWithoutResults(t *testing.T) {
+	const never = 0
+	for name, c := range map[string]struct {
+		monitor                 string
+		connects, resumes       int // seconds
+		prodded, shown, alerted int
 	}{
-		{"lost but not missed yet", 10 * time.Minute, time.Second, false},
-		{"just reconnected", 11 * time.Minute, 11 * time.Minute, false},
-		{"polling without results", 12 * time.Minute, 12 * time.Minute, true},
+		"hung":                   {"cpu: {}", 0, 999, 18, 33, never},
+		"polling":                {"cpu: {}", 0, 0, 18, 33, 33},
+		"resumed":                {"cpu: {}", 0, 40, 18, 33, 71},
+		"late after a failover":  {"cpu: {}", 60, 0, 60, 1, 90},
+		"log with its heartbeat": {"log: {path: /x}", 0, 0, 48, 63, 63},
 	} {
-		agent.presence = monitoring.Presence{Connected: true, Capable: true, Since: start, Polled: start.Add(step.polled)}
-		if got := e.overdue(&config{}, in, start.Add(step.now)); got != step.want {
-			t.Errorf("%s: overdue is %t", step.name, got)
-		}
+		synctest.Test(t, func(t *testing.T) {
+			d := &definition{Policy: monitoring.NewPolicy(monitoringtest.Parse(t, "every: 1s, timeout: 1s, "+c.monitor))}
+			in, agent := newInstance(d, d.Policy, &futago.Node{ID: "n1"}), &oneAgent{}
+			e := &Engine{env: task.Env{Now: time.Now}, o: Options{Agents: agent}}
+			in.at = time.Now()
+			in.state.Observe(in.policy, monitoring.Result{{}})
+			first, asked := map[string]int{}, false
+			for second := range 200 {
+				if second == c.connects {
+					agent.presence = monitoring.Presence{Connected: true, Capable: true, Since: time.Now(), Polled: time.Now()}
+				}
+				prod := map[futago.FacilityID]bool{}
+				alerted, status := e.overdue(&config{}, in, time.Now(), prod), e.status(in)
+				for what, is := range map[string]bool{"alerted": alerted, "prodded": prod["n1"], "shown": status.Worst() == alert.Unknown} {
+					if is && first[what] == never {
+						first[what] = second
+					}
+				}
+				if asked = asked || prod["n1"]; asked && second >= c.resumes {
+					agent.presence.Polled, asked = time.Now().Add(time.Millisecond), false
+				}
+				time.Sleep(time.Second)
+			}
+			if first["prodded"] != c.prodded || first["shown"] != c.shown || first["alerted"] != c.alerted {
+				t.Errorf("%s: got %v, want %+v", name, first, c)
+			}
+		})
 	}
 }

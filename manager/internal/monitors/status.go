@@ -49,13 +49,15 @@ func (e *Engine) status(in *instance) monitoring.Status {
 	e.mu.Lock()
 	s := monitoring.Status{Monitor: in.monitor, Node: in.node, At: in.at.UTC(), Items: in.state.Verdicts()}
 	// This also holds if the sweep is blocked, or results are not evaluated.
-	late := in.assignment == nil && time.Since(in.awaited) >= in.patience()
+	late := time.Since(in.awaited) >= in.patience()
 	e.mu.Unlock()
 	switch {
 	case in.assignment != nil && !e.o.Agents.Presence(in.node).Connected:
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "no agent is connected"}}
 	case s.At.IsZero() && (len(s.Items) == 0 || s.Worst() == alert.OK):
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "not checked yet"}}
+	case late && s.Worst() == alert.OK && in.assignment != nil:
+		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "the agent has sent no result for more than two intervals"}}
 	case late && s.Worst() == alert.OK:
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: stalled}}
 	}

@@ -40,6 +40,8 @@ func newSQL(c *monitoring.SQL, n *futago.Node) monitoring.Checker {
 					item.Key = cmp.Or(cell, "NULL")
 				} else if numeric {
 					item = item.With(cmp.Or(columns[i], "value"), v)
+				} else if slices.Contains(columns[:i], columns[i]) || slices.Contains(columns[i+1:], columns[i]) {
+					item.Incomplete = append(item.Incomplete, cmp.Or(columns[i], "value"))
 				}
 			}
 			r = append(r, item)

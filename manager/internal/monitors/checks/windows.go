@@ -140,8 +140,8 @@ func wqlResult(search *compiled.Search, c *monitoring.WQL, expect map[string]*co
 		if r[i].Key = property(o, c.Key); c.Key != "" && r[i].Key == "" {
 			return monitoring.Unknown(fmt.Sprintf("an instance has no property %q", c.Key))
 		}
-		for k, p := range o {
-			if v, numeric := monitoring.ParseNumber(cmp.Or(booleans[p.Value], p.Value)); numeric && (k == 0 || o[k-1].Name != p.Name) {
+		for _, p := range o { // an array repeats its name
+			if v, numeric := monitoring.ParseNumber(cmp.Or(booleans[p.Value], p.Value)); numeric {
 				r[i] = r[i].With(p.Name, v)
 			}
 		}

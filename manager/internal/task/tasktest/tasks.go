@@ -153,6 +153,7 @@ type noAgents struct{}
 
 func (noAgents) Presence(futago.FacilityID) monitoring.Presence { return monitoring.Presence{} }
 func (noAgents) News(...futago.FacilityID)                      {}
+func (noAgents) Prod(...futago.FacilityID)                      {}
 func (noAgents) Served(futago.Agent) (current, former []futago.FacilityID, err error) {
 	return nil, nil, nil
 }

@@ -1,0 +1,51 @@
+package monitors
+
+import (
+	"time"
+
+	"github.com/futago/futago"
+)
+
+const (
+	// prodLead is how long before a result is overdue its agent is asked to poll.
+	prodLead = staleMargin / 2
+	// promptPoll is how soon a healthy agent does so.
+	promptPoll = 5 * time.Second
+)
+
+// inquiry finds out whether an agent that sends no results is alive. Its open long poll does not show that.
+type inquiry struct {
+	began, prodded time.Time
+	// due is when the agent has had time to send its outbox. It is zero until the agent has polled.
+	due time.Time
+}
+
+// overdue reports whether an instance needs an alert because it has no result, and adds the
+// nodes whose agents must poll to prod. An agent that does not poll is one alert, that of its connection.
+func (e *Engine) overdue(c *config, in *instance, now time.Time, prod map[futago.FacilityID]bool) bool {
+	if !c.operates(in.policy.Calendar, e.wall(now)) {
+		in.awaited, in.inquiry = now, inquiry{}
+	}
+	left := in.patience() - now.Sub(in.awaited)
+	if in.assignment == nil || left > prodLead {
+		return left <= 0
+	}
+	p, q := e.o.Agents.Presence(in.node), &in.inquiry
+	if !p.Capable {
+		*q = inquiry{}
+		return false
+	}
+	if q.began.IsZero() {
+		q.began = now
+	}
+	if now.Sub(q.prodded) >= staleMargin {
+		q.prodded, prod[in.node] = now, true
+	}
+	if q.due.IsZero() && p.Polled.After(q.began) {
+		// The first poll after an outage precedes the results that waited in the outbox.
+		if q.due = p.Since.Add(staleMargin); p.Polled.Sub(q.began) > promptPoll {
+			q.due = now.Add(staleMargin)
+		}
+	}
+	return left <= 0 && !q.due.IsZero() && !now.Before(q.due)
+}
