@@ -127,6 +127,7 @@ func Decode(r *futago.Received, s *futago.IntakeSettings) (futago.Trap, futago.K
 	} else {
 		key = futago.NewKey(futago.KindSyslog, r.Source.Addr(), part(p.host), part(p.body))
 	}
+	refineHeader(&t)
 	addVendorFields(&t, r.At, s.TimeZone)
 	return t, key
 }

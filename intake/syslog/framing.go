@@ -172,9 +172,16 @@ func (f *framer) count(b []byte) (size, head int, unsure bool) {
 		return 0, 0, false
 	case f.counting:
 		return size, d + 1, false
-	case d+1 == len(b) || b[d+1] == '<' && d+2 == len(b):
+	case d+1 == len(b):
 		return 0, 0, true
-	case b[d+1] != '<' || b[d+2]-'0' > 9:
+	case b[d+1] != '<':
+		return 0, 0, false
+	}
+	// A line such as "35 <2 GB left" has no PRI.
+	switch n := digits(string(b[d+2:min(len(b), d+6)]), 0); {
+	case d+2+n == len(b):
+		return 0, 0, true
+	case n == 0 || b[d+2+n] != '>':
 		return 0, 0, false
 	}
 	return size, d + 1, false

@@ -22,7 +22,7 @@ var (
 	commonWords = strings.Fields("pass pwd pw auth sig signature session sessionid jwt credential credentials")
 	// properties end the name of something about a credential, such as PASSWORD_FILE or token_type.
 	properties = strings.Fields("file path dir url uri endpoint name id type ttl length size count expiry expires lifetime timeout " +
-		"age policy enabled required mode method format header field prompt command cmd version days domain arn region server host")
+		"hash age policy enabled required mode method format header field prompt command cmd version days domain arn region server host")
 )
 
 func words(name string) []string {
