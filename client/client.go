@@ -281,6 +281,10 @@ func problem(res *http.Response) error {
 	p := &problemError{}
 	if json.Unmarshal(b, &p.Problem) != nil || p.Status == 0 {
 		p.Problem = Problem{Status: res.StatusCode, Detail: fmt.Sprintf("%s: %s", res.Status, bytes.TrimSpace(b))}
+		var prometheus struct{ ErrorType, Error string }
+		if json.Unmarshal(b, &prometheus) == nil && (prometheus.ErrorType == "bad_data" || prometheus.ErrorType == "execution") {
+			p.Code, p.Detail = futago.CodeInvalid, prometheus.Error
+		}
 	}
 	return p
 }

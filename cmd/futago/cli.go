@@ -53,6 +53,7 @@ type cli struct {
 	Monitor monitorsCmd `cmd:"" aliases:"monitors" set:"kind=monitor" help:"Check nodes and services at an interval."`
 	Profile profilesCmd `cmd:"" aliases:"profiles" set:"kind=profile" help:"Say where devices keep their CPU, memory, sensors and inventory."`
 	SNMP    snmpCmd     `cmd:"" name:"snmp" help:"Read a node's SNMP variables."`
+	Query   queryCmd    `cmd:"" help:"Evaluate a PromQL expression on the collected values."`
 	alertingCmds
 	ruleCmds
 	guestCmds

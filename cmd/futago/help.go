@@ -18,7 +18,7 @@ import (
 var helpGroups = [][2]string{
 	{"Set up", "demo setup init join controller witness agent"},
 	{"Configure", "node scope repository settings retention export apply"},
-	{"Monitor", "monitor profile snmp event rule mib probe guest destination"},
+	{"Monitor", "monitor profile snmp query event rule mib probe guest destination"},
 	{"Notify", "alert route channel silence dependency"},
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},
 	{"Fail over", "group lb sambamon nfsmon"},

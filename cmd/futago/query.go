@@ -1,0 +1,89 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago/client"
+)
+
+type queryCmd struct {
+	Expression string `arg:"" help:"PromQL, such as 'topk(5, disk_used_percent)'."`
+	At         string `help:"Evaluate it at this time, or this long ago, such as 2h. Default: now."`
+}
+
+// promData is the data of Prometheus's reply to an instant query.
+type promData struct {
+	ResultType string          `json:"resultType"`
+	Result     json.RawMessage `json:"result"`
+}
+
+// promSample is Unix time as a number, and a value as a string.
+type promSample [2]json.RawMessage
+
+type promSeries struct {
+	Metric map[string]string `json:"metric"`
+	Value  promSample        `json:"value"`
+	Values []promSample      `json:"values"`
+}
+
+// Run prints a line for each sample.
+func (c *queryCmd) Run(e *env) error {
+	at, err := parseTime(c.At, time.Now())
+	if err != nil {
+		return err
+	}
+	var series []promSeries
+	return call(e, func(cl *client.Client, out *promData) error {
+		params := url.Values{"query": {c.Expression}}
+		if !at.IsZero() {
+			params.Set("time", at.Format(time.RFC3339Nano))
+		}
+		reply := struct{ Data *promData }{out}
+		if err := cl.Get(e.ctx, "/prometheus/api/v1/query", params, &reply); err != nil {
+			return err
+		}
+		if out.ResultType == "vector" || out.ResultType == "matrix" {
+			return json.Unmarshal(out.Result, &series)
+		}
+		series = make([]promSeries, 1)
+		return json.Unmarshal(out.Result, &series[0].Value)
+	}, func(t *tabwriter.Writer, _ promData) { printSeries(t, series) })
+}
+
+func printSeries(t *tabwriter.Writer, series []promSeries) {
+	if len(series) == 0 {
+		row(t, "No series matches.")
+		return
+	}
+	row(t, "SERIES", "TIME", "VALUE")
+	for _, s := range series {
+		if s.Value[0] != nil {
+			s.Values = []promSample{s.Value}
+		}
+		for _, sample := range s.Values {
+			var seconds float64
+			var value string
+			_, _ = json.Unmarshal(sample[0], &seconds), json.Unmarshal(sample[1], &value) // the manager wrote them
+			row(t, printable(s.name()), time.Unix(int64(seconds), 0).Local().Format(time.DateTime), printable(value))
+		}
+	}
+}
+
+// name is the series as a selector.
+func (s promSeries) name() string {
+	var labels []string
+	for _, label := range slices.Sorted(maps.Keys(s.Metric)) {
+		if label != "__name__" {
+			labels = append(labels, label+"="+strconv.Quote(s.Metric[label]))
+		}
+	}
+	return fmt.Sprintf("%s{%s}", s.Metric["__name__"], strings.Join(labels, ", "))
+}
