@@ -223,6 +223,8 @@ type Notified struct {
 	// Delivery is the number of its message.
 	Delivery uint64 `json:"delivery,omitzero" since:"3"`
 	Lost     *Loss  `json:"lost,omitzero" since:"3"`
+	// State outlasts the record of a message that ended as less than notified, but was not lost.
+	State string `json:"state,omitzero" since:"3" enum:"did not run,partly notified"`
 	// Resent says that its message replaces one that was lost.
 	Resent bool `json:"resent,omitzero" since:"3"`
 }

@@ -135,7 +135,10 @@ func (s *State) delivered(now time.Time, q *queue, d *Delivery) {
 			s.heard(now, d, n)
 		}
 	}
-	s.finish(now, d)
+	acted := slices.ContainsFunc(d.Alerts, func(n Notice) bool { return !slices.Contains(d.Parts, n.Skipped()) })
+	if s.finish(now, d); !acted { // it shows nothing about the channel
+		return
+	}
 	for _, other := range q.list {
 		if other.failures > 0 && !other.overtaken { // it may have failed in an outage that is over
 			other.overtaken, other.RetryAt = true, time.Time{}
@@ -211,7 +214,15 @@ func (s *State) outdated(now time.Time, d *Delivery) bool {
 
 func (s *State) finish(now time.Time, d *Delivery) {
 	s.outbox[d.Channel].remove(d)
-	d.EndedAt, d.RetryAt, d.Alerts = now, time.Time{}, []Notice{}
+	d.EndedAt = now
+	for _, n := range d.Alerts {
+		a, state := s.live[n.ID], d.outcomeFor(n.ID).State
+		if a != nil && (state == StateSkipped || state == StatePartial) && !s.owes(d.Channel, n.Subject) && a.notified(d.Channel) >= 0 {
+			a.Notified[a.notified(d.Channel)].State = state
+			s.touch(a)
+		}
+	}
+	d.RetryAt, d.Alerts = time.Time{}, []Notice{}
 	Outbox.Delete(&s.batch, DocName(d.Number))
 	s.store(Sent, d)
 }

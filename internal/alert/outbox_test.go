@@ -260,3 +260,21 @@ func TestStoredByVersion2(t *testing.T) {
 	w.failover()
 	w.play("0s > ops:b=critical; 299s; 1s > boss:a=critical; b=ok > ops:b=ok", true)
 }
+
+func TestOutcomeOutlastsItsMessage(t *testing.T) {
+	for want, reply := range map[string]alert.Attempt{
+		alert.StateNotified: {},
+		alert.StateSkipped:  {Done: []string{alert.Notice{ID: 1}.Skipped()}},
+		alert.StatePartial:  {Partial: true, Error: "550"},
+	} {
+		w := newWorld(t, pingOnly)
+		w.reply = func(alert.Delivery) alert.Attempt { return reply }
+		w.step("a=critical")
+		b := must(record.Begin(t.Context(), &w.log, "test"))
+		alert.Sent.Delete(&b, alert.DocName(1))
+		if err := w.log.Write(t.Context(), b); err != nil {
+			t.Fatal(err)
+		}
+		w.shows(1, want)
+	}
+}

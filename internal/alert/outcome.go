@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -81,7 +82,7 @@ func (ds deliveries) assess(ctx context.Context, a *Alert) error {
 		numbers = append(numbers, n.Delivery)
 	}
 	slices.Sort(numbers)
-	latest, accepted := map[string]Outcome{}, map[string]bool{}
+	latest, accepted, idleEnd := map[string]Outcome{}, map[string]bool{}, map[string]bool{}
 	for _, number := range slices.Backward(slices.Compact(numbers)) {
 		if number == 0 || len(accepted) == len(a.Notified)+len(a.Closed) {
 			break
@@ -97,8 +98,9 @@ func (ds deliveries) assess(ctx context.Context, a *Alert) error {
 			accepted[d.Channel] = true
 		}
 		reminder := slices.ContainsFunc(d.Alerts, func(n Notice) bool { return n.ID == a.ID && n.Reason == "reminder" })
-		if _, known := latest[d.Channel]; !known && (o.State != StateQueued || !reminder) {
-			latest[d.Channel] = o
+		// An end that starts no job leaves the outcome of the problem's message.
+		if _, known := latest[d.Channel]; (!known || idleEnd[d.Channel]) && (o.State != StateQueued || !reminder) {
+			latest[d.Channel], idleEnd[d.Channel] = o, !known && o.State == StateSkipped && slices.Contains(a.Closed, d.Channel)
 		}
 	}
 	a.Notified = slices.DeleteFunc(a.Notified, func(n Notified) bool {
@@ -106,7 +108,7 @@ func (ds deliveries) assess(ctx context.Context, a *Alert) error {
 		if !known && n.Lost != nil {
 			o = Outcome{n.Channel, StateLost, n.Lost.Error}
 		} else if !known { // its messages ended so long ago that they have expired
-			o, accepted[n.Channel] = Outcome{Channel: n.Channel, State: StateNotified}, true
+			o, accepted[n.Channel] = Outcome{Channel: n.Channel, State: cmp.Or(n.State, StateNotified)}, n.State != StateSkipped
 		}
 		a.Outcomes = append(a.Outcomes, o)
 		return !accepted[n.Channel]

@@ -127,7 +127,7 @@ func (s *State) storable(a Alert) Alert {
 		a.Delayed, a.Clocks, a.Notified = "", nil, slices.Clone(a.Notified)
 		a.Peak, a.Hold, a.Ending, a.Healthy, a.Partial = nil, "", "", false, false
 		for i := range a.Notified {
-			a.Notified[i].Delivery, a.Notified[i].Lost, a.Notified[i].Resent = 0, nil, false
+			a.Notified[i].Delivery, a.Notified[i].Lost, a.Notified[i].Resent, a.Notified[i].State = 0, nil, false, ""
 		}
 	}
 	return a

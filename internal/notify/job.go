@@ -29,9 +29,17 @@ func Repairs(n alert.Notice) bool {
 	return n.EndedAt.IsZero() && (n.Previous == "" || n.Reason == "again" || n.Priority.Rank() > n.Previous.Rank())
 }
 
+// Starts reports whether a notice starts a job.
+func (j *Job) Starts(n alert.Notice) bool {
+	if n.Priority.Closes() {
+		return n.Priority == alert.OK && j.OnRecovery
+	}
+	return Repairs(n)
+}
+
 func (j *Job) send(ctx context.Context, s *Sender, l *letter) error {
 	return l.eachAlert(func(n alert.Notice) error {
-		if n.Priority == alert.Removed || n.Priority == alert.OK && !j.OnRecovery || n.Priority != alert.OK && !Repairs(n) {
+		if !j.Starts(n) {
 			return nil
 		}
 		err := s.StartJob(ctx, fmt.Sprint(l.ID, "/", n.ID), futago.JobStart{Unit: j.Unit, Job: j.Job},

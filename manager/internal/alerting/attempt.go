@@ -2,6 +2,7 @@ package alerting
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"net/http"
 	"slices"
@@ -32,8 +33,12 @@ func attempt(ctx context.Context, courier Courier, cfg *config, d alert.Delivery
 			a.Busy, a.Refused = f.Status == http.StatusTooManyRequests, slices.Contains(refusals, f.Status)
 		}
 	}
+	var c notify.Channel
+	if !traits.Job || json.Unmarshal(channel, &c) != nil {
+		return a
+	}
 	for _, n := range d.Alerts {
-		if traits.Job && !n.Priority.Closes() && !notify.Repairs(n) && !slices.Contains(d.Done, n.Part()) {
+		if !c.Job.Starts(n) && !slices.Contains(d.Done, n.Part()) {
 			a.Done = append(a.Done, n.Skipped())
 		}
 	}

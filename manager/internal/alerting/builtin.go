@@ -185,9 +185,10 @@ func (w *watch) emit(s alert.Signal) {
 	w.signals = append(w.signals, s)
 }
 
-func (w *watch) occurred(name, key, message string) {
+// occurred raises an alert that expires. A separate occurrence is notified even if that is open.
+func (w *watch) occurred(name, key, message string, separate bool) {
 	s := system(name, key, alert.Warning, message)
-	s.Expire = occurrenceLife
+	s.Expire, s.Again = occurrenceLife, separate
 	w.signals = append(w.signals, s)
 }
 
@@ -231,7 +232,7 @@ func (w *watch) failovers(ctx context.Context) error {
 	}
 	for _, s := range slices.Backward(switches) {
 		if s.Term > w.cursor.Term && s.Cause != futago.CausePlanned && s.Cause != futago.CauseStarted {
-			w.occurred("failover", "", s.String())
+			w.occurred("failover", "", s.String(), true)
 		}
 		w.cursor.Term = max(w.cursor.Term, s.Term)
 	}
@@ -239,7 +240,7 @@ func (w *watch) failovers(ctx context.Context) error {
 	grants := map[string]uint64{}
 	for _, g := range groups {
 		if g.Grant != w.cursor.Grants[g.Group] && g.Event == futago.GroupFailover {
-			w.occurred("group-failover", g.Group, fmt.Sprintf("group %s failed over: %s", g.Group, g.Why))
+			w.occurred("group-failover", g.Group, fmt.Sprintf("group %s failed over: %s", g.Group, g.Why), true)
 		}
 		grants[g.Group] = g.Grant
 	}

@@ -71,6 +71,16 @@ func (u *unitFailures) jobs(except string) (names []string) {
 	return names
 }
 
+const earlierText = "; not succeeded since an earlier session: "
+
+// earlier is the part of a session's message that names the failures of other sessions.
+func (u *unitFailures) earlier(session string) string {
+	if names := u.jobs(session); len(names) > 0 {
+		return earlierText + few(names, ", ")
+	}
+	return ""
+}
+
 func failedSubject(unit futago.JobID) alert.Subject {
 	return alert.Subject{Source: alert.FromSystem, Name: jobFailed, Key: string(unit)}
 }
@@ -182,11 +192,11 @@ func (r *round) raise(ctx context.Context, s *session, list []failure, notify bo
 			texts[i], detail = texts[i]+cause, detail+output
 		}
 	}
-	message := few(texts, "; ")
-	if earlier := u.jobs(s.id); len(earlier) > 0 {
-		message += "; not succeeded since an earlier session: " + few(earlier, ", ")
+	standing, err := r.unrepaired(ctx, s, u)
+	if err != nil {
+		return err
 	}
-	signal := jobSignal(jobFailed, string(s.unit), s.unit, u.priority(), message+s.pointer())
+	signal := jobSignal(jobFailed, string(s.unit), s.unit, u.priority(), few(texts, "; ")+standing.earlier(s.id)+s.pointer())
 	// An update must not replace another session's message, which may not have been sent yet.
 	signal.Again, signal.Event = notify || !latest, s.event
 	signal.Detail = strings.TrimSpace(detail)
@@ -225,9 +235,9 @@ func (r *round) evidence(ctx context.Context, j *job) (cause, output string, err
 	return cause, output, err
 }
 
-// output returns the last lines of a job's worst run.
+// output returns the last lines of a job's worst run, or of one that was stopped.
 func (r *round) output(ctx context.Context, j *job) (text string, _ error) {
-	runs := j.failedRuns()
+	runs := append(j.stoppedRuns(), j.failedRuns()...)
 	if len(runs) == 0 || runs[0].Node == "" || runs[0].Run == "" {
 		return "", nil
 	}
@@ -246,7 +256,7 @@ func (r *round) output(ctx context.Context, j *job) (text string, _ error) {
 	secrets, _ := runoutput.Take(&order)
 	for i, stream := range []futago.Output{run.Result.Stdout, run.Result.Stderr} {
 		if lines := tail(runoutput.NewMasker(secrets).Next(stream.Tail, true)); lines != "" {
-			text += fmt.Sprintf("%s on %s, %s:\n%s\n", j.Job, run.Facility, []string{futago.Stdout, futago.Stderr}[i], lines)
+			text += fmt.Sprintf("%s on %s, %s:\n%s\n", runs[0].Job, run.Facility, []string{futago.Stdout, futago.Stderr}[i], lines)
 		}
 	}
 	return text, nil

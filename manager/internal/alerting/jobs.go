@@ -278,7 +278,7 @@ func (r *round) jobEvent(ctx context.Context, e *futago.Event) error {
 	}
 	if status == "" {
 		late := jobSignal("job-late", id+"/"+string(whole)+job, s.unit, alert.Warning, e.Trap.Message)
-		late.Expire = occurrenceLife
+		late.Expire, late.Again = occurrenceLife, true // a job may have several deadlines
 		r.signal(late)
 		return nil
 	}

@@ -3,9 +3,11 @@ package alerting
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/record"
 )
 
 // failedNodes returns the nodes on which a job failed, unless a success on any node is enough.
@@ -130,11 +132,51 @@ func (r *round) resolve(ctx context.Context, s *session) error {
 		}
 		return repaired
 	})
-	if err != nil || !dropped || len(u.Failures) > 0 {
+	if err != nil || !dropped {
 		return err
+	}
+	if len(u.Failures) > 0 {
+		return r.refreshEarlier(ctx, s.unit, u)
 	}
 	r.end(s.unit, u, few(names, ", ")+" succeeded", s.pointer())
 	return nil
+}
+
+// unrepaired returns a unit's failures without those that a session has repaired so far.
+func (r *round) unrepaired(ctx context.Context, s *session, u *unitFailures) (left unitFailures, _ error) {
+	for _, f := range u.Failures {
+		repaired, err := r.repairs(ctx, s, &unitFailures{}, f)
+		if err != nil {
+			return left, err
+		}
+		if !repaired {
+			left.Failures = append(left.Failures, f)
+		}
+	}
+	return left, nil
+}
+
+// refreshEarlier keeps an open alert from naming earlier failures that have been repaired.
+func (r *round) refreshEarlier(ctx context.Context, unit futago.JobID, u *unitFailures) error {
+	live, err := alert.Live.Scan(ctx, r.replica.Records(), record.Range{})
+	subject, message := failedSubject(unit), ""
+	for i := range live {
+		if live[i].Subject == subject && live[i].Open() {
+			message = live[i].Message
+		}
+	}
+	for _, s := range r.signals {
+		if s.Subject == subject {
+			message = s.Message
+		}
+	}
+	head, rest, _ := strings.Cut(message, earlierText)
+	if _, session, found := strings.Cut(rest, pointerText); found {
+		s := jobSignal(jobFailed, string(unit), unit, u.priority(), head+u.earlier(session)+pointerText+session)
+		s.Refresh = true
+		r.signals = append(r.signals, s)
+	}
+	return err
 }
 
 // end closes a unit's alert. That is a recovery only if each failure was followed by a success.

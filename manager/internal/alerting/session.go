@@ -103,7 +103,9 @@ func (s *session) title(j *job) string {
 	return fmt.Sprintf("job %s of %s", j.Job, s.unit)
 }
 
-func (s *session) pointer() string { return "; see futago session show " + s.id }
+const pointerText = "; see futago session show "
+
+func (s *session) pointer() string { return pointerText + s.id }
 
 func failed(s futago.JobStatus) bool { return s == futago.JobWarning || s == futago.JobAbnormal }
 
@@ -152,6 +154,24 @@ func (j *job) failedRuns() []futago.SessionRun {
 	return runs
 }
 
+// stoppedRuns returns the runs on nodes of a stopped job, or of those within it. The last to end,
+// which are those that the stop interrupted, come first.
+func (j *job) stoppedRuns() (runs []futago.SessionRun) {
+	if j.Reason != futago.JobStopped {
+		return nil
+	}
+	for _, r := range j.runs {
+		if r.Node != "" && r.State == futago.JobEnded && r.End != futago.RunNotStarted {
+			runs = append(runs, r)
+		}
+	}
+	for _, k := range j.inner {
+		runs = append(runs, k.stoppedRuns()...)
+	}
+	slices.SortStableFunc(runs, func(a, b futago.SessionRun) int { return b.EndedAt.Compare(a.EndedAt) })
+	return runs
+}
+
 // maxNamed is how many jobs, and how many nodes of each, a message names.
 const maxNamed = 3
 
@@ -165,7 +185,18 @@ func (s *session) describe(j *job) string {
 		text = s.title(j) + " ended with a warning"
 	}
 	if j.Reason == futago.JobStopped || j.Reason == futago.JobSet || len(runs) == 0 {
-		return strings.TrimSuffix(fmt.Sprintf("%s (end value %d): %s", text, j.Value, j.Detail), ": ")
+		text = strings.TrimSuffix(fmt.Sprintf("%s (end value %d): %s", text, j.Value, j.Detail), ": ")
+		var nodes []string
+		seen := map[futago.FacilityID]bool{}
+		for _, r := range j.stoppedRuns() {
+			if !seen[r.Node] {
+				nodes, seen[r.Node] = append(nodes, string(r.Node)), true
+			}
+		}
+		if nodes != nil {
+			text += "; it ran on " + few(nodes, ", ")
+		}
+		return text
 	}
 	var parts []string
 	for _, r := range runs {

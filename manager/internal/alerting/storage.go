@@ -55,7 +55,7 @@ func (w *watch) drops(m futago.MemberID, l futago.LocalStatus) {
 	total := l.Spool.Overflowed + kernel
 	if total > 0 && total != w.cursor.Drops[m] {
 		w.occurred("traps-dropped", string(m),
-			fmt.Sprintf("manager %s has dropped %d traps since its start: %d at the spool and %d in receive buffers", m, total, l.Spool.Overflowed, kernel))
+			fmt.Sprintf("manager %s has dropped %d traps since its start: %d at the spool and %d in receive buffers", m, total, l.Spool.Overflowed, kernel), false)
 	}
 	if w.cursor.Drops == nil {
 		w.cursor.Drops = map[futago.MemberID]uint64{}
