@@ -699,6 +699,11 @@ components:
           type: boolean
         route:
           type: string
+        state:
+          enum:
+            - did not run
+            - partly notified
+          type: string
       required:
         - channel
         - route
