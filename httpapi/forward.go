@@ -10,6 +10,8 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/device"
+	"github.com/futago/futago/internal/monitoring"
 )
 
 // forwardHeader chooses between forwarding (true) and 421 (false) on a standby.
@@ -32,8 +34,8 @@ func wantsForwarding(r *http.Request) bool {
 func (a *API) forwarded(ctx huma.Context) bool {
 	r, w := humachi.Unwrap(ctx)
 	c := callerOf(ctx.Context())
-	// Raft forwards the local operator's proposals, but only the leader can evaluate a precondition.
-	err := a.leads(caller{local: c.local && !conditional(r)})
+	// Raft forwards the local operator's proposals, but only the leader can evaluate a precondition or run a check.
+	err := a.leads(caller{local: c.local && !conditional(r) && r.URL.Path != monitoring.TestPath && r.URL.Path != device.WalkPath})
 	if err == nil {
 		return false
 	}

@@ -36,7 +36,14 @@ var (
 	settingPair = regexp.MustCompile(`(?i)(?:^|[;\s])(password|pwd)=('[^']+'|[^;\s]+)`)
 	cookiePair  = regexp.MustCompile(`(?:^|;)\s*([^=;\s]+)=([^;]+)`)
 	// xmlPair is an element with only text, as in a SOAP request.
-	xmlPair = regexp.MustCompile(`<([\w:.-]+)(?:\s[^<>]*)?>([^<]+)</`)
+	xmlPair   = regexp.MustCompile(`<([\w:.-]+)(?:\s[^<>]*)?>([^<]+)</`)
+	cdataPair = regexp.MustCompile(`(?s)<([\w:.-]+)(?:\s[^<>]*)?>\s*<!\[CDATA\[(.+?)\]\]>`)
+	// attributePair is an attribute of an XML element.
+	attributePair = regexp.MustCompile(`\s([\w:.-]+)=["']([^"']+)["']`)
+	// nestedPair is JSON inside a JSON string, and listPair a JSON list.
+	nestedPair = regexp.MustCompile(`\\"([\w.-]+)\\"\s*:\s*\\"((?:[^"\\]|\\\\\\.|\\[^"\\])+)\\"`)
+	listPair   = regexp.MustCompile(`"([\w.-]+?)s?"\s*:\s*\[((?:\s*"(?:[^"\\]|\\.)*"\s*,?)+)\]`)
+	listEntry  = regexp.MustCompile(`()"((?:[^"\\]|\\.)+)"`)
 	// partPair is a field of a multipart form.
 	partPair = regexp.MustCompile(`(?i)form-data; *name="([^"]+)"\r?\n(?:[^\r\n]+\r?\n)*\r?\n([^\r\n]+)`)
 	// mysqlLogin and oracleLogin are the forms user:password@tcp(host) and user/password@database.
@@ -96,7 +103,16 @@ func inConnection(name, text string) []Span {
 
 // inBodyText does not rely on a content type. A form's field can hold JSON or XML.
 func inBodyText(text string) []Span {
-	list := slices.Concat(pairs(jsonPair, text, inBody), pairs(xmlPair, text, inBody), pairs(partPair, text, inBody))
+	var list []Span
+	for _, re := range []*regexp.Regexp{jsonPair, nestedPair, xmlPair, cdataPair, attributePair, partPair} {
+		list = append(list, pairs(re, text, inBody)...)
+	}
+	for _, m := range listPair.FindAllStringSubmatchIndex(text, -1) {
+		name := text[m[2]:m[3]]
+		for _, s := range pairs(listEntry, text[m[4]:m[5]], func(string) bool { return inBody(name) }) {
+			list = append(list, Span{name, m[4] + s.Start, m[4] + s.End})
+		}
+	}
 	if start := strings.TrimSpace(text) + " "; !strings.Contains(`{[<`, start[:1]) { // there, a form's value would run past its quote or tag
 		list = append(list, pairs(formPair, text, inBody)...)
 	}

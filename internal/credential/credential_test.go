@@ -50,6 +50,10 @@ func TestRequests(t *testing.T) {
 		{"body", `data={"user":"bob","pass":"S3CRET"}`},
 		{"body", `{"user[password]":"S3CRET","next":"/?a=1&pass=x"}`},
 		{"body", `<s:Header><w:Username>bob</w:Username><w:Password Type="text">S3CRET</w:Password></s:Header>`},
+		{"body", `<login><password><![CDATA[S3CRET]]></password></login>`},
+		{"body", `<login user="bob" password='S3CRET'/>`},
+		{"body", `{"names":["bob"],"tokens":[ "S3CRET" ]}`},
+		{"body", `{"data":"{\"user\":\"bob\",\"password\":\"S3CRET\"}"}`},
 		{"body", "--b\r\nContent-Disposition: form-data; name=\"password\"\r\n\r\nS3CRET\r\n--b--"},
 	} {
 		if spans := In(c[0], "", c[1]); len(spans) != 1 || c[1][spans[0].Start:spans[0].End] != "S3CRET" {

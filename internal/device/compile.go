@@ -190,8 +190,10 @@ func (b *builder) limits(out *source, l *Limits) error {
 		below       bool
 		outcome     monitoring.Outcome
 	}{
-		{"critical", l.Critical, false, monitoring.Failed}, {"low_critical", l.LowCritical, true, monitoring.Failed},
-		{"warning", l.Warning, false, monitoring.Degraded}, {"low_warning", l.LowWarning, true, monitoring.Degraded},
+		{"critical", l.Critical, false, monitoring.Failed},
+		{"low_critical", l.LowCritical, true, monitoring.Failed},
+		{"warning", l.Warning, false, monitoring.Degraded},
+		{"low_warning", l.LowWarning, true, monitoring.Degraded},
 	} {
 		e, err := b.parse("limits."+x.field, x.text)
 		if err != nil {

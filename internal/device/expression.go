@@ -149,7 +149,8 @@ func (b *builder) unary(n *ast.UnaryExpr) (expression, error) {
 	x, err := b.build(n.X)
 	if n.Op == token.NOT {
 		return func(r row) value { return truthValue(!x(r).holds()) }, err
-	} else if n.Op == token.SUB {
+	}
+	if n.Op == token.SUB {
 		return func(r row) value { return numberValue(-x(r).float()) }, err
 	}
 	return nil, fmt.Errorf("the operator %s is not supported", n.Op)

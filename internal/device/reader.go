@@ -54,10 +54,10 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 		sources = set.candidates(r.Table, object, known)
 	}
 	answered, err := v.readAll(ctx, sources)
-	if err != nil {
+	if v.search.Err() != nil {
+		return nil, invalidf("the patterns of a device profile took too long; simplify them")
+	} else if err != nil {
 		return nil, err
-	} else if v.search.Err() != nil {
-		return monitoring.Unknown("the patterns of a device profile took too long; simplify them"), nil
 	}
 	if detect {
 		r.set, r.object, r.sources, r.detected = set, object, answered, now
@@ -185,7 +185,7 @@ func (v *visit) column(s *source, name string) (c column, err error) {
 	if err != nil {
 		v.unnamed = append(v.unnamed, monitoring.Item{Key: "profile " + s.profile, Outcome: monitoring.NoData, Message: err.Error()})
 		v.read[oid] = nil
-		return nil, nil
+		return nil, nil //nolint:nilerr // the result reports it, and the other profiles continue
 	}
 	if !strings.HasSuffix(numeric, ".0") {
 		c, err = v.Walk(numeric)

@@ -78,6 +78,7 @@ func checkModules(ctx context.Context, r record.Reader, writes []record.Doc) err
 	if err := cmp.Or(err, errRules); err != nil {
 		return err
 	}
+	before := mib.NewTable(modules)
 	for _, w := range writes {
 		modules = slices.DeleteFunc(modules, func(m mib.Module) bool { return m.Name == w.Name })
 		if len(w.Value) > 0 {
@@ -89,6 +90,9 @@ func checkModules(ctx context.Context, r record.Reader, writes []record.Doc) err
 		}
 	}
 	names := mib.NewTable(modules)
+	if !slices.ContainsFunc(writes, func(w record.Doc) bool { return len(w.Value) > 0 }) {
+		names.DropNarrowed(before) // a rule needs each vendor's meaning of a name
+	}
 	for _, rule := range rules {
 		if Check(rule, names) != nil {
 			return futago.Errorf(futago.CodeConflict, "rule %q still uses a name that this change removes", rule.Name).WithAction("change or remove the rule first")

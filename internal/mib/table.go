@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"regexp"
 	"strconv"
 	"strings"
@@ -96,6 +97,11 @@ func NewTable(modules []Module) *Table {
 		}
 	}
 	return t
+}
+
+// DropNarrowed removes the names that have fewer OIDs than in another table. Call it before sharing t.
+func (t *Table) DropNarrowed(before *Table) {
+	maps.DeleteFunc(t.byName, func(name string, oids []string) bool { return len(oids) < len(before.byName[name]) })
 }
 
 // Load indexes the stored modules.

@@ -1,12 +1,14 @@
 package runoutput
 
 import (
-	"bytes"
 	"encoding/base64"
 	"encoding/json"
+	"html"
 	"net/url"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/credential"
@@ -15,6 +17,8 @@ import (
 // minLine is the shortest line of a multi-line secret, or start of a cut one, that is masked by itself.
 const minLine = 8
 
+var xmlEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "'", "&apos;")
+
 // Masker replaces secrets in a stream, however the stream is split into writes.
 type Masker struct {
 	forms   map[byte][][]byte // by first byte
@@ -22,7 +26,7 @@ type Masker struct {
 	covered int               // bytes of pending that the last mask already stands for
 }
 
-// NewMasker masks secrets as they are, and as shell traces, JSON and URLs spell them. It also
+// NewMasker masks secrets as they are, and as shells, JSON, XML and URLs spell them. It also
 // masks the credentials inside them, such as the password of a URL.
 func NewMasker(secrets []string) *Masker {
 	var forms, parts []string
@@ -32,8 +36,8 @@ func NewMasker(secrets []string) *Masker {
 	for _, s := range append(parts, secrets...) {
 		quoted, _ := json.Marshal(s) // strings cannot fail
 		forms = append(forms, strings.TrimSpace(s), strings.ReplaceAll(s, "'", `'\''`), strings.ReplaceAll(s, "'", `'"'"'`),
-			string(quoted[1:len(quoted)-1]), strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s), url.QueryEscape(s), url.PathEscape(s),
-			strings.ReplaceAll(s, `"`, `""`), strings.ReplaceAll(url.QueryEscape(s), "+", "%20"), (&url.URL{Path: s}).EscapedPath(), strings.ReplaceAll(s, "/", `\/`))
+			string(quoted[1:len(quoted)-1]), strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s), html.EscapeString(s), xmlEscaper.Replace(s), url.QueryEscape(s), url.PathEscape(s),
+			strings.ReplaceAll(s, `"`, `""`), strings.ReplaceAll(url.QueryEscape(s), "+", "%20"), (&url.URL{Path: s}).EscapedPath())
 		for line := range strings.Lines(s) {
 			if line = strings.TrimSpace(line); len(line) >= minLine {
 				forms = append(forms, line)
@@ -127,11 +131,29 @@ func BasicAuth(user, password string) []string {
 // match returns the length of the longest secret that b starts with, and whether more input could complete another.
 func (m *Masker) match(b []byte) (length int, partial bool) {
 	for _, f := range m.forms[b[0]] {
-		if bytes.HasPrefix(b, f) {
-			length = max(length, len(f))
-		} else if bytes.HasPrefix(f, b) {
-			partial = true
-		}
+		n, incomplete := escapedPrefix(b, f)
+		length, partial = max(length, n), partial || incomplete
 	}
 	return length, partial
+}
+
+// maxEscapes is the backslashes that quoting a character twice puts before it.
+const maxEscapes = 3
+
+// escapedPrefix returns the length of a secret at the start of b, or whether b ends inside one.
+// Backslashes may stand before its punctuation, because each shell and format escapes its own set.
+func escapedPrefix(b, secret []byte) (length int, partial bool) {
+	for i, c := range secret {
+		escapable := i > 0 && secret[i-1] == '\\' || c < utf8.RuneSelf && !unicode.IsLetter(rune(c)) && !unicode.IsDigit(rune(c))
+		for n := 0; escapable && n < maxEscapes && length < len(b) && b[length] == '\\' && c != '\\'; n++ {
+			length++
+		}
+		if length == len(b) {
+			return 0, true
+		} else if b[length] != c {
+			return 0, false
+		}
+		length++
+	}
+	return length, false
 }

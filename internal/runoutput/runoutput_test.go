@@ -39,3 +39,21 @@ func TestSearchAcrossWindows(t *testing.T) {
 		}
 	}
 }
+
+func TestMaskerFindsEscapedSecrets(t *testing.T) {
+	for secret, printed := range map[string]string{
+		"pa$$w0rd":    `pa\$\$w0rd`,
+		"sp ace!&<x>": `sp\ ace\!\&\<x\>`,
+		`a"b$c\d`:     `a\\\"b\\$c\\\\d`,
+		"a/b/c":       `a\/b\/c`,
+		"R&D<2027>":   "R&amp;D&lt;2027&gt;",
+	} {
+		m, got := runoutput.NewMasker([]string{secret}), []byte{}
+		for _, c := range []byte("=" + printed + ";") {
+			got = append(got, m.Next([]byte{c}, false)...)
+		}
+		if string(got) != "=********;" {
+			t.Errorf("%s: got %s", printed, got)
+		}
+	}
+}

@@ -12,7 +12,9 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
 )
@@ -254,4 +256,16 @@ func TestWildcardLosesItsLastMatch(t *testing.T) {
 	if links := s.dangling(); len(links) != 1 || links[0].Missing() != `route "pager": alerts: no alert matches "db*"` {
 		t.Errorf("dangling: %v", links)
 	}
+}
+
+func TestRuleNeedsEachModuleThatDefinesItsTrap(t *testing.T) {
+	s, r := newSite(t, clusterversion.Supported), &resource.Request{}
+	s.Must(s.set(r, mib.Modules, `[{"name":"A","objects":[{"name":"fanFail","oid":"1.3.6.1.4.1.32473.1","trap":true}]},
+		{"name":"B","objects":[{"name":"fanFail","oid":"1.3.6.1.4.1.32473.2","trap":true}]}]`))
+	s.Must(s.set(r, eventrule.Rules, `[{"name":"fan","event":{"trap":"fanFail"}}]`))
+	if err := s.remove(r, mib.Modules, "A"); futago.CodeOf(err) != futago.CodeConflict {
+		t.Errorf("got %v", err)
+	}
+	s.Must(s.set(r, eventrule.Rules, `[{"name":"fan","event":{"trap":"B::fanFail"}}]`))
+	s.Must(s.remove(r, mib.Modules, "A"))
 }

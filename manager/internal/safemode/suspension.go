@@ -10,8 +10,10 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"regexp"
 	"slices"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/destination"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/monitoring"
@@ -58,10 +60,13 @@ type Object struct {
 // Of returns the object that a document stores.
 func Of(t Task, d record.Doc) Object { return Object{t, d.Name, digest(d)} }
 
+// sealed matches a secret, whose text changes with each key rotation.
+var sealed = regexp.MustCompile(futago.SealedPrefix + `[A-Za-z0-9+/]+`)
+
 func digest(docs ...record.Doc) string {
 	h := sha256.New()
 	for _, d := range docs {
-		h.Write(d.Value)
+		h.Write(sealed.ReplaceAllLiteral(d.Value, nil))
 	}
 	return hex.EncodeToString(h.Sum(nil)[:8])
 }

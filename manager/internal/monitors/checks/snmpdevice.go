@@ -51,7 +51,7 @@ func Device(table string, n *futago.Node, keys resource.Keys, profiles func(cont
 	return visitSNMP(n, keys, func(ctx context.Context, agent snmpagent.Agent) (monitoring.Result, error) {
 		set, err := profiles(ctx)
 		if err != nil {
-			return monitoring.Unknown("the device profiles cannot be loaded: " + err.Error()), nil
+			return nil, futago.Errorf(futago.CodeInvalid, "the device profiles cannot be loaded").Wrap(err) // no data, not a failure
 		}
 		return reader.Read(ctx, set, agent, time.Now())
 	})
