@@ -9,8 +9,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/lb"
 	"github.com/futago/futago/internal/device"
+	"github.com/futago/futago/internal/lb"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"

@@ -64,6 +64,9 @@ func New(env task.Env, jobs *scheduler.Scheduler, notify func(...futago.Facility
 	}
 }
 
+// TimeSearchesBy replaces the clock that measures patterns. Call it before Run.
+func (r *Runner) TimeSearchesBy(now func() time.Time) { r.allowance.Now = now }
+
 // Run evaluates triggers until ctx is done.
 func (r *Runner) Run(ctx context.Context) { r.env.Loop(ctx, "trigger runner", r.follow) }
 

@@ -3,6 +3,7 @@ package tasktest
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
@@ -67,6 +68,11 @@ func (p *process) startTasks(ctx context.Context) *Term {
 		Keys: keys, Alerts: t.Alerts, Agents: noAgents{}, Metrics: monitors.NewMetrics(registry), Memory: func(int) {}, History: samples, Checker: p.sim.newChecker,
 	})
 	triggers := triggerrunner.New(env, t.Scheduler, noAgents{}.News)
+	var searched time.Duration // simulated time stands still during a search, so each part of one counts a millisecond
+	triggers.TimeSearchesBy(func() time.Time {
+		searched += time.Millisecond
+		return time.Now().Add(searched)
+	})
 	triggers.Alerts = t.Alerts
 	for _, run := range []func(context.Context){
 		t.Scheduler.Run, t.Monitors.Run, samples.Run, t.Alerts.Run, env.Unless(safemode.Retention, t.Enforcer.Run), env.StoreClock,
