@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 )
 
@@ -37,6 +38,9 @@ func (s service) doubts(ctx context.Context, u *futago.JobUnit) (list []string) 
 		jobs[at] = append(jobs[at], string(job.ID))
 	})
 	for _, at := range places {
+		if slices.Contains(resource.RequestOf(ctx).Assumed, resource.Target{Class: resource.ClassFacility, Name: string(at)}) {
+			continue
+		}
 		if doubt := doubtOf(x, at, func(node futago.FacilityID) bool { return served[node] || err != nil || !needsAgent[at] }); doubt != "" {
 			list = append(list, fmt.Sprintf("%s: %s", strings.Join(jobs[at], ", "), doubt))
 		}

@@ -66,7 +66,7 @@ func (p *Plan) Apply(ctx context.Context) error {
 	}
 	for i, s := range append(steps, p.facilityRemovals...) {
 		ctx := ctx
-		if i < len(p.writes) || s.file == repositoryFile && i-len(steps) < p.heldSteps {
+		if i < len(p.writes) && !slices.Contains(p.Unchecked, s.file) || s.file == repositoryFile && i-len(steps) < p.heldSteps {
 			ctx = withoutWarnings(ctx) // the validation gave them, and knew what was to come
 		}
 		if err := s.persist(ctx); err != nil && i > 0 {
@@ -147,9 +147,7 @@ func (s section) send(ctx context.Context, c *client.Client, key string, b batch
 	case s.info.OwnRoutes:
 		var reply struct{ Doubts []string }
 		err = c.Do(ctx, http.MethodPost, s.info.Path()+query, key, docsOf(b.objects), &reply)
-		if len(b.assumed) == 0 { // otherwise they report nodes that are yet to be added
-			warning.Deliver(ctx, http.Header{warning.Header: reply.Doubts})
-		}
+		warning.Deliver(ctx, http.Header{warning.Header: reply.Doubts})
 		return b.objects, err
 	default:
 		var effects []resource.Object
