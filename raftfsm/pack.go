@@ -1,13 +1,13 @@
 package raftfsm
 
 import (
-	"slices"
 	"sync"
 
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/raftfsm/machine"
 )
 
 const (
@@ -18,12 +18,6 @@ const (
 	packBytes = 32 << 10
 	packParts = 64
 )
-
-// packable are the proposals that come in crowds, and do not use their log index as a revision.
-var packable = []command.Type{
-	command.TypePutToken, command.TypePutAgent, command.TypeReport,
-	command.TypeOrderRuns, command.TypeStartRun, command.TypeEndRun, command.TypeStartSession,
-}
 
 // packer joins concurrent proposals into one entry. A proposal never waits for others to
 // arrive, only for an entry in flight to finish. Each waiting proposal has a waiting caller,
@@ -44,7 +38,7 @@ type waitingProposal struct {
 
 // submitProposal is submitLocal for an entry whose order among others does not matter.
 func (n *Node) submitProposal(data []byte) *localFuture {
-	if len(data) > packBytes/8 || !slices.Contains(packable, command.Type(data[0])) || n.machine.Version(private.Key{}) < clusterversion.V3 {
+	if len(data) > packBytes/8 || !machine.Packable(private.Key{}, command.Type(data[0])) || n.machine.Version(private.Key{}) < clusterversion.V3 {
 		return n.submitLocal(data, nil)
 	}
 	return n.packer.add(data)

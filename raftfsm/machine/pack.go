@@ -1,11 +1,21 @@
 package machine
 
 import (
+	"slices"
+
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
+
+// packable leaves out whatever takes its number or revision from the log index, as a job session does.
+var packable = []command.Type{
+	command.TypePutToken, command.TypePutAgent, command.TypeReport, command.TypeOrderRuns, command.TypeStartRun, command.TypeEndRun,
+}
+
+// Packable reports whether proposals of a type may share an entry.
+func Packable(_ private.Key, t command.Type) bool { return slices.Contains(packable, t) }
 
 // packedEntry is an [entry.Pack] with its parts decoded.
 type packedEntry struct {
@@ -27,7 +37,7 @@ func unpack(c command.Entry) (command.Entry, error) {
 			return nil, err
 		}
 		p, ok := part.(command.Proposal)
-		if !ok || part.EntryType() == entry.TypePack {
+		if !ok || !slices.Contains(packable, part.EntryType()) {
 			return nil, futago.Errorf(futago.CodeCorrupt, "a pack contains a %v", part.EntryType())
 		}
 		out.parts = append(out.parts, p)

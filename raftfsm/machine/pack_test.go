@@ -1,9 +1,12 @@
 package machine
 
 import (
+	"os"
 	"slices"
 	"testing"
 	"time"
+
+	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/applyfault"
@@ -62,9 +65,56 @@ func TestPack_SkippingRefusesEveryPart(t *testing.T) {
 	}
 }
 
-func TestPack_DoesNotNest(t *testing.T) {
-	m, l := newMember(t, 0), &testLog{t: t}
-	if _, err := m.Apply(t.Context(), []Entry{l.pack(command.Of(entry.Pack{}))}); futago.CodeOf(err) != futago.CodeCorrupt {
-		t.Errorf("got %v", err)
+func TestPack_RefusesOtherTypes(t *testing.T) {
+	for _, part := range []command.Proposal{command.Of(entry.Pack{}), &command.StartSession{}} {
+		m, l := newMember(t, 0), &testLog{t: t}
+		if _, err := m.Apply(t.Context(), []Entry{l.pack(part)}); futago.CodeOf(err) != futago.CodeCorrupt {
+			t.Errorf("%v: got %v", part.EntryType(), err)
+		}
 	}
+}
+
+// Packing all neighbours that may share an entry changes no proposal's result.
+func TestPack_Random(t *testing.T) {
+	rapid.Check(t, func(rt *rapid.T) {
+		g := &generator{testLog: testLog{t: rt}, rt: rt}
+		g.devices = [2]*device{{member: futago.MemberA, now: 1e12}, {member: futago.MemberB, now: 1e12}}
+		g.site()
+		g.nodes = 1
+		for range g.draw("steps", 1, 30) {
+			if g.step(); g.draw("runs", 0, 1) == 1 {
+				g.run(g.devices[0])
+				g.run(g.devices[0])
+			}
+		}
+		fresh := func() *member {
+			dir, err := os.MkdirTemp(t.TempDir(), "") //nolint:usetesting // one for each of rapid's checks
+			if err != nil {
+				rt.Fatal(err)
+			}
+			return newMemberIn(rt, dir, 0)
+		}
+		want, m := fresh().apply(g.entries...), fresh()
+		for at := 0; at < len(g.entries); {
+			var pack entry.Pack
+			for i := at; i < len(g.entries) && slices.Contains(packable, command.Type(g.entries[i].Data[0])); i++ {
+				pack.Parts = append(pack.Parts, g.entries[i].Data)
+			}
+			e := g.entries[at]
+			if len(pack.Parts) > 0 {
+				e.Data = (&testLog{t: rt}).add(command.Of(pack)).Data
+			}
+			res := m.apply(e)[0]
+			for i := range max(1, len(pack.Parts)) {
+				got := res
+				if len(pack.Parts) > 0 {
+					got = res.Part(private.Key{}, i)
+				}
+				if got.Code != want[at].Code || got.EventID != want[at].EventID {
+					rt.Fatalf("entry %d: got %+v, want %+v", at, got, want[at])
+				}
+				at++
+			}
+		}
+	})
 }
