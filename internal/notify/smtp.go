@@ -34,10 +34,7 @@ func (m *mailing) deliver(ctx context.Context) error {
 	for i := 0; i < len(m.Servers) && len(m.pending) > 0 && !failure.Partial; i++ {
 		// A server that hangs leaves time for the next.
 		share, cancel := context.WithTimeout(ctx, time.Until(deadline)/time.Duration(len(m.Servers)-i))
-		r := m.sendTo(share, m.Servers[i])
-		if r.err != nil && share.Err() != nil {
-			r = outcome{err: errors.New("timed out")}
-		}
+		r := m.sendAroundStalls(share, m.Servers[i])
 		if cancel(); r.err != nil {
 			failure.Err = errors.Join(failure.Err, fmt.Errorf("%s: %w", m.Servers[i], r.err))
 		}
@@ -55,6 +52,25 @@ type outcome struct {
 	err error
 	// These say that it refused the mail, or each pending recipient, permanently.
 	contentRefused, recipientsRefused bool
+	// stalled is the recipient whose RCPT got no reply in time, which ended the connection.
+	stalled string
+}
+
+// sendAroundStalls reconnects without each recipient that the server does not answer for, as
+// when its address verification hangs.
+func (m *mailing) sendAroundStalls(ctx context.Context, server string) outcome {
+	var stalls error
+	for recipients := slices.Clone(m.pending); ; {
+		r := m.sendTo(ctx, server, recipients)
+		if r.err != nil && ctx.Err() != nil {
+			r = outcome{err: errors.New("timed out")}
+		}
+		if r.stalled == "" {
+			r.err, r.recipientsRefused = errors.Join(stalls, r.err), r.recipientsRefused && stalls == nil
+			return r
+		}
+		stalls, recipients = errors.Join(stalls, r.err), slices.DeleteFunc(recipients, func(to string) bool { return to == r.stalled })
+	}
 }
 
 func replyCode(err error) int {
@@ -74,7 +90,9 @@ func (m *Mail) security(host string, port int) string {
 	return cmp.Or(m.Security, "starttls")
 }
 
-func (m *mailing) sendTo(ctx context.Context, server string) outcome {
+func (m *mailing) sendTo(ctx context.Context, server string, recipients []string) outcome {
+	ctx, hangUp := context.WithCancel(ctx)
+	defer hangUp()
 	host, port, _ := hostPort(server)
 	protocol, policy := "tcp", mail.NoTLS
 	switch m.security(host, port) {
@@ -95,12 +113,18 @@ func (m *mailing) sendTo(ctx context.Context, server string) outcome {
 		return outcome{err: err}
 	}
 	defer func() { _ = client.CloseWithSMTPClient(session) }() // the mail's fate is known by then
-	return m.transact(session)
+	return m.transact(session, recipients, func() (inTime func() bool) {
+		if len(recipients) == 1 {
+			return func() bool { return true }
+		}
+		deadline, _ := ctx.Deadline()
+		return time.AfterFunc(time.Until(deadline)/3, hangUp).Stop
+	})
 }
 
 // transact sends the mail to those recipients that the server takes. go-mail's own Send
-// gives up on all of them if one is refused.
-func (m *mailing) transact(session *smtp.Client) outcome {
+// gives up on all of them if one is refused. Limit starts the time for one recipient.
+func (m *mailing) transact(session *smtp.Client, recipients []string, limit func() (inTime func() bool)) outcome {
 	from, err := m.msg.GetSender(false)
 	if err == nil {
 		err = session.Mail(from)
@@ -110,8 +134,11 @@ func (m *mailing) transact(session *smtp.Client) outcome {
 	}
 	var accepted []string
 	r := outcome{recipientsRefused: true}
-	for _, to := range m.pending {
-		if err := session.Rcpt(to); err != nil {
+	for _, to := range recipients {
+		inTime := limit()
+		if err := session.Rcpt(to); !inTime() {
+			return outcome{err: fmt.Errorf("%s: the server did not answer for this recipient", to), stalled: to}
+		} else if err != nil {
 			r.err, r.recipientsRefused = errors.Join(r.err, fmt.Errorf("%s: %w", to, err)), r.recipientsRefused && replyCode(err) >= 500
 		} else {
 			accepted = append(accepted, to)

@@ -1,14 +1,18 @@
 package notify
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/textproto"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/futago/futago/internal/tier"
 )
@@ -51,4 +55,37 @@ func TestMail_DropsARefusedToken(t *testing.T) {
 	if err := sender.Send(t.Context(), c, message()); err != nil {
 		t.Errorf("the next attempt: %v", err)
 	}
+}
+
+// stallingServer speaks enough SMTP to take a mail, and never answers for slow@example.com.
+func stallingServer(conn net.Conn) {
+	c := textproto.NewConn(conn)
+	defer c.Close()
+	for err := c.PrintfLine("220 ready"); err == nil; {
+		var line string
+		switch line, err = c.ReadLine(); {
+		case err != nil || strings.Contains(line, "<slow@"):
+		case line == "DATA":
+			_ = c.PrintfLine("354 send it")
+			_, _ = c.ReadDotBytes()
+			err = c.PrintfLine("250 taken")
+		default:
+			err = c.PrintfLine("250 ok")
+		}
+	}
+}
+
+func TestMail_AStalledRecipientBlocksNoOther(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sender := Sender{Dial: func(context.Context, string, string) (net.Conn, error) {
+			near, far := net.Pipe()
+			go stallingServer(far)
+			return near, nil
+		}}
+		c := channel(t, "mail: {servers: '127.0.0.1:25', from: f@example.com, to: [ann@example.com, slow@example.com, bob@example.com]}")
+		f, _ := errors.AsType[*Failure](sender.Send(t.Context(), c, message()))
+		if f == nil || f.Partial || f.Permanent || !strings.Contains(f.Error(), "slow@example.com") || !slices.Equal(f.Done, []string{"<ann@example.com>", "<bob@example.com>"}) {
+			t.Errorf("got %+v", f)
+		}
+	})
 }

@@ -305,3 +305,14 @@ func TestSimCostlyTriggerIsReportedAndDelaysNoOther(t *testing.T) {
 		}
 	})
 }
+
+func TestSimFailedTransferStaysOpen(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		s.AddNodes("from", "to")
+		setUnit(s, "{id: u, jobs: [{id: cp, on: to, transfer: {from: from, path: /a, directory: /b}}]}")
+		runUnit(s, "u", "cp.send from")
+		time.Sleep(time.Minute)
+		wantNotices(s, ops, "job-failed", "critical")
+	})
+}

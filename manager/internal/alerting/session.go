@@ -72,7 +72,7 @@ func (s *session) grow(def *futago.Job, byID map[futago.JobID]*job, repeated boo
 }
 
 func findJob(j *futago.Job, id futago.JobID) *futago.Job {
-	if j.ID == id {
+	if j.ID == id || j.Transfer != nil && (id == j.ID+"."+futago.JobSend || id == j.ID+"."+futago.JobReceive) {
 		return j
 	}
 	for i := range j.Jobs {
