@@ -43,6 +43,7 @@ var (
 	// nestedPair is JSON inside a JSON string, and listPair a JSON list.
 	nestedPair = regexp.MustCompile(`\\"([\w.-]+)\\"\s*:\s*\\"((?:[^"\\]|\\\\\\.|\\[^"\\])+)\\"`)
 	listPair   = regexp.MustCompile(`"([\w.-]+?)s?"\s*:\s*\[((?:\s*"(?:[^"\\]|\\.)*"\s*,?)+)\]`)
+	numberPair = regexp.MustCompile(`"([\w.-]+)"\s*:\s*(\d{4,}|` + sealedPattern + `)`)
 	listEntry  = regexp.MustCompile(`()"((?:[^"\\]|\\.)+)"`)
 	// partPair is a field of a multipart form.
 	partPair = regexp.MustCompile(`(?i)form-data; *name="([^"]+)"\r?\n(?:[^\r\n]+\r?\n)*\r?\n([^\r\n]+)`)
@@ -104,7 +105,7 @@ func inConnection(name, text string) []Span {
 // inBodyText does not rely on a content type. A form's field can hold JSON or XML.
 func inBodyText(text string) []Span {
 	var list []Span
-	for _, re := range []*regexp.Regexp{jsonPair, nestedPair, xmlPair, cdataPair, attributePair, partPair} {
+	for _, re := range []*regexp.Regexp{jsonPair, numberPair, nestedPair, xmlPair, cdataPair, attributePair, partPair} {
 		list = append(list, pairs(re, text, inBody)...)
 	}
 	for _, m := range listPair.FindAllStringSubmatchIndex(text, -1) {

@@ -41,6 +41,12 @@ func TestNames(t *testing.T) {
 	}
 }
 
+func TestNumericPassword(t *testing.T) {
+	if spans := In("body", "", `{"port": 8080, "password": 12345678}`); len(spans) != 1 || spans[0].End-spans[0].Start != 8 {
+		t.Errorf("got %v", spans)
+	}
+}
+
 func TestRequests(t *testing.T) {
 	for _, c := range [][2]string{
 		{"url", "http://h/?user%5Bname%5D=bob&user%5Bpassword%5D=S3CRET"},

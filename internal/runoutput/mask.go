@@ -26,7 +26,7 @@ type Masker struct {
 	covered int               // bytes of pending that the last mask already stands for
 }
 
-// NewMasker masks secrets as they are, and as shells, JSON, XML and URLs spell them. It also
+// NewMasker masks secrets as they are, and as shells, JSON, XML, URLs and base64 spell them. It also
 // masks the credentials inside them, such as the password of a URL.
 func NewMasker(secrets []string) *Masker {
 	var forms, parts []string
@@ -38,6 +38,7 @@ func NewMasker(secrets []string) *Masker {
 		forms = append(forms, strings.TrimSpace(s), strings.ReplaceAll(s, "'", `'\''`), strings.ReplaceAll(s, "'", `'"'"'`),
 			string(quoted[1:len(quoted)-1]), strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s), html.EscapeString(s), xmlEscaper.Replace(s), url.QueryEscape(s), url.PathEscape(s),
 			strings.ReplaceAll(s, `"`, `""`), strings.ReplaceAll(url.QueryEscape(s), "+", "%20"), (&url.URL{Path: s}).EscapedPath())
+		forms = append(forms, base64Forms(s)...)
 		for line := range strings.Lines(s) {
 			if line = strings.TrimSpace(line); len(line) >= minLine {
 				forms = append(forms, line)
@@ -52,6 +53,18 @@ func NewMasker(secrets []string) *Masker {
 		}
 	}
 	return m
+}
+
+// base64Forms returns the characters that a secret alone decides, at each of its three possible
+// offsets in a longer text, such as the user:password of HTTP's Basic scheme.
+func base64Forms(secret string) (forms []string) {
+	for offset := range 3 {
+		text := base64.RawStdEncoding.EncodeToString([]byte(strings.Repeat(" ", offset) + secret))
+		if from, to := (8*offset+5)/6, 8*(offset+len(secret))/6; to-from >= minLine {
+			forms = append(forms, text[from:to])
+		}
+	}
+	return forms
 }
 
 // Next returns the masked output that p completes. Unless p is the last part, it holds

@@ -1,6 +1,7 @@
 package runoutput_test
 
 import (
+	"encoding/base64"
 	"maps"
 	"slices"
 	"strings"
@@ -54,6 +55,16 @@ func TestMaskerFindsEscapedSecrets(t *testing.T) {
 		}
 		if string(got) != "=********;" {
 			t.Errorf("%s: got %s", printed, got)
+		}
+	}
+}
+
+func TestMaskerFindsBasicAuthOfAnyUser(t *testing.T) {
+	for _, user := range []string{"a", "al", "bob"} {
+		header := base64.StdEncoding.EncodeToString([]byte(user + ":s3cret-word"))
+		before, after, masked := strings.Cut(runoutput.NewMasker([]string{"s3cret-word"}).Text(header), "********")
+		if !masked || len(before) > 6 || len(strings.TrimRight(after, "=")) > 1 {
+			t.Errorf("%s: %s and %s are left", user, before, after)
 		}
 	}
 }

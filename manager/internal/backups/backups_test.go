@@ -24,7 +24,7 @@ import (
 func TestSimBackups(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "mount")
 	tasktest.Run(t, func(s *tasktest.Sim) {
-		ops, hang := s.RouteAll(), atomic.Bool{}
+		ops, hang, busy := s.RouteAll(), atomic.Bool{}, atomic.Bool{}
 		lead := func() (futago.MemberID, func()) {
 			term, done := s.Leader(), make(chan struct{})
 			ctx, cancel := context.WithCancel(s.Context())
@@ -33,6 +33,9 @@ func TestSimBackups(t *testing.T) {
 				backups.Runner{
 					Env: term.Env, Keys: replicatest.Keys{}, Alerts: term.Alerts, Cluster: "plant", DataDir: "/nonexistent",
 					Backup: func(ctx context.Context, passphrase string, to io.Writer) error {
+						if busy.Swap(false) {
+							return futago.Errorf(futago.CodeConflict, "a backup is already in progress")
+						}
 						if hang.Load() {
 							<-ctx.Done()
 						}
@@ -77,7 +80,11 @@ func TestSimBackups(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		expect(alert.OK, "on manager "+string(second))
-		time.Sleep(2 * time.Minute)
+		busy.Store(true)
+		told := len(ops.Notices("backup-failed"))
+		if time.Sleep(2 * time.Minute); busy.Load() || len(ops.Notices("backup-failed")) != told {
+			s.Errorf("a backup that had to wait: %+v", ops.Notices("backup-failed"))
+		}
 		kept := files()
 		var st futago.ClusterStatus
 		if backups.Report(s.Context(), s.Records(), &st); len(kept) != 4 || kept[3] != "notes" || !strings.Contains(st.Backups[0], kept[2]) {

@@ -14,9 +14,11 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/backup"
 	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/manager/internal/task"
 )
 
 const (
@@ -82,13 +84,22 @@ func (w watched) Write(p []byte) (int, error) {
 	return w.Writer.Write(p)
 }
 
+// backupInTurn waits a while for another backup of this manager, which refuses before it writes.
+func (r Runner) backupInTurn(ctx context.Context, passphrase string, to io.Writer) error {
+	for end := time.Now().Add(retryDelay); ; task.Sleep(ctx, time.Second) {
+		if err := r.Backup(ctx, passphrase, to); futago.CodeOf(err) != futago.CodeConflict || ctx.Err() != nil || time.Now().After(end) {
+			return err
+		}
+	}
+}
+
 // stream verifies what it writes. The pipe releases the database when ctx ends, even if a write hangs.
 func (r Runner) stream(ctx context.Context, passphrase string, to io.Writer) error {
 	in, out := io.Pipe()
 	defer context.AfterFunc(ctx, func() { _ = in.CloseWithError(ctx.Err()) })()
 	failed := make(chan error, 1)
 	go func() {
-		err := r.Backup(ctx, passphrase, out)
+		err := r.backupInTurn(ctx, passphrase, out)
 		failed <- err
 		_ = out.CloseWithError(err) // closing a pipe never fails
 	}()
