@@ -101,6 +101,13 @@ func NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Pl
 			return nil, fmt.Errorf("%s: %w", c.file(), err)
 		}
 	}
+	for _, s := range sections() {
+		if _, given := files[s.file()]; !given && len(p.pruned) > 0 {
+			if err := p.checkStored(ctx, s); err != nil {
+				return nil, fmt.Errorf("%s, which the directory lacks: %w", s.file(), err)
+			}
+		}
+	}
 	return p, p.warnOfDepartures(ctx)
 }
 

@@ -79,6 +79,20 @@ func (p *Plan) checkPruned(ctx context.Context, s section, o object) error {
 	return nil
 }
 
+// checkStored is checkPruned for the objects of a kind that has no file, and so stays as it is.
+func (p *Plan) checkStored(ctx context.Context, s section) error {
+	stored, err := s.fetch(ctx, p.client)
+	if futago.CodeOf(err) == futago.CodeForbidden { // the manager still refuses the removal itself
+		return nil
+	}
+	for i := 0; err == nil && i < len(stored); i++ {
+		if stored[i].refs, err = s.kind.Refs(stored[i].doc); err == nil {
+			err = p.checkPruned(ctx, s, stored[i])
+		}
+	}
+	return err
+}
+
 // inOrder puts each object after those of its own kind that it requires.
 func (s section) inOrder(objects []object) (sorted []object) {
 	left := map[resource.Target]object{}
