@@ -42,6 +42,7 @@ type agent struct {
 	quiet *quiet.Log
 	id    *identity.Identity
 	up    *uplink.Uplink
+	tell  reporter
 	runs  *runs.Runs
 	files *watch.Watches
 	awake *awake
@@ -74,8 +75,9 @@ func Run(ctx context.Context, o Options) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	limits := policy.Policy(o.Config.Runs)
+	a.tell = reporter{up: a.up, unseen: make(chan struct{})}
 	a.runs, err = runs.New(ctx, runs.Options{
-		Journal: j, Dir: o.Config.DataDir, Managers: a.up, Shim: limits.Guard(o.Shim), Instance: a.status.Instance,
+		Journal: j, Dir: o.Config.DataDir, Managers: a.tell, Shim: limits.Guard(o.Shim), Instance: a.status.Instance,
 		Most: o.Config.Runs.Most, KeepTail: int64(o.Config.Runs.KeepTail), KeepFiles: int64(o.Config.Runs.KeepFiles), Logger: o.Logger,
 	})
 	if err != nil {
@@ -166,7 +168,7 @@ func (a *agent) Take(ctx context.Context, manager string, said *futago.AgentPoll
 }
 
 // Settle implements [polls.Agent].
-func (a *agent) Settle(ctx context.Context) { a.runs.Settle(ctx) }
+func (a *agent) Settle(ctx context.Context) { a.tell.untilPollWanted(ctx, a.runs.Settle) }
 
 // Fail implements [polls.Agent].
 func (a *agent) Fail(err error, alone bool) {

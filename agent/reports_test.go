@@ -1,0 +1,33 @@
+package agent
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/agent/runs"
+)
+
+type busyManager struct{ err error }
+
+func (r busyManager) Try(context.Context, string, any, any, time.Duration) error { return r.err }
+func (busyManager) Pause(int) time.Duration                                      { return time.Second }
+
+func TestReporter_PollsWhenTheManagerAsks(t *testing.T) {
+	for action, want := range map[string]time.Duration{"poll first, then repeat this": time.Second, "ask the other manager": runs.Patience} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), runs.Patience)
+			defer cancel()
+			r := reporter{busyManager{futago.Errorf(futago.CodeUnavailable, "not now").WithAction(action)}, make(chan struct{})}
+			go func() { _ = r.Send(ctx, "/agent/v1/runs/start", nil, nil) }()
+			synctest.Wait()
+			began := time.Now()
+			r.untilPollWanted(ctx, func(ctx context.Context) { <-ctx.Done() })
+			if took := time.Since(began); took != want {
+				t.Errorf("%s: the next poll came after %s, want %s", action, took, want)
+			}
+		})
+	}
+}
