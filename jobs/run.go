@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/runoutput"
 )
 
 // spread lays down where a job runs: one run for each node, or a single one without a node.
@@ -208,6 +209,10 @@ func (e *Engine) ended(res *futago.RunResult) {
 	case res.End == futago.RunExited && s.tooSlowToCapture(j.def.ID, res):
 		s.finish(i, n, res.End, status, value, fmt.Sprintf(
 			"exited with %d, but the patterns of its variables are too costly for its kept output; simplify them, or lower keep_output", res.ExitCode))
+		return
+	case res.End == futago.RunExited && s.ClusterVersion >= 3 && strings.Contains(res.Detail, runoutput.FileIncomplete):
+		s.finish(i, n, res.End, status, value, fmt.Sprintf("exited with %d, but %s", res.ExitCode, res.Detail))
+		s.reportRound(i, n, res)
 		return
 	case res.End == futago.RunExited:
 		value = res.ExitCode

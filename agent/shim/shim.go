@@ -282,7 +282,7 @@ func (h *holder) drain(res *futago.RunResult) {
 	}
 	res.Stdout, res.Stderr = h.stdout.End(), h.stderr.End()
 	if err := h.file.err(); err != nil {
-		note(res, "the output file is not complete: "+err.Error())
+		note(res, runoutput.FileIncomplete+err.Error())
 	}
 }
 

@@ -15,6 +15,9 @@ const (
 	patternsVariable = "FUTAGO_OUTPUT_PATTERNS"
 )
 
+// FileIncomplete precedes the error in the detail of a result whose output file lacks output.
+const FileIncomplete = "the output file is not complete: "
+
 // SetSecrets asks the agent to mask secrets.
 func SetSecrets(o *futago.RunOrder, secrets []string) { set(o, secretsVariable, secrets) }
 
