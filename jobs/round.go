@@ -37,7 +37,7 @@ func (s *session) reportRound(i, n int, res *futago.RunResult) {
 		return
 	}
 	text := fmt.Sprintf("round %d of %d of %s ended as %s%s", j.Times, repeat.Times, s.title(i), r.Status, where(r))
-	if j.def.Run != nil && r.End == futago.RunExited {
+	if j.def.Run != nil && r.End == futago.RunExited && (r.Value != -1 || r.Detail == "") {
 		text += fmt.Sprintf(" with exit code %d", r.Value)
 	} else {
 		text += strings.TrimSuffix(fmt.Sprintf(" with %d: %s", r.Value, r.Detail), ": ")

@@ -43,7 +43,7 @@ func call(ctx context.Context, o *futago.JobHTTP, e Env) (int, error) {
 		}
 		req.Header.Set(k, v)
 	}
-	c := http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true, ForceAttemptHTTP2: true}}
+	c := http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true, ForceAttemptHTTP2: true}, CheckRedirect: keepsMethod}
 	res, err := c.Do(req)
 	if err == nil {
 		defer res.Body.Close()
@@ -66,6 +66,21 @@ func call(ctx context.Context, o *futago.JobHTTP, e Env) (int, error) {
 		err = fmt.Errorf("the request was sent, and may have taken effect: %w", err)
 	}
 	return Failed, err
+}
+
+// maxRedirects is the limit of net/http.
+const maxRedirects = 10
+
+// keepsMethod stops at a redirect that would turn the request into a GET, as to a login page: the
+// answer to that says nothing of the request. Only 303 means that the request was carried out.
+func keepsMethod(next *http.Request, via []*http.Request) error {
+	switch {
+	case next.Method != via[len(via)-1].Method && next.Response.StatusCode != http.StatusSeeOther:
+		return http.ErrUseLastResponse
+	case len(via) >= maxRedirects:
+		return fmt.Errorf("stopped after %d redirects", maxRedirects)
+	}
+	return nil
 }
 
 // withoutURL is what went wrong. The URL is in the job, and may contain a secret.

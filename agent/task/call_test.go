@@ -22,6 +22,8 @@ func TestCall(t *testing.T) {
 		fmt.Fprintf(w, "%s %s %s %s", r.Method, r.Host, r.Header.Get("X-A"), b)
 	})
 	mux.Handle("/moved", http.RedirectHandler("/echo", http.StatusTemporaryRedirect))
+	mux.Handle("/login", http.RedirectHandler("/echo", http.StatusFound))
+	mux.Handle("/done", http.RedirectHandler("/echo", http.StatusSeeOther))
 	mux.Handle("/round", http.RedirectHandler("/round", http.StatusFound))
 	mux.HandleFunc("/slow", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
 	mux.HandleFunc("/cut", func(w http.ResponseWriter, _ *http.Request) {
@@ -43,6 +45,8 @@ func TestCall(t *testing.T) {
 		"status":     {futago.JobHTTP{URL: plain.URL + "/none"}, 404, "404 page not found"},
 		"all":        {futago.JobHTTP{URL: plain.URL + "/moved", Method: "PUT", Headers: map[string]string{"host": "shop", "x-a": "b"}, Body: "text"}, 418, " b text"},
 		"host":       {futago.JobHTTP{URL: plain.URL + "/echo", Headers: map[string]string{"host": "shop"}}, 418, "GET shop"},
+		"lost POST":  {futago.JobHTTP{URL: plain.URL + "/login", Method: "POST"}, 302, ""},
+		"see other":  {futago.JobHTTP{URL: plain.URL + "/done", Method: "POST"}, 418, "GET "},
 		"in circles": {futago.JobHTTP{URL: plain.URL + "/round"}, Failed, "10 redirects"},
 		"late":       {futago.JobHTTP{URL: plain.URL + "/slow", Timeout: futago.Duration(200 * time.Millisecond)}, Failed, "the request was sent, and may have taken effect: no complete response within 200ms"},
 		"cut":        {futago.JobHTTP{URL: plain.URL + "/cut"}, Failed, "the response, 200 OK, was interrupted"},

@@ -209,7 +209,7 @@ func (s *session) describe(j *job) string {
 			part += "in session " + r.Child + " of " + string(j.def.Start.Unit)
 		case r.End != futago.RunExited || r.Node == "":
 			part += "(" + cmp.Or(r.Detail, string(r.End)) + ")"
-		case j.def.Run != nil:
+		case j.def.Run != nil && (r.Value != -1 || r.Detail == ""):
 			part += fmt.Sprintf("with exit code %d", r.Value)
 		default:
 			part += strings.TrimSuffix(fmt.Sprintf("with end value %d: %s", r.Value, r.Detail), ": ")
