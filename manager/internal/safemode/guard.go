@@ -30,6 +30,8 @@ const (
 	forgetAfter = 24 * time.Hour
 	// One in narrowing of the suspects may run at a time.
 	narrowing = 8
+	// peerGrace delays a suspect's first run.
+	peerGrace = 500 * time.Millisecond
 	// panicMemory is how long a recovered panic is reported.
 	panicMemory = 15 * time.Minute
 )
@@ -168,6 +170,9 @@ func (g *Guard) Work(ctx context.Context, o Object, phase Phase, work func()) (e
 		a := activity{Object: o}
 		// Loading is sequential, and must not wait for a slow check.
 		if a.Isolated = g.suspected(o, phase); a.Isolated && phase == Running {
+			if err := g.awaitPeer(ctx, o); err != nil {
+				return err
+			}
 			select {
 			case g.lane <- struct{}{}:
 				defer func() { <-g.lane }()
@@ -186,6 +191,19 @@ func (g *Guard) Work(ctx context.Context, o Object, phase Phase, work func()) (e
 		}
 	}()
 	work()
+	return nil
+}
+
+// awaitPeer gives the other manager time to store a suspension of a suspect, which saves a crash here.
+func (g *Guard) awaitPeer(ctx context.Context, o Object) error {
+	select {
+	case <-time.After(peerGrace):
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	if g.Suspended(o) {
+		return errors.New("safe mode has suspended it")
+	}
 	return nil
 }
 

@@ -4,9 +4,13 @@ import (
 	"context"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/safemode"
 )
+
+// pendingRetry is short because a suspension must reach the next leader before the suspect crashes it too.
+const pendingRetry = 20 * time.Millisecond
 
 // SyncSafeMode exchanges suspensions with the log until ctx is done. Every member calls it.
 func (e Env) SyncSafeMode(ctx context.Context) {
@@ -24,13 +28,19 @@ func (e Env) SyncSafeMode(ctx context.Context) {
 		// A standby may lag, but then its batch names an old step or the leader corrects it.
 		leader, known := r.Raft.Leader()
 		if now := objects.Revision(r); known && r.writesRecords() && (e.Guard.Pending() || leader == e.Member && now != checked) {
-			if err := e.Guard.Store(ctx, e.RecordLog(r)); err != nil {
+			switch err := e.Guard.Store(ctx, e.RecordLog(r)); {
+			case err == nil:
+				checked = now
+			case futago.CodeOf(err) != futago.CodeConflict: // a conflict is retried in the next round
 				return err
 			}
-			checked = now
 		}
 		e.Guard.Age()
-		poll.Wait(ctx, r)
+		if e.Guard.Pending() {
+			Sleep(ctx, pendingRetry)
+		} else {
+			poll.Wait(ctx, r)
+		}
 		return nil
 	})
 }
