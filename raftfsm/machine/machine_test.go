@@ -279,7 +279,7 @@ func TestApply_Proposals(t *testing.T) {
 		if i == 1 {
 			continue
 		}
-		if diff := cmp.Diff(first[i], m.apply(l.add(st.p))[0]); diff != "" {
+		if diff := cmp.Diff(first[i], m.apply(l.add(st.p))[0], cmp.AllowUnexported(Result{})); diff != "" {
 			t.Errorf("%s, repeated: %s", st.name, diff)
 		}
 	}
@@ -345,7 +345,7 @@ func TestApply_StorageFails(t *testing.T) {
 		t.Error("something of the failed transaction is visible")
 	}
 	sqlite(t, m.path, "DROP TRIGGER fault")
-	if diff := cmp.Diff(twin.apply(entries...), append(m.apply(entries[0]), m.apply(entries[1:]...)...)); diff != "" {
+	if diff := cmp.Diff(twin.apply(entries...), append(m.apply(entries[0]), m.apply(entries[1:]...)...), cmp.AllowUnexported(Result{})); diff != "" {
 		t.Error(diff)
 	}
 	same(t, m, twin)
@@ -380,7 +380,7 @@ func same(t tester, a, b *member) {
 	t.Helper()
 	x, y := a.Applied(), b.Applied()
 	x.Horizon, y.Horizon = 0, 0 // depends on how much is kept in memory
-	if diff := cmp.Diff(x, y); diff != "" {
+	if diff := cmp.Diff(x, y, cmp.AllowUnexported(Result{})); diff != "" {
 		t.Fatalf("applied: %s", diff)
 	}
 	_, dx, err := a.s.Digest(t.Context())
