@@ -20,7 +20,7 @@ func TestReporter_PollsWhenTheManagerAsks(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), runs.Patience)
 			defer cancel()
-			r := reporter{busyManager{futago.Errorf(futago.CodeUnavailable, "not now").WithAction(action)}, make(chan struct{})}
+			r := reporter{busyManager{futago.Errorf(futago.CodeUnavailable, "not now").WithAction("%s", action)}, make(chan struct{})}
 			go func() { _ = r.Send(ctx, "/agent/v1/runs/start", nil, nil) }()
 			synctest.Wait()
 			began := time.Now()
