@@ -3,47 +3,30 @@ package agent
 import (
 	"context"
 	"strings"
-	"time"
 
 	"github.com/futago/futago/agent/uplink"
+	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/private"
 )
-
-// pollFirst is the action of a manager that does not know this agent, such as one that was just elected again.
-const pollFirst = "poll first"
-
-// trier makes single requests. It is an [uplink.Uplink].
-type trier interface {
-	Try(ctx context.Context, path string, in, out any, hold time.Duration) error
-	Pause(tries int) time.Duration
-}
 
 // reporter sends the starts and ends of runs. The agent postpones its next poll for them, so a manager that
 // wants a poll first must end that wait.
 type reporter struct {
-	up     trier
+	up     *uplink.Uplink
 	unseen chan struct{} // unbuffered: each refusal wakes one current waiter
 }
 
 // Send is [uplink.Uplink.Send].
 func (r reporter) Send(ctx context.Context, path string, in, out any) error {
-	for tries := 0; ; tries++ {
-		err := r.up.Try(ctx, path, in, out, 0)
-		if ctx.Err() != nil {
-			return context.Cause(ctx)
-		}
-		if !uplink.Passing(err) {
-			return err
-		}
-		if strings.Contains(err.Error(), pollFirst) {
-			select {
-			case r.unseen <- struct{}{}:
-			default:
-			}
-		}
+	return r.up.SendNoting(ctx, private.Key{}, path, in, out, r.note)
+}
+
+// note looks for the refusal of a manager that does not know this agent, as after a re-election.
+func (r reporter) note(err error) {
+	if err != nil && strings.Contains(err.Error(), finding.PollFirst) {
 		select {
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		case <-time.After(r.up.Pause(tries)):
+		case r.unseen <- struct{}{}:
+		default:
 		}
 	}
 }

@@ -10,19 +10,13 @@ import (
 	"github.com/futago/futago/agent/runs"
 )
 
-type busyManager struct{ err error }
-
-func (r busyManager) Try(context.Context, string, any, any, time.Duration) error { return r.err }
-func (busyManager) Pause(int) time.Duration                                      { return time.Second }
-
 func TestReporter_PollsWhenTheManagerAsks(t *testing.T) {
 	for action, want := range map[string]time.Duration{"poll first, then repeat this": time.Second, "ask the other manager": runs.Patience} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), runs.Patience)
 			defer cancel()
-			r := reporter{busyManager{futago.Errorf(futago.CodeUnavailable, "not now").WithAction("%s", action)}, make(chan struct{})}
-			go func() { _ = r.Send(ctx, "/agent/v1/runs/start", nil, nil) }()
-			synctest.Wait()
+			r := reporter{unseen: make(chan struct{})}
+			time.AfterFunc(time.Second, func() { r.note(futago.Errorf(futago.CodeUnavailable, "not now").WithAction("%s", action)) })
 			began := time.Now()
 			r.untilPollWanted(ctx, func(ctx context.Context) { <-ctx.Done() })
 			if took := time.Since(began); took != want {

@@ -21,6 +21,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/private"
 )
 
 // Bounds of what happens on a connection.
@@ -302,7 +303,16 @@ func (u *Uplink) Pause(tries int) time.Duration {
 // Send repeats a request until a manager has taken it or refuses it for good, or until ctx
 // ends.
 func (u *Uplink) Send(ctx context.Context, path string, in, out any) error {
-	return u.repeat(ctx, func() error { return u.Try(ctx, path, in, out, 0) }, Passing)
+	return u.SendNoting(ctx, private.Key{}, path, in, out, func(error) {})
+}
+
+// SendNoting is Send that gives the outcome of each attempt to note.
+func (u *Uplink) SendNoting(ctx context.Context, _ private.Key, path string, in, out any, note func(error)) error {
+	return u.repeat(ctx, func() error {
+		err := u.Try(ctx, path, in, out, 0)
+		note(err)
+		return err
+	}, Passing)
 }
 
 func (u *Uplink) repeat(ctx context.Context, try func() error, passing func(error) bool) error {

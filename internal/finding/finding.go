@@ -1,5 +1,5 @@
-// Package finding holds the phrases by which futago recover recognises what a
-// manager reports in its status.
+// Package finding holds the phrases by which futago recover and agents recognise what a
+// manager reports.
 package finding
 
 // The phrases.
@@ -7,6 +7,7 @@ const (
 	NoAddress    = "its address is unknown"
 	NotJoined    = "has not joined yet"
 	OldCopy      = "runs on an old copy of its data directory"
+	PollFirst    = "poll first"
 	TwoHistories = "the leader contradicts entry"
 	Unreachable  = "cannot be reached at its published address"
 )
