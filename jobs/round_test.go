@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/runoutput"
 	"github.com/futago/futago/jobs"
 )
 
@@ -42,6 +43,27 @@ func TestEngine_FailedRoundsAreReported(t *testing.T) {
 		if strings.Count(all, " with exit code 5") != c.events || strings.Count(all, "\nstderr:\nno space") != c.lines ||
 			strings.Contains(all, "ended as abnormal on n0") != (c.events > 0) || !strings.Contains(all, "of u ended as normal") {
 			t.Errorf("%+v: %s", c, all)
+		}
+	}
+}
+
+// The exit code says nothing about these rounds.
+func TestEngine_RoundsThatFailAfterTheirExit(t *testing.T) {
+	for want, res := range map[string]futago.RunResult{
+		"with -1: exited with 0, but the output file is not complete": {Detail: runoutput.FileIncomplete + "no space"},
+		"with -1: exited with 0, but the patterns of its variables":   {Stdout: futago.Output{Tail: []byte(strings.Repeat("a", futago.MaxKeptOutput))}},
+	} {
+		r := newRig(t)
+		r.nodes, r.scopes["all"] = append(r.nodes, &futago.Node{ID: "n"}), []futago.FacilityID{"n"}
+		job := futago.Job{ID: "a", On: "all", Run: &futago.JobCommand{Command: "x"}, Repeat: &futago.JobRepeat{Times: 2}}
+		s := futago.JobSession{ClusterVersion: 3, Unit: futago.JobUnit{Job: futago.Job{ID: "u", Jobs: []futago.Job{job}}}}
+		s.Unit.Variables = []futago.JobVariable{{Name: "V", Job: "a", Pattern: `(\w{1,500})!`}}
+		if _, err := r.start(s); err != nil {
+			t.Fatal(err)
+		}
+		res.Run, res.End = r.open[0], futago.RunExited
+		if r.end(res); !strings.Contains(fmt.Sprint(r.reports), want) {
+			t.Errorf("no report has %q: %.300v", want, r.reports)
 		}
 	}
 }

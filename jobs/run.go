@@ -204,16 +204,12 @@ func (e *Engine) ended(res *futago.RunResult) {
 		}
 		return
 	}
-	value, status := -1, futago.JobAbnormal
+	value, status, detail := -1, futago.JobAbnormal, explain(res)
 	switch {
 	case res.End == futago.RunExited && s.tooSlowToCapture(j.def.ID, res):
-		s.finish(i, n, res.End, status, value, fmt.Sprintf(
-			"exited with %d, but the patterns of its variables are too costly for its kept output; simplify them, or lower keep_output", res.ExitCode))
-		return
+		detail = fmt.Sprintf("exited with %d, but the patterns of its variables are too costly for its kept output; simplify them, or lower keep_output", res.ExitCode)
 	case res.End == futago.RunExited && s.ClusterVersion >= 3 && strings.Contains(res.Detail, runoutput.FileIncomplete):
-		s.finish(i, n, res.End, status, value, fmt.Sprintf("exited with %d, but %s", res.ExitCode, res.Detail))
-		s.reportRound(i, n, res)
-		return
+		detail = fmt.Sprintf("exited with %d, but %s", res.ExitCode, res.Detail)
 	case res.End == futago.RunExited:
 		value = res.ExitCode
 		status = s.statusOf(j.def, value)
@@ -222,7 +218,7 @@ func (e *Engine) ended(res *futago.RunResult) {
 		value = *j.def.IfUnknown
 		status = s.statusOf(j.def, value)
 	}
-	s.finish(i, n, res.End, status, value, explain(res))
+	s.finish(i, n, res.End, status, value, detail)
 	s.reportRound(i, n, res)
 }
 
