@@ -218,3 +218,33 @@ func FuzzExpression(f *testing.F) {
 		}
 	})
 }
+
+func TestValuesThatVanishAreNoData(t *testing.T) {
+	set := setOf(t, "")
+	for _, later := range []string{"M.25.3.3.1.2.1=65535", "M.2.1.0=4"} {
+		r := &Reader{Table: CPU}
+		if result, _ := r.Read(t.Context(), set, variables(later), noon); len(result) != 1 || !result[0].Empty {
+			t.Errorf("a device without a CPU value: %+v", result)
+		}
+		read(t, r, set, variables("M.25.3.3.1.2.1=99"), noon)
+		for range 2 {
+			if result, _ := r.Read(t.Context(), set, variables(later), noon); len(result) != 1 || result[0].Empty || result[0].Outcome != monitoring.NoData {
+				t.Errorf("after %s: %+v", later, result)
+			}
+		}
+	}
+}
+
+func TestSourcesCannotMultiplyOneColumn(t *testing.T) {
+	column := map[string]string{}
+	for i := range 1001 {
+		column[fmt.Sprint("1.3.6.1.4.1.32473.1.", i+1)] = "20"
+	}
+	for _, when := range []string{"v > 0", "v < 0"} {
+		source := `{key: "{index}", when: "` + when + `", columns: {v: 1.3.6.1.4.1.32473.1}, values: {celsius: v}},`
+		set := setOf(t, `{name: own, sensors: [`+strings.Repeat(source, maxSources)+`]}`)
+		if got := read(t, &Reader{Table: Sensors}, set, newRecording(column), noon); !strings.HasPrefix(got, "error: the profiles give more than") {
+			t.Errorf("%s: %.100s", when, got)
+		}
+	}
+}

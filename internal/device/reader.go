@@ -23,6 +23,9 @@ const (
 	maxEnterprises = 32
 	// maxVariables bounds the memory of one check.
 	maxVariables = 100_000
+	// Sources can share their variables, so rows and items have limits of their own.
+	maxRows  = 100_000
+	maxItems = 10_000
 )
 
 // Reader reads one table of one device. It remembers which sources the device answers, so
@@ -34,6 +37,7 @@ type Reader struct {
 	object   string
 	sources  []*source
 	detected time.Time
+	hadItems bool // with this set and object
 	uptime   uptime
 }
 
@@ -59,6 +63,7 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 	} else if err != nil {
 		return nil, err
 	}
+	r.hadItems = len(v.items) > 0 || r.hadItems && set == r.set && object == r.object
 	if detect {
 		r.set, r.object, r.sources, r.detected = set, object, answered, now
 	} else if len(answered) == 0 {
@@ -66,6 +71,9 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 	}
 	if r.Table == System {
 		return r.uptime.read(agent, now, v.inventory)
+	}
+	if r.hadItems && len(v.items) == 0 { // not empty, which allow_empty would make healthy
+		return monitoring.Unknown("the device no longer reports usable " + r.Table + " values"), nil
 	}
 	return v.result(), nil
 }
@@ -88,6 +96,7 @@ type visit struct {
 
 	read      map[string]column // by OID
 	variables int
+	taken     int // rows
 	items     monitoring.Result
 	inventory Inventory
 	unnamed   []monitoring.Item // sources with an OID name that no MIB defines
@@ -120,7 +129,9 @@ func (v *visit) readAll(ctx context.Context, sources []*source) (answered []*sou
 		before, known := len(v.items), v.inventory
 		for i := 0; err == nil && i < len(rows); i++ {
 			v.take(s, rows[i])
-			err = ctx.Err()
+			if v.taken, err = v.taken+1, ctx.Err(); v.taken > maxRows || len(v.items) > maxItems {
+				err = invalidf("the profiles give more than %d rows or %d items on this device", maxRows, maxItems)
+			}
 		}
 		if err != nil {
 			return nil, err
