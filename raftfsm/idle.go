@@ -32,6 +32,7 @@ type idleTransport struct {
 	mu      sync.Mutex // guards what follows
 	known   map[raft.ServerID]position
 	written uint64        // the last index whose write has begun
+	urgent  int           // handovers in progress
 	news    chan struct{} // closed when a delayed append must go; nil if none waits
 }
 
@@ -72,7 +73,7 @@ func (t *idleTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, q
 func (t *idleTransport) awaitNews(id raft.ServerID, q *raft.AppendEntriesRequest) (delayed bool) {
 	t.mu.Lock()
 	at := positionOf(q)
-	if len(q.Entries) > 0 || t.known[id] != at || at.commit != at.last || t.written > at.last {
+	if t.urgent > 0 || len(q.Entries) > 0 || t.known[id] != at || at.commit != at.last || t.written > at.last {
 		t.mu.Unlock()
 		return false
 	}
@@ -114,6 +115,20 @@ func (t *idleTransport) writing(last uint64) {
 	t.wake()
 }
 
+// hurry ends the delay of appends until done is called. A handover waits for one, and
+// blocks the writes that would release it.
+func (t *idleTransport) hurry() (done func()) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.urgent++
+	t.wake()
+	return func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.urgent--
+	}
+}
+
 // wake releases the delayed appends. The caller holds mu.
 func (t *idleTransport) wake() {
 	if t.news != nil {
@@ -134,6 +149,6 @@ func (n *Node) delayWhenIdle(inner closableTransport) closableTransport {
 	if n.voter != nil {
 		t.peerProof = func(term uint64) time.Time { return n.contacts.proof(n.member.Peer(), term) }
 	}
-	n.logs.begins = t.writing
+	n.idle, n.logs.begins = t, t.writing
 	return t
 }

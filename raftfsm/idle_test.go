@@ -67,6 +67,14 @@ func TestIdle_OnlyAppendsWithoutNewsWait(t *testing.T) {
 				t.Errorf("%s: waited %s, %v", step.name, waited, err)
 			}
 		}
+		done := r.hurry()
+		if waited, _ := r.send("b", 5, 5); waited != 0 {
+			t.Errorf("during a handover: waited %s", waited)
+		}
+		done()
+		if waited, _ := r.send("b", 5, 5); waited != 2*time.Second {
+			t.Errorf("after a failed handover: waited %s", waited)
+		}
 		r.writing(6)
 		if waited, _ := r.send("b", 5, 5); waited != 0 {
 			t.Errorf("during a write: waited %s", waited)
@@ -80,7 +88,8 @@ func TestIdle_WhatEndsTheWait(t *testing.T) {
 		waited  time.Duration
 		wantErr error
 	}{
-		"a write": {func(r idleRig) { r.writing(6) }, time.Second, nil},
+		"a write":    {func(r idleRig) { r.writing(6) }, time.Second, nil},
+		"a handover": {func(r idleRig) { r.hurry() }, time.Second, nil},
 		"a failed heartbeat": {func(r idleRig) {
 			r.member.err = raft.ErrTransportShutdown
 			_, _ = r.send("b", 0, 0)

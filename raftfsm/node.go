@@ -91,6 +91,7 @@ type Node struct {
 	reloadMu   sync.Mutex    // held by reload
 	touching   chan struct{} // full while a Touch is under way
 
+	idle    *idleTransport
 	packer  packer
 	pending sync.WaitGroup // answers under way
 	inRaft  atomic.Int64   // entries that the library has not answered

@@ -108,6 +108,7 @@ func (n *Node) successor(ctx context.Context) (futago.MemberID, error) {
 func (n *Node) transferTo(m futago.MemberID) error {
 	term := n.raft.CurrentTerm()
 	n.handedOver.Store(term)
+	defer n.idle.hurry()()
 	f := n.raft.LeadershipTransferToServer(raft.ServerID(m), raft.ServerAddress(m))
 	done := make(chan error, 1)
 	go func() { done <- f.Error() }() // ends at the latest with Raft's shutdown
