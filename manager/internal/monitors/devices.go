@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/manager/internal/monitors/checks"
+	"github.com/futago/futago/internal/monitoring/checks"
 	"github.com/futago/futago/manager/internal/task"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/futago/futago/internal/charset"
 	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/checks"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/manager/internal/monitors/checks"
 	"github.com/futago/futago/memlimit"
 )
 

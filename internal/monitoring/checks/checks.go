@@ -1,4 +1,4 @@
-// Package checks turns the monitors that the leader runs into calls of probes, and the
+// Package checks turns the monitors that the leader or a relay runs into calls of probes, and the
 // probes' findings into results.
 package checks
 
@@ -44,7 +44,7 @@ func New(c *monitoring.Check, n *futago.Node, keys resource.Keys) monitoring.Che
 	case c.Prometheus != nil:
 		return newPrometheus(c.Prometheus)
 	}
-	return monitoring.Constant(fmt.Errorf("a manager cannot run a check of type %q", c.Type().Name))
+	return monitoring.Constant(fmt.Errorf("a check of type %q cannot run here", c.Type().Name))
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
