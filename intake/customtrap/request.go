@@ -18,6 +18,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/intake/internal/arrivals"
 	"github.com/futago/futago/intake/charset"
 )
 
@@ -85,7 +86,8 @@ func (s *Server) take(w http.ResponseWriter, r *http.Request) (receipt, *problem
 	if p != nil {
 		return receipt{}, p
 	}
-	at := time.Now()
+	at, release := arrivals.Stamp(s.cfg.Producer)
+	defer release()
 	zone, _ := s.zones.location(settings.TimeZone) // the decoder puts a problem into the event
 	b, err := parseBody(toUTF8(raw, r, settings, source.Addr()), zone)
 	if err != nil {

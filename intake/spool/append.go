@@ -59,7 +59,9 @@ func (p *Producer) advance(at int64) {
 }
 
 // watermarkLocked computes the watermark that holds for everything appended.
-func (s *Spool) watermarkLocked() int64 {
+func (s *Spool) watermarkLocked() int64 { return s.stamps.limit(s.producersMark()) }
+
+func (s *Spool) producersMark() int64 {
 	var low int64
 	found := false
 	for _, p := range s.producers {

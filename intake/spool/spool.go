@@ -77,6 +77,7 @@ type Spool struct {
 	cache       []cachedBlock
 	cached      int64 // bytes in cache
 	producers   []*Producer
+	stamps      stamps
 	watermark   int64 // of the newest block, or as recovered
 	waiters     waiterHeap
 	marks       []readMark

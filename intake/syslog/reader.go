@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/intake/internal/arrivals"
 )
 
 // reader takes the messages of one connection.
@@ -32,7 +33,7 @@ func (r *reader) read(ctx context.Context, c net.Conn) error {
 	for {
 		flush := r.setDeadline(c)
 		n, err := c.Read(r.f.space())
-		now := time.Now()
+		now, release := arrivals.Stamp(r.s.door.to)
 		at := now.UnixNano()
 		first = cmp.Or(first, now)
 		r.f.overdue = now.Sub(first) >= flushAfter
@@ -48,6 +49,7 @@ func (r *reader) read(ctx context.Context, c net.Conn) error {
 			end = broken
 		}
 		r.take(ctx, at, end)
+		release()
 		if err != nil {
 			return unlessNormal(ctx, err)
 		}
