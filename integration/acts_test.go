@@ -52,6 +52,9 @@ var acts = []act{
 	{"both boot at once", receiver | machine | links | third | others, 0, reborn, func(n *nemesis, host string) func() {
 		hosts := []string{host, peer(host)}
 		n.down(hosts...)
+		for _, h := range hosts { // or the second takes over while the first is being switched off
+			_, _ = n.r.Freeze(h, rig.Both) // a manager that is about to be started cannot take over
+		}
 		for _, h := range hosts {
 			n.must(n.r.Lab.Host(h).PowerOff())
 			n.linksDead(h)
