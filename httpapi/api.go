@@ -117,6 +117,7 @@ func (a *API) operations(api huma.API) {
 	a.referenceOperation(api)
 	a.monitorOperations(api)
 	a.deviceOperations(api)
+	a.templateOperations(api)
 	a.guestOperations(api)
 	a.winrmOperations(api)
 	a.purgeOperation(api)

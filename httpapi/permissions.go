@@ -56,7 +56,7 @@ var permissions = func() map[string]permission {
 	grant("settings", access.Write, "put-intake-settings put-registration")
 	grant("calendars", access.Read, "list-calendar-days GET:/calendars GET:/calendars/{name}")
 	grant("monitors", access.Read, "list-monitor-status GET:/nodes/{id}/graphs "+promQLRoute)
-	grant("monitors", access.Write, "test-monitor walk-snmp")
+	grant("monitors", access.Write, "test-monitor walk-snmp list-available-templates plan-template")
 	grant("channels", access.Operate, "test-channel")
 	grant("rules", access.Write, "test-rules")
 	grant("mibs", access.Write, "upload-mibs")

@@ -37,6 +37,7 @@ import (
 	"github.com/futago/futago/internal/configdir"
 	"github.com/futago/futago/internal/credential"
 	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/tier"
@@ -63,6 +64,7 @@ groups/g {"name":"g","manual":true,"resources":[{"name":"r","mount":{"device":"/
 jobs/u {"id":"u","variables":[{"name":"V","type":"secret","value":"$S"}],"jobs":[{"id":"a","on":"n1","run":{"command":"echo {{V}} $DB_PASSWORD; exit 9","env":{"DB_PASSWORD":"$S"}}},{"id":"b","on":"n1","http":{"url":"http://u:$S@$ECHO/?token=$S","method":"POST","headers":{"Authorization":"Bearer $S"},"body":"secret=$S"}}]}
 jobs/asks {"id":"asks","variables":[{"name":"V","type":"secret","ask":"?"}],"jobs":[{"id":"a","on":"n1","run":{"command":"echo {{V}}"}}]}
 triggers/t {"name":"t","start":{"unit":"asks","variables":{"V":"$S"}},"schedule":{"cron":"0 0 1 1 *"}}
+!templates/t {"name":"t","monitors":[{"name":"m","http":{"url":"http://$ECHO/?api_key=$S","user":"u","password":"$S"}}]}
 channels/hook {"name":"hook","webhook":{"url":"http://$ECHO/$S","headers":{"A":"$S"},"body":"{\"token\":\"$S\"}"}}
 channels/pager {"name":"pager","webhook":{"url":"http://$ECHO/","preset":"pagerduty","routing_key":"$S"}}
 channels/am {"name":"am","alertmanager":{"url":"http://u:$S@$ECHO/","headers":{"A":"$S"}}}
@@ -128,6 +130,9 @@ func TestEverySecretFieldIsPlanted(t *testing.T) {
 		plantedPaths(v, route, found)
 	}
 	for _, k := range kinds.All {
+		if k == templates.Templates { // refuses every secret of its monitors
+			continue
+		}
 		for _, field := range secretFields(t, k.Type(), k.Describe().Plural, "", nil) {
 			if !found[field] {
 				t.Errorf("no secret is planted in %s", field)

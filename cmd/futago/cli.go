@@ -50,10 +50,11 @@ type cli struct {
 	Events eventsCmd `cmd:"" hidden:"" help:"List, search and follow events."`
 	Event  eventNoun `cmd:"" help:"Search, follow and confirm events."`
 
-	Monitor monitorsCmd `cmd:"" aliases:"monitors" set:"kind=monitor" help:"Check nodes and services at an interval."`
-	Profile profilesCmd `cmd:"" aliases:"profiles" set:"kind=profile" help:"Say where devices keep their CPU, memory, sensors and inventory."`
-	SNMP    snmpCmd     `cmd:"" name:"snmp" help:"Read a node's SNMP variables."`
-	Query   queryCmd    `cmd:"" help:"Evaluate a PromQL expression on the collected values."`
+	Monitor  monitorsCmd  `cmd:"" aliases:"monitors" set:"kind=monitor" help:"Check nodes and services at an interval."`
+	Template templatesCmd `cmd:"" aliases:"templates" set:"kind=template" help:"Sets of monitors with parameters, for futago monitor add."`
+	Profile  profilesCmd  `cmd:"" aliases:"profiles" set:"kind=profile" help:"Say where devices keep their CPU, memory, sensors and inventory."`
+	SNMP     snmpCmd      `cmd:"" name:"snmp" help:"Read a node's SNMP variables."`
+	Query    queryCmd     `cmd:"" help:"Evaluate a PromQL expression on the collected values."`
 	alertingCmds
 	ruleCmds
 	guestCmds

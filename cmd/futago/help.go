@@ -18,7 +18,7 @@ import (
 var helpGroups = [][2]string{
 	{"Set up", "demo setup init join controller witness agent"},
 	{"Configure", "node scope repository settings retention export apply"},
-	{"Monitor", "monitor query event rule probe guest destination"},
+	{"Monitor", "monitor template query event rule probe guest destination"},
 	{"Devices", "profile snmp mib"},
 	{"Notify", "alert route channel silence dependency"},
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},

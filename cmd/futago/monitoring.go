@@ -19,8 +19,8 @@ import (
 
 type monitorsCmd struct {
 	kindCmd[monitoring.Monitor]
-	Add      monitorAddCmd      `cmd:"" help:"Monitor nodes or enrolled agents with a built-in template."`
-	Template monitorTemplateCmd `cmd:"" help:"Print the monitors of a built-in template."`
+	Add      monitorAddCmd      `cmd:"" help:"Monitor nodes, scopes or enrolled agents with a template."`
+	Template monitorTemplateCmd `cmd:"" help:"Print the monitors of a template."`
 	Status   monitorStatusCmd   `cmd:"" help:"Show the latest values and verdicts."`
 	Test     monitorTestCmd     `cmd:"" help:"Run the monitors in a file once, without storing them. Exits with 1 unless all are ok."`
 }

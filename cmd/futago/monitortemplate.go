@@ -2,160 +2,181 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"net/http"
-	"net/netip"
 	"net/url"
 	"slices"
+	"strconv"
+	"strings"
 	"text/tabwriter"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/repository"
 	"github.com/futago/futago/yamljson"
 )
 
-type monitorTemplateCmd struct {
-	Template string            `arg:"" help:"linux-host, windows-host, snmp-switch, snmp-health or web-site."`
-	On       futago.FacilityID `help:"The node or scope. Default: the scope named after the template."`
+type templatesCmd struct {
+	List   templateListCmd                   `cmd:"" default:"1" help:"List the site's and the shipped templates."`
+	Show   templateShowCmd                   `cmd:"" help:"Show one template as YAML, with its parameters."`
+	Set    kindSetCmd[templates.Template]    `cmd:"" help:"Create or replace each template in a YAML or JSON file."`
+	Remove kindRemoveCmd[templates.Template] `cmd:"" help:"Remove one of the site's templates. Monitors made from it stay."`
 }
 
-// Run prints the template's monitors.
+type templateListCmd struct{}
+
+// Run prints a table.
+func (*templateListCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *[]templates.Available) error {
+		return cl.Get(e.ctx, templates.AvailablePath, nil, out)
+	}, func(t *tabwriter.Writer, all []templates.Available) {
+		row(t, "TEMPLATE", "FROM", "DESCRIPTION")
+		for _, a := range all {
+			row(t, a.Name, map[bool]string{true: "shipped", false: "site"}[a.Shipped], printable(a.Description))
+		}
+	})
+}
+
+type templateShowCmd struct {
+	Name string `arg:"" help:"Name of the template."`
+}
+
+// Run prints the template in the form that set reads.
+func (c *templateShowCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out **templates.Template) (err error) {
+		var all []templates.Available
+		if err = cl.Get(e.ctx, templates.AvailablePath, nil, &all); err != nil {
+			return err
+		}
+		if *out, err = templates.Find(all, c.Name); err != nil {
+			return futago.Errorf(futago.CodeNotFound, "template %q does not exist", c.Name).WithAction("see futago template list")
+		}
+		return nil
+	}, func(t *tabwriter.Writer, v *templates.Template) {
+		_ = yamljson.Write(t, []*templates.Template{v}) // Flush reports write errors
+	})
+}
+
+type monitorTemplateCmd struct {
+	Template string            `arg:"" help:"See futago template list."`
+	On       futago.FacilityID `help:"The node or scope. Default: the scope named after the template."`
+	Set      []string          `sep:"none" placeholder:"NAME=VALUE" help:"A parameter's value."`
+}
+
+// Run prints the template's monitors. It works without a cluster, for the shipped templates.
 func (c *monitorTemplateCmd) Run(e *env) error {
-	list, err := templates.Monitors(c.Template, cmp.Or(c.On, futago.FacilityID(c.Template)))
+	values, err := templates.ParseValues(c.Set)
 	if err != nil {
+		return err
+	}
+	site, stored, failure := templatesAndMonitors(e)
+	if failure != nil {
+		fmt.Fprintf(e.err, "Warning: no manager was asked, so these names may replace other monitors: %s\n", printable(failure.Error()))
+	}
+	template, err := templates.Find(templates.All(site), c.Template)
+	if err != nil {
+		return err
+	}
+	on := cmp.Or(c.On, futago.FacilityID(c.Template))
+	list, err := template.Render(on, values)
+	if err != nil {
+		return err
+	}
+	if err := templates.Rename(list, stored); err != nil {
 		return err
 	}
 	return e.print(list, func(t *tabwriter.Writer) { _ = yamljson.Write(t, list) }) // Flush reports write errors
 }
 
+func templatesAndMonitors(e *env) (site []templates.Template, stored []monitoring.Monitor, _ error) {
+	cl, err := e.client()
+	if err != nil {
+		return nil, nil, err
+	}
+	defer cl.Close()
+	ctx, cancel := context.WithTimeout(e.ctx, 5*time.Second)
+	defer cancel()
+	_ = cl.Get(ctx, templates.Templates.Path(), nil, &site) // an older manager has none, and a role may not read them
+	err = cl.Get(ctx, monitoring.Monitors.Path(), nil, &stored)
+	return site, stored, err
+}
+
 type monitorAddCmd struct {
-	Template string   `arg:"" help:"linux-host, windows-host, snmp-switch, snmp-health or web-site."`
-	Names    []string `arg:"" name:"name" help:"Nodes or enrolled agents. A node is created for an agent that has none."`
+	Template string   `arg:"" help:"See futago template list."`
+	Names    []string `arg:"" name:"name" help:"Nodes, scopes or enrolled agents. A node is created for an agent that has none."`
 	URL      string   `help:"For web-site: the page to check. The node is created if necessary."`
+	Set      []string `sep:"none" placeholder:"NAME=VALUE" help:"A parameter's value. See futago template show."`
+	Replace  bool     `help:"Rewrite the monitors that they have from the template. Overrides are kept."`
+	DryRun   bool     `help:"Show what would be done, without changing anything."`
 }
 
 // Help shows examples.
 func (*monitorAddCmd) Help() string {
-	return examples("futago monitor add linux-host web1", "futago monitor add web-site shop --url https://shop.example.com/")
+	return examples("futago monitor add linux-host web1", "futago monitor add web-site shop --url https://shop.example.com/",
+		"futago monitor add postgresql databases --set port=5433")
 }
 
-// Run puts nodes in the template's scope, and creates the template's monitors on first use.
+// Run stores what the manager plans, as the console does.
 func (c *monitorAddCmd) Run(e *env) error {
-	scope := futago.FacilityID(c.Template)
-	monitors, err := templates.Monitors(c.Template, scope)
-	if err != nil {
-		return err
+	q := url.Values{"template": {c.Template}, "name": c.Names, "set": c.Set, "replace": {strconv.FormatBool(c.Replace)}, "consistency": {"strong"}}
+	if c.URL != "" {
+		q.Add("set", "url="+c.URL)
 	}
-	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || c.Template != "web-site" || u.Host == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https") {
-		return futago.Errorf(futago.CodeInvalid, "--url needs the template web-site and an http:// or https:// URL without credentials")
-	}
-	return call(e, func(cl *client.Client, added *[]futago.FacilityID) error {
-		var stored []monitoring.Monitor
-		if err := cl.Get(e.ctx, monitoring.Monitors.Path(), nil, &stored); err != nil {
+	var plan templates.Plan
+	return call(e, func(cl *client.Client, ids *[]futago.FacilityID) error {
+		if err := cl.Get(e.ctx, templates.PlanPath, q, &plan); err != nil {
 			return err
 		}
-		installed := false
-		for _, s := range stored {
-			if !slices.ContainsFunc(monitors, func(m monitoring.Monitor) bool { return m.Name == s.Name }) {
-				continue
-			}
-			if installed = true; s.On != scope {
-				return futago.Errorf(futago.CodeConflict, "monitor %q already runs on %s", s.Name, s.On).WithAction("add the nodes there, or rename that monitor")
-			}
+		for _, w := range plan.Warnings {
+			fmt.Fprintf(e.err, "Warning: %s\n", printable(w))
 		}
-		if *added, err = c.join(e, cl, scope); err != nil || installed {
-			return err
+		for _, u := range plan.Uses {
+			*ids = append(*ids, u.ID)
 		}
-		if err := cl.Do(e.ctx, http.MethodPost, monitoring.Monitors.Path(), newKey(), monitors, nil); err != nil {
-			return err
+		if c.DryRun {
+			return nil
 		}
-		return c.addDependencies(e, cl, scope)
-	}, func(t *tabwriter.Writer, added []futago.FacilityID) {
-		for _, id := range added {
-			row(t, fmt.Sprintf("Node %s is monitored as %s. See futago monitor status --on %[1]s.", id, c.Template))
-		}
-	})
+		return storePlan(e, cl, &plan)
+	}, func(t *tabwriter.Writer, _ []futago.FacilityID) { c.show(t, &plan) })
 }
 
-// addDependencies leaves one of the same name as it is.
-func (c *monitorAddCmd) addDependencies(e *env, cl *client.Client, scope futago.FacilityID) error {
-	for _, d := range templates.Dependencies(c.Template, scope) {
-		path := objectPath(alert.Dependencies.Info, d.Name)
-		err := cl.Get(e.ctx, path, nil, new(alert.Dependency))
-		if futago.CodeOf(err) == futago.CodeNotFound {
-			err = cl.Do(e.ctx, http.MethodPut, path, newKey(), d, nil)
+func (c *monitorAddCmd) show(t *tabwriter.Writer, plan *templates.Plan) {
+	is, were := "is", "set"
+	if c.DryRun {
+		is, were = "would be", "that would be set"
+	}
+	for i, u := range plan.Uses {
+		row(t, fmt.Sprintf("%s %s %s monitored as %s. See futago monitor status --on %[2]s.", map[bool]string{true: "Scope", false: "Node"}[u.Scope], u.ID, is, c.Template))
+		if slices.ContainsFunc(plan.Uses[i+1:], func(o templates.Use) bool { return o.On == u.On }) {
+			continue
 		}
-		if err != nil {
-			return fmt.Errorf("the monitors run, but dependency %s was not created: %w", d.Name, err)
+		state := "unchanged"
+		if slices.ContainsFunc(plan.Monitors, func(m monitoring.Monitor) bool { return m.On == u.On }) {
+			state = were
+		}
+		row(t, fmt.Sprintf("Monitors on %s, %s: %s", u.On, state, strings.Join(u.Monitors, ", ")))
+	}
+}
+
+func storePlan(e *env, cl *client.Client, plan *templates.Plan) error {
+	if plan.Repository != nil {
+		if err := cl.Do(e.ctx, http.MethodPut, repositoryPath, newKey(), plan.Repository, nil); err != nil {
+			return err
+		}
+	}
+	if len(plan.Monitors) > 0 {
+		if err := cl.Do(e.ctx, http.MethodPost, monitoring.Monitors.Path(), newKey(), plan.Monitors, nil); err != nil {
+			return fmt.Errorf("the monitors were not set: %w", err)
+		}
+	}
+	if len(plan.Dependencies) > 0 {
+		if err := cl.Do(e.ctx, http.MethodPost, alert.Dependencies.Path(), newKey(), plan.Dependencies, nil); err != nil {
+			return fmt.Errorf("the monitors run, but dependency %s was not created: %w", plan.Dependencies[0].Name, err)
 		}
 	}
 	return nil
-}
-
-// join changes the nodes and the scope atomically.
-func (c *monitorAddCmd) join(e *env, cl *client.Client, id futago.FacilityID) (added []futago.FacilityID, _ error) {
-	var all futago.Repository
-	agents, err := cl.Agents(e.ctx)
-	if err := cmp.Or(err, cl.Get(e.ctx, repositoryPath, nil, &all)); err != nil {
-		return nil, err
-	}
-	index, change := repository.Of(all), futago.Repository{Revision: all.Revision}
-	for _, name := range c.Names {
-		n, err := c.node(index, agents, name)
-		if err != nil {
-			return nil, err
-		}
-		if c.URL != "" {
-			if n.Variables == nil {
-				n.Variables = map[string]string{}
-			}
-			n.Variables["url"] = c.URL
-		}
-		switch {
-		case c.Template == "web-site" && n.Variables["url"] == "":
-			return nil, futago.Errorf(futago.CodeInvalid, "node %s has no variable url", n.ID).WithAction("pass --url")
-		case n.Unmanaged:
-			return nil, futago.Errorf(futago.CodeInvalid, "node %s is unmanaged, so it would not be monitored", n.ID)
-		case !slices.Contains(added, n.ID):
-			change.Nodes, added = append(change.Nodes, n), append(added, n.ID)
-		}
-	}
-	scope, _ := index.Scope(id)
-	scope.ID, scope.Nodes = id, slices.Compact(slices.Sorted(slices.Values(slices.Concat(scope.Nodes, added))))
-	change.Scopes = []futago.Scope{scope}
-	return added, cl.Do(e.ctx, http.MethodPut, repositoryPath, newKey(), change, nil)
-}
-
-func (c *monitorAddCmd) node(index *repository.Index, agents []futago.AgentStatus, name string) (futago.Node, error) {
-	id := futago.FacilityID(name)
-	if n, found := index.Node(id); found {
-		return n, nil
-	}
-	if _, found := index.Scope(id); found {
-		return futago.Node{}, futago.Errorf(futago.CodeInvalid, "%s is a scope", id).WithAction("run futago monitor template %s --on %s | futago monitor set -", c.Template, id)
-	}
-	for _, a := range agents {
-		granted := slices.Contains(a.Facilities, id)
-		if !a.Connected || !granted && a.Name != name {
-			continue
-		}
-		if own := slices.Concat(a.Serves, a.Facilities); !granted && len(own) > 0 {
-			id = own[0]
-		}
-		if n, found := index.Node(id); found {
-			return n, nil
-		}
-		if slices.Contains(a.Addresses, a.Address) { // the others may be bridges that every host has
-			a.Addresses = []netip.Addr{a.Address}
-		}
-		return futago.Node{ID: id, Platform: a.Platform, HostNames: a.HostNames, Addresses: a.Addresses}, nil
-	}
-	if c.URL != "" {
-		return futago.Node{ID: id, Platform: futago.PlatformOther}, nil
-	}
-	return futago.Node{}, futago.Errorf(futago.CodeNotFound, "%q is neither a node nor a connected agent", name).WithAction("see futago nodes and futago agents")
 }

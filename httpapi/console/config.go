@@ -1,7 +1,6 @@
 package console
 
 import (
-	"encoding/json"
 	"net/http"
 	"slices"
 	"strings"
@@ -10,7 +9,6 @@ import (
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/tzdata"
 )
 
@@ -38,8 +36,6 @@ func editables() []editable {
 type configBody struct {
 	Kinds []editable
 	editable
-	// Templates is a JSON object with the monitors of each template.
-	Templates string
 }
 
 func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller) error {
@@ -51,19 +47,7 @@ func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller)
 	if i < 0 {
 		return futago.Errorf(futago.CodeNotFound, "%.64q is not a kind of configuration", plural)
 	}
-	if b.editable = b.Kinds[i]; plural == monitoring.Monitors.Plural {
-		all := map[string][]monitoring.Monitor{}
-		for _, name := range []string{"linux-host", "windows-host", "snmp-switch", "snmp-health", "web-site"} {
-			var err error
-			if all[name], err = templates.Monitors(name, futago.ScopeAll); err != nil {
-				return err
-			}
-		}
-		doc, err := json.Marshal(all)
-		if b.Templates = string(doc); err != nil {
-			return err
-		}
-	}
+	b.editable = b.Kinds[i]
 	c.render(w, http.StatusOK, "config", page{Title: "Configure", Name: plural, Nav: "/config", Caller: who, Unknown: c.unknown(r.Context()), Body: b})
 	return nil
 }

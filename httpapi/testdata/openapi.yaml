@@ -5463,6 +5463,66 @@ components:
         - role
         - password
       type: object
+    Node:
+      properties:
+        addresses:
+          items:
+            format: ip
+            type: string
+          type:
+            - array
+            - "null"
+        awake_port:
+          format: int32
+          minimum: 0
+          type: integer
+        description:
+          type: string
+        host_names:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        id:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        job_priority:
+          format: int64
+          type: integer
+        job_slots:
+          format: int64
+          type: integer
+        name:
+          type: string
+        notes:
+          type: string
+        platform:
+          description: Kind of system.
+          enum:
+            - linux
+            - windows
+            - network
+            - other
+          type: string
+        snmp:
+          $ref: "#/components/schemas/SNMPAccess"
+        ssh:
+          $ref: "#/components/schemas/SSHAccess"
+        unmanaged:
+          type: boolean
+        variables:
+          additionalProperties:
+            type: string
+          type: object
+        winrm:
+          $ref: "#/components/schemas/WinRMAccess"
+      required:
+        - id
+        - platform
+      type: object
     NodeView:
       additionalProperties: false
       properties:
@@ -6548,6 +6608,32 @@ components:
         - since
         - now
         - parts
+      type: object
+    Repository:
+      properties:
+        changed_at:
+          format: date-time
+          type: string
+        nodes:
+          items:
+            $ref: "#/components/schemas/Node"
+          type:
+            - array
+            - "null"
+        revision:
+          format: int64
+          minimum: 0
+          type: integer
+        scopes:
+          items:
+            $ref: "#/components/schemas/Scope"
+          type:
+            - array
+            - "null"
+      required:
+        - revision
+        - nodes
+        - scopes
       type: object
     ResourceLink:
       properties:
@@ -7807,6 +7893,269 @@ components:
         - facility
         - has_pri
       type: object
+    TemplatesAvailable:
+      properties:
+        defaults:
+          additionalProperties:
+            type: string
+          description: By parameter.
+          type: object
+        description:
+          type: string
+        down:
+          description: The monitor whose critical alert withholds the node's other alerts, or agent-connection.
+          type: string
+        monitors:
+          description: Without on. Their values are the parameters' defaults.
+          items:
+            $ref: "#/components/schemas/TemplatesMember"
+          type:
+            - array
+            - "null"
+        name:
+          type: string
+        parameters:
+          description: What may be chosen when the template is applied.
+          items:
+            $ref: "#/components/schemas/TemplatesParameter"
+          type:
+            - array
+            - "null"
+        shipped:
+          description: It comes with Futago, and the site has none of this name.
+          type: boolean
+      required:
+        - shipped
+        - defaults
+        - name
+        - monitors
+      type: object
+    TemplatesMember:
+      additionalProperties: false
+      properties:
+        agent:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+        allow_empty:
+          description: Finding no items, rows, processes or log files is healthy.
+          type: boolean
+        calendar:
+          description: Checks run only while this calendar operates.
+          type: string
+        command:
+          $ref: "#/components/schemas/MonitoringCommand"
+        confirm:
+          description: Consecutive bad results before an alert is raised or gets worse. Default 1.
+          format: int64
+          type: integer
+        cpu:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+        description:
+          type: string
+        disabled:
+          description: Only jobs and tests run a disabled monitor.
+          type: boolean
+        disk:
+          $ref: "#/components/schemas/MonitoringDisk"
+        dns:
+          $ref: "#/components/schemas/MonitoringDNS"
+        event_log:
+          $ref: "#/components/schemas/MonitoringEventLog"
+        every:
+          description: 1s to 24h. Default 1m; 1s for log files.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        exclude:
+          description: No discovered items whose key matches.
+          type: string
+        failure:
+          description: Priority of a failed check. Default critical.
+          enum:
+            - critical
+            - warning
+            - unknown
+          type: string
+        http:
+          $ref: "#/components/schemas/MonitoringHTTP"
+        include:
+          description: Only discovered items whose key matches.
+          type: string
+        log:
+          $ref: "#/components/schemas/MonitoringLog"
+        memory:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+        name:
+          type: string
+        network:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+        nfs:
+          $ref: "#/components/schemas/MonitoringNFS"
+        ntp:
+          $ref: "#/components/schemas/MonitoringEndpoint"
+        "on":
+          description: Must be empty.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        overrides:
+          description: Exceptions for nodes and items. Later ones win.
+          items:
+            $ref: "#/components/schemas/MonitoringOverride"
+          type:
+            - array
+            - "null"
+        ping:
+          $ref: "#/components/schemas/MonitoringPing"
+        process:
+          $ref: "#/components/schemas/MonitoringProcess"
+        prometheus:
+          $ref: "#/components/schemas/MonitoringPrometheus"
+        promql:
+          $ref: "#/components/schemas/MonitoringPromQL"
+        runbook:
+          description: What to do, or a link to it. Messages show it.
+          type: string
+        samba:
+          $ref: "#/components/schemas/MonitoringSamba"
+        snmp:
+          $ref: "#/components/schemas/MonitoringSNMP"
+        sql:
+          $ref: "#/components/schemas/MonitoringSQL"
+        systemd:
+          $ref: "#/components/schemas/MonitoringSystemd"
+        tcp:
+          $ref: "#/components/schemas/MonitoringTCP"
+        thresholds:
+          additionalProperties:
+            $ref: "#/components/schemas/MonitoringThreshold"
+          description: By metric name.
+          type: object
+        timeout:
+          description: At most 5m. Default 10s.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        windows_resource:
+          $ref: "#/components/schemas/MonitoringWindowsResource"
+        windows_service:
+          $ref: "#/components/schemas/MonitoringWindowsService"
+        wql:
+          $ref: "#/components/schemas/MonitoringWQL"
+      required:
+        - name
+      type: object
+    TemplatesParameter:
+      additionalProperties: false
+      properties:
+        description:
+          type: string
+        name:
+          type: string
+        sets:
+          description: Fields, as MONITOR.FIELD.FIELD. The monitor * means all of them.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        variable:
+          description: "Instead of sets: each node needs a variable of this name."
+          type: boolean
+      required:
+        - name
+      type: object
+    TemplatesPlan:
+      properties:
+        dependencies:
+          description: For POST /api/v1/dependencies.
+          items:
+            $ref: "#/components/schemas/AlertDependency"
+          type:
+            - array
+            - "null"
+        monitors:
+          description: For POST /api/v1/monitors.
+          items:
+            $ref: "#/components/schemas/MonitoringMonitor"
+          type:
+            - array
+            - "null"
+        repository:
+          $ref: "#/components/schemas/Repository"
+          description: For PUT /api/v1/repository.
+        uses:
+          items:
+            $ref: "#/components/schemas/TemplatesUse"
+          type:
+            - array
+            - "null"
+        warnings:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - uses
+      type: object
+    TemplatesTemplate:
+      additionalProperties: false
+      properties:
+        description:
+          type: string
+        down:
+          description: The monitor whose critical alert withholds the node's other alerts, or agent-connection.
+          type: string
+        monitors:
+          description: Without on. Their values are the parameters' defaults.
+          items:
+            $ref: "#/components/schemas/TemplatesMember"
+          type:
+            - array
+            - "null"
+        name:
+          type: string
+        parameters:
+          description: What may be chosen when the template is applied.
+          items:
+            $ref: "#/components/schemas/TemplatesParameter"
+          type:
+            - array
+            - "null"
+      required:
+        - name
+        - monitors
+      type: object
+    TemplatesUse:
+      properties:
+        id:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        monitors:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        "on":
+          description: The node or scope that the monitors are on.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        scope:
+          description: id is a scope.
+          type: boolean
+      required:
+        - id
+        - "on"
+        - monitors
+      type: object
     ThirdVoteStatus:
       properties:
         address:
@@ -8782,6 +9131,52 @@ paths:
       tags:
         - accounts
       x-futago-role: admin
+  /api/v1/available-templates:
+    get:
+      description: Sorted by name. Requires the role viewer.
+      operationId: list-available-templates
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/TemplatesAvailable"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List the site's and the shipped templates
+      tags:
+        - settings
+      x-futago-permission: monitors:write
+      x-futago-role: viewer
   /api/v1/backup:
     get:
       description: "A gzip-compressed tar archive of a consistent snapshot of this manager's database; intake continues meanwhile. It is complete only if it ends with SHA256SUMS (futago backup --verify). If the backup is aborted, the connection is closed, or, for clients that send TE: trailers, the trailer Futago-Problem gives the reason. Requires the role admin."
@@ -19853,6 +20248,463 @@ paths:
         - cluster
       x-futago-permission: status:read
       x-futago-role: viewer
+  /api/v1/template-plan:
+    get:
+      description: Changes nothing. To apply the template, send the reply's repository, monitors and dependencies to their own paths, in this order. Requires the role operator.
+      operationId: plan-template
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - explode: false
+          in: query
+          name: template
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+        - description: Nodes, enrolled agents or scopes.
+          explode: true
+          in: query
+          name: name
+          required: true
+          schema:
+            description: Nodes, enrolled agents or scopes.
+            items:
+              type: string
+            maxItems: 1000
+            type:
+              - array
+              - "null"
+        - description: Values of parameters, as NAME=VALUE.
+          explode: true
+          in: query
+          name: set
+          schema:
+            description: Values of parameters, as NAME=VALUE.
+            items:
+              type: string
+            maxItems: 50
+            type:
+              - array
+              - "null"
+        - description: Rewrite the monitors that they have from the template.
+          explode: false
+          in: query
+          name: replace
+          schema:
+            description: Rewrite the monitors that they have from the template.
+            type: boolean
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TemplatesPlan"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Plan the use of a template
+      tags:
+        - settings
+      x-futago-permission: monitors:write
+      x-futago-role: operator
+  /api/v1/templates:
+    get:
+      description: Sorted by name. Requires the role viewer.
+      operationId: list-templates
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/TemplatesTemplate"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List templates
+      tags:
+        - settings
+      x-futago-permission: templates:read
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Requires the role operator.
+      operationId: set-templates
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/TemplatesTemplate"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several templates
+      tags:
+        - settings
+      x-futago-permission: templates:write
+      x-futago-role: operator
+  /api/v1/templates/{name}:
+    delete:
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
+      operationId: delete-template
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one template
+      tags:
+        - settings
+      x-futago-permission: templates:write
+      x-futago-role: operator
+    get:
+      description: As it was set, with secrets masked. Requires the role viewer.
+      operationId: get-template
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TemplatesTemplate"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one template
+      tags:
+        - settings
+      x-futago-permission: templates:read
+      x-futago-role: viewer
+    put:
+      description: A template is a set of monitors with parameters, for futago monitor add. It replaces a shipped template of the same name. Requires the role operator.
+      operationId: put-template
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TemplatesTemplate"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TemplatesTemplate"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one template
+      tags:
+        - settings
+      x-futago-permission: templates:write
+      x-futago-role: operator
   /api/v1/third-vote:
     put:
       description: Requires both managers, but not the old register. The response is sent when the new one is in use. After a 504 the managers continue the move, and the request may be repeated, also with another register. Requires the role admin.

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/retention"
@@ -52,4 +53,5 @@ func TestExamples(t *testing.T) {
 	examples(t, kinds.Guests)
 	examples(t, retention.BackupSchedules)
 	examples(t, device.Profiles)
+	examples(t, templates.Templates)
 }

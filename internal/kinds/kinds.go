@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/retention"
@@ -31,6 +32,7 @@ var All = []resource.Kind{
 	retention.BackupSchedules,
 	Calendars,
 	monitoring.Monitors,
+	templates.Templates,
 	JobQueues,
 	Groups,
 	JobUnits,

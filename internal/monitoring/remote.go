@@ -267,7 +267,7 @@ type SQL struct {
 func (s *SQL) validate() error {
 	variables := slices.ContainsFunc(futago.ParseJobText(s.Query), func(p futago.JobText) bool { return isNodeVariable(p.Variable) })
 	return cmp.Or(require(s.Driver != "", "driver: is required"), oneOf("driver", s.Driver, "postgres", "mysql", "sqlserver"),
-		require(s.User != "", "user: is required"), require(!variables, "query: must not contain variables; pass them in args"),
+		require(s.User != "" || s.Password == "", "user: is required"), require(!variables, "query: must not contain variables; pass them in args"),
 		require(s.TLS || s.Trust == Trust{}, "tls: must be true for ca and insecure"), s.Expect.validate("expect"), s.Trust.validate())
 }
 

@@ -86,42 +86,32 @@
     form.element.querySelector("input:not([readonly]), select")?.focus();
   }
 
-  const unlessStatus = (status) => (e) => { if (e.status !== status) throw e; };
-
-  // join puts a node in a template's scope.
-  async function join(id, scope, url) {
-    const path = `/api/v1/nodes/${encodeURIComponent(id)}`;
-    const stored = await call("GET", path).catch((e) => { if (e.status !== 404 || !url) throw e; });
-    const node = stored?.reply ?? { id, platform: "other" };
-    if (url) node.variables = { ...node.variables, url };
-    if (scope === "web-site" && !node.variables?.url) throw new Error(t("{}: is required", "URL"));
-    if (node.unmanaged) throw new Error(t("Node {} is unmanaged, so it would not be monitored.", id));
-    if (!await call("GET", `/api/v1/scopes/${scope}`).catch(unlessStatus(404))) await call("PUT", `/api/v1/scopes/${scope}`, { id: scope });
-    node.scopes = [...new Set([...node.scopes ?? [], scope])];
-    await call("PUT", path, node, stored?.etag ? { "If-Match": stored.etag } : {});
-  }
-
-  // As with futago monitor add, a node joins the template's scope, whose monitors are created on first use.
-  // A scope gets the monitors itself, as with futago monitor template --on.
-  function templateForm() {
-    const templates = JSON.parse(root.dataset.templates);
-    const url = h("input", { name: "url", type: "url", pattern: "https?://[^@\\/]+(/.*)?" }), urlField = h("label", {}, "URL", url);
-    const oninput = () => { url.disabled = choice.value !== "web-site"; urlField.style.display = url.disabled ? "none" : ""; };
-    const choice = h("select", { name: "template", oninput }, ...Object.keys(templates).map((name) => h("option", {}, name)));
-    const on = h("input", { name: "on", required: true, value: query.get("on") ?? "" });
+  // templateForm stores what the manager plans, as futago monitor add does. A role that may not change monitors gets none.
+  async function templateForm() {
+    const all = (await call("GET", "/api/v1/available-templates").catch((e) => { if (e.status !== 403) throw e; }))?.reply;
+    if (!all) return null;
+    const values = h("div", { className: "search" }), about = h("p", { className: "sub" });
+    const oninput = () => {
+      const chosen = all.find((x) => x.name === choice.value);
+      about.textContent = t(chosen.description ?? "");
+      values.replaceChildren(...(chosen.parameters ?? []).map((p) =>
+        h("label", { title: t(p.description ?? "") }, p.name, h("input", { name: p.name, placeholder: chosen.defaults[p.name] }))));
+    };
+    const choice = h("select", { name: "template", oninput }, ...all.map((x) => h("option", { selected: x.name === "linux-host" }, x.name)));
+    const on = h("input", { name: "on", required: true, value: query.get("on") ?? "" }), replace = h("input", { type: "checkbox", name: "replace" });
     oninput();
     const onsubmit = action(async () => {
-      const target = on.value.trim(), monitors = templates[choice.value];
-      const isScope = await call("GET", `/api/v1/scopes/${encodeURIComponent(target)}`).catch(unlessStatus(404)), scope = isScope ? target : choice.value;
-      const names = monitors.flatMap((m) => [m.name, `${m.name}-${target}`]); // the second form is an earlier release's
-      const stored = (await Promise.all(names.map((name) => call("GET", pathOf(name)).catch(unlessStatus(404))))).filter((s) => s).map((s) => s.reply);
-      const other = stored.find((m) => m.on !== scope);
-      if (other) throw new Error(t("Monitor {} already runs on {}. Add the nodes there, or rename that monitor.", other.name, other.on));
-      if (!isScope) await join(target, scope, url.disabled ? "" : url.value);
-      if (!stored.length) await call("POST", "/api/v1/monitors", monitors.map((m) => ({ ...m, on: scope })));
-      done(`${t("{} is monitored as {}.", target, choice.value)} ${t("Added {} monitors.", stored.length ? 0 : monitors.length)}`);
+      const q = new URLSearchParams({ template: choice.value, name: on.value.trim(), replace: replace.checked, consistency: "strong" });
+      for (const input of values.querySelectorAll("input")) if (input.value) q.append("set", `${input.name}=${input.value}`);
+      const { reply: plan } = await call("GET", `/api/v1/template-plan?${q}`);
+      warnings.push(...plan.warnings ?? []);
+      if (plan.repository) await call("PUT", "/api/v1/repository", plan.repository);
+      if (plan.monitors) await call("POST", "/api/v1/monitors", plan.monitors);
+      if (plan.dependencies) await call("POST", "/api/v1/dependencies", plan.dependencies);
+      done(`${t("{} is monitored as {}.", plan.uses[0].id, choice.value)} ${t("Added {} monitors.", plan.monitors?.length ?? 0)}`);
     });
-    return h("form", { className: "search", onsubmit }, h("label", {}, t("Template"), choice), h("label", {}, t("Node or scope"), on), urlField, h("button", { id: "apply" }, t("Apply")));
+    return h("form", { onsubmit }, h("div", { className: "search" }, h("label", {}, t("Template"), choice), h("label", {}, t("Node or scope"), on),
+      h("label", { className: "pick" }, replace, t("Replace its monitors")), h("button", { id: "apply" }, t("Apply"))), about, values);
   }
 
   // nextStarts describes when a stored schedule is due, in the browser's zone, and what is doubtful about it.
@@ -142,7 +132,7 @@
       .map(([k, v]) => typeof v === "object" ? k : `${k}: ${v}`.slice(0, 40)).join(", ");
     const rows = items.map((item) => h("tr", {}, h("td", { className: "main" }, h("a", { href: `${list}&name=${encodeURIComponent(item[key])}` }, item[key])),
       h("td", {}, item.description), h("td", {}, summary(item))));
-    root.append(h("div", {}, h("p", {}, h("a", { id: "new", href: `${list}&new` }, t("New {}", noun))), root.dataset.templates && templateForm(), outcome,
+    root.append(h("div", {}, h("p", {}, h("a", { id: "new", href: `${list}&new` }, t("New {}", noun))), plural === "monitors" && await templateForm(), outcome,
       rows.length ? h("table", { className: "list" }, h("thead", {}, h("tr", {}, ...["Name", "Description", "Settings"].map((title) => h("th", {}, t(title))))), h("tbody", {}, ...rows))
         : h("p", { className: "empty" }, t("There are none yet. Start with “New {}”.", noun)),
       more && h("a", { href: `${list}&after=${encodeURIComponent(reply.at(-1)[key])}` }, t("Next page"))));

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/tier"
 )
 
@@ -98,12 +99,29 @@ func checkDatabase(t *testing.T, server, placeholder, sleep string) {
 	expect(t, `^critical .*deadline`, `timeout: 300ms, sql: {%s, password: "p@ss/ w", query: "SELECT %s(600)"}`, server, sleep)
 }
 
+// checkTemplate runs each monitor of a shipped template.
+func checkTemplate(t *testing.T, name, user string, port uint16, want ...string) {
+	t.Helper()
+	list, err := templates.Monitors(name, "n")
+	if err != nil || len(list) != len(want) {
+		t.Fatal(len(list), err)
+	}
+	for i, m := range list {
+		m.SQL.User, m.SQL.Password, m.SQL.Port = user, "p@ss/ w", port
+		monitoringtest.Expect(t, &m, New(&m.Check, localNode(), monitoringtest.Keys{}).RunOnce(t.Context(), m.TimeLimit()), want[i])
+	}
+}
+
 func TestPostgreSQL(t *testing.T) {
 	p := monitoringtest.NewPeer(t)
 	t.Parallel()
 	p.PostgreSQL("p@ss/ w")
 	p.Run(`psql -c "` + schema + `"`)
 	checkDatabase(t, fmt.Sprint("driver: postgres, user: postgres, port: ", p.Port), "$1", "pg_sleep")
+	p.Run(`psql -c "CREATE USER mon PASSWORD 'p@ss/ w' IN ROLE pg_monitor; CREATE USER plain PASSWORD 'p@ss/ w'"`)
+	checkTemplate(t, "postgresql", "mon", p.Port, `^ok connections=1 used_percent=1$`, `^ok oldest_seconds=0 waiting=0$`, `^ok lag_seconds=0 standby=0$`,
+		`(?m)^postgres ok wraparound_percent=0 size_bytes=\d{7}`)
+	checkTemplate(t, "postgresql", "plain", p.Port, `^ok`, `^unknown`, `^ok`, `ok`)
 }
 
 func TestMariaDB(t *testing.T) {
@@ -114,6 +132,9 @@ func TestMariaDB(t *testing.T) {
 	p.Serve("ready for connections", "mariadbd"+options+" --socket=$PWD/socket --pid-file=$PWD/pid --bind-address=127.0.0.1 --port=$PORT --skip-ssl")
 	p.Run(`mariadb --no-defaults -S socket -u root test -e "GRANT ALL ON test.* TO mon@'127.0.0.1' IDENTIFIED BY 'p@ss/ w'; ` + schema + `"`)
 	checkDatabase(t, fmt.Sprint("driver: mysql, user: mon, database: test, port: ", p.Port), "?", "sleep")
+	checkTemplate(t, "mariadb", "mon", p.Port, `^ok`, `^warning .*PROCESS`, `(?m)^test ok size_bytes=\d`)
+	p.Run(`mariadb --no-defaults -S socket -u root -e "GRANT PROCESS ON *.* TO mon@'127.0.0.1'"`)
+	checkTemplate(t, "mariadb", "mon", p.Port, `^ok connections=\d used_percent=\d`, `^ok oldest_seconds=0 waiting=0$`, `test ok`)
 	expect(t, `^critical .*deadline`, `timeout: 500ms, sql: {driver: mysql, user: mon, database: test, port: %d, password: "p@ss/ w",
 		query: "select count(*) from seq_1_to_9000 where sleep(0.05) + seq < 0"}`, p.Port)
 	monitoringtest.Await(t, `^0\n$`, func() string {

@@ -1,39 +1,60 @@
-// Package templates holds the built-in sets of monitors.
 package templates
 
 import (
-	"embed"
+	_ "embed"
+	"slices"
+	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/yamljson"
 )
 
-//go:embed *.yaml
-var files embed.FS
+//go:embed shipped.yaml
+var shippedFile []byte
 
-// Monitors returns a template's monitors for a node or scope.
-func Monitors(name string, on futago.FacilityID) ([]monitoring.Monitor, error) {
-	doc, err := files.ReadFile(name + ".yaml")
-	if err != nil {
-		return nil, futago.Errorf(futago.CodeInvalid, "template %q does not exist", name).WithAction("use linux-host, windows-host, snmp-switch, snmp-health or web-site")
-	}
-	list, err := yamljson.Read[monitoring.Monitor](doc)
-	for i := range list {
-		list[i].On = on
-	}
-	return list, err
+// Available is a template that can be applied.
+type Available struct {
+	Template
+	Shipped  bool              `json:"shipped" doc:"It comes with Futago, and the site has none of this name."`
+	Defaults map[string]string `json:"defaults" doc:"By parameter."`
 }
 
-// hostAlerts name, for each template of a host, the alert that says that the host is down.
-var hostAlerts = map[string]string{"linux-host": monitoring.AgentConnection, "windows-host": "windows-connection", "snmp-switch": "switch-ping", "snmp-health": "device-system"}
-
-// Dependencies returns the dependency, if any, by which a host that is down withholds its other alerts.
-func Dependencies(name string, on futago.FacilityID) []alert.Dependency {
-	if hostAlerts[name] == "" {
-		return nil
+// All returns a site's templates and the shipped ones that they do not replace, by name.
+func All(site []Template) []Available {
+	shipped, err := yamljson.Read[Template](shippedFile)
+	if err != nil {
+		panic(err) // a test reads the file
 	}
-	hosts := []futago.FacilityID{on}
-	return []alert.Dependency{{Name: name, On: hosts, Parents: hosts, Alerts: []string{hostAlerts[name]}}}
+	var all []Available
+	for i, t := range slices.Concat(site, shipped) {
+		if slices.ContainsFunc(all, func(a Available) bool { return a.Name == t.Name }) {
+			continue
+		}
+		a := Available{t, i >= len(site), map[string]string{}}
+		for _, p := range t.Parameters {
+			a.Defaults[p.Name] = t.Default(p)
+		}
+		all = append(all, a)
+	}
+	slices.SortFunc(all, func(a, b Available) int { return strings.Compare(a.Name, b.Name) })
+	return all
+}
+
+// Find returns one template of a list from [All].
+func Find(all []Available, name string) (*Template, error) {
+	i := slices.IndexFunc(all, func(a Available) bool { return a.Name == name })
+	if i < 0 {
+		return nil, invalidf("template %.64q does not exist", name).WithAction("see futago template list")
+	}
+	return &all[i].Template, nil
+}
+
+// Monitors returns a shipped template's monitors for a node or scope, with default values.
+func Monitors(name string, on futago.FacilityID) ([]monitoring.Monitor, error) {
+	t, err := Find(All(nil), name)
+	if err != nil {
+		return nil, err
+	}
+	return t.Render(on, nil)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
@@ -111,6 +112,9 @@ func TestSiteIsComplete(t *testing.T) {
 	}
 	naming := []reflect.Type{reflect.TypeFor[futago.FacilityID](), reflect.TypeFor[futago.Role]()}
 	for _, k := range kinds.All {
+		if k == templates.Templates { // refuses every reference of its monitors
+			continue
+		}
 		eachField(k.Type(), map[reflect.Type]bool{}, func(name string, typ reflect.Type) {
 			names := slices.Contains(naming, typ) || typ.Kind() == reflect.String && slices.Contains([]string{"calendar", "channels", "queue", "alerts", "units"}, name) ||
 				name == "unit" && typ == reflect.TypeFor[futago.JobID]()

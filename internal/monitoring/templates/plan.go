@@ -1,0 +1,402 @@
+package templates
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"net/netip"
+	"net/url"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/repository"
+)
+
+// The REST paths besides those of the kind.
+const (
+	AvailablePath = "/api/v1/available-templates"
+	PlanPath      = "/api/v1/template-plan"
+)
+
+// Site is the configuration that a plan builds on.
+type Site struct {
+	Index        *repository.Index
+	Agents       []futago.AgentStatus
+	Monitors     []monitoring.Monitor
+	Dependencies []alert.Dependency
+}
+
+// Request asks to monitor nodes, enrolled agents or scopes with a template.
+type Request struct {
+	Names  []string
+	Values map[string]string
+	// Replace rewrites the monitors that the named nodes and scopes have from the template.
+	Replace bool
+}
+
+// Plan is what to store, in the order of its fields. It never contains a monitor or
+// dependency whose name belongs to another node or scope.
+type Plan struct {
+	Repository   *futago.Repository   `json:"repository,omitempty" doc:"For PUT /api/v1/repository."`
+	Monitors     []monitoring.Monitor `json:"monitors,omitempty" doc:"For POST /api/v1/monitors."`
+	Dependencies []alert.Dependency   `json:"dependencies,omitempty" doc:"For POST /api/v1/dependencies."`
+	Uses         []Use                `json:"uses"`
+	Warnings     []string             `json:"warnings,omitempty"`
+}
+
+// Use says how one of the request's names is monitored afterwards.
+type Use struct {
+	ID       futago.FacilityID `json:"id"`
+	Scope    bool              `json:"scope,omitempty" doc:"id is a scope."`
+	On       futago.FacilityID `json:"on" doc:"The node or scope that the monitors are on."`
+	Monitors []string          `json:"monitors"`
+}
+
+type planner struct {
+	*Template
+	Site
+	Request
+	Plan
+
+	// own reports that the request has values for fields, which the shared scope must not get.
+	own    bool
+	stored map[string]*monitoring.Monitor
+	// installed has the template's stored monitors by their node or scope, then by their name in the template.
+	installed map[futago.FacilityID]map[string]*monitoring.Monitor
+	nodes     []futago.Node       // new or changed
+	joining   []futago.FacilityID // the shared scope
+}
+
+// Plan applies the template. Nodes share the monitors of a scope with the template's name,
+// unless they get values of their own. A scope gets monitors of its own.
+func (t *Template) Plan(s Site, r Request) (Plan, error) {
+	p := &planner{Template: t, Site: s, Request: r}
+	for _, parameter := range t.Parameters {
+		_, given := r.Values[parameter.Name]
+		p.own = p.own || given && !parameter.Variable
+	}
+	if _, err := t.Render(p.shared(), r.Values); err != nil {
+		return Plan{}, err
+	}
+	p.findInstalled()
+	for _, name := range r.Names {
+		if err := p.add(name); err != nil {
+			return Plan{}, err
+		}
+	}
+	if len(p.nodes)+len(p.joining) > 0 {
+		p.Repository = new(repository.Masked(futago.Repository{Revision: s.Index.Revision(private.Key{}), Nodes: p.nodes}))
+	}
+	if len(p.joining) > 0 {
+		scope, _ := s.Index.Scope(p.shared())
+		scope.ID, scope.Nodes = p.shared(), slices.Compact(slices.Sorted(slices.Values(slices.Concat(scope.Nodes, p.joining))))
+		p.Repository.Scopes = []futago.Scope{scope}
+	}
+	return p.Plan, nil
+}
+
+func (p *planner) shared() futago.FacilityID { return futago.FacilityID(p.Name) }
+
+// nameOn returns the name of a monitor or dependency for a target that does not have the plain one.
+func nameOn(name string, on futago.FacilityID) string {
+	const maxName = 64
+	if name += "-" + string(on); len(name) > maxName {
+		return fmt.Sprintf("%s-%.4x", name[:maxName-9], sha256.Sum256([]byte(name)))
+	}
+	return name
+}
+
+// Rename changes the names of rendered monitors if they would replace those of another node or scope.
+func Rename(list, stored []monitoring.Monitor) error {
+	on := map[string]futago.FacilityID{}
+	for _, s := range stored {
+		on[s.Name] = s.On
+	}
+	taken := func(m monitoring.Monitor) bool { return on[m.Name] != "" && on[m.Name] != m.On }
+	if !slices.ContainsFunc(list, func(m monitoring.Monitor) bool { return taken(m) || on[nameOn(m.Name, m.On)] == m.On }) {
+		return nil
+	}
+	for i, m := range list {
+		if on[m.Name] != m.On {
+			list[i].Name = nameOn(m.Name, m.On)
+		}
+		if taken(list[i]) {
+			return errTaken(list[i].Name, on[list[i].Name])
+		}
+	}
+	return nil
+}
+
+func errTaken(monitor string, on futago.FacilityID) error {
+	return futago.Errorf(futago.CodeConflict, "monitor %q already runs on %s", monitor, on).WithAction("rename that monitor")
+}
+
+func (p *planner) findInstalled() {
+	p.stored, p.installed = map[string]*monitoring.Monitor{}, map[futago.FacilityID]map[string]*monitoring.Monitor{}
+	for i := range p.Site.Monitors {
+		s := &p.Site.Monitors[i]
+		p.stored[s.Name] = s
+		for _, m := range p.Template.Monitors {
+			if s.Name != m.Name && s.Name != nameOn(m.Name, s.On) || s.Type().Name != m.Type().Name {
+				continue
+			}
+			if p.installed[s.On] == nil {
+				p.installed[s.On] = map[string]*monitoring.Monitor{}
+			}
+			p.installed[s.On][m.Name] = s
+		}
+	}
+}
+
+func (p *planner) add(name string) error {
+	if _, isScope := p.Index.Scope(futago.FacilityID(name)); isScope {
+		return p.addScope(futago.FacilityID(name))
+	}
+	n, err := p.node(name)
+	if err != nil || slices.ContainsFunc(p.Uses, func(u Use) bool { return u.ID == n.ID }) {
+		return err
+	}
+	if err := p.prepare(n); err != nil {
+		return err
+	}
+	on := p.through(n.ID)
+	switch {
+	case on != "" && on != n.ID && (p.own || p.Replace):
+		return futago.Errorf(futago.CodeConflict, "node %s is monitored as %s through scope %s", n.ID, p.Name, on).
+			WithAction("name that scope to change all its nodes, add overrides to its monitors, or take the node out of it first")
+	case on != "":
+	case p.own:
+		on = n.ID
+	case p.Replace:
+		return futago.Errorf(futago.CodeNotFound, "node %s is not monitored as %s, so there is nothing to replace", n.ID, p.Name)
+	default:
+		if _, taken := p.Index.Node(p.shared()); taken || n.ID == p.shared() {
+			on = n.ID // nodes and scopes share their names
+		} else {
+			on, p.joining = p.shared(), append(p.joining, n.ID)
+		}
+	}
+	return p.install(Use{ID: n.ID, On: on})
+}
+
+// through returns the node or scope by which a node already has the template.
+func (p *planner) through(node futago.FacilityID) futago.FacilityID {
+	if p.installed[node] != nil {
+		return node
+	}
+	for _, on := range slices.Sorted(maps.Keys(p.installed)) {
+		if slices.Contains(p.Index.Nodes(on), node) {
+			return on
+		}
+	}
+	return ""
+}
+
+func (p *planner) addScope(id futago.FacilityID) error {
+	if slices.ContainsFunc(p.Uses, func(u Use) bool { return u.ID == id }) {
+		return nil
+	}
+	members := p.Index.Nodes(id)
+	if len(members) == 0 {
+		p.warnf("scope %s has no nodes yet", id)
+	}
+	for _, parameter := range p.Parameters {
+		if _, given := p.Values[parameter.Name]; given && parameter.Variable {
+			return invalidf("parameter %s is a variable of each node, and %s is a scope", parameter.Name, id).WithAction("name the nodes")
+		} else if parameter.Variable {
+			p.warnOf(members, "have no variable "+parameter.Name, func(n futago.Node) bool { return n.Variables[parameter.Name] == "" })
+		}
+	}
+	for _, on := range slices.Sorted(maps.Keys(p.installed)) {
+		if others := p.Index.Nodes(on); on != id {
+			p.warnOf(members, fmt.Sprintf("are also monitored as %s through %s, and alert twice", p.Name, on), func(n futago.Node) bool { return slices.Contains(others, n.ID) })
+		}
+	}
+	p.warnOf(members, needAgent, p.lacksAgent)
+	return p.install(Use{ID: id, Scope: true, On: id})
+}
+
+const needAgent = "have no agent, which this template needs"
+
+func (p *planner) lacksAgent(n futago.Node) bool {
+	return slices.ContainsFunc(p.Template.Monitors, func(m Member) bool { return m.Type().OnAgent }) &&
+		!slices.ContainsFunc(p.Agents, func(a futago.AgentStatus) bool {
+			return slices.Contains(a.Serves, n.ID) || slices.Contains(a.Facilities, n.ID)
+		})
+}
+
+func (p *planner) warnf(format string, args ...any) {
+	p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...))
+}
+
+// warnOf names the first few of the managed nodes that have a problem.
+func (p *planner) warnOf(ids []futago.FacilityID, problem string, has func(futago.Node) bool) {
+	const named = 5
+	var list []string
+	for _, id := range ids {
+		if n, _ := p.Index.Node(id); !n.Unmanaged && has(n) {
+			list = append(list, string(id))
+		}
+	}
+	if len(list) > named {
+		list = append(list[:named], fmt.Sprintf("and %d more", len(list)-named))
+	}
+	if len(list) > 0 {
+		p.warnf("these nodes %s: %s", problem, strings.Join(list, ", "))
+	}
+}
+
+// node returns a stored node, or a new one for an agent or for a name that is given variables.
+func (p *planner) node(name string) (futago.Node, error) {
+	id := futago.FacilityID(name)
+	if n, found := p.Index.Node(id); found {
+		if !n.Unmanaged && p.lacksAgent(n) {
+			p.warnf("node %s has no agent, which this template needs; see futago token agent --help", id)
+		}
+		return n, nil
+	}
+	for _, a := range p.Agents {
+		granted := slices.Contains(a.Facilities, id)
+		if !a.Connected || !granted && a.Name != name {
+			continue
+		}
+		if own := slices.Concat(a.Serves, a.Facilities); !granted && len(own) > 0 {
+			id = own[0]
+		}
+		if n, found := p.Index.Node(id); found {
+			return n, nil
+		}
+		if slices.Contains(a.Addresses, a.Address) { // the others may be bridges that every host has
+			a.Addresses = []netip.Addr{a.Address}
+		}
+		return futago.Node{ID: id, Platform: a.Platform, HostNames: a.HostNames, Addresses: a.Addresses}, nil
+	}
+	if slices.ContainsFunc(p.Parameters, func(v Parameter) bool { return v.Variable && p.Values[v.Name] != "" }) {
+		return futago.Node{ID: id, Platform: futago.PlatformOther}, nil
+	}
+	return futago.Node{}, futago.Errorf(futago.CodeNotFound, "%.64q is neither a node nor a connected agent", name).WithAction("see futago nodes and futago agents")
+}
+
+// prepare gives a node the template's variables, and stores it if it is new or changed.
+func (p *planner) prepare(n futago.Node) error {
+	if n.Unmanaged {
+		return invalidf("node %s is unmanaged, so it would not be monitored", n.ID)
+	}
+	_, same := p.Index.Node(n.ID)
+	for _, parameter := range p.Parameters {
+		name := parameter.Name
+		switch value := cmp.Or(p.Values[name], n.Variables[name]); {
+		case !parameter.Variable:
+		case value == "" && name == "url":
+			return invalidf("node %s has no variable url", n.ID).WithAction("pass --url")
+		case value == "":
+			return invalidf("node %s has no variable %s", n.ID, name).WithAction("pass --set %s=VALUE", name)
+		case value == n.Variables[name]:
+		case name == "url" && !plainURL(value):
+			return invalidf("url: must be an http:// or https:// URL without credentials")
+		default:
+			variables := map[string]string{}
+			maps.Copy(variables, n.Variables)
+			variables[name] = value
+			n.Variables, same = variables, false
+		}
+	}
+	if !same {
+		p.nodes = append(p.nodes, n)
+	}
+	return nil
+}
+
+func plainURL(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && u.Host != "" && u.User == nil && (u.Scheme == "http" || u.Scheme == "https")
+}
+
+// install plans the monitors of a use's target, once. Those that it has stay as they are,
+// with the site's edits and removals, unless the request replaces them.
+func (p *planner) install(u Use) error {
+	if i := slices.IndexFunc(p.Uses, func(o Use) bool { return o.On == u.On }); i >= 0 {
+		u.Monitors = p.Uses[i].Monitors
+		p.Uses = append(p.Uses, u)
+		return nil
+	}
+	list, err := p.Render(u.On, p.Values)
+	if err != nil {
+		return err
+	}
+	have, down := p.installed[u.On], p.Down
+	for _, m := range list {
+		old, plain := have[m.Name], m.Name
+		if m.Name, err = p.nameFor(plain, u.On); err != nil {
+			return err
+		}
+		if plain == p.Down {
+			down = m.Name
+		}
+		if old != nil {
+			m.Overrides, m.Disabled = keep(old.Overrides, m.Overrides), old.Disabled
+		}
+		switch {
+		case have == nil || p.Replace:
+			if p.Plan.Monitors = append(p.Plan.Monitors, m); old != nil {
+				resource.EachSecret(old, func(field, _ string) { p.warnf("monitor %s loses its secret %s", m.Name, field) })
+			}
+		case p.own && (old == nil || !reflect.DeepEqual(*old, m)):
+			return futago.Errorf(futago.CodeConflict, "%s is already monitored as %s, with other settings", u.On, p.Name).WithAction("pass --replace to rewrite its monitors")
+		case old == nil:
+			continue
+		}
+		u.Monitors = append(u.Monitors, m.Name)
+	}
+	if p.Uses = append(p.Uses, u); down != "" && (have == nil || p.Replace) {
+		p.depend(u.On, down)
+	}
+	return nil
+}
+
+func keep(site, template []monitoring.Override) []monitoring.Override {
+	if len(site) > 0 {
+		return site
+	}
+	return template
+}
+
+// nameFor keeps the plain names for the shared scope.
+func (p *planner) nameFor(plain string, on futago.FacilityID) (string, error) {
+	if old := p.installed[on][plain]; old != nil {
+		return old.Name, nil
+	} else if on == p.shared() && p.stored[plain] == nil {
+		return plain, nil
+	}
+	name := nameOn(plain, on)
+	if other := p.stored[name]; other != nil {
+		return "", errTaken(name, other.On)
+	}
+	return name, nil
+}
+
+// depend adds the dependency by which a host that is down withholds its other alerts.
+func (p *planner) depend(on futago.FacilityID, down string) {
+	hosts := []futago.FacilityID{on}
+	names := []string{nameOn(p.Name, on)}
+	if on == p.shared() {
+		names = []string{p.Name, names[0]}
+	}
+	for _, name := range names {
+		i := slices.IndexFunc(p.Site.Dependencies, func(d alert.Dependency) bool { return d.Name == name })
+		if i < 0 {
+			p.Plan.Dependencies = append(p.Plan.Dependencies, alert.Dependency{Name: name, On: hosts, Parents: hosts, Alerts: []string{down}})
+		}
+		if i < 0 || slices.Contains(p.Site.Dependencies[i].On, on) {
+			return
+		}
+	}
+	p.warnf("dependency %s is for other nodes, so a host of %s that is down sends all its alerts", names[len(names)-1], on)
+}

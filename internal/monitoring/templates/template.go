@@ -1,0 +1,144 @@
+// Package templates declares monitor templates, holds the shipped ones, and plans what
+// applying one changes. It does no I/O, so the CLI, the console and discovery share it.
+package templates
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+)
+
+// Limits of one template.
+const (
+	maxMonitors   = 50
+	maxParameters = 50
+	maxFields     = 50 // that one parameter sets
+)
+
+// Template is a set of monitors that is applied to nodes and scopes.
+type Template struct {
+	Name        string      `json:"name"`
+	Description string      `json:"description,omitempty"`
+	Parameters  []Parameter `json:"parameters,omitempty" doc:"What may be chosen when the template is applied."`
+	Monitors    []Member    `json:"monitors" doc:"Without on. Their values are the parameters' defaults."`
+	Down        string      `json:"down,omitempty" doc:"The monitor whose critical alert withholds the node's other alerts, or agent-connection."`
+}
+
+// Member is a monitor that has no target yet.
+type Member struct {
+	monitoring.Monitor
+	On futago.FacilityID `json:"on,omitempty" doc:"Must be empty."`
+}
+
+// Parameter is a value that goes into fields of the monitors, or into a variable of each node.
+type Parameter struct {
+	Name        string   `json:"name"`
+	Description string   `json:"description,omitempty"`
+	Sets        []string `json:"sets,omitempty" doc:"Fields, as MONITOR.FIELD.FIELD. The monitor * means all of them."`
+	Variable    bool     `json:"variable,omitempty" doc:"Instead of sets: each node needs a variable of this name."`
+}
+
+// Templates declares a site's own templates.
+var Templates = &resource.Declaration[Template]{
+	Info: resource.Info{
+		Name: "template", Plural: "templates", Class: "monitor template", Write: futago.RoleOperator, Limit: 200, Since: clusterversion.V3,
+		Doc: "A template is a set of monitors with parameters, for futago monitor add. It replaces a shipped template of the same name.",
+		Example: `name: redis
+parameters:
+- {name: port, sets: [redis-ping.tcp.port]}
+monitors:
+- name: redis-ping
+  tcp: {port: 6379, send: "PING\r\n", banner: PONG|NOAUTH}`,
+	},
+	Validate: (*Template).validate,
+	Columns:  []string{"parameters", "description"},
+	Row: func(t *Template) []string {
+		return []string{cmp.Or(strings.Join(t.parameterNames(), " "), "-"), t.Description}
+	},
+}
+
+func (t *Template) parameterNames() (names []string) {
+	for _, p := range t.Parameters {
+		names = append(names, p.Name)
+	}
+	return names
+}
+
+func (t *Template) has(monitor string) bool {
+	return slices.ContainsFunc(t.Monitors, func(m Member) bool { return m.Name == monitor })
+}
+
+func (t *Template) validate() error {
+	switch {
+	case len(t.Monitors) == 0 || len(t.Monitors) > maxMonitors:
+		return invalidf("monitors: needs 1 to %d monitors", maxMonitors)
+	case len(t.Parameters) > maxParameters:
+		return invalidf("parameters: has more than %d entries", maxParameters)
+	case t.Down != "" && t.Down != monitoring.AgentConnection && !t.has(t.Down):
+		return invalidf("down: %q is neither a monitor of the template nor %s", t.Down, monitoring.AgentConnection)
+	}
+	for i, m := range t.Monitors {
+		if err := m.validate(t.Monitors[:i]); err != nil {
+			return fmt.Errorf("monitors[%d].%w", i, err)
+		}
+	}
+	for i, p := range t.Parameters {
+		if err := t.validateParameter(p, t.Parameters[:i]); err != nil {
+			return fmt.Errorf("parameters[%d].%w", i, err)
+		}
+	}
+	return nil
+}
+
+func (m Member) validate(earlier []Member) (err error) {
+	switch {
+	case !futago.FacilityID(m.Name).Valid():
+		return invalidf("name: %q is not a valid name", m.Name)
+	case slices.ContainsFunc(earlier, func(o Member) bool { return o.Name == m.Name }):
+		return invalidf("name: %q is used twice", m.Name)
+	case m.On != "":
+		return invalidf("on: is chosen when the template is applied").WithAction("remove it")
+	}
+	for _, r := range monitoring.Monitors.References(&m.Monitor) {
+		if r.Name != "" {
+			return invalidf("%s: a template cannot name other objects", r.Field).WithAction("set it by a parameter, or in the monitor after applying the template")
+		}
+	}
+	m.Monitor.On = futago.ScopeAll
+	resource.EachSecret(&m.Monitor, func(field, _ string) {
+		err = invalidf("%s: a template holds no secrets", field).WithAction("give the nodes a credential, or add the secret to the monitor after applying the template")
+	})
+	return cmp.Or(err, m.Validate())
+}
+
+var parameterName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
+
+func (t *Template) validateParameter(p Parameter, earlier []Parameter) error {
+	switch {
+	case !parameterName.MatchString(p.Name):
+		return invalidf("name: %q is not a valid parameter name", p.Name).WithAction("use lower-case letters, digits and _")
+	case slices.ContainsFunc(earlier, func(o Parameter) bool { return o.Name == p.Name }):
+		return invalidf("name: %q is used twice", p.Name)
+	case p.Variable == (len(p.Sets) > 0):
+		return invalidf("sets: give either sets or variable: true")
+	case len(p.Sets) > maxFields:
+		return invalidf("sets: has more than %d entries", maxFields)
+	}
+	for _, path := range p.Sets {
+		if _, err := t.fields(path); err != nil {
+			return invalidf("sets: %s: %v", path, err)
+		}
+	}
+	return nil
+}
+
+func invalidf(format string, args ...any) *futago.Error {
+	return futago.Errorf(futago.CodeInvalid, format, args...)
+}
