@@ -159,7 +159,7 @@ bench-checks: deps build ## 100,000 checks a minute beside Zabbix (install zabbi
 .PHONY: bench-metrics
 bench-metrics: deps build ## storage of samples beside Prometheus and Zabbix (install zabbix-server-pgsql), about six minutes
 	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
-	$(GO) test ./manager/internal/history -run '^$$' -bench Month
+	$(GO) test ./manager/internal/history -run '^$$' -bench 'Month|ExporterSize'
 	$(GO) test ./agent/internal/hostchecks -run '^$$' -bench StoredSize -benchtime 1x
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench Samples -benchtime 1x
 

@@ -75,7 +75,7 @@ var owners = map[string][]string{
 	"github.com/microsoft/go-mssqldb":                {module + "/probes/sql"},
 	"github.com/prometheus/prometheus/promql":        {module + "/internal/timeseries"},
 	"github.com/prometheus/prometheus/tsdb/chunkenc": {module + "/internal/timeseries"},
-	"go.yaml.in/yaml/v3":                             {module + "/yamljson"},
+	"go.yaml.in/yaml/v3":                             {module + "/yamljson", module + "/internal/importer/prometheus"},
 }
 
 // exceptions within a denied prefix.

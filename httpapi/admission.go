@@ -37,6 +37,8 @@ func newAdmission() admission {
 	class("event searches", 4, "list-events")
 	class("job session reads", 2, "get-session")
 	class("metric queries", 4, promQLRoute)
+	class("remote writes", 8, remoteWriteRoute)
+	class("posts of alerts", 2, postAlertsRoute)
 	class("imports", 2, "put-repository", "put-jobs", "replay")
 	class("exports", 2, "get-repository")
 	class("plans", 2, "plan-jobs", "plan-triggers")

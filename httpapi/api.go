@@ -97,6 +97,7 @@ func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*ht
 			prometheus.Gatherers{a.o.Gatherer, a.metrics.registry},
 			promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: 4, Timeout: requestTimeout}))
 		a.prometheusRoutes(r)
+		a.receiveRoutes(r)
 		a.operations(humachi.New(r, humaConfig()))
 	})
 	a.mountConsole(r, who)

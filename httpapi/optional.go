@@ -25,6 +25,7 @@ type completeBackend interface {
 	objectBackend
 	proposalBackend
 	purgeBackend
+	receiverBackend
 	referenceBackend
 	ruleBackend
 	safeguardBackend

@@ -57,6 +57,7 @@ var permissions = func() map[string]permission {
 	grant("calendars", access.Read, "list-calendar-days GET:/calendars GET:/calendars/{name}")
 	grant("monitors", access.Read, "list-monitor-status GET:/nodes/{id}/graphs "+promQLRoute)
 	grant("monitors", access.Write, "test-monitor walk-snmp list-available-templates plan-template")
+	grant("prometheus", access.Write, remoteWriteRoute+" "+postAlertsRoute)
 	grant("channels", access.Operate, "test-channel")
 	grant("rules", access.Write, "test-rules")
 	grant("mibs", access.Write, "upload-mibs")

@@ -10,7 +10,7 @@ declare -A need=(
 	[chromium]=chromium [keepalived]=keepalived [ipvsadm]=ipvsadm [systemd-analyze]=systemd [systemd-nspawn]=systemd-container
 	[prometheus-alertmanager]=prometheus-alertmanager [aiosmtpd]=python3-aiosmtpd
 	[ssh]=openssh-client [sshd]=openssh-server [krb5kdc]=krb5-kdc [kadmind]=krb5-admin-server [slapd]=slapd
-	[prometheus]=prometheus [promtool]=prometheus [victoria-metrics]=victoria-metrics [clickhouse-server]=clickhouse-server
+	[prometheus]=prometheus [promtool]=prometheus [prometheus-node-exporter]=prometheus-node-exporter [victoria-metrics]=victoria-metrics [clickhouse-server]=clickhouse-server
 	[rpcbind]=rpcbind [ganesha.nfsd]=nfs-ganesha [shellcheck]=shellcheck [monit]=monit
 	[snmpd]=snmpd [dnsmasq]=dnsmasq-base [logrotate]=logrotate [mariadbd]=mariadb-server-core [mariadb]=mariadb-client-core
 	[nginx]=nginx-light [prometheus-blackbox-exporter]=prometheus-blackbox-exporter [openssl]=openssl

@@ -55,6 +55,7 @@ type cli struct {
 	Profile  profilesCmd  `cmd:"" aliases:"profiles" set:"kind=profile" help:"Say where devices keep their CPU, memory, sensors and inventory."`
 	SNMP     snmpCmd      `cmd:"" name:"snmp" help:"Read a node's SNMP variables."`
 	Query    queryCmd     `cmd:"" help:"Evaluate a PromQL expression on the collected values."`
+	Import   importCmd    `cmd:"" help:"Convert the configuration of another monitoring system."`
 	alertingCmds
 	ruleCmds
 	guestCmds

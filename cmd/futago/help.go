@@ -17,7 +17,7 @@ import (
 // helpGroups arranges the top-level commands by task.
 var helpGroups = [][2]string{
 	{"Set up", "demo setup init join controller witness agent"},
-	{"Configure", "node scope repository settings retention export apply"},
+	{"Configure", "node scope repository settings retention export apply import"},
 	{"Monitor", "monitor template query event rule probe guest destination"},
 	{"Devices", "profile snmp mib"},
 	{"Notify", "alert route channel silence dependency"},

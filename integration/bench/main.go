@@ -49,7 +49,7 @@ func main() {
 	flag.StringVar(&o.dir, "dir", "build/bench/data", "where clusters are made; removed at the end")
 	flag.StringVar(&o.out, "out", "build/bench", "where results go, as JSON")
 	flag.StringVar(&o.doc, "doc", "", "document whose tables are written, such as docs/benchmarks.md")
-	flag.StringVar(&o.suites, "suites", "traps,writes,etcd,peer,idle,history,nodes,series", "what to measure; agents is another one")
+	flag.StringVar(&o.suites, "suites", "traps,writes,etcd,peer,idle,history,nodes,series,exporters", "what to measure; agents is another one")
 	flag.StringVar(&o.loads, "loads", "", "loads of suites traps and agents, by name; all when empty")
 	flag.StringVar(&o.profile, "profile", "", "run the managers inside this program and write their profiles into this directory")
 	flag.Float64Var(&o.rate, "rate", 0, "traps per second, in place of each load's own")
@@ -138,6 +138,7 @@ func run(ctx context.Context, o *options) error {
 		{"history", suiteHistory},
 		{"nodes", suiteNodes},
 		{"series", suiteSeries},
+		{"exporters", suiteExporters},
 		{"agents", suiteAgents},
 		{"rules", suiteRules},
 	} {

@@ -38,7 +38,7 @@ func save[T any](ctx context.Context, o *options, name string, results T) error 
 // render writes the tables of all results that are there into the document.
 func render(o *options) error {
 	var b bytes.Buffer
-	for _, f := range []func(*bytes.Buffer, *options) error{renderTraps, renderWrites, renderEtcd, renderHistory, renderNodes, renderSeries, renderPeer, renderIdle} {
+	for _, f := range []func(*bytes.Buffer, *options) error{renderTraps, renderWrites, renderEtcd, renderHistory, renderNodes, renderSeries, renderExporters, renderPeer, renderIdle} {
 		if err := f(&b, o); err != nil {
 			return err
 		}

@@ -54,11 +54,21 @@ const (
 	FromMonitor Source = "monitor"
 	FromRule    Source = "rule"
 	FromSystem  Source = "system"
+	// FromPrometheus alerts arrive through Alertmanager's API.
+	FromPrometheus Source = "prometheus"
 )
+
+// MinVersion implements [clusterversion.Gated].
+func (s Source) MinVersion() clusterversion.Version {
+	if s == FromPrometheus {
+		return clusterversion.V3
+	}
+	return clusterversion.V1
+}
 
 // Subject is what an alert is about. A subject has at most one open alert.
 type Subject struct {
-	Source Source `json:"source" enum:"monitor,rule,system"`
+	Source Source `json:"source" enum:"monitor,rule,system,prometheus"`
 	// Name is that of the monitor, rule or built-in alert.
 	Name string `json:"name"`
 	// Node is a node's ID, the name or address of an unregistered sender, or empty.

@@ -188,7 +188,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 	case sig.Priority.Closes():
 		s.close(a, now, Resolved, sig.Message)
 		return
-	case a == nil && len(s.live) >= capacity(sig.Source) && sig.Subject != overflow:
+	case a == nil && len(s.live) >= Capacity(sig.Source) && sig.Subject != overflow:
 		s.drop(now, sig)
 		return
 	case a == nil:
@@ -248,7 +248,7 @@ func (s *State) drop(now time.Time, sig Signal) {
 func (s *State) inform(now time.Time, sig Signal) {
 	switch {
 	case !s.v3(): // no route can select it
-	case len(s.live) >= capacity(FromRule):
+	case len(s.live) >= Capacity(FromRule):
 		s.drop(now, sig)
 	default:
 		a := s.raise(now, sig.Subject)
@@ -257,10 +257,10 @@ func (s *State) inform(now time.Time, sig Signal) {
 	}
 }
 
-// capacity keeps a flood of events from crowding out monitors and Futago's own alerts.
-func capacity(source Source) int {
+// Capacity is the number of live alerts from which a source raises no more. It keeps a flood of events from crowding out monitors and Futago's own alerts.
+func Capacity(source Source) int {
 	switch source {
-	case FromRule:
+	case FromRule, FromPrometheus:
 		return MaxLive / 2
 	case FromMonitor:
 		return MaxLive - 1000
@@ -364,6 +364,9 @@ func (s *State) Sweep(now time.Time) {
 		}
 	}
 }
+
+// LiveCount returns the number of alerts that [Capacity] limits.
+func (s *State) LiveCount() int { return len(s.live) }
 
 // Stats returns the numbers of open alerts and of queued messages.
 func (s *State) Stats() (open, queued int) {

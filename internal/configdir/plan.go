@@ -65,6 +65,11 @@ func NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Pl
 	if err != nil {
 		return nil, err
 	}
+	return PlanFiles(ctx, c, files, prune)
+}
+
+// PlanFiles is [NewPlan] for the contents of a directory's files, by name.
+func PlanFiles(ctx context.Context, c *client.Client, files map[string][]byte, prune bool) (*Plan, error) {
 	p := &Plan{
 		Changes: []Change{}, client: c, prune: prune, secrets: masker{},
 		pending: targets{}, pruned: targets{}, provided: targets{}, missing: targets{}, differing: map[resource.Kind][]object{},

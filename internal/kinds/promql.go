@@ -3,6 +3,7 @@ package kinds
 import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/promalert"
 	"github.com/futago/futago/internal/timeseries"
 )
 
@@ -14,6 +15,9 @@ func init() {
 		}
 		if err := timeseries.CheckQuery(m.PromQL.Query); err != nil {
 			return futago.Errorf(futago.CodeInvalid, "promql.query: %v", err)
+		}
+		if _, err := promalert.Compile(m.PromQL); err != nil {
+			return futago.Errorf(futago.CodeInvalid, "promql.%v", err)
 		}
 		return nil
 	}

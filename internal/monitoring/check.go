@@ -18,6 +18,7 @@ type Check struct {
 	Samba      *Samba      `json:"samba,omitempty"`
 	NFS        *NFS        `json:"nfs,omitempty"`
 	Prometheus *Prometheus `json:"prometheus,omitempty"`
+	Scrape     *Scrape     `json:"scrape,omitzero" since:"3"`
 	PromQL     *PromQL     `json:"promql,omitempty"`
 	Agent      *NoOptions  `json:"agent,omitempty"`
 
@@ -45,6 +46,8 @@ type Type struct {
 	OnAgent bool
 	// Metrics are the names that thresholds may use. It is empty if the target decides them.
 	Metrics []string
+
+	reported []string // those of Metrics that the target gives, and that stay exact
 }
 
 // Type returns the type of a valid check.
@@ -56,14 +59,17 @@ func (c *Check) types() (list []Type) {
 	onAgent := false
 	add := func(set bool, name, metrics string) {
 		if set {
-			list = append(list, Type{name, onAgent, strings.Fields(metrics)})
+			list = append(list, Type{Name: name, OnAgent: onAgent, Metrics: strings.Fields(metrics)})
 		}
 	}
 	add(c.Ping != nil, "ping", "loss_percent latency_ms")
 	add(c.TCP != nil, "tcp", "latency_ms certificate_days")
 	add(c.DNS != nil, "dns", "latency_ms answers")
 	add(c.NTP != nil, "ntp", "latency_ms offset_ms stratum")
-	add(c.HTTP != nil, "http", "latency_ms status certificate_days")
+	if c.HTTP != nil {
+		numbers := c.HTTP.numberNames()
+		list = append(list, Type{Name: "http", Metrics: append(strings.Fields(httpMetrics), numbers...), reported: numbers})
+	}
 	if c.SNMP != nil {
 		add(true, "snmp", snmpMetrics[c.SNMP.Table])
 	}
@@ -71,6 +77,7 @@ func (c *Check) types() (list []Type) {
 	add(c.Samba != nil, "samba", "latency_ms")
 	add(c.NFS != nil, "nfs", "latency_ms")
 	add(c.Prometheus != nil, "prometheus", "value")
+	add(c.Scrape != nil, "scrape", "latency_ms samples")
 	add(c.PromQL != nil, "promql", "value")
 	add(c.Agent != nil, "agent", "connected")
 	add(c.WindowsService != nil, "windows_service", "running")
@@ -112,6 +119,10 @@ func (c *Check) validate() error {
 		return cmp.Or(validatePath("directory", c.NFS.Directory), require(v == 0 || v == 3 || v == 4, "version: must be 3 or 4"))
 	case c.Prometheus != nil:
 		return cmp.Or(validateURL(c.Prometheus.URL), require(c.Prometheus.Metric != "", "metric: is required"), c.Prometheus.Trust.validate(), c.Prometheus.Client.validate())
+	case c.Scrape != nil:
+		return c.Scrape.validate()
+	case c.PromQL != nil:
+		return c.PromQL.validate()
 	case c.WindowsResource != nil:
 		return require(windowsMetrics[c.WindowsResource.Type] != "", "type: must be cpu, memory or disk")
 	case c.WQL != nil:

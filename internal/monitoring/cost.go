@@ -38,6 +38,12 @@ func (m *Monitor) estimate() (c resource.Cost) {
 	if m.WQL != nil {
 		each += expandedBytes(m.WQL.Query) + 64*int64(len(m.WQL.Expect))
 	}
+	if m.Scrape != nil {
+		each += resource.Size(&m.Scrape.Headers)
+		for _, value := range m.Scrape.Labels {
+			each += 32 + expandedBytes(value)
+		}
+	}
 	if m.HTTP != nil {
 		for _, s := range m.HTTP.Requests() {
 			each += 256 + expandedBytes(s.URL) + int64(len(s.Body)) + expandedBytes(s.Body) + resource.Size(&s.Headers)

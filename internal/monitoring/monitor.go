@@ -96,7 +96,7 @@ func (m *Monitor) Validate() error {
 			return invalidf("overrides[%d].%v", i, err)
 		}
 	}
-	return cmp.Or(m.Include.validate("include"), m.Exclude.validate("exclude"), m.Thresholds.validate(t.Metrics))
+	return cmp.Or(m.Include.validate("include"), m.Exclude.validate("exclude"), m.Thresholds.validate(t.Metrics), m.validateRule())
 }
 
 // Monitors declares monitors. They can run commands on agents.

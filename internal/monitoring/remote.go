@@ -136,6 +136,7 @@ type Step struct {
 	Contains string            `json:"contains,omitempty" vars:"text"`
 	Expect   Pattern           `json:"expect,omitempty" doc:"Must match the body. Named groups are variables of later steps."`
 	Reject   Pattern           `json:"reject,omitempty" doc:"Must not match the body."`
+	JSON     Numbers           `json:"json,omitzero" since:"3" doc:"Paths of numbers in the body, such as queue.size, by metric name."`
 }
 
 // Requests returns the steps, or the only request.
@@ -164,7 +165,7 @@ func (h *HTTP) validate() error {
 			known = append(known, s.Expect.Regexp().SubexpNames()...)
 		}
 	}
-	return cmp.Or(h.Trust.validate(), h.Client.validate())
+	return cmp.Or(h.validateNumbers(), h.Trust.validate(), h.Client.validate())
 }
 
 func (s *Step) validate(variables []string) error {

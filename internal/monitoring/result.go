@@ -96,6 +96,8 @@ type Item struct {
 	Empty bool `json:"empty,omitempty"`
 	// Incomplete lists the metrics in Values of which another value was unreadable or cut off.
 	Incomplete []string `json:"incomplete,omitempty"`
+	// Samples is set in the only item of a scrape or a recording rule.
+	Samples *Samples `json:"samples,omitempty"`
 }
 
 // With returns the item with one more value.

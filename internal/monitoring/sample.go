@@ -3,6 +3,7 @@ package monitoring
 import (
 	"context"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -30,6 +31,8 @@ const (
 type History interface {
 	// Add must not block.
 	Add(s Sample)
+	// AddSeries must not block either. After an error, nothing of the set is stored and Done is not called.
+	AddSeries(s SeriesSet) error
 	// Throttle waits until there is space for more samples, and Commit until those added are stored.
 	Throttle(ctx context.Context) error
 	Commit(ctx context.Context) error
@@ -39,17 +42,11 @@ type History interface {
 // take most of its storage. Values that a target reports stay exact.
 func (t Type) Rounded(v Value) Value {
 	switch {
-	case len(t.Metrics) == 0 || v.Metric == "value" || math.Abs(v.Value) > 1e15:
+	case len(t.Metrics) == 0 || v.Metric == "value" || slices.Contains(t.reported, v.Metric) || math.Abs(v.Value) > 1e15:
 	case strings.HasSuffix(v.Metric, "_bps"):
 		v.Value = math.Round(v.Value)
 	default:
 		v.Value = math.Round(v.Value*100) / 100
 	}
 	return v
-}
-
-// PromQL evaluates an expression on the metric history.
-type PromQL struct {
-	Query    string `json:"query" doc:"Without thresholds, each series of the result is a failure."`
-	AllNodes bool   `json:"all_nodes,omitempty" doc:"The query sees the series of all nodes, not only those of the monitor's node."`
 }

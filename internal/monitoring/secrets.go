@@ -69,6 +69,8 @@ func (c *Check) login() *Login {
 		return &c.HTTP.Login
 	case c.Prometheus != nil:
 		return &c.Prometheus.Login
+	case c.Scrape != nil:
+		return &c.Scrape.Login
 	}
 	return nil
 }
@@ -129,6 +131,8 @@ func (m *Monitor) fixedTarget() bool {
 		}
 	case m.Prometheus != nil:
 		places = append(places, credential.Origin(m.Prometheus.URL)+m.Prometheus.Proxy)
+	case m.Scrape != nil:
+		places = append(places, credential.Origin(m.Scrape.URL)+m.Scrape.Proxy)
 	case m.SQL != nil:
 		places = append(places, m.SQL.Host)
 	case m.Samba != nil:

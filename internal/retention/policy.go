@@ -76,12 +76,12 @@ type MetricLimits struct {
 	Days        int64 `json:"days,omitempty" doc:"Of samples. Default 35."`
 	SummaryDays int64 `json:"summary_days,omitempty" doc:"Of hourly summaries. Default 400."`
 	MaxMiB      int64 `json:"max_mib,omitempty" doc:"Above this size the oldest samples are deleted. Default: a tenth of the space that was free at the first sample."`
-	MaxSeries   int64 `json:"max_series,omitempty" doc:"Series with samples today or yesterday. Default 200000."`
+	MaxSeries   int64 `json:"max_series,omitempty" doc:"Series with samples today or yesterday. Default 1500000."`
 }
 
 // WithDefaults fills in all limits except MaxMiB.
 func (l MetricLimits) WithDefaults() MetricLimits {
-	return MetricLimits{cmp.Or(l.Days, 35), cmp.Or(l.SummaryDays, DefaultDays), l.MaxMiB, cmp.Or(l.MaxSeries, 200_000)}
+	return MetricLimits{cmp.Or(l.Days, 35), cmp.Or(l.SummaryDays, DefaultDays), l.MaxMiB, cmp.Or(l.MaxSeries, 1_500_000)}
 }
 
 // Policies is the declared kind.
@@ -135,7 +135,7 @@ func (p *HistoryPolicy) validate() error {
 		{"metrics.days", p.Metrics.Days, maxDays},
 		{"metrics.summary_days", p.Metrics.SummaryDays, maxDays},
 		{"metrics.max_mib", p.Metrics.MaxMiB, maxMiB},
-		{"metrics.max_series", p.Metrics.MaxSeries, 1_000_000},
+		{"metrics.max_series", p.Metrics.MaxSeries, 5_000_000},
 	}
 	for i, r := range p.Events.Rules {
 		if err := r.Validate(); err != nil {

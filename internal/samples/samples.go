@@ -26,6 +26,11 @@ type Identity struct {
 	Key    string `json:"key,omitempty"`
 }
 
+// Labelled reports whether the series has the name and labels that Prometheus would give it.
+// Metric is then its name, and Key its labels except node, as package exposition writes them.
+// Such series exist from cluster version 3.
+func (i *Identity) Labelled() bool { return i.Type == "" }
+
 // Series is a stored series. IDs are not reused.
 type Series struct {
 	ID uint32 `json:"id"`
@@ -95,6 +100,10 @@ type Filter struct {
 	ID            uint32
 	Node          futago.FacilityID
 	Monitor, Name string
+	// Label must be part of the Key of a labelled series. Monitor does not apply to those.
+	Label string
+	// Own leaves labelled series out.
+	Own bool
 	// Since is the lowest Day.
 	Since int64
 }

@@ -246,10 +246,21 @@ func (s Source) serveSeries(w http.ResponseWriter, r *http.Request) error {
 	return succeed(w, limited(r.Form, slices.CompactFunc(list, labels.Equal)))
 }
 
-// serveLabels lists the names of labels, or the values of the one in the path.
+// serveLabels lists the names of labels, or the values of the one in the path. Those of scope are
+// the scopes of the series' nodes.
 func (s Source) serveLabels(w http.ResponseWriter, r *http.Request) error {
-	name, found := r.PathValue("name"), map[string]bool{}
+	name, found, nodes := r.PathValue("name"), map[string]bool{}, map[string]bool{}
 	err := s.matching(r, func(set labels.Labels) error {
+		if node := set.Get(labelNode); (name == "" || name == labelScope) && !nodes[node] && !set.Has(labelScope) {
+			nodes[node] = true
+			for _, scope := range s.Nodes.ScopesOf(futago.FacilityID(node)) {
+				if name == "" {
+					found[labelScope] = true
+				} else if s.Visible == nil || s.Visible(scope) {
+					found[string(scope)] = true
+				}
+			}
+		}
 		set.Range(func(l labels.Label) {
 			switch name {
 			case "":

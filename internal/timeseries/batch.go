@@ -1,5 +1,5 @@
 // Package timeseries encodes and reads the metric history, and runs PromQL on it. It is
-// the only importer of Prometheus's server code, which promises no stable Go API.
+// the only importer of Prometheus's engine and storage, which promise no stable Go API.
 package timeseries
 
 import (

@@ -21,7 +21,7 @@ func decimals(points []Point) int {
 	for n := range maxDecimals + 1 {
 		inexact := func(p Point) bool {
 			_, exact := scaled(p.V, math.Pow10(n))
-			return !exact
+			return !exact && !math.IsNaN(p.V)
 		}
 		if !slices.ContainsFunc(points, inexact) {
 			return n
@@ -36,7 +36,7 @@ func EncodeChunk(points []Point) (b []byte) {
 		n, c := decimals(part), chunkenc.NewXORChunk()
 		a, _ := c.Appender() // an empty chunk has nothing to decode
 		for _, p := range part {
-			if n > 0 {
+			if n > 0 && !math.IsNaN(p.V) { // arithmetic would destroy a stale marker
 				p.V = math.Round(p.V * math.Pow10(n))
 			}
 			a.Append(0, p.T, p.V)
@@ -59,7 +59,10 @@ func decodeChunk(points []Point, data []byte) ([]Point, error) {
 		factor := math.Pow10(int(n))
 		for it = c.Iterator(it); it.Next() != chunkenc.ValNone; {
 			t, v := it.At()
-			points = append(points, Point{t, v / factor})
+			if !math.IsNaN(v) {
+				v /= factor
+			}
+			points = append(points, Point{t, v})
 		}
 		if it.Err() != nil {
 			return nil, errMalformed

@@ -43,7 +43,7 @@ func TestEncodingsAreLossless(t *testing.T) {
 			h.add(s)
 		}
 		h.add(Sample{7, Point{want[0].T, 42}}) // a second value for one time
-		if got := normalise(decodeRun(nil, h.series[7].data)); !slices.EqualFunc(got, want, samePoint) || h.First != want[0].T || h.Last != want[len(want)-1].T {
+		if got := normalise(decodeRun(nil, h.series[7].encoded)); !slices.EqualFunc(got, want, samePoint) || h.First != want[0].T || h.Last != want[len(want)-1].T {
 			t.Fatalf("round %d: the head differs", round)
 		}
 	}

@@ -113,10 +113,10 @@ func (db *DB) State(ctx context.Context) (h Head, blocks []samples.Block, err er
 }
 
 func (db *DB) snapshot(series []uint32) Snapshot {
-	s := Snapshot{db.head, make(map[uint32][]byte, len(series))}
+	s := Snapshot{db.head, make(map[uint32]encoded, len(series))}
 	for _, id := range series {
 		if r := db.head.series[id]; r != nil {
-			s.runs[id] = r.data
+			s.runs[id] = r.encoded
 		}
 	}
 	return s

@@ -13,12 +13,12 @@ import (
 // graphPoints is about how many periods a graph has.
 const graphPoints = 720
 
-// SeriesOf returns the series of a node that had samples since about a time, by monitor, metric and key.
+// SeriesOf returns the series of a node, except labelled ones, that had samples since about a time, by monitor, metric and key.
 func (s Source) SeriesOf(ctx context.Context, node futago.FacilityID, since time.Time) (list []samples.Series, err error) {
 	if !s.sees(node) {
 		return nil, nil
 	}
-	err = s.DB.Series(ctx, samples.Filter{Node: node, Since: since.UnixMilli()/Day - 1}, func(series samples.Series) error {
+	err = s.DB.Series(ctx, samples.Filter{Node: node, Own: true, Since: since.UnixMilli()/Day - 1}, func(series samples.Series) error {
 		if list = append(list, series); len(list) > maxQuerySeries {
 			return errTooManySeries
 		}

@@ -8,11 +8,12 @@ import (
 	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/exposition"
 	"github.com/futago/futago/internal/samples"
 	"github.com/futago/futago/repository"
 )
 
-// Labels with a meaning of their own. Scope and summary only exist in selectors.
+// Labels with a meaning of their own. Scope and summary exist only in selectors, unless a labelled series has its own.
 const (
 	labelName    = "__name__"
 	labelNode    = "node"
@@ -23,6 +24,9 @@ const (
 
 // Name returns the metric name of a series, such as cpu_used_percent.
 func Name(of samples.Identity) string {
+	if of.Labelled() {
+		return of.Metric
+	}
 	return strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' {
 			return r
@@ -33,6 +37,9 @@ func Name(of samples.Identity) string {
 
 // labelsOf adds the label metric if the name lost characters, so that no two series collide.
 func labelsOf(s *samples.Series, summary string) labels.Labels {
+	if s.Labelled() {
+		return storedLabels(s, summary)
+	}
 	metric := s.Metric
 	if strings.HasSuffix(s.Name, metric) {
 		metric = ""
@@ -44,6 +51,18 @@ func labelsOf(s *samples.Series, summary string) labels.Labels {
 		if l[1] != "" {
 			b.Add(l[0], l[1])
 		}
+	}
+	return b.Labels()
+}
+
+func storedLabels(s *samples.Series, summary string) labels.Labels {
+	list, _ := exposition.ParseLabels(make(exposition.Labels, 0, 12), s.Key) // the leader wrote it, and the row has a checksum
+	if summary != "" {
+		list = list.Merge(exposition.Labels{{Name: labelSummary, Value: summary}}, false)
+	}
+	b := labels.NewScratchBuilder(len(list) + 2)
+	for _, l := range list.Set(labelName, s.Name).Set(labelNode, string(s.Node)).Without("") {
+		b.Add(l.Name, l.Value)
 	}
 	return b.Labels()
 }
@@ -93,15 +112,22 @@ func newSelector(matchers []*labels.Matcher, from int64) (selector, error) {
 			s.filter.Monitor = m.Value
 		case m.Name == labelNode:
 			s.filter.Node = futago.FacilityID(m.Value)
+		case m.Name != labelScope && m.Value != "" && (s.filter.Label == "" || m.Name == exposition.Instance):
+			s.filter.Label = string(exposition.Labels{{Name: m.Name, Value: m.Value}}.Append(nil))
 		}
 	}
 	return s, nil
 }
 
 // inScope is true if any scope of the node matches, or for a negative matcher if all do.
+// A series without a node has the empty scope.
 func (s Source) inScope(node futago.FacilityID, m *labels.Matcher) bool {
+	scopes := s.Nodes.ScopesOf(node)
+	if len(scopes) == 0 {
+		return m.Matches("")
+	}
 	negative := m.Type == labels.MatchNotEqual || m.Type == labels.MatchNotRegexp
-	return negative != slices.ContainsFunc(s.Nodes.ScopesOf(node), func(scope futago.FacilityID) bool { return m.Matches(string(scope)) != negative })
+	return negative != slices.ContainsFunc(scopes, func(scope futago.FacilityID) bool { return m.Matches(string(scope)) != negative })
 }
 
 // each visits the visible series that match.
@@ -118,7 +144,8 @@ func (s Source) each(ctx context.Context, sel selector, visit func(samples.Serie
 			if err := ctx.Err(); err != nil { // patterns can be slow, and need not select anything
 				return err
 			}
-			if m.Name == labelScope && !s.inScope(series.Node, m) || m.Name != labelScope && !m.Matches(set.Get(m.Name)) {
+			value := set.Get(m.Name)
+			if ofNode := m.Name == labelScope && value == ""; ofNode && !s.inScope(series.Node, m) || !ofNode && !m.Matches(value) {
 				return nil
 			}
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/prometheus/util/annotations"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/exposition"
 	"github.com/futago/futago/internal/samples"
 )
 
@@ -294,6 +295,8 @@ type Element struct {
 	// Labels lists its labels as name=value, without the metric name and the source's only node.
 	Labels string
 	Value  float64
+	// All has every label but the metric name.
+	All exposition.Labels
 }
 
 // Instant evaluates an expression that [CheckQuery] accepts.
@@ -305,12 +308,16 @@ func (s Source) Instant(ctx context.Context, query string, at time.Time) (list [
 		vector, _ := r.Value.(promql.Vector)
 		for _, e := range vector {
 			var pairs []string
+			var all exposition.Labels
 			e.Metric.Range(func(l labels.Label) {
-				if l.Name != labelName && (l.Name != labelNode || s.Only == "") {
+				if l.Name == labelName {
+					return
+				}
+				if all = append(all, exposition.Label{Name: l.Name, Value: l.Value}); l.Name != labelNode || s.Only == "" {
 					pairs = append(pairs, l.Name+"="+l.Value)
 				}
 			})
-			list = append(list, Element{strings.Join(pairs, ","), e.F})
+			list = append(list, Element{strings.Join(pairs, ","), e.F, all})
 		}
 	})
 	return list, err

@@ -19,7 +19,7 @@ const maxCachedSeries = 250_000
 // RemoteWriter encodes samples as requests of Prometheus remote write 1.0. It is for one goroutine.
 type RemoteWriter struct {
 	Reader samples.Reader
-	// Labels are added to every series.
+	// Labels are added to every series that lacks them.
 	Labels map[string]string
 
 	encoded map[uint32][]byte
@@ -42,7 +42,9 @@ func (w *RemoteWriter) labelFields(ctx context.Context, id uint32) (b []byte, er
 	err = w.Reader.Series(ctx, samples.Filter{ID: id}, func(s samples.Series) error {
 		all := labels.NewBuilder(labelsOf(&s, ""))
 		for name, value := range w.Labels {
-			all.Set(name, value)
+			if all.Get(name) == "" {
+				all.Set(name, value)
+			}
 		}
 		all.Labels().Range(func(l labels.Label) {
 			b = appendMessage(b, 1, appendMessage(appendMessage(nil, 1, []byte(l.Name)), 2, []byte(l.Value)))

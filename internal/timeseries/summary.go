@@ -35,10 +35,12 @@ func merge(list []Summary, s Summary, period int64) []Summary {
 	return append(list, s)
 }
 
-// Summarise groups points that are sorted by time.
+// Summarise groups points that are sorted by time. It skips NaN, and so stale markers.
 func Summarise(points []Point, period int64) (list []Summary) {
 	for _, p := range points {
-		list = merge(list, Summary{p.T, p.V, p.V, p.V, 1}, period)
+		if !math.IsNaN(p.V) {
+			list = merge(list, Summary{p.T, p.V, p.V, p.V, 1}, period)
+		}
 	}
 	return list
 }

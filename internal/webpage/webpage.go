@@ -37,6 +37,8 @@ type Options struct {
 
 // Page is the last response of a request.
 type Page struct {
+	// Type is the header Content-Type.
+	Type string
 	Text string
 	// Partial says that the body is longer than the part that was kept, and Unfinished that
 	// its end was not read.

@@ -88,6 +88,7 @@ func (c *call) read(res *http.Response, contains bool) error {
 		c.page.Unfinished = true
 		return nil
 	}
+	c.page.Type = kind
 	body, err := webpage.Decompress(res.Body, res.Header.Values("Content-Encoding"))
 	if err != nil && (keep || !errors.Is(err, webpage.ErrEncoding)) {
 		return err

@@ -43,6 +43,8 @@ func New(c *monitoring.Check, n *futago.Node, keys resource.Keys) monitoring.Che
 		return newWQL(c.WQL, n, keys)
 	case c.Prometheus != nil:
 		return newPrometheus(c.Prometheus)
+	case c.Scrape != nil:
+		return newScrape(c.Scrape, n)
 	}
 	return monitoring.Constant(fmt.Errorf("a check of type %q cannot run here", c.Type().Name))
 }

@@ -74,6 +74,8 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 		}
 		start, status, days := time.Now(), 0, math.Inf(1) // an infinite value is dropped
 		note := ""
+		var numbers []monitoring.Value
+		var unread []string
 		for i, s := range steps {
 			res, page, err := s.run(ctx, options, vars, httpprobe.Request{Jar: jar, Header: basicAuth(c.Login)})
 			if page.Unfinished {
@@ -89,12 +91,18 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 				}
 				return r
 			}
+			found, err := s.numbers(page)
+			if numbers = append(numbers, found...); err != nil {
+				unread = append(unread, err.Error())
+			}
 			if status = res.Status; res.TLS != nil {
 				days = min(days, certificateDays(res.TLS))
 			}
 		}
 		item := latency(start).With("status", float64(status)).With("certificate_days", days)
-		item.Message = note
+		if item.Message, item.Values = note, append(item.Values, numbers...); len(unread) > 0 {
+			item.Outcome, item.Message = monitoring.Failed, strings.Join(unread, "; ")
+		}
 		return monitoring.Result{item}
 	}
 }
@@ -127,7 +135,7 @@ func (s httpStep) run(ctx context.Context, o webpage.Options, vars monitoring.Va
 	if r.Method == http.MethodHead && r.Read > 0 {
 		return res, page, futago.Errorf(futago.CodeInvalid, "the response to HEAD has no body to search")
 	}
-	o.Text = s.expect != nil || s.reject != nil
+	o.Text = s.expect != nil || s.reject != nil || len(s.JSON) > 0
 	res, page, err = httpprobe.Probe{URL: address, Contains: s.Contains, Insecure: o.TLS.InsecureSkipVerify}.Fetch(ctx, private.Key{}, r, o)
 	if err == nil && s.reject != nil && s.expect == nil && page.Text == "" {
 		return res, page, futago.Errorf(futago.CodeInvalid, "the response of %s has no body to search for %q", address, s.Reject)
@@ -138,6 +146,16 @@ func (s httpStep) run(ctx context.Context, o webpage.Options, vars monitoring.Va
 		err = cmp.Or(search.Err(), err)
 	}
 	return res, page, err
+}
+
+func (s httpStep) numbers(page webpage.Page) ([]monitoring.Value, error) {
+	switch {
+	case len(s.JSON) == 0:
+		return nil, nil
+	case page.Partial:
+		return nil, errors.New("the body exceeds 1 MiB, so it was not read as JSON")
+	}
+	return s.JSON.Read(page.Text)
 }
 
 func (s httpStep) match(search *compiled.Search, page webpage.Page, address string, vars monitoring.Variables) error {
@@ -174,7 +192,7 @@ func (s httpStep) prepare(vars monitoring.Variables, r *httpprobe.Request) (addr
 		r.Method = cmp.Or(s.Method, http.MethodPost)
 		r.Header.Set("Content-Type", form)
 	}
-	if s.Contains != "" || s.expect != nil || s.reject != nil {
+	if s.Contains != "" || s.expect != nil || s.reject != nil || len(s.JSON) > 0 {
 		r.Read = maxBody
 	}
 	for name, value := range s.Headers {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/maphash"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -22,8 +24,10 @@ const (
 	inactiveFactor = 5
 	// These stop a head that the compactor cannot keep up with, so that it fits in memory
 	// and each of its chunks in a log entry.
-	maxHeadSamples = 2 * sealSamples
-	maxHeadRun     = 10 * sealRun
+	maxHeadFill = 2
+	maxHeadRun  = 10 * sealRun
+	// entrySeriesBytes of names and labels end an entry.
+	entrySeriesBytes = 512 << 10
 )
 
 // appended is written with each batch.
@@ -41,102 +45,173 @@ type activeSeries struct {
 	day int32
 }
 
+// fingerprint stands for an identity, in a fraction of its memory. Collisions of 128 bits with
+// secret seeds can be ignored.
+type fingerprint [2]uint64
+
 // appender turns samples into log entries. After an error it must be replaced.
 type appender struct {
 	*sequence[appended]
 	counter *prometheus.CounterVec
+	seeds   [2]maphash.Seed
+	scratch []byte
 	// active are the series with samples today or yesterday. They are loaded with the first sample.
-	active map[samples.Identity]activeSeries
-	total  int64
-	today  int64
+	active map[fingerprint]activeSeries
+	// ended has the sorted starts of the other fingerprints, so that a new series rarely costs a query.
+	ended []uint32
+	total int64
+	today int64
 	// refused names a series that was over the limit.
 	refused string
+	// reported has the sorted series of each source's last set.
+	reported map[string][]uint32
 }
 
 func newAppender(ctx context.Context, l sampleLog, counter *prometheus.CounterVec) (*appender, error) {
 	s, err := openSequence(ctx, l, classAppended, "samples")
-	return &appender{sequence: s, counter: counter}, err
+	return &appender{sequence: s, counter: counter, seeds: [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()}, reported: map[string][]uint32{}}, err
+}
+
+// fingerprint hashes an identity whose Key continues with more.
+func (a *appender) fingerprint(of *samples.Identity, more []byte) fingerprint {
+	b := a.scratch[:0]
+	for _, text := range [...]string{string(of.Node), of.Monitor, of.Type, of.Metric} {
+		b = append(append(b, text...), 0xff)
+	}
+	a.scratch = append(append(b, of.Key...), more...)
+	return fingerprint{maphash.Bytes(a.seeds[0], a.scratch), maphash.Bytes(a.seeds[1], a.scratch)}
 }
 
 func (a *appender) load(ctx context.Context, today int64) error {
 	if a.active != nil && a.today == today {
 		return nil
 	}
-	a.active, a.total, a.today = map[samples.Identity]activeSeries{}, 0, today
-	return a.log.Series(ctx, samples.Filter{}, func(s samples.Series) error {
+	a.active, a.ended, a.total, a.today = map[fingerprint]activeSeries{}, nil, 0, today
+	err := a.log.Series(ctx, samples.Filter{}, func(s samples.Series) error {
+		f := a.fingerprint(&s.Identity, nil)
 		if a.total++; s.Day >= today-1 {
-			a.active[s.Identity] = activeSeries{s.ID, int32(s.Day)}
+			a.active[f] = activeSeries{s.ID, int32(s.Day)}
+		} else {
+			a.ended = append(a.ended, uint32(f[0]))
 		}
 		return nil
 	})
+	slices.Sort(a.ended)
+	return err
 }
 
-// resolve returns the ID of a series, or 0 if it is over the limit.
-func (a *appender) resolve(ctx context.Context, of samples.Identity, limit int64, c *samples.Change) (_ uint32, err error) {
-	s, found := a.active[of]
+// draft is the next entry.
+type draft struct {
+	*appender
+	limit, oldest, newest int64
+	// overloaded says that the head has no space.
+	overloaded bool
+
+	change   samples.Change
+	bytes    int // of its series
+	batch    []timeseries.Sample
+	outcomes map[string]int
+}
+
+func (a *appender) begin(ctx context.Context, now time.Time) (*draft, error) {
+	limits, err1 := a.log.limits(ctx)
+	head, _, err2 := a.log.State(ctx)
+	return &draft{
+		appender: a, limit: limits.MaxSeries, oldest: now.UnixMilli() - limits.Days*timeseries.Day, newest: now.Add(maxAhead).UnixMilli(),
+		overloaded: fill(&head) > maxHeadFill || head.Longest > maxHeadRun, outcomes: map[string]int{},
+	}, errors.Join(err1, err2, a.load(ctx, now.UnixMilli()/timeseries.Day))
+}
+
+func (d *draft) full() bool {
+	return len(d.batch) >= batchSamples || len(d.change.Series) >= samples.MaxRows || d.bytes >= entrySeriesBytes
+}
+
+// resolve returns the ID of a series whose Key continues with more, or 0 if it is over the limit.
+func (d *draft) resolve(ctx context.Context, of samples.Identity, more []byte) (_ uint32, err error) {
+	f := d.fingerprint(&of, more)
+	s, found := d.active[f]
 	switch {
-	case found && int64(s.day) >= a.today:
+	case found && int64(s.day) >= d.today:
 		return s.id, nil
-	case !found && int64(len(a.active)) >= limit:
+	case !found && int64(len(d.active)) >= d.limit:
 		return 0, nil
 	}
+	of.Key += string(more)
 	name := timeseries.Name(of)
-	if !found {
-		if s.id, err = a.log.Find(ctx, name, of); err != nil || s.id == 0 && a.total >= inactiveFactor*limit {
+	if _, ended := slices.BinarySearch(d.ended, uint32(f[0])); !found && ended {
+		if s.id, err = d.log.Find(ctx, name, of); err != nil {
 			return 0, err
 		}
 	}
-	if s.id == 0 {
-		a.doc.Series++
-		s.id, a.total = a.doc.Series, a.total+1
+	if s.id == 0 && d.total >= inactiveFactor*d.limit {
+		return 0, nil
+	} else if s.id == 0 {
+		d.doc.Series++
+		s.id, d.total = d.doc.Series, d.total+1
 	}
-	a.active[of] = activeSeries{s.id, int32(a.today)}
-	c.Series = append(c.Series, samples.Series{ID: s.id, Identity: of, Name: name, Day: a.today})
+	d.active[f] = activeSeries{s.id, int32(d.today)}
+	d.change.Series, d.bytes = append(d.change.Series, samples.Series{ID: s.id, Identity: of, Name: name, Day: d.today}), d.bytes+len(of.Key)+2*len(name)+len(of.Node)
 	return s.id, nil
 }
 
+// add returns the series of a sample if it is stored, and its outcome.
+func (d *draft) add(ctx context.Context, of samples.Identity, more []byte, p timeseries.Point) (id uint32, outcome string, err error) {
+	switch {
+	case d.overloaded:
+		outcome = overloaded
+	case p.T < d.oldest || p.T > d.newest:
+		outcome = outOfRange
+	default:
+		if id, err = d.resolve(ctx, of, more); id != 0 {
+			d.batch = append(d.batch, timeseries.Sample{Series: id, Point: p})
+			return id, stored, nil
+		}
+		if outcome = overLimit; d.refused == "" {
+			d.refused = describe(of)
+		}
+	}
+	d.outcomes[outcome]++
+	return 0, outcome, err
+}
+
+func describe(of samples.Identity) string {
+	text := fmt.Sprintf("%.200s", timeseries.Name(of))
+	if of.Monitor != "" {
+		text += " of " + of.Monitor
+	}
+	if of.Node != "" {
+		text += " on " + string(of.Node)
+	}
+	return text
+}
+
+// commit writes the entry, and starts the next.
+func (d *draft) commit(ctx context.Context) error {
+	if d.outcomes[stored] += len(d.batch); len(d.batch) > 0 {
+		d.doc.Batch++
+		d.change.Batch = samples.Batch{Number: d.doc.Batch, Data: timeseries.EncodeBatch(d.batch)}
+		if err := d.write(ctx, d.change); err != nil {
+			return err
+		}
+	}
+	for outcome, count := range d.outcomes {
+		d.counter.WithLabelValues(outcome).Add(float64(max(count, 0)))
+	}
+	clear(d.outcomes)
+	d.change, d.bytes, d.batch = samples.Change{}, 0, d.batch[:0]
+	return nil
+}
+
 // append writes one entry, and returns how many samples from the start of the list it has handled.
-func (a *appender) append(ctx context.Context, list []monitoring.Sample, now time.Time) (n int, err error) {
-	limits, err1 := a.log.limits(ctx)
-	head, _, err2 := a.log.State(ctx)
-	if err := errors.Join(err1, err2, a.load(ctx, now.UnixMilli()/timeseries.Day)); err != nil {
+func (a *appender) append(ctx context.Context, list []monitoring.Sample, now time.Time) (n int, _ error) {
+	d, err := a.begin(ctx, now)
+	for ; err == nil && n < len(list) && !d.full(); n++ {
+		s := &list[n]
+		of := samples.Identity{Node: s.Node, Monitor: s.Monitor, Type: s.Type, Metric: s.Metric, Key: s.Key}
+		_, _, err = d.add(ctx, of, nil, timeseries.Point{T: s.At.UnixMilli(), V: s.Value.Value})
+	}
+	if err != nil {
 		return 0, err
 	}
-	if head.Samples > maxHeadSamples || head.Longest > maxHeadRun {
-		a.counter.WithLabelValues(overloaded).Add(float64(len(list)))
-		return len(list), nil
-	}
-	var c samples.Change
-	batch, outcomes := make([]timeseries.Sample, 0, min(len(list), batchSamples)), map[string]int{}
-	oldest, newest := now.UnixMilli()-limits.Days*timeseries.Day, now.Add(maxAhead).UnixMilli()
-	for ; n < min(len(list), batchSamples) && len(c.Series) < samples.MaxRows; n++ {
-		s := &list[n]
-		at := s.At.UnixMilli()
-		if at < oldest || at > newest {
-			outcomes[outOfRange]++
-			continue
-		}
-		of := samples.Identity{Node: s.Node, Monitor: s.Monitor, Type: s.Type, Metric: s.Metric, Key: s.Key}
-		switch id, err := a.resolve(ctx, of, limits.MaxSeries, &c); {
-		case err != nil:
-			return 0, err
-		case id != 0:
-			batch = append(batch, timeseries.Sample{Series: id, Point: timeseries.Point{T: at, V: s.Value.Value}})
-		default:
-			if outcomes[overLimit]++; a.refused == "" {
-				a.refused = fmt.Sprintf("%s of %s on %s", timeseries.Name(of), s.Monitor, s.Node)
-			}
-		}
-	}
-	if outcomes[stored] = len(batch); len(batch) > 0 {
-		a.doc.Batch++
-		c.Batch = samples.Batch{Number: a.doc.Batch, Data: timeseries.EncodeBatch(batch)}
-		if err := a.write(ctx, c); err != nil {
-			return 0, err
-		}
-	}
-	for outcome, count := range outcomes {
-		a.counter.WithLabelValues(outcome).Add(float64(count))
-	}
-	return n, nil
+	return n, d.commit(ctx)
 }

@@ -22,6 +22,10 @@ const (
 	sealAge     = 2 * time.Hour
 	sealSamples = 12_000_000
 	sealRun     = 20_000 // samples of one series
+	// A head of many series grows beyond sealSamples, because short chunks compress badly: until
+	// the average series has chunkSamples, or their memory reaches sealBytes.
+	chunkSamples = 120
+	sealBytes    = 192 << 20
 	// summaryBlocks blocks become one summary.
 	summaryBlocks = 12
 
@@ -34,6 +38,12 @@ const (
 
 	minDefaultMiB = 16
 )
+
+// fill is the size of the head, relative to that at which it becomes a block.
+func fill(h *timeseries.Head) float64 {
+	n := float64(h.Samples)
+	return min(n/sealSamples, max(n/float64(chunkSamples*max(h.SeriesCount(), 1)), float64(h.SampleBytes())/sealBytes))
+}
 
 // Compactor is the leader task that writes blocks and deletes old ones.
 type Compactor struct {
@@ -99,7 +109,7 @@ func (w *compaction) step(ctx context.Context) error {
 	}
 	limits.MaxMiB = cmp.Or(limits.MaxMiB, w.doc.DefaultMiB)
 	size := int64(head.Samples)*sampleBytes + int64(head.Through-head.After)*batchOverhead
-	due := head.Samples >= sealSamples || head.Longest >= sealRun || size > limits.MaxMiB<<20/4 || now.Sub(w.doc.SealedAt).Abs() >= sealAge
+	due := fill(&head) >= 1 || head.Longest >= sealRun || size > limits.MaxMiB<<20/4 || now.Sub(w.doc.SealedAt).Abs() >= sealAge
 	if due && head.Samples > 0 && !w.Recorder.paused.Load() {
 		if err := w.seal(ctx); err != nil {
 			return err

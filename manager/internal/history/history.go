@@ -65,6 +65,7 @@ const (
 	outOfRange   = "out_of_range"
 	overloaded   = "overload"
 	withoutSpace = "disk_full"
+	duplicate    = "duplicate"
 )
 
 // Counter registers the count of samples, or returns that of an earlier leadership term.

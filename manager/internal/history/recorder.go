@@ -41,8 +41,12 @@ type Recorder struct {
 	mu             sync.Mutex // guards the rest
 	queue          []monitoring.Sample
 	added, handled uint64
-	progressAt     time.Time
-	progress       chan struct{} // closed when handled rises
+	sets           []monitoring.SeriesSet
+	setBytes       int // with those that are being written
+	// setsAdded and setsHandled count sets, as added and handled count samples.
+	setsAdded, setsHandled uint64
+	progressAt             time.Time
+	progress               chan struct{} // closed when handled rises
 }
 
 // NewRecorder creates the recorder of the leadership term that ends with term.
@@ -64,7 +68,7 @@ func (r *Recorder) Add(s monitoring.Sample) {
 	case pending >= maxQueued:
 		r.counter.WithLabelValues(overloaded).Inc()
 		return
-	case pending == 0:
+	case pending == 0 && r.setBytes == 0:
 		r.progressAt = time.Now()
 	case pending == batchSamples:
 		r.notify()
@@ -81,15 +85,15 @@ func (r *Recorder) notify() {
 
 // Throttle waits until the queue is at most half full.
 func (r *Recorder) Throttle(ctx context.Context) error {
-	return r.await(ctx, func() bool { return r.added-r.handled <= maxQueued/2 })
+	return r.await(ctx, func() bool { return r.added-r.handled <= maxQueued/2 && r.setBytes <= maxSetBytes()/2 })
 }
 
 // Commit waits until the samples that are queued now are committed.
 func (r *Recorder) Commit(ctx context.Context) error {
 	r.mu.Lock()
-	added := r.added
+	added, sets := r.added, r.setsAdded
 	r.mu.Unlock()
-	return r.await(ctx, func() bool { return r.handled >= added })
+	return r.await(ctx, func() bool { return r.handled >= added && r.setsHandled >= sets })
 }
 
 func (r *Recorder) await(ctx context.Context, done func() bool) error {
@@ -125,7 +129,10 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 	a, err := newAppender(ctx, logOf(r.env, replica), r.counter)
 	for alerted := (time.Time{}); err == nil; {
 		start := time.Now()
-		if err = r.flush(ctx, a); err == nil && !r.paused.Load() {
+		if err = r.flush(ctx, a); err == nil {
+			err = r.flushSets(ctx, a)
+		}
+		if err == nil && !r.paused.Load() {
 			err = a.appendTraps(ctx, replica, r.env)
 		}
 		if a.refused != "" && time.Since(alerted) > alertInterval {

@@ -131,6 +131,9 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 	if check.Agent != nil {
 		return e.agentChecker(in.node)
 	}
+	if check.PromQL != nil && (check.PromQL.Record != "" || check.PromQL.Alerting()) {
+		return e.ruleChecker(check.PromQL, in)
+	}
 	if check.PromQL != nil {
 		return e.promQLChecker(check.PromQL, in)
 	}

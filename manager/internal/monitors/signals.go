@@ -44,6 +44,9 @@ func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (chang
 // evaluate takes the selected items. Every scheduled result passes here. Unless it comes
 // from a check, the instance stays overdue.
 func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, checked bool) (changed bool) {
+	if len(r) == 1 && r[0].Samples != nil {
+		return e.storeSeries(in, at, r[0])
+	}
 	e.o.Metrics.results.Inc()
 	if e.o.History != nil && in.definition != agentConnection {
 		for _, item := range r {
@@ -108,6 +111,7 @@ func (e *Engine) retire(in *instance) {
 		e.signals = append(e.signals, alert.Signal{Subject: in.subject(key), Priority: alert.Removed, Message: retired})
 	}
 	e.storePorts(in, nil)
+	e.endSeries(in)
 }
 
 // flush commits the changes that are queued now. After an error they stay queued.
@@ -205,7 +209,7 @@ func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error 
 		}
 	}
 	return cmp.Or(err, eachProblem(ctx, r, func(t target, a *alert.Alert) {
-		if in := c.find(t); in != nil {
+		if in := c.owner(t); in != nil {
 			in.state.Adopt(in.policy, a)
 		} else {
 			e.signals = append(e.signals, alert.Signal{Subject: a.Subject, Priority: alert.Removed, Message: retired})

@@ -1,0 +1,153 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"text/tabwriter"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/configdir"
+	"github.com/futago/futago/internal/importer/prometheus"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/repository"
+	"github.com/futago/futago/yamljson"
+)
+
+type importCmd struct {
+	Prometheus importPrometheusCmd `cmd:"" help:"Convert scrape configurations, alerting rules and recording rules into nodes and monitors."`
+}
+
+type importPrometheusCmd struct {
+	Files  []string `arg:"" name:"file" help:"prometheus.yml, or rule files. The files that they name are read too."`
+	DryRun bool     `help:"Validate and show the diff without changing anything." xor:"mode"`
+	Out    string   `help:"Write files for futago apply to this directory instead. Secrets are masked." placeholder:"DIR" xor:"mode"`
+}
+
+// Help shows examples.
+func (*importPrometheusCmd) Help() string {
+	return examples("futago import prometheus --dry-run /etc/prometheus/prometheus.yml", "futago import prometheus rules/*.yml")
+}
+
+// importReport is what an import did, or would do.
+type importReport struct {
+	Changes []configdir.Change `json:"changes"`
+	Notes   []prometheus.Note  `json:"notes"`
+}
+
+// Run converts the files, prints the report and applies the objects.
+func (c *importPrometheusCmd) Run(e *env) error {
+	site := prometheus.Site{Nodes: repository.New(nil, nil)}
+	cl, err := e.client()
+	if err == nil {
+		defer cl.Close()
+		err = readSite(e, cl, &site)
+	}
+	if err != nil && c.Out == "" {
+		return err
+	} else if err != nil {
+		fmt.Fprintf(e.err, "The cluster's nodes and monitors are unknown, so the files may replace some of them: %v\n", err)
+	}
+	result, err := prometheus.Convert(c.Files, site)
+	if err != nil {
+		return err
+	}
+	report := importReport{[]configdir.Change{}, append([]prometheus.Note{}, result.Notes...)}
+	if len(result.Monitors) == 0 {
+		return errors.Join(c.print(e, report), futago.Errorf(futago.CodeInvalid, "the files have no target or rule that can be imported"))
+	} else if c.Out != "" {
+		return errors.Join(c.print(e, report), writeImport(e, c.Out, result))
+	}
+	files, err := importFiles(result)
+	if err != nil {
+		return err
+	}
+	plan, err := configdir.PlanFiles(e.ctx, cl, files, false)
+	if err != nil {
+		return err
+	}
+	report.Changes = plan.Changes
+	if err = c.print(e, report); err == nil && !c.DryRun {
+		err = plan.Apply(e.ctx)
+	}
+	switch {
+	case err != nil:
+	case len(plan.Changes) == 0:
+		fmt.Fprintln(e.err, "No changes.")
+	case c.DryRun:
+		fmt.Fprintf(e.err, "Dry run. Changes pending: %d.\n", len(plan.Changes))
+	default:
+		fmt.Fprintf(e.err, "Changes applied: %d. See futago monitor status.\n", len(plan.Changes))
+	}
+	return err
+}
+
+func readSite(e *env, cl *client.Client, site *prometheus.Site) error {
+	var all futago.Repository
+	if err := cl.Get(e.ctx, repositoryPath, nil, &all); err != nil {
+		return err
+	}
+	site.Nodes = repository.Of(all)
+	return cl.Get(e.ctx, monitoring.Monitors.Path(), nil, &site.Monitors)
+}
+
+// print shows a new object in full only in a dry run, and ends with what needs attention.
+func (c *importPrometheusCmd) print(e *env, r importReport) error {
+	return e.print(r, func(t *tabwriter.Writer) {
+		for _, change := range r.Changes {
+			if fmt.Fprintf(t, "%s: %s\n", change.Object, change.Effect); c.DryRun || change.Before != nil {
+				writeDiff(t, change.Before, change.After)
+			}
+		}
+		for _, effect := range []string{prometheus.Approximated, prometheus.LeftOut} {
+			for _, n := range r.Notes {
+				if n.Effect == effect {
+					fmt.Fprintf(t, "%s: %s: %s\n", n.Effect, printable(n.Where), printable(n.Text))
+				}
+			}
+		}
+	})
+}
+
+// importFiles returns the objects as futago apply reads them.
+func importFiles(r prometheus.Result) (map[string][]byte, error) {
+	var nodes, monitors bytes.Buffer
+	err := errors.Join(repository.WriteYAML(&nodes, futago.Repository{Nodes: r.Nodes}), yamljson.Write(&monitors, r.Monitors))
+	files := map[string][]byte{"monitors.yaml": monitors.Bytes()}
+	if len(r.Nodes) > 0 {
+		files["repository.yaml"] = nodes.Bytes()
+	}
+	return files, err
+}
+
+// writeImport replaces no file with other content, because the directory may hold a site's configuration.
+func writeImport(e *env, dir string, r prometheus.Result) error {
+	secrets := 0
+	for i := range r.Monitors {
+		resource.EachSecret(&r.Monitors[i], func(string, string) { secrets++ })
+		resource.Mask(&r.Monitors[i])
+	}
+	files, err := importFiles(r)
+	if err := errors.Join(err, os.MkdirAll(dir, 0o755)); err != nil {
+		return err
+	}
+	for name, text := range files {
+		if old, err := os.ReadFile(filepath.Join(dir, name)); err == nil && !bytes.Equal(old, text) {
+			return futago.Errorf(futago.CodeConflict, "%s exists with other content", filepath.Join(dir, name)).WithAction("remove it, or name an empty directory")
+		}
+	}
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintf(e.err, "Wrote %d nodes and %d monitors to %s. Load them with futago apply.\n", len(r.Nodes), len(r.Monitors), dir)
+	if secrets > 0 {
+		fmt.Fprintf(e.err, "First replace the masked secrets (%s) in monitors.yaml.\n", string(futago.Masked))
+	}
+	return nil
+}

@@ -1,0 +1,76 @@
+package prometheus
+
+import (
+	"bytes"
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/repository"
+	"github.com/futago/futago/yamljson"
+)
+
+func site() Site {
+	return Site{Nodes: repository.New([]futago.Node{{ID: "web1", Platform: futago.PlatformLinux, Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")}}}, nil)}
+}
+
+func TestConvert(t *testing.T) {
+	s := site()
+	r, err := Convert([]string{"testdata/rules.yml", "testdata/prometheus.yml"}, s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got bytes.Buffer
+	for _, n := range r.Notes {
+		fmt.Fprintf(&got, "# %s: %s: %s\n", n.Effect, n.Where, n.Text)
+	}
+	if strings.Contains(got.String(), "s3cret") {
+		t.Errorf("a note has a secret:\n%s", &got)
+	}
+	_, _ = yamljson.Write(&got, r.Nodes), yamljson.Write(&got, r.Monitors)
+	if os.Getenv("FUTAGO_UPDATE") != "" {
+		_ = os.WriteFile("testdata/converted.txt", got.Bytes(), 0o644)
+	}
+	if want, _ := os.ReadFile("testdata/converted.txt"); got.String() != string(want) {
+		t.Errorf("it differs from testdata/converted.txt, which FUTAGO_UPDATE=1 rewrites:\n%s", &got)
+	}
+
+	s.Nodes, s.Monitors = repository.New(append(s.Nodes.Repository().Nodes, r.Nodes...), nil), r.Monitors
+	s.Monitors[0].Disabled = true
+	again, err := Convert([]string{"testdata/prometheus.yml"}, s)
+	if err != nil || len(again.Nodes) > 0 || !reflect.DeepEqual(again.Monitors, s.Monitors) {
+		t.Errorf("a second import changes something: %+v, %v", again, err)
+	}
+
+	s.Monitors[0].Description = "ours"
+	if again, err = Convert([]string{"testdata/prometheus.yml"}, s); err != nil || again.Monitors[0].Name != s.Monitors[0].Name+"-2" {
+		t.Errorf("a monitor of the site was replaced: %+v, %v", again.Monitors[0], err)
+	}
+}
+
+func TestConvert_BadFiles(t *testing.T) {
+	for text, want := range map[string]string{
+		"scrape_configs:\n- job_name: a\n  basic_auth: s3cret":                     "line 3",
+		"scrape_configs:\n- job_name: a\n  basic_auth: {password: *s3cret}":        "anchor",
+		"scrape_configs:\n- job_name: a\n  job_name: b":                            "already defined",
+		"scrape_configs:\n- static_configs: []":                                    "no job_name",
+		"scrape_configs:\n- {job_name: a, scrape_interval: 15}":                    "duration",
+		"scrape_configs:\n- {job_name: a, relabel_configs: [{action: hashmod}]}":   "modulus",
+		"scrape_configs:\n- {job_name: a, relabel_configs: [{source_label: [a]}]}": "source_label",
+		"global: {smtp_auth_password: s3cret}\nreceivers: [{name: a}]":             "has no scrape_configs",
+		"- targets: [a]": "line 1",
+	} {
+		path := filepath.Join(t.TempDir(), "f.yml")
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Convert([]string{path}, site()); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cret") {
+			t.Errorf("%q: got %v, want %q", text, err, want)
+		}
+	}
+}

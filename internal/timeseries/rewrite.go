@@ -1,0 +1,63 @@
+package timeseries
+
+import (
+	"slices"
+
+	"github.com/prometheus/prometheus/promql/parser"
+
+	"github.com/futago/futago/internal/exposition"
+)
+
+// Adapted is a query that was written for Prometheus, where series have no label node.
+type Adapted struct {
+	Query string
+	// Metrics are those that it selects by name, and Labels those that it selects, groups or matches by.
+	Metrics, Labels []string
+	// SetsInstance says that it computes the label instance, which the label node does not follow.
+	SetsInstance bool
+}
+
+// Adapt adds node to each list of labels that has instance. The node follows from the instance,
+// so the result then has the same series as in Prometheus. Otherwise "without (instance)" would
+// keep the nodes apart, and "by (instance)" would no longer match plain series.
+func Adapt(query string) (Adapted, error) {
+	a, changed := Adapted{Query: query}, false
+	expr, err := parse(query, 0, new(patternCost))
+	if err != nil {
+		return a, err
+	}
+	extend := func(list *[]string, other []string) {
+		a.Labels = append(a.Labels, *list...)
+		if slices.Contains(*list, exposition.Instance) && !slices.Contains(*list, labelNode) && !slices.Contains(other, labelNode) {
+			*list, changed = append(*list, labelNode), true
+		}
+	}
+	parser.Inspect(expr, func(node parser.Node, _ []parser.Node) error {
+		switch n := node.(type) {
+		case *parser.AggregateExpr:
+			extend(&n.Grouping, nil)
+		case *parser.BinaryExpr:
+			if m := n.VectorMatching; m != nil && m.On {
+				extend(&m.MatchingLabels, m.Include)
+				extend(&m.Include, m.MatchingLabels)
+			} else if m != nil {
+				extend(&m.MatchingLabels, nil)
+				extend(&m.Include, nil)
+			}
+		case *parser.Call:
+			if n.Func.Name == "label_replace" || n.Func.Name == "label_join" {
+				a.SetsInstance, a.Labels = a.SetsInstance || text(n.Args[1]) == exposition.Instance, append(a.Labels, text(n.Args[1]))
+			}
+		case *parser.VectorSelector:
+			a.Metrics = append(a.Metrics, n.Name)
+			for _, m := range n.LabelMatchers {
+				a.Labels = append(a.Labels, m.Name)
+			}
+		}
+		return nil
+	})
+	if changed {
+		a.Query = expr.String()
+	}
+	return a, nil
+}

@@ -1,0 +1,264 @@
+package history
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/samples"
+	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/memlimit"
+)
+
+const (
+	// setOverhead is the memory of a queued set without its samples.
+	setOverhead = 512
+	// maxSetStall is how long sets are accepted while nothing is committed.
+	maxSetStall = time.Minute
+)
+
+// maxSetBytes bounds the queue of sets. It holds several scrapes of a million series, which
+// arrive while their series are created.
+func maxSetBytes() int { return int(min(160<<20, memlimit.Capacity(private.Key{})/8)) }
+
+func sizeOf(s *monitoring.SeriesSet) int { return cap(s.Series) + setOverhead }
+
+// AddSeries queues a set of labelled samples. It never blocks.
+func (r *Recorder) AddSeries(s monitoring.SeriesSet) error {
+	outcome := r.enqueue(s)
+	if outcome == stored {
+		return nil
+	}
+	count := 0
+	_ = s.Series.Each(func(*exposition.Sample) error { count++; return nil }) // the rest of damaged samples cannot be counted
+	r.counter.WithLabelValues(outcome).Add(float64(count))
+	return losses{outcome: count}.err()
+}
+
+func (r *Recorder) enqueue(s monitoring.SeriesSet) (outcome string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch {
+	case r.paused.Load():
+		return withoutSpace
+	case r.setBytes == 0 && r.added == r.handled:
+		r.progressAt = time.Now()
+	case r.setBytes+sizeOf(&s) > maxSetBytes() || time.Since(r.progressAt) > maxSetStall:
+		return overloaded
+	}
+	r.sets, r.setBytes, r.setsAdded = append(r.sets, s), r.setBytes+sizeOf(&s), r.setsAdded+1
+	return stored
+}
+
+// WriteSeries returns once a set is committed, or with the reason why some of it is not.
+func (r *Recorder) WriteSeries(ctx context.Context, s monitoring.SeriesSet) error {
+	done := make(chan error, 1)
+	s.Done = func(dropped error) { done <- dropped }
+	if err := r.AddSeries(s); err != nil {
+		return err
+	}
+	r.notify()
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+	case <-r.ended:
+	}
+	return futago.Errorf(futago.CodeUnavailable, "the samples may not have been committed").WithAction("retry")
+}
+
+// flushSets commits queued sets for about flushInterval, so that a backlog delays no other
+// sample. After an error they stay queued; readers ignore duplicates.
+func (r *Recorder) flushSets(ctx context.Context, a *appender) error {
+	r.mu.Lock()
+	list := r.sets
+	r.mu.Unlock()
+	for start := time.Now(); len(list) > 0; {
+		if time.Since(start) > flushInterval {
+			r.notify()
+			break
+		}
+		results, err := a.appendSets(ctx, list, r.env.Now())
+		if err != nil {
+			return err
+		}
+		size := 0
+		for i, dropped := range results {
+			if size += sizeOf(&list[i]); list[i].Done != nil {
+				list[i].Done(dropped)
+			}
+		}
+		r.mu.Lock()
+		clear(r.sets[:len(results)])
+		r.sets, list = r.sets[len(results):], list[len(results):]
+		close(r.progress)
+		r.setBytes, r.setsHandled, r.progress, r.progressAt = r.setBytes-size, r.setsHandled+uint64(len(results)), make(chan struct{}), time.Now()
+		r.mu.Unlock()
+	}
+	return nil
+}
+
+// appendSets commits whole sets from the start of the list, and returns what each of them lost.
+func (a *appender) appendSets(ctx context.Context, list []monitoring.SeriesSet, now time.Time) (dropped []error, _ error) {
+	d, err := a.begin(ctx, now)
+	for first, size := a.step, 0; err == nil && len(dropped) < len(list); {
+		w := setWriter{draft: d, set: &list[len(dropped)], lost: losses{}}
+		if len(dropped) > 0 && (a.step != first || len(d.batch)+size > batchSamples || len(d.change.Series) > samples.MaxRows/2) {
+			break // it would probably not fit, and leave a small entry for its rest
+		}
+		err = w.write(ctx)
+		dropped, size = append(dropped, w.lost.err()), len(w.series)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return dropped, d.commit(ctx)
+}
+
+// setWriter adds one set to entries.
+type setWriter struct {
+	*draft
+	set    *monitoring.SeriesSet
+	series []uint32 // that have a sample at the set's time
+	lost   losses
+	count  int
+	key    []byte
+	// The last instance whose node was looked up.
+	instance string
+	node     futago.FacilityID
+}
+
+var errTooMany = errors.New("too many samples")
+
+func (w *setWriter) write(ctx context.Context) error {
+	if err := w.addAll(ctx, w.set.Series); err != nil || w.set.Source == "" {
+		return err
+	}
+	before, found := w.reported[w.set.Source], len(w.series)
+	slices.Sort(w.series)
+	if w.series = slices.Compact(w.series); len(w.series) < found {
+		n := found - len(w.series)
+		w.lost[duplicate], w.outcomes[duplicate], w.outcomes[stored] = n, w.outcomes[duplicate]+n, w.outcomes[stored]-n
+	}
+	if w.count = 0; w.set.Report != nil {
+		if err := w.addAll(ctx, w.set.Report(len(missing(w.series, before)))); err != nil {
+			return err
+		}
+		slices.Sort(w.series)
+	}
+	at := w.set.At.UnixMilli()
+	if w.overloaded || at < w.oldest || at > w.newest { // nothing was stored, so nothing has vanished
+		return nil
+	}
+	for _, id := range missing(before, w.series) {
+		w.batch = append(w.batch, timeseries.Sample{Series: id, Point: timeseries.Point{T: at, V: exposition.Stale()}})
+		if err := w.makeSpace(ctx); err != nil {
+			return err
+		}
+	}
+	if len(w.series) == 0 {
+		delete(w.reported, w.set.Source)
+	} else if !slices.Equal(before, w.series) {
+		w.reported[w.set.Source] = slices.Clone(w.series)
+	}
+	return nil
+}
+
+func (w *setWriter) makeSpace(ctx context.Context) error {
+	if !w.full() {
+		return nil
+	}
+	return w.commit(ctx)
+}
+
+// missing returns the elements of one sorted list that another lacks.
+func missing(list, other []uint32) (absent []uint32) {
+	for _, id := range list {
+		for len(other) > 0 && other[0] < id {
+			other = other[1:]
+		}
+		if len(other) == 0 || other[0] != id {
+			absent = append(absent, id)
+		}
+	}
+	return absent
+}
+
+func (w *setWriter) addAll(ctx context.Context, p exposition.Packed) error {
+	err := p.Each(func(s *exposition.Sample) error { return w.addSample(ctx, s) })
+	if errors.Is(err, exposition.ErrDamaged) || errors.Is(err, errTooMany) {
+		w.lost[unreadable]++
+		return nil
+	}
+	return err
+}
+
+func (w *setWriter) addSample(ctx context.Context, s *exposition.Sample) error {
+	if w.count++; w.count > exposition.MaxSamples {
+		return errTooMany
+	}
+	s.Labels = s.Labels.Merge(w.set.Target, w.set.Honor)
+	of := samples.Identity{Node: futago.FacilityID(s.Labels.Get(exposition.Node)), Metric: s.Name}
+	if of.Node == "" && w.set.NodeOf != nil {
+		if instance := s.Labels.Get(exposition.Instance); instance != w.instance {
+			w.instance, w.node = instance, w.set.NodeOf(instance)
+		}
+		of.Node = w.node
+	}
+	if w.key = s.Labels.Without(exposition.Node).Append(w.key[:0]); !s.Timed {
+		s.Time = w.set.At.UnixMilli()
+	}
+	switch id, outcome, err := w.add(ctx, of, w.key, timeseries.Point{T: s.Time, V: s.Value}); {
+	case err != nil:
+		return err
+	case outcome != stored:
+		w.lost[outcome]++
+	case !s.Timed: // as in Prometheus, a series with its own times is never marked stale
+		w.series = append(w.series, id)
+	}
+	return w.makeSpace(ctx)
+}
+
+// losses counts the dropped samples of a set by outcome.
+type losses map[string]int
+
+// unreadable is a loss that cannot be counted.
+const unreadable = "unreadable"
+
+var lossReasons = map[string]string{
+	overLimit:    "their series exceed metrics.max_series in the retention policy",
+	outOfRange:   "their time is before the retention period or more than 10 minutes ahead",
+	overloaded:   "the metric history is overloaded",
+	withoutSpace: "the disk is nearly full",
+	duplicate:    "their series occur twice",
+}
+
+// err is nil if nothing was lost. Its code says whether a retry can help.
+func (l losses) err() error {
+	var parts []string
+	code := futago.CodeInvalid
+	for _, outcome := range slices.Sorted(maps.Keys(l)) {
+		switch outcome {
+		case unreadable:
+			parts = append(parts, fmt.Sprintf("samples were dropped because they are damaged or more than %d", exposition.MaxSamples))
+			continue
+		case overloaded:
+			code = futago.CodeUnavailable
+		case withoutSpace:
+			code = futago.CodeStorageFull
+		}
+		parts = append(parts, fmt.Sprintf("%d samples were dropped because %s", l[outcome], lossReasons[outcome]))
+	}
+	if parts == nil {
+		return nil
+	}
+	return futago.Errorf(code, "%s", strings.Join(parts, "; "))
+}

@@ -1,0 +1,101 @@
+package monitors
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/promalert"
+	"github.com/futago/futago/internal/timeseries"
+)
+
+// alertsOnOtherNodes reports whether the instance is the only one of an alerting rule over all
+// nodes. Each of its alerts then belongs to the node of its series.
+func (in *instance) alertsOnOtherNodes() bool {
+	return in.policy.PromQL.Alerting() && in.policy.PromQL.AllNodes && in.policy.On == in.node
+}
+
+func (in *instance) subject(key string) alert.Subject {
+	s := in.target.subject(key)
+	if node := promalert.NodeInKey(key); node != "" && in.alertsOnOtherNodes() {
+		s.Node = node
+	}
+	return s
+}
+
+// owner returns the instance that raised an alert, or nil.
+func (c *config) owner(t target) *instance {
+	if d := c.monitors[t.monitor]; d != nil {
+		if in := c.find(target{t.monitor, d.On}); in != nil && in.alertsOnOtherNodes() {
+			return in
+		}
+	}
+	return c.find(t)
+}
+
+// ruleChecker evaluates an alerting or recording rule.
+func (e *Engine) ruleChecker(c *monitoring.PromQL, in *instance) monitoring.Checker {
+	rule, err := promalert.Compile(c)
+	if err != nil {
+		return monitoring.Constant(err)
+	}
+	active := promalert.Active{}
+	return func(ctx context.Context) monitoring.Result {
+		var unfed bool
+		now := time.Now()
+		elements, err := e.query(ctx, c, in, &unfed)
+		if err != nil {
+			return monitoring.Unknown(err.Error())
+		}
+		if c.Record != "" {
+			return recorded(c, in, elements, unfed)
+		}
+		if len(elements) > monitoring.MaxItems {
+			return monitoring.Unknown(fmt.Sprintf("the query returned %d series; the limit is %d", len(elements), monitoring.MaxItems))
+		}
+		nodes, found := e.config.Load().nodes, make([]promalert.Firing, len(elements))
+		for i, el := range elements {
+			if ctx.Err() != nil {
+				return monitoring.Unknown("the templates of labels and annotations took longer than the timeout")
+			}
+			found[i] = rule.Expand(el.All, el.Value, func(labels exposition.Labels) futago.FacilityID {
+				if !in.alertsOnOtherNodes() {
+					return ""
+				}
+				return promalert.Registered(nodes, labels)
+			})
+		}
+		r := active.Update(c, found, now, in.policy.Interval())
+		if len(r) == 0 && unfed {
+			return r.OrUnknown("the query's selectors found no samples")
+		} else if len(in.policy.Select(append(monitoring.Result{}, r...))) == 0 { //nolint:contextcheck // it has its own time limit
+			return monitoring.Result{{Message: "the query matches nothing"}}
+		}
+		return r
+	}
+}
+
+// recorded packs the result of a recording rule. A query of one node writes only to that node.
+func recorded(c *monitoring.PromQL, in *instance, elements []timeseries.Element, unfed bool) monitoring.Result {
+	var p exposition.Packer
+	for _, el := range elements {
+		for name, value := range c.Labels {
+			el.All = el.All.Set(name, value)
+		}
+		if !c.AllNodes {
+			el.All = el.All.Set(exposition.Node, string(in.node))
+		}
+		if err := p.Add(&exposition.Sample{Name: c.Record, Labels: el.All, Value: el.Value}); err != nil {
+			return monitoring.Unknown(err.Error())
+		}
+	}
+	item := monitoring.Item{Message: fmt.Sprintf("%d series of %s", p.Count, c.Record), Samples: &monitoring.Samples{Series: p.Packed}}
+	if p.Count == 0 && unfed {
+		item.Outcome, item.Empty, item.Message = monitoring.NoData, true, "the query's selectors found no samples"
+	}
+	return monitoring.Result{item}
+}

@@ -1,0 +1,123 @@
+package monitors_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+)
+
+// exporters answers the scrapes of each node with a page, or fails them if it has none.
+func exporters(s *tasktest.Sim) (serve func(node futago.FacilityID, page string)) {
+	var mu sync.Mutex
+	pages := map[futago.FacilityID]string{}
+	s.OnCheck(func(_ context.Context, _ *monitoring.Check, n *futago.Node) monitoring.Result {
+		mu.Lock()
+		defer mu.Unlock()
+		var p exposition.Packer
+		if err := exposition.Parse(pages[n.ID], "", p.Add); err != nil || p.Count == 0 {
+			return monitoring.Result{{Outcome: monitoring.Failed, Message: "down", Samples: &monitoring.Samples{}}}
+		}
+		return monitoring.Result{{Samples: &monitoring.Samples{Series: p.Packed, Scraped: p.Count, Kept: p.Count}}}
+	})
+	return func(node futago.FacilityID, page string) {
+		mu.Lock()
+		defer mu.Unlock()
+		pages[node] = page
+	}
+}
+
+// expectSeries waits for two scrapes, which is far less than the 5 minutes after which a series ends anyway.
+func expectSeries(s *tasktest.Sim, query string, want ...string) {
+	s.Helper()
+	time.Sleep(12 * time.Second)
+	r := s.Standby()
+	list, err := timeseries.Source{DB: r.Metrics, Nodes: r.Machine.Index(private.Key{})}.Instant(s.Context(), query, time.Now())
+	var got []string
+	for _, e := range list {
+		got = append(got, fmt.Sprint(e.Labels, " ", e.Value))
+	}
+	if slices.Sort(got); err != nil || !slices.Equal(got, want) {
+		s.Errorf("%s: got %q (%v), want %q", query, got, err, want)
+	}
+}
+
+const scrapeLinux = `{"name":"m","on":"linux","every":"5s","scrape":{"url":"http://{{node.id}}:9100/metrics"}}`
+
+func TestSimScrape(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		serve := exporters(s)
+		serve("n1", "a{x=\"1\",job=\"own\"} 1\nb{scope=\"global\",monitor=\"e\"} 2\n")
+		s.AddNodes("n1")
+		s.Set(monitoring.Monitors, scrapeLinux)
+		expectSeries(s, `a{scope="linux",x="1"}`, "exported_job=own,instance=n1:9100,job=m,node=n1,x=1 1")
+		expectSeries(s, `sum(b{scope="global",monitor="e"}) + sum(up) + sum(scrape_samples_scraped) + sum(sum_over_time(scrape_series_added[1h]))`, " 7")
+
+		serve("n1", "a 3\n")
+		expectSeries(s, `sum({__name__=~"a|b"})`, " 3")
+		serve("n1", "")
+		expectSeries(s, `a or up`, "instance=n1:9100,job=m,node=n1 0")
+		awaitAlerts(s, false, "m")
+
+		serve("n1", "a 4\na 5\n")
+		expectSeries(s, `sum(a)`, " 4")
+		if a := awaitAlerts(s, false, "m")[0]; a.Priority != alert.Warning || !strings.Contains(a.Message, "occur twice") {
+			s.Errorf("a duplicate: %+v", a)
+		}
+		serve("n1", "a 6\n")
+		awaitAlerts(s, false)
+		s.Set(retention.Policies, `{"name":"default","metrics":{"max_series":1}}`)
+		serve("n1", "a 7\nc 1\nd 1\n")
+		if a := awaitAlerts(s, false, "m")[0]; !strings.HasPrefix(a.Message, "2 samples were dropped") {
+			s.Errorf("over the limit: %+v", a)
+		}
+		s.RemoveNode("n1")
+		expectSeries(s, `a or up`)
+	})
+}
+
+func TestSimRules(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		serve := exporters(s)
+		serve("n1", "load 9\n")
+		serve("n2", "load 1\n")
+		s.AddNodes("n1", "n2")
+		s.Set(monitoring.Monitors, scrapeLinux)
+		s.Set(monitoring.Monitors, `{"name":"sum","on":"n2","every":"5s","allow_empty":true,"promql":{"all_nodes":true,"record":"i:load","labels":{"k":"v"},"query":"sum by (instance) (load > 5)"}}`)
+		s.Set(monitoring.Monitors, `{"name":"High","on":"n2","every":"5s","allow_empty":true,"promql":{"all_nodes":true,"query":"i:load","for":"1m",`+
+			`"labels":{"severity":"warning"},"annotations":{"summary":"{{ $labels.instance }} has {{ $value }}"}}}`)
+		time.Sleep(40 * time.Second)
+		expectSeries(s, `i:load`, "instance=n1:9100,k=v,node=n1 9")
+		if list := s.Alerts(alert.Query{}); slices.ContainsFunc(list, func(a alert.Alert) bool { return a.Name == "High" }) {
+			s.Errorf("it fired before a minute had passed: %+v", list)
+		}
+		time.Sleep(25 * time.Second)
+		first := awaitAlerts(s, false, "High")[0]
+		if first.Node != "n1" || first.Priority != alert.Warning || first.Message != "n1:9100 has 9" || first.Key != "node=n1,severity=warning,instance=n1:9100,k=v" {
+			s.Errorf("got %+v", first)
+		}
+
+		s.Restart(tasktest.A)
+		time.Sleep(90 * time.Second)
+		if a := awaitAlerts(s, false, "High")[0]; a.ID != first.ID || a.Count != 1 {
+			s.Errorf("the failover changed the alert: %+v", a)
+		}
+		serve("n1", "load 2\n")
+		expectSeries(s, `i:load`)
+		if a := awaitAlerts(s, true, "High")[0]; a.Priority != alert.OK {
+			s.Errorf("it did not resolve: %+v", a)
+		}
+	})
+}

@@ -1,0 +1,62 @@
+package manager
+
+import (
+	"context"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/promalert"
+	"github.com/futago/futago/manager/agents"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/repository"
+)
+
+// prometheusReceiver serves one request of remote write or of Alertmanager's API, on the leader.
+type prometheusReceiver struct {
+	*leadership
+	env   task.Env
+	nodes *repository.Index
+}
+
+func (s service) PrometheusReceiver() (promalert.Receiver, error) {
+	env, l := s.m.taskEnv(), s.m.leadership.Load()
+	replica, err := env.Replica()
+	switch {
+	case err != nil:
+		return nil, err
+	case l == nil:
+		return nil, s.ofLeader(agents.ErrNotLeading)
+	case replica.Machine.Version(private.Key{}) < clusterversion.V3:
+		return nil, futago.Errorf(futago.CodeUnavailable, "remote write and Alertmanager's API need cluster version 3").WithAction("finish the upgrade; see futago status")
+	}
+	return prometheusReceiver{l, env, replica.Machine.Index(private.Key{})}, nil
+}
+
+func (p prometheusReceiver) Write(ctx context.Context, series exposition.Packed) error {
+	return p.samples.WriteSeries(ctx, monitoring.SeriesSet{
+		Series: series, NodeOf: func(instance string) futago.FacilityID { return promalert.NodeOf(p.nodes, instance) },
+	})
+}
+
+func (p prometheusReceiver) Post(ctx context.Context, list []promalert.Posted) error {
+	firing := false
+	for part := range slices.Chunk(list, alert.MaxSignals) {
+		signals := make([]alert.Signal, len(part))
+		for i := range part {
+			signals[i] = part[i].Signal(p.nodes, p.env.Now())
+			firing = firing || signals[i].Priority != alert.OK
+		}
+		if err := p.alerts.Submit(ctx, alert.Input{Signals: signals}); err != nil {
+			return futago.Errorf(futago.CodeUnavailable, "the alerts may not have been committed").WithAction("retry").Wrap(err)
+		}
+	}
+	if live, limit := p.alerts.Live.Load(), alert.Capacity(alert.FromPrometheus); firing && live >= int64(limit) {
+		return futago.Errorf(futago.CodeUnavailable, "%d alerts are open, so new ones are dropped", limit).WithAction("see futago alert")
+	}
+	return nil
+}
