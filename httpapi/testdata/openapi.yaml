@@ -526,6 +526,7 @@ components:
             - monitor
             - rule
             - system
+            - prometheus
           type: string
         unit:
           description: The job unit that the alert is about.
@@ -1092,6 +1093,7 @@ components:
             - monitor
             - rule
             - system
+            - prometheus
           type: string
       required:
         - source
@@ -2083,6 +2085,7 @@ components:
             - monitor
             - rule
             - system
+            - prometheus
           type: string
       required:
         - at
@@ -4658,6 +4661,11 @@ components:
         insecure:
           description: Accept any certificate, and old protocol versions and ciphers.
           type: boolean
+        json:
+          additionalProperties:
+            type: string
+          description: Paths of numbers in the body, such as queue.size, by metric name.
+          type: object
         method:
           description: Default GET, or POST with a body.
           type: string
@@ -4817,6 +4825,8 @@ components:
           type: string
         samba:
           $ref: "#/components/schemas/MonitoringSamba"
+        scrape:
+          $ref: "#/components/schemas/MonitoringScrape"
         snmp:
           $ref: "#/components/schemas/MonitoringSNMP"
         sql:
@@ -4928,8 +4938,35 @@ components:
         all_nodes:
           description: The query sees the series of all nodes, not only those of the monitor's node.
           type: boolean
+        annotations:
+          additionalProperties:
+            type: string
+          description: Templates with $labels and $value, which form the alert's message.
+          type: object
+        for:
+          description: A series fails only after it has been in the result for this long.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        keep_firing_for:
+          description: A series fails for this long after it has left the result.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        labels:
+          additionalProperties:
+            type: string
+          description: Added to each series. In an alert they are templates, and severity sets the priority.
+          type: object
         query:
           description: Without thresholds, each series of the result is a failure.
+          type: string
+        record:
+          description: Store the result under this metric name instead of raising alerts.
           type: string
       required:
         - query
@@ -5073,6 +5110,77 @@ components:
       required:
         - share
       type: object
+    MonitoringScrape:
+      additionalProperties: false
+      properties:
+        ca:
+          description: PEM certificates to trust instead of the system's.
+          type: string
+        client_cert:
+          description: A PEM certificate, followed by any intermediate ones.
+          type: string
+        client_key:
+          description: The unencrypted PEM key of client_cert.
+          format: password
+          type: string
+        drop:
+          description: No metrics whose name matches.
+          type: string
+        headers:
+          additionalProperties:
+            type: string
+          type: object
+        honor_labels:
+          description: The exporter's labels win a collision, except for node.
+          type: boolean
+        ignore_timestamps:
+          description: Use the time of the scrape even if the exporter gives one.
+          type: boolean
+        insecure:
+          description: Accept any certificate, and old protocol versions and ciphers.
+          type: boolean
+        instance:
+          description: "The label instance. Default: the URL's host and port."
+          type: string
+        job:
+          description: "The label job. Default: the monitor's name."
+          type: string
+        keep:
+          description: Only metrics whose name matches.
+          type: string
+        labels:
+          additionalProperties:
+            type: string
+          description: Added to every series. Values may contain node variables.
+          type: object
+        password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        proxy:
+          description: An http:// or socks5:// URL.
+          type: string
+        proxy_password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        proxy_user:
+          type: string
+        sample_limit:
+          description: "A scrape with more samples fails. Default and maximum: 200000."
+          format: int64
+          type: integer
+        token:
+          description: A bearer token.
+          format: password
+          type: string
+        url:
+          type: string
+        user:
+          type: string
+      required:
+        - url
+      type: object
     MonitoringStatus:
       properties:
         at:
@@ -5110,6 +5218,11 @@ components:
         headers:
           additionalProperties:
             type: string
+          type: object
+        json:
+          additionalProperties:
+            type: string
+          description: Paths of numbers in the body, such as queue.size, by metric name.
           type: object
         method:
           description: Default GET, or POST with a body.
@@ -6839,7 +6952,7 @@ components:
           format: int64
           type: integer
         max_series:
-          description: Series with samples today or yesterday. Default 200000.
+          description: Series with samples today or yesterday. Default 1500000.
           format: int64
           type: integer
         summary_days:
@@ -8019,6 +8132,8 @@ components:
           type: string
         samba:
           $ref: "#/components/schemas/MonitoringSamba"
+        scrape:
+          $ref: "#/components/schemas/MonitoringScrape"
         snmp:
           $ref: "#/components/schemas/MonitoringSNMP"
         sql:
