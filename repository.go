@@ -20,6 +20,12 @@ func (id FacilityID) Valid() bool {
 	return len(id) >= 1 && len(id) <= 64
 }
 
+// ViaLeader as a via has the leader check, whatever the node or its scopes say. It is not a valid ID.
+const ViaLeader FacilityID = "_leader"
+
+// ValidVia reports whether id may be the relay of a monitor, node or scope.
+func (id FacilityID) ValidVia() bool { return id == ViaLeader || id.Valid() && id != ScopeUnregistered }
+
 // Platform is what kind of system a node is.
 type Platform string
 
@@ -64,6 +70,8 @@ type Node struct {
 	WinRM       *WinRMAccess      `json:"winrm,omitempty"`
 	Variables   map[string]string `json:"variables,omitempty"`
 	Notes       string            `json:"notes,omitempty"`
+	// Via is the node or scope whose agent runs this node's network checks.
+	Via FacilityID `json:"via,omitzero" since:"3"`
 }
 
 // WithSecrets returns a copy of the node in which f has replaced each secret that is set;
@@ -149,6 +157,8 @@ type Scope struct {
 	Description string       `json:"description,omitempty"`
 	Parent      FacilityID   `json:"parent,omitempty"` // "" at the top
 	Nodes       []FacilityID `json:"nodes,omitempty"`  // its own members, without those of scopes below
+	// Via is that of its nodes, unless they or a scope below have their own.
+	Via FacilityID `json:"via,omitzero" since:"3"`
 }
 
 // Repository is all nodes and scopes, each in the order of their ids.

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os/exec"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -129,7 +130,7 @@ func introduce(c config.Agent, s *Status, h host) futago.AgentPoll {
 	return futago.AgentPoll{
 		Instance: s.Instance, StartedAt: s.StartedAt, Version: version.String(), Platform: futago.Platform(runtime.GOOS),
 		Now: time.Now().UTC(), HostNames: h.names, Addresses: h.addresses, Facilities: c.Facilities, Interval: c.Interval,
-		Capabilities: capability.Own(),
+		Capabilities: slices.DeleteFunc(capability.Own(), func(name string) bool { return name == capability.Relay && c.Runs.DenyRelay }),
 	}
 }
 

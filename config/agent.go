@@ -50,6 +50,8 @@ type AgentRuns struct {
 	DenyCommands bool `toml:"deny_commands,omitempty"`
 	// DenyRoot refuses those that would act as root.
 	DenyRoot bool `toml:"deny_root,omitempty"`
+	// DenyRelay refuses to check other nodes.
+	DenyRelay bool `toml:"deny_relay,omitempty"`
 }
 
 // AgentDir is where an agent's configuration is.

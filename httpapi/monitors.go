@@ -8,6 +8,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -44,6 +45,11 @@ func (a *API) monitorOperations(api huma.API) {
 		OperationID: "test-monitor", Method: http.MethodPost, Path: monitoring.TestPath, Tags: tags, Summary: "Run a monitor once",
 		Description: "Nothing is stored and no alert is raised. A repeated request checks again.",
 	}, monitoring.Monitors.Write, func(ctx context.Context, _ Actor, in *body[monitoring.Monitor]) (*body[[]monitoring.Status], error) {
+		if in.Body.Via != "" { // the relay receives the credentials of nodes
+			if err := callerOf(ctx).mayWrite(kinds.Nodes.Info); err != nil {
+				return nil, err
+			}
+		}
 		b, err := optional[monitorBackend](a)
 		if err != nil {
 			return nil, err

@@ -52,13 +52,16 @@ func (v *roleView) reach(ctx context.Context) (access.Reach, error) {
 	return access.Reach{
 		Role: v.role, Index: x,
 		Unit: func(id futago.JobID) (futago.JobUnit, error) { return v.fullBackend.JobUnit(ctx, id) },
-		MonitorOn: func(name string) (futago.FacilityID, error) {
+		MonitorOn: func(name string) (on, commandVia futago.FacilityID, _ error) {
 			var m monitoring.Monitor
 			o, err := v.fullBackend.GetObject(ctx, monitoring.Monitors, name)
 			if err == nil {
 				err = json.Unmarshal(o.Value, &m)
 			}
-			return m.On, err
+			if m.Command != nil {
+				commandVia = m.Via
+			}
+			return m.On, commandVia, err
 		},
 	}, err
 }

@@ -1,6 +1,7 @@
 package repository
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -82,7 +83,14 @@ func checkNode(n *futago.Node) error {
 			return err
 		}
 	}
-	return checkAccess(n)
+	return cmp.Or(checkVia(n.Via), checkAccess(n))
+}
+
+func checkVia(via futago.FacilityID) error {
+	if via != "" && !via.ValidVia() {
+		return invalid("via: %q is not a valid relay", via).WithAction("name a node or a scope of nodes, or %s", futago.ViaLeader)
+	}
+	return nil
 }
 
 // checkLine takes text that is shown in one line.

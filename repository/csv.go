@@ -70,6 +70,9 @@ func numberColumn(name string, least, most int, get func(*row) int, set func(*ro
 	}}
 }
 
+// viaColumn is written only if a node has a relay.
+var viaColumn = column{"via", func(r *row) string { return string(r.Via) }, func(r *row, s string) error { r.Via = futago.FacilityID(s); return nil }}
+
 // variablePrefix is what the names of columns with variables begin with.
 const variablePrefix = "variable."
 
@@ -132,6 +135,9 @@ func (x *Index) WriteCSV(w io.Writer) error {
 		}
 	}
 	table := slices.Clone(columns)
+	if slices.ContainsFunc(rows, func(r row) bool { return r.Via != "" }) {
+		table = append(table, viaColumn)
+	}
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
 		table = append(table, variableColumn(name))
 	}
@@ -193,6 +199,8 @@ func tableOf(head []string) (table []column, err error) {
 			return nil, invalid("column %q appears twice", name)
 		case known >= 0:
 			table = append(table, columns[known])
+		case name == viaColumn.name:
+			table = append(table, viaColumn)
 		case strings.HasPrefix(name, variablePrefix):
 			table = append(table, variableColumn(name))
 		default:
@@ -200,7 +208,7 @@ func tableOf(head []string) (table []column, err error) {
 			for _, c := range columns {
 				all = append(all, c.name)
 			}
-			return nil, invalid("column %q is unknown", name).WithAction("use %s, and variable.NAME", strings.Join(all, ", "))
+			return nil, invalid("column %q is unknown", name).WithAction("use %s, via, and variable.NAME", strings.Join(all, ", "))
 		}
 	}
 	return table, nil

@@ -130,6 +130,9 @@ func (e *Edit) putScope(s futago.Scope) error {
 			return err
 		}
 	}
+	if err := checkVia(s.Via); err != nil {
+		return err
+	}
 	s.Nodes = slices.Compact(slices.Sorted(slices.Values(s.Nodes)))
 	e.scopes[s.ID] = &s
 	return nil

@@ -84,6 +84,7 @@ func (c *nodeShowCmd) Run(e *env) error {
 		row(t, "Host names", spaced(n.HostNames))
 		row(t, "Addresses", spaced(n.Addresses))
 		row(t, "Scopes", spaced(*n.Scopes))
+		rowsOf(t, "Via", string(n.Via))
 		if n.Unmanaged {
 			row(t, "Unmanaged", "excluded from jobs and monitoring")
 		}
@@ -112,19 +113,20 @@ func (c *nodeShowCmd) Run(e *env) error {
 
 type nodeSetCmd struct {
 	dryRunFlag
-	ID          string            `arg:"" help:"Id of the node."`
-	Name        *string           `help:"Display name."`
-	Description *string           `help:"Description."`
-	Platform    string            `help:"${enum}; a new node defaults to other." enum:"linux,windows,network,other," default:"" placeholder:"PLATFORM"`
-	Host        []string          `help:"Host names, the primary one first; replaces the list." placeholder:"NAME"`
-	Address     []string          `help:"Addresses; replaces the list."`
-	Scope       []string          `help:"Scopes that contain it; replaces the list, and \"\" clears it."`
-	Unmanaged   *bool             `help:"Exclude it from jobs and monitoring." negatable:""`
-	AwakePort   *uint16           `help:"UDP port on which its agent receives wake-ups."`
-	JobPriority *int              `help:"Priority among a job's nodes, highest first."`
-	JobSlots    *int              `help:"Number of concurrent jobs; 0 is unlimited."`
-	Var         map[string]string `help:"Variables; one with no value is removed." placeholder:"NAME=VALUE"`
-	Notes       *string           `help:"Notes."`
+	ID          string             `arg:"" help:"Id of the node."`
+	Name        *string            `help:"Display name."`
+	Description *string            `help:"Description."`
+	Platform    string             `help:"${enum}; a new node defaults to other." enum:"linux,windows,network,other," default:"" placeholder:"PLATFORM"`
+	Host        []string           `help:"Host names, the primary one first; replaces the list." placeholder:"NAME"`
+	Address     []string           `help:"Addresses; replaces the list."`
+	Scope       []string           `help:"Scopes that contain it; replaces the list, and \"\" clears it."`
+	Unmanaged   *bool              `help:"Exclude it from jobs and monitoring." negatable:""`
+	Via         *futago.FacilityID `help:"Node or scope whose agent runs its network checks; \"\" for that of its scopes, _leader for none." placeholder:"RELAY"`
+	AwakePort   *uint16            `help:"UDP port on which its agent receives wake-ups."`
+	JobPriority *int               `help:"Priority among a job's nodes, highest first."`
+	JobSlots    *int               `help:"Number of concurrent jobs; 0 is unlimited."`
+	Var         map[string]string  `help:"Variables; one with no value is removed." placeholder:"NAME=VALUE"`
+	Notes       *string            `help:"Notes."`
 }
 
 // Help shows examples, and where the rest is set.
@@ -156,6 +158,7 @@ func (c *nodeSetCmd) apply(n *httpapi.NodeView) error {
 	set(&n.Name, c.Name)
 	set(&n.Description, c.Description)
 	set(&n.Notes, c.Notes)
+	set(&n.Via, c.Via)
 	set(&n.Unmanaged, c.Unmanaged)
 	set(&n.AwakePort, c.AwakePort)
 	set(&n.JobPriority, c.JobPriority)

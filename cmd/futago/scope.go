@@ -50,19 +50,20 @@ func (c *scopeShowCmd) Run(e *env) error {
 		return cl.Get(e.ctx, scopesPath+"/"+url.PathEscape(c.ID), nil, out)
 	}, func(t *tabwriter.Writer, s futago.Scope) {
 		row(t, "Scope", s.ID)
-		rowsOf(t, "Name", s.Name, "Description", s.Description, "Below", string(s.Parent))
+		rowsOf(t, "Name", s.Name, "Description", s.Description, "Below", string(s.Parent), "Via", string(s.Via))
 		row(t, "Nodes", spaced(s.Nodes))
 	})
 }
 
 type scopeSetCmd struct {
 	dryRunFlag
-	ID          string   `arg:"" help:"Id of the scope."`
-	Name        *string  `help:"Display name."`
-	Description *string  `help:"Description."`
-	Parent      *string  `help:"Parent scope; \"\" for none."`
-	Add         []string `help:"Nodes to add." placeholder:"NODE"`
-	Drop        []string `help:"Nodes to remove from the scope." placeholder:"NODE"`
+	ID          string             `arg:"" help:"Id of the scope."`
+	Name        *string            `help:"Display name."`
+	Description *string            `help:"Description."`
+	Parent      *string            `help:"Parent scope; \"\" for none."`
+	Via         *futago.FacilityID `help:"Node or scope whose agent runs the network checks of its nodes; \"\" for that of its parent, _leader for none." placeholder:"RELAY"`
+	Add         []string           `help:"Nodes to add." placeholder:"NODE"`
+	Drop        []string           `help:"Nodes to remove from the scope." placeholder:"NODE"`
 }
 
 // Help shows examples.
@@ -80,6 +81,7 @@ func (c *scopeSetCmd) Run(e *env) error {
 		}
 		set(&s.Name, c.Name)
 		set(&s.Description, c.Description)
+		set(&s.Via, c.Via)
 		if c.Parent != nil {
 			s.Parent = futago.FacilityID(*c.Parent)
 		}

@@ -44,8 +44,8 @@ type Reach struct {
 	Index *repository.Index
 	// Unit returns a stored job unit, or CodeNotFound.
 	Unit func(futago.JobID) (futago.JobUnit, error)
-	// MonitorOn returns the node or scope of a stored monitor, or CodeNotFound.
-	MonitorOn func(name string) (futago.FacilityID, error)
+	// MonitorOn returns the node or scope of a stored monitor and the relay of its command, or CodeNotFound.
+	MonitorOn func(name string) (on, commandVia futago.FacilityID, err error)
 }
 
 // Covers reports whether a node or scope is one of the role's, or below one. A scope is
@@ -176,12 +176,15 @@ func (r Reach) checkMonitor(name string, on futago.FacilityID) error {
 	if r.Scopes == nil {
 		return nil
 	}
-	place, err := r.MonitorOn(name)
+	place, relay, err := r.MonitorOn(name)
 	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 		return err
 	}
 	if checked := (Reach{Role: &Role{Scopes: []futago.FacilityID{place}}, Index: r.Index}); err != nil || !r.Covers(place) && !checked.Covers(on) {
 		return r.Deny("run monitor %q, which does not exist within its scopes", name)
+	}
+	if relay != "" && !r.Covers(relay) {
+		return r.Deny("run monitor %q, whose command runs on a relay outside its scopes", name)
 	}
 	return nil
 }

@@ -27,6 +27,7 @@ var BuiltIn = []string{
 	"no-quorum",
 	"real-server-down",
 	"redundancy",
+	"relay-unusable",
 	"rules-overloaded",
 	"safe-mode",
 	"secret-unreadable",

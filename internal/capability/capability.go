@@ -18,10 +18,13 @@ const Monitors = "monitors"
 // RealServer covers load balancer plans. Only Linux agents have it.
 const RealServer = "real-server"
 
+// Relay covers the checks of other nodes. Only Linux agents have it, unless agent.toml forbids it.
+const Relay = "relay"
+
 // Own returns the capabilities of this build's agent.
 func Own() []string {
 	if runtime.GOOS == "linux" {
-		return []string{Jobs, Monitors, RealServer}
+		return []string{Jobs, Monitors, RealServer, Relay}
 	}
 	return []string{Jobs, Monitors}
 }

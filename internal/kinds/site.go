@@ -6,14 +6,21 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
 )
 
 // Nodes and Scopes change together, through a repository.Edit, which validates them.
 var (
-	Nodes  = &resource.Declaration[futago.Node]{Info: facilityInfo("node")}
-	Scopes = &resource.Declaration[futago.Scope]{Info: facilityInfo("scope")}
+	Nodes = &resource.Declaration[futago.Node]{
+		Info:       facilityInfo("node"),
+		References: func(n *futago.Node) []resource.Ref { return []resource.Ref{monitoring.ViaRef(n.Via)} },
+	}
+	Scopes = &resource.Declaration[futago.Scope]{
+		Info:       facilityInfo("scope"),
+		References: func(s *futago.Scope) []resource.Ref { return []resource.Ref{monitoring.ViaRef(s.Via)} },
+	}
 )
 
 func facilityInfo(name string) resource.Info {

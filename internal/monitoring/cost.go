@@ -32,7 +32,7 @@ func (m *Monitor) estimate() (c resource.Cost) {
 		each += 16 + expandedBytes(text)
 		return text
 	})
-	if m.Type().OnAgent { // each agent is sent the check
+	if m.Type().OnAgent || m.Via != "" { // each agent is sent the check
 		each += resource.Size(&m.Check)
 	}
 	if m.WQL != nil {

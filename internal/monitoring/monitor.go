@@ -31,6 +31,7 @@ type Monitor struct {
 	Description string            `json:"description,omitempty"`
 	Runbook     string            `json:"runbook,omitzero" since:"3" doc:"What to do, or a link to it. Messages show it."`
 	On          futago.FacilityID `json:"on" doc:"A node or scope."`
+	Via         futago.FacilityID `json:"via,omitzero" since:"3" doc:"The node, or one of the scope, whose agent runs the check; or _leader. Default for network checks: the via of the monitored node."`
 	Disabled    bool              `json:"disabled,omitempty" doc:"Only jobs and tests run a disabled monitor."`
 	Every       futago.Duration   `json:"every,omitempty" doc:"1s to 24h. Default 1m; 1s for log files."`
 	Timeout     futago.Duration   `json:"timeout,omitempty" doc:"At most 5m. Default 10s."`
@@ -96,7 +97,7 @@ func (m *Monitor) Validate() error {
 			return invalidf("overrides[%d].%v", i, err)
 		}
 	}
-	return cmp.Or(m.Include.validate("include"), m.Exclude.validate("exclude"), m.Thresholds.validate(t.Metrics), m.validateRule())
+	return cmp.Or(m.validateVia(t), m.Include.validate("include"), m.Exclude.validate("exclude"), m.Thresholds.validate(t.Metrics), m.validateRule())
 }
 
 // Monitors declares monitors. They can run commands on agents.
@@ -110,7 +111,7 @@ var Monitors = &resource.Declaration[Monitor]{
 	Estimate:    (*Monitor).estimate,
 	FixedTarget: (*Monitor).fixedTarget,
 	References: func(m *Monitor) []resource.Ref {
-		refs := resource.Scheduled(m.On, m.Calendar, &m.Disabled)
+		refs := append(resource.Scheduled(m.On, m.Calendar, &m.Disabled), ViaRef(m.Via))
 		for _, o := range m.Overrides {
 			refs = append(refs, resource.Ref{Field: "overrides", Class: resource.ClassFacility, Name: string(o.On), Detach: func() resource.Effect {
 				m.Overrides = slices.DeleteFunc(m.Overrides, func(other Override) bool { return other.On == o.On })

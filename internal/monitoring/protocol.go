@@ -1,6 +1,7 @@
 package monitoring
 
 import (
+	"encoding/json"
 	"time"
 
 	"github.com/futago/futago"
@@ -31,6 +32,12 @@ type Plan struct {
 	Calendars   []futago.Calendar   `json:"calendars,omitempty"`
 	// PauseLogs leaves log records in their files, because the managers' disks are full.
 	PauseLogs bool `json:"pause_logs,omitempty"`
+	// Relayed are the checks of other nodes. They are apart, so that a downgraded agent ignores its stored ones.
+	Relayed []Assignment `json:"relayed,omitempty"`
+	// Profiles is a device.Portable, if a relayed check needs it.
+	Profiles json.RawMessage `json:"profiles,omitempty"`
+	// Bookmarks has the committed position in each relayed event log, by monitor/node.
+	Bookmarks map[string]json.RawMessage `json:"bookmarks,omitempty"`
 }
 
 // PlanTopic announces a revision in the answer to a poll.
@@ -53,6 +60,10 @@ type Assignment struct {
 	Revision string `json:"revision,omitempty"`
 	// Request is the ID of a test or job that wants one result now.
 	Request string `json:"request,omitempty"`
+	// Target is set if the agent checks as a relay.
+	Target *Target `json:"target,omitempty"`
+	// Walk is a device.WalkRequest, which the relay serves instead of the check.
+	Walk json.RawMessage `json:"walk,omitempty"`
 }
 
 // Report carries the oldest entries of an agent's outbox, or the reply to a request.
@@ -77,6 +88,10 @@ type Entry struct {
 	At       time.Time         `json:"at"`
 	Result   Result            `json:"result,omitempty"`
 	Line     *Line             `json:"line,omitempty"`
+	// Page is the device.WalkPage that an assignment asked for.
+	Page json.RawMessage `json:"page,omitempty"`
+	// Bookmark is the position in a relayed event log after the preceding lines.
+	Bookmark json.RawMessage `json:"bookmark,omitempty"`
 }
 
 // Line is a record of a log file.
@@ -84,6 +99,8 @@ type Line struct {
 	File      string `json:"file"`
 	Text      string `json:"text"`
 	Truncated bool   `json:"truncated,omitempty"`
+	// Level is that of a Windows event.
+	Level int `json:"level,omitempty"`
 }
 
 // Presence is what the leader knows about a node's agent.
@@ -91,6 +108,8 @@ type Presence struct {
 	Connected bool
 	// Capable says that the agent can run monitors.
 	Capable bool
+	// Relays says that it is connected, and can run the checks of other nodes.
+	Relays bool
 	// Expected says that the leader is too new to miss an agent.
 	Expected bool
 	// Since is when the agent connected, and Polled when its latest poll arrived.

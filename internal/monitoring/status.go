@@ -17,6 +17,7 @@ const (
 type Status struct {
 	Monitor string            `json:"monitor"`
 	Node    futago.FacilityID `json:"node"`
+	Via     futago.FacilityID `json:"via,omitempty" doc:"The relay that runs the check."`
 	At      time.Time         `json:"at,omitzero" doc:"When the check was due. Absent until this leader has a result."`
 	Items   []Verdict         `json:"items"`
 }

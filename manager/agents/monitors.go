@@ -35,7 +35,9 @@ func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if list := l.serving[node]; len(list) > 0 {
-		return monitoring.Presence{Connected: true, Capable: list[0].monitors(), Since: list[0].since, Polled: list[0].last}
+		// Each agent of the node gets its plan, so all must be able to relay.
+		relays := !slices.ContainsFunc(list, func(s *session) bool { return !slices.Contains(s.poll.Capabilities, capability.Relay) })
+		return monitoring.Presence{Connected: true, Capable: list[0].monitors(), Relays: relays, Since: list[0].since, Polled: list[0].last}
 	}
 	return monitoring.Presence{Expected: !l.counted}
 }

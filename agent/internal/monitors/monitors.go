@@ -41,6 +41,9 @@ type Monitors struct {
 	pauseLogs atomic.Bool
 	revision  atomic.Pointer[string]
 	calendars atomic.Pointer[map[string]*calendar.Calendar]
+	relay     relay
+	// relayed and plugins count the checks of other nodes that are in flight.
+	relayed, plugins atomic.Int32
 
 	// The rest belongs to Run.
 	outbox    *outbox // nil until there is a plan
@@ -113,6 +116,9 @@ func (m *Monitors) open(ctx context.Context) error {
 	}
 	m.outbox = o
 	m.tasks.Go(func() { m.deliver(ctx) })
+	if slices.ContainsFunc(plan.Relayed, func(a monitoring.Assignment) bool { return !a.Understood() }) {
+		plan.Revision = "loading" // an older agent stored it
+	}
 	return m.apply(ctx, plan)
 }
 
@@ -126,13 +132,18 @@ func (m *Monitors) fetch(ctx context.Context) error {
 	if err := m.managers.Send(ctx, monitoring.PlanPath, struct{}{}, &plan); err != nil {
 		return err
 	}
+	if err := m.outbox.adoptBookmarks(plan.Bookmarks); err != nil {
+		m.warn("cannot store the positions in event logs", err) // the other checks must still start
+	}
 	requested := map[string]bool{}
-	plan.Assignments = slices.DeleteFunc(plan.Assignments, func(a monitoring.Assignment) bool {
+	m.relay.setProfiles(plan.Profiles)
+	answered := func(a monitoring.Assignment) bool {
 		if requested[a.Request] = true; a.Request != "" && !m.requested[a.Request] {
 			m.tasks.Go(func() { m.answer(ctx, &a) })
 		}
 		return a.Request != ""
-	})
+	}
+	plan.Assignments, plan.Relayed = slices.DeleteFunc(plan.Assignments, answered), slices.DeleteFunc(plan.Relayed, answered)
 	m.requested = requested
 	if err := m.apply(ctx, plan); err != nil {
 		return err
@@ -149,6 +160,8 @@ func (m *Monitors) apply(ctx context.Context, plan monitoring.Plan) error {
 	}
 	m.calendars.Store(&calendars)
 	m.pauseLogs.Store(plan.PauseLogs)
+	m.relay.setProfiles(plan.Profiles)
+	plan.Assignments = slices.Concat(plan.Assignments, plan.Relayed)
 	workers := map[string]*worker{}
 	for _, a := range plan.Assignments {
 		if w := m.workers[nameOf(&a)]; w != nil && reflect.DeepEqual(w.Assignment, &a) {

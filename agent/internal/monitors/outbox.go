@@ -102,13 +102,16 @@ func put[T any](b *bolt.Bucket, key []byte, v T) error {
 // offsetsKey keeps a monitor's offsets through any change but that of its path.
 func offsetsKey(a *monitoring.Assignment) string { return nameOf(a) + "/" + a.Check.Log.Path }
 
+// bookmarkSuffix ends the key of a relayed event log's position. No path has it.
+const bookmarkSuffix = "/\x00"
+
 // savePlan also forgets the offsets of monitors that are gone. It keeps those of nodes that
 // the agent does not serve at the moment, as after a change of address.
 func (o *outbox) savePlan(plan monitoring.Plan) error {
 	return o.db.Update(func(tx *bolt.Tx) error {
 		offsets, unused := tx.Bucket(offsetsBucket), map[string]bool{}
 		err := offsets.ForEach(func(k, _ []byte) error {
-			if name := strings.Split(string(k), "/"); len(name) > 1 && slices.Contains(plan.Nodes, futago.FacilityID(name[1])) {
+			if name := strings.Split(string(k), "/"); len(name) > 1 && slices.Contains(plan.Nodes, futago.FacilityID(name[1])) || strings.HasSuffix(string(k), bookmarkSuffix) {
 				unused[string(k)] = true
 			}
 			return nil
@@ -118,10 +121,29 @@ func (o *outbox) savePlan(plan monitoring.Plan) error {
 				delete(unused, offsetsKey(&a))
 			}
 		}
+		for _, a := range plan.Relayed {
+			delete(unused, nameOf(&a)+bookmarkSuffix)
+		}
 		for k := range unused {
 			err = cmp.Or(err, offsets.Delete([]byte(k)))
 		}
 		return cmp.Or(err, put(tx.Bucket(planBucket), planBucket, plan))
+	})
+}
+
+// adoptBookmarks stores the leader's positions in the event logs that this agent has not been reading.
+func (o *outbox) adoptBookmarks(committed map[string]json.RawMessage) error {
+	if len(committed) == 0 {
+		return nil
+	}
+	return o.db.Update(func(tx *bolt.Tx) (err error) {
+		offsets := tx.Bucket(offsetsBucket)
+		for name, at := range committed {
+			if key := []byte(name + bookmarkSuffix); offsets.Get(key) == nil {
+				err = cmp.Or(err, offsets.Put(key, at))
+			}
+		}
+		return err
 	})
 }
 
@@ -145,7 +167,9 @@ func (o *outbox) add(a *monitoring.Assignment, offsets *logtail.State, entries .
 			number, failed := b.NextSequence()
 			e.Stream, e.Number, e.Monitor, e.Node = o.stream, number, a.Monitor, a.Node
 			err = cmp.Or(err, failed, put(b, entryKey(number), e))
-			size += len(b.Get(entryKey(number)))
+			if size += len(b.Get(entryKey(number))); e.Bookmark != nil {
+				err = cmp.Or(err, tx.Bucket(offsetsBucket).Put([]byte(nameOf(a)+bookmarkSuffix), e.Bookmark))
+			}
 		}
 		if offsets != nil {
 			err = cmp.Or(err, put(tx.Bucket(offsetsBucket), []byte(offsetsKey(a)), offsets))

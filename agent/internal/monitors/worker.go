@@ -43,8 +43,15 @@ func (m *Monitors) start(ctx context.Context, a *monitoring.Assignment, within t
 	return w
 }
 
-// checker returns a check of the host. A command that the policy forbids has an unknown result.
 func (m *Monitors) checker(a *monitoring.Assignment) monitoring.Checker {
+	if a.Target != nil {
+		return m.relayedChecker(a)
+	}
+	return m.hostChecker(a)
+}
+
+// hostChecker returns a check of the host. A command that the policy forbids has an unknown result.
+func (m *Monitors) hostChecker(a *monitoring.Assignment) monitoring.Checker {
 	c := &a.Check
 	check := hostchecks.NewWithCharset(c, a.Charset).Selecting(a.Selection)
 	if c.Command == nil {
@@ -102,6 +109,10 @@ func (m *Monitors) sendDirectly(ctx context.Context, a *monitoring.Assignment, e
 
 // answer runs a check once for a test or a job.
 func (m *Monitors) answer(ctx context.Context, a *monitoring.Assignment) {
+	if a.Walk != nil {
+		m.answerWalk(ctx, a)
+		return
+	}
 	check := m.checker(a)
 	if a.Check.Log != nil {
 		check = preview(a.Check.Log, a.Charset)

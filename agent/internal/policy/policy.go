@@ -28,6 +28,14 @@ func (p Policy) Check(user string) error {
 	return err
 }
 
+// CheckRelay returns an error unless the agent may check other nodes.
+func (p Policy) CheckRelay() error {
+	if p.DenyRelay {
+		return futago.Errorf(futago.CodeForbidden, "this host's agent.toml forbids relaying checks (runs.deny_relay)")
+	}
+	return nil
+}
+
 // Guard wraps the command that starts a run, so that it fails for a forbidden one. A check
 // at the start also covers runs that the agent accepted under an earlier configuration.
 func (p Policy) Guard(shim func(dir string) *exec.Cmd) func(dir string) *exec.Cmd {

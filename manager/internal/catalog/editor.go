@@ -75,6 +75,9 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		catalog.Now = e.Now()
 		p.batch, out, err = catalog.Plan(ctx, k, c)
 		p.notes, p.removal = out.Notes, c.Remove != ""
+		if err == nil && !p.removal {
+			err = checkRelayedMonitors(p.batch.Writes, request.MayWrite)
+		}
 		return p, err
 	})
 	return out, err

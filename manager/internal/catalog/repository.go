@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/kinds"
@@ -34,6 +35,9 @@ func (e Editor) ChangeRepository(ctx context.Context, edit func(*repository.Edit
 		if err := checkNodeTargets(x, c.Nodes); err != nil {
 			return p, err
 		}
+		if err := e.checkRelays(ctx, x, c); err != nil {
+			return p, err
+		}
 		if err := e.seal(c.Nodes); err != nil {
 			return p, err
 		}
@@ -50,7 +54,7 @@ func (e Editor) ChangeRepository(ctx context.Context, edit func(*repository.Edit
 			p.notes = out.Notes
 		}
 		notes, err := catalog.Departures(ctx, kinds.Departures(x, c), options)
-		p.notes = append(notes, p.notes...)
+		p.notes = slices.Concat(notes, p.notes, missingRelays(x, c))
 		return p, err
 	})
 	return differences, err

@@ -56,6 +56,7 @@ var objects = map[string]string{
 
 // sinceV3 are further objects, with fields of cluster version 3.
 var sinceV3 = map[string]string{
+	"monitors": `[{"name":"x-remote","on":"x-web2","via":"x-host","ping":{}}]`,
 	"routes":   `[{"name":"x-owners","units":["x-other"],"channels":["x-hook"],"except":[{"on":["x-web1","x-web2"],"alerts":["x-link"]}]}]`,
 	"silences": `[{"name":"x-rerun","units":["x-other"],"calendar":"x-office"}]`,
 }

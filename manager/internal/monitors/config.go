@@ -7,12 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
@@ -37,6 +39,12 @@ type config struct {
 	omitted   int // instances over the limit
 	// alerting has the pairs with open alerts. Only the config before a leader's first has it.
 	alerting map[target]bool
+
+	keys     resource.Keys
+	devices  func() (*deviceData, error)               // loads them on first use
+	vias     map[futago.FacilityID]futago.FacilityID   // what nodes inherit
+	relays   map[futago.FacilityID]*relayGroup         // by via
+	relaying map[futago.FacilityID][]futago.FacilityID // the vias of each member
 }
 
 // definition is a monitor with its secrets opened.
@@ -83,10 +91,12 @@ func (c *config) operates(name string, at time.Time) bool {
 type views struct {
 	monitors  *task.View[[]*definition]
 	calendars *task.View[*task.Calendars]
+	devices   *task.View[*deviceData]
 	all       task.Sources // these and the nodes
+	keys      resource.Keys
 }
 
-func newViews(keys resource.Keys) views {
+func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 	monitors := task.WatchObjects(safemode.Monitors, func(doc record.Doc) (*definition, error) {
 		var m monitoring.Monitor
 		if err := json.Unmarshal(doc.Value, &m); err != nil {
@@ -94,8 +104,8 @@ func newViews(keys resource.Keys) views {
 		}
 		return &definition{Policy: monitoring.NewPolicy(&m), revision: resource.Revision(doc.Value), err: resource.Open(&m, keys), object: safemode.Of(safemode.Monitors, doc)}, nil
 	}, suspended)
-	calendars := task.WatchCalendars()
-	return views{monitors, calendars, task.From(monitors, calendars, task.Nodes)}
+	calendars, devices := task.WatchCalendars(), watchDeviceData(names)
+	return views{monitors, calendars, devices, task.From(monitors, calendars, devices, task.Nodes), keys}
 }
 
 // outdated reports whether anything that c was made from has changed.
@@ -115,8 +125,11 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	for _, d := range list {
 		c.monitors[d.Name] = d
 	}
+	c.keys, c.vias = v.keys, c.inheritedVias(old)
+	c.devices = sync.OnceValues(func() (*deviceData, error) { return v.devices.Get(ctx, replica) })
 	c.expand(list, old, monitoring.MaxPairs)
 	c.planAgents()
+	c.planRelays()
 	return c, nil
 }
 
@@ -152,12 +165,16 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	if first || c.omitted != old.omitted {
 		e.signals = append(e.signals, c.limitSignal())
 	}
+	if first || c.relayProblems() != old.relayProblems() {
+		e.signals = append(e.signals, c.relaySignal())
+	}
 	e.config.Store(c)
 	e.mu.Unlock()
 	for _, in := range added {
 		e.start(ctx, in, time.Duration(len(added))*startPace)
 	}
-	if nodes := c.replanned(old); len(nodes) > 0 {
+	e.chooseRelays()
+	if nodes := append(c.replanned(old), c.replannedRelays(old)...); len(nodes) > 0 {
 		e.o.Agents.News(nodes...)
 	}
 	return nil

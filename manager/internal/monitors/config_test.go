@@ -13,7 +13,7 @@ import (
 )
 
 func TestReloadFollowsWhatChanged(t *testing.T) {
-	s, v := replicatest.NewSolo(t, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)), newViews(replicatest.Keys{})
+	s, v := replicatest.NewSolo(t, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)), newViews(replicatest.Keys{}, watchNames())
 	const monitor = `{"name":%q,"on":"linux","http":{"url":"http://web.test/%d"}}`
 	s.AddNodes("n1")
 	s.Set(monitoring.Monitors, monitor, "a", 1)

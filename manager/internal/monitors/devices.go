@@ -3,6 +3,7 @@ package monitors
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/device"
@@ -50,5 +51,26 @@ func (e *Engine) Walk(ctx context.Context, q device.WalkRequest) (page device.Wa
 	if err := q.Validate(); err != nil {
 		return page, err
 	}
+	if via := c.vias[n.ID]; via != "" {
+		return e.walkVia(ctx, c, via, q, &n)
+	}
 	return checks.Walk(ctx, q, &n, e.o.Keys, testLimit)
+}
+
+func (e *Engine) walkVia(ctx context.Context, c *config, via futago.FacilityID, q device.WalkRequest, n *futago.Node) (page device.WalkPage, err error) {
+	ctx, cancel := context.WithTimeout(ctx, testLimit)
+	defer cancel()
+	a := monitoring.Assignment{Monitor: "walk", Node: n.ID, Timeout: futago.Duration(testCheckLimit), Check: monitoring.Check{SNMP: &monitoring.SNMP{}}}
+	if a.Target, err = monitoring.NewTarget(&a.Check, n, e.o.Keys); err != nil {
+		return page, err
+	}
+	if a.Walk, err = json.Marshal(q); err != nil {
+		return page, err
+	}
+	reply, err := e.askRelay(ctx, c, via, a)
+	if problems := resultOf(reply, err); len(problems) > 0 {
+		return page, futago.Errorf(futago.CodeConflict, "%s", problems[0].Message)
+	}
+	err = json.Unmarshal(reply.Page, &page)
+	return page, err
 }

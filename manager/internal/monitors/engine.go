@@ -59,6 +59,7 @@ type Engine struct {
 	inFlight    atomic.Int64
 	pauseLogs   atomic.Bool
 	requests    requests
+	relay       relayState
 	reporting   sync.Map // IDs of agents with a report in progress, and targets whose event log is being read
 
 	committing task.Mutex // orders commits; taken before mu
@@ -74,7 +75,7 @@ type Engine struct {
 func New(term context.Context, env task.Env, o Options) *Engine {
 	names := watchNames()
 	return &Engine{
-		env: env, o: o, term: term, views: newViews(o.Keys), names: names, profiles: watchProfiles(names),
+		env: env, o: o, term: term, views: newViews(o.Keys, names), names: names, profiles: watchProfiles(names),
 		wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), slowQueries: make(chan struct{}, 1), committing: task.NewMutex(),
 	}
 }
@@ -100,7 +101,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 	}
 	tick := time.NewTicker(configInterval)
 	defer tick.Stop()
-	for nextSweep := time.Now(); ; {
+	for nextSweep, nextRoutes := time.Now(), time.Now(); ; {
 		if e.views.outdated(e.config.Load(), replica) {
 			if err := e.reload(ctx, replica); err != nil {
 				return err
@@ -114,6 +115,10 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 				return err
 			}
 			nextSweep = start.Add(min(max(sweepInterval, 100*time.Since(start)), time.Minute/2))
+		}
+		if now := time.Now(); now.After(nextRoutes) {
+			e.chooseRelays()
+			nextRoutes = now.Add(routeInterval)
 		}
 		e.o.Memory(len(e.config.Load().instances)*instanceBytes + e.items*itemBytes + int(e.inFlight.Load())*checkBytes)
 		if err := e.flush(); err != nil {

@@ -2,116 +2,89 @@ package monitors
 
 import (
 	"context"
-	"fmt"
+	"encoding/json"
+	"slices"
 	"strings"
-	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/checks"
 	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/winrm"
 )
 
 // bookmarks has the position in a Windows event log, by target. It commits with the events
 // before it, so a failover neither loses nor repeats one.
-const bookmarks record.Class[bookmark] = "monitor bookmark"
-
-type bookmark struct {
-	winrm.Bookmark
-	Log string `json:"log"`
-}
+const bookmarks record.Class[checks.Bookmark] = "monitor bookmark"
 
 var eventSeverities = map[int]futago.Severity{1: futago.SeverityCritical, 2: futago.SeverityError, 3: futago.SeverityWarning, 5: futago.SeverityDebug}
 
 func (e *Engine) eventLogChecker(in *instance) monitoring.Checker {
-	client, err := winrm.New(in.host, e.o.Keys.Open)
+	return checks.EventLog(in.definition.EventLog, in.host, e.o.Keys, in.policy.TimeLimit(), eventCursor{e, in})
+}
+
+// eventCursor is that of an event log which the leader reads.
+type eventCursor struct {
+	e  *Engine
+	in *instance
+}
+
+func (k eventCursor) With(ctx context.Context, read func(checks.Bookmark) error) error {
+	c := k.e.config.Load()
+	if c.find(k.in.target) != k.in { // a test or job
+		return nil
+	}
+	if _, busy := k.e.reporting.LoadOrStore(k.in.target, true); busy { // with the previous definition
+		return nil
+	}
+	defer k.e.reporting.Delete(k.in.target)
+	at, _, err := bookmarks.Get(ctx, c.records, k.in.String())
 	if err != nil {
-		return monitoring.Constant(err)
-	}
-	return func(ctx context.Context) monitoring.Result {
-		defer client.Close()
-		var count int
-		if err := client.WithShell(ctx, func(s winrm.Shell) (err error) {
-			count, err = e.readEventLog(ctx, in, s)
-			return err
-		}); err != nil {
-			return monitoring.Failure(err)
-		}
-		return monitoring.Result{monitoring.Item{}.With("events", float64(count))}
-	}
-}
-
-// readEventLog uses up to half of the timeout, and leaves any backlog to the next check.
-func (e *Engine) readEventLog(ctx context.Context, in *instance, s winrm.Shell) (count int, _ error) {
-	log, c, start := in.definition.EventLog, e.config.Load(), time.Now()
-	end, err := s.LastEvent(ctx, log.Name)
-	if err != nil || c.find(in.target) != in { // a test or job only checks access
-		return 0, err
-	}
-	if _, busy := e.reporting.LoadOrStore(in.target, true); busy { // with the previous definition
-		return 0, nil
-	}
-	defer e.reporting.Delete(in.target)
-	at, _, err := bookmarks.Get(ctx, c.records, in.String())
-	if err == nil && !strings.EqualFold(at.Log, log.Name) {
-		if at = (bookmark{end, log.Name}); log.FromStart {
-			at.Bookmark = winrm.Bookmark{}
-		}
-		err = e.commitBookmark(in, at, nil)
-	}
-	for more := at.Bookmark != end; more && err == nil; {
-		page, gap, failed := s.EventsAfter(ctx, log.Name, at.Bookmark)
-		if failed != nil || len(page) == 0 && !gap {
-			return count, failed
-		}
-		if at.Bookmark = (winrm.Bookmark{}); len(page) > 0 {
-			at.Bookmark = page[len(page)-1].Bookmark
-		}
-		search := compiled.NewSearch(ctx)
-		events := e.eventsOf(search, in, page, gap)
-		if search.Err() != nil { // the next check reads the page again
-			return count, search.Err()
-		}
-		count, err = count+len(events), e.commitBookmark(in, at, events)
-		more = at.Record < end.Record && time.Since(start) < in.policy.TimeLimit()/2
-	}
-	return count, err
-}
-
-func (e *Engine) eventsOf(search *compiled.Search, in *instance, page []winrm.Event, gap bool) (events []record.Event) {
-	log := in.definition.EventLog
-	add := func(level int, text string) {
-		event := lineEvent(&monitoring.Entry{
-			Monitor: in.monitor, Node: in.node, At: e.env.Now(),
-			Line: &monitoring.Line{File: log.Name, Text: text, Truncated: len(text) > monitoring.MaxLineBytes},
-		})
-		if severity, ok := eventSeverities[level]; ok {
-			event.Severity = severity
-		}
-		events = append(events, event)
-	}
-	if gap {
-		const warning = 3
-		add(warning, "the event log was cleared or overwritten, so records may be missing")
-	}
-	match, ignore := log.Match.Regexp(), log.Ignore.Regexp()
-	for _, r := range page {
-		text := fmt.Sprintf("%s %d: %s", r.Source, r.ID, r.Message)
-		if log.Selects(r.Level, r.ID) && (match == nil || search.Match(match, text)) && (ignore == nil || !search.Match(ignore, text)) {
-			add(r.Level, text)
-		}
-	}
-	return events
-}
-
-func (e *Engine) commitBookmark(in *instance, at bookmark, events []record.Event) error {
-	var b record.Batch
-	if err := bookmarks.Put(&b, in.String(), at); err != nil || e.config.Load().find(in.target) == nil {
 		return err
 	}
-	return e.o.Alerts.Submit(e.term, alert.Input{Writes: b.Writes, Events: events})
+	return read(at)
+}
+
+func (k eventCursor) Commit(at checks.Bookmark, records []monitoring.Line) error {
+	var b record.Batch
+	if err := bookmarks.Put(&b, k.in.String(), at); err != nil || k.e.config.Load().find(k.in.target) == nil {
+		return err
+	}
+	for i := range records {
+		b.Events = append(b.Events, lineEvent(&monitoring.Entry{Monitor: k.in.monitor, Node: k.in.node, At: k.e.env.Now(), Line: &records[i]}))
+	}
+	return k.e.o.Alerts.Submit(k.e.term, alert.Input{Writes: b.Writes, Events: b.Events})
+}
+
+// addBookmarks lets a relay continue where the previous reader of each event log stopped.
+func (c *config) addBookmarks(ctx context.Context, plan *monitoring.Plan) (err error) {
+	plan.Bookmarks = map[string]json.RawMessage{}
+	for i := 0; err == nil && i < len(plan.Relayed); i++ {
+		if a := &plan.Relayed[i]; a.Check.EventLog != nil {
+			name := target{a.Monitor, a.Node}.String()
+			plan.Bookmarks[name], err = c.records.Get(ctx, string(bookmarks), name)
+		}
+	}
+	return err
+}
+
+// takeRecord adds a record or bookmark of a relayed event log to a batch. Those of a replaced
+// member are dropped, because its successor reads them again.
+func (d delivery) takeRecord(b *record.Batch, in *instance, entry *monitoring.Entry) error {
+	if in.definition.EventLog == nil || d.member(in) != d.e.relay.current()[in.via].node {
+		return nil
+	}
+	if entry.Line != nil {
+		b.Events = append(b.Events, lineEvent(entry))
+		return nil
+	}
+	const maxBookmark = 2 << 10
+	var at checks.Bookmark
+	if len(entry.Bookmark) > maxBookmark || json.Unmarshal(entry.Bookmark, &at) != nil {
+		return futago.Errorf(futago.CodeInvalid, "the report has an invalid bookmark")
+	}
+	b.Writes = slices.DeleteFunc(b.Writes, func(w record.Doc) bool { return w.Name == in.String() })
+	return bookmarks.Put(b, in.String(), at)
 }
 
 // pruneBookmarks deletes the bookmarks that no monitor uses.

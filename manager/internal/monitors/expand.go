@@ -19,10 +19,10 @@ func (c *config) expand(monitors []*definition, old *config, limit int) {
 	}
 	// instanceOf replaces in, which may be nil. It returns nil if the monitor does not run on the node.
 	instanceOf := func(d *definition, n *futago.Node, in *instance) *instance {
-		if in != nil && in.definition == d && unchanged[n] {
+		if in != nil && in.definition == d && unchanged[n] && c.sameRelay(in) {
 			return in
 		} else if p, enabled := d.ForNode(c.nodes, n.ID); enabled && !n.Unmanaged {
-			return newInstance(d, p, n)
+			return c.newInstance(d, p, n)
 		}
 		return nil
 	}
@@ -42,11 +42,14 @@ func (c *config) expand(monitors []*definition, old *config, limit int) {
 				default:
 					if in = instanceOf(d, n, in); in != nil {
 						c.instances = append(c.instances, in)
-						needsAgent[n], hasAgentMonitor[n] = needsAgent[n] || d.Kind.OnAgent, hasAgentMonitor[n] || d.Agent != nil
+						needsAgent[n], hasAgentMonitor[n] = needsAgent[n] || d.Kind.OnAgent && in.via == "", hasAgentMonitor[n] || d.Agent != nil
 					}
 				}
 			}
 		}
+	}
+	for _, n := range c.relayNodes() {
+		needsAgent[n] = true
 	}
 	for n, needed := range needsAgent {
 		if needed && !hasAgentMonitor[n] {

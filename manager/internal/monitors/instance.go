@@ -1,6 +1,7 @@
 package monitors
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -27,6 +28,10 @@ type instance struct {
 	assignment *monitoring.Assignment // nil if the leader checks
 	schedule   *monitoring.Schedule   // belongs to Engine.Run
 
+	via     futago.FacilityID // the relay, if any
+	devices *deviceData       // what a relayed SNMP check was made with
+	err     error             // why the relay cannot be given the check
+
 	// These belong to the schedule.
 	check   monitoring.Checker
 	hanging bool
@@ -38,6 +43,7 @@ type instance struct {
 	inquiry   inquiry   // into why the agent has not sent it
 	refreshed time.Time // when the messages of its alerts were last replaced
 	ports     []string  // as stored in usedPorts
+	doubted   time.Time // the end of the relay's outage during which the check failed
 	stopped   bool
 }
 
@@ -121,8 +127,8 @@ func (e *Engine) checker(in *instance) monitoring.Checker {
 }
 
 func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
-	if in.definition.err != nil {
-		return monitoring.Constant(in.definition.err)
+	if err := cmp.Or(in.definition.err, in.err); err != nil {
+		return monitoring.Constant(err)
 	}
 	check, err := in.definition.For(in.host)
 	if err != nil {
@@ -161,7 +167,9 @@ func (e *Engine) agentChecker(node futago.FacilityID) monitoring.Checker {
 	return func(context.Context) monitoring.Result {
 		p := e.o.Agents.Presence(node)
 		seen = seen || p.Connected
-		switch {
+		switch fault := e.relayFault(node, p); {
+		case fault != "":
+			return monitoring.Unknown(fault)
 		case p.Connected && !p.Capable && len(e.config.Load().plans[node].assignments) > 0:
 			return monitoring.Unknown("the agent is too old to run monitors; upgrade it")
 		case p.Connected:

@@ -26,11 +26,17 @@ func (e *Engine) overdue(c *config, in *instance, now time.Time, prod map[futago
 	if !c.operates(in.policy.Calendar, e.wall(now)) {
 		in.awaited, in.inquiry = now, inquiry{}
 	}
-	left := in.patience() - now.Sub(in.awaited)
+	agent, left := in.node, in.patience()-now.Sub(in.awaited)
+	if in.via != "" && in.assignment != nil {
+		r := e.relay.current()[in.via]
+		if agent, left = r.node, max(left, in.patience()-now.Sub(r.since)); in.inquiry.began.Before(r.since) {
+			in.inquiry = inquiry{} // it concerned another member
+		}
+	}
 	if in.assignment == nil || left > prodLead {
 		return left <= 0
 	}
-	p, q := e.o.Agents.Presence(in.node), &in.inquiry
+	p, q := e.o.Agents.Presence(agent), &in.inquiry
 	if !p.Capable {
 		*q = inquiry{}
 		return false
@@ -39,7 +45,7 @@ func (e *Engine) overdue(c *config, in *instance, now time.Time, prod map[futago
 		q.began = now
 	}
 	if now.Sub(q.prodded) >= staleMargin {
-		q.prodded, prod[in.node] = now, true
+		q.prodded, prod[agent] = now, true
 	}
 	if q.due.IsZero() && p.Polled.After(q.began) {
 		// The first poll after an outage precedes the results that waited in the outbox.

@@ -3,6 +3,7 @@ package monitors
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 
 	"github.com/futago/futago"
@@ -29,7 +30,7 @@ func (c *config) planAgents() {
 	c.plans = map[futago.FacilityID]nodePlan{}
 	calendars := digest(c.stored)
 	for _, in := range c.instances {
-		if a := in.assignment; a != nil {
+		if a := in.assignment; a != nil && in.via == "" {
 			p := c.plans[in.node]
 			inputs := p.revision + in.String() + in.definition.revision + a.Revision + a.Charset
 			if a.Calendar != "" {
@@ -50,8 +51,11 @@ func (c *config) replanned(old *config) (nodes []futago.FacilityID) {
 	return nodes
 }
 
-func (c *config) planRevision(nodes []futago.FacilityID, requests []monitoring.Assignment, pauseLogs bool) string {
+func (c *config) planRevision(nodes []futago.FacilityID, relayed []*relayGroup, requests []monitoring.Assignment, pauseLogs bool) string {
 	var inputs []byte
+	for _, g := range relayed {
+		inputs = append(inputs, g.revision...)
+	}
 	for _, n := range nodes {
 		inputs = append(inputs, c.plans[n].revision...)
 		if pauseLogs && c.plans[n].readsLogs() {
@@ -71,7 +75,8 @@ func (c *config) planRevision(nodes []futago.FacilityID, requests []monitoring.A
 // The list of agents calls it under its lock.
 func (e *Engine) PlanRevision(nodes []futago.FacilityID) (revision string, known bool) {
 	if c := e.config.Load(); c != nil {
-		return c.planRevision(nodes, e.requests.of(nodes), e.pauseLogs.Load()), true
+		relayed, known := e.relay.current().groups(c, nodes)
+		return c.planRevision(nodes, relayed, e.requests.of(nodes), e.pauseLogs.Load()), known
 	}
 	return "", false
 }
@@ -83,14 +88,22 @@ func (e *Engine) Plan(ctx context.Context, a futago.Agent) (monitoring.Plan, err
 		return monitoring.Plan{}, err
 	}
 	nodes, _, err := e.o.Agents.Served(a)
+	if slices.ContainsFunc(nodes, func(n futago.FacilityID) bool { return len(c.relaying[n]) > 0 }) {
+		e.chooseRelays()
+	}
+	relayed, _ := e.relay.current().groups(c, nodes) // the agent is connected, so they are known
 	requests, paused := e.requests.of(nodes), e.pauseLogs.Load()
-	plan := monitoring.Plan{Revision: c.planRevision(nodes, requests, paused), Nodes: nodes, Assignments: requests, PauseLogs: paused}
+	plan := monitoring.Plan{Revision: c.planRevision(nodes, relayed, requests, paused), Nodes: nodes, Assignments: requests, PauseLogs: paused}
 	for _, n := range nodes {
 		for _, a := range c.plans[n].assignments {
 			plan.Assignments = append(plan.Assignments, *a)
 		}
 	}
-	if slices.ContainsFunc(plan.Assignments, func(a monitoring.Assignment) bool { return a.Calendar != "" }) {
+	if err == nil {
+		err = errors.Join(c.addRelayed(&plan, relayed), c.addBookmarks(ctx, &plan))
+	}
+	scheduled := func(a monitoring.Assignment) bool { return a.Calendar != "" }
+	if slices.ContainsFunc(plan.Assignments, scheduled) || slices.ContainsFunc(plan.Relayed, scheduled) {
 		plan.Calendars = c.stored
 	}
 	return plan, err

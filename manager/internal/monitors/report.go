@@ -45,6 +45,8 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 	if err != nil {
 		return err
 	}
+	relay := e.newDelivery(c, nodes)
+	defer relay.done(r)
 	var b record.Batch
 	changed, foreign := false, 0
 	for _, entry := range r.Entries {
@@ -55,17 +57,25 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 			cursor = entry.Position
 		}
 		switch in, serves := c.find(target{entry.Monitor, entry.Node}), slices.Contains(nodes, entry.Node); {
+		case (entry.Line != nil || entry.Bookmark != nil) && relay.member(in) != "":
+			if err := relay.takeRecord(&b, in, &entry); err != nil {
+				return err
+			}
 		case entry.Line != nil && (serves || slices.Contains(former, entry.Node)):
 			b.Events = append(b.Events, lineEvent(&entry))
-		case !serves:
-			foreign++
 		case entry.Request != "":
-			e.requests.answer(&entry)
+			e.requests.answer(nodes, &entry)
+		case relay.member(in) == "" && (!serves || in != nil && in.via != ""):
+			foreign++
 		case in != nil && in.assignment != nil && in.assignment.Revision == entry.Revision:
 			if err := e.awaitHistory(ctx, monitoring.History.Throttle); err != nil {
 				return err
 			}
-			changed = e.observe(in, entry.At, in.definition.masker().Result(entry.Result).Bounded()) || changed
+			observe := e.observe
+			if in.via != "" {
+				observe = relay.observe
+			}
+			changed = observe(in, entry.At, in.definition.masker().Result(entry.Result).Bounded()) || changed
 		}
 	}
 	if foreign > 0 {
@@ -74,7 +84,7 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 	if err := e.awaitHistory(ctx, monitoring.History.Commit); err != nil {
 		return err
 	}
-	if !changed && len(b.Events) == 0 {
+	if !changed && len(b.Events)+len(b.Writes) == 0 {
 		return nil
 	}
 	if err = cursors.Put(&b, a.ID, cursor); err == nil && changed {
@@ -98,8 +108,12 @@ func (e *Engine) awaitHistory(ctx context.Context, wait func(monitoring.History,
 
 func lineEvent(entry *monitoring.Entry) record.Event {
 	l := entry.Line
+	severity, leveled := eventSeverities[l.Level]
+	if !leveled {
+		severity = futago.SeverityInfo
+	}
 	return record.Event{
-		Topic: entry.Monitor, Severity: futago.SeverityInfo, Message: monitoring.Clip(l.Text, monitoring.MaxLineBytes),
+		Topic: entry.Monitor, Severity: severity, Message: monitoring.Clip(l.Text, monitoring.MaxLineBytes),
 		Line: &record.Line{Node: entry.Node, File: monitoring.Clip(l.File, maxPath), ReadAt: entry.At.UTC(), Truncated: l.Truncated},
 	}
 }

@@ -3,6 +3,7 @@ package monitors
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -27,7 +28,8 @@ type requests struct {
 
 type request struct {
 	monitoring.Assignment
-	reply chan monitoring.Result
+	agent futago.FacilityID // the node whose agent performs it
+	reply chan monitoring.Entry
 }
 
 func (q *requests) add(r *request) (remove func()) {
@@ -36,11 +38,11 @@ func (q *requests) add(r *request) (remove func()) {
 	if q.byNode == nil {
 		q.byNode = map[futago.FacilityID][]*request{}
 	}
-	q.byNode[r.Node] = append(q.byNode[r.Node], r)
+	q.byNode[r.agent] = append(q.byNode[r.agent], r)
 	return func() {
 		q.mu.Lock()
 		defer q.mu.Unlock()
-		q.byNode[r.Node] = slices.DeleteFunc(q.byNode[r.Node], func(other *request) bool { return other == r })
+		q.byNode[r.agent] = slices.DeleteFunc(q.byNode[r.agent], func(other *request) bool { return other == r })
 	}
 }
 
@@ -55,12 +57,15 @@ func (q *requests) of(nodes []futago.FacilityID) (list []monitoring.Assignment) 
 	return list
 }
 
-func (q *requests) answer(entry *monitoring.Entry) {
+// answer takes the reply of the agent that serves the nodes.
+func (q *requests) answer(nodes []futago.FacilityID, entry *monitoring.Entry) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for _, r := range q.byNode[entry.Node] {
-		if r.Request == entry.Request && len(r.reply) == 0 {
-			r.reply <- monitoring.NewMask(&r.Check).Result(entry.Result).Bounded()
+	for _, n := range nodes {
+		for _, r := range q.byNode[n] {
+			if r.Request == entry.Request && len(r.reply) == 0 {
+				r.reply <- monitoring.Entry{Result: monitoring.NewMask(&r.Check).Result(entry.Result).Bounded(), Page: entry.Page}
+			}
 		}
 	}
 }
@@ -68,10 +73,12 @@ func (q *requests) answer(entry *monitoring.Entry) {
 // once runs a monitor on one node now. It changes no state and raises no alert.
 func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.Node) monitoring.Status {
 	policy, _ := d.ForNode(c.nodes, n.ID)
-	in, status := newInstance(d, policy, n), monitoring.Status{Monitor: d.Name, Node: n.ID, At: e.env.Now().UTC()}
+	in, status := c.newInstance(d, policy, n), monitoring.Status{Monitor: d.Name, Node: n.ID, At: e.env.Now().UTC()}
 	switch {
 	case n.Unmanaged:
 		status.Items = policy.Judge(monitoring.Unknown("the node is unmanaged"))
+	case in.assignment != nil && in.via != "":
+		status.Items = policy.Judge(resultOf(e.askRelay(ctx, c, in.via, *in.assignment)))
 	case in.assignment != nil:
 		status.Items = policy.Judge(e.ask(ctx, *in.assignment))
 	default:
@@ -88,15 +95,27 @@ func (e *Engine) ask(ctx context.Context, a monitoring.Assignment) monitoring.Re
 	case p.Connected && !p.Capable:
 		return monitoring.Unknown("the agent is too old to run monitors; upgrade it")
 	}
+	return resultOf(e.await(ctx, a.Node, a))
+}
+
+func resultOf(reply monitoring.Entry, err error) monitoring.Result {
+	if err != nil {
+		return monitoring.Unknown(err.Error())
+	}
+	return reply.Result
+}
+
+// await has the agent of a node perform an assignment once.
+func (e *Engine) await(ctx context.Context, agent futago.FacilityID, a monitoring.Assignment) (monitoring.Entry, error) {
 	a.Request, a.Calendar = rand.Text(), ""
-	r := &request{a, make(chan monitoring.Result, 1)}
+	r := &request{a, agent, make(chan monitoring.Entry, 1)}
 	defer e.requests.add(r)()
-	e.o.Agents.News(a.Node)
+	e.o.Agents.News(agent)
 	select {
-	case result := <-r.reply:
-		return result
+	case reply := <-r.reply:
+		return reply, nil
 	case <-ctx.Done():
-		return monitoring.Unknown("the agent did not reply in time; see futago agents")
+		return monitoring.Entry{}, errors.New("the agent did not reply in time; see futago agents")
 	}
 }
 

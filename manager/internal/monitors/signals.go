@@ -48,16 +48,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		return e.storeSeries(in, at, r[0])
 	}
 	e.o.Metrics.results.Inc()
-	if e.o.History != nil && in.definition != agentConnection {
-		for _, item := range r {
-			for v := range item.Distinct {
-				e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: in.policy.Kind.Name, Node: in.node, Key: item.Key, Value: in.policy.Kind.Rounded(v), At: at})
-			}
-		}
-		if up, known := in.policy.Up(r); known {
-			e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: monitoring.UpType, Node: in.node, Value: monitoring.Value{Metric: monitoring.UpMetric, Value: up}, At: at})
-		}
-	}
+	e.record(in, at, r)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if in.stopped && in.assignment != nil { // replaced during an agent's report
@@ -80,6 +71,20 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		e.storePorts(in, in.state.Used())
 	}
 	return len(changes) > 0
+}
+
+// record adds the selected items to the history.
+func (e *Engine) record(in *instance, at time.Time, r monitoring.Result) {
+	if e.o.History != nil && in.definition != agentConnection {
+		for _, item := range r {
+			for v := range item.Distinct {
+				e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: in.policy.Kind.Name, Node: in.node, Key: item.Key, Value: in.policy.Kind.Rounded(v), At: at})
+			}
+		}
+		if up, known := in.policy.Up(r); known {
+			e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: monitoring.UpType, Node: in.node, Value: monitoring.Value{Metric: monitoring.UpMetric, Value: up}, At: at})
+		}
+	}
 }
 
 // refresh has open alerts show the current values. The more alerts are open, the longer each
@@ -229,7 +234,7 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 		return err
 	}
 	var overdue []*instance
-	now, prod := time.Now(), map[futago.FacilityID]bool{}
+	now, prod, relayed := time.Now(), map[futago.FacilityID]bool{}, map[futago.FacilityID]int{}
 	e.mu.Lock()
 	for _, s := range e.signals {
 		if !s.Refresh {
@@ -240,11 +245,16 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	for _, in := range c.instances {
 		e.items += in.state.Len()
 		in.state.Reconcile(func(key string) bool { return open[in.subject(key)] })
-		if e.overdue(c, in, now, prod) {
+		switch {
+		case !e.overdue(c, in, now, prod):
+		case in.via != "" && in.assignment != nil: // the relay has one alert for all of them
+			relayed[e.relay.current()[in.via].node]++
+		default:
 			overdue = append(overdue, in)
 		}
 	}
 	e.mu.Unlock()
+	e.relay.setOverdue(c, relayed)
 	if len(prod) > 0 {
 		e.o.Agents.Prod(slices.Collect(maps.Keys(prod))...)
 	}

@@ -41,6 +41,10 @@ func (e *Engine) resolveNames(ctx context.Context, c monitoring.SNMP) (monitorin
 	if err != nil {
 		return c, err
 	}
+	return numericOIDs(names, c)
+}
+
+func numericOIDs(names *mib.Table, c monitoring.SNMP) (_ monitoring.SNMP, err error) {
 	for _, oid := range []*string{&c.Get, &c.Walk, &c.Labels} {
 		numeric, failed := names.Resolve(*oid)
 		*oid, err = numeric, cmp.Or(err, failed)

@@ -1,6 +1,7 @@
 package monitors
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -47,12 +48,18 @@ func (e *Engine) Status(ctx context.Context, q monitoring.Query) (monitoring.Pag
 
 func (e *Engine) status(in *instance) monitoring.Status {
 	e.mu.Lock()
-	s := monitoring.Status{Monitor: in.monitor, Node: in.node, At: in.at.UTC(), Items: in.state.Verdicts()}
+	s := monitoring.Status{Monitor: in.monitor, Node: in.node, Via: cmp.Or(e.relay.current()[in.via].node, in.via), At: in.at.UTC(), Items: in.state.Verdicts()}
 	// This also holds if the sweep is blocked, or results are not evaluated.
 	late := time.Since(in.awaited) >= in.patience()
 	e.mu.Unlock()
+	var relayProblem string
+	if in.via != "" && in.assignment != nil {
+		_, relayProblem = e.relayFor(e.config.Load(), in.via)
+	}
 	switch {
-	case in.assignment != nil && !e.o.Agents.Presence(in.node).Connected:
+	case relayProblem != "":
+		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: relayProblem}}
+	case in.assignment != nil && in.via == "" && !e.o.Agents.Presence(in.node).Connected:
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "no agent is connected"}}
 	case s.At.IsZero() && (len(s.Items) == 0 || s.Worst() == alert.OK):
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "not checked yet"}}

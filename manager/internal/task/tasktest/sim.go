@@ -26,6 +26,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
@@ -57,6 +58,7 @@ type Sim struct {
 	members map[futago.MemberID]*member // constant
 	network network
 	checker atomic.Pointer[CheckFunc]
+	agents  atomic.Pointer[monitoring.Agents]
 	logs    logBuffer
 	log     *slog.Logger
 

@@ -65,7 +65,7 @@ func (p *process) startTasks(ctx context.Context) *Term {
 	samples := history.NewRecorder(ctx, env, t.Alerts, history.Counter(registry))
 	t.Enforcer = expiry.Enforcer{Env: env, Alerts: t.Alerts, Free: p.disk.freeBytes}
 	t.Monitors = monitors.New(ctx, env, monitors.Options{
-		Keys: keys, Alerts: t.Alerts, Agents: noAgents{}, Metrics: monitors.NewMetrics(registry), Memory: func(int) {}, History: samples, Checker: p.sim.newChecker,
+		Keys: keys, Alerts: t.Alerts, Agents: simAgents{p.sim}, Metrics: monitors.NewMetrics(registry), Memory: func(int) {}, History: samples, Checker: p.sim.newChecker,
 	})
 	triggers := triggerrunner.New(env, t.Scheduler, noAgents{}.News)
 	var searched time.Duration // simulated time stands still during a search, so each part of one counts a millisecond
@@ -153,6 +153,25 @@ func (s *Sim) newChecker(c *monitoring.Check, n *futago.Node) monitoring.Checker
 		}
 		return monitoring.Unknown("the test has not called OnCheck")
 	}
+}
+
+// SetAgents sets the agents that monitors see from now on. Without it, there are none.
+func (s *Sim) SetAgents(a monitoring.Agents) { s.agents.Store(&a) }
+
+type simAgents struct{ sim *Sim }
+
+func (a simAgents) list() monitoring.Agents {
+	if list := a.sim.agents.Load(); list != nil {
+		return *list
+	}
+	return noAgents{}
+}
+
+func (a simAgents) Presence(n futago.FacilityID) monitoring.Presence { return a.list().Presence(n) }
+func (a simAgents) News(nodes ...futago.FacilityID)                  { a.list().News(nodes...) }
+func (a simAgents) Prod(nodes ...futago.FacilityID)                  { a.list().Prod(nodes...) }
+func (a simAgents) Served(agent futago.Agent) (current, former []futago.FacilityID, err error) {
+	return a.list().Served(agent)
 }
 
 type noAgents struct{}

@@ -1,0 +1,127 @@
+package monitors
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"sync"
+	"time"
+
+	bolt "go.etcd.io/bbolt"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/device"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/checks"
+)
+
+// relay performs the network checks of other nodes.
+type relay struct {
+	mu       sync.Mutex
+	site     json.RawMessage
+	profiles func() (*device.Set, error)
+}
+
+// setProfiles keeps an unchanged set, because checks detect their devices again with a new one.
+func (r *relay) setProfiles(site json.RawMessage) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(site) == 0 || bytes.Equal(site, r.site) {
+		return
+	}
+	r.site, r.profiles = site, sync.OnceValues(func() (*device.Set, error) {
+		var p device.Portable
+		strict := json.NewDecoder(bytes.NewReader(site))
+		strict.DisallowUnknownFields()
+		if err := strict.Decode(&p); err != nil {
+			return nil, errors.Join(errOutdated, err)
+		}
+		return p.Set()
+	})
+}
+
+func (r *relay) currentProfiles(context.Context) (*device.Set, error) {
+	r.mu.Lock()
+	profiles := r.profiles
+	r.mu.Unlock()
+	if profiles == nil {
+		return nil, errors.New("the leader has sent none")
+	}
+	return profiles()
+}
+
+// opened stands in for the cluster's keys, which an agent does not have. Its secrets are plain text.
+type opened struct{}
+
+func (opened) Open(s futago.Secret) (string, error) { return s.Reveal(), nil }
+func (opened) Seal(string) (futago.Secret, error)   { return "", errors.ErrUnsupported }
+
+func (r *relay) checker(a *monitoring.Assignment, o *outbox) monitoring.Checker {
+	n, secrets := a.Target.Opened()
+	var check monitoring.Checker
+	if s := a.Check.SNMP; s != nil && s.Profiled() {
+		check = checks.Device(s.Table, n, opened{}, r.currentProfiles)
+	} else if a.Check.EventLog != nil {
+		check = checks.EventLog(a.Check.EventLog, n, opened{}, a.Timeout.D(), eventCursor{a, o})
+	} else {
+		check = checks.New(&a.Check, n, opened{})
+	}
+	return check.Selecting(a.Selection).Masked(monitoring.NewMask(&a.Check, secrets...))
+}
+
+// eventCursor keeps the position in an event log in the outbox.
+type eventCursor struct {
+	a      *monitoring.Assignment
+	outbox *outbox
+}
+
+func (k eventCursor) With(_ context.Context, read func(checks.Bookmark) error) error {
+	if k.a.Request != "" {
+		return nil
+	}
+	var at checks.Bookmark
+	if err := k.outbox.db.View(func(tx *bolt.Tx) error { return get(tx.Bucket(offsetsBucket), []byte(nameOf(k.a)+bookmarkSuffix), &at) }); err != nil {
+		return err
+	}
+	return read(at)
+}
+
+func (k eventCursor) Commit(at checks.Bookmark, records []monitoring.Line) error {
+	if k.outbox.size.Load() >= maxBacklog {
+		return futago.Errorf(futago.CodeInvalid, "reading is paused until the relay's outbox has been delivered") // no data, not a failure
+	}
+	now, entries := time.Now().UTC(), []monitoring.Entry{}
+	for i := range records {
+		entries = append(entries, monitoring.Entry{At: now, Line: &records[i]})
+	}
+	doc, err := json.Marshal(at)
+	if err == nil {
+		err = k.outbox.add(k.a, nil, append(entries, monitoring.Entry{At: now, Bookmark: doc})...)
+	}
+	if err != nil {
+		return futago.Errorf(futago.CodeInvalid, "the relay cannot store the records").Wrap(err)
+	}
+	return nil
+}
+
+// walk reads a page of SNMP variables that fits into a report.
+func (*relay) walk(ctx context.Context, a *monitoring.Assignment) (json.RawMessage, error) {
+	var q device.WalkRequest
+	if err := json.Unmarshal(a.Walk, &q); err != nil {
+		return nil, err
+	}
+	n, _ := a.Target.Opened()
+	page, err := checks.Walk(ctx, q, n, opened{}, a.Timeout.D())
+	if err != nil {
+		return nil, err
+	}
+	for {
+		doc, err := json.Marshal(page)
+		half := len(page.Variables) / 2
+		if err != nil || len(doc) <= maxReport || half == 0 {
+			return doc, err
+		}
+		page.Variables, page.Next = page.Variables[:half], page.Variables[half-1].OID
+	}
+}

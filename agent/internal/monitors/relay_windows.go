@@ -1,0 +1,22 @@
+package monitors
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// relay is never used, because a Windows agent does not offer to be one.
+type relay struct{}
+
+func (*relay) setProfiles(json.RawMessage) {}
+
+func (*relay) checker(*monitoring.Assignment, *outbox) monitoring.Checker {
+	return monitoring.Constant(errors.ErrUnsupported)
+}
+
+func (*relay) walk(context.Context, *monitoring.Assignment) (json.RawMessage, error) {
+	return nil, errors.ErrUnsupported
+}

@@ -1,0 +1,140 @@
+package monitoring
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/repository"
+)
+
+// ViaOf returns the relay of a node's network checks: its own via, or else that of its deepest
+// scope that has one, and among equals the first by ID. It is empty if the leader checks.
+func ViaOf(nodes *repository.Index, n *futago.Node) futago.FacilityID {
+	via, deepest := n.Via, 0
+	if via != "" {
+		return relayOrNone(via)
+	}
+	scopes := slices.DeleteFunc(nodes.ScopesOf(n.ID), repository.BuiltIn)
+	for _, id := range scopes {
+		s, _ := nodes.Scope(id)
+		depth := 1
+		for above := s; s.Via != "" && above.Parent != "" && depth <= len(scopes); depth++ {
+			above, _ = nodes.Scope(above.Parent)
+		}
+		if s.Via != "" && depth > deepest {
+			via, deepest = s.Via, depth
+		}
+	}
+	return relayOrNone(via)
+}
+
+func relayOrNone(via futago.FacilityID) futago.FacilityID {
+	if via == futago.ViaLeader {
+		return ""
+	}
+	return via
+}
+
+// ViaRef returns the reference of a field via. It keeps the name of a removed relay, because
+// checking from the leader instead would report every node behind that relay as down.
+func ViaRef(via futago.FacilityID) resource.Ref {
+	return resource.Ref{Field: "via", Class: resource.ClassFacility, Name: string(relayOrNone(via))}
+}
+
+// Relay returns the relay of the monitor on a node whose [ViaOf] is inherited.
+func (p *Policy) Relay(inherited futago.FacilityID) futago.FacilityID {
+	if p.Via != "" {
+		return relayOrNone(p.Via)
+	}
+	if p.Kind.OnAgent || p.onLeader() {
+		return ""
+	}
+	return inherited
+}
+
+// onLeader reports whether the check reads only what the leader knows.
+func (c *Check) onLeader() bool { return c.PromQL != nil || c.Agent != nil }
+
+func (m *Monitor) validateVia(t Type) error {
+	switch {
+	case m.Via == "":
+		return nil
+	case !m.Via.ValidVia():
+		return invalidf("via: must name a node or a scope of nodes, or be %s", futago.ViaLeader)
+	case m.onLeader():
+		return invalidf("via: a check of type %s always runs on the leader", t.Name)
+	case m.Command != nil:
+		return require(m.Via != futago.ViaLeader, "via: the leader runs no commands; name a node that has an agent")
+	}
+	return require(!t.OnAgent, "via: a check of type "+t.Name+" measures the host that it runs on, so it needs the node's own agent")
+}
+
+// UsesWinRM reports whether the check signs in with the node's WinRM settings.
+func (c *Check) UsesWinRM() bool {
+	return c.WindowsService != nil || c.WindowsResource != nil || c.WQL != nil || c.EventLog != nil
+}
+
+// Target is what a relay learns about a node for one check.
+type Target struct {
+	Node futago.Node `json:"node"`
+	// Secrets has the plain text of the node's masked fields.
+	Secrets map[string]resource.Secret `json:"secrets,omitempty"`
+	// CheckBytes is the size of the check in JSON. See [Assignment.Understood].
+	CheckBytes int `json:"check_bytes"`
+}
+
+// NewTarget selects the variables and credentials that a check uses. Its other variables are filled in.
+func NewTarget(c *Check, n *futago.Node, keys resource.Keys) (*Target, error) {
+	doc, err := json.Marshal(c)
+	if err != nil {
+		return nil, err
+	}
+	t := &Target{Node: futago.Node{ID: n.ID, Name: n.Name, Platform: n.Platform, HostNames: n.HostNames, Addresses: n.Addresses}, CheckBytes: len(doc)}
+	for name, value := range n.Variables {
+		if name == "charset" || bytes.Contains(doc, []byte("node."+name)) {
+			if t.Node.Variables == nil {
+				t.Node.Variables = map[string]string{}
+			}
+			t.Node.Variables[name] = value
+		}
+	}
+	if c.SNMP != nil {
+		t.Node.SNMP = n.SNMP
+	} else if c.UsesWinRM() {
+		t.Node.WinRM = n.WinRM
+	}
+	t.Node, err = t.Node.WithSecrets(func(field string, sealed futago.Secret) (futago.Secret, error) {
+		plain, err := keys.Open(sealed)
+		if err != nil {
+			return "", invalidf("the node's %s cannot be opened: %v", field, err)
+		}
+		if t.Secrets == nil {
+			t.Secrets = map[string]resource.Secret{}
+		}
+		t.Secrets[field] = resource.Secret(plain)
+		return futago.Masked, nil
+	})
+	return t, err
+}
+
+// Opened returns the node with its secrets in plain text, and those secrets.
+func (t *Target) Opened() (_ *futago.Node, secrets []string) {
+	n, _ := t.Node.WithSecrets(func(field string, _ futago.Secret) (futago.Secret, error) { // this never fails
+		secrets = append(secrets, string(t.Secrets[field]))
+		return futago.Secret(t.Secrets[field]), nil
+	})
+	return &n, secrets
+}
+
+// Understood reports whether decoding kept all of a relayed check. A relay that is older than
+// the leader would otherwise check without the settings that it does not know.
+func (a *Assignment) Understood() bool {
+	if a.Target == nil {
+		return true
+	}
+	doc, err := json.Marshal(&a.Check)
+	return err == nil && len(doc) >= a.Target.CheckBytes
+}

@@ -1,0 +1,95 @@
+package catalog
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/repository"
+)
+
+// A relay receives the credentials of both monitors and nodes. So a caller who may write
+// only one of the two must not decide where they go.
+
+// checkRelayedMonitors refuses monitors with a relay from a caller who may not write nodes.
+func checkRelayedMonitors(writes []record.Doc, mayWrite func(resource.Info) error) error {
+	for _, w := range writes {
+		var m struct{ Via futago.FacilityID }
+		if mayWrite == nil || w.Class != monitoring.Monitors.Class || w.Value == nil || json.Unmarshal(w.Value, &m) != nil || m.Via == "" {
+			continue
+		}
+		if err := mayWrite(kinds.Nodes.Info); err != nil {
+			return fmt.Errorf("monitor %q: via decides who receives the credentials of nodes: %w", w.Name, err)
+		}
+	}
+	return nil
+}
+
+// checkRelays refuses a change of a relay, or of a node's relay, from a caller who may not write monitors.
+func (e Editor) checkRelays(ctx context.Context, x *repository.Index, c futago.RepositoryChange) error {
+	mayWrite := resource.RequestOf(ctx).MayWrite
+	if mayWrite == nil || mayWrite(monitoring.Monitors.Info) == nil {
+		return nil
+	}
+	refuse := func(id futago.FacilityID) error {
+		return fmt.Errorf("%s: the change decides which relay receives the credentials of monitors: %w", id, mayWrite(monitoring.Monitors.Info))
+	}
+	next, relays := x.Updated(private.Key{}, c, 0, time.Time{}), map[futago.FacilityID]bool{}
+	for _, n := range next.Members(futago.ScopeAll) {
+		via, before := monitoring.ViaOf(next, n), futago.FacilityID("")
+		if old, exists := x.Node(n.ID); exists {
+			before = monitoring.ViaOf(x, &old)
+		}
+		if relays[via] = true; via != "" && via != before {
+			return refuse(n.ID)
+		}
+	}
+	monitors, err := monitoring.Monitors.All(ctx, e.Replica.Records())
+	for i := range monitors {
+		relays[monitors[i].Via] = true
+	}
+	for _, via := range slices.Sorted(maps.Keys(relays)) {
+		members := x.Nodes(via)
+		for _, n := range next.Members(via) {
+			old, _ := x.Node(n.ID)
+			if !slices.Contains(members, n.ID) || !slices.Equal(n.HostNames, old.HostNames) || !slices.Equal(n.Addresses, old.Addresses) || n.Unmanaged != old.Unmanaged {
+				return refuse(n.ID) // another agent could serve as the relay
+			}
+		}
+	}
+	return err
+}
+
+// missingRelays warns of each via that names nothing. It is no error, because a large import
+// has its scopes in a later request than its nodes.
+func missingRelays(x *repository.Index, c futago.RepositoryChange) (notes []string) {
+	vias := map[futago.FacilityID]bool{}
+	for i := range c.Nodes {
+		vias[c.Nodes[i].Via] = true
+	}
+	for _, s := range c.Scopes {
+		vias[s.Via] = true
+	}
+	for _, s := range c.Scopes {
+		delete(vias, s.ID)
+	}
+	for i := range c.Nodes {
+		delete(vias, c.Nodes[i].ID)
+	}
+	for _, via := range slices.Sorted(maps.Keys(vias)) {
+		_, node := x.Node(via)
+		if _, scope := x.Scope(via); !node && !scope && via != "" && via != futago.ViaLeader {
+			notes = append(notes, fmt.Sprintf("via: node or scope %q does not exist, so the checks that use it have no data", via))
+		}
+	}
+	return notes
+}
