@@ -4847,6 +4847,11 @@ components:
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
+        via:
+          description: "The node, or one of the scope, whose agent runs the check; or _leader. Default for network checks: the via of the monitored node."
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
         windows_resource:
           $ref: "#/components/schemas/MonitoringWindowsResource"
         windows_service:
@@ -5197,6 +5202,11 @@ components:
           type: string
         node:
           description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        via:
+          description: The relay that runs the check.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
@@ -5630,6 +5640,11 @@ components:
           additionalProperties:
             type: string
           type: object
+        via:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
         winrm:
           $ref: "#/components/schemas/WinRMAccess"
       required:
@@ -5699,6 +5714,11 @@ components:
           additionalProperties:
             type: string
           type: object
+        via:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
         winrm:
           $ref: "#/components/schemas/WinRMAccess"
       required:
@@ -7424,6 +7444,11 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
+        via:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
       required:
         - id
       type: object
@@ -8153,6 +8178,11 @@ components:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        via:
+          description: "The node, or one of the scope, whose agent runs the check; or _leader. Default for network checks: the via of the monitored node."
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         windows_resource:
           $ref: "#/components/schemas/MonitoringWindowsResource"

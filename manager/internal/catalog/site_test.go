@@ -56,7 +56,7 @@ var objects = map[string]string{
 
 // sinceV3 are further objects, with fields of cluster version 3.
 var sinceV3 = map[string]string{
-	"monitors": `[{"name":"x-remote","on":"x-web2","via":"x-host","ping":{}}]`,
+	"monitors": `[{"name":"x-remote","on":"x-web2","via":"x-host","disabled":true,"ping":{}}]`,
 	"routes":   `[{"name":"x-owners","units":["x-other"],"channels":["x-hook"],"except":[{"on":["x-web1","x-web2"],"alerts":["x-link"]}]}]`,
 	"silences": `[{"name":"x-rerun","units":["x-other"],"calendar":"x-office"}]`,
 }
@@ -83,6 +83,10 @@ func newSite(t *testing.T, v clusterversion.Version) site {
 		if text := objects[k.Describe().Plural]; text != "" && k != kinds.Nodes && k != kinds.Scopes {
 			s.Must(s.set(&resource.Request{}, k, text))
 		}
+	}
+	if v >= clusterversion.V3 {
+		_, err = s.Editor().ChangeRepository(t.Context(), func(e *repository.Edit) error { return e.PutNode(futago.Node{ID: "x-batch", Via: "x-host"}) })
+		s.Must(err)
 	}
 	for _, k := range kinds.All {
 		if text := sinceV3[k.Describe().Plural]; text != "" && v >= clusterversion.V3 {
