@@ -2127,6 +2127,9 @@ components:
         tag:
           description: The syslog tag, a custom trap's key, a log monitor's name, or an internal event's topic.
           type: string
+        text:
+          description: A template for the only text that pattern and exclude are tried on.
+          type: string
         trap:
           description: The name or OID of an SNMP trap.
           type: string
@@ -2166,6 +2169,9 @@ components:
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
+        again:
+          description: Notify further matches while the alert is open.
+          type: boolean
         calendar:
           description: Raises alerts only while this calendar operates.
           type: string
@@ -2188,7 +2194,7 @@ components:
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         ignore:
-          description: Raise nothing, and hide the event from later rules.
+          description: Raise nothing, and hide the event from later rules of the set.
           type: boolean
         key:
           description: "A template. Default: the capture named key, or a trap's ifIndex."
@@ -2204,18 +2210,22 @@ components:
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         order:
-          description: Rules are tried by order, then by name. The first match wins.
+          description: Rules are tried by order, then by name. In each set, the first match wins.
           format: int64
           type: integer
         priority:
-          description: "Default: warning."
+          description: "Default: warning. info notifies without opening an alert."
           enum:
             - critical
             - warning
             - unknown
+            - info
           type: string
         runbook:
           description: What to do, or a link to it. Messages show it.
+          type: string
+        set:
+          description: A rule hides events only from later rules of the same set. Rules without it form one set.
           type: string
         threshold:
           $ref: "#/components/schemas/EventruleThreshold"
@@ -4736,6 +4746,16 @@ components:
       required:
         - path
       type: object
+    MonitoringLowLimits:
+      additionalProperties: false
+      properties:
+        critical:
+          format: double
+          type: number
+        warning:
+          format: double
+          type: number
+      type: object
     MonitoringMonitor:
       additionalProperties: false
       properties:
@@ -4762,6 +4782,8 @@ components:
           type: boolean
         disk:
           $ref: "#/components/schemas/MonitoringDisk"
+        disk_io:
+          $ref: "#/components/schemas/MonitoringNoOptions"
         dns:
           $ref: "#/components/schemas/MonitoringDNS"
         event_log:
@@ -5295,6 +5317,12 @@ components:
         critical:
           format: double
           type: number
+        inclusive:
+          description: A value equal to warning or critical is a problem too. It does not apply to low.
+          type: boolean
+        low:
+          $ref: "#/components/schemas/MonitoringLowLimits"
+          description: Values below these limits are a problem as well.
         recover:
           description: An alert stays open until the value is back within this limit.
           format: double
@@ -8094,6 +8122,8 @@ components:
           type: boolean
         disk:
           $ref: "#/components/schemas/MonitoringDisk"
+        disk_io:
+          $ref: "#/components/schemas/MonitoringNoOptions"
         dns:
           $ref: "#/components/schemas/MonitoringDNS"
         event_log:

@@ -76,6 +76,9 @@ func newMatcher(m Match) (x *matcher, err error) {
 	if len(m.Kinds) == 0 && m.Severity+m.Source+m.Tag+m.Trap == "" && m.Pattern+m.Exclude == "" {
 		return nil, errors.New(`needs a condition; pattern "^" matches every event`)
 	}
+	if m.Text != "" && m.Pattern+m.Exclude == "" || len(m.Text) > maxPattern {
+		return nil, fmt.Errorf("text: needs pattern or exclude, and is limited to %d bytes", maxPattern)
+	}
 	x = &matcher{Match: m, severity: futago.SeverityDebug}
 	x.literals = sync.OnceValue(x.clauses)
 	if m.Severity != "" {
@@ -130,12 +133,13 @@ func (m *matcher) captures(name string) bool {
 // view is an event as rules see it. Patterns are tried on its message, then on its text.
 type view struct {
 	*futago.Trap
+	names     *mib.Table
 	tag, text string
 	line      string // as in lists, where that differs from both
 }
 
 func newView(t *futago.Trap, names *mib.Table) view {
-	v := view{Trap: t, text: t.Message}
+	v := view{Trap: t, names: names, text: t.Message}
 	switch {
 	case t.Syslog != nil && t.Syslog.App != "":
 		v.tag, v.text = t.Syslog.App, t.Syslog.App+": "+t.Message
@@ -161,8 +165,13 @@ func refused(t *futago.Trap) bool {
 	return t.Kind == futago.KindSNMPTrap && (!t.Parsed || trapview.Refused(t))
 }
 
-// find searches each form of the event for a rule.
-func (v view) find(a *compiled.Allowance, rule string, p *compiled.Pattern) (groups []string, complete bool) {
+// find searches each form of the event for a rule, or only the text of a template.
+func (v view) find(a *compiled.Allowance, rule, template string, p *compiled.Pattern) (groups []string, complete bool) {
+	if template != "" {
+		text := v.searched(template)
+		found, complete := a.Find(rule, p, text)
+		return compiled.Groups(text, found), complete
+	}
 	for i, text := range [...]string{v.Message, v.text, v.line} {
 		if i == 1 && text == v.Message || i == 2 && (text == "" || v.text == v.Message) {
 			continue
@@ -184,13 +193,13 @@ func (m *matcher) match(a *compiled.Allowance, rule string, v view) (groups []st
 		return nil, false
 	}
 	if m.pattern != nil {
-		if groups, _ = v.find(a, rule, m.pattern); groups == nil {
+		if groups, _ = v.find(a, rule, m.Text, m.pattern); groups == nil {
 			return nil, false
 		}
 	}
 	if m.exclude == nil {
 		return groups, true
 	}
-	excluded, complete := v.find(a, rule, m.exclude)
+	excluded, complete := v.find(a, rule, m.Text, m.exclude)
 	return groups, complete && excluded == nil
 }

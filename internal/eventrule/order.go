@@ -51,7 +51,10 @@ func (h Hit) clearsAll() bool { return h.clears && h.Key == "" }
 // Apply handles a hit and names its effect. In a storm an event can be repeated after a newer
 // one. Its hit is then applied again, so that the alert follows the last occurrence.
 func (s *State) Apply(h Hit) (effect string) {
-	effect = s.apply(h)
+	if effect = s.apply(h); h.Priority == alert.Info {
+		return effect
+	}
+	h.Again = false // applying it again is no further occurrence
 	group := h.Subject
 	group.Key = ""
 	later := s.folded.verdicts.outlasting(group, h, !h.NoData)

@@ -82,7 +82,8 @@ func required(re *syntax.Regexp) (all []clause) {
 
 func (m *matcher) clauses() []clause {
 	all := literalClauses(m.Tag)
-	if re, err := syntax.Parse(string(m.Pattern), syntax.Perl); err == nil {
+	scanned := m.Text == "" || m.Text == "${message}" || m.Text == "${line}"
+	if re, err := syntax.Parse(string(m.Pattern), syntax.Perl); err == nil && scanned {
 		all = append(all, required(re)...)
 	}
 	return all

@@ -21,13 +21,15 @@ type Rule struct {
 	Description string            `json:"description,omitempty"`
 	Runbook     string            `json:"runbook,omitzero" since:"3" doc:"What to do, or a link to it. Messages show it."`
 	Disabled    bool              `json:"disabled,omitempty"`
-	Order       int               `json:"order,omitempty" doc:"Rules are tried by order, then by name. The first match wins."`
+	Set         string            `json:"set,omitzero" since:"3" doc:"A rule hides events only from later rules of the same set. Rules without it form one set."`
+	Order       int               `json:"order,omitempty" doc:"Rules are tried by order, then by name. In each set, the first match wins."`
 	On          futago.FacilityID `json:"on,omitempty" doc:"A node or scope. Default: every sender."`
 	Calendar    string            `json:"calendar,omitempty" doc:"Raises alerts only while this calendar operates."`
 	Event       Match             `json:"event"`
 	Clear       *Match            `json:"clear,omitempty" doc:"The event that resolves the alert of the same node and key."`
-	Ignore      bool              `json:"ignore,omitempty" doc:"Raise nothing, and hide the event from later rules."`
-	Priority    alert.Priority    `json:"priority,omitempty" enum:"critical,warning,unknown" doc:"Default: warning."`
+	Ignore      bool              `json:"ignore,omitempty" doc:"Raise nothing, and hide the event from later rules of the set."`
+	Priority    alert.Priority    `json:"priority,omitempty" enum:"critical,warning,unknown,info" doc:"Default: warning. info notifies without opening an alert."`
+	Again       bool              `json:"again,omitzero" since:"3" doc:"Notify further matches while the alert is open."`
 	Key         string            `json:"key,omitempty" doc:"A template. Default: the capture named key, or a trap's ifIndex."`
 	Message     string            `json:"message,omitempty" doc:"A template. Default: the event's text."`
 	Threshold   *Threshold        `json:"threshold,omitempty"`
@@ -45,6 +47,7 @@ type Match struct {
 	Trap     string        `json:"trap,omitempty" doc:"The name or OID of an SNMP trap."`
 	Pattern  Pattern       `json:"pattern,omitempty" doc:"A regular expression (RE2)."`
 	Exclude  Pattern       `json:"exclude,omitempty" doc:"A regular expression that must not match."`
+	Text     string        `json:"text,omitzero" since:"3" doc:"A template for the only text that pattern and exclude are tried on."`
 }
 
 // Threshold derives the priority from a number in the event.
@@ -79,14 +82,14 @@ var Rules = &resource.Declaration[Rule]{
 	},
 	Estimate:   (*Rule).estimate,
 	References: func(r *Rule) []resource.Ref { return resource.Scheduled(r.On, r.Calendar, &r.Disabled) },
-	Columns:    []string{"order", "on", "effect", "event"},
+	Columns:    []string{"order", "set", "on", "effect", "event"},
 	Row: func(r *Rule) []string {
 		m := r.Event
 		event := strings.Fields(strings.Join([]string{m.Severity, m.Source, m.Tag, m.Trap, string(m.Pattern)}, " "))
 		for _, k := range m.Kinds {
 			event = append(event, k.String())
 		}
-		return []string{strconv.Itoa(r.Order), cmp.Or(string(r.On), "all"), r.effect(), strings.Join(event, " ")}
+		return []string{strconv.Itoa(r.Order), cmp.Or(r.Set, "-"), cmp.Or(string(r.On), "all"), r.effect(), strings.Join(event, " ")}
 	},
 }
 
@@ -111,14 +114,18 @@ func (r *Rule) effect() string {
 func validPeriod(d futago.Duration) bool { return d.D() >= time.Second && d.D() <= maxPeriod }
 
 func (r *Rule) validate() error {
-	raising := r.Clear != nil || r.Threshold != nil || r.Count != nil || r.Expire != 0 || r.Key != ""
+	raising := r.Clear != nil || r.Threshold != nil || r.Count != nil || r.Expire != 0 || r.Key != "" || r.Again
 	switch t := r.Threshold; {
-	case r.priority().Rank() < 1:
-		return fmt.Errorf("priority: %q is not critical, warning or unknown", r.Priority)
+	case r.priority().Rank() < 1 && r.Priority != alert.Info:
+		return fmt.Errorf("priority: %q is not critical, warning, unknown or info", r.Priority)
+	case r.Set != "" && !futago.FacilityID(r.Set).Valid():
+		return fmt.Errorf("set: %.80q is not a valid name", r.Set)
+	case r.Priority == alert.Info && (r.Clear != nil || r.Count != nil || r.Absent != 0 || r.Expire != 0):
+		return errors.New("priority: info opens no alert, so it cannot be combined with clear, count, absent or expire")
 	case r.Ignore && (raising || r.Absent != 0 || r.Priority != "" || r.Message != ""):
 		return errors.New("ignore: cannot be combined with fields that describe an alert")
 	case r.Absent != 0 && (raising || variable.MatchString(r.Message)):
-		return errors.New("absent: cannot be combined with clear, threshold, count, expire, key or variables")
+		return errors.New("absent: cannot be combined with clear, threshold, count, expire, again, key or variables")
 	case r.Absent != 0 && !validPeriod(r.Absent), r.Expire != 0 && !validPeriod(r.Expire):
 		return errors.New("absent and expire must be between 1s and 768h")
 	case r.Count != nil && (r.Count.Events < 1 || !validPeriod(r.Count.Within)):

@@ -60,8 +60,18 @@ func TestSignals(t *testing.T) {
 			{name: c, ignore: true, event: {pattern: test}}`,
 			"disk err,usb disk err,test disk err", "0 b on h critical,1 a on h warning",
 		},
-		"tag and anchors": {`{name: a, event: {pattern: "^app: x$|^y$"}}`, "x,y,xy", "0 a on h warning,1 a on h warning"},
-		"log line":        {`{name: a, event: {tag: log}}`, "log,> x", "1 a on web warning"},
+		"sets do not hide events from each other": {
+			`{name: a, ignore: true, event: {pattern: test}}
+			{name: b, set: db, event: {pattern: disk}}
+			{name: c, event: {pattern: err}}
+			{name: d, set: db, event: {pattern: err}}`,
+			"disk err,test err", "0 c on h warning,0 b on h warning,1 d on h warning",
+		},
+		"info":                    {`{name: a, priority: info, event: {pattern: x}}`, "x,,x", "0 a on h info,2 a on h info"},
+		"text leaves out the tag": {`{name: a, event: {pattern: log, text: "${message}"}}`, "> x,> log", "1 a on web warning"},
+		"text with literals":      {`{name: a, event: {pattern: "v is 2", text: "${tag} is ${value}"}}`, "v=1,v=2", "1 a on web warning"},
+		"tag and anchors":         {`{name: a, event: {pattern: "^app: x$|^y$"}}`, "x,y,xy", "0 a on h warning,1 a on h warning"},
+		"log line":                {`{name: a, event: {tag: log}}`, "log,> x", "1 a on web warning"},
 		"filters": {
 			`{name: a, event: {severity: err}}
 			{name: b, event: {source: 198.51.100.0/24}}
@@ -98,8 +108,22 @@ func TestSignals(t *testing.T) {
 	}
 }
 
+func TestAgainKeepsDifferentMatches(t *testing.T) {
+	set, state := must(NewSet(config(parseRules(`{name: a, again: true, event: {pattern: x}}`)...))), newState()
+	for i := range 100 {
+		state.Apply(set.Match(Occurrence{Trap: trap(fmt.Sprint("x", i/2)), Count: 1})[0])
+	}
+	got := must(state.Flush()).Signals
+	if len(got) != maxSeparate || !got[1].Again || got[1].Message != "app: x1" || got[maxSeparate-1].Message != "app: x49" {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestCheck(t *testing.T) {
 	for fields, want := range map[string]string{
+		`event: {tag: x}, set: "a b"`:                 "set:",
+		`event: {tag: x}, priority: info, expire: 1m`: "opens no alert",
+		`event: {pattern: "(?P<k>x)", text: "${k}"}`:  "${k} is not",
 		`event: {}`:                                                        "needs a condition",
 		`event: {trap: linkDwn}`:                                           "no MIB defines",
 		`event: {tag: x}, key: "${port}"`:                                  "${port} is not",

@@ -70,7 +70,9 @@ func bind(c Config) *Set {
 		r.start, r.nodes = c.Starts[r.Name], members[r.On]
 		s.rules, s.byName[r.Name] = append(s.rules, r), r
 	}
-	slices.SortFunc(s.rules, func(a, b *Compiled) int { return cmp.Or(cmp.Compare(a.Order, b.Order), cmp.Compare(a.Name, b.Name)) })
+	slices.SortFunc(s.rules, func(a, b *Compiled) int {
+		return cmp.Or(cmp.Compare(a.Set, b.Set), cmp.Compare(a.Order, b.Order), cmp.Compare(a.Name, b.Name))
+	})
 	return s
 }
 
@@ -125,10 +127,10 @@ type Hit struct {
 	arrivals Arrivals
 }
 
-// wins reports whether the hit hides the event from later rules.
+// wins reports whether the hit hides the event from later rules of its rule set.
 func (h Hit) wins() bool { return !h.clears && h.rule.Absent == 0 }
 
-// Match returns an occurrence's hits. For each node the first rule wins, but clearing
+// Match returns an occurrence's hits. For each node and rule set the first rule wins, but clearing
 // events and the events that absence rules wait for count regardless of the order.
 func (s *Set) Match(o Occurrence) (hits []Hit) { return s.MatchWithin(o, &compiled.Allowance{}) }
 
@@ -147,9 +149,12 @@ func (s *Set) MatchWithin(o Occurrence, a *compiled.Allowance) (hits []Hit) {
 		nodes = []futago.FacilityID{""}
 	}
 	for _, node := range nodes {
-		won := false
+		set, won := "", false
 		for _, i := range candidates {
 			r := s.rules[i]
+			if r.Set != set { // the rules of a set are adjacent
+				set, won = r.Set, false
+			}
 			if r.nodes != nil && !r.nodes[node] || o.since(r.start) == 0 {
 				continue
 			}
@@ -162,7 +167,7 @@ func (s *Set) MatchWithin(o Occurrence, a *compiled.Allowance) (hits []Hit) {
 			if !ok {
 				continue
 			}
-			h := newHit(r, node, o, variables{v, m, groups, s.config.Names})
+			h := newHit(r, node, o, variables{v, m, groups})
 			if h.Priority == alert.OK || s.operates(r, o.At) {
 				hits, won = append(hits, h), won || h.wins()
 			}
@@ -184,6 +189,7 @@ func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 		if h.Priority = v.priority(r); r.Message != "" {
 			h.Message = v.expand(r.Message)
 		}
+		h.Again = r.Again
 		h.NoData = r.Threshold != nil && h.Priority == alert.Unknown
 	}
 	return h

@@ -20,6 +20,8 @@ const (
 	farAhead = time.Hour
 	// maxBuckets is the resolution of a window that counts more events than this.
 	maxBuckets = 60
+	// maxSeparate bounds the notified matches of one subject in one flush.
+	maxSeparate = 10
 	// fullAt leaves capacity in an alert.Input for the hits of one more event.
 	fullAt = alert.MaxSignals * 3 / 4
 )
@@ -70,16 +72,17 @@ type State struct {
 	raised int
 	folded lastHits
 
-	signals []alert.Signal
-	last    map[alert.Subject]int // position in signals
-	dirty   map[alert.Subject]bool
-	urgent  bool
+	signals  []alert.Signal
+	last     map[alert.Subject]int // position in signals
+	separate map[alert.Subject]int // how many of the signals
+	dirty    map[alert.Subject]bool
+	urgent   bool
 }
 
 func newState() *State {
 	return &State{
 		tallies: map[alert.Subject]*tally{}, open: map[alert.Subject]map[string]alert.Priority{},
-		last: map[alert.Subject]int{}, dirty: map[alert.Subject]bool{},
+		last: map[alert.Subject]int{}, separate: map[alert.Subject]int{}, dirty: map[alert.Subject]bool{},
 	}
 }
 
@@ -130,6 +133,7 @@ func (s *State) Flush() (in alert.Input, err error) {
 func (s *State) discard() {
 	s.signals, s.urgent = nil, false
 	clear(s.last)
+	clear(s.separate)
 	clear(s.dirty)
 }
 
@@ -157,12 +161,15 @@ func (s *State) setPriority(subject alert.Subject, p alert.Priority) (changed bo
 
 // emit queues a signal. One that changes nothing replaces the subject's previous one.
 func (s *State) emit(sig alert.Signal) {
-	changed := s.setPriority(sig.Subject, sig.Priority)
+	changed := sig.Priority != alert.Info && s.setPriority(sig.Subject, sig.Priority)
+	eachNotified := sig.Again || sig.Priority == alert.Info
 	switch i, queued := s.last[sig.Subject]; {
 	case !changed && sig.Priority.Closes():
-	case !changed && queued:
+	case !changed && queued && (!eachNotified || s.signals[i].Message == sig.Message || s.separate[sig.Subject] >= maxSeparate):
+		sig.Again = sig.Again || s.signals[i].Again
 		s.signals[i] = sig
 	default:
+		s.separate[sig.Subject]++
 		s.last[sig.Subject] = len(s.signals)
 		s.signals, s.urgent = append(s.signals, sig), s.urgent || changed
 	}
@@ -238,7 +245,7 @@ func (s *State) Sweep(set *Set, now time.Time) {
 		return alert.Signal{Subject: subject, Priority: alert.Removed, Message: "the rule no longer applies"}
 	}
 	for subject := range s.open {
-		if r := set.byName[subject.Name]; subject.Source == alert.FromRule && (r == nil || r.Ignore || set.left(r, subject.Node)) && !set.suspended[subject.Name] && !s.Full() {
+		if r := set.byName[subject.Name]; subject.Source == alert.FromRule && (r == nil || r.Ignore || r.Priority == alert.Info || set.left(r, subject.Node)) && !set.suspended[subject.Name] && !s.Full() {
 			s.resolveAll(obsolete(subject))
 		}
 	}

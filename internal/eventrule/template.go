@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/internal/trapview"
 )
 
 // variable also matches an unclosed reference, so that Check can refuse it.
@@ -20,6 +21,7 @@ var variable = regexp.MustCompile(`\$\{([^}]*)(\}?)`)
 
 var eventVariables = map[string]func(view) string{
 	"message": func(v view) string { return v.Message },
+	"line":    func(v view) string { return trapview.Line(v.Trap) },
 	"tag":     func(v view) string { return v.tag },
 	"host":    func(v view) string { return sender(v.Trap) },
 	"value": func(v view) string {
@@ -33,9 +35,11 @@ var eventVariables = map[string]func(view) string{
 // labelFilter follows the name of a binding, to get its value's label instead of the number.
 const labelFilter = "|label"
 
-// MinVersion keeps labels from a leader that would expand them to nothing.
+// MinVersion keeps labels, lines and positions from a leader that would expand them to nothing.
 func (r Rule) MinVersion() clusterversion.Version {
-	if strings.Contains(r.Key+r.Message+cmp.Or(r.Threshold, &Threshold{}).Value, labelFilter+"}") {
+	all := r.Key + r.Message + cmp.Or(r.Threshold, &Threshold{}).Value
+	line := strings.Contains(all, "${line}") && !strings.Contains(string(r.Event.Pattern), "<line>")
+	if line || strings.Contains(all, labelFilter+"}") || strings.Contains(all, "${#") {
 		return clusterversion.V3
 	}
 	return clusterversion.V1
@@ -59,9 +63,10 @@ func (c *Compiled) checkNames(names *mib.Table) error {
 			return fmt.Errorf("no MIB defines the trap %q; upload its MIB or use the numeric OID", m.Trap)
 		}
 	}
-	for _, template := range []string{c.Key, c.Message, cmp.Or(c.Threshold, &Threshold{}).Value} {
+	for i, template := range []string{c.Event.Text, cmp.Or(c.Clear, &Match{}).Text, c.Key, c.Message, cmp.Or(c.Threshold, &Threshold{}).Value} {
 		for _, v := range variable.FindAllStringSubmatch(template, -1) {
-			if name := v[1]; v[2] == "" || !c.event.captures(name) && eventVariables[name] == nil && names.OIDs(strings.TrimSuffix(name, labelFilter)) == nil {
+			captured := i > 1 && c.event.captures(v[1]) // a searched text precedes its captures
+			if name := v[1]; v[2] == "" || !captured && position(name) == 0 && eventVariables[name] == nil && names.OIDs(strings.TrimSuffix(name, labelFilter)) == nil {
 				return fmt.Errorf("%s is not a capture, a variable or a name in a MIB", v[0])
 			}
 		}
@@ -74,7 +79,6 @@ type variables struct {
 	view
 	matcher *matcher
 	groups  []string
-	names   *mib.Table
 }
 
 func (v variables) get(name string) string {
@@ -87,12 +91,51 @@ func (v variables) get(name string) string {
 		}
 	case eventVariables[name] != nil:
 		return eventVariables[name](v.view)
+	case v.SNMP != nil && position(name) > 0:
+		return bindingAt(v.SNMP, position(name))
 	case v.SNMP != nil && strings.HasSuffix(name, labelFilter):
 		return v.names.Label(v.SNMP, strings.TrimSuffix(name, labelFilter))
 	case v.SNMP != nil:
 		return v.names.Binding(v.SNMP, name)
 	}
 	return ""
+}
+
+// position returns N for the variable #N, and otherwise 0.
+func position(name string) int {
+	digits, ok := strings.CutPrefix(name, "#")
+	if !ok {
+		return 0
+	}
+	n, _ := strconv.Atoi(digits)
+	return max(n, 0)
+}
+
+// bindingAt counts from 1, without sysUpTime.0 and snmpTrapOID.0.
+func bindingAt(t *futago.SNMPFields, n int) string {
+	for _, b := range t.Varbinds {
+		if b.OID == "1.3.6.1.2.1.1.3.0" || b.OID == "1.3.6.1.6.3.1.1.4.1.0" {
+			continue
+		}
+		if n--; n == 0 {
+			return b.Value
+		}
+	}
+	return ""
+}
+
+// maxSearched bounds the values in the text of a condition, in bytes.
+const maxSearched = 1 << 20
+
+// searched expands the text of a condition.
+func (v view) searched(template string) string {
+	values, left := variables{view: v, matcher: &matcher{}}, maxSearched
+	return variable.ReplaceAllStringFunc(template, func(ref string) string {
+		s := values.get(strings.Trim(ref, "${}"))
+		s = s[:min(len(s), left)]
+		left -= len(s)
+		return s
+	})
 }
 
 func (v variables) expand(template string) string {

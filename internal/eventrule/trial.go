@@ -88,7 +88,7 @@ func (t *Trial) Add(o Occurrence) {
 	t.report.Matched++
 	all := t.match(t.all, o)
 	for _, h := range hits {
-		i := slices.IndexFunc(all, func(w Hit) bool { return w.wins() && w.Node == h.Node && w.Name != h.Name })
+		i := slices.IndexFunc(all, func(w Hit) bool { return w.wins() && w.rule.Set == h.rule.Set && w.Node == h.Node && w.Name != h.Name })
 		if h.wins() && i >= 0 {
 			t.found(h.Signal, o.At, "shadowed by "+all[i].Name)
 		} else {

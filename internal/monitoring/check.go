@@ -30,6 +30,7 @@ type Check struct {
 	CPU     *NoOptions `json:"cpu,omitempty"`
 	Memory  *NoOptions `json:"memory,omitempty"`
 	Disk    *Disk      `json:"disk,omitempty"`
+	DiskIO  *NoOptions `json:"disk_io,omitzero" since:"3"`
 	Network *NoOptions `json:"network,omitempty"`
 	Process *Process   `json:"process,omitempty"`
 	Systemd *Systemd   `json:"systemd,omitempty"`
@@ -90,6 +91,7 @@ func (c *Check) types() (list []Type) {
 	add(c.CPU != nil, "cpu", "used_percent iowait_percent steal_percent load_per_cpu")
 	add(c.Memory != nil, "memory", "used_percent available_bytes swap_percent")
 	add(c.Disk != nil, "disk", "used_percent free_bytes inodes_percent")
+	add(c.DiskIO != nil, "disk_io", "reads_per_second writes_per_second read_bytes_per_second write_bytes_per_second busy_percent")
 	add(c.Network != nil, "network", trafficMetrics)
 	add(c.Process != nil, "process", "count")
 	add(c.Systemd != nil, "systemd", "active restarts")

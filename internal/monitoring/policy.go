@@ -107,6 +107,10 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 		worst, found := t.worst(item.Values, metric)
 		if found {
 			priority, reason = t.judge(worst, slices.Contains(before.exceeded, metric))
+			lowest, _ := t.lowSide().worst(item.Values, metric)
+			if low, why := t.lowSide().judge(lowest, false); low.Rank() > priority.Rank() {
+				priority, reason = low, why
+			}
 		}
 		if priority != alert.OK {
 			exceeded = append(exceeded, metric)

@@ -13,12 +13,29 @@ import (
 // Thresholds are by metric name.
 type Thresholds map[string]Threshold
 
-// Threshold makes values above its limits a problem. A value equal to a limit is within it.
+// Threshold makes values above its limits a problem. A value equal to a limit is within it,
+// unless it is inclusive.
 type Threshold struct {
-	Below    bool     `json:"below,omitempty" doc:"Values below the limits are the problem."`
+	Below     bool      `json:"below,omitempty" doc:"Values below the limits are the problem."`
+	Warning   *float64  `json:"warning,omitempty"`
+	Critical  *float64  `json:"critical,omitempty"`
+	Recover   *float64  `json:"recover,omitempty" doc:"An alert stays open until the value is back within this limit."`
+	Inclusive bool      `json:"inclusive,omitzero" since:"3" doc:"A value equal to warning or critical is a problem too. It does not apply to low."`
+	Low       LowLimits `json:"low,omitzero" since:"3" doc:"Values below these limits are a problem as well."`
+}
+
+// LowLimits are the lower side of a threshold on both sides.
+type LowLimits struct {
 	Warning  *float64 `json:"warning,omitempty"`
 	Critical *float64 `json:"critical,omitempty"`
-	Recover  *float64 `json:"recover,omitempty" doc:"An alert stays open until the value is back within this limit."`
+}
+
+func (t Threshold) lowSide() Threshold {
+	return Threshold{Below: true, Warning: t.Low.Warning, Critical: t.Low.Critical}
+}
+
+func (t Threshold) violates(v float64, limit *float64) bool {
+	return t.exceeds(v, limit) || t.Inclusive && limit != nil && v == *limit
 }
 
 func (t Threshold) exceeds(v float64, limit *float64) bool {
@@ -29,17 +46,22 @@ func (t Threshold) exceeds(v float64, limit *float64) bool {
 // limit, or it allows nothing but zero.
 func (t Threshold) judgesZero() bool {
 	limit := cmp.Or(t.Warning, t.Critical)
-	return limit != nil && (t.Below || *limit < 1)
+	return t.Low != (LowLimits{}) || limit != nil && (t.Below || t.violates(1, limit))
 }
 
 func (all Thresholds) validate(metrics []string) error {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		t := all[name]
+		low := cmp.Or(t.Low.Warning, t.Low.Critical)
 		switch first := cmp.Or(t.Warning, t.Critical); {
 		case len(metrics) > 0 && !slices.Contains(metrics, name):
 			return invalidf("thresholds: this check has no metric %q, only %s", name, strings.Join(metrics, ", "))
 		case t.Warning != nil && t.exceeds(*t.Warning, t.Critical):
 			return invalidf("thresholds.%s: warning is beyond critical; below says whether low values are the problem", name)
+		case low != nil && (t.Below || t.violates(*low, cmp.Or(t.Recover, first))):
+			return invalidf("thresholds.%s: low must be under the upper limits, and cannot be combined with below", name)
+		case low != nil && t.lowSide().exceeds(*low, t.Low.Critical):
+			return invalidf("thresholds.%s: low.warning is under low.critical", name)
 		case t.Recover != nil && (first == nil || t.exceeds(*t.Recover, first)):
 			return invalidf("thresholds.%s: recover must be on the healthy side of warning and critical", name)
 		}
@@ -64,9 +86,9 @@ func (t Threshold) judge(v Value, exceeded bool) (p alert.Priority, reason strin
 		side = "below"
 	}
 	switch {
-	case t.exceeds(v.Value, t.Critical):
+	case t.violates(v.Value, t.Critical):
 		p = alert.Critical
-	case t.exceeds(v.Value, t.Warning):
+	case t.violates(v.Value, t.Warning):
 		p, limit = alert.Warning, t.Warning
 	case !exceeded || !t.exceeds(v.Value, t.Recover):
 		return alert.OK, ""
@@ -74,6 +96,9 @@ func (t Threshold) judge(v Value, exceeded bool) (p alert.Priority, reason strin
 		p, limit = alert.Warning, t.Recover
 	default:
 		p, limit = alert.Critical, t.Recover
+	}
+	if v.Value == *limit {
+		side = "at or " + side
 	}
 	return p, fmt.Sprintf("%s is %s (%s %s)", v.Metric, v.quantity(v.Value), side, v.quantity(*limit))
 }

@@ -24,6 +24,8 @@ func NewWithCharset(c *monitoring.Check, charset string) monitoring.Checker {
 		m = memory
 	case c.Disk != nil:
 		m = fileSystems(c.Disk)
+	case c.DiskIO != nil:
+		m = blockDevices()
 	case c.Network != nil:
 		m = interfaces()
 	case c.Process != nil:

@@ -115,3 +115,29 @@ func FuzzFormats(f *testing.F) {
 		}
 	})
 }
+
+func TestThresholdOnBothSides(t *testing.T) {
+	t.Parallel()
+	cases := map[string]string{}
+	for values, want := range map[string]string{
+		"n=49": `^critical .*below 50`, "n=50": `^warning`, "n=199": `^warning`, "n=200": `^ok`, "n=4999": `^ok`,
+		"n=5000": `^critical .*at or above 5000`, "n=300 n=10": `^critical`,
+	} {
+		cases[`command: {run: [echo, "OK|`+values+`"]}, thresholds: {n: {critical: 5000, inclusive: true, low: {warning: 200, critical: 50}}}`] = want
+	}
+	expectAll(t, cases)
+}
+
+func TestDiskIO(t *testing.T) {
+	proc := t.TempDir()
+	t.Setenv("HOST_PROC", proc)
+	m := monitoringtest.Parse(t, "disk_io: {}")
+	check := New(&m.Check)
+	for n, want := range []string{`^sda unknown`, `^sda ok reads_per_second=[1-9]\S* writes_per_second=0 read_bytes_per_second=[1-9]\S* write_bytes_per_second=0 busy_percent=100$`} {
+		stats := fmt.Sprintf("7 0 loop0 1 0 1 0 1 0 1 0 0 1 1\n8 0 sda %[1]d 0 %[1]d 0 5 0 5 0 0 %[1]d 0\n", n*1000000)
+		if err := os.WriteFile(proc+"/diskstats", []byte(stats), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		monitoringtest.Expect(t, m, check(t.Context()), want)
+	}
+}

@@ -3,10 +3,12 @@ package hostchecks
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"os/user"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/shirou/gopsutil/v4/cpu"
@@ -87,6 +89,30 @@ func usage(ctx context.Context, path string) monitoring.Item {
 		return monitoring.Item{Key: path, Outcome: monitoring.NoData, Message: path + " is on a file system without a size"}
 	}
 	return monitoring.Item{Key: path}.With("used_percent", u.UsedPercent).With("free_bytes", float64(u.Free)).With("inodes_percent", percent(u.InodesUsed, u.InodesTotal))
+}
+
+func blockDevices() measurement {
+	var rates monitoring.Rates[uint64]
+	return func(ctx context.Context) (r monitoring.Result, _ error) {
+		devices, err := disk.IOCountersWithContext(ctx)
+		rates.Sample(time.Now())
+		for _, name := range slices.Sorted(maps.Keys(devices)) {
+			if strings.HasPrefix(name, "loop") || strings.HasPrefix(name, "ram") {
+				continue
+			}
+			d, item := devices[name], monitoring.Item{Key: name}
+			add := func(metric string, v uint64) { item = item.WithRate(metric, rates.Rate(metric+" "+name, v, 64)) }
+			add("reads_per_second", d.ReadCount)
+			add("writes_per_second", d.WriteCount)
+			add("read_bytes_per_second", d.ReadBytes)
+			add("write_bytes_per_second", d.WriteBytes)
+			if runtime.GOOS == "linux" { // IoTime is in milliseconds
+				item = item.WithRate("busy_percent", math.Min(100, rates.Rate("busy "+name, d.IoTime, 32)/10))
+			}
+			r = append(r, item)
+		}
+		return r.OrUnknown("the host reports no block device"), err
+	}
 }
 
 func interfaces() measurement {

@@ -98,7 +98,7 @@
         series.push({ label, stroke: palette[0] + "40", width: 0.5, value, points: { show: false } });
       }
     }
-    const limits = ["warning", "critical"].filter((name) => name in c.threshold).map((name) => [name, c.threshold[name]]);
+    const limits = [c.threshold, c.threshold.low ?? {}].flatMap((side) => ["warning", "critical"].filter((name) => name in side).map((name) => [name, side[name]]));
     const alerts = g.alerts.filter((a) => a.monitor === c.monitor);
     const axis = { stroke: colours.text, grid: { stroke: colours.line, width: 1 }, ticks: { show: false } };
     const u = new uPlot({
