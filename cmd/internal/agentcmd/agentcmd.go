@@ -143,6 +143,7 @@ func (c *runCmd) Run(e *Env) error {
 		return err
 	}
 	memlimit.Set(memlimit.Agent)
+	releaseStartupPages()
 	return service.Run(e.Ctx, func(ctx context.Context) error {
 		return agent.Run(ctx, agent.Options{Config: cfg, Shim: shimFor(c.Config), Logger: e.Logger(service.Log())})
 	})
@@ -161,6 +162,7 @@ type execCmd struct {
 // Run holds one command, or does a task. The agent reads why that was not possible.
 func (c *execCmd) Run(*Env) error {
 	memlimit.Set(memlimit.Shim)
+	releaseStartupPages()
 	err := shim.Hold(c.Dir, os.Stdout, func() (task.Managers, error) {
 		cfg, err := config.LoadAgent(c.Config)
 		if err != nil {

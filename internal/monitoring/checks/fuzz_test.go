@@ -15,9 +15,9 @@ func FuzzResponse(f *testing.F) {
 	f.Add([]byte("<meta charset=shift_jis>\x82\xa0"), "text/html")
 	f.Add([]byte("\xff\xfea\x00"), "text/html; charset=utf-16")
 	f.Fuzz(func(t *testing.T, body []byte, contentType string) {
-		series, _ := parseSeries(body, "up")
+		series, _, _ := parseSeries(body, "up")
 		for _, s := range series {
-			seriesKey(s, map[string]string{"job": "a"})
+			seriesKey(s.Labels, map[string]string{"job": "a"})
 		}
 		if text, err := webpage.Decode(body, contentType); err == nil && utf8.Valid(body) && !utf8.ValidString(text) {
 			t.Errorf("decoded as %q", text)

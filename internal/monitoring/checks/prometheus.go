@@ -8,12 +8,10 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	dto "github.com/prometheus/client_model/go"
-	"github.com/prometheus/common/expfmt"
-	"github.com/prometheus/common/model"
+	"unicode/utf8"
 
 	"github.com/futago/futago/internal/cpuqueue"
+	"github.com/futago/futago/internal/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	httpprobe "github.com/futago/futago/probes/http"
@@ -47,51 +45,59 @@ func newPrometheus(c *monitoring.Prometheus) monitoring.Checker {
 }
 
 func evaluateSeries(c *monitoring.Prometheus, body []byte, rates *monitoring.Rates[float64], at time.Time) (r monitoring.Result) {
-	series, err := parseSeries(body, c.Metric)
+	series, counter, err := parseSeries(body, c.Metric)
 	if err != nil {
 		return monitoring.Unknown(fmt.Sprintf("%s: %v", c.URL, err))
 	}
 	rates.Sample(at)
 	for _, s := range series {
-		switch key, selected := seriesKey(s, c.Labels); {
+		switch key, selected := seriesKey(s.Labels, c.Labels); {
 		case !selected:
-		case math.IsNaN(s.Counter.GetValue() + s.Gauge.GetValue() + s.Untyped.GetValue()):
+		case math.IsNaN(s.Value):
 			r = append(r, monitoring.Item{Key: key, Outcome: monitoring.NoData, Message: "there is no numeric value: the exporter returned NaN"})
-		case s.Counter != nil:
-			r = append(r, monitoring.Item{Key: key}.WithRate("value", rates.Rate(key, s.Counter.GetValue(), 64)))
-		case s.Gauge != nil || s.Untyped != nil:
-			r = append(r, monitoring.Item{Key: key}.With("value", s.Gauge.GetValue()+s.Untyped.GetValue()))
+		case counter:
+			r = append(r, monitoring.Item{Key: key}.WithRate("value", rates.Rate(key, s.Value, 64)))
+		default:
+			r = append(r, monitoring.Item{Key: key}.With("value", s.Value))
 		}
 	}
 	return r.OrUnknown(fmt.Sprintf("%s has no matching series of %s", c.URL, c.Metric))
 }
 
 // parseSeries parses only the lines of one metric. Parts of histograms and summaries are untyped.
-func parseSeries(body []byte, metric string) ([]*dto.Metric, error) {
+func parseSeries(body []byte, metric string) (series []exposition.Sample, counter bool, err error) {
 	if len(body) > maxExposition {
-		return nil, fmt.Errorf("the response exceeds %d bytes", maxExposition)
+		return nil, false, fmt.Errorf("the response exceeds %d bytes", maxExposition)
 	}
-	var wanted bytes.Buffer
-	counter := []byte("# TYPE " + metric + " counter")
+	var wanted strings.Builder
+	counterType := []byte("# TYPE " + metric + " counter")
 	for line := range bytes.Lines(body) {
-		if line = bytes.TrimSpace(line); bytes.HasPrefix(line, []byte(metric)) || bytes.Equal(line, counter) {
+		if line = bytes.TrimSpace(line); bytes.HasPrefix(line, []byte(metric)) {
 			wanted.Write(line)
 		}
+		counter = counter || bytes.Equal(line, counterType)
 		wanted.WriteByte('\n')
 	}
-	parser := expfmt.NewTextParser(model.UTF8Validation)
-	families, err := parser.TextToMetricFamilies(&wanted)
-	return families[metric].GetMetric(), err
+	if !utf8.ValidString(wanted.String()) {
+		return nil, false, fmt.Errorf("a label of %s is not valid UTF-8", metric)
+	}
+	err = exposition.Parse(wanted.String(), "", func(s *exposition.Sample) error {
+		if s.Name == metric {
+			series = append(series, exposition.Sample{Labels: slices.Clone(s.Labels), Value: s.Value})
+		}
+		return nil
+	})
+	return series, counter, err
 }
 
 // seriesKey lists the labels that the filter does not fix.
-func seriesKey(s *dto.Metric, filter map[string]string) (key string, selected bool) {
+func seriesKey(labels exposition.Labels, filter map[string]string) (key string, selected bool) {
 	var pairs []string
-	for _, l := range s.Label {
-		if want, fixed := filter[l.GetName()]; !fixed || want != l.GetValue() {
-			pairs = append(pairs, l.GetName()+"="+l.GetValue())
+	for _, l := range labels {
+		if want, fixed := filter[l.Name]; !fixed || want != l.Value {
+			pairs = append(pairs, l.Name+"="+l.Value)
 		}
 	}
 	slices.Sort(pairs)
-	return strings.Join(pairs, ","), len(s.Label)-len(pairs) == len(filter)
+	return strings.Join(pairs, ","), len(labels)-len(pairs) == len(filter)
 }

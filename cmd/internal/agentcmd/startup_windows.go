@@ -1,0 +1,4 @@
+package agentcmd
+
+// releaseStartupPages does nothing, because the Windows agent links no network checks.
+func releaseStartupPages() {}
