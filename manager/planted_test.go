@@ -56,6 +56,8 @@ backup-schedules/b {"name":"b","directory":"$DIR","passphrase":"$S"}
 monitors/http {"name":"http","on":"p1","every":"1s","http":{"url":"http://$ECHO/{{s}}?api_key=$S","headers":{"Authorization":"Bearer $S","Cookie":"a=$S","X-Api-Key":"$S"},"body":"user=u&password=$S","user":"u","password":"$S","secrets":{"s":"$S"},"client_cert":"$CERT","client_key":"$KEY"}}
 monitors/steps {"name":"steps","on":"p1","every":"1s","http":{"steps":[{"url":"http://$ECHO/?token=$S","headers":{"X-Auth-Token":"$S"},"body":"{\"password\":\"$S\"}"}],"proxy":"http://$ECHO/?key=$S","proxy_user":"u","proxy_password":"$S"}}
 monitors/prometheus {"name":"prometheus","on":"p1","every":"1s","prometheus":{"url":"http://$ECHO/?key=$S","metric":"m","token":"$S","user":"u","password":"$S","proxy":"http://$ECHO/?key=$S","proxy_user":"u","proxy_password":"$S","client_cert":"$CERT","client_key":"$KEY"}}
+monitors/scrape {"name":"scrape","on":"p1","every":"1s","scrape":{"url":"http://$ECHO/?key=$S","headers":{"X-Api-Key":"$S"},"token":"$S","proxy":"http://$ECHO/?key=$S","proxy_user":"u","proxy_password":"$S","client_cert":"$CERT","client_key":"$KEY"}}
+monitors/basic {"name":"basic","on":"p1","every":"1s","scrape":{"url":"http://$ECHO/?key=$S","user":"u","password":"$S"}}
 monitors/sql {"name":"sql","on":"p1","every":"1s","timeout":"500ms","sql":{"driver":"postgres","port":$PORT,"user":"u","password":"$S"}}
 monitors/samba {"name":"samba","on":"p1","every":"1s","timeout":"500ms","samba":{"port":$PORT,"share":"s","user":"u","password":"$S"}}
 monitors/nagios {"name":"nagios","on":"n1","every":"1s","command":{"run":["sh","-c","echo CRITICAL: $A; exit 2"],"env":{"A":"$S|$S=1"}}}
