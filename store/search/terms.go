@@ -162,8 +162,8 @@ func fromOrigins(set *futago.Origins) group {
 // group is a condition: the event has a term in one of the spans.
 type group struct {
 	spans []span
-	// weak groups hold for many events; when few candidates are left they are
-	// cheaper to verify than to look up.
+	// weak groups read many terms; a few candidates are cheaper to verify, although
+	// each costs the decoding of a block.
 	weak bool
 }
 
@@ -199,14 +199,14 @@ func groups(f *store.Filter) (list []group) {
 		list = append(list, fromOrigins(f.Origins))
 	}
 	if f.MaxSeverity != nil && *f.MaxSeverity < futago.SeverityDebug {
-		g := group{weak: true}
+		var g group
 		for v := range *f.MaxSeverity + 1 {
 			g.spans = append(g.spans, exact(classSeverity, byte(v)))
 		}
 		list = append(list, g)
 	}
 	if len(f.Kinds) > 0 {
-		g := group{weak: true}
+		var g group
 		for _, k := range f.Kinds {
 			g.spans = append(g.spans, exact(classKind, byte(k)))
 		}
