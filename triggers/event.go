@@ -63,6 +63,11 @@ func (x *Trigger) find(a *compiled.Allowance, t *futago.Trap) (text string, foun
 	if found != nil || !complete || t.Syslog == nil {
 		return t.Message, found
 	}
+	if text = trapview.Unpadded(t); text != t.Message {
+		if found, complete = a.Find(x.Name, x.pattern, text); found != nil || !complete {
+			return text, found
+		}
+	}
 	text = trapview.Line(t)
 	if found, complete = a.Find(x.Name, x.pattern, text); found != nil || !complete || t.Syslog.ProcID == "" {
 		return text, found

@@ -148,8 +148,7 @@ func (m *builder) run(jobs []job, s *futago.IntakeSettings) {
 			Key: key, Kind: bodyKind(j.e.kind), Source: j.r.Source.Addr().WithZone(""),
 			Severity: min(t.Severity, futago.SeverityDebug), Trap: trap,
 		}
-		j.e.claim = trapblock.ClaimOf(&t)
-		j.e.claim.Recipe = trapblock.RecipeOf(&t, j.e.body.Kind, j.e.body.Source, key)
+		j.e.claim = trapblock.LoggedClaimOf(&t, j.e.body.Kind, j.e.body.Source, key)
 	}
 }
 

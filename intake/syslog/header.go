@@ -25,6 +25,8 @@ func refineHeader(t *futago.Trap) {
 	f := t.Syslog
 	if t.Host == "" && f.Time == "" {
 		findHeader(t)
+	} else if f.Time == "" && f.Sequence != "" && timeWord.MatchString(t.Host) {
+		f.Time, t.Host = t.Host, ""
 	}
 	if strings.HasPrefix(t.Host, "[") && isAddress(t.Host) {
 		t.Host = t.Host[1 : len(t.Host)-1]

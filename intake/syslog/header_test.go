@@ -17,6 +17,7 @@ func TestDecode_OtherOrders(t *testing.T) {
 		"<189>5: sw9: " + when + ".120 cet: %SYS-5-CONFIG_I: saved": {"sw9", "%SYS-5-CONFIG_I"},
 		"<30>" + when + " sw9 sw9 ntpd[3]: synchronised":            {"sw9", "ntpd"},
 		"<30>" + when + " sw9 192.0.2.10 ntpd[3]: synchronised":     {"sw9", "ntpd"},
+		"<187>31: 3w2d: %LINK-3-UPDOWN: Gi4 down":                   {"", "%LINK-3-UPDOWN"},
 		"<30>3 disks failed today":                                  {},
 		"<30>10:00:00 backup has started":                           {},
 	} {

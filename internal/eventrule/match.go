@@ -172,8 +172,8 @@ func (v view) find(a *compiled.Allowance, rule, template string, p *compiled.Pat
 		found, complete := a.Find(rule, p, text)
 		return compiled.Groups(text, found), complete
 	}
-	for i, text := range [...]string{v.Message, v.text, v.line} {
-		if i == 1 && text == v.Message || i == 2 && (text == "" || v.text == v.Message) {
+	for i, text := range [...]string{v.Message, v.text, v.line, trapview.Unpadded(v.Trap)} {
+		if (i == 1 || i == 3) && text == v.Message || i == 2 && (text == "" || v.text == v.Message) {
 			continue
 		}
 		if found, complete := a.Find(rule, p, text); found != nil || !complete {

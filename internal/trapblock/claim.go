@@ -59,6 +59,22 @@ func ClaimOf(t *futago.Trap) (c Claim) {
 	return c
 }
 
+// LoggedClaimOf returns the claim that a log entry carries from cluster version 3 on, with its
+// recipe. It also leaves out a Cisco counter that is still part of the message.
+func LoggedClaimOf(t *futago.Trap, kind futago.Kind, source netip.Addr, key futago.Key) (c Claim) {
+	rest := strings.TrimLeft(t.Message, "0123456789")
+	if s := t.Syslog; s != nil && len(rest) < len(t.Message) && s.Sequence == "" && strings.HasPrefix(rest, ": ") && strings.HasPrefix(s.App, "%") {
+		uncounted := *t
+		uncounted.Message = rest
+		c = ClaimOf(&uncounted)
+		c.Flags |= HasCounter
+	} else {
+		c = ClaimOf(t)
+	}
+	c.Recipe = RecipeOf(t, kind, source, key)
+	return c
+}
+
 func namesAddress(host string, a netip.Addr) bool {
 	plausible := host != "" && (host[0] <= '9' || strings.Contains(host, ":") || !a.IsValid())
 	return plausible && host == a.String()

@@ -37,6 +37,14 @@ func Line(t *futago.Trap) string {
 	return tag + ": " + strings.TrimPrefix(text, " ") // rsyslog keeps the space after the tag
 }
 
+// Unpadded returns the message without the space after the tag, which rsyslog keeps in RFC 5424.
+func Unpadded(t *futago.Trap) string {
+	if t.Syslog == nil {
+		return t.Message
+	}
+	return strings.TrimPrefix(t.Message, " ")
+}
+
 func structured(s *futago.SyslogFields) string {
 	var b strings.Builder
 	b.WriteString(s.MsgID)
