@@ -22,7 +22,9 @@ type ruleCmds struct {
 
 type ruleCmd struct {
 	kindCmd[eventrule.Rule]
-	Test ruleTestCmd `cmd:"" help:"Show what draft rules would have matched in stored events."`
+	Add     ruleAddCmd     `cmd:"" help:"Add ready rules for the traps and syslog messages of common devices."`
+	Shipped ruleShippedCmd `cmd:"" help:"List the packs of ready rules, or print their rules."`
+	Test    ruleTestCmd    `cmd:"" help:"Show what draft rules would have matched in stored events."`
 }
 
 type ruleTestCmd struct {
