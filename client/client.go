@@ -180,10 +180,12 @@ func (c *Client) do(ctx context.Context, method, path string, body content, key 
 				leader := "https://" + p.LeaderAddress
 				if err = c.once(ctx, method, leader, path, body, key, out); err == nil {
 					c.took.Store(leader)
-				} else if method != http.MethodGet && unreachable(err) && ctx.Err() == nil {
+				} else if unreachable(err) && ctx.Err() == nil {
 					// A load balancer may be the only way to the managers.
 					err = c.once(context.WithValue(ctx, forwardKey{}, true), method, base, path, body, key, out)
 				}
+			} else if p.Code == futago.CodeNotLeader && method == http.MethodGet && !c.cfg.StayPut {
+				err = c.once(context.WithValue(ctx, forwardKey{}, true), method, base, path, body, key, out) // a socket leads nowhere else
 			}
 			return unwrapProblem(err)
 		}

@@ -19,8 +19,8 @@ import (
 // Ports of the mailbox and the shop, on the witness's address.
 const portMail, portShop = "2525", "7780"
 
-// startAlerts serves a shop and a mailbox, and has Futago monitor the shop and its hosts.
-func (d *demo) startAlerts(ctx context.Context) error {
+// startShop serves a shop and a mailbox. They precede the managers, which may resume checking at once.
+func (d *demo) startShop(ctx context.Context) error {
 	shop := &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if _, err := os.Stat(d.path("shop-broken")); err == nil {
 			http.Error(w, "the shop is broken", http.StatusServiceUnavailable)
@@ -28,9 +28,11 @@ func (d *demo) startAlerts(ctx context.Context) error {
 	})}
 	mailer := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return mailbox{d}, nil }))
 	mailer.Domain, mailer.MaxMessageBytes, mailer.ReadTimeout = "localhost", 4<<20, time.Minute
-	if err := errors.Join(os.MkdirAll(d.path("mailbox"), 0o700), d.serve(ctx, portShop, shop.Serve), d.serve(ctx, portMail, mailer.Serve)); err != nil {
-		return err
-	}
+	return errors.Join(os.MkdirAll(d.path("mailbox"), 0o700), d.serve(ctx, portShop, shop.Serve), d.serve(ctx, portMail, mailer.Serve))
+}
+
+// startAlerts has Futago monitor the shop and its hosts.
+func (d *demo) startAlerts(ctx context.Context) error {
 	if err := d.set(ctx, "monitor", "add", "linux-host", "web1", "db2"); err != nil {
 		return err
 	}

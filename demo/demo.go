@@ -97,6 +97,9 @@ func Run(ctx context.Context, o Options) (err error) {
 // start brings the parts up in the order in which an operator would.
 func (d *demo) start(ctx context.Context) error {
 	fmt.Fprintf(d.o.Out, "Starting a witness, two managers and two agents in %s …\n", d.o.Dir)
+	if err := d.startShop(ctx); err != nil {
+		return err
+	}
 	wdir := d.path("witness")
 	invitation := ""
 	if !cluster.Exists(d.path("a")) {

@@ -50,6 +50,22 @@ func (a *API) forwarded(ctx huma.Context) bool {
 	return true
 }
 
+// forwardStrongRead relays a strong read only on request, because scripts find the leader by its 421.
+func (a *API) forwardStrongRead(ctx huma.Context, next func(huma.Context)) {
+	r, w := humachi.Unwrap(ctx)
+	b, able := a.o.Backend.(forwardBackend)
+	if asked, _ := strconv.ParseBool(r.Header.Get(forwardHeader)); !asked || !able || ctx.Query("consistency") != "strong" || a.leads(caller{}) == nil {
+		next(ctx)
+		return
+	}
+	switch err := b.ForwardChange(ctx.Context(), w, r, callerOf(ctx.Context()).local); {
+	case futago.CodeOf(err) == futago.CodeIncompatible:
+		next(ctx)
+	case err != nil:
+		a.refuse(ctx, futago.Errorf(futago.CodeUnavailable, "the leader did not answer the read").WithAction("try again"))
+	}
+}
+
 // forwardForm relays a console form that belongs to the leader. It reports whether the
 // leader has answered it, or else why it could not.
 func (a *API) forwardForm(w http.ResponseWriter, r *http.Request, c caller) (answered bool, err error) {

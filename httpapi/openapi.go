@@ -165,7 +165,7 @@ type nothing struct{}
 
 // read registers an operation that changes nothing.
 func read[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, *I) (*O, error)) {
-	op.Method = http.MethodGet
+	op.Method, op.Middlewares = http.MethodGet, append(huma.Middlewares{a.forwardStrongRead}, op.Middlewares...)
 	register(a, api, op, role, f)
 }
 

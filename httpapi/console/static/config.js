@@ -103,7 +103,7 @@
     const onsubmit = action(async () => {
       const q = new URLSearchParams({ template: choice.value, name: on.value.trim(), replace: replace.checked, consistency: "strong" });
       for (const input of values.querySelectorAll("input")) if (input.value) q.append("set", `${input.name}=${input.value}`);
-      const { reply: plan } = await call("GET", `/api/v1/template-plan?${q}`);
+      const { reply: plan } = await call("GET", `/api/v1/template-plan?${q}`, undefined, { "Futago-Forward": "true" });
       warnings.push(...plan.warnings ?? []);
       if (plan.repository) await call("PUT", "/api/v1/repository", plan.repository);
       if (plan.monitors) await call("POST", "/api/v1/monitors", plan.monitors);
