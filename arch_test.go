@@ -62,7 +62,7 @@ var rules = []struct {
 	{module + "/cluster/enrol", []string{"golang.org/x/sys"}, "agents enrol on every system"},
 	{module + "/manager/recovery", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", "net/http", module + "/store", module + "/client"}, "a diagnosis is pure"},
 	{module + "/backup", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", module + "/store", module + "/cluster"}, "a backup is a file format"},
-	{module + "/cmd/futago-agent", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", "github.com/prometheus", module + "/store", module + "/raftfsm", module + "/manager", module + "/httpapi", module + "/controller", module + "/intake"}, "monitored hosts get the checks, and nothing of a manager"},
+	{module + "/cmd/futago-agent", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", "github.com/prometheus", module + "/store", module + "/raftfsm", module + "/manager", module + "/httpapi", module + "/controller", module + "/intake", module + "/probes/sql"}, "monitored hosts get a small program"},
 	{module + "/cluster", []string{"github.com/hashicorp/raft", "modernc.org/sqlite", module + "/store"}, "identity is read before there is a leader"},
 }
 

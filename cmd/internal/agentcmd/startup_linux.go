@@ -9,7 +9,7 @@ import (
 )
 
 // releaseStartupPages unmaps the program's code and constants, which return from the page cache
-// as they are used. Package initialisation touches those of every database driver and protocol,
+// as they are used. Package initialisation touches those of every network check,
 // which only a relay needs. The kernel reclaims unmapped pages first.
 func releaseStartupPages() {
 	smaps, _ := os.ReadFile("/proc/self/smaps") // without /proc, nothing is released

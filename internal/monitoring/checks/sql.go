@@ -3,26 +3,26 @@ package checks
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/probes/sql"
 )
 
+// QuerySQL is set at startup by the programs that link the database drivers.
+var QuerySQL func(ctx context.Context, c *monitoring.SQL, host string) (columns []string, rows [][]string, _ error)
+
 func newSQL(c *monitoring.SQL, n *futago.Node) monitoring.Checker {
-	p := sql.Probe{
-		Driver: c.Driver, Host: cmp.Or(c.Host, monitoring.Address(n)), Port: c.Port, Database: c.Database, User: c.User, Password: string(c.Password),
-		Query: cmp.Or(c.Query, "SELECT 1 AS value"), Args: c.Args,
+	if QuerySQL == nil {
+		return monitoring.Constant(errors.New("the relay's agent-only binary has no SQL drivers; install the full futago there"))
 	}
-	if c.TLS {
-		p.TLS = c.Config(p.Host)
-	}
+	host := cmp.Or(c.Host, monitoring.Address(n))
 	expect, booleans := c.Expect.Regexp(), map[string]string{"true": "1", "false": "0"}
 	return func(ctx context.Context) (r monitoring.Result) {
-		columns, rows, err := p.Rows(ctx)
+		columns, rows, err := QuerySQL(ctx, c, host)
 		key := slices.IndexFunc(columns, func(name string) bool { return name != "" && name == c.Key })
 		switch {
 		case err != nil:

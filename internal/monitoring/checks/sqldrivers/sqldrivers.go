@@ -1,0 +1,23 @@
+// Package sqldrivers gives SQL checks their database drivers. It is separate because those
+// would take the agent-only binary over its memory budget.
+package sqldrivers
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/probes/sql"
+)
+
+// Query runs a check's query on a host.
+func Query(ctx context.Context, c *monitoring.SQL, host string) (columns []string, rows [][]string, _ error) {
+	p := sql.Probe{
+		Driver: c.Driver, Host: host, Port: c.Port, Database: c.Database, User: c.User, Password: string(c.Password),
+		Query: cmp.Or(c.Query, "SELECT 1 AS value"), Args: c.Args,
+	}
+	if c.TLS {
+		p.TLS = c.Config(host)
+	}
+	return p.Rows(ctx)
+}
