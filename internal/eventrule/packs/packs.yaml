@@ -19,13 +19,13 @@ rules:
   count: {events: 10, within: 10m}
 - name: standard-bgp
   priority: critical
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.15.\E(0|7|7\.0)\.2 .*\Q.15.3.1.2.\E(?P<key>[\d.]+)='}
-  clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.15.\E(0|7|7\.0)\.1 .*\Q.15.3.1.2.\E(?P<key>[\d.]+)='}
+  event: {kinds: [snmptrap], pattern: '^(bgpBackwardTrans\w*|\Q1.3.6.1.2.1.15.7.0.2\E) .*\Q.15.3.1.2.\E(?P<key>[\d.]+)='}
+  clear: {kinds: [snmptrap], pattern: '^(bgpEstablished\w*|\Q1.3.6.1.2.1.15.7.0.1\E) .*\Q.15.3.1.2.\E(?P<key>[\d.]+)='}
   message: "the BGP session with ${key} is down"
 - name: standard-ospf
   priority: critical
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.14.16.2.\E(0\.)?2 .*\Q.14.10.1.6\E[.\d]*=[123]\b'}
-  clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.14.16.2.\E(0\.)?2 .*\Q.14.10.1.6\E[.\d]*=[48]\b'}
+  event: {kinds: [snmptrap], pattern: '^(ospfNbrStateChange|\Q1.3.6.1.2.1.14.16.2.0.2\E) .*\Q.14.10.1.6\E[.\d]*=[123]\b'}
+  clear: {kinds: [snmptrap], pattern: '^(ospfNbrStateChange|\Q1.3.6.1.2.1.14.16.2.0.2\E) .*\Q.14.10.1.6\E[.\d]*=[48]\b'}
   key: "${1.3.6.1.2.1.14.10.1.1}"
   message: "OSPF neighbour ${1.3.6.1.2.1.14.10.1.3} is down"
 - name: standard-entity
@@ -39,45 +39,45 @@ description: Battery, overload, bypass and faults of a UPS, by the UPS-MIB
 rules:
 - name: ups-on-battery
   priority: critical
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?(1( |$)|3 .*\Q=1.3.6.1.2.1.33.1.6.3.\E2\b)'}
-  clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?4 .*\Q=1.3.6.1.2.1.33.1.6.3.\E2\b'}
+  event: {kinds: [snmptrap], pattern: '^(upsTrapOnBattery|\Q1.3.6.1.2.1.33.2.0.1\E)( |$)|^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E2\b'}
+  clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E2\b'}
   message: "the UPS runs on battery"
 - name: ups-battery-bad
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?3 .*\Q=1.3.6.1.2.1.33.1.6.3.\E1\b'}
-  clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?4 .*\Q=1.3.6.1.2.1.33.1.6.3.\E1\b'}
+  event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E1\b'}
+  clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E1\b'}
   message: "a battery must be replaced"
 - name: ups-battery-low
   priority: critical
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?3 .*\Q=1.3.6.1.2.1.33.1.6.3.\E3\b'}
-  clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?4 .*\Q=1.3.6.1.2.1.33.1.6.3.\E3\b'}
+  event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E3\b'}
+  clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E3\b'}
   message: "the battery is low"
 - name: ups-temperature
   priority: critical
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?3 .*\Q=1.3.6.1.2.1.33.1.6.3.\E5\b'}
-  clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?4 .*\Q=1.3.6.1.2.1.33.1.6.3.\E5\b'}
+  event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E5\b'}
+  clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E5\b'}
   message: "the temperature is out of range"
 - name: ups-overload
   priority: critical
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?3 .*\Q=1.3.6.1.2.1.33.1.6.3.\E8\b'}
-  clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?4 .*\Q=1.3.6.1.2.1.33.1.6.3.\E8\b'}
+  event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E8\b'}
+  clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E8\b'}
   message: "the UPS is overloaded"
 - name: ups-bypass
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?3 .*\Q=1.3.6.1.2.1.33.1.6.3.\E9\b'}
-  clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?4 .*\Q=1.3.6.1.2.1.33.1.6.3.\E9\b'}
+  event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E9\b'}
+  clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E9\b'}
   message: "the UPS is on bypass"
 - name: ups-output-off
   priority: critical
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?3 .*\Q=1.3.6.1.2.1.33.1.6.3.\E14\b'}
-  clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?4 .*\Q=1.3.6.1.2.1.33.1.6.3.\E14\b'}
+  event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E14\b'}
+  clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E14\b'}
   message: "the output is off"
 - name: ups-fan
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?3 .*\Q=1.3.6.1.2.1.33.1.6.3.\E16\b'}
-  clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?4 .*\Q=1.3.6.1.2.1.33.1.6.3.\E16\b'}
+  event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E16\b'}
+  clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E16\b'}
   message: "a fan has failed"
 - name: ups-fault
   priority: critical
-  event: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?3 .*\Q=1.3.6.1.2.1.33.1.6.3.\E(?P<key>4|7|10|13|17|18|19|20|23)\b'}
-  clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.2.1.33.2.\E(0\.)?4 .*\Q=1.3.6.1.2.1.33.1.6.3.\E(?P<key>4|7|10|13|17|18|19|20|23)\b'}
+  event: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryAdded|\Q1.3.6.1.2.1.33.2.0.3\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E(?P<key>4|7|10|13|17|18|19|20|23)\b'}
+  clear: {kinds: [snmptrap], pattern: '^(upsTrapAlarmEntryRemoved|\Q1.3.6.1.2.1.33.2.0.4\E) .*\Q=1.3.6.1.2.1.33.1.6.3.\E(?P<key>4|7|10|13|17|18|19|20|23)\b'}
   message: "the UPS reports alarm ${key} of upsWellKnownAlarms"
 ---
 name: apc
