@@ -21,7 +21,7 @@ func TestShare_LeaderDies(t *testing.T) {
 	s := newSite(t, rig.Options{OnShare: true})
 	leader := s.leads()
 	before := s.writes(leader)
-	if out := s.run(leader, "status", "--dir", s.Path(leader)); !strings.Contains(out, "register at "+s.ShareAddress()) || strings.Contains(out, samba.Password) {
+	if out := s.run(leader, "status", "--dir", s.Path(leader)); !strings.Contains(out, "share at "+s.ShareAddress()) || strings.Contains(out, samba.Password) {
 		t.Errorf("status: %s", out)
 	}
 	s.kill(leader)

@@ -127,10 +127,10 @@ func (j *judgement) holders(managers int) bool {
 	switch {
 	case !short:
 	case j.st.Leader == "" && v.Holders != string(j.st.ReportedBy):
-		j.find("only manager %s is recorded as holding everything, so manager %s may not continue without it: start manager %[1]s; "+
+		j.find("only manager %s has the latest data, so manager %s may not continue without it: start manager %[1]s; "+
 			"if its disk is permanently lost, see docs/third-vote.md (futago seize)", v.Holders, j.st.ReportedBy)
 	case managers == 2:
-		j.find("only manager %s is recorded as holding everything; the other one is being readmitted", v.Holders)
+		j.find("only manager %s has the latest data until the other one has rejoined", v.Holders)
 	}
 	return short
 }

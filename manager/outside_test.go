@@ -104,7 +104,7 @@ func TestJoinToken_OnlyHolder(t *testing.T) {
 	s.must(s.custom(futago.MemberA, "seen by a alone"))
 	s.mustStop(futago.MemberA)
 	s.start(futago.MemberB)
-	s.awaitWord(futago.MemberB, futago.RedundancyStoppedSafe, "only manager a is recorded as holding everything")
+	s.awaitWord(futago.MemberB, futago.RedundancyStoppedSafe, "only manager a has the latest data")
 	err := s.client(futago.MemberB, func(c *client.Client) error {
 		return c.Do(t.Context(), http.MethodPost, "/api/v1/join-tokens", "", map[string]string{"member": "a"}, nil)
 	})

@@ -25,9 +25,9 @@ func awaitsJoin(findings []string) bool {
 	return slices.ContainsFunc(findings, func(f string) bool { return strings.Contains(f, finding.NotJoined) })
 }
 
-// showStatus writes the screen that an operator looks at first: how redundant the
+// show writes the screen that an operator looks at first: how redundant the
 // cluster is, what is wrong and what to do, who leads and why, and each host.
-func showStatus(t *tabwriter.Writer, s futago.ClusterStatus) {
+func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 	meaning := survives[s.Redundancy]
 	if len(s.UnreadableSecrets) > 0 {
 		meaning += ", but SECRETS ARE LOST"
@@ -44,12 +44,12 @@ func showStatus(t *tabwriter.Writer, s futago.ClusterStatus) {
 	}
 	fmt.Fprintln(t)
 	for _, line := range [][2]string{
-		{"Leader", leader(s)},
+		{"Leader", c.leader(s)},
 		{"Address", floating(s)},
 		{"Target", promise(s)},
-		{"Databases", databases(s.Equality)},
+		{"Databases", c.databases(s.Equality)},
 		{"Version", clusterVersion(s)},
-		{"Third vote", thirdVote(s.ThirdVote)},
+		{"Third vote", c.thirdVote(s.ThirdVote)},
 		{"Groups", groupPlaces(s.Groups)},
 		{"Transfers", transfers(s)},
 		{"Budget", budgetUse(s.Budget)},
@@ -120,13 +120,19 @@ func groupPlaces(list []futago.GroupPlace) string {
 }
 
 // leader says who leads, and why.
-func leader(s futago.ClusterStatus) string {
+func (c *statusCmd) leader(s futago.ClusterStatus) string {
 	if s.Leader == "" {
 		return "none"
 	}
-	text := fmt.Sprintf("%s since %s, term %d", s.Leader, s.LeaderSince.Local().Format(time.DateTime), s.Term)
-	if s.LastSwitch != nil && s.LastSwitch.Term == s.Term {
-		text += ": " + s.LastSwitch.String()
+	text := fmt.Sprintf("%s since %s", s.Leader, s.LeaderSince.Local().Format(time.DateTime))
+	if c.Verbose {
+		text += fmt.Sprintf(", term %d", s.Term)
+	}
+	if w := s.LastSwitch; w != nil && w.Term == s.Term {
+		if !c.Verbose {
+			w = &futago.Switch{From: w.From, To: w.To, Cause: w.Cause, Detail: w.Detail}
+		}
+		text += ": " + w.String()
 	}
 	return text
 }
@@ -162,8 +168,8 @@ func promise(s futago.ClusterStatus) string {
 	return text
 }
 
-func databases(e futago.Equality) string {
-	if e.Index == 0 {
+func (c *statusCmd) databases(e futago.Equality) string {
+	if e.Index == 0 || !c.Verbose {
 		return e.State
 	}
 	return fmt.Sprintf("%s at entry %d", e.State, e.Index)

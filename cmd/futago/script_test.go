@@ -130,7 +130,7 @@ func execute(ts *testscript.TestScript, args ...string) (out string, code int) {
 func cmdStatus(ts *testscript.TestScript, _ bool, args []string) {
 	dir, words := args[0], args[1:]
 	wait(ts, func() (string, bool) {
-		out, _ := execute(ts, "status", "--dir", ts.MkAbs(dir))
+		out, _ := execute(ts, "status", "--verbose", "--dir", ts.MkAbs(dir))
 		for _, w := range words {
 			if !strings.Contains(out, w) {
 				return out, false

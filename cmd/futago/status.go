@@ -14,7 +14,8 @@ import (
 )
 
 type statusCmd struct {
-	Check bool `help:"Exit with 1 unless the redundancy is FULL, or only a manager in maintenance is missing, the databases are equal, all secrets can be opened and nothing is in safe mode; for monitoring."`
+	Check   bool `help:"Exit with 1 unless the redundancy is FULL, or only a manager in maintenance is missing, the databases are equal, all secrets can be opened and nothing is in safe mode; for monitoring."`
+	Verbose bool `short:"v" help:"Add the Raft term, the log position, the third vote's record and the phases of the last failover."`
 }
 
 // Help shows an example.
@@ -33,7 +34,7 @@ func (c *statusCmd) Run(e *env) error {
 		*out, err = cl.Status(e.ctx)
 		st = *out
 		return err
-	}, showStatus)
+	}, c.show)
 	if futago.CodeOf(err) == futago.CodeUnavailable && len(e.global.API) == 0 {
 		return c.hostAlone(e, err)
 	}
@@ -69,18 +70,21 @@ func announced(st *futago.ClusterStatus) bool {
 	return st.Leader != "" && len(st.Findings) == 1 && len(st.Maintenance) == 1 && st.Findings[0] == st.Maintenance[0].String()
 }
 
-func thirdVote(v futago.ThirdVoteStatus) string {
+func (c *statusCmd) thirdVote(v futago.ThirdVoteStatus) string {
 	s := v.Kind
+	if s == "register" && !c.Verbose {
+		if s = "share"; strings.HasPrefix(v.Address, "http") {
+			s = "witness"
+		}
+	}
 	if v.Address != "" {
 		s += " at " + v.Address
 	}
 	if !v.Reachable {
 		return s + ": NO ANSWER, " + v.Problem
 	}
-	if v.Holders != "" {
-		s += fmt.Sprintf(": answers; record %d, term %d, holders %s", v.Version, v.Term, v.Holders)
-	} else {
-		s += ": answers"
+	if s += ": answers"; c.Verbose && v.Holders != "" {
+		s += fmt.Sprintf("; record %d, term %d, holders %s", v.Version, v.Term, v.Holders)
 	}
 	if v.Solo {
 		s += "; the leader works alone"
