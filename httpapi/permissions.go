@@ -70,14 +70,15 @@ func (c caller) permit(route string) (caller, error) {
 	if c.custom == nil {
 		return c, nil
 	}
-	role := c.custom.role
 	p, listed := permissions[route]
+	c.custom = c.custom.needing(p)
+	role := c.custom.role
 	switch {
 	case !listed:
 		return c, role.Deny("use %s, which needs a built-in role", route)
 	case p.kind != "" && !role.Grants(p.kind, p.level):
 		return c, role.Deny("%s %s", p.level, p.kind)
-	case role.Grants(p.kind, access.Operate), route == "GET:/" && role.Grants("alerts", access.Operate):
+	case c.custom.operates(p.kind), route == "GET:/" && c.custom.operates("alerts"):
 		c.role = futago.RoleOperator
 	default:
 		c.role = futago.RoleViewer

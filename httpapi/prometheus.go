@@ -32,7 +32,7 @@ func (a *API) prometheusRoutes(r chi.Router) {
 			}
 			draftOf(ctx).skip = true // a POST only reads
 			r.SetPathValue("name", chi.URLParam(r, "name"))
-			if err := a.serveQuery(w, r, endpoint); err != nil {
+			if err := a.serveQuery(w, withCaller(r, c), endpoint); err != nil {
 				timeseries.WriteError(w, err)
 			}
 		}

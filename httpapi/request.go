@@ -121,7 +121,7 @@ func (c caller) mayWrite(k resource.Info) error {
 		return allows(c, k.Write)
 	}
 	kind, _, _ := strings.Cut(k.Plural, "/")
-	if role := c.custom.role; role.Limited() || !role.Grants(kind, access.Write) {
+	if role := c.custom.needing(permission{kind, access.Write}).role; role.Limited() || !role.Grants(kind, access.Write) {
 		return role.Deny("write all %s", kind)
 	}
 	return nil

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"slices"
 	"sync"
 
 	"github.com/go-chi/chi/v5"
@@ -39,51 +40,80 @@ func (a *API) identify(r *http.Request) (caller, error) {
 		return c, nil
 	}
 	name, credentials := c.role, c.check
-	o, err := a.storedRole(r.Context(), name)
+	stored, revision, err := a.storedRoles(r.Context(), name)
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		return c, nil // such a role allows nothing
 	} else if err != nil {
 		return c, err
 	}
 	c.check = func(ctx context.Context) error {
-		if now, err := a.storedRole(ctx, name); futago.CodeOf(err) == futago.CodeNotFound || err == nil && now.Revision != o.Revision {
+		if _, now, err := a.storedRoles(ctx, name); futago.CodeOf(err) == futago.CodeNotFound || err == nil && now != revision {
 			return futago.Errorf(futago.CodeUnauthorized, "role %s was changed", name).WithAction("reconnect")
 		}
 		return credentials(ctx)
 	}
-	c.custom, err = a.viewOfRole(o) //nolint:contextcheck // its console's requests bring their own
+	c.custom, err = a.viewOfRoles(stored, revision) //nolint:contextcheck // its console's requests bring their own
 	return c, err
 }
 
-func (a *API) storedRole(ctx context.Context, name futago.Role) (resource.Object, error) {
+// storedRoles returns an account's custom roles, up to the first that fails, and their joint revision.
+func (a *API) storedRoles(ctx context.Context, names futago.Role) (list []resource.Object, revision string, _ error) {
 	b, err := optional[fullBackend](a)
 	if err != nil {
-		return resource.Object{}, err
+		return nil, "", err
 	}
-	return b.GetObject(ctx, access.Roles, string(name))
+	for _, name := range access.Names(names) {
+		o, err := b.GetObject(ctx, access.Roles, name)
+		if err != nil {
+			return list, "", err
+		}
+		list, revision = append(list, o), revision+" "+o.Revision
+	}
+	return list, revision, nil
 }
 
-func (a *API) viewOfRole(o resource.Object) (*roleView, error) {
+func (a *API) viewOfRoles(stored []resource.Object, revision string) (*roleView, error) {
 	a.roles.mu.Lock()
 	defer a.roles.mu.Unlock()
-	if v := a.roles.views[o.Revision]; v != nil {
+	if v := a.roles.views[revision]; v != nil {
 		return v, nil
 	}
 	b, err := optional[fullBackend](a)
-	v := &roleView{fullBackend: b}
-	if err = cmp.Or(err, json.Unmarshal(o.Value, &v.role)); err != nil {
+	roles := make([]*access.Role, len(stored))
+	for i, o := range stored {
+		err = cmp.Or(err, json.Unmarshal(o.Value, &roles[i]))
+	}
+	if err != nil {
 		return nil, err
 	}
-	v.console = sync.OnceValue(func() http.Handler {
-		r := chi.NewRouter()
-		a.mountPages(r, v)
-		return r
-	})
 	if a.roles.views == nil || len(a.roles.views) >= maxCachedRoles {
 		a.roles.views = map[string]*roleView{}
 	}
-	a.roles.views[o.Revision] = v
-	return v, nil
+	a.roles.views[revision] = a.newRoleView(b, roles)
+	return a.roles.views[revision], nil
+}
+
+// newRoleView gives several roles one view for each permission. The start page gets that of alerts.
+func (a *API) newRoleView(b fullBackend, roles []*access.Role) *roleView {
+	unions := map[permission]*roleView{}
+	view := func(role *access.Role) *roleView {
+		v := &roleView{fullBackend: b, role: role, unions: unions}
+		v.console = sync.OnceValue(func() http.Handler {
+			r := chi.NewRouter()
+			a.mountPages(r, v)
+			return r
+		})
+		return v
+	}
+	if len(roles) == 1 {
+		return view(roles[0])
+	}
+	for _, p := range permissions {
+		if unions[p] == nil {
+			unions[p] = view(access.Union(roles, cmp.Or(p.kind, "alerts"), p.level))
+		}
+	}
+	return unions[permission{"", access.Read}]
 }
 
 // backend returns the Backend within the limits of the caller's role.
@@ -108,9 +138,12 @@ func (a *API) checkRoleExists(ctx context.Context, name futago.Role) error {
 	if access.BuiltIn(name) {
 		return nil
 	}
-	_, err := a.storedRole(ctx, name)
+	if names := access.Names(name); len(names) > access.MaxRoles || slices.ContainsFunc(names, func(n string) bool { return access.BuiltIn(futago.Role(n)) }) {
+		return futago.Errorf(futago.CodeInvalid, "body.role: name one built-in role, or up to %d custom roles", access.MaxRoles)
+	}
+	found, _, err := a.storedRoles(ctx, name)
 	if futago.CodeOf(err) == futago.CodeNotFound {
-		return futago.Errorf(futago.CodeInvalid, "body.role: role %.64q does not exist", name).WithAction("use admin, operator, viewer or one from futago role list")
+		return futago.Errorf(futago.CodeInvalid, "body.role: role %.64q does not exist", access.Names(name)[len(found)]).WithAction("use admin, operator, viewer or one from futago role list")
 	}
 	return err
 }

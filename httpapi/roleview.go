@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/http"
@@ -29,6 +30,8 @@ type fullBackend interface {
 type roleView struct {
 	fullBackend
 	role *access.Role
+	// unions are the views of an account with several roles, by what a route needs.
+	unions map[permission]*roleView
 	// console has its own caches, which must not be shared between roles.
 	console func() http.Handler
 
@@ -43,6 +46,16 @@ func (v *roleView) RoleName() futago.Role { return futago.Role(v.role.Name) }
 func (v *roleView) Shows(path string) bool {
 	_, err := caller{custom: v}.permit("GET:" + path)
 	return err == nil
+}
+
+func (v *roleView) needing(p permission) *roleView { return cmp.Or(v.unions[p], v) }
+
+// operates decides whether a reply shows controls, and what only operators may read.
+func (v *roleView) operates(kind string) bool {
+	if kind == "jobs" || kind == "alerts" { // their replies hide nothing from viewers
+		v = v.needing(permission{kind, access.Operate})
+	}
+	return v.role.Grants(kind, access.Operate)
 }
 
 func (v *roleView) reads(kind string) bool { return v.role.Grants(kind, access.Read) }
@@ -71,7 +84,7 @@ func (v *roleView) check(ctx context.Context, f func(access.Reach) error) error 
 	if err != nil {
 		return err
 	}
-	return f(r)
+	return r.Any(f)
 }
 
 // maxPagesFiltered bounds the pages that one request reads to fill its own.

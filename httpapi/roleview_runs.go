@@ -3,30 +3,37 @@ package httpapi
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 )
 
 // runFilter accepts the runs on the role's nodes, except those of others' job units.
-func (v *roleView) runFilter(ctx context.Context) (func(futago.Run) bool, error) {
+// To stop a run, the role must also allow its OS user and its job.
+func (v *roleView) runFilter(ctx context.Context, stopping bool) (func(futago.Run) bool, error) {
 	r, err := v.reach(ctx)
-	sessions := map[string]bool{"": true}
+	units := map[string]futago.JobID{}
 	return func(run futago.Run) bool {
-		if visible := v.reads("runs") && r.Covers(run.Facility); !visible || r.Units == nil {
-			return visible
-		}
-		id := run.Batch.Order.Session
-		if _, known := sessions[id]; !known {
-			u, err := v.SessionUnit(ctx, id)
-			sessions[id] = err == nil && r.HasUnit(u.ID)
-		}
-		return sessions[id]
+		o := run.Batch.Order
+		return v.reads("runs") && slices.ContainsFunc(v.role.Parts(), func(role *access.Role) bool {
+			if stopping && (role.CheckUser(o.User) != nil || o.Session != "" && !role.Grants("jobs", access.Operate)) {
+				return false
+			}
+			if visible := (access.Reach{Role: role, Index: r.Index}).Covers(run.Facility); !visible || role.Units == nil || o.Session == "" {
+				return visible
+			}
+			if _, known := units[o.Session]; !known {
+				u, _ := v.SessionUnit(ctx, o.Session) // a run without a readable unit stays hidden
+				units[o.Session] = u.ID
+			}
+			return units[o.Session] != "" && role.HasUnit(units[o.Session])
+		})
 	}, err
 }
 
 func (v *roleView) Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, error) {
-	visible, err := v.runFilter(ctx)
+	visible, err := v.runFilter(ctx, false)
 	if err != nil || !v.reads("runs") {
 		return futago.RunPage{}, err
 	}
@@ -38,7 +45,7 @@ func (v *roleView) Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage,
 }
 
 func (v *roleView) Run(ctx context.Context, name string) (futago.Run, error) {
-	visible, err := v.runFilter(ctx)
+	visible, err := v.runFilter(ctx, false)
 	if err != nil {
 		return futago.Run{}, err
 	}
@@ -64,13 +71,13 @@ func (v *roleView) OrderRuns(ctx context.Context, a Actor, b futago.RunBatch, ta
 }
 
 func (v *roleView) StopRuns(ctx context.Context, a Actor, name string, force bool) error {
-	visible, err := v.runFilter(ctx)
+	allowed, err := v.runFilter(ctx, true)
 	runs, failure := v.runsNamed(ctx, name)
 	if err = cmp.Or(err, failure); err != nil {
 		return err
 	}
 	for _, run := range runs {
-		if o := run.Batch.Order; !visible(run) || v.role.CheckUser(o.User) != nil || o.Session != "" && !v.role.Grants("jobs", access.Operate) {
+		if !allowed(run) {
 			return v.role.Deny("stop %q", name)
 		}
 	}

@@ -148,7 +148,7 @@ func (secretSchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (roleSchema) Schema(huma.Registry) *huma.Schema {
-	return text("admin, operator, viewer, or the name of a custom role.")
+	return text("admin, operator, viewer, or the names of custom roles, separated by commas.")
 }
 
 // Schema implements [huma.SchemaProvider].

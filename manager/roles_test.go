@@ -323,3 +323,31 @@ func (s *site) sendAs(host, text string, to futago.MemberID) {
 	_, err = fmt.Fprintf(c, "<30>Nov 22 03:04:05 %s app: %s", host, text)
 	s.must(err)
 }
+
+func TestSeveralRoles(t *testing.T) {
+	admin := newAdmin(t)
+	unit := func(id, on, user string) string {
+		return fmt.Sprintf(`{"id":%q,"jobs":[{"id":"j","on":%q,"run":{"command":"true","user":%q}}]}`, id, on, user)
+	}
+	for _, name := range []string{"web", "db", "pay"} {
+		admin.do(200, "PUT", "nodes/"+name, `{"id":"`+name+`"}`)
+		admin.do(200, "PUT", "jobs/"+name, unit(name, name, name))
+		admin.withRole(name, fmt.Sprintf(`"permissions":{"jobs":"write","nodes":"read"},"scopes":[%q],"units":[%[1]q],"run_as":[%[1]q]`, name))
+	}
+	admin.withRole("reader", `"permissions":{"jobs":"read"}`)
+	several := admin.s.withToken(admin.at, "reader,web,db")
+	several.start("web")
+	several.start("db")
+	several.do(200, "GET", "jobs/pay", "")
+	several.do(403, "POST", "sessions", `{"unit":"pay"}`)
+	several.do(200, "PUT", "jobs/db", unit("db", "db", "db"))
+	several.do(403, "PUT", "jobs/db", unit("db", "db", "web"))
+	several.do(403, "PUT", "jobs/db", unit("db", "web", "web"))
+	several.do(403, "GET", "alerts", "")
+	if nodes, _ := several.do(200, "GET", "nodes", ""); !strings.Contains(nodes, `"web"`) || !strings.Contains(nodes, `"db"`) || strings.Contains(nodes, `"pay"`) {
+		t.Errorf("nodes: %s", nodes)
+	}
+	for _, role := range []string{"web,admin", "web,absent", "web,"} {
+		admin.do(422, "POST", "tokens", `{"name":"t","role":"`+role+`"}`)
+	}
+}

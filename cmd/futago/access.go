@@ -74,7 +74,7 @@ func (c *tokenShowCmd) Run(e *env) error { return showYAML[httpapi.TokenView](e,
 type userSetCmd struct {
 	dryRunFlag
 	Name string `arg:"" help:"Name of the user."`
-	Role string `required:"" help:"admin, operator, viewer or a custom role."`
+	Role string `required:"" help:"admin, operator, viewer, or custom roles separated by commas."`
 }
 
 // Run changes the user's role.

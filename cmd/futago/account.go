@@ -44,7 +44,7 @@ func (*userListCmd) Run(e *env) error {
 type userAddCmd struct {
 	dryRunFlag
 	Name string `arg:"" help:"Name of the user."`
-	Role string `help:"admin, operator, viewer or a custom role." default:"viewer"`
+	Role string `help:"admin, operator, viewer, or custom roles separated by commas." default:"viewer"`
 }
 
 // Help shows examples.
@@ -160,7 +160,7 @@ func (*tokenListCmd) Run(e *env) error {
 type tokenCreateCmd struct {
 	dryRunFlag
 	Name    string        `arg:"" help:"Name that describes the token's purpose."`
-	Role    string        `help:"admin, operator, viewer or a custom role." default:"viewer"`
+	Role    string        `help:"admin, operator, viewer, or custom roles separated by commas." default:"viewer"`
 	Expires time.Duration `help:"Validity period; 0 never expires." default:"0"`
 }
 

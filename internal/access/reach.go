@@ -36,7 +36,9 @@ func (r *Role) CheckUser(user string) error {
 
 // SeesCluster reports whether the role sees events and alerts that belong to no node.
 // They can name any node or job unit.
-func (r *Role) SeesCluster() bool { return r.Scopes == nil && r.Units == nil }
+func (r *Role) SeesCluster() bool {
+	return slices.ContainsFunc(r.Parts(), func(p *Role) bool { return p.Scopes == nil && p.Units == nil })
+}
 
 // Reach is a role together with the current nodes and job units.
 type Reach struct {

@@ -53,6 +53,8 @@ type Role struct {
 	Scopes      []futago.FacilityID `json:"scopes,omitzero" doc:"Only these nodes and scopes."`
 	Units       []string            `json:"units,omitzero" doc:"Only these job units; * and ? are wildcards."`
 	RunAs       []string            `json:"run_as,omitzero" doc:"Commands must name one of these OS users."`
+
+	parts []*Role // of a [Union]
 }
 
 // Roles declares the kind.
@@ -72,12 +74,15 @@ var Roles = &resource.Declaration[Role]{
 	},
 }
 
-// RoleRefs returns the reference to a custom role. One that does not exist allows nothing.
-func RoleRefs(field string, r futago.Role) []resource.Ref {
+// RoleRefs returns the references to custom roles. One that does not exist allows nothing.
+func RoleRefs(field string, r futago.Role) (refs []resource.Ref) {
 	if BuiltIn(r) {
 		return nil
 	}
-	return []resource.Ref{{Field: field, Class: Roles.Class, Name: string(r)}}
+	for _, name := range Names(r) {
+		refs = append(refs, resource.Ref{Field: field, Class: Roles.Class, Name: name})
+	}
+	return refs
 }
 
 // BuiltIn reports whether a role is admin, operator or viewer.
@@ -122,7 +127,9 @@ func checkLimit[T ~string](field string, list []T) error {
 }
 
 // Limited reports whether the role names scopes, job units or OS users.
-func (r *Role) Limited() bool { return r.Scopes != nil || r.Units != nil || r.RunAs != nil }
+func (r *Role) Limited() bool {
+	return r.Scopes != nil || r.Units != nil || r.RunAs != nil || len(r.parts) > 1
+}
 
 // Grants reports whether the role has at least this level for a kind.
 func (r *Role) Grants(kind string, want Level) bool {
