@@ -330,7 +330,7 @@ func TestSeveralRoles(t *testing.T) {
 		return fmt.Sprintf(`{"id":%q,"jobs":[{"id":"j","on":%q,"run":{"command":"true","user":%q}}]}`, id, on, user)
 	}
 	for _, name := range []string{"web", "db", "pay"} {
-		admin.do(200, "PUT", "nodes/"+name, `{"id":"`+name+`"}`)
+		admin.do(200, "PUT", "nodes/"+name, `{"id":"`+name+`","platform":"linux"}`)
 		admin.do(200, "PUT", "jobs/"+name, unit(name, name, name))
 		admin.withRole(name, fmt.Sprintf(`"permissions":{"jobs":"write","nodes":"read"},"scopes":[%q],"units":[%[1]q],"run_as":[%[1]q]`, name))
 	}

@@ -19,6 +19,7 @@ import (
 )
 
 type importCmd struct {
+	Hinemos    importHinemosCmd    `cmd:"" help:"Convert the nodes, calendars, monitors, notifications, roles and jobs of Hinemos."`
 	Prometheus importPrometheusCmd `cmd:"" help:"Convert scrape configurations, alerting rules and recording rules into nodes and monitors."`
 }
 
@@ -71,14 +72,21 @@ func (c *importPrometheusCmd) Run(e *env) error {
 		return err
 	}
 	report.Changes = plan.Changes
-	if err = c.print(e, report); err == nil && !c.DryRun {
+	if err := c.print(e, report); err != nil {
+		return err
+	}
+	return applyImport(e, plan, c.DryRun)
+}
+
+func applyImport(e *env, plan *configdir.Plan, dryRun bool) (err error) {
+	if !dryRun {
 		err = plan.Apply(e.ctx)
 	}
 	switch {
 	case err != nil:
 	case len(plan.Changes) == 0:
 		fmt.Fprintln(e.err, "No changes.")
-	case c.DryRun:
+	case dryRun:
 		fmt.Fprintf(e.err, "Dry run. Changes pending: %d.\n", len(plan.Changes))
 	default:
 		fmt.Fprintf(e.err, "Changes applied: %d. See futago monitor status.\n", len(plan.Changes))
@@ -124,7 +132,6 @@ func importFiles(r prometheus.Result) (map[string][]byte, error) {
 	return files, err
 }
 
-// writeImport replaces no file with other content, because the directory may hold a site's configuration.
 func writeImport(e *env, dir string, r prometheus.Result) error {
 	secrets := 0
 	for i := range r.Monitors {
@@ -132,7 +139,22 @@ func writeImport(e *env, dir string, r prometheus.Result) error {
 		resource.Mask(&r.Monitors[i])
 	}
 	files, err := importFiles(r)
-	if err := errors.Join(err, os.MkdirAll(dir, 0o755)); err != nil {
+	if err == nil {
+		err = writeImportFiles(dir, files)
+	}
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(e.err, "Wrote %d nodes and %d monitors to %s. Load them with futago apply.\n", len(r.Nodes), len(r.Monitors), dir)
+	if secrets > 0 {
+		fmt.Fprintf(e.err, "First replace the masked secrets (%s) in monitors.yaml.\n", string(futago.Masked))
+	}
+	return nil
+}
+
+// writeImportFiles replaces no file with other content, because the directory may hold a site's configuration.
+func writeImportFiles(dir string, files map[string][]byte) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
 	for name, text := range files {
@@ -144,10 +166,6 @@ func writeImport(e *env, dir string, r prometheus.Result) error {
 		if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
 			return err
 		}
-	}
-	fmt.Fprintf(e.err, "Wrote %d nodes and %d monitors to %s. Load them with futago apply.\n", len(r.Nodes), len(r.Monitors), dir)
-	if secrets > 0 {
-		fmt.Fprintf(e.err, "First replace the masked secrets (%s) in monitors.yaml.\n", string(futago.Masked))
 	}
 	return nil
 }

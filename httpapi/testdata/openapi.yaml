@@ -155,7 +155,7 @@ components:
         dn:
           type: string
         role:
-          description: admin, operator, viewer, or the name of a custom role.
+          description: admin, operator, viewer, or the names of custom roles, separated by commas.
           type: string
       required:
         - dn
@@ -3216,7 +3216,7 @@ components:
           description: User, or token and its name.
           type: string
         role:
-          description: admin, operator, viewer, or the name of a custom role.
+          description: admin, operator, viewer, or the names of custom roles, separated by commas.
           type: string
       required:
         - name
@@ -5089,6 +5089,9 @@ components:
         expect:
           description: Must match the last column.
           type: string
+        first_value:
+          description: Use only the first column of the first row, as the metric value.
+          type: boolean
         host:
           description: "Default: the node's address."
           type: string
@@ -5585,7 +5588,7 @@ components:
           x-pattern-description: printable
           type: string
         role:
-          description: admin, operator, viewer, or the name of a custom role.
+          description: admin, operator, viewer, or the names of custom roles, separated by commas.
           type: string
       required:
         - name
@@ -5607,7 +5610,7 @@ components:
           type: string
           writeOnly: true
         role:
-          description: admin, operator, viewer, or the name of a custom role.
+          description: admin, operator, viewer, or the names of custom roles, separated by commas.
           type: string
       required:
         - name
@@ -8383,7 +8386,7 @@ components:
         name:
           type: string
         role:
-          description: admin, operator, viewer, or the name of a custom role.
+          description: admin, operator, viewer, or the names of custom roles, separated by commas.
           type: string
       required:
         - id
@@ -8696,7 +8699,7 @@ components:
           type: string
           writeOnly: true
         role:
-          description: admin, operator, viewer, or the name of a custom role.
+          description: admin, operator, viewer, or the names of custom roles, separated by commas.
           type: string
       type: object
     UserView:
@@ -8708,7 +8711,7 @@ components:
         name:
           type: string
         role:
-          description: admin, operator, viewer, or the name of a custom role.
+          description: admin, operator, viewer, or the names of custom roles, separated by commas.
           type: string
       required:
         - name

@@ -27,6 +27,9 @@ const (
 	batchObjects = record.MaxWrites / 2
 )
 
+// unitBatchBytes keeps a request with thousands of jobs well within its timeout.
+const unitBatchBytes = 512 << 10
+
 type step struct {
 	file string
 	// run may be repeated with the same idempotency key.
@@ -102,7 +105,7 @@ type batch struct {
 func (s section) batches(objects []object, assume targets) (all []batch) {
 	for _, o := range objects {
 		assumed := assume.named(o.refs)
-		if n := len(all) - 1; n < 0 || s.kind == kinds.JobQueues || !all[n].fits(o, assumed) {
+		if n := len(all) - 1; n < 0 || s.kind == kinds.JobQueues || !all[n].fits(o, assumed) || s.kind == kinds.JobUnits && all[n].size > unitBatchBytes {
 			all = append(all, batch{})
 		}
 		b := &all[len(all)-1]

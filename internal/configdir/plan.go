@@ -38,10 +38,13 @@ type Plan struct {
 	Changes []Change `json:"changes"`
 	// Unchecked are the files that the manager can validate only after earlier additions.
 	Unchecked []string `json:"unchecked,omitempty"`
+	// Uncompared counts the objects whose secrets [PlanImport] leaves as they are.
+	Uncompared int `json:"-"`
 
-	client  *client.Client
-	prune   bool
-	secrets masker
+	keepSecrets bool
+	client      *client.Client
+	prune       bool
+	secrets     masker
 	// pending is what the plan adds, pruned what it removes, and provided what the files define.
 	pending, pruned, provided targets
 	// missing is what the objects may name although it does not exist.
@@ -70,10 +73,12 @@ func NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Pl
 
 // PlanFiles is [NewPlan] for the contents of a directory's files, by name.
 func PlanFiles(ctx context.Context, c *client.Client, files map[string][]byte, prune bool) (*Plan, error) {
-	p := &Plan{
-		Changes: []Change{}, client: c, prune: prune, secrets: masker{},
-		pending: targets{}, pruned: targets{}, provided: targets{}, missing: targets{}, differing: map[resource.Kind][]object{},
-	}
+	return (&Plan{client: c, prune: prune}).build(ctx, files)
+}
+
+func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error) {
+	p.Changes, p.secrets, p.differing = []Change{}, masker{}, map[resource.Kind][]object{}
+	p.pending, p.pruned, p.provided, p.missing = targets{}, targets{}, targets{}, targets{}
 	missing, err := yamljson.Read[resource.Target](files[missingFile])
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", missingFile, err)
@@ -94,7 +99,7 @@ func PlanFiles(ctx context.Context, c *client.Client, files map[string][]byte, p
 			err = p.compareSection(ctx, &all[len(all)-1], text)
 		} else if s.kind == kinds.JobUnits { // for the names of its secrets
 			var units []object
-			units, err = s.fetch(ctx, c)
+			units, err = s.fetch(ctx, p.client)
 			p.learnSecrets(s, units)
 		}
 		if err != nil {
@@ -204,7 +209,7 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 		if err = cmp.Or(err, defined.add(c.kind, o)); err != nil {
 			return err
 		}
-		if o.revision = c.stored[o.name].revision; !bytes.Equal(o.doc, c.stored[o.name].doc) {
+		if o.revision = c.stored[o.name].revision; !bytes.Equal(o.doc, c.stored[o.name].doc) && !p.keeps(c.section, c.stored[o.name].doc, o.doc) {
 			p.differing[c.kind] = append(p.differing[c.kind], o)
 		}
 	}

@@ -37,6 +37,7 @@ func (p *Plan) addRepository(ctx context.Context, text []byte) error {
 		stored.Nodes[i], _ = n.WithSecrets(func(string, futago.Secret) (futago.Secret, error) { return futago.SealedPrefix, nil })
 	}
 	x := repository.Of(stored)
+	p.keepNodeSecrets(x, wanted.Nodes)
 	if err := x.Edit().Import(wanted, false); err != nil {
 		return err
 	}

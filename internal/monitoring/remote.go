@@ -259,16 +259,18 @@ type SQL struct {
 	Login
 	TLS bool `json:"tls,omitempty"`
 	Trust
-	Query  string   `json:"query,omitempty" doc:"Default: SELECT 1 AS value."`
-	Args   []string `json:"args,omitempty" vars:"text" doc:"Values of the query's placeholders."`
-	Key    string   `json:"key,omitempty" doc:"The column that names each row. Without it, the query must return one row."`
-	Expect Pattern  `json:"expect,omitempty" doc:"Must match the last column."`
+	Query      string   `json:"query,omitempty" doc:"Default: SELECT 1 AS value."`
+	Args       []string `json:"args,omitempty" vars:"text" doc:"Values of the query's placeholders."`
+	Key        string   `json:"key,omitempty" doc:"The column that names each row. Without it, the query must return one row."`
+	FirstValue bool     `json:"first_value,omitzero" since:"3" doc:"Use only the first column of the first row, as the metric value."`
+	Expect     Pattern  `json:"expect,omitempty" doc:"Must match the last column."`
 }
 
 func (s *SQL) validate() error {
 	variables := slices.ContainsFunc(futago.ParseJobText(s.Query), func(p futago.JobText) bool { return isNodeVariable(p.Variable) })
 	return cmp.Or(require(s.Driver != "", "driver: is required"), oneOf("driver", s.Driver, "postgres", "mysql", "sqlserver"),
 		require(s.User != "" || s.Password == "", "user: is required"), require(!variables, "query: must not contain variables; pass them in args"),
+		require(!s.FirstValue || s.Key == "", "first_value: cannot be combined with key"),
 		require(s.TLS || s.Trust == Trust{}, "tls: must be true for ca and insecure"), s.Expect.validate("expect"), s.Trust.validate())
 }
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/importer"
 	_ "github.com/futago/futago/internal/kinds" // completes the validation of monitors
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/repository"
@@ -19,16 +20,12 @@ import (
 
 // The effects of a [Note].
 const (
-	LeftOut      = "left out"
-	Approximated = "approximated"
+	LeftOut      = importer.LeftOut
+	Approximated = importer.Approximated
 )
 
 // Note names something that does not work as it did in Prometheus. It contains no secret.
-type Note struct {
-	Effect string `json:"effect"`
-	Where  string `json:"where"`
-	Text   string `json:"text"`
-}
+type Note = importer.Note
 
 // Site is what the cluster already has.
 type Site struct {
@@ -92,7 +89,7 @@ func Convert(paths []string, site Site) (Result, error) {
 }
 
 func (c *converter) note(effect, where, format string, args ...any) {
-	if n := (Note{effect, where, fmt.Sprintf(format, args...)}); !slices.Contains(c.Notes, n) {
+	if n := (Note{Effect: effect, Where: where, Text: fmt.Sprintf(format, args...)}); !slices.Contains(c.Notes, n) {
 		c.Notes = append(c.Notes, n)
 	}
 }

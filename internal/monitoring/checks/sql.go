@@ -23,6 +23,9 @@ func newSQL(c *monitoring.SQL, n *futago.Node) monitoring.Checker {
 	expect, booleans := c.Expect.Regexp(), map[string]string{"true": "1", "false": "0"}
 	return func(ctx context.Context) (r monitoring.Result) {
 		columns, rows, err := QuerySQL(ctx, c, host)
+		if c.FirstValue && len(columns) > 0 && len(rows) > 0 {
+			columns, rows = []string{"value"}, [][]string{rows[0][:1]}
+		}
 		key := slices.IndexFunc(columns, func(name string) bool { return name != "" && name == c.Key })
 		switch {
 		case err != nil:

@@ -1,0 +1,209 @@
+package hinemos
+
+import (
+	"cmp"
+	"encoding/base64"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/internal/resource"
+)
+
+// channels converts the fields of one priority, whose names start with p.
+func (n *notification) channels(p string) []notify.Channel {
+	switch n.item.number("notifyType", 0) {
+	case byMail:
+		return n.mail(p)
+	case bySyslog:
+		return n.syslog(p)
+	case byJob:
+		return []notify.Channel{{Job: n.job(p)}}
+	case byCommand:
+		return []notify.Channel{{Command: n.command(p), Timeout: n.detail.duration("commandTimeout", time.Millisecond)}}
+	}
+	return []notify.Channel{n.webhook(n.detail.word(p + "RestAccessId"))}
+}
+
+var templateFields = map[string]string{
+	"FACILITY_ID": ".Alert.Node", "FACILITY_NAME": "or .Alert.NodeName .Alert.Node", "SCOPE": "or .Alert.NodeName .Alert.Node", "IP_ADDRESS": ".Alert.Address",
+	"MONITOR_ID": ".Alert.Name", "MONITOR_DETAIL_ID": ".Alert.Key", "MONITOR_DESCRIPTION": ".Alert.Description", "MESSAGE": ".Alert.Message",
+	"ORG_MESSAGE": "or .Alert.Detail .Alert.Message", "GENERATION_DATE": "time .Alert.Since",
+	"PRIORITY": "word .Alert.Priority", "PRIORITY_JP": "word .Alert.Priority", "PRIORITY_EN": ".Alert.Priority",
+}
+
+// similarFields stand in for what an alert does not have.
+var similarFields = map[string]string{"NODE_NAME": "FACILITY_ID", "IP_ADDRESS_V4": "IP_ADDRESS", "APPLICATION": "MONITOR_ID", "PRIORITY_NUM": "PRIORITY"}
+
+func (n *notification) field(name string) string {
+	name, _, _ = strings.Cut(name, ":")
+	if similar := similarFields[name]; similar != "" {
+		n.approximate("#[%s] is replaced by #[%s]", name, similar)
+		return similar
+	}
+	return name
+}
+
+func (n *notification) template(text string) string {
+	text = strings.NewReplacer("{{", "{{`{{`}}", "{#[", "{{`{`}}#[").Replace(text)
+	return substitute(text, func(name string) string {
+		if field := templateFields[n.field(name)]; field != "" {
+			return "{{" + field + "}}"
+		}
+		n.leaveOut("#[%s] in its message, which stays as it is", name)
+		return "#[" + name + "]"
+	})
+}
+
+func (n *notification) mailServer() notify.Mail {
+	on := func(key string) bool { return strings.EqualFold(n.property("mail.smtp."+key), "true") }
+	host, port := n.property("mail.smtp.host"), cmp.Or(n.property("mail.smtp.port"), "25")
+	m := notify.Mail{Servers: []string{cmp.Or(n.MailServer, net.JoinHostPort(host, port))}, From: cmp.Or(n.MailFrom, n.property("mail.from.address")), Security: "none"}
+	if host+n.MailServer == "" || m.From == "" {
+		n.fail("the export lacks the mail server or the sender; set --mail-server and --mail-from")
+	}
+	if n.MailServer == "" && (host == "localhost" || net.ParseIP(host).IsLoopback()) {
+		n.approximate("the mail server %s now means each manager's own host; set another with --mail-server", host)
+	}
+	if on("starttls.enable") {
+		m.Security = "starttls"
+	}
+	if on("ssl.enable") {
+		m.Security = "tls"
+	}
+	if user, password := n.property("mail.transport.user"), n.property("mail.transport.password"); on("auth") {
+		if m.User, m.Password = user, resource.Secret(password); m.Security == "none" {
+			m.Security = "starttls"
+			n.approximate("it uses STARTTLS, because it sends a password")
+		}
+	}
+	return m
+}
+
+// mail gives each blind copy its own channel.
+func (n *notification) mail(p string) (list []notify.Channel) {
+	base, server := notify.Channel{TimeZone: n.TimeZone}, n.mailServer()
+	if id := n.detail.word("mailTemplateId"); n.templates[id] != nil {
+		subject, body := n.templates[id].raw("subject"), n.templates[id].raw("body")
+		base.Subject, base.Text = n.template(subject), n.template(body)
+		if strings.Contains(subject+body, "#[PRIORITY_JP]") || strings.ContainsFunc(subject+body, func(r rune) bool { return r >= 0x3000 }) {
+			base.Language = "ja"
+		}
+	} else if id != "" {
+		n.leaveOut("its template %s, which the export lacks", id)
+	}
+	add := func(to, cc []string) {
+		server.To, server.CC = to, cc
+		base.Mail = new(server)
+		list = append(list, base)
+	}
+	recipients := map[string][]string{}
+	for address := range strings.SplitSeq(n.detail.word(p+"MailAddress"), ";") {
+		kind, rest, _ := strings.Cut(address, ":")
+		if kind = strings.ToUpper(strings.TrimSpace(kind)); kind != "CC" && kind != "BCC" {
+			kind, rest = "", address
+		}
+		if rest = strings.TrimSpace(rest); strings.Contains(rest, "#[") {
+			n.leaveOut("the address %s, which has a variable; select nodes in a route instead", rest)
+		} else if rest != "" {
+			recipients[kind] = append(recipients[kind], rest)
+		}
+	}
+	if recipients[""] != nil {
+		add(recipients[""], recipients["CC"])
+	} else if recipients["CC"] != nil {
+		add(recipients["CC"], nil)
+	}
+	for _, address := range recipients["BCC"] {
+		add([]string{address}, nil)
+	}
+	if list == nil {
+		n.leaveOut("the priority %s, which has no address", p)
+	}
+	return list
+}
+
+func (n *notification) syslog(p string) (list []notify.Channel) {
+	e := n.detail
+	if !e.flag("esaclateFacilityFlg") { // so spelt
+		n.fail("syslog cannot be sent to each alert's own node")
+	}
+	for _, node := range n.index.Members(n.place(e.word("escalateFacility"))) {
+		address := net.JoinHostPort(monitoring.Address(node), fmt.Sprint(cmp.Or(e.port("escalatePort"), 514)))
+		list = append(list, notify.Channel{Syslog: &notify.Syslog{Address: address, Facility: e.number(p+"SyslogFacility", 8) / 8}})
+	}
+	if list == nil {
+		n.fail("its scope has no nodes")
+	}
+	e.ignore(p+"EscalateMessage", p+"SyslogPriority")
+	n.approximate("it sends RFC 5424 by UDP, with Futago's own text and severity")
+	return list
+}
+
+func (n *notification) job(p string) *notify.Job {
+	e := n.detail
+	if e.flag("notifyJobType", "retry*", "successInternalFlg", "failureInternalFlg", "joblink*") {
+		n.fail("Futago has no job links")
+	}
+	e.ignore(p+"JobFailurePriority", "jobExecFacility") // a failed start raises channel-failing
+	u, start := n.start(e.word(p+"JobunitId"), e.word(p+"JobId"))
+	if u == nil {
+		return &notify.Job{}
+	}
+	if e.flag("jobExecFacilityFlg") && u.alertNode {
+		n.fail("it sets #[FACILITY_ID] to %s, but a job channel always passes the alert's node", e.word("jobExecFacility"))
+	}
+	for _, v := range u.out.Variables {
+		if v.Ask != "" && v.Value == nil {
+			n.fail("its job needs a value for %s", v.Name)
+		}
+	}
+	if renotifyPeriod(n.item) > 0 {
+		n.approximate("it does not start the job again while the problem lasts")
+	}
+	return &notify.Job{Unit: start.Unit, Job: start.Job}
+}
+
+func (n *notification) command(p string) *notify.Command {
+	if n.detail.number("commandSettingType", 1) == 2 {
+		n.fail("it names a command template, which is not exported")
+	}
+	n.detail.ignore(p + "EffectiveUser")
+	n.approximate("its command runs on Futago's managers as their user, and not for a recovery; each variable is one word")
+	return &notify.Command{Run: `case "$FUTAGO_PRIORITY" in ok|removed) exit 0; esac; ` + shellText(n.detail.raw(p+"Command"), func(name string) string {
+		variable := map[string]string{
+			"FACILITY_ID": "NODE", "IP_ADDRESS": "ADDRESS", "MONITOR_ID": "NAME", "MONITOR_DETAIL_ID": "KEY", "MESSAGE": "MESSAGE", "ORG_MESSAGE": "MESSAGE",
+			"PRIORITY": "PRIORITY", "PRIORITY_EN": "PRIORITY",
+		}[n.field(name)]
+		if variable == "" {
+			n.fail("a command's environment has nothing like #[%s]", name)
+		}
+		return "FUTAGO_" + variable
+	})}
+}
+
+func (n *notification) webhook(id string) notify.Channel {
+	const post, basic = 1, 1
+	e, hook := n.endpoints[id], &notify.Webhook{}
+	hook.URL, hook.Headers, hook.Body = resource.Secret(e.word("sendUrlString")), map[string]resource.Secret{}, n.template(e.raw("sendHttpBody"))
+	texts := string(hook.URL)
+	for _, h := range e.ordered("sendHttpHeaders", "headerOrderNo") {
+		hook.Headers[h.word("key")], texts = resource.Secret(h.word("value")), texts+h.word("value")
+	}
+	switch auth := e.number("authType", 0); {
+	case e == nil:
+		n.fail("the export lacks its REST access %s", id)
+	case e.number("sendHttpMethodType", post) != post || auth > basic || variableSyntax().MatchString(texts):
+		n.fail("a webhook can only POST, without a sign-in request, and without variables in its URL or headers")
+	case auth == basic:
+		hook.Headers["Authorization"] = resource.Secret("Basic " + base64.StdEncoding.EncodeToString([]byte(e.word("authBasicUser")+":"+e.raw("authBasicPassword"))))
+	}
+	if e.flag("useWebProxy", "webProxy*") {
+		n.leaveOut("its proxy; set HTTPS_PROXY on the managers")
+	}
+	e.ignore("auth*", "httpRetryNum") // the outbox retries
+	return notify.Channel{Webhook: hook, Timeout: e.duration("httpConnectTimeout", time.Millisecond) + e.duration("httpRequestTimeout", time.Millisecond), TimeZone: n.TimeZone}
+}
