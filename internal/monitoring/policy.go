@@ -97,7 +97,7 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 	case o == Degraded:
 		v.Priority = alert.Warning
 	}
-	if len(thresholds) == 0 {
+	if len(thresholds) == 0 || item.Empty {
 		return v, nil
 	}
 	var reasons []string
@@ -157,7 +157,7 @@ func (p *Policy) optional(metric string, all Thresholds) bool {
 func (p *Policy) orEmpty(r Result) Result {
 	r = r.OrUnknown("the check found no items, or all are excluded; allow_empty makes that healthy")
 	if p.AllowEmpty && len(r) == 1 && r[0].Empty {
-		return Result{{Message: "no items, as allow_empty permits"}}
+		return Result{{Empty: true, Message: "no items, as allow_empty permits"}}
 	}
 	return r
 }

@@ -28,6 +28,7 @@ func TestOKNeedsEvidence(t *testing.T) {
 		{"process: {}, allow_empty: true, thresholds: {count: {warning: 10}}", none, "^ok", "1 true"},
 		{"network: {}", nil, "^unknown .*no items", "0 false"},
 		{"network: {}, include: eth", monitoring.Result{{Key: "lo"}}, "^unknown .*excluded", "0 false"},
+		{"snmp: {table: cpu}, allow_empty: true, thresholds: {used_percent: {warning: 90}}", nil, "^ok", "1 true"},
 		{"network: {}, allow_empty: true", nil, "^ok", "1 true"},
 		{"network: {}, allow_empty: true", monitoring.Unknown("broken"), "^unknown", "0 false"},
 		{"network: {}", monitoring.Result{{Key: "lo", Outcome: monitoring.Pending}}, "^lo unknown", "1 true"},
