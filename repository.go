@@ -72,6 +72,17 @@ type Node struct {
 	Notes       string            `json:"notes,omitempty"`
 	// Via is the node or scope whose agent runs this node's network checks.
 	Via FacilityID `json:"via,omitzero" since:"3"`
+	// Credentials names shared credentials. They precede those of its scopes.
+	Credentials []string `json:"credentials,omitzero" since:"3"`
+	// Inventory is what the device last reported. A change without it keeps the stored one.
+	Inventory *Inventory `json:"inventory,omitzero" since:"3"`
+}
+
+// Inventory identifies a device. A field is empty if the device does not report it.
+type Inventory struct {
+	Model    string `json:"model,omitempty"`
+	Serial   string `json:"serial,omitempty"`
+	Firmware string `json:"firmware,omitempty"`
 }
 
 // WithSecrets returns a copy of the node in which f has replaced each secret that is set;
@@ -159,6 +170,8 @@ type Scope struct {
 	Nodes       []FacilityID `json:"nodes,omitempty"`  // its own members, without those of scopes below
 	// Via is that of its nodes, unless they or a scope below have their own.
 	Via FacilityID `json:"via,omitzero" since:"3"`
+	// Credentials names shared credentials of its nodes. They precede those of the scopes above.
+	Credentials []string `json:"credentials,omitzero" since:"3"`
 }
 
 // Repository is all nodes and scopes, each in the order of their ids.

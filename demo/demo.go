@@ -134,6 +134,9 @@ func (d *demo) start(ctx context.Context) error {
 	if err := d.startAlerts(ctx); err != nil {
 		return err
 	}
+	if err := d.startDevices(ctx); err != nil {
+		return err
+	}
 	d.explain()
 	return d.trickle(ctx)
 }
@@ -196,7 +199,7 @@ Get an alert, in another terminal:
   kill -9 $(cat %[6]s/manager-a.pid)    # the leader, unless status names manager b
   rm %[6]s/shop-broken    # the recovery mail still arrives, once
 
-More to try:
+%[11]sMore to try:
   %[5]s status --dir %[6]s/a
   %[5]s events -f --dir %[6]s/b
   for m in %[1]s %[2]s; do logger -n $m -P %[8]s -d --rfc3164 -t demo "disk 3 failed"; done
@@ -208,5 +211,5 @@ More to try:
   kill -9 $(cat %[6]s/manager-a.pid)     # the other one takes over, jobs too; a comes back after %[7]s
 
 Logs are in %[6]s. Ctrl-C ends everything.
-`, d.hostA, d.hostB, d.user, d.secret, d.exe, d.o.Dir, d.o.Restart, portSyslog, portSNMP, portCustom)
+`, d.hostA, d.hostB, d.user, d.secret, d.exe, d.o.Dir, d.o.Restart, portSyslog, portSNMP, portCustom, d.explainDevices())
 }

@@ -119,6 +119,7 @@ func (a *API) operations(api huma.API) {
 	a.monitorOperations(api)
 	a.deviceOperations(api)
 	a.templateOperations(api)
+	a.scanOperations(api)
 	a.guestOperations(api)
 	a.winrmOperations(api)
 	a.purgeOperation(api)
@@ -146,6 +147,7 @@ func (a *API) operations(api huma.API) {
 	a.groupOperations(api)
 	a.balancerOperations(api)
 	a.agentOperations(api)
+	allowViaLeader(api.OpenAPI().Components.Schemas)
 }
 
 // notAllowed answers a wrong method with those that are right (RFC 9110, 15.5.6).

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 
@@ -46,7 +47,7 @@ func (a *API) monitorOperations(api huma.API) {
 		Description: "Nothing is stored and no alert is raised. A repeated request checks again.",
 	}, monitoring.Monitors.Write, func(ctx context.Context, _ Actor, in *body[monitoring.Monitor]) (*body[[]monitoring.Status], error) {
 		if in.Body.Via != "" { // the relay receives the credentials of nodes
-			if err := callerOf(ctx).mayWrite(kinds.Nodes.Info); err != nil {
+			if err := cmp.Or(callerOf(ctx).mayWrite(kinds.Nodes.Info), a.mayRelayCredentials(ctx, &in.Body.Check)); err != nil {
 				return nil, err
 			}
 		}
@@ -57,6 +58,18 @@ func (a *API) monitorOperations(api huma.API) {
 		list, err := b.TestMonitor(ctx, in.Body)
 		return &body[[]monitoring.Status]{list}, err
 	})
+}
+
+// mayRelayCredentials refuses a check that could take one of the site's credentials to a relay.
+func (a *API) mayRelayCredentials(ctx context.Context, c *monitoring.Check) error {
+	refusal := callerOf(ctx).mayWrite(monitoring.Credentials.Info)
+	if refusal == nil || !c.UsesCredential() {
+		return nil
+	}
+	if all, err := listed(ctx, a, monitoring.Credentials); len(all) == 0 {
+		return err
+	}
+	return refusal
 }
 
 func (a *API) agentMonitorRoutes(r chi.Router) {

@@ -29,6 +29,7 @@ type completeBackend interface {
 	referenceBackend
 	ruleBackend
 	safeguardBackend
+	scanBackend
 	secretKeyBackend
 	winrmBackend
 }

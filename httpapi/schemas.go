@@ -253,3 +253,13 @@ var runStates = []any{
 	string(futago.RunStateOrdered), string(futago.RunStateGranted), string(futago.RunStateEnded), string(futago.RunStateExpired),
 	string(futago.RunStateRefused), string(futago.RunStateStopped), string(futago.RunStateIndeterminate),
 }
+
+// allowViaLeader lets each field via have the one value that is no ID.
+func allowViaLeader(r huma.Registry) {
+	for _, s := range r.Map() {
+		if via := s.Properties["via"]; via != nil && via.Pattern == (facilitySchema{}).Schema(r).Pattern {
+			via.Pattern += "|^" + string(futago.ViaLeader) + "$"
+			via.PrecomputeMessages()
+		}
+	}
+}

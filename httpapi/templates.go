@@ -49,9 +49,22 @@ func (a *API) planTemplate(ctx context.Context, in *templatePlanInput) (_ *body[
 	if request.Values, err = templates.ParseValues(in.Set); err != nil {
 		return nil, err
 	}
-	var site templates.Site
-	if site.Index, err = a.repository(ctx, in.Consistent); err != nil {
+	site, all, err := a.templateSite(ctx, in.Consistent)
+	if err != nil {
 		return nil, err
+	}
+	t, err := templates.Find(all, in.Template)
+	if err != nil {
+		return nil, err
+	}
+	plan, err := t.Plan(site, request)
+	return &body[templates.Plan]{plan}, err
+}
+
+// templateSite returns the available templates, and what their plans build on.
+func (a *API) templateSite(ctx context.Context, c Consistent) (site templates.Site, _ []templates.Available, err error) {
+	if site.Index, err = a.repository(ctx, c); err != nil {
+		return site, nil, err
 	}
 	var errs [4]error
 	var own []templates.Template
@@ -59,15 +72,7 @@ func (a *API) planTemplate(ctx context.Context, in *templatePlanInput) (_ *body[
 	site.Monitors, errs[1] = listed(ctx, a, monitoring.Monitors)
 	site.Dependencies, errs[2] = listed(ctx, a, alert.Dependencies)
 	site.Agents, errs[3] = a.backend(ctx).Agents(ctx)
-	if err := cmp.Or(errs[:]...); err != nil {
-		return nil, err
-	}
-	t, err := templates.Find(templates.All(own), in.Template)
-	if err != nil {
-		return nil, err
-	}
-	plan, err := t.Plan(site, request)
-	return &body[templates.Plan]{plan}, err
+	return site, templates.All(own), cmp.Or(errs[:]...)
 }
 
 // listed returns all objects of a kind, with masked secrets. It ignores the caller's limits,

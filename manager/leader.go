@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/manager/internal/remote"
 	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/safemode"
+	"github.com/futago/futago/manager/internal/scans"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/triggerrunner"
@@ -41,6 +42,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: l.triggers.Run, onThirdMember: true},
 		{run: l.groups.Run},
 		{run: l.monitors.Run},
+		{run: scans.Runner{Env: m.taskEnv(), Keys: m.dir.Keys(), Alerts: l.alerts, Probe: l.monitors.Probe}.Run},
 		{run: l.balancer.Run},
 		{run: task.Jobs{Env: m.taskEnv(), Kinds: []func(*futago.RunOrder) task.Job{l.monitors.Job, l.balancer.Job}}.Run},
 		{run: l.samples.Run},

@@ -45,7 +45,7 @@ func TestRelay(t *testing.T) {
 	if result, _ := s.rest(at, 200, "POST", "/monitor-tests", shown); !strings.Contains(result, `"ok"`) {
 		t.Errorf("a test through the relay: %s", result)
 	}
-	s.rest(at, 400, "PUT", "/monitors/shop", strings.Replace(shown, `"on":`, `"via":"n2","on":`, 1)) // with a masked password
+	s.rest(at, 422, "PUT", "/monitors/shop", strings.Replace(shown, `"on":`, `"via":"n2","on":`, 1)) // with a masked password
 	s.rest(at, 409, "DELETE", "/nodes/n1", "")
 	failing.Store(true)
 	s.monitorAlerts(at, false, "shop")

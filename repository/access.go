@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/wincmd"
 )
 
@@ -41,3 +42,6 @@ func checkRemote(n *futago.Node) error {
 	}
 	return checkLine("winrm.kdc", n.WinRM.KDC)
 }
+
+// CheckSNMP validates SNMP settings as those of a node are.
+func CheckSNMP(_ private.Key, a futago.SNMPAccess) error { return checkAccess(&futago.Node{SNMP: &a}) }

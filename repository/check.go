@@ -83,7 +83,22 @@ func checkNode(n *futago.Node) error {
 			return err
 		}
 	}
-	return cmp.Or(checkVia(n.Via), checkAccess(n))
+	return cmp.Or(checkVia(n.Via), checkCredentials(n.Credentials), checkInventory(n.Inventory), checkAccess(n))
+}
+
+func checkCredentials(names []string) error {
+	const maxCredentials = 16
+	if len(names) > maxCredentials || slices.ContainsFunc(names, func(s string) bool { return !futago.FacilityID(s).Valid() }) {
+		return invalid("credentials: must list up to %d valid names", maxCredentials).WithAction("see futago credential list")
+	}
+	return nil
+}
+
+func checkInventory(i *futago.Inventory) error {
+	if i == nil {
+		return nil
+	}
+	return cmp.Or(checkLine("inventory.model", i.Model), checkLine("inventory.serial", i.Serial), checkLine("inventory.firmware", i.Firmware))
 }
 
 func checkVia(via futago.FacilityID) error {

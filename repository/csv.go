@@ -70,8 +70,28 @@ func numberColumn(name string, least, most int, get func(*row) int, set func(*ro
 	}}
 }
 
-// viaColumn is written only if a node has a relay.
-var viaColumn = column{"via", func(r *row) string { return string(r.Via) }, func(r *row, s string) error { r.Via = futago.FacilityID(s); return nil }}
+// optionalColumns are written only if a node has a value.
+var optionalColumns = []column{
+	{"via", func(r *row) string { return string(r.Via) }, func(r *row, s string) error { r.Via = futago.FacilityID(s); return nil }},
+	{"credentials", func(r *row) string { return strings.Join(r.Credentials, " ") }, func(r *row, s string) error { r.Credentials = strings.Fields(s); return nil }},
+	inventoryColumn("model", func(i *futago.Inventory) *string { return &i.Model }),
+	inventoryColumn("serial", func(i *futago.Inventory) *string { return &i.Serial }),
+	inventoryColumn("firmware", func(i *futago.Inventory) *string { return &i.Firmware }),
+}
+
+func inventoryColumn(name string, field func(*futago.Inventory) *string) column {
+	copyOf := func(r *row) *futago.Inventory {
+		if r.Inventory == nil {
+			return &futago.Inventory{}
+		}
+		return new(*r.Inventory)
+	}
+	return column{name, func(r *row) string { return *field(copyOf(r)) }, func(r *row, s string) error {
+		r.Inventory = copyOf(r)
+		*field(r.Inventory) = s
+		return nil
+	}}
+}
 
 // variablePrefix is what the names of columns with variables begin with.
 const variablePrefix = "variable."
@@ -135,8 +155,10 @@ func (x *Index) WriteCSV(w io.Writer) error {
 		}
 	}
 	table := slices.Clone(columns)
-	if slices.ContainsFunc(rows, func(r row) bool { return r.Via != "" }) {
-		table = append(table, viaColumn)
+	for _, c := range optionalColumns {
+		if slices.ContainsFunc(rows, func(r row) bool { return c.get(&r) != "" }) {
+			table = append(table, c)
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
 		table = append(table, variableColumn(name))
@@ -189,6 +211,7 @@ func (e *Edit) ImportCSV(in io.Reader) error {
 }
 
 func tableOf(head []string) (table []column, err error) {
+	columns := slices.Concat(columns, optionalColumns)
 	for i := range head {
 		field, _, _ := strings.Cut(head[i], ".") // a variable's name keeps its case
 		name := textfile.FieldName(field) + head[i][len(field):]
@@ -199,8 +222,6 @@ func tableOf(head []string) (table []column, err error) {
 			return nil, invalid("column %q appears twice", name)
 		case known >= 0:
 			table = append(table, columns[known])
-		case name == viaColumn.name:
-			table = append(table, viaColumn)
 		case strings.HasPrefix(name, variablePrefix):
 			table = append(table, variableColumn(name))
 		default:
@@ -208,7 +229,7 @@ func tableOf(head []string) (table []column, err error) {
 			for _, c := range columns {
 				all = append(all, c.name)
 			}
-			return nil, invalid("column %q is unknown", name).WithAction("use %s, via, and variable.NAME", strings.Join(all, ", "))
+			return nil, invalid("column %q is unknown", name).WithAction("use %s, and variable.NAME", strings.Join(all, ", "))
 		}
 	}
 	return table, nil

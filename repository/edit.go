@@ -80,6 +80,12 @@ func (e *Edit) putNode(n futago.Node) error {
 	if err := checkNode(&n); err != nil {
 		return err
 	}
+	n.Credentials = append([]string(nil), n.Credentials...) // an empty list is stored as none
+	if old := e.node(n.ID); n.Inventory == nil && old != nil {
+		n.Inventory = old.Inventory
+	} else if n.Inventory != nil && *n.Inventory == (futago.Inventory{}) {
+		n.Inventory = nil
+	}
 	n, err := keepSecrets(n, e.node(n.ID))
 	if err != nil {
 		return err
@@ -130,9 +136,10 @@ func (e *Edit) putScope(s futago.Scope) error {
 			return err
 		}
 	}
-	if err := checkVia(s.Via); err != nil {
+	if err := cmp.Or(checkVia(s.Via), checkCredentials(s.Credentials)); err != nil {
 		return err
 	}
+	s.Credentials = append([]string(nil), s.Credentials...) // an empty list is stored as none
 	s.Nodes = slices.Compact(slices.Sorted(slices.Values(s.Nodes)))
 	e.scopes[s.ID] = &s
 	return nil

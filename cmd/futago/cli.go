@@ -12,6 +12,8 @@ import (
 	"github.com/futago/futago/cmd/internal/agentcmd"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/discovery"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/version"
 )
 
@@ -50,12 +52,15 @@ type cli struct {
 	Events eventsCmd `cmd:"" hidden:"" help:"List, search and follow events."`
 	Event  eventNoun `cmd:"" help:"Search, follow and confirm events."`
 
-	Monitor  monitorsCmd  `cmd:"" aliases:"monitors" set:"kind=monitor" help:"Check nodes and services at an interval."`
-	Template templatesCmd `cmd:"" aliases:"templates" set:"kind=template" help:"Sets of monitors with parameters, for futago monitor add."`
-	Profile  profilesCmd  `cmd:"" aliases:"profiles" set:"kind=profile" help:"Say where devices keep their CPU, memory, sensors and inventory."`
-	SNMP     snmpCmd      `cmd:"" name:"snmp" help:"Read a node's SNMP variables."`
-	Query    queryCmd     `cmd:"" help:"Evaluate a PromQL expression on the collected values."`
-	Import   importCmd    `cmd:"" help:"Convert the configuration of another monitoring system."`
+	Monitor    monitorsCmd                    `cmd:"" aliases:"monitors" set:"kind=monitor" help:"Check nodes and services at an interval."`
+	Template   templatesCmd                   `cmd:"" aliases:"templates" set:"kind=template" help:"Sets of monitors with parameters, for futago monitor add."`
+	Profile    profilesCmd                    `cmd:"" aliases:"profiles" set:"kind=profile" help:"Say where devices keep their CPU, memory, sensors and inventory."`
+	SNMP       snmpCmd                        `cmd:"" name:"snmp" help:"Read a node's SNMP variables."`
+	Discover   discoverCmd                    `cmd:"" help:"Find hosts, and propose nodes, templates and dependencies."`
+	Discovery  kindCmd[discovery.Discovery]   `cmd:"" aliases:"discoveries" set:"kind=discovery" help:"Repeat futago discover at an interval."`
+	Credential kindCmd[monitoring.Credential] `cmd:"" aliases:"credentials" set:"kind=credential" help:"SNMP communities and database users that nodes share."`
+	Query      queryCmd                       `cmd:"" help:"Evaluate a PromQL expression on the collected values."`
+	Import     importCmd                      `cmd:"" help:"Convert the configuration of another monitoring system."`
 	alertingCmds
 	ruleCmds
 	guestCmds

@@ -8,7 +8,7 @@ import (
 
 type demoCmd struct {
 	Data    string        `help:"Data directory; the default is a temporary one, removed on exit." type:"path"`
-	Rate    float64       `help:"Sample traps a second; 0 sends none." default:"2"`
+	Rate    float64       `help:"Sample traps a second; 0 sends none, and simulates no devices." default:"2"`
 	Restart time.Duration `help:"Delay before a killed process restarts." default:"20s"`
 	Net     string        `help:"First three bytes of the loopback addresses; change them to run a second demo at the same time." default:"127.0.0"`
 }

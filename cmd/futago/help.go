@@ -19,7 +19,7 @@ var helpGroups = [][2]string{
 	{"Set up", "demo setup init join controller witness agent"},
 	{"Configure", "node scope repository settings retention export apply import"},
 	{"Monitor", "monitor template query event rule probe guest destination"},
-	{"Devices", "profile snmp mib"},
+	{"Devices", "discover discovery credential profile snmp mib"},
 	{"Notify", "alert route channel silence dependency"},
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},
 	{"Fail over", "group lb sambamon nfsmon"},

@@ -84,7 +84,10 @@ func (c *nodeShowCmd) Run(e *env) error {
 		row(t, "Host names", spaced(n.HostNames))
 		row(t, "Addresses", spaced(n.Addresses))
 		row(t, "Scopes", spaced(*n.Scopes))
-		rowsOf(t, "Via", string(n.Via))
+		if i := n.Inventory; i != nil {
+			rowsOf(t, "Model", i.Model, "Serial number", i.Serial, "Firmware", i.Firmware)
+		}
+		rowsOf(t, "Via", string(n.Via), "Credentials", strings.Join(n.Credentials, " "))
 		if n.Unmanaged {
 			row(t, "Unmanaged", "excluded from jobs and monitoring")
 		}
@@ -93,7 +96,9 @@ func (c *nodeShowCmd) Run(e *env) error {
 			slots = strconv.Itoa(n.JobSlots)
 		}
 		row(t, "Jobs", fmt.Sprintf("priority %d, concurrent jobs %s", n.JobPriority, slots))
-		if n.SNMP != nil {
+		if s := n.SNMP; s != nil && s.Port != 0 && *s == (futago.SNMPAccess{Port: s.Port}) { // a credential may decide the version
+			row(t, "SNMP", fmt.Sprint("port ", s.Port))
+		} else if s != nil {
 			row(t, "SNMP", "version "+cmp.Or(n.SNMP.Version, "2c"))
 		}
 		if n.SSH != nil {
@@ -122,6 +127,7 @@ type nodeSetCmd struct {
 	Scope       []string           `help:"Scopes that contain it; replaces the list, and \"\" clears it."`
 	Unmanaged   *bool              `help:"Exclude it from jobs and monitoring." negatable:""`
 	Via         *futago.FacilityID `help:"Node or scope whose agent runs its network checks; \"\" for that of its scopes, _leader for none." placeholder:"RELAY"`
+	Credential  []string           `help:"Credentials, before those of its scopes; replaces the list, and \"\" clears it." placeholder:"NAME"`
 	AwakePort   *uint16            `help:"UDP port on which its agent receives wake-ups."`
 	JobPriority *int               `help:"Priority among a job's nodes, highest first."`
 	JobSlots    *int               `help:"Number of concurrent jobs; 0 is unlimited."`
@@ -131,7 +137,7 @@ type nodeSetCmd struct {
 
 // Help shows examples, and where the rest is set.
 func (*nodeSetCmd) Help() string {
-	return "Access by SNMP, SSH and WinRM is set by futago repository import.\n\n" + examples(
+	return "For SNMP and databases, see futago credential. Access by SSH and WinRM is set by futago repository import.\n\n" + examples(
 		"futago node set web1 --platform linux --host web1.example.com --address 192.0.2.11",
 		"futago node set web1 --scope WEB --var RACK=7",
 	)
@@ -164,6 +170,9 @@ func (c *nodeSetCmd) apply(n *httpapi.NodeView) error {
 	set(&n.JobPriority, c.JobPriority)
 	set(&n.JobSlots, c.JobSlots)
 	n.Platform = cmp.Or(futago.Platform(c.Platform), n.Platform)
+	if c.Credential != nil {
+		n.Credentials = given(c.Credential)
+	}
 	if c.Host != nil {
 		n.HostNames = given(c.Host)
 	}

@@ -50,7 +50,7 @@ func (c *scopeShowCmd) Run(e *env) error {
 		return cl.Get(e.ctx, scopesPath+"/"+url.PathEscape(c.ID), nil, out)
 	}, func(t *tabwriter.Writer, s futago.Scope) {
 		row(t, "Scope", s.ID)
-		rowsOf(t, "Name", s.Name, "Description", s.Description, "Below", string(s.Parent), "Via", string(s.Via))
+		rowsOf(t, "Name", s.Name, "Description", s.Description, "Below", string(s.Parent), "Via", string(s.Via), "Credentials", strings.Join(s.Credentials, " "))
 		row(t, "Nodes", spaced(s.Nodes))
 	})
 }
@@ -62,6 +62,7 @@ type scopeSetCmd struct {
 	Description *string            `help:"Description."`
 	Parent      *string            `help:"Parent scope; \"\" for none."`
 	Via         *futago.FacilityID `help:"Node or scope whose agent runs the network checks of its nodes; \"\" for that of its parent, _leader for none." placeholder:"RELAY"`
+	Credential  []string           `help:"Credentials of its nodes; replaces the list, and \"\" clears it." placeholder:"NAME"`
 	Add         []string           `help:"Nodes to add." placeholder:"NODE"`
 	Drop        []string           `help:"Nodes to remove from the scope." placeholder:"NODE"`
 }
@@ -82,6 +83,9 @@ func (c *scopeSetCmd) Run(e *env) error {
 		set(&s.Name, c.Name)
 		set(&s.Description, c.Description)
 		set(&s.Via, c.Via)
+		if c.Credential != nil {
+			s.Credentials = given(c.Credential)
+		}
 		if c.Parent != nil {
 			s.Parent = futago.FacilityID(*c.Parent)
 		}

@@ -1807,6 +1807,364 @@ components:
         - id
         - effect
       type: object
+    DiscoveryDiscovery:
+      additionalProperties: false
+      properties:
+        calendar:
+          description: Scans start only while this calendar operates.
+          type: string
+        credentials:
+          description: "SNMP credentials to try, in order. Default: the community public."
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        description:
+          type: string
+        disabled:
+          type: boolean
+        every:
+          description: At least 1m.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        exclude:
+          description: Ranges that get no probe.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        name:
+          type: string
+        no_dns:
+          description: Do not look up the names of hosts.
+          type: boolean
+        no_tcp:
+          description: Probe no TCP port.
+          type: boolean
+        ports:
+          description: "TCP ports. Default: 22, 80, 443, 445, 3306, 3389, 5432, 5985."
+          items:
+            format: int32
+            minimum: 0
+            type: integer
+          type:
+            - array
+            - "null"
+        ranges:
+          description: Each a network, an address or FIRST-LAST. With @RELAY, that relay probes it.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        rate:
+          description: Addresses a second, up to 200. Default 50.
+          format: int64
+          type: integer
+        roots:
+          description: The devices nearest to the managers or relays, by node ID or address.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        scope:
+          description: A scope for new nodes. Accepting creates it if necessary.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        snmp_port:
+          description: "Default: that of each credential, or 161."
+          format: int32
+          minimum: 0
+          type: integer
+        via:
+          description: "The relay of ranges that name none. Default: the leader."
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+      required:
+        - name
+        - every
+        - ranges
+      type: object
+    DiscoveryProposedNode:
+      properties:
+        address:
+          format: ip
+          type: string
+        changes:
+          description: Of its settings.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        id:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        inventory:
+          $ref: "#/components/schemas/Inventory"
+        new:
+          type: boolean
+        parents:
+          description: The nodes that it would depend on.
+          items:
+            description: Id of a node or a scope.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        platform:
+          description: Kind of system.
+          enum:
+            - linux
+            - windows
+            - network
+            - other
+          type: string
+        templates:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        traits:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        via:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+      required:
+        - id
+        - new
+        - address
+        - platform
+        - traits
+      type: object
+    DiscoveryScan:
+      properties:
+        by:
+          type: string
+        bytes:
+          description: The size of the findings.
+          format: int64
+          type: integer
+        created:
+          format: date-time
+          type: string
+        discovery:
+          description: The discovery that scheduled it.
+          type: string
+        ended:
+          format: date-time
+          type: string
+        found:
+          description: Addresses that answered.
+          format: int64
+          type: integer
+        id:
+          format: int64
+          minimum: 0
+          type: integer
+        probed:
+          format: int64
+          type: integer
+        probers:
+          description: The names of the hosts that probed.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        problems:
+          description: Why it is incomplete.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        request:
+          description: Identifies the request that started it.
+          type: string
+        resumed:
+          description: How often it was interrupted, as by a failover, and continued.
+          format: int64
+          type: integer
+        settings:
+          $ref: "#/components/schemas/DiscoveryScanSettings"
+        skipped:
+          description: Addresses that could not be probed.
+          format: int64
+          type: integer
+        state:
+          enum:
+            - waiting
+            - running
+            - complete
+            - incomplete
+          type: string
+        total:
+          description: Addresses in its ranges.
+          format: int64
+          type: integer
+      required:
+        - id
+        - settings
+        - state
+        - created
+        - total
+        - probed
+        - skipped
+        - found
+        - bytes
+      type: object
+    DiscoveryScanProposal:
+      properties:
+        nodes:
+          items:
+            $ref: "#/components/schemas/DiscoveryProposedNode"
+          type:
+            - array
+            - "null"
+        notes:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        scan:
+          $ref: "#/components/schemas/DiscoveryScan"
+        silent:
+          description: Nodes in the ranges of a complete scan that did not answer. They are never removed.
+          items:
+            description: Id of a node or a scope.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        unchanged:
+          description: Nodes that answered and need no change.
+          format: int64
+          type: integer
+      required:
+        - scan
+        - nodes
+        - unchanged
+      type: object
+    DiscoveryScanSelection:
+      additionalProperties: false
+      properties:
+        no_dependencies:
+          type: boolean
+        only:
+          description: Only these hosts, by node ID or range.
+          items:
+            type: string
+          maxItems: 1000
+          type:
+            - array
+            - "null"
+        skip:
+          description: Not these hosts.
+          items:
+            type: string
+          maxItems: 1000
+          type:
+            - array
+            - "null"
+        skip_templates:
+          items:
+            type: string
+          maxItems: 300
+          type:
+            - array
+            - "null"
+      type: object
+    DiscoveryScanSettings:
+      additionalProperties: false
+      properties:
+        credentials:
+          description: "SNMP credentials to try, in order. Default: the community public."
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        exclude:
+          description: Ranges that get no probe.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        no_dns:
+          description: Do not look up the names of hosts.
+          type: boolean
+        no_tcp:
+          description: Probe no TCP port.
+          type: boolean
+        ports:
+          description: "TCP ports. Default: 22, 80, 443, 445, 3306, 3389, 5432, 5985."
+          items:
+            format: int32
+            minimum: 0
+            type: integer
+          type:
+            - array
+            - "null"
+        ranges:
+          description: Each a network, an address or FIRST-LAST. With @RELAY, that relay probes it.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        rate:
+          description: Addresses a second, up to 200. Default 50.
+          format: int64
+          type: integer
+        roots:
+          description: The devices nearest to the managers or relays, by node ID or address.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        scope:
+          description: A scope for new nodes. Accepting creates it if necessary.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        snmp_port:
+          description: "Default: that of each credential, or 161."
+          format: int32
+          minimum: 0
+          type: integer
+        via:
+          description: "The relay of ranges that name none. Default: the leader."
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+      required:
+        - ranges
+      type: object
     Drill:
       properties:
         kind:
@@ -3297,6 +3655,16 @@ components:
         - member
         - topic
       type: object
+    Inventory:
+      additionalProperties: false
+      properties:
+        firmware:
+          type: string
+        model:
+          type: string
+        serial:
+          type: string
+      type: object
     Job:
       additionalProperties: false
       properties:
@@ -4576,6 +4944,22 @@ components:
       required:
         - run
       type: object
+    MonitoringCredential:
+      additionalProperties: false
+      properties:
+        description:
+          type: string
+        name:
+          type: string
+        snmp:
+          $ref: "#/components/schemas/MonitoringSNMPCredential"
+          description: For nodes that have no community or user of their own.
+        sql:
+          $ref: "#/components/schemas/MonitoringSQLCredential"
+          description: For SQL checks that name no user.
+      required:
+        - name
+      type: object
     MonitoringDNS:
       additionalProperties: false
       properties:
@@ -4871,7 +5255,7 @@ components:
           type: string
         via:
           description: "The node, or one of the scope, whose agent runs the check; or _leader. Default for network checks: the via of the monitored node."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         windows_resource:
@@ -5068,6 +5452,56 @@ components:
           description: The OID of a table column.
           type: string
       type: object
+    MonitoringSNMPCredential:
+      additionalProperties: false
+      properties:
+        community:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        port:
+          description: Default 161.
+          format: int32
+          minimum: 0
+          type: integer
+        retries:
+          format: int64
+          type: integer
+        timeout:
+          description: "A duration: 500ms, 30s, 1h30m."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        user:
+          $ref: "#/components/schemas/MonitoringSNMPLogin"
+        version:
+          description: "1, 2c or 3. Default: 2c, or 3 with a user."
+          type: string
+      type: object
+    MonitoringSNMPLogin:
+      additionalProperties: false
+      properties:
+        auth:
+          description: MD5, SHA, SHA-224, SHA-256, SHA-384 or SHA-512.
+          type: string
+        auth_pass:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        name:
+          type: string
+        priv:
+          description: DES, AES, AES-192, AES-256, AES-192-C or AES-256-C.
+          type: string
+        priv_pass:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+      required:
+        - name
+      type: object
     MonitoringSQL:
       additionalProperties: false
       properties:
@@ -5118,6 +5552,21 @@ components:
           type: string
       required:
         - driver
+      type: object
+    MonitoringSQLCredential:
+      additionalProperties: false
+      properties:
+        driver:
+          description: "Only for checks of this driver: postgres, mysql or sqlserver."
+          type: string
+        password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        user:
+          type: string
+      required:
+        - user
       type: object
     MonitoringSamba:
       additionalProperties: false
@@ -5232,7 +5681,7 @@ components:
           type: string
         via:
           description: The relay that runs the check.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
@@ -5630,6 +6079,12 @@ components:
           format: int32
           minimum: 0
           type: integer
+        credentials:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         description:
           type: string
         host_names:
@@ -5643,6 +6098,8 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
+        inventory:
+          $ref: "#/components/schemas/Inventory"
         job_priority:
           format: int64
           type: integer
@@ -5673,7 +6130,7 @@ components:
           type: object
         via:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         winrm:
@@ -5696,6 +6153,12 @@ components:
           format: int32
           minimum: 0
           type: integer
+        credentials:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         description:
           type: string
         host_names:
@@ -5709,6 +6172,8 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
+        inventory:
+          $ref: "#/components/schemas/Inventory"
         job_priority:
           format: int64
           type: integer
@@ -5747,7 +6212,7 @@ components:
           type: object
         via:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         winrm:
@@ -7452,6 +7917,12 @@ components:
     Scope:
       additionalProperties: false
       properties:
+        credentials:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         description:
           type: string
         id:
@@ -7477,7 +7948,7 @@ components:
           type: string
         via:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
@@ -8071,6 +8542,13 @@ components:
           type: object
         description:
           type: string
+        discover:
+          description: Discovery proposes the template for hosts with all these traits, such as snmp or port-6379. no- negates one.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         down:
           description: The monitor whose critical alert withholds the node's other alerts, or agent-connection.
           type: string
@@ -8214,7 +8692,7 @@ components:
           type: string
         via:
           description: "The node, or one of the scope, whose agent runs the check; or _leader. Default for network checks: the via of the monitored node."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         windows_resource:
@@ -8285,6 +8763,13 @@ components:
       properties:
         description:
           type: string
+        discover:
+          description: Discovery proposes the template for hosts with all these traits, such as snmp or port-6379. no- negates one.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         down:
           description: The monitor whose critical alert withholds the node's other alerts, or agent-connection.
           type: string
@@ -11061,6 +11546,378 @@ paths:
       tags:
         - cluster
       x-futago-role: admin
+  /api/v1/credentials:
+    get:
+      description: Sorted by name. Requires the role viewer.
+      operationId: list-credentials
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/MonitoringCredential"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List credentials
+      tags:
+        - settings
+      x-futago-permission: credentials:read
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Requires the role operator.
+      operationId: set-credentials
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/MonitoringCredential"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several credentials
+      tags:
+        - settings
+      x-futago-permission: credentials:write
+      x-futago-role: operator
+  /api/v1/credentials/{name}:
+    delete:
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
+      operationId: delete-credential
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one credential
+      tags:
+        - settings
+      x-futago-permission: credentials:write
+      x-futago-role: operator
+    get:
+      description: As it was set, with secrets masked. Requires the role viewer.
+      operationId: get-credential
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/MonitoringCredential"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one credential
+      tags:
+        - settings
+      x-futago-permission: credentials:read
+      x-futago-role: viewer
+    put:
+      description: A credential is a sealed SNMP community, SNMP user or database user that nodes, scopes and discoveries name. Requires the role operator.
+      operationId: put-credential
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/MonitoringCredential"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/MonitoringCredential"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one credential
+      tags:
+        - settings
+      x-futago-permission: credentials:write
+      x-futago-role: operator
   /api/v1/dependencies:
     get:
       description: Sorted by name. Requires the role viewer.
@@ -12305,6 +13162,373 @@ paths:
       tags:
         - accounts
       x-futago-role: admin
+  /api/v1/discoveries:
+    get:
+      description: Sorted by name. Requires the role viewer.
+      operationId: list-discoveries
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/DiscoveryDiscovery"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List discoveries
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Requires the role operator.
+      operationId: set-discoveries
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/DiscoveryDiscovery"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several discoveries
+      tags:
+        - settings
+      x-futago-role: operator
+  /api/v1/discoveries/{name}:
+    delete:
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
+      operationId: delete-discovery
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one discovery
+      tags:
+        - settings
+      x-futago-role: operator
+    get:
+      description: As it was set, with secrets masked. Requires the role viewer.
+      operationId: get-discovery
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DiscoveryDiscovery"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one discovery
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: A discovery scans ranges at an interval, and reports new hosts. It changes no configuration. Requires the role operator.
+      operationId: put-discovery
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DiscoveryDiscovery"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DiscoveryDiscovery"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one discovery
+      tags:
+        - settings
+      x-futago-role: operator
   /api/v1/drill:
     post:
       description: The fault is really injected into the leader, shortly after the response, and the other manager takes over; futago drill measures that. The history names who ordered it. It is refused with 409 when the redundancy is not FULL, during a maintenance, and within 10 s of the last switch. Requires the role admin.
@@ -18916,6 +20140,367 @@ paths:
       tags:
         - cluster
       x-futago-role: admin
+  /api/v1/scans:
+    get:
+      description: The oldest first. Requires the role viewer.
+      operationId: list-scans
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/DiscoveryScan"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List the scans of discovery
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Returns at once, and changes no configuration. Requires the role operator.
+      operationId: start-scan
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DiscoveryScanSettings"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DiscoveryScan"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Start a scan
+      tags:
+        - settings
+      x-futago-role: operator
+  /api/v1/scans/{id}:
+    get:
+      description: Poll it until its state is complete or incomplete. Requires the role viewer.
+      operationId: get-scan
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - in: path
+          name: id
+          required: true
+          schema:
+            format: int64
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DiscoveryScan"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get a scan
+      tags:
+        - settings
+      x-futago-role: viewer
+  /api/v1/scans/{id}/accept:
+    post:
+      description: Returns what was stored. A repeated request stores what is still missing. Requires the role operator.
+      operationId: accept-scan
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: id
+          required: true
+          schema:
+            format: int64
+            minimum: 0
+            type: integer
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DiscoveryScanSelection"
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DiscoveryScanProposal"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Accept what a scan proposes
+      tags:
+        - settings
+      x-futago-role: operator
+  /api/v1/scans/{id}/proposal:
+    get:
+      description: Compares its findings with the current configuration. Requires the role viewer.
+      operationId: get-scan-proposal
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Only these hosts, by node ID or range.
+          explode: true
+          in: query
+          name: only
+          schema:
+            description: Only these hosts, by node ID or range.
+            items:
+              type: string
+            maxItems: 1000
+            type:
+              - array
+              - "null"
+        - description: Not these hosts.
+          explode: true
+          in: query
+          name: skip
+          schema:
+            description: Not these hosts.
+            items:
+              type: string
+            maxItems: 1000
+            type:
+              - array
+              - "null"
+        - explode: true
+          in: query
+          name: skip_templates
+          schema:
+            items:
+              type: string
+            maxItems: 300
+            type:
+              - array
+              - "null"
+        - explode: false
+          in: query
+          name: no_dependencies
+          schema:
+            type: boolean
+        - in: path
+          name: id
+          required: true
+          schema:
+            format: int64
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DiscoveryScanProposal"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get what a scan proposes
+      tags:
+        - settings
+      x-futago-role: viewer
+  /api/v1/scans/{id}/stop:
+    post:
+      description: Its findings so far stay. Requires the role operator.
+      operationId: stop-scan
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: id
+          required: true
+          schema:
+            format: int64
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DiscoveryScan"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Stop a scan
+      tags:
+        - settings
+      x-futago-role: operator
   /api/v1/scopes:
     get:
       description: All scopes in the order of their ids, built-in ones too, without their members. Requires the role viewer.

@@ -14,6 +14,8 @@ var BuiltIn = []string{
 	"clock-unconfirmed",
 	"destination-failed",
 	"destination-gap",
+	"discovery-failed",
+	"discovery-found",
 	"disk-space",
 	"failover",
 	"group-down",

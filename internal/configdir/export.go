@@ -51,6 +51,9 @@ func Export(ctx context.Context, c *client.Client, dir string) ([]string, error)
 	if err := c.Get(ctx, repositoryRoute, nil, &r); err != nil {
 		return nil, err
 	}
+	for i := range r.Nodes {
+		r.Nodes[i].Inventory = nil // the devices report it, so a file would only become outdated
+	}
 	files := map[string]*bytes.Buffer{repositoryFile: {}}
 	if err := r.write(files[repositoryFile]); err != nil {
 		return nil, err

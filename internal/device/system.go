@@ -5,12 +5,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/device/snmpagent"
 	"github.com/futago/futago/internal/monitoring"
 )
 
 // Inventory identifies a device. A field is empty if no profile finds it.
-type Inventory struct{ Model, Serial, Firmware string }
+type Inventory futago.Inventory
 
 func (i Inventory) complete() bool { return i.Model != "" && i.Serial != "" && i.Firmware != "" }
 
@@ -79,7 +80,7 @@ func (u *uptime) read(agent snmpagent.Agent, now time.Time, inventory Inventory)
 		}
 	}
 	u.last, u.at = up, now
-	item := monitoring.Item{Message: inventory.String()}.With("uptime_seconds", up.Truncate(time.Second).Seconds())
+	item := monitoring.Item{Message: inventory.String(), Inventory: (*futago.Inventory)(&inventory)}.With("uptime_seconds", up.Truncate(time.Second).Seconds())
 	if up < rebootWarning || now.Sub(u.noticed) < rebootWarning {
 		item.Outcome = monitoring.Degraded
 		item.Message = strings.TrimSuffix(fmt.Sprintf("the device restarted %s ago; %s", up.Truncate(time.Second), item.Message), "; ")

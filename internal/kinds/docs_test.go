@@ -9,7 +9,9 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/device"
+	"github.com/futago/futago/internal/discovery"
 	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
@@ -54,4 +56,6 @@ func TestExamples(t *testing.T) {
 	examples(t, retention.BackupSchedules)
 	examples(t, device.Profiles)
 	examples(t, templates.Templates)
+	examples(t, monitoring.Credentials)
+	examples(t, discovery.Discoveries)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/destination"
 	"github.com/futago/futago/internal/device"
+	"github.com/futago/futago/internal/discovery"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
@@ -20,6 +21,7 @@ import (
 
 // All is in dependency order: a kind follows those that it requires.
 var All = []resource.Kind{
+	monitoring.Credentials,
 	Nodes,
 	Scopes,
 	access.Roles,
@@ -33,6 +35,7 @@ var All = []resource.Kind{
 	Calendars,
 	monitoring.Monitors,
 	templates.Templates,
+	discovery.Discoveries,
 	JobQueues,
 	Groups,
 	JobUnits,

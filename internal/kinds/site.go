@@ -14,12 +14,16 @@ import (
 // Nodes and Scopes change together, through a repository.Edit, which validates them.
 var (
 	Nodes = &resource.Declaration[futago.Node]{
-		Info:       facilityInfo("node"),
-		References: func(n *futago.Node) []resource.Ref { return []resource.Ref{monitoring.ViaRef(n.Via)} },
+		Info: facilityInfo("node"),
+		References: func(n *futago.Node) []resource.Ref {
+			return append(monitoring.CredentialRefs(n.Credentials), monitoring.ViaRef(n.Via))
+		},
 	}
 	Scopes = &resource.Declaration[futago.Scope]{
-		Info:       facilityInfo("scope"),
-		References: func(s *futago.Scope) []resource.Ref { return []resource.Ref{monitoring.ViaRef(s.Via)} },
+		Info: facilityInfo("scope"),
+		References: func(s *futago.Scope) []resource.Ref {
+			return append(monitoring.CredentialRefs(s.Credentials), monitoring.ViaRef(s.Via))
+		},
 	}
 )
 

@@ -64,6 +64,8 @@ type Assignment struct {
 	Target *Target `json:"target,omitempty"`
 	// Walk is a device.WalkRequest, which the relay serves instead of the check.
 	Walk json.RawMessage `json:"walk,omitempty"`
+	// Sweep is a sweep.Request, likewise.
+	Sweep json.RawMessage `json:"sweep,omitempty"`
 }
 
 // Report carries the oldest entries of an agent's outbox, or the reply to a request.
@@ -88,7 +90,7 @@ type Entry struct {
 	At       time.Time         `json:"at"`
 	Result   Result            `json:"result,omitempty"`
 	Line     *Line             `json:"line,omitempty"`
-	// Page is the device.WalkPage that an assignment asked for.
+	// Page is the device.WalkPage or sweep.Reply that an assignment asked for.
 	Page json.RawMessage `json:"page,omitempty"`
 	// Bookmark is the position in a relayed event log after the preceding lines.
 	Bookmark json.RawMessage `json:"bookmark,omitempty"`

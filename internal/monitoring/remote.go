@@ -266,11 +266,20 @@ type SQL struct {
 	Expect     Pattern  `json:"expect,omitempty" doc:"Must match the last column."`
 }
 
+// MinVersion keeps a check without a user from a leader that knows no credentials.
+func (s *SQL) MinVersion() clusterversion.Version {
+	if s != nil && s.User == "" {
+		return clusterversion.V3
+	}
+	return clusterversion.V1
+}
+
 func (s *SQL) validate() error {
 	variables := slices.ContainsFunc(futago.ParseJobText(s.Query), func(p futago.JobText) bool { return isNodeVariable(p.Variable) })
 	return cmp.Or(require(s.Driver != "", "driver: is required"), oneOf("driver", s.Driver, "postgres", "mysql", "sqlserver"),
-		require(s.User != "" || s.Password == "", "user: is required"), require(!variables, "query: must not contain variables; pass them in args"),
 		require(!s.FirstValue || s.Key == "", "first_value: cannot be combined with key"),
+		require(s.User != "" || s.Password == "", "user: is required"), require(s.User != "" || s.Host == "", "user: is required with host, because a credential only goes to its node's address"),
+		require(!variables, "query: must not contain variables; pass them in args"),
 		require(s.TLS || s.Trust == Trust{}, "tls: must be true for ca and insecure"), s.Expect.validate("expect"), s.Trust.validate())
 }
 

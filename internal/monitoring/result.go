@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -98,6 +99,8 @@ type Item struct {
 	Incomplete []string `json:"incomplete,omitempty"`
 	// Samples is set in the only item of a scrape or a recording rule.
 	Samples *Samples `json:"samples,omitempty"`
+	// Inventory is set in the only item of the SNMP table system.
+	Inventory *futago.Inventory `json:"inventory,omitempty"`
 }
 
 // With returns the item with one more value.
@@ -148,6 +151,7 @@ func (r Result) Bounded() Result {
 		}
 		seen[item.Key]++
 		item.boundValues()
+		item.Inventory = BoundedInventory(item.Inventory)
 		item.Message = Clip(item.Message, maxMessage)
 	}
 	return r
@@ -201,6 +205,22 @@ func Clip(s string, limit int) string {
 		return s
 	}
 	return strings.Clone(strings.ToValidUTF8(s[:limit], ""))
+}
+
+// OneLine returns a device's text as one line of at most limit bytes.
+func OneLine(s string, limit int) string {
+	return strings.TrimSpace(Clip(strings.Join(strings.FieldsFunc(s, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " "), limit))
+}
+
+// BoundedInventory returns what a node can store of a reported inventory, or nil if that is nothing.
+func BoundedInventory(i *futago.Inventory) *futago.Inventory {
+	const limit = 100
+	if i != nil {
+		if b := (futago.Inventory{Model: OneLine(i.Model, limit), Serial: OneLine(i.Serial, limit), Firmware: OneLine(i.Firmware, limit)}); b != (futago.Inventory{}) {
+			return &b
+		}
+	}
+	return nil
 }
 
 // Checker runs one check until its context ends. It may remember the previous call, so

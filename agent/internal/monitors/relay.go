@@ -47,7 +47,7 @@ func limited(check monitoring.Checker, running *atomic.Int32, limit int32) monit
 	}
 }
 
-// answerWalk serves futago snmp walk.
+// answerWalk serves futago snmp walk and futago discover.
 func (m *Monitors) answerWalk(ctx context.Context, a *monitoring.Assignment) {
 	e, err := monitoring.Entry{Request: a.Request}, m.relayRefusal(a)
 	if err == nil {

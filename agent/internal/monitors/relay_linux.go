@@ -12,6 +12,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/device"
+	"github.com/futago/futago/internal/discovery/prober"
+	"github.com/futago/futago/internal/discovery/sweep"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
 )
@@ -105,8 +107,25 @@ func (k eventCursor) Commit(at checks.Bookmark, records []monitoring.Line) error
 	return nil
 }
 
-// walk reads a page of SNMP variables that fits into a report.
-func (*relay) walk(ctx context.Context, a *monitoring.Assignment) (json.RawMessage, error) {
+// sweep probes addresses for discovery.
+func (r *relay) sweep(ctx context.Context, request json.RawMessage) (json.RawMessage, error) {
+	var q sweep.Request
+	profiles, err := r.currentProfiles(ctx)
+	if err := errors.Join(err, json.Unmarshal(request, &q)); err != nil {
+		return nil, err
+	}
+	reply, err := prober.Run(ctx, &q, profiles)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(reply)
+}
+
+// walk reads a page of SNMP variables, or of discovered hosts, that fits into a report.
+func (r *relay) walk(ctx context.Context, a *monitoring.Assignment) (json.RawMessage, error) {
+	if a.Sweep != nil {
+		return r.sweep(ctx, a.Sweep)
+	}
 	var q device.WalkRequest
 	if err := json.Unmarshal(a.Walk, &q); err != nil {
 		return nil, err

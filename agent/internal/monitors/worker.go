@@ -109,7 +109,7 @@ func (m *Monitors) sendDirectly(ctx context.Context, a *monitoring.Assignment, e
 
 // answer runs a check once for a test or a job.
 func (m *Monitors) answer(ctx context.Context, a *monitoring.Assignment) {
-	if a.Walk != nil {
+	if a.Walk != nil || a.Sweep != nil {
 		m.answerWalk(ctx, a)
 		return
 	}

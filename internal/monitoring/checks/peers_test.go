@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/device"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/tier"
@@ -107,7 +108,11 @@ func checkTemplate(t *testing.T, name, user string, port uint16, want ...string)
 		t.Fatal(len(list), err)
 	}
 	for i, m := range list {
-		m.SQL.User, m.SQL.Password, m.SQL.Port = user, "p@ss/ w", port
+		m.SQL.Port = port
+		credential := monitoring.Credential{SQL: &monitoring.SQLCredential{User: user, Password: "p@ss/ w"}}
+		if err := credential.SignIn(&m.Check, monitoringtest.Keys{}); err != nil {
+			t.Fatal(err)
+		}
 		monitoringtest.Expect(t, &m, New(&m.Check, localNode(), monitoringtest.Keys{}).RunOnce(t.Context(), m.TimeLimit()), want[i])
 	}
 }

@@ -1,6 +1,7 @@
 name: linux-host
 description: CPU, memory, file systems and network interfaces, from the agent.
 down: agent-connection
+discover: [agent, linux]
 parameters:
 - {name: cpu_warning, description: Percent., sets: [linux-cpu.thresholds.used_percent.warning]}
 - {name: memory_warning, description: Percent., sets: [linux-memory.thresholds.used_percent.warning]}
@@ -68,6 +69,7 @@ monitors:
 name: snmp-switch
 description: Ping, and the state, traffic and errors of ports.
 down: switch-ping
+discover: [network, interfaces, ping]
 parameters:
 - {name: ports, description: A pattern for the ports to monitor., sets: [switch-ports.include]}
 - {name: skip_ports, description: A pattern for the ports to leave out., sets: [switch-ports.exclude]}
@@ -88,9 +90,78 @@ monitors:
     used_percent: {warning: 90, recover: 80}
     errors_per_second: {warning: 2}
 ---
+name: snmp-ports
+description: The state, traffic and errors of ports, without ping.
+discover: [interfaces, no-agent]
+parameters:
+- {name: ports, description: A pattern for the ports to monitor., sets: [device-ports.include]}
+- {name: skip_ports, description: A pattern for the ports to leave out., sets: [device-ports.exclude]}
+monitors:
+- name: device-ports
+  snmp: {table: interfaces}
+  exclude: ^(lo$|veth|docker|br-|virbr|vnet|tap|cali)
+  timeout: 30s
+  confirm: 2
+  failure: warning
+  allow_empty: true
+  thresholds:
+    used_percent: {warning: 90, recover: 80}
+    errors_per_second: {warning: 2}
+---
+name: snmp-disks
+description: A server's file systems, by SNMP.
+discover: [storage, no-network, no-other, no-agent]
+parameters:
+- {name: disk_warning, description: Percent., sets: [device-disks.thresholds.used_percent.warning]}
+- {name: disk_critical, description: Percent., sets: [device-disks.thresholds.used_percent.critical]}
+monitors:
+- name: device-disks
+  snmp: {table: storage}
+  exclude: (?i)^(physical|real) memory$
+  timeout: 30s
+  confirm: 2
+  failure: warning
+  allow_empty: true
+  thresholds:
+    used_percent: {warning: 80, critical: 90, recover: 78}
+---
+name: ping
+description: The host answers ping.
+down: host-ping
+discover: [ping]
+monitors:
+- name: host-ping
+  ping: {count: 5}
+  every: 30s
+  timeout: 3s
+  confirm: 2
+  thresholds:
+    loss_percent: {warning: 20}
+---
+name: ssh
+description: The SSH port accepts connections.
+discover: [port-22, no-ping, no-snmp]
+parameters:
+- {name: port, sets: [ssh-port.tcp.port]}
+monitors:
+- name: ssh-port
+  tcp: {port: 22}
+  confirm: 2
+---
+name: rdp
+description: The Remote Desktop port accepts connections.
+discover: [port-3389, no-ping, no-snmp]
+parameters:
+- {name: port, sets: [rdp-port.tcp.port]}
+monitors:
+- name: rdp-port
+  tcp: {port: 3389}
+  confirm: 2
+---
 name: snmp-health
 description: Reboots, CPU, memory and sensors, by device profiles.
 down: device-system
+discover: [snmp]
 parameters:
 - {name: cpu_warning, description: Percent., sets: [device-cpu.thresholds.used_percent.warning]}
 - {name: memory_warning, description: Percent., sets: [device-memory.thresholds.used_percent.warning]}
@@ -253,6 +324,7 @@ monitors:
 ---
 name: nginx
 description: The server answers without a server error.
+discover: [nginx]
 parameters:
 - {name: page, description: The URL to request., sets: [nginx-page.http.url]}
 monitors:
@@ -265,6 +337,7 @@ monitors:
 ---
 name: tls-certificate
 description: The days until a port's certificate expires.
+discover: [tls]
 parameters:
 - {name: port, sets: [tls-certificate.tcp.port]}
 - {name: host, description: The name to connect to. By default the node's address., sets: [tls-certificate.tcp.host]}

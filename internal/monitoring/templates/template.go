@@ -29,6 +29,7 @@ type Template struct {
 	Parameters  []Parameter `json:"parameters,omitempty" doc:"What may be chosen when the template is applied."`
 	Monitors    []Member    `json:"monitors" doc:"Without on. Their values are the parameters' defaults."`
 	Down        string      `json:"down,omitempty" doc:"The monitor whose critical alert withholds the node's other alerts, or agent-connection."`
+	Discover    []string    `json:"discover,omitempty" doc:"Discovery proposes the template for hosts with all these traits, such as snmp or port-6379. no- negates one."`
 }
 
 // Member is a monitor that has no target yet.
@@ -94,7 +95,7 @@ func (t *Template) validate() error {
 			return fmt.Errorf("parameters[%d].%w", i, err)
 		}
 	}
-	return nil
+	return t.validateTraits()
 }
 
 func (m Member) validate(earlier []Member) (err error) {

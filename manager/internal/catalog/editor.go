@@ -4,6 +4,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -76,7 +77,7 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		p.batch, out, err = catalog.Plan(ctx, k, c)
 		p.notes, p.removal = out.Notes, c.Remove != ""
 		if err == nil && !p.removal {
-			err = checkRelayedMonitors(p.batch.Writes, request.MayWrite)
+			err = cmp.Or(checkRelayedMonitors(p.batch.Writes, request.MayWrite), e.checkCredentialUsers(ctx, p.batch.Writes))
 		}
 		return p, err
 	})

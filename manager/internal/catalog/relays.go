@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -34,14 +35,19 @@ func checkRelayedMonitors(writes []record.Doc, mayWrite func(resource.Info) erro
 	return nil
 }
 
-// checkRelays refuses a change of a relay, or of a node's relay, from a caller who may not write monitors.
+// checkRelays refuses a change of a relay, or of a node's relay, from a caller who may not write
+// monitors and credentials.
 func (e Editor) checkRelays(ctx context.Context, x *repository.Index, c futago.RepositoryChange) error {
 	mayWrite := resource.RequestOf(ctx).MayWrite
-	if mayWrite == nil || mayWrite(monitoring.Monitors.Info) == nil {
+	if mayWrite == nil {
+		return nil
+	}
+	refusal := cmp.Or(mayWrite(monitoring.Monitors.Info), e.mayRelayCredentials(ctx))
+	if refusal == nil {
 		return nil
 	}
 	refuse := func(id futago.FacilityID) error {
-		return fmt.Errorf("%s: the change decides which relay receives the credentials of monitors: %w", id, mayWrite(monitoring.Monitors.Info))
+		return fmt.Errorf("%s: the change decides which relay receives the credentials of monitors: %w", id, refusal)
 	}
 	next, relays := x.Updated(private.Key{}, c, 0, time.Time{}), map[futago.FacilityID]bool{}
 	for _, n := range next.Members(futago.ScopeAll) {

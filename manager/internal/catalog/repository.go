@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -35,7 +36,7 @@ func (e Editor) ChangeRepository(ctx context.Context, edit func(*repository.Edit
 		if err := checkNodeTargets(x, c.Nodes); err != nil {
 			return p, err
 		}
-		if err := e.checkRelays(ctx, x, c); err != nil {
+		if err := cmp.Or(e.checkRelays(ctx, x, c), checkCredentialTargets(ctx, x, c)); err != nil {
 			return p, err
 		}
 		if err := e.seal(c.Nodes); err != nil {
@@ -54,7 +55,7 @@ func (e Editor) ChangeRepository(ctx context.Context, edit func(*repository.Edit
 			p.notes = out.Notes
 		}
 		notes, err := catalog.Departures(ctx, kinds.Departures(x, c), options)
-		p.notes = slices.Concat(notes, p.notes, missingRelays(x, c))
+		p.notes = slices.Concat(notes, p.notes, missingRelays(x, c), e.missingCredentials(ctx, c))
 		return p, err
 	})
 	return differences, err

@@ -56,9 +56,11 @@ var objects = map[string]string{
 
 // sinceV3 are further objects, with fields of cluster version 3.
 var sinceV3 = map[string]string{
-	"monitors": `[{"name":"x-remote","on":"x-web2","via":"x-host","disabled":true,"ping":{}}]`,
-	"routes":   `[{"name":"x-owners","units":["x-other"],"channels":["x-hook"],"except":[{"on":["x-web1","x-web2"],"alerts":["x-link"]}]}]`,
-	"silences": `[{"name":"x-rerun","units":["x-other"],"calendar":"x-office"}]`,
+	"credentials": `[{"name":"x-campus","snmp":{"community":"c"}}]`,
+	"discoveries": `[{"name":"x-sweep","every":"24h","ranges":["192.0.2.1@x-host"],"via":"x-host","scope":"x-web2","calendar":"x-office","credentials":["x-campus"],"disabled":true}]`,
+	"monitors":    `[{"name":"x-remote","on":"x-web2","via":"x-host","disabled":true,"ping":{}}]`,
+	"routes":      `[{"name":"x-owners","units":["x-other"],"channels":["x-hook"],"except":[{"on":["x-web1","x-web2"],"alerts":["x-link"]}]}]`,
+	"silences":    `[{"name":"x-rerun","units":["x-other"],"calendar":"x-office"}]`,
 }
 
 var siteTime = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -85,7 +87,9 @@ func newSite(t *testing.T, v clusterversion.Version) site {
 		}
 	}
 	if v >= clusterversion.V3 {
-		_, err = s.Editor().ChangeRepository(t.Context(), func(e *repository.Edit) error { return e.PutNode(futago.Node{ID: "x-batch", Via: "x-host"}) })
+		_, err = s.Editor().ChangeRepository(t.Context(), func(e *repository.Edit) error {
+			return e.PutNode(futago.Node{ID: "x-batch", Via: "x-host", Credentials: []string{"x-campus"}})
+		})
 		s.Must(err)
 	}
 	for _, k := range kinds.All {

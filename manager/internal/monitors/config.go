@@ -45,6 +45,9 @@ type config struct {
 	vias     map[futago.FacilityID]futago.FacilityID   // what nodes inherit
 	relays   map[futago.FacilityID]*relayGroup         // by via
 	relaying map[futago.FacilityID][]futago.FacilityID // the vias of each member
+
+	credentials     monitoring.CredentialSet
+	credentialNames map[futago.FacilityID][]string // of each node, with those of its scopes
 }
 
 // definition is a monitor with its secrets opened.
@@ -89,11 +92,12 @@ func (c *config) operates(name string, at time.Time) bool {
 
 // views are the stored parts of a config.
 type views struct {
-	monitors  *task.View[[]*definition]
-	calendars *task.View[*task.Calendars]
-	devices   *task.View[*deviceData]
-	all       task.Sources // these and the nodes
-	keys      resource.Keys
+	monitors    *task.View[[]*definition]
+	calendars   *task.View[*task.Calendars]
+	devices     *task.View[*deviceData]
+	credentials *task.View[[]*monitoring.Credential]
+	all         task.Sources // these and the nodes
+	keys        resource.Keys
 }
 
 func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
@@ -105,7 +109,8 @@ func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 		return &definition{Policy: monitoring.NewPolicy(&m), revision: resource.Revision(doc.Value), err: resource.Open(&m, keys), object: safemode.Of(safemode.Monitors, doc)}, nil
 	}, suspended)
 	calendars, devices := task.WatchCalendars(), watchDeviceData(names)
-	return views{monitors, calendars, devices, task.From(monitors, calendars, devices, task.Nodes), keys}
+	credentials := task.WatchAll(record.Class[*monitoring.Credential](monitoring.Credentials.Class))
+	return views{monitors, calendars, devices, credentials, task.From(monitors, calendars, devices, credentials, task.Nodes), keys}
 }
 
 // outdated reports whether anything that c was made from has changed.
@@ -117,8 +122,9 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	c := &config{revision: v.all.Revision(replica), records: replica.Records(), monitors: map[string]*definition{}}
 	list, errMonitors := v.monitors.Get(ctx, replica)
 	calendars, errCalendars := v.calendars.Get(ctx, replica)
+	credentials, errCredentials := v.credentials.Get(ctx, replica)
 	nodes, err := replica.Repository(ctx)
-	if err := errors.Join(errMonitors, errCalendars, err); err != nil {
+	if err := errors.Join(errMonitors, errCalendars, errCredentials, err); err != nil {
 		return nil, err
 	}
 	c.nodes, c.stored, c.calendars = nodes, calendars.Stored, calendars.Compiled
@@ -127,6 +133,7 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	}
 	c.keys, c.vias = v.keys, c.inheritedVias(old)
 	c.devices = sync.OnceValues(func() (*deviceData, error) { return v.devices.Get(ctx, replica) })
+	c.setCredentials(credentials, old)
 	c.expand(list, old, monitoring.MaxPairs)
 	c.planAgents()
 	c.planRelays()

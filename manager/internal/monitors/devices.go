@@ -51,6 +51,11 @@ func (e *Engine) Walk(ctx context.Context, q device.WalkRequest) (page device.Wa
 	if err := q.Validate(); err != nil {
 		return page, err
 	}
+	credential, err := c.credentialFor(&monitoring.Check{SNMP: &numeric}, n.ID)
+	if err != nil {
+		return page, err
+	}
+	n = *credential.OnNode(&n)
 	if via := c.vias[n.ID]; via != "" {
 		return e.walkVia(ctx, c, via, q, &n)
 	}

@@ -69,6 +69,8 @@ type Engine struct {
 	problems int        // open alerts as of the last sweep
 	signals  []alert.Signal
 	writes   []record.Doc
+	// inventories are those that differ from what their nodes have.
+	inventories map[futago.FacilityID]*futago.Inventory
 }
 
 // New creates the engine of a leadership term.
@@ -77,6 +79,7 @@ func New(term context.Context, env task.Env, o Options) *Engine {
 	return &Engine{
 		env: env, o: o, term: term, views: newViews(o.Keys, names), names: names, profiles: watchProfiles(names),
 		wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), slowQueries: make(chan struct{}, 1), committing: task.NewMutex(),
+		inventories: map[futago.FacilityID]*futago.Inventory{},
 	}
 }
 
@@ -101,7 +104,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 	}
 	tick := time.NewTicker(configInterval)
 	defer tick.Stop()
-	for nextSweep, nextRoutes := time.Now(), time.Now(); ; {
+	for nextSweep, nextRoutes, nextInventories := time.Now(), time.Now(), time.Now(); ; {
 		if e.views.outdated(e.config.Load(), replica) {
 			if err := e.reload(ctx, replica); err != nil {
 				return err
@@ -119,6 +122,10 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 		if now := time.Now(); now.After(nextRoutes) {
 			e.chooseRelays()
 			nextRoutes = now.Add(routeInterval)
+		}
+		if now := time.Now(); now.After(nextInventories) {
+			e.storeInventories(ctx, replica)
+			nextInventories = now.Add(inventoryInterval)
 		}
 		e.o.Memory(len(e.config.Load().instances)*instanceBytes + e.items*itemBytes + int(e.inFlight.Load())*checkBytes)
 		if err := e.flush(); err != nil {

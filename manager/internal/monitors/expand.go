@@ -15,11 +15,12 @@ func (c *config) expand(monitors []*definition, old *config, limit int) {
 	needsAgent, hasAgentMonitor, unchanged := map[*futago.Node]bool{}, map[*futago.Node]bool{}, map[*futago.Node]bool{}
 	for _, n := range c.nodes.Members(futago.ScopeAll) {
 		before, _ := old.nodes.Node(n.ID)
+		before.Inventory = n.Inventory // no check depends on it
 		unchanged[n] = c.nodes == old.nodes || reflect.DeepEqual(n, &before) && slices.Equal(c.nodes.ScopesOf(n.ID), old.nodes.ScopesOf(n.ID))
 	}
 	// instanceOf replaces in, which may be nil. It returns nil if the monitor does not run on the node.
 	instanceOf := func(d *definition, n *futago.Node, in *instance) *instance {
-		if in != nil && in.definition == d && unchanged[n] && c.sameRelay(in) {
+		if in != nil && in.definition == d && unchanged[n] && c.sameRelay(in) && c.sameCredential(in) {
 			return in
 		} else if p, enabled := d.ForNode(c.nodes, n.ID); enabled && !n.Unmanaged {
 			return c.newInstance(d, p, n)

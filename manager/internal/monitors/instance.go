@@ -30,7 +30,9 @@ type instance struct {
 
 	via     futago.FacilityID // the relay, if any
 	devices *deviceData       // what a relayed SNMP check was made with
-	err     error             // why the relay cannot be given the check
+	err     error             // why it has no credential, or the relay cannot be given the check
+
+	credential *monitoring.Credential // that the check uses, if any; host has its SNMP settings
 
 	// These belong to the schedule.
 	check   monitoring.Checker
@@ -130,7 +132,7 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 	if err := cmp.Or(in.definition.err, in.err); err != nil {
 		return monitoring.Constant(err)
 	}
-	check, err := in.definition.For(in.host)
+	check, err := in.filledCheck(e.o.Keys)
 	if err != nil {
 		return monitoring.Constant(err)
 	}

@@ -280,6 +280,15 @@ func (e *Engine) recheck(c *config, in *instance) {
 
 // askRelay has a relay perform an assignment once.
 func (e *Engine) askRelay(ctx context.Context, c *config, via futago.FacilityID, a monitoring.Assignment) (monitoring.Entry, error) {
+	node, err := e.awaitRelay(ctx, c, via)
+	if err != nil {
+		return monitoring.Entry{}, err
+	}
+	return e.await(ctx, node, a)
+}
+
+// awaitRelay is relayFor, with time for the agents to connect to a new leader.
+func (e *Engine) awaitRelay(ctx context.Context, c *config, via futago.FacilityID) (futago.FacilityID, error) {
 	node, problem := e.relayFor(c, via)
 	expected := func(id futago.FacilityID) bool { return e.o.Agents.Presence(id).Expected }
 	for problem != "" && slices.ContainsFunc(c.relayMembers(via), expected) && ctx.Err() == nil { // this leader is new
@@ -287,7 +296,7 @@ func (e *Engine) askRelay(ctx context.Context, c *config, via futago.FacilityID,
 		node, problem = e.relayFor(c, via)
 	}
 	if problem != "" {
-		return monitoring.Entry{}, errors.New(problem)
+		return "", errors.New(problem)
 	}
-	return e.await(ctx, node, a)
+	return node, nil
 }

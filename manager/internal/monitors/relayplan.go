@@ -98,7 +98,9 @@ func (c *config) sameRelay(in *instance) bool {
 // newInstance returns a monitor's instance on a node, with its relay if it has one.
 func (c *config) newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance {
 	in := newInstance(d, p, n)
-	if in.via = p.Relay(c.vias[n.ID]); in.via != "" {
+	in.credential, in.err = c.credentialFor(&d.Check, n.ID)
+	in.host = in.credential.OnNode(n)
+	if in.via = p.Relay(c.vias[n.ID]); in.via != "" && in.err == nil {
 		in.assignment, in.err = c.relayed(in)
 	}
 	return in
@@ -109,7 +111,7 @@ func (c *config) relayed(in *instance) (*monitoring.Assignment, error) {
 	if d.err != nil {
 		return nil, d.err
 	}
-	check, err := d.For(in.host)
+	check, err := in.filledCheck(c.keys)
 	if err != nil {
 		return nil, err
 	}

@@ -67,6 +67,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		e.notify()
 	}
 	e.refresh(in)
+	e.noteInventory(in, r)
 	if s, w := in.policy.SNMP, in.policy.WindowsService; s != nil && (s.Table == "interfaces" || s.Table == device.Sensors) || w != nil && w.Name == "" {
 		e.storePorts(in, in.state.Used())
 	}

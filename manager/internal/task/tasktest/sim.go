@@ -58,6 +58,7 @@ type Sim struct {
 	members map[futago.MemberID]*member // constant
 	network network
 	checker atomic.Pointer[CheckFunc]
+	sweeper atomic.Pointer[SweepFunc]
 	agents  atomic.Pointer[monitoring.Agents]
 	logs    logBuffer
 	log     *slog.Logger

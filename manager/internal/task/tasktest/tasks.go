@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/safemode"
+	"github.com/futago/futago/manager/internal/scans"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
@@ -80,6 +81,7 @@ func (p *process) startTasks(ctx context.Context) *Term {
 		env.Unless(safemode.Compaction, history.Compactor{Env: env, Recorder: samples, Forwarded: destination.Forwarded, Free: p.disk.freeBytes}.Run),
 		forwarding.Runner{Env: env, Keys: keys, Alerts: t.Alerts, Dial: p.dial}.Run,
 		triggers.Run,
+		scans.Runner{Env: env, Keys: keys, Alerts: t.Alerts, Probe: t.probe}.Run,
 		rules.Runner{Env: env, Sink: t.Alerts}.Run,
 		alerting.Builtin{Connected: func(futago.FacilityID) bool { return false }, Env: env, Sink: t.Alerts, Status: p.status}.Run,
 	} {

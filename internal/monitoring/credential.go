@@ -1,0 +1,189 @@
+package monitoring
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/repository"
+)
+
+// Credential is a secret that nodes share. It only goes to a node's own address.
+type Credential struct {
+	Name        string          `json:"name"`
+	Description string          `json:"description,omitempty"`
+	SNMP        *SNMPCredential `json:"snmp,omitempty" doc:"For nodes that have no community or user of their own."`
+	SQL         *SQLCredential  `json:"sql,omitempty" doc:"For SQL checks that name no user."`
+}
+
+// SNMPCredential is spelled like a node's SNMP settings.
+type SNMPCredential struct {
+	Port      uint16          `json:"port,omitempty" doc:"Default 161."`
+	Version   string          `json:"version,omitempty" doc:"1, 2c or 3. Default: 2c, or 3 with a user."`
+	Community resource.Secret `json:"community,omitempty"`
+	User      *SNMPLogin      `json:"user,omitempty"`
+	Timeout   futago.Duration `json:"timeout,omitempty"`
+	Retries   int             `json:"retries,omitempty"`
+}
+
+// SNMPLogin is a futago.SNMPUser that package resource seals.
+type SNMPLogin struct {
+	Name     string          `json:"name"`
+	Auth     string          `json:"auth,omitempty" doc:"MD5, SHA, SHA-224, SHA-256, SHA-384 or SHA-512."`
+	AuthPass resource.Secret `json:"auth_pass,omitempty"`
+	Priv     string          `json:"priv,omitempty" doc:"DES, AES, AES-192, AES-256, AES-192-C or AES-256-C."`
+	PrivPass resource.Secret `json:"priv_pass,omitempty"`
+}
+
+// SQLCredential signs in to a database.
+type SQLCredential struct {
+	Driver   string          `json:"driver,omitempty" doc:"Only for checks of this driver: postgres, mysql or sqlserver."`
+	User     string          `json:"user"`
+	Password resource.Secret `json:"password,omitempty"`
+}
+
+// Credentials declares the kind.
+var Credentials = &resource.Declaration[Credential]{
+	Info: resource.Info{
+		Name: "credential", Plural: "credentials", Class: "credential", Write: futago.RoleOperator, Limit: 1000, Since: clusterversion.V3,
+		Doc:     "A credential is a sealed SNMP community, SNMP user or database user that nodes, scopes and discoveries name.",
+		Example: "name: campus\nsnmp: {community: s3cret}",
+	},
+	Validate: (*Credential).validate,
+	Columns:  []string{"for", "description"},
+	Row: func(c *Credential) []string {
+		var uses []string
+		if c.SNMP != nil {
+			uses = append(uses, "SNMP version "+c.SNMP.Access().Version)
+		}
+		if c.SQL != nil {
+			uses = append(uses, cmp.Or(c.SQL.Driver, "SQL")+" as "+c.SQL.User)
+		}
+		return []string{strings.Join(uses, ", "), c.Description}
+	},
+}
+
+func (c *Credential) validate() error {
+	const maxBytes = 255
+	if s := c.SNMP; s != nil {
+		if err := cmp.Or(require((s.Community == "") != (s.User == nil), "snmp: needs either community or user"),
+			require(len(s.Community) <= maxBytes, "snmp.community: is longer than 255 bytes"), repository.CheckSNMP(private.Key{}, s.Access())); err != nil {
+			return err
+		}
+	}
+	if s := c.SQL; s != nil {
+		return cmp.Or(require(s.User != "", "sql.user: is required"), oneOf("sql.driver", s.Driver, "postgres", "mysql", "sqlserver"),
+			require(max(len(s.User), len(s.Password)) <= maxBytes, "sql: user or password is longer than 255 bytes"))
+	}
+	return require(c.SNMP != nil, "a credential needs snmp or sql")
+}
+
+// Access returns the settings with their secrets as they are, sealed or not.
+func (s *SNMPCredential) Access() futago.SNMPAccess {
+	a := futago.SNMPAccess{Port: s.Port, Version: cmp.Or(s.Version, "2c"), Community: futago.Secret(s.Community), Timeout: s.Timeout, Retries: s.Retries}
+	if u := s.User; u != nil {
+		a.Version = cmp.Or(s.Version, "3")
+		a.User = &futago.SNMPUser{Name: u.Name, Auth: u.Auth, AuthPass: futago.Secret(u.AuthPass), Priv: u.Priv, PrivPass: futago.Secret(u.PrivPass)}
+	}
+	return a
+}
+
+// CredentialRefs returns the references of a node or scope. They keep a removed name, because
+// the next credential, or the default community, would report the nodes as down.
+func CredentialRefs(names []string) (refs []resource.Ref) {
+	for _, name := range names {
+		refs = append(refs, resource.Ref{Field: "credentials", Class: Credentials.Class, Name: name})
+	}
+	return refs
+}
+
+// CredentialsOf lists a node's own credentials, and then those of its scopes: the deepest
+// first, and equally deep ones by ID.
+func CredentialsOf(nodes *repository.Index, n *futago.Node) []string {
+	depth := func(s futago.Scope) (d int) {
+		for ; s.Parent != ""; d++ {
+			s, _ = nodes.Scope(s.Parent)
+		}
+		return d
+	}
+	var scopes []futago.Scope
+	for _, id := range slices.DeleteFunc(nodes.ScopesOf(n.ID), repository.BuiltIn) {
+		if s, _ := nodes.Scope(id); len(s.Credentials) > 0 {
+			scopes = append(scopes, s)
+		}
+	}
+	slices.SortFunc(scopes, func(a, b futago.Scope) int { return cmp.Or(depth(b)-depth(a), cmp.Compare(a.ID, b.ID)) })
+	names := slices.Clip(n.Credentials)
+	for _, s := range scopes {
+		names = append(names, s.Credentials...)
+	}
+	return names
+}
+
+// UsesCredential reports whether the check can take a node's credential.
+func (c *Check) UsesCredential() bool {
+	return c.SNMP != nil || c.SQL != nil && c.SQL.User == "" && c.SQL.Host == ""
+}
+
+// HasOwnSNMP reports whether a node has a community or user, which precedes any credential.
+func HasOwnSNMP(n *futago.Node) bool {
+	return n.SNMP != nil && (n.SNMP.Community != "" || n.SNMP.User != nil)
+}
+
+// CredentialSet has the stored credentials by name, with sealed secrets.
+type CredentialSet map[string]*Credential
+
+// For returns the first of a node's [CredentialsOf] that fits a check, or nil if the check needs none.
+func (set CredentialSet) For(c *Check, n *futago.Node, names []string) (found *Credential, _ error) {
+	if !c.UsesCredential() || c.SNMP != nil && HasOwnSNMP(n) {
+		return found, nil
+	}
+	for _, name := range names {
+		switch k := set[name]; {
+		case k == nil:
+			return nil, invalidf("credential %q of node %s does not exist; see futago credential set --help", name, n.ID)
+		case c.SNMP != nil && k.SNMP != nil, c.SQL != nil && k.SQL != nil && cmp.Or(k.SQL.Driver, c.SQL.Driver) == c.SQL.Driver:
+			return k, nil
+		}
+	}
+	if c.SQL != nil {
+		return nil, invalidf("the check names no user, and node %s has no credential for %s; see futago credential set --help, then futago node set %[1]s --credential NAME", n.ID, c.SQL.Driver)
+	}
+	return found, nil
+}
+
+// OnNode returns the node with the credential's SNMP settings. The node's port, timeout and
+// retries prevail, and so does its version for a community. A nil credential changes nothing.
+func (c *Credential) OnNode(n *futago.Node) *futago.Node {
+	if c == nil || c.SNMP == nil {
+		return n
+	}
+	with, a := *n, c.SNMP.Access()
+	if own := n.SNMP; own != nil {
+		a.Port, a.Timeout, a.Retries = cmp.Or(own.Port, a.Port), cmp.Or(own.Timeout, a.Timeout), cmp.Or(own.Retries, a.Retries)
+		if a.User == nil {
+			a.Version = cmp.Or(own.Version, a.Version)
+		}
+	}
+	with.SNMP = &a
+	return &with
+}
+
+// SignIn gives an SQL check the credential's user and opened password. A nil credential changes nothing.
+func (c *Credential) SignIn(check *Check, keys resource.Keys) error {
+	if c == nil || check.SQL == nil {
+		return nil
+	}
+	login := *c.SQL
+	if err := resource.Open(&login, keys); err != nil {
+		return fmt.Errorf("credential %s: %w", c.Name, err)
+	}
+	check.SQL = new(*check.SQL)
+	check.SQL.Login = Login{login.User, login.Password}
+	return nil
+}

@@ -1,0 +1,46 @@
+package monitors
+
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+)
+
+func (c *config) setCredentials(list []*monitoring.Credential, old *config) {
+	c.credentials, c.credentialNames = monitoring.CredentialSet{}, old.credentialNames
+	for _, k := range list {
+		c.credentials[k.Name] = k
+	}
+	if c.nodes == old.nodes {
+		return
+	}
+	c.credentialNames = map[futago.FacilityID][]string{}
+	for _, n := range c.nodes.Members(futago.ScopeAll) {
+		if names := monitoring.CredentialsOf(c.nodes, n); len(names) > 0 {
+			c.credentialNames[n.ID] = names
+		}
+	}
+}
+
+func (c *config) credentialFor(check *monitoring.Check, id futago.FacilityID) (*monitoring.Credential, error) {
+	n, _ := c.nodes.Node(id)
+	return c.credentials.For(check, &n, c.credentialNames[id])
+}
+
+// sameCredential reports whether an instance of an unchanged monitor and node still signs in as it did.
+func (c *config) sameCredential(in *instance) bool {
+	if !in.policy.UsesCredential() {
+		return true
+	}
+	k, err := c.credentialFor(&in.policy.Check, in.node)
+	return k == in.credential && err == nil && in.err == nil
+}
+
+// filledCheck returns the check with the node's variables and credential.
+func (in *instance) filledCheck(keys resource.Keys) (monitoring.Check, error) {
+	check, err := in.definition.For(in.host)
+	if err == nil {
+		err = in.credential.SignIn(&check, keys)
+	}
+	return check, err
+}
