@@ -54,8 +54,8 @@ func walk(v reflect.Value, visit func(reflect.Value)) {
 	case reflect.Pointer:
 		walk(v.Elem(), visit)
 	case reflect.Struct:
-		for _, field := range v.Fields() {
-			walk(field, visit)
+		for i := range v.NumField() { //nolint:modernize // Fields also builds each field's description, which is slow
+			walk(v.Field(i), visit)
 		}
 	case reflect.Slice:
 		for i := range v.Len() {

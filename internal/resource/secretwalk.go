@@ -65,11 +65,35 @@ func jsonName(f reflect.StructField) string {
 	return name
 }
 
+type walkedField struct {
+	index      int
+	name, json string
+}
+
+var structFields sync.Map // reflect.Type to []walkedField
+
+// walkedFields is cached, because a job unit has thousands of values of the same few types.
+func walkedFields(t reflect.Type) []walkedField {
+	known, _ := structFields.Load(t)
+	fields, found := known.([]walkedField)
+	if !found {
+		for f := range t.Fields() {
+			if f.IsExported() || f.Anonymous {
+				fields = append(fields, walkedField{f.Index[0], f.Name, jsonName(f)})
+			}
+		}
+		structFields.Store(t, fields)
+	}
+	return fields
+}
+
 // stringField returns a struct's own string field, or "".
 func stringField(v reflect.Value, name string) string {
 	if v.Kind() == reflect.Struct {
-		if f, ok := v.Type().FieldByName(name); ok && len(f.Index) == 1 && f.Type.Kind() == reflect.String {
-			return v.Field(f.Index[0]).String()
+		for _, f := range walkedFields(v.Type()) {
+			if f.name == name && v.Field(f.index).Kind() == reflect.String {
+				return v.Field(f.index).String()
+			}
 		}
 	}
 	return ""
@@ -88,12 +112,14 @@ func (w *secretWalk) walk(v reflect.Value, at position) {
 		if url := stringField(v, "URL"); url != "" {
 			at.origin = credential.Origin(url)
 		}
-		for field, value := range v.Fields() {
-			if next := at; field.IsExported() || field.Anonymous {
-				next.name, next.key = jsonName(field), ""
-				next.path = strings.Trim(at.path+"."+next.name, ".")
-				w.walk(value, next)
+		for _, f := range walkedFields(v.Type()) {
+			value, next := v.Field(f.index), at
+			if k := value.Kind(); (k == reflect.Pointer || k == reflect.Slice || k == reflect.Map) && value.IsNil() {
+				continue
 			}
+			next.name, next.key = f.json, ""
+			next.path = strings.Trim(at.path+"."+next.name, ".")
+			w.walk(value, next)
 		}
 	case reflect.Slice:
 		for i := 0; v.Type().Elem().Kind() != reflect.Uint8 && i < v.Len(); i++ {
