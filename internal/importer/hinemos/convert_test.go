@@ -213,6 +213,11 @@ func TestCalendarsAndChannels(t *testing.T) {
 		{{.Alert.Message}}`)
 }
 
+func TestStoredSettingsStay(t *testing.T) {
+	site := repository.New([]futago.Node{{ID: "web1", Credentials: []string{"own"}}}, []futago.Scope{{ID: "WMS", Credentials: []string{"shared"}}})
+	expect(t, must(Convert(must(ReadFiles(sampleDir)), Options{Nodes: site})), "credentials:[own]\ncredentials:[shared]")
+}
+
 func TestReadFiles(t *testing.T) {
 	var archive bytes.Buffer
 	w, name := zip.NewWriter(&archive), filepath.Join(t.TempDir(), "export")

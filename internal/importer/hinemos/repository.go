@@ -104,7 +104,8 @@ func (c *converter) scope(id string, pending map[string]*element, edit *reposito
 	c.try(e, func() {
 		s, _ := c.Nodes.Scope(facilityID(id))
 		stored := s.Nodes
-		s = futago.Scope{ID: futago.FacilityID(c.named(id, string(facilityID(id)))), Name: e.word("facilityName"), Description: oneLine(e.raw("description")), Via: s.Via}
+		s.ID, s.Name, s.Description = futago.FacilityID(c.named(id, string(facilityID(id)))), e.word("facilityName"), oneLine(e.raw("description"))
+		s.Parent, s.Nodes = "", nil
 		if parent != "" && parent != "_ROOT_" {
 			if s.Parent = facilityID(parent); !slices.ContainsFunc(c.Repository.Scopes, func(p futago.Scope) bool { return p.ID == s.Parent }) {
 				c.fail("its parent %q is not imported", parent)
