@@ -15,6 +15,8 @@ type JobUnit struct {
 	Variables []JobVariable `json:"variables,omitempty"`
 	// Alone refuses a session while another one of this unit is open, however it is started.
 	Alone bool `json:"alone,omitempty" since:"2"`
+	// IfBusy "wait" makes such a session wait for its turn instead.
+	IfBusy string `json:"if_busy,omitzero" since:"3" enum:"wait"`
 	// Revision rises by one with each change.
 	Revision uint64 `json:"revision,omitempty"`
 }
@@ -33,7 +35,7 @@ type Job struct {
 	Skip bool          `json:"skip,omitempty"`
 	// Calendar, where one is named, must operate when the session starts, or the job is skipped.
 	Calendar string `json:"calendar,omitempty"`
-	// Queue bounds how many jobs that name it run at once. A net cannot have one.
+	// Queue bounds how many jobs that name it run at once. A net keeps its slot until it ends.
 	Queue string `json:"queue,omitempty"`
 
 	// On is the id of the node or scope where it runs, and Nodes how it is spread there. When

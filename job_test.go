@@ -56,7 +56,7 @@ jobs:
 		"jobs: [{id: a, on: n, http: {url: example.com}}]":                                  "is not a valid URL",
 		"jobs: [{id: a, on: n, file: {path: x, event: seen}}]":                              `event "seen" of a file is unknown`,
 		"jobs: [{id: a, on: n, transfer: {from: m, path: x, directory: y, mode: rw}}]":      `mode "rw" is not valid`,
-		"jobs: [{id: a, queue: q, jobs: [{id: b" + run + "]}]":                              "cannot be in a queue",
+		"jobs: [{id: a, queue: q, jobs: [{id: b, queue: q" + run + "]}]":                    "holds a slot of queue q",
 		"jobs: [{id: a, nodes: some" + run + "]":                                            `nodes "some" is unknown`,
 		"jobs: [{id: a, ends: {normal: 5..1}" + run + "]":                                   `"5..1" is not a valid list of values`,
 		"jobs: [{id: a, ends: {warning: few}" + run + "]":                                   `"few" is not a valid list of values`,

@@ -35,6 +35,9 @@ func (u *JobUnit) Validate() error {
 	if n := len(u.Variables); n > MaxJobVariables {
 		return Errorf(CodeInvalid, "there are %d variables", n).WithAction("use at most %d", MaxJobVariables)
 	}
+	if u.IfBusy != "" && (u.IfBusy != "wait" || !u.Alone) {
+		return Errorf(CodeInvalid, "if_busy can only be wait, together with alone: true")
+	}
 	c := jobCheck{unit: u, jobs: map[JobID]*Job{}}
 	if err := c.collect(&u.Job, 0); err != nil {
 		return err
@@ -171,11 +174,20 @@ func (c *jobCheck) place(j *Job) error {
 		return Errorf(CodeInvalid, "nodes %q is unknown", j.Nodes).WithAction("use all, failover or any")
 	case j.Transfer != nil && j.Nodes != "" && j.Nodes != JobOnAll:
 		return Errorf(CodeInvalid, "files go to all nodes").WithAction("leave out nodes")
-	case j.Queue != "" && (j.Jobs != nil || j.Start != nil || j.Transfer != nil):
+	case j.Queue != "" && containsQueue(j, j.Queue):
 		// A net that keeps a place while its jobs wait for one can wait for ever.
-		return Errorf(CodeInvalid, "it contains jobs, so it cannot be in a queue").WithAction("put those jobs into the queue")
+		return Errorf(CodeInvalid, "it holds a slot of queue %s, which a job in it would wait for", j.Queue).WithAction("name the queue on the net or on its jobs, not both")
 	}
 	return nil
+}
+
+func containsQueue(net *Job, queue string) bool {
+	for i := range net.Jobs {
+		if j := &net.Jobs[i]; j.Queue == queue || containsQueue(j, queue) {
+			return true
+		}
+	}
+	return false
 }
 
 // CheckEnv names a variable that no environment of a process can have.

@@ -29,6 +29,10 @@ type JobSession struct {
 	// ClusterVersion selects the rules that the session follows to its end. The state
 	// machine sets it at the start; 0 means version 1.
 	ClusterVersion uint32 `json:"cluster_version,omitempty" since:"2"`
+	// After is a session of the same unit that must succeed before this one begins.
+	After string `json:"after,omitzero" since:"3"`
+	// Alone makes it wait while another session of its trigger runs.
+	Alone bool `json:"alone,omitzero" since:"3"`
 }
 
 // JobTrigger is why a session was started.
@@ -79,6 +83,13 @@ type SessionJob struct {
 	Held   bool `json:"held,omitempty"`
 	Skip   bool `json:"skip,omitempty"`
 	Forced bool `json:"forced,omitempty"`
+	// HeldBy, on the first job of a nested session, is the outer session whose hold applies.
+	HeldBy string `json:"held_by,omitempty"`
+	// WasHeld and WasSkip keep the flags of a job that ended before its turn, for a resume.
+	WasHeld bool `json:"was_held,omitempty"`
+	WasSkip bool `json:"was_skip,omitempty"`
+	// TurnAt, on the first job, is when the session stopped waiting for [JobSession.After].
+	TurnAt time.Time `json:"turn_at,omitzero"`
 	// Stopping jobs end when what they have under way has ended, with Value.
 	Stopping bool `json:"stopping,omitempty"`
 	// Deferred jobs have more nodes than one log entry handles, and continue in the next.
@@ -131,6 +142,10 @@ type SessionRun struct {
 	// Start is the session that was ordered, and Child the one that this became.
 	Start *JobStart `json:"start,omitempty"`
 	Child string    `json:"child,omitempty"`
+	// Resume says that Child is resumed at the job's turn.
+	Resume bool `json:"resume,omitempty"`
+	// Interrupted says that it ended while its job was being stopped.
+	Interrupted bool `json:"interrupted,omitempty"`
 }
 
 // JobVerb is what a person can do to a job of a session.
@@ -159,6 +174,8 @@ type JobOperation struct {
 	Nodes   []FacilityID `json:"nodes,omitempty"`
 	By      string       `json:"by"`
 	Comment string       `json:"comment,omitempty"`
+	// Fresh makes start begin a new nested session instead of resuming the one that failed.
+	Fresh bool `json:"fresh,omitzero" since:"3"`
 }
 
 // JobWait is something that a session waits for.
@@ -207,6 +224,8 @@ type SessionQuery struct {
 	Result string
 	// From and To select those that were open at some time in this period.
 	From, To time.Time
+	// Day selects a business day, like 2027-01-31.
+	Day string
 	// Before is a cursor: sessions with a smaller number, 0 for all.
 	Before uint64
 	Limit  int // 1 to [MaxPage], default 100
@@ -228,6 +247,8 @@ type SessionStart struct {
 	Trigger   JobTrigger        `json:"trigger"`
 	Given     map[string]string `json:"given,omitempty"` // variables
 	StartedAt time.Time         `json:"started_at"`
+	// Day is its business day.
+	Day string `json:"day,omitempty"`
 }
 
 // Head returns how the session began, without its unit and secrets.
@@ -238,7 +259,7 @@ func (s *JobSession) Head(number uint64) SessionStart {
 			given[name] = Masked
 		}
 	}
-	return SessionStart{Number: number, ID: s.ID, Unit: s.Unit.ID, Trigger: s.Trigger, Given: given, StartedAt: s.StartedAt}
+	return SessionStart{Number: number, ID: s.ID, Unit: s.Unit.ID, Trigger: s.Trigger, Given: given, StartedAt: s.StartedAt, Day: s.Day}
 }
 
 // Due returns when the session should have started.

@@ -27,6 +27,8 @@ type Trigger struct {
 	// until it may, all else is counted, reported and left out.
 	Alone bool          `json:"alone,omitempty"`
 	Limit *TriggerLimit `json:"limit,omitempty"`
+	// IfBusy "wait" makes a start that Alone would skip wait for its turn.
+	IfBusy string `json:"if_busy,omitzero" since:"3" enum:"wait"`
 
 	// Revision rises by one with each change.
 	Revision uint64 `json:"revision,omitempty"`
@@ -97,6 +99,20 @@ type TriggerState struct {
 	LeftOut *TriggerLeftOut `json:"left_out,omitempty"`
 	// Problem is why the last start failed, "" when it did not.
 	Problem string `json:"problem,omitempty"`
+	// Changes are the planned runs that operators have changed.
+	Changes []plannedChange `json:"changes,omitzero" since:"3"`
+}
+
+// plannedChange is identical to Change in internal/batch, which documents it.
+type plannedChange = struct {
+	Due     time.Time `json:"due"`
+	At      time.Time `json:"at"`
+	Cancel  bool      `json:"cancel,omitempty"`
+	Hold    []JobID   `json:"hold,omitempty"`
+	Skip    []JobID   `json:"skip,omitempty"`
+	By      string    `json:"by"`
+	Comment string    `json:"comment,omitempty"`
+	Done    bool      `json:"done,omitempty"`
 }
 
 // Period is from one time, exclusive, until another, inclusive.
@@ -133,6 +149,9 @@ type PlannedStart struct {
 	Trigger string    `json:"trigger"`
 	Unit    JobID     `json:"unit"`
 	Job     JobID     `json:"job,omitempty"`
+	// Change says what an operator has changed about this run, and Due when it was due if it was moved.
+	Change string    `json:"change,omitempty"`
+	Due    time.Time `json:"due,omitzero"`
 	// Problem says why nothing will run.
 	Problem string `json:"problem,omitempty"`
 }

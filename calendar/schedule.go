@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/private"
 )
 
 // Schedule is ready to be asked, also by several goroutines at once. [NewSchedule] makes it.
@@ -67,6 +68,9 @@ func NewSchedule(given futago.Schedule, calendars map[string]*Calendar) (*Schedu
 	}
 	return s, nil
 }
+
+// Zone returns the time zone of its due times.
+func (s *Schedule) Zone(private.Key) *time.Location { return s.zone }
 
 func (s *Schedule) parseCron(text string) error {
 	columns := strings.Fields(cmp.Or(macros[text], text))

@@ -29,6 +29,9 @@ func (c *Client) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.
 	if q.Unit != "" {
 		v.Set("unit", string(q.Unit))
 	}
+	if q.Day != "" {
+		v.Set("day", q.Day)
+	}
 	if q.Open {
 		v.Set("open", "true")
 	}

@@ -76,7 +76,10 @@ func Run(ctx context.Context, o Options) (err error) {
 		}
 		end = "Stopped, and " + o.Dir + " removed."
 		defer func() { err = errors.Join(err, os.RemoveAll(o.Dir)) }()
-	} else if err := os.MkdirAll(o.Dir, 0o700); err != nil {
+		if err := os.Chmod(o.Dir, 0o711); err != nil { // another user's command must reach its script
+			return err
+		}
+	} else if err := os.MkdirAll(o.Dir, 0o711); err != nil {
 		return futago.Errorf(futago.CodeInvalid, "the directory cannot be created").WithAction("choose another one with --data").Wrap(err)
 	}
 	stopping := context.AfterFunc(ctx, func() { fmt.Fprintln(o.Out, "\nStopping …") })

@@ -12,6 +12,7 @@ type completeBackend interface {
 	alertBackend
 	auditBackend
 	balancerBackend
+	batchBackend
 	contactBackend
 	defineBackend
 	deviceBackend
@@ -37,6 +38,7 @@ type completeBackend interface {
 // A custom role's view has all that the API asks of it.
 var _ interface {
 	alertBackend
+	batchBackend
 	defineBackend
 	metricBackend
 	monitorBackend

@@ -6,6 +6,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 )
@@ -246,7 +247,7 @@ func (jobReasonSchema) Schema(huma.Registry) *huma.Schema {
 // Schema implements [huma.SchemaProvider].
 func (jobVerbSchema) Schema(huma.Registry) *huma.Schema {
 	return text("Operation on a job.", string(futago.JobVerbStart), string(futago.JobVerbHold), string(futago.JobVerbRelease), string(futago.JobVerbSkip),
-		string(futago.JobVerbStop), string(futago.JobVerbEnd), string(futago.JobVerbApprove), string(futago.JobVerbDeny))
+		string(futago.JobVerbStop), string(futago.JobVerbEnd), string(futago.JobVerbApprove), string(futago.JobVerbDeny), string(batch.Resume))
 }
 
 var runStates = []any{

@@ -16,7 +16,7 @@ const sessionsPath = "/api/v1/sessions"
 type NewSession struct {
 	Unit      futago.JobID      `json:"unit" doc:"The unit to run."`
 	Job       futago.JobID      `json:"job,omitempty" doc:"A job or net of the unit, ignoring its wait conditions; the default is the whole unit."`
-	Variables map[string]string `json:"variables,omitempty" doc:"Values of the unit's input variables, by name."`
+	Variables map[string]string `json:"variables,omitempty" doc:"Values of the unit's input variables and of trigger.NAME, by name."`
 }
 
 // StartedSession answers a [NewSession].
@@ -31,6 +31,7 @@ type Operation struct {
 	Value   *int                `json:"value,omitempty" doc:"End value, for end and stop; the default for stop is -1."`
 	Nodes   []futago.FacilityID `json:"nodes,omitempty" doc:"For start: rerun only on these of its nodes."`
 	Comment string              `json:"comment,omitempty" maxLength:"1000"`
+	Fresh   bool                `json:"fresh,omitempty" doc:"For start: begin a new nested session instead of resuming the one that failed."`
 }
 
 // SessionID is the path of one session.
@@ -40,6 +41,7 @@ type SessionID struct {
 
 func (a *API) sessionOperations(api huma.API) {
 	tags := []string{"jobs"}
+	a.batchOperations(api, tags)
 	type created struct {
 		Location string `header:"Location"`
 		Body     StartedSession
@@ -60,6 +62,7 @@ func (a *API) sessionOperations(api huma.API) {
 		Result string       `query:"result" enum:"succeeded,failed,skipped" doc:"Only sessions that ended so. A warning counts as failed."`
 		From   time.Time    `query:"from" doc:"Only sessions that had not ended before this time."`
 		To     time.Time    `query:"to" doc:"Only sessions that started before this time."`
+		Day    string       `query:"day" format:"date" doc:"Only sessions of this business day."`
 		Before uint64       `query:"before" doc:"Cursor: sessions with a smaller number."`
 		Limit  int          `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Page size."`
 		Consistent
@@ -69,7 +72,7 @@ func (a *API) sessionOperations(api huma.API) {
 			return nil, err
 		}
 		p, err := a.backend(ctx).Sessions(ctx, futago.SessionQuery{
-			Unit: in.Unit, Open: in.Open, Result: in.Result, From: in.From, To: in.To, Before: in.Before, Limit: in.Limit,
+			Unit: in.Unit, Open: in.Open, Result: in.Result, From: in.From, To: in.To, Day: in.Day, Before: in.Before, Limit: in.Limit,
 		})
 		p.Sessions = orEmpty(p.Sessions)
 		return &body[futago.SessionPage]{p}, err
@@ -100,7 +103,7 @@ func (a *API) sessionOperations(api huma.API) {
 	) (*nothing, error) {
 		o := in.Body
 		return nil, a.backend(ctx).OperateSession(ctx, who, futago.JobOperation{
-			Session: in.ID, Job: o.Job, Verb: o.Verb, Value: o.Value, Nodes: o.Nodes, Comment: o.Comment,
+			Session: in.ID, Job: o.Job, Verb: o.Verb, Value: o.Value, Nodes: o.Nodes, Comment: o.Comment, Fresh: o.Fresh,
 		})
 	})
 }

@@ -1,6 +1,13 @@
 package jobs
 
-import "github.com/futago/futago"
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
+)
 
 // overlap refuses to start or resume a session of a unit that must run alone while another is open.
 func (e *Engine) overlap(s *futago.JobSession) *futago.Error {
@@ -16,5 +23,123 @@ func (e *Engine) overlap(s *futago.JobSession) *futago.Error {
 	if open == "" {
 		return nil
 	}
+	return stillOpen(s, open)
+}
+
+func stillOpen(s *futago.JobSession, open string) *futago.Error {
 	return futago.Errorf(futago.CodeConflict, "unit %q runs alone, and its session %s is still open", s.Unit.ID, open).WithAction("wait for that session, or stop it")
+}
+
+// admissible refuses a new session that can neither run nor wait for its turn.
+func (e *Engine) admissible(s *futago.JobSession) *futago.Error {
+	if s.Unit.IfBusy == "" && !s.Alone && s.After == "" {
+		return e.overlap(s)
+	}
+	waiting := 0
+	for _, other := range e.sessions {
+		if other.Unit.ID == s.Unit.ID && other.jobs[0].State == futago.JobWaiting {
+			waiting++
+		}
+	}
+	if waiting >= batch.MaxWaiting {
+		return refuse("%d sessions of unit %q already wait for their turn", waiting, s.Unit.ID).WithAction("see futago sessions --open")
+	}
+	return nil
+}
+
+// wouldOverlap refuses an operation that would run jobs beside another session of a unit that runs alone.
+func (s *session) wouldOverlap(op futago.JobOperation) *futago.Error {
+	starts := op.Verb == futago.JobVerbStart
+	if !s.recovers() {
+		if starts && s.over() {
+			return s.e.overlap(&s.JobSession)
+		}
+		return nil
+	}
+	continues := op.Verb == futago.JobVerbEnd && s.over() && s.index[op.Job] > 0
+	if s.Unit.Alone && !s.hasTurn() && (starts || continues) {
+		if open := s.rival(); open != "" {
+			return stillOpen(&s.JobSession, open)
+		}
+	}
+	return nil
+}
+
+func (s *session) takesTurns() bool { return s.recovers() && (s.Unit.Alone || s.Alone) }
+
+func (s *session) hasTurn() bool { return !s.over() && s.jobs[0].State != futago.JobWaiting }
+
+// rival returns a session that keeps this one from beginning, or "".
+func (s *session) rival() (id string) {
+	for _, o := range s.e.sessions {
+		if o != s && o.Unit.ID == s.Unit.ID && o.hasTurn() && (s.Unit.Alone || o.Trigger.Kind == s.Trigger.Kind && o.Trigger.By == s.Trigger.By) {
+			id = max(id, o.ID)
+		}
+	}
+	return id
+}
+
+// enqueueInTurn is enqueue, except that a session which runs alone waits for [Engine.takeTurns].
+func (s *session) enqueueInTurn(i int) {
+	if i == 0 && s.takesTurns() {
+		s.e.ready = append(s.e.ready, s)
+	} else {
+		s.enqueue(i)
+	}
+}
+
+// takeTurns begins the ready sessions that have no rival, oldest first.
+func (e *Engine) takeTurns() {
+	slices.SortFunc(e.ready, func(a, b *session) int { return cmp.Or(a.StartedAt.Compare(b.StartedAt), cmp.Compare(a.ID, b.ID)) })
+	for _, s := range e.ready {
+		if s.jobs[0].State == futago.JobWaiting && s.holder(0) < 0 && s.rival() == "" {
+			s.enqueue(0)
+		}
+	}
+	e.ready = nil
+}
+
+// wakeWaiting evaluates the unit's waiting sessions when this one gives up its turn.
+func (s *session) wakeWaiting(i int) {
+	if i > 0 {
+		return
+	}
+	for _, o := range s.e.sessions {
+		if o.jobs[0].State == futago.JobWaiting && (o.After == s.ID || o.takesTurns() && o.Unit.ID == s.Unit.ID) {
+			o.mark(0)
+		}
+	}
+}
+
+// predecessorDone reports whether the previous day of a range has succeeded. Stopping a day
+// that has not begun stops the days after it.
+func (s *session) predecessorDone() bool {
+	if s.After == "" || !s.origin().IsZero() {
+		return true
+	}
+	switch before := s.e.wholeOf(s.After); {
+	case before.State != futago.JobEnded:
+	case before.Status != futago.JobAbnormal || before.Reason == futago.JobSkipped:
+		s.noteTurn()
+		return true
+	case before.Reason == futago.JobStopped && before.StartedAt.IsZero():
+		s.conclude(0, end{reason: futago.JobStopped, value: new(-1), detail: "with session " + s.After})
+	}
+	return false
+}
+
+func (s *session) noteTurn() {
+	if s.After != "" && s.origin().IsZero() {
+		s.jobs[0].TurnAt = s.e.now
+		s.changed(0)
+		s.markAll(0)
+	}
+}
+
+// origin is the time from which elapsed counts. It is zero until the previous day has succeeded.
+func (s *session) origin() time.Time {
+	if s.After != "" {
+		return s.jobs[0].TurnAt
+	}
+	return s.StartedAt
 }

@@ -62,7 +62,7 @@ func (s *session) judge(i int, w *futago.JobCondition, links *int) verdict {
 	case w.Time != "":
 		return decided(s.reached(i, s.Clock[w.Time]), open)
 	default:
-		return decided(s.reached(i, s.StartedAt.Add(w.Elapsed.D())), open)
+		return decided(s.reached(i, s.origin().Add(w.Elapsed.D())), open)
 	}
 }
 
@@ -105,6 +105,9 @@ func (s *session) result(i int) end {
 // those count for which it waited.
 func (s *session) weight(i int, seen []bool) futago.JobStatus {
 	j := &s.jobs[i]
+	if j.unfinished() && s.recovers() {
+		return futago.JobAbnormal // also if it was stopped before its turn
+	}
 	if seen[i] || j.Status != "" {
 		return j.Status
 	}
@@ -201,8 +204,10 @@ func (s *session) by(i int, d *futago.JobDeadline) time.Time {
 	switch {
 	case d.Time != "":
 		return s.Clock[d.Time]
+	case s.origin().IsZero():
+		return time.Time{}
 	case d.Elapsed != 0:
-		return s.StartedAt.Add(d.Elapsed.D())
+		return s.origin().Add(d.Elapsed.D())
 	case s.jobs[i].StartedAt.IsZero():
 		return time.Time{}
 	default:

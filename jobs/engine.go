@@ -90,6 +90,8 @@ type Engine struct {
 	sweepAt  int             // number of alarms
 	budget   int             // left for this input
 	deferred map[string]bool // sessions that may have deferred jobs
+	ready    []*session      // that begin unless another session of their unit runs
+	recalled []*session      // ended sessions that this input has loaded
 
 	out  Effects
 	jobs []place // that have changed
@@ -176,7 +178,7 @@ func (e *Engine) begin(start futago.JobSession) (*session, *futago.Error) {
 	if e.sessions[start.ID] != nil {
 		return nil, futago.Errorf(futago.CodeConflict, "session %q exists already", start.ID)
 	}
-	if refused := e.overlap(&start); refused != nil {
+	if refused := e.admissible(&start); refused != nil {
 		if parent, i, n := e.find(start.Trigger.Run); parent != nil && parent.jobs[i].runs[n].Child == "" {
 			e.ended(&futago.RunResult{Run: start.Trigger.Run, End: futago.RunNotStarted, Detail: refused.Message})
 		}
@@ -191,6 +193,9 @@ func (e *Engine) begin(start futago.JobSession) (*session, *futago.Error) {
 	s.count()
 	s.lookBack()
 	e.add(s)
+	if parent, i, _ := e.find(start.Trigger.Run); parent != nil {
+		parent.passHold(i)
+	}
 	return s, nil
 }
 
@@ -243,10 +248,13 @@ func (e *Engine) Operate(now time.Time, op futago.JobOperation) (Effects, *futag
 		return e.done(), futago.Errorf(futago.CodeNotFound, "session %q does not exist", op.Session)
 	}
 	refused := futago.Errorf(futago.CodeNotFound, "session %q has no job %q", op.Session, op.Job)
-	if busy := e.overlap(&s.JobSession); busy != nil && s.jobs[0].State == futago.JobEnded && op.Verb == futago.JobVerbStart {
+	if busy := s.wouldOverlap(op); busy != nil {
 		refused = busy
 	} else if i, ok := s.index[cmp.Or(op.Job, s.jobs[0].def.ID)]; ok {
-		refused = s.operate(i, op)
+		wasOver := s.over()
+		if refused = s.operate(i, op); refused == nil && wasOver {
+			s.reopenCaller()
+		}
 	}
 	out := e.done()
 	if s.over() {
@@ -307,6 +315,8 @@ func (e *Engine) settle() {
 			}
 		case len(e.rooms.opened) > 0:
 			e.admit()
+		case len(e.ready) > 0:
+			e.takeTurns()
 		default:
 			return
 		}
@@ -331,6 +341,12 @@ func (e *Engine) done() Effects {
 			e.out.Runs = append(e.out.Runs, runs[p.run].SessionRun)
 		}
 	}
+	for _, s := range e.recalled {
+		if s.over() {
+			e.drop(s)
+		}
+	}
+	e.recalled = nil
 	out := e.out
 	e.out, e.jobs, e.runs = Effects{}, e.jobs[:0], e.runs[:0]
 	return out

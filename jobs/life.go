@@ -23,7 +23,7 @@ func (s *session) look(i int) {
 
 // holder returns the job that holds this one: itself or a net around it; -1 for none.
 func (s *session) holder(i int) int {
-	for i >= 0 && !s.jobs[i].Held {
+	for i >= 0 && !s.jobs[i].Held && s.jobs[i].HeldBy == "" {
 		i = s.jobs[i].parent
 	}
 	return i
@@ -33,6 +33,13 @@ func (s *session) holder(i int) int {
 func (s *session) begin(i int) {
 	j := &s.jobs[i]
 	if j.parent >= 0 && !s.jobs[j.parent].open() {
+		return
+	}
+	if j.Forced && !j.Skip && s.recovers() { // it is resumed, and an operator had started it
+		s.enqueueInTurn(i)
+		return
+	}
+	if i == 0 && !s.predecessorDone() {
 		return
 	}
 	if v := s.verdict(i); v == never {
@@ -52,6 +59,12 @@ func (s *session) begin(i int) {
 		s.conclude(i, end{reason: futago.JobSkipped, value: &j.def.IfSkipped, detail: fmt.Sprintf("calendar %s does not operate", c)})
 		return
 	}
+	s.enqueueInTurn(i)
+}
+
+// enqueue starts a job, or queues it if its queue is full.
+func (s *session) enqueue(i int) {
+	j := &s.jobs[i]
 	if q := j.def.Queue; q != "" {
 		if room := queueRoom(q); s.e.rooms.free(room, s.e.limit(room)) {
 			s.e.rooms.take(room)
@@ -82,7 +95,10 @@ func (s *session) admitted(t ticket) {
 // launch starts a job, which has a place in its queue.
 func (s *session) launch(i int) {
 	j := &s.jobs[i]
-	j.State, j.StartedAt, j.Times, j.Detail = futago.JobRunning, s.e.now, 1, ""
+	j.State, j.StartedAt, j.Times, j.Detail = futago.JobRunning, s.e.now, max(j.Times, 1), ""
+	if i == 0 {
+		s.noteTurn()
+	}
 	s.changed(i)
 	s.enter(i)
 }
@@ -171,6 +187,10 @@ func (s *session) conclude(i int, how end) {
 		}
 	}
 	s.vacate(i)
+	if s.recovers() {
+		early := j.StartedAt.IsZero() && how.reason != futago.JobSkipped
+		j.WasHeld, j.WasSkip, j.HeldBy = early && j.Held, early && j.Skip, ""
+	}
 	j.State, j.EndedAt, j.Reason, j.Status, j.Value, j.Detail = futago.JobEnded, s.e.now, how.reason, how.status, 0, how.detail
 	j.Held, j.Skip, j.Stopping, j.NextAt = false, false, false, time.Time{}
 	j.Deferred, j.Listing, j.Halted = false, false, 0
@@ -191,6 +211,7 @@ func (s *session) conclude(i int, how end) {
 	}
 	s.announce(i)
 	s.e.tell(s, i)
+	s.wakeWaiting(i)
 }
 
 // announce reports an end that somebody should know of, and tells the job that started
@@ -255,7 +276,7 @@ func (s *session) reset(i int) {
 	s.vacate(i)
 	j.SessionJob = futago.SessionJob{
 		Session: s.ID, Job: j.def.ID, State: futago.JobWaiting, Held: j.def.Hold, Skip: j.def.Skip,
-		Orders: j.Orders, Met: j.Met,
+		Orders: j.Orders, Met: j.Met, TurnAt: j.TurnAt,
 	}
 	s.excuse(i)
 	if j.runs != nil {

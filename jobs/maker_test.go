@@ -15,6 +15,8 @@ type maker struct {
 	unit futago.JobUnit
 	left int  // jobs
 	wild bool // with everything that depends on time, on people and on other sessions
+
+	netQueues bool
 }
 
 func pick[T any](m *maker, list ...T) T { return list[m.IntN(len(list))] }
@@ -51,6 +53,9 @@ func (m *maker) net(depth int, before []futago.JobID) (list []futago.Job) {
 		}
 		if m.one(5) && depth < 4 && m.left > 0 {
 			j.Jobs = m.net(depth+1, before)
+			if m.netQueues && depth == 0 && m.one(2) {
+				j.Queue = "nets"
+			}
 		} else {
 			m.work(&j, before)
 		}

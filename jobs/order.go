@@ -19,6 +19,10 @@ func (s *session) order(i int, runs []int) {
 	shared := map[bool]*Order{} // for Windows, and for all else
 	for _, n := range runs {
 		r := &j.runs[n]
+		if r.Child != "" {
+			s.rejoin(i)
+			continue
+		}
 		var node *futago.Node
 		if r.Node != "" {
 			if node = s.e.node(r.Node); node == nil {

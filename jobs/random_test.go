@@ -14,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/internal/tier"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/yamljson"
@@ -26,6 +27,7 @@ func randomRig(t tester) *rig {
 	}
 	r.scopes["all"] = []futago.FacilityID{"n1", "n2", "n3"}
 	r.queues["one"], r.queues["two"] = 1, 2
+	r.queues["nets"] = 1
 	return r
 }
 
@@ -81,6 +83,8 @@ func TestEngine_AnyInputs(t *testing.T) {
 		seed := rapid.Uint64().Draw(t, "seed")
 		m := &maker{Rand: rand.New(rand.NewPCG(seed, 0)), wild: true}
 		p := player{rig: randomRig(t), maker: m, over: map[string]int{}}
+		p.version = rapid.SampledFrom([]uint32{0, 3, 3}).Draw(t, "version")
+		m.netQueues = p.version == 3
 		p.units = map[futago.JobID]futago.JobUnit{
 			"u":     m.make("u", rapid.IntRange(1, 30).Draw(t, "jobs")),
 			"child": {Job: futago.Job{ID: "child", Jobs: []futago.Job{{ID: "c", On: "n1", Run: &futago.JobCommand{Command: "c"}}}}},
@@ -111,7 +115,11 @@ func (p *player) input() {
 	var out jobs.Effects
 	switch n := p.IntN(20); {
 	case n < 1 && len(p.sessions) < 4 || len(p.sessions) == 0:
-		out, _ = p.start(futago.JobSession{Unit: p.units["u"]})
+		s := futago.JobSession{Unit: p.units["u"], Alone: p.version == 3 && p.one(2)}
+		if p.version == 3 && len(p.sessions) > 0 && p.one(3) {
+			s.After = "s1"
+		}
+		out, _ = p.start(s)
 	case n < 3 && len(p.Starts()) > 0:
 		out = p.begin()
 	case n < 12 && len(p.open) > 0:
@@ -134,6 +142,9 @@ func (p *player) input() {
 		slices.Sort(ids)
 		op := futago.JobOperation{Session: session, Job: pick(p.maker, ids...), By: "ann", Verb: pick(p.maker,
 			futago.JobVerbStart, futago.JobVerbHold, futago.JobVerbRelease, futago.JobVerbSkip, futago.JobVerbStop, futago.JobVerbEnd, futago.JobVerbApprove, futago.JobVerbDeny)}
+		if p.version == 3 && p.one(3) {
+			op.Verb, op.Job = batch.Resume, pick(p.maker, op.Job, "")
+		}
 		if p.one(2) {
 			op.Value = new(p.IntN(3))
 		}
@@ -145,7 +156,7 @@ func (p *player) input() {
 		slices.Sort(op.Nodes)
 		p.t.Logf("%s %s/%s %v", op.Verb, op.Job, op.Session, op.Nodes)
 		var refused *futago.Error
-		if out, refused = p.operate(op); refused == nil && !slices.Contains(jobs.Verbs(before[key(session, op.Job)].State), op.Verb) {
+		if out, refused = p.operate(op); refused == nil && op.Verb != batch.Resume && !slices.Contains(jobs.Verbs(before[key(session, op.Job)].State), op.Verb) {
 			p.t.Fatalf("%s should not have been done", op.Verb)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/jobs"
 )
 
@@ -27,10 +28,11 @@ type tester interface {
 type rig struct {
 	t tester
 	*jobs.Engine
-	now    time.Time
-	nodes  []*futago.Node
-	scopes map[futago.FacilityID][]futago.FacilityID
-	queues map[string]int
+	now     time.Time
+	version uint32 // of new sessions
+	nodes   []*futago.Node
+	scopes  map[futago.FacilityID][]futago.FacilityID
+	queues  map[string]int
 
 	sessions map[string]futago.JobSession
 	jobs     map[jobs.JobKey]futago.SessionJob
@@ -100,6 +102,11 @@ func (r *rig) root(session string) futago.SessionJob {
 }
 
 func (r *rig) load(e *jobs.Engine, session string) {
+	s, _ := r.Session(session)
+	e.Load(s.Start, s.Jobs, s.Runs)
+}
+
+func (r *rig) Session(session string) (batch.Session, bool) {
 	var js []futago.SessionJob
 	var rs []futago.SessionRun
 	for k, j := range r.jobs {
@@ -108,7 +115,8 @@ func (r *rig) load(e *jobs.Engine, session string) {
 			rs = slices.AppendSeq(rs, maps.Values(r.runs[k]))
 		}
 	}
-	e.Load(r.sessions[session], js, rs)
+	start, found := r.sessions[session]
+	return batch.Session{Start: start, Jobs: js, Runs: rs}, found
 }
 
 // do gives an input to the engine, and to another one that knows only what was stored.
@@ -175,6 +183,7 @@ func (r *rig) store(e jobs.Effects) {
 func (r *rig) start(s futago.JobSession) (jobs.Effects, error) {
 	r.t.Helper()
 	s.ID, s.StartedAt = cmp.Or(s.ID, fmt.Sprintf("s%d", len(r.sessions)+1)), r.now
+	s.ClusterVersion = cmp.Or(s.ClusterVersion, r.version)
 	s, err := jobs.Prepare(s, calendars)
 	if err != nil {
 		return jobs.Effects{}, err
@@ -252,7 +261,7 @@ func show(e jobs.Effects) string {
 		for _, flag := range []struct {
 			set  bool
 			name string
-		}{{j.Held, "held"}, {j.Skip, "to be skipped"}, {j.Stopping, "stopping"}, {!j.NextAt.IsZero(), "again at " + j.NextAt.Format("15:04")}} {
+		}{{j.Held, "held"}, {j.HeldBy != "", "held by " + j.HeldBy}, {j.Skip, "to be skipped"}, {j.Stopping, "stopping"}, {!j.NextAt.IsZero(), "again at " + j.NextAt.Format("15:04")}} {
 			if flag.set {
 				b.WriteString(", " + flag.name)
 			}

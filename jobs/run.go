@@ -218,6 +218,7 @@ func (e *Engine) ended(res *futago.RunResult) {
 		value = *j.def.IfUnknown
 		status = s.statusOf(j.def, value)
 	}
+	r.Interrupted = j.Stopping && r.Node != "" && s.recovers()
 	s.finish(i, n, res.End, status, value, detail)
 	s.reportRound(i, n, res)
 }
@@ -312,6 +313,7 @@ func (s *session) dequeue(i int) {
 	if j.State == futago.JobQueued {
 		s.e.rooms.leave(queueRoom(j.def.Queue), s.ticket(i, ""))
 		j.State, j.QueuedAt = futago.JobWaiting, time.Time{}
+		s.wakeWaiting(i)
 		s.changed(i)
 	}
 	for n := range j.runs {

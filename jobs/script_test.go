@@ -25,6 +25,7 @@ var update = flag.Bool("update", false, "write what happens into the scripts of 
 //
 //	start UNIT [JOB] [NAME=VALUE]...   a session: s1, s2, …
 //	plan UNIT [JOB] [NAME=VALUE]...
+//	version N                          of the sessions from here on
 //	wait DURATION
 //	ends JOB[@NODE][/SESSION] VALUE|signalled|not-started|indeterminate [OUTPUT]
 //	hold, release, skip, run, stop, end, approve, deny JOB[/SESSION] [VALUE] [@NODE]...
@@ -103,6 +104,8 @@ func (s script) step(words []string) string {
 			switch {
 			case name == "run":
 				js.Trigger = futago.JobTrigger{Kind: "job", Run: value}
+			case name == "after":
+				js.After = value
 			case given:
 				js.Given[name] = value
 			default:
@@ -114,6 +117,9 @@ func (s script) step(words []string) string {
 		}
 		out, err := s.start(js)
 		return show(out) + refusal(err)
+	case "version":
+		s.version = uint32(args[0][0] - '0')
+		return ""
 	case "wait":
 		d, err := time.ParseDuration(args[0])
 		if err != nil {
@@ -203,6 +209,8 @@ func (s script) verb(verb string, args []string) string {
 			op.Nodes = append(op.Nodes, futago.FacilityID(node))
 		} else if value, err := strconv.Atoi(a); err == nil {
 			op.Value = &value
+		} else if a == "fresh" {
+			op.Fresh = true
 		} else {
 			op.By = a
 		}

@@ -173,6 +173,13 @@ func (s *session) mark(i int) {
 	}
 }
 
+// markAll marks a job and all within it.
+func (s *session) markAll(i int) {
+	for k := i; k <= s.jobs[i].last; k++ {
+		s.mark(k)
+	}
+}
+
 // reached reports whether a time has come, and has the job looked at when it comes.
 func (s *session) reached(i int, t time.Time) bool {
 	if !s.e.now.Before(t) {

@@ -42,7 +42,7 @@ func (q *quoting) read(text string) {
 }
 
 // export puts a value into the environment and returns its name there.
-func export(name, value string, env map[string]string) string {
+func (s *session) export(name, value string, env map[string]string) string {
 	name = "FUTAGO_VAR_" + strings.Map(func(r rune) rune {
 		if r == '.' || r == '-' || r == '@' {
 			return '_'
@@ -55,6 +55,9 @@ func export(name, value string, env map[string]string) string {
 			break
 		}
 		name += "_"
+	}
+	if s.ClusterVersion >= 3 { // earlier versions leave an empty value unset
+		env[name] = value
 	}
 	return name
 }

@@ -67,16 +67,16 @@ func (s *session) expandFor(i int, node *futago.Node, text string, shell bool, e
 			b.WriteString(value)
 			at.read(value)
 		case compiled:
-			b.WriteString(export(p.Variable, value, env))
+			b.WriteString(s.export(p.Variable, value, env))
 		case windows && !plainForWindows(value) && s.ClusterVersion >= 2:
-			b.WriteString(wincmd.Reference(export(p.Variable, value, env)))
+			b.WriteString(wincmd.Reference(s.export(p.Variable, value, env)))
 		case windows:
 			if !plainForWindows(value) {
 				return "", fmt.Errorf("variable %s has characters that a shell of Windows would take for its own; use a script and env", p.Variable)
 			}
 			b.WriteString(value)
 		default:
-			b.WriteString(at.word(export(p.Variable, value, env)))
+			b.WriteString(at.word(s.export(p.Variable, value, env)))
 		}
 	}
 	return b.String(), nil

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 )
 
 // verbs has the states in which each verb can be used.
@@ -41,6 +42,10 @@ func refuse(format string, args ...any) *futago.Error {
 // operate does what a verb says, or says why it cannot be done and changes nothing.
 func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 	j := &s.jobs[i]
+	defer s.passHold(i)
+	if op.Verb == batch.Resume && s.recovers() && len(op.Nodes) == 0 {
+		return s.resume(i)
+	}
 	if can := Verbs(j.State); !slices.Contains(can, op.Verb) {
 		return refuse("job %s is in state %s, where %q cannot be done", j.def.ID, j.State, op.Verb).WithAction("use one of %q", can)
 	}
@@ -53,27 +58,22 @@ func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 	}
 	switch op.Verb {
 	case futago.JobVerbStart:
-		return s.start(i, op.Nodes)
+		return s.start(i, op)
 	case futago.JobVerbHold:
 		j.Held = true
-		wide := s.wide(i) // its queued runs leave at their turn, see declineSlot
-		for k := i; k <= j.last; k++ {
-			if !wide || s.jobs[k].State == futago.JobQueued {
-				s.dequeue(k)
-			}
-		}
+		s.leaveQueues(i)
 	case futago.JobVerbRelease:
 		switch {
 		case j.Held: // and is skipped now, if somebody said that, too
 			j.Held = false
 		case j.Skip:
 			j.Skip, j.Detail = false, ""
+		case s.jobs[0].HeldBy != "":
+			return s.heldOutside()
 		default:
 			return refuse("job %s is neither held nor to be skipped", j.def.ID)
 		}
-		for k := i; k <= j.last; k++ {
-			s.mark(k)
-		}
+		s.markAll(i)
 	case futago.JobVerbSkip:
 		s.dequeue(i)
 		j.Skip, j.Detail = true, by
@@ -90,6 +90,16 @@ func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 	}
 	s.changed(i)
 	return nil
+}
+
+// leaveQueues takes a held job, and all within it, out of the queues.
+func (s *session) leaveQueues(i int) {
+	wide := s.wide(i) // its queued runs leave at their turn, see declineSlot
+	for k := i; k <= s.jobs[i].last; k++ {
+		if !wide || s.jobs[k].State == futago.JobQueued {
+			s.dequeue(k)
+		}
+	}
 }
 
 // answer ends an approval.
@@ -118,7 +128,7 @@ func (s *session) stop(i int, how end) {
 		s.conclude(i, how)
 		return
 	}
-	j.Stopping, j.Held, j.Value, j.Detail = true, false, *how.value, how.detail
+	j.Stopping, j.Held, j.HeldBy, j.Value, j.Detail = true, false, "", *how.value, how.detail
 	s.changed(i)
 	j.Deferred, j.Listing, j.Halted = false, false, 0
 	if !s.bounded() {
@@ -138,8 +148,11 @@ func (s *session) stop(i int, how end) {
 }
 
 // start has a job run now, whatever it waits for.
-func (s *session) start(i int, nodes []futago.FacilityID) *futago.Error {
+func (s *session) start(i int, op futago.JobOperation) *futago.Error {
 	j := &s.jobs[i]
+	if s.jobs[0].HeldBy != "" {
+		return s.heldOutside()
+	}
 	for p := j.parent; p >= 0; p = s.jobs[p].parent {
 		switch net := &s.jobs[p]; {
 		case net.Held:
@@ -149,7 +162,7 @@ func (s *session) start(i int, nodes []futago.FacilityID) *futago.Error {
 		}
 	}
 	if j.State == futago.JobEnded {
-		return s.again(i, nodes)
+		return s.again(i, op)
 	}
 	if j.State == futago.JobRunning {
 		return s.resolve(i)
@@ -187,8 +200,8 @@ func (s *session) resolve(i int) *futago.Error {
 }
 
 // again runs a job that has ended, and makes all that comes after it wait anew.
-func (s *session) again(i int, nodes []futago.FacilityID) *futago.Error {
-	j := &s.jobs[i]
+func (s *session) again(i int, op futago.JobOperation) *futago.Error {
+	j, nodes := &s.jobs[i], op.Nodes
 	for _, node := range nodes {
 		if s.runOn(i, node) < 0 {
 			return refuse("job %s has not run on node %s", j.def.ID, node)
@@ -200,16 +213,25 @@ func (s *session) again(i int, nodes []futago.FacilityID) *futago.Error {
 			return refuse("job %s comes after %s and is under way", s.jobs[k].def.ID, j.def.ID).WithAction("stop it first")
 		}
 	}
-	s.revive(i, later)
-	if len(nodes) > 0 {
+	resumes := s.recovers() && !op.Fresh && j.child() != "" && j.Status == futago.JobAbnormal
+	if resumes {
+		if refused := s.checkChild(i, new(maxChecked)); refused != nil {
+			return refused
+		}
+	}
+	s.revive(i, later, s.reset)
+	switch {
+	case resumes:
+		s.retry(i)
+	case len(nodes) > 0:
 		s.choose(i, nodes)
-	} else {
+	default:
 		for k := i; k <= j.last; k++ {
 			s.reset(k)
 		}
 	}
 	s.count()
-	return s.start(i, nil)
+	return s.start(i, futago.JobOperation{})
 }
 
 // choose resets a job, which is to run on some of its nodes alone. What it came to on the
@@ -243,7 +265,7 @@ func (s *session) set(i int, how end) *futago.Error {
 		}
 		s.revive(i, s.later(i, func(j *job) bool {
 			return j.Reason == futago.JobUnmet || j.State == futago.JobQueued
-		}))
+		}), s.reconsider)
 		j.State = futago.JobWaiting
 		s.count()
 	}
@@ -282,7 +304,7 @@ func (s *session) later(i int, want func(*job) bool) []bool {
 }
 
 // revive makes jobs wait anew, and has the nets around them and around job i run on.
-func (s *session) revive(i int, again []bool) {
+func (s *session) revive(i int, again []bool, reset func(int)) {
 	for k := range again {
 		if !again[k] && k != i {
 			continue
@@ -291,13 +313,17 @@ func (s *session) revive(i int, again []bool) {
 			if net := &s.jobs[p]; net.State == futago.JobEnded {
 				net.State, net.EndedAt = futago.JobRunning, time.Time{}
 				net.Reason, net.Status, net.Value, net.Detail = "", "", 0, ""
+				if q := net.def.Queue; q != "" {
+					net.Forced = true
+					s.e.rooms.take(queueRoom(q))
+				}
 				s.excuse(p)
 				s.changed(p)
 				s.mark(p)
 			}
 		}
 		if again[k] {
-			s.reset(k)
+			reset(k)
 		}
 	}
 }

@@ -32,19 +32,25 @@ func (s *session) waits(now time.Time, i int) []futago.JobWait {
 		return one("time", now, "it continues with more nodes")
 	case j.Held:
 		return one("person", time.Time{}, "it is held")
+	case j.HeldBy != "":
+		return one("session", time.Time{}, "the release of session "+j.HeldBy)
 	case s.holder(i) >= 0 && (j.State != futago.JobRunning || !j.NextAt.IsZero()):
 		return nil
 	case j.State == futago.JobQueued:
 		return one("room", time.Time{}, "queue "+j.def.Queue)
 	case !j.NextAt.IsZero():
 		return one("time", j.NextAt, "it is repeated")
+	case j.State == futago.JobWaiting && i == 0 && s.origin().IsZero():
+		return one("session", time.Time{}, "the success of session "+s.After)
+	case j.State == futago.JobWaiting && i == 0 && s.takesTurns():
+		return one("session", time.Time{}, "the running session of unit "+string(s.Unit.ID))
 	case j.State == futago.JobWaiting:
 		var list []futago.JobWait
 		j.def.When.Each(func(w *futago.JobCondition) {
 			if w.Time != "" && now.Before(s.Clock[w.Time]) {
 				list = append(list, one("time", s.Clock[w.Time], "")...)
 			}
-			if at := s.StartedAt.Add(w.Elapsed.D()); w.Elapsed != 0 && now.Before(at) {
+			if at := s.origin().Add(w.Elapsed.D()); w.Elapsed != 0 && now.Before(at) {
 				list = append(list, one("time", at, "")...)
 			}
 			if w.Unit != "" {

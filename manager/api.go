@@ -46,7 +46,7 @@ const (
 
 func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 	api, err := httpapi.New(httpapi.Options{ //nolint:contextcheck // requests bring their own
-		Backend: httpapi.Complete(private.Key{}, backend{service{m}, scanService{service{m}}}), Gatherer: m.registry, Join: m.admission, SessionKey: m.dir.Keys().Derive("console sessions"),
+		Backend: httpapi.Complete(private.Key{}, backend{batchService{service{m}}, scanService{service{m}}}), Gatherer: m.registry, Join: m.admission, SessionKey: m.dir.Keys().Derive("console sessions"),
 		Version: version.String(), Logger: m.log, Now: m.now,
 	})
 	if err != nil {
@@ -156,6 +156,6 @@ func (a *apiServer) close() error {
 
 // backend joins the services that the API calls.
 type backend struct {
-	service
+	batchService
 	scanService
 }

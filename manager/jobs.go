@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/credential"
 	"github.com/futago/futago/internal/jobtext"
@@ -74,7 +75,7 @@ func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago
 			}
 			sealed = append(sealed, prepared)
 		}
-		return sealed, nil
+		return sealed, batchService{s}.checkQueues(ctx, list)
 	})
 	if err != nil {
 		return nil, err
@@ -187,9 +188,13 @@ func (s service) PlanJobs(ctx context.Context, start futago.JobStart, at time.Ti
 			start.Variables[v.Name] = futago.Masked
 		}
 	}
+	manual, err := scheduler.Unscheduled(&u, start, at)
+	if err != nil {
+		return nil, err
+	}
 	w := planWorld{index: x, store: ses.store, ctx: ctx}
 	steps, err := jobs.Plan(&w, futago.JobSession{
-		ID: "plan", Unit: u, Job: start.Job, Given: start.Variables, StartedAt: at, Trigger: futago.JobTrigger{Kind: "manual"},
+		ID: "plan", Unit: u, Job: start.Job, Given: manual.Variables, StartedAt: at, Trigger: manual.Cause,
 	}, calendars)
 	if w.err != nil {
 		return nil, w.err
@@ -245,19 +250,18 @@ func (s service) Session(ctx context.Context, id string) (d futago.SessionDetail
 
 // StartSession implements [httpapi.JobBackend].
 func (s service) StartSession(ctx context.Context, a httpapi.Actor, start futago.JobStart) (id string, err error) {
-	ses, err := s.m.session()
+	started, err := batchService{s}.StartDays(ctx, a, batch.BusinessDays{JobStart: start})
 	if err != nil {
 		return "", err
 	}
-	js, err := s.m.jobScheduler().Prepare(ctx, ses.replica, a.Proposal, start, futago.JobTrigger{Kind: "manual", By: a.Name})
-	if err != nil {
-		return "", err
-	}
-	return js.ID, s.propose(ctx, &command.StartSession{Session: js}, a)
+	return started.Days[0].Session, nil
 }
 
 func (s service) OperateSession(ctx context.Context, a httpapi.Actor, op futago.JobOperation) error {
 	if err := s.checkBindingOperation(ctx, a, op); err != nil {
+		return err
+	}
+	if err := (batchService{s}).checkResume(ctx, op); err != nil {
 		return err
 	}
 	return s.propose(ctx, &command.OperateSession{Operation: op}, a)

@@ -262,6 +262,7 @@ func TestLimitedRole(t *testing.T) {
 			POST /SESSION verb=release&key=01234567890123456789
 			POST runs/RUN/stop {}
 			POST sessions {"unit":"TEAM"}
+			POST business-days {"unit":"TEAM","day":"2027-01-05"}
 			POST runs {"nodes":["TEAM"],"command":"true","user":"deploy"}
 			GET triggers/TEAM
 			PUT triggers/TEAM {"name":"TEAM","start":{"unit":"mine"},"event":{"from":["mine"],"pattern":"never"}}
@@ -283,6 +284,8 @@ func TestLimitedRole(t *testing.T) {
 	}
 	c.do(403, "POST", "runs", `{"nodes":["mine1"],"command":"true"}`)
 	c.do(403, "POST", "sessions", `{"unit":"mine-root"}`)
+	c.do(200, "POST", "triggers/t/operate", `{"verb":"cancel"}`)
+	c.do(403, "POST", "triggers/foreign/operate", `{"verb":"cancel"}`)
 	c.do(403, "PUT", "triggers/t", `{"name":"t","start":{"unit":"mine"},"event":{"pattern":"x"}}`)
 	for _, job := range []string{
 		strings.Replace(ownJob, "deploy", "root", 1), `"start":{"unit":"mine-root"}`, `"on":"mine1","transfer":{"from":"mine1","path":"/a","directory":"/b","user":"deploy"}`,
@@ -309,6 +312,9 @@ func TestBindingApproval(t *testing.T) {
 	}
 	operator.do(403, "PUT", "jobs/u", strings.Replace(unit, "true", "false", 1))
 	operator.do(403, "DELETE", "jobs/u", "")
+	operator.do(204, "PUT", "triggers/t", `{"name":"t","start":{"unit":"u"},"schedule":{"cron":"0 0 1 1 *"}}`)
+	operator.do(403, "POST", "triggers/t/operate", `{"verb":"skip","job":"gate"}`)
+	operator.do(204, "DELETE", "triggers/t", "")
 	operator.do(204, "POST", operator.start("u")+"/operate", `{"verb":"stop"}`)
 	approver.do(204, "POST", operate, `{"verb":"approve","job":"gate"}`)
 	operator.do(204, "POST", operate, `{"verb":"stop","job":"next"}`)

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/manager/internal/expiry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 )
@@ -142,7 +143,12 @@ func (m *Manager) tidySome(ctx context.Context) (due bool, err error) {
 		return false, nil //nolint:nilerr // it is the leader's work
 	}
 	now := m.now().UTC()
-	before := m.clock.Expiry().UTC().Add(-m.cfg.Runs.Keep.D())
+	policy, _, err := expiry.Policy(ctx, s.replica)
+	if err != nil {
+		return false, err
+	}
+	runAge, sessionAge := policy.Runs.Ages(m.cfg.Runs.Keep.D())
+	before := m.clock.Expiry().UTC().Add(-runAge)
 	runs, err := s.store.RunsDue(ctx, now, before)
 	if err == nil && runs {
 		err = m.taskEnv().Propose(ctx, s.replica, newProposalID(), &command.TidyRuns{Before: before, Limit: tidyLimit})
@@ -150,6 +156,7 @@ func (m *Manager) tidySome(ctx context.Context) (due bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	before = m.clock.Expiry().UTC().Add(-sessionAge)
 	sessions, err := s.store.SessionsDue(ctx, before)
 	if err == nil && sessions {
 		err = m.taskEnv().Propose(ctx, s.replica, newProposalID(), &command.TidySessions{Before: before, Limit: tidySessions})

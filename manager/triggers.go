@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/triggers"
@@ -98,18 +99,17 @@ func (s service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 	for _, t := range all {
 		st := futago.TriggerStatus{Trigger: t}
 		st.Start = secrets.mask(t.Start)
-		if i := slices.IndexFunc(states, func(x futago.TriggerState) bool { return x.Trigger == t.Name }); i >= 0 {
-			st.Session, st.LeftOut, st.Problem = states[i].Session, states[i].LeftOut, states[i].Problem
-		}
+		state := stateOf(states, t.Name)
+		st.Session, st.LeftOut, st.Problem = state.Session, state.LeftOut, state.Problem
 		x, err := w.arm(t)
 		if err != nil {
 			st.Problem = err.Error()
 		}
 		if x != nil {
-			st.Next = x.After(s.m.now())
+			st.Next, st.Warnings = x.Outlook(private.Key{}, state, s.m.now())
 		}
 		st.Problem = cmp.Or(st.Problem, w.ended(t, cmp.Or(st.Next, s.m.now())))
-		st.Warnings = w.warnings(st, s.m.now())
+		st.Warnings = append(w.warnings(st, s.m.now()), st.Warnings...)
 		list = append(list, st)
 	}
 	return list, err
@@ -191,17 +191,22 @@ func (s service) PlanTriggers(ctx context.Context, from, until time.Time) (p fut
 	if err != nil {
 		return p, err
 	}
+	states, err := ses.store.TriggerStates(ctx)
+	if err != nil {
+		return p, err
+	}
 	for _, t := range all {
 		x, problem := w.arm(t)
 		if x == nil {
 			continue // it starts nothing, and futago triggers says why
 		}
-		for _, at := range x.Plan(from, until, maxPlan+1) {
-			start := futago.PlannedStart{At: at, Trigger: t.Name, Unit: t.Start.Unit, Job: t.Start.Job}
+		state := stateOf(states, t.Name)
+		for _, start := range x.Starts(private.Key{}, state, from, until, maxPlan+1) {
+			at := cmp.Or(start.Due, start.At)
 			if problem != nil {
 				start.Problem = problem.Error()
 			} else {
-				start.Problem = cmp.Or(w.skipped(t.Start, at), w.ended(t, at))
+				start.Problem = cmp.Or(start.Problem, w.unfitChange(t.Start, state, at), w.skipped(t.Start, at), w.ended(t, at))
 			}
 			p.Starts = append(p.Starts, start)
 		}

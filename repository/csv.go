@@ -12,6 +12,8 @@ import (
 	"strings"
 	"unicode"
 
+	"golang.org/x/text/width"
+
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/textfile"
 )
@@ -39,7 +41,7 @@ var columns = []column{
 	textColumn("name", func(r *row) *string { return &r.Name }),
 	textColumn("description", func(r *row) *string { return &r.Description }),
 	{"platform", func(r *row) string { return string(r.Platform) }, func(r *row, s string) error { r.Platform = futago.Platform(textfile.Fold(s)); return nil }},
-	{"host_names", func(r *row) string { return strings.Join(r.HostNames, " ") }, func(r *row, s string) error { r.HostNames = listCell(s); return nil }},
+	{"host_names", func(r *row) string { return strings.Join(r.HostNames, " ") }, func(r *row, s string) error { r.HostNames = listCell(width.Fold.String(s)); return nil }},
 	{"addresses", func(r *row) string { return strings.Join(texts(r.Addresses), " ") }, setAddresses},
 	{scopesColumn, func(r *row) string { return joined(r.scopes) }, func(r *row, s string) error { r.scopes = split(s); return nil }},
 	{"unmanaged", func(r *row) string { return strconv.FormatBool(r.Unmanaged) }, func(r *row, s string) error {

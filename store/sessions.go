@@ -283,6 +283,9 @@ func (s *Store) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.S
 	if q.Unit != "" {
 		where, args = where+" AND s.unit = ?", append(args, string(q.Unit))
 	}
+	if q.Day != "" { // a variable may have the same name, so each row is checked again
+		where, args = where+" AND instr(s.doc, ?)", append(args, `"day":"`+q.Day+`"`)
+	}
 	if q.Open {
 		where, args = where+" AND s.ended = ?", append(args, int64(stillOpen))
 	}
@@ -297,7 +300,7 @@ func (s *Store) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.S
 		where, args = where+" AND s.ended >= ?", append(args, min(q.From.Sub(time.Unix(0, 0)).Nanoseconds(), int64(stillOpen)))
 	}
 	rows := limit + 1
-	if !q.To.IsZero() || q.Result == "succeeded" || q.Result == "skipped" {
+	if !q.To.IsZero() || q.Day != "" || q.Result == "succeeded" || q.Result == "skipped" {
 		rows = -1 // neither the start nor whether a job ran is a column
 	}
 	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
@@ -308,7 +311,7 @@ func (s *Store) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.S
 				return err
 			}
 			start, err := r.start(c.Path())
-			if err != nil || !q.To.IsZero() && !start.StartedAt.Before(q.To) {
+			if err != nil || !q.To.IsZero() && !start.StartedAt.Before(q.To) || q.Day != "" && start.Day != q.Day {
 				return err
 			}
 			start.Unit.ID = futago.JobID(r.unit)

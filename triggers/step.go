@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 )
 
 // Step is what becomes of a trigger at one moment.
@@ -35,15 +36,30 @@ type Now struct {
 // Due looks at the schedule. A step has one session at the most, so it is asked again until
 // one is not worth the log.
 func (x *Trigger) Due(s futago.TriggerState, now Now) Step {
+	i := nextChange(s.Changes)
+	if i < 0 || s.Changes[i].At.After(now.Time) {
+		return x.dueUntil(s, now, now.Time)
+	}
+	if s.Seen.IsZero() || s.Changes[i].At.Before(s.Seen) {
+		return x.dropChange(s, i, "the trigger was disabled, changed or restored at that time")
+	}
+	step := x.dueUntil(s, now, s.Changes[i].At) // earlier runs come first
+	if step.Worth() {
+		return step
+	}
+	return x.changedRun(step.State, nextChange(step.State.Changes), now)
+}
+
+// dueUntil handles the unchanged due times up to until.
+func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step {
 	since := s.Seen
 	if now.Before(since) || since.IsZero() {
 		since = now.Time // a clock was set back; what was due by then is in Done
 	}
-	until := now.Time
 	var late, lost period
-	for t := range x.schedule.Due(since.Add(1), now.Add(1)) {
+	for t := range x.schedule.Due(since.Add(1), until.Add(1)) {
 		switch {
-		case done(s.Done, t):
+		case done(s.Done, t), batch.IndexOf(s.Changes, t) >= 0:
 		case now.Sub(t) > x.late:
 			lost.add(t)
 		default:
@@ -58,6 +74,7 @@ func (x *Trigger) Due(s futago.TriggerState, now Now) Step {
 		since = lost.last // these can still be started, should the clock be set back
 	}
 	s.Seen, s.Done = until, cover(s.Done, futago.Period{From: since, Until: until})
+	s.Changes = without(s.Changes, func(c batch.Change) bool { return c.Done && !c.Due.After(until) })
 	step := Step{State: s}
 	if lost.count > 0 {
 		step.report(x, "it was due %s, but could not be started in time: no session was started", lost)
@@ -139,6 +156,9 @@ func (x *Trigger) Next(s futago.TriggerState) (at time.Time) {
 	case x.schedule != nil:
 		at = x.schedule.Next(s.Seen)
 	}
+	if i := nextChange(s.Changes); i >= 0 && x.schedule != nil && (at.IsZero() || s.Changes[i].At.Before(at)) {
+		at = s.Changes[i].At
+	}
 	if l := s.LeftOut; l != nil {
 		if tell := l.Since.Add(x.pause()); at.IsZero() || tell.Before(at) {
 			at = tell
@@ -193,7 +213,7 @@ func (x *Trigger) closed(s *futago.TriggerState, now Now) string {
 		return now.Sub(t) >= x.limit.Within.D() || t.After(now.Time)
 	})
 	switch {
-	case x.Alone && now.Running:
+	case x.Alone && now.Running && (x.IfBusy == "" || x.File != nil):
 		return "session " + s.Session + " has not ended"
 	case x.limit.Sessions > 0 && len(s.Started) >= x.limit.Sessions:
 		return fmt.Sprintf("it has started %d sessions within %s", len(s.Started), x.limit.Within.D())

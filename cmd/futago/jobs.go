@@ -196,12 +196,16 @@ func nodes(list []futago.FacilityID) string {
 
 type jobsRunCmd struct {
 	startArgs
-	Wait bool `short:"w" help:"Wait for completion and show progress."`
+	Wait    bool    `short:"w" help:"Wait for completion and show progress."`
+	Day     *string `help:"Run for this business day, with its variables and calendars. FIRST..LAST runs several in order." placeholder:"YYYY-MM-DD"`
+	Time    string  `help:"With --day: the due time. The default is the schedule's first of that day, or 12:00." placeholder:"HH:MM"`
+	Trigger string  `help:"With --day: the schedule whose run is made up, if the unit has several." placeholder:"NAME"`
 }
 
 // Help shows examples.
 func (*jobsRunCmd) Help() string {
-	return examples("futago jobs run nightly --set DAY=2027-01-31", "futago jobs run nightly dump --set DAY=2027-01-31 --wait") +
+	return examples("futago jobs run nightly --set DAY=2027-01-31", "futago jobs run nightly dump --set DAY=2027-01-31 --wait",
+		"futago jobs run nightly --day 2027-01-05..2027-01-08", "futago jobs run import --set trigger.path=/srv/in/a.csv") +
 		"\n\nExit codes with --wait: 0 if the session ended as normal, otherwise 1."
 }
 
@@ -212,6 +216,11 @@ func (c *jobsRunCmd) Run(e *env) error {
 		return err
 	}
 	defer cl.Close()
+	if c.Day != nil {
+		return c.runDays(e, cl)
+	} else if c.Time != "" || c.Trigger != "" {
+		return futago.Errorf(futago.CodeInvalid, "--time and --trigger need --day")
+	}
 	if err := c.complete(e, cl); err != nil {
 		return err
 	}

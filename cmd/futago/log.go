@@ -45,6 +45,9 @@ func (c *sessionLogCmd) Run(e *env) error {
 	runs := c.runs(top)
 	for _, r := range runs {
 		run, err := cl.Run(e.ctx, r.Run)
+		if futago.CodeOf(err) == futago.CodeNotFound {
+			err = futago.Errorf(futago.CodeNotFound, "the output of %s has expired", logName(r)).WithAction("see runs.days in the retention policy")
+		}
 		if err != nil {
 			return err
 		}

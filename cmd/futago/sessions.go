@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/batch/sessioncsv"
 )
 
 type sessionsCmd struct {
@@ -26,6 +27,9 @@ type sessionsCmd struct {
 	To     string       `help:"Only sessions that started before this time."`
 	Limit  int          `short:"n" default:"50" help:"Maximum number of sessions."`
 	Before uint64       `help:"Only sessions older than this number, for the next page."`
+	Day    string       `help:"Only sessions of this business day." placeholder:"YYYY-MM-DD"`
+	CSV    bool         `name:"csv" help:"Write CSV: all matching sessions, unless --limit is given."`
+	Jobs   bool         `help:"With --csv: add a row for each job."`
 }
 
 // Help shows examples.
@@ -34,7 +38,7 @@ func (*sessionsCmd) Help() string {
 }
 
 // Run lists one page.
-func (c *sessionsCmd) Run(e *env) error {
+func (c *sessionsCmd) Run(e *env, k *kong.Context) (err error) {
 	from, errFrom := parseTime(c.From, time.Now())
 	to, errTo := parseTime(c.To, time.Now())
 	if err := cmp.Or(errFrom, errTo); err != nil {
@@ -44,6 +48,16 @@ func (c *sessionsCmd) Run(e *env) error {
 	if c.State == "open" {
 		q.Open, q.Result = true, ""
 	}
+	if c.Day != "" {
+		if q.Day, err = businessDay(c.Day); err != nil {
+			return err
+		}
+	}
+	if c.CSV {
+		return c.export(e, k, q)
+	} else if c.Jobs {
+		return futago.Errorf(futago.CodeInvalid, "--jobs needs --csv")
+	}
 	return call(e, func(cl *client.Client, out *futago.SessionPage) (err error) {
 		*out, err = cl.Sessions(e.ctx, q)
 		return err
@@ -52,15 +66,27 @@ func (c *sessionsCmd) Run(e *env) error {
 			row(t, "There is no such session. futago jobs run starts one.")
 			return
 		}
-		row(t, "SESSION", "UNIT", "STARTED", "BY", "ENDED", "STATE")
+		row(t, "SESSION", "UNIT", "STARTED", "BY", "DAY", "ENDED", "STATE")
 		for _, s := range p.Sessions {
 			row(t, s.ID, ofUnit(&s.SessionStart, s.Whole.Job), s.StartedAt.Local().Format(time.DateTime), printable(startedBy(s.Trigger)),
-				since(s.Whole.EndedAt), jobState(&s.Whole))
+				s.Day, since(s.Whole.EndedAt), jobState(&s.Whole))
 		}
 		if p.Next > 0 {
 			fmt.Fprintf(t, "\nMore: --before %d\n", p.Next)
 		}
 	})
+}
+
+func (c *sessionsCmd) export(e *env, k *kong.Context, q futago.SessionQuery) error {
+	cl, err := e.client()
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	if !slices.ContainsFunc(k.Path, func(p *kong.Path) bool { return p.Flag != nil && p.Flag.Name == "limit" }) {
+		q.Limit = 0
+	}
+	return sessioncsv.Export{Query: q, Jobs: c.Jobs, Zone: time.Local}.Write(e.ctx, e.out, cl)
 }
 
 // ofUnit names the unit, and the job where a part was started.
@@ -87,7 +113,7 @@ func jobState(j *futago.SessionJob) string {
 	case j.Stopping:
 		text = "stopping"
 	}
-	if j.Held {
+	if j.Held || j.HeldBy != "" {
 		text += ", held"
 	}
 	if j.Skip {
@@ -101,7 +127,8 @@ type sessionCmd struct {
 	Log  sessionLogCmd  `cmd:"" help:"Print or follow the output of its jobs."`
 
 	Start   sessionStartCmd `cmd:"" help:"Run a job now, ignoring its wait conditions. A finished job reruns, and its successors wait again."`
-	Hold    sessionVerbCmd  `cmd:"" help:"Pause a job and its children. Running commands continue."`
+	Resume  sessionVerbCmd  `cmd:"" help:"Continue after a failure, stop or hold, also in nested sessions. What has succeeded does not run again."`
+	Hold    sessionVerbCmd  `cmd:"" help:"Pause a job, its children and their nested sessions. Running commands continue."`
 	Release sessionVerbCmd  `cmd:"" help:"Cancel a hold or skip."`
 	Skip    sessionVerbCmd  `cmd:"" help:"Skip a job when its turn comes."`
 	Stop    sessionStopCmd  `cmd:"" help:"Stop a job and its running commands."`
@@ -122,6 +149,9 @@ func (c *sessionShowCmd) Run(e *env) error {
 	}, func(t *tabwriter.Writer, s futago.SessionDetail) {
 		fmt.Fprintf(t, "Session %s of %s, started %s by %s\n", s.ID, ofUnit(&s.SessionStart, s.Whole.Job),
 			s.StartedAt.Local().Format(time.DateTime), printable(startedBy(s.Trigger)))
+		if s.Day != "" {
+			fmt.Fprintf(t, "  business day %s\n", s.Day)
+		}
 		for _, name := range slices.Sorted(maps.Keys(s.Given)) {
 			fmt.Fprintf(t, "  %s=%s\n", name, printable(s.Given[name]))
 		}
@@ -145,6 +175,9 @@ func each(j *futago.SessionTree, indent string, f func(j *futago.SessionTree, in
 func more(j *futago.SessionTree) string {
 	if j.State == futago.JobEnded {
 		return j.Detail
+	}
+	if j.State == futago.JobRunning && !j.Held && len(j.Runs) == 1 && j.Runs[0].Child != "" && j.Runs[0].State == futago.JobRunning {
+		return "waits for its session " + j.Runs[0].Child
 	}
 	const most = 4
 	var list []string
@@ -200,12 +233,13 @@ func (c *sessionVerbCmd) operate(e *env, k *kong.Context, o httpapi.Operation) e
 
 type sessionStartCmd struct {
 	sessionVerbCmd
-	Node []futago.FacilityID `help:"Rerun only on this node."`
+	Node  []futago.FacilityID `help:"Rerun only on this node."`
+	Fresh bool                `help:"For a job whose nested session failed: start a new one instead of resuming it."`
 }
 
 // Run starts the job.
 func (c *sessionStartCmd) Run(e *env, k *kong.Context) error {
-	return c.operate(e, k, httpapi.Operation{Nodes: c.Node})
+	return c.operate(e, k, httpapi.Operation{Nodes: c.Node, Fresh: c.Fresh})
 }
 
 type sessionStopCmd struct {

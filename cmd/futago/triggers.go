@@ -11,7 +11,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/textfile"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -82,6 +81,13 @@ type triggerCmd struct {
 	Enable  triggerEnableCmd  `cmd:"" help:"Enable a trigger."`
 	Disable triggerDisableCmd `cmd:"" help:"Disable a trigger."`
 	Plan    triggerPlanCmd    `cmd:"" help:"List the upcoming scheduled starts."`
+
+	Hold    plannedJobCmd  `cmd:"" help:"Hold one planned run, or one of its jobs, until it is released."`
+	Skip    plannedJobCmd  `cmd:"" help:"Skip a job in one planned run."`
+	Release plannedJobCmd  `cmd:"" help:"Remove a hold or skip from a planned run."`
+	Cancel  plannedRunCmd  `cmd:"" help:"Cancel one planned run."`
+	Move    plannedMoveCmd `cmd:"" help:"Move one planned run to another time. It keeps its business day."`
+	Restore plannedRunCmd  `cmd:"" help:"Undo all changes to a planned run."`
 }
 
 // triggerArg names one.
@@ -212,9 +218,9 @@ func (c *triggerPlanCmd) Run(e *env) error {
 	from := time.Now()
 	until := from.Add(c.For)
 	if c.On != "" {
-		day, err := time.ParseInLocation(time.DateOnly, textfile.Dates(c.On), time.Local)
+		day, err := parseDay(c.On)
 		if err != nil {
-			return futago.Errorf(futago.CodeInvalid, "%q is not a valid day", c.On).WithAction("write it like 2027-01-31")
+			return err
 		}
 		from, until = day, day.AddDate(0, 0, 1)
 	}
@@ -231,7 +237,16 @@ func (c *triggerPlanCmd) Run(e *env) error {
 	}, func(t *tabwriter.Writer, p futago.TriggerPlan) {
 		row(t, "TIME", "TRIGGER", "STARTS", "PROBLEM")
 		for _, s := range p.Starts {
-			row(t, shortly(s.At), s.Trigger, what(s.Unit, s.Job), printable(s.Problem))
+			note := s.Problem
+			if s.Change != "" {
+				if note = s.Change; s.Problem != "" {
+					note = "will not run: " + s.Change
+				}
+				if !strings.HasPrefix(s.Change, s.Problem) {
+					note += "; " + s.Problem
+				}
+			}
+			row(t, shortly(s.At), s.Trigger, what(s.Unit, s.Job), printable(note))
 		}
 		if !p.Next.IsZero() {
 			row(t, "and more from "+shortly(p.Next)+" on")

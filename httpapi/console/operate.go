@@ -107,11 +107,15 @@ func (r *jobRow) failedNodes() (nodes []futago.FacilityID) {
 func (r *jobRow) starts() string {
 	for net := r.Above; net != nil; net = net.Above {
 		open := net.State == futago.JobRunning && !net.Stopping && net.NextAt.IsZero()
-		if net.Held || !open && (net.State != futago.JobEnded || net.StartedAt.IsZero()) {
+		if net.Held || net.HeldBy != "" || !open && (net.State != futago.JobEnded || net.StartedAt.IsZero()) {
 			return ""
 		}
 	}
 	switch {
+	case r.HeldBy != "":
+		return ""
+	case r.Status == futago.JobAbnormal && len(r.Runs) == 1 && r.Runs[0].Child != "":
+		return "Its nested session resumes where it failed, and its successors wait for it. A session from before cluster version 3 starts a new one."
 	case r.State == futago.JobEnded:
 		return "It runs again, and its successors wait for it."
 	case r.Lost != nil:

@@ -27,7 +27,7 @@ func stateOf(j *futago.SessionJob) State {
 		}
 	default: // it waits
 	}
-	if j.Held {
+	if j.Held || j.HeldBy != "" {
 		s = State{s.Word + ", held", "fair"}
 	}
 	if j.Skip {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 )
 
 type adminKey struct{}
@@ -37,7 +38,7 @@ func CheckApprover(u *futago.JobUnit, user, action string) error {
 // Forcing or ending any job could, because other jobs may wait for that one.
 func CheckOperation(s *futago.JobSession, states []futago.SessionJob, op futago.JobOperation, user string) error {
 	switch op.Verb {
-	case futago.JobVerbApprove, futago.JobVerbDeny, futago.JobVerbHold, futago.JobVerbRelease:
+	case futago.JobVerbApprove, futago.JobVerbDeny, futago.JobVerbHold, futago.JobVerbRelease, batch.Resume:
 		return nil
 	case futago.JobVerbStop:
 		if op.Value == nil && (op.Job == "" || op.Job == s.Unit.ID) {

@@ -21,6 +21,7 @@ var BuiltIn = []string{
 	"group-down",
 	"group-failover",
 	"job-ended",
+	"job-delayed",
 	"job-failed",
 	"job-late",
 	"job-not-started",

@@ -66,9 +66,17 @@ type AlertLimits struct {
 	MaxCount int64 `json:"max_count,omitempty" doc:"Default 100000."`
 }
 
-// RunLimits limit runs and job sessions, in addition to the hosts' runs.keep.
+// RunLimits limit runs and job sessions.
 type RunLimits struct {
-	MaxMiB int64 `json:"max_mib,omitempty" doc:"0 means no limit."`
+	Days        int64 `json:"days,omitzero" since:"3" doc:"Of runs, with their output. Default: runs.keep of the leader's host."`
+	SessionDays int64 `json:"session_days,omitzero" since:"3" doc:"Of job sessions, with each job's times and results. Default: as long as runs."`
+	MaxMiB      int64 `json:"max_mib,omitempty" doc:"0 means no limit."`
+}
+
+// Ages returns how long runs and job sessions are kept, given the host's runs.keep.
+func (l RunLimits) Ages(keep time.Duration) (runs, sessions time.Duration) {
+	runs = cmp.Or(time.Duration(l.Days)*Day, keep)
+	return runs, cmp.Or(time.Duration(l.SessionDays)*Day, runs)
 }
 
 // MetricLimits limit the metric history. Their defaults also apply without a policy.
@@ -131,6 +139,8 @@ func (p *HistoryPolicy) validate() error {
 		{"number of events.rules", int64(len(p.Events.Rules)), maxRules},
 		{"alerts.days", p.Alerts.Days, maxDays},
 		{"alerts.max_count", p.Alerts.MaxCount, 100 * DefaultAlertCount},
+		{"runs.days", p.Runs.Days, maxDays},
+		{"runs.session_days", p.Runs.SessionDays, maxDays},
 		{"runs.max_mib", p.Runs.MaxMiB, maxMiB},
 		{"metrics.days", p.Metrics.Days, maxDays},
 		{"metrics.summary_days", p.Metrics.SummaryDays, maxDays},

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/jobs"
@@ -55,6 +56,15 @@ func (w *world) Ended(unit, job futago.JobID, since time.Time) []futago.SessionJ
 	ends, err := w.tx.JobEnds(unit, job, since)
 	w.keep(err)
 	return ends
+}
+
+var _ batch.Archive = (*world)(nil)
+
+// Session implements [batch.Archive].
+func (w *world) Session(id string) (batch.Session, bool) {
+	s, found, err := w.tx.Session(id)
+	w.keep(err)
+	return batch.Session(s), found && err == nil
 }
 
 // loadJobs makes an engine with all open sessions.

@@ -87,6 +87,9 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 			return nil, err
 		}
 	}
+	if len(have.Changes)+len(p.State.Changes) > 0 && p.Session == nil {
+		t.touch(payload.Triggers) // an operator may have changed the plan, which the trigger runner must read
+	}
 	reports := p.Reports
 	if p.Session != nil {
 		d := t.director(p, entry)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/store"
@@ -62,6 +63,7 @@ type jobWatch struct {
 	pruned    string            // the last session that pruneWithdrawn read
 	backlog   bool              // the last round was full
 	swept     time.Time
+	usual     map[string]batch.Durations // by open session; empty if it has no forecast
 
 	triggers  *task.View[[]watchedTrigger]
 	misses    map[string]miss      // as stored
@@ -120,7 +122,7 @@ func (r *round) run(ctx context.Context, changed bool) error {
 	sweep := time.Since(r.jobs.swept) >= statusInterval
 	if sweep {
 		r.jobs.swept = time.Now()
-		if err := errors.Join(r.closeRemovedUnits(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx)); err != nil {
+		if err := errors.Join(r.closeRemovedUnits(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx)); err != nil {
 			return err
 		}
 	}

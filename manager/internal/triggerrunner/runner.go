@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/batch"
 	patterns "github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
@@ -264,6 +265,10 @@ func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Ste
 	if step.Start != nil {
 		js, err := r.scheduler.Prepare(ctx, r.replica, id, futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(step.Start)},
 			futago.JobTrigger{Kind: a.Kind(), By: a.Name, Values: step.Start, Due: step.Due})
+		js.Alone = a.IfBusy != ""
+		if i := batch.IndexOf(a.state.Changes, step.Due); i >= 0 && err == nil {
+			err = batch.Mark(&js.Unit, js.Job, a.state.Changes[i])
+		}
 		switch futago.CodeOf(err) {
 		case "":
 			e.Session, e.State.Session = &js, js.ID

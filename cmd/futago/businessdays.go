@@ -1,0 +1,75 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/textfile"
+)
+
+// parseDay returns the local midnight of a date.
+func parseDay(text string) (time.Time, error) {
+	day, err := time.ParseInLocation(time.DateOnly, textfile.Dates(text), time.Local)
+	if err != nil {
+		return day, futago.Errorf(futago.CodeInvalid, "%q is not a valid day", text).WithAction("write it like 2027-01-31")
+	}
+	return day, nil
+}
+
+// businessDay returns a date in the API's form.
+func businessDay(text string) (string, error) {
+	_, err := parseDay(text)
+	return textfile.Dates(text), err
+}
+
+// runDays starts a session for each day of --day.
+func (c *jobsRunCmd) runDays(e *env, cl *client.Client) (err error) {
+	req := batch.BusinessDays{JobStart: futago.JobStart{Unit: c.Unit, Job: c.Job, Variables: c.Set}, Time: c.Time, Trigger: c.Trigger}
+	first, last, several := strings.Cut(*c.Day, "..")
+	if req.Day, err = businessDay(first); err == nil && several {
+		req.LastDay, err = businessDay(last)
+	}
+	if err != nil {
+		return err
+	}
+	var started batch.StartedDays
+	if err := order(context.WithoutCancel(e.ctx), cl, batch.DaysPath, req, &started); err != nil {
+		return err
+	}
+	var ids []string
+	for _, d := range started.Days {
+		if d.Session != "" {
+			ids, d.Note = append(ids, d.Session), "session "+d.Session+", "+d.Note
+		}
+		fmt.Fprintf(e.err, "%s: %s\n", d.Day, printable(d.Note))
+	}
+	if err := e.print(started, func(t *tabwriter.Writer) { fmt.Fprintln(t, strings.Join(ids, "\n")) }); err != nil || !c.Wait {
+		return err
+	}
+	return awaitDays(e, cl, ids)
+}
+
+// awaitDays follows the sessions until all have ended, or one keeps the rest waiting.
+func awaitDays(e *env, cl *client.Client, ids []string) (worst error) {
+	for i, id := range ids {
+		err := await(e, cl, id)
+		if err == nil {
+			continue
+		}
+		s, errRead := cl.Session(e.ctx, id)
+		if errRead != nil || i == len(ids)-1 {
+			return err
+		}
+		if s.Whole.Status == futago.JobAbnormal && s.Whole.Reason != futago.JobSkipped {
+			return fmt.Errorf("%w; the later days wait: continue with futago session resume %s, or cancel them with futago session stop %s", err, id, ids[i+1])
+		}
+		worst = err
+	}
+	return worst
+}

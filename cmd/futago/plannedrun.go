@@ -1,0 +1,76 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"text/tabwriter"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/textfile"
+)
+
+// plannedRunCmd changes one planned run. The command's name is the operation.
+type plannedRunCmd struct {
+	triggerArg
+	When    string `arg:"" help:"The run: next, its date, or its date and time as futago trigger plan shows them."`
+	Comment string `short:"m" help:"Reason to show in the plan."`
+}
+
+// Help shows examples.
+func (*plannedRunCmd) Help() string {
+	return examples("futago trigger hold evening next", "futago trigger skip evening 2027-01-29 copy", "futago trigger cancel evening 2027-01-29 -m stocktaking",
+		"futago trigger move evening 2027-01-29 --to '2027-01-30 02:00'", "futago trigger restore evening 2027-01-29")
+}
+
+// Run changes the run.
+func (c *plannedRunCmd) Run(e *env, k *kong.Context) error {
+	return c.operate(e, k, batch.PlanOperation{})
+}
+
+func (c *plannedRunCmd) operate(e *env, k *kong.Context, op batch.PlanOperation) error {
+	op.Verb, op.Comment = k.Selected().Name, c.Comment
+	if day, err := parseDay(c.When); err == nil {
+		op.At, op.Until = day, day.AddDate(0, 0, 1)
+	} else if at, ok := textfile.Time(c.When, time.Local); ok {
+		if op.At = at; at.Second() == 0 {
+			op.Until = at.Add(time.Minute) // the plan shows no seconds
+		}
+	} else if c.When != "next" {
+		return futago.Errorf(futago.CodeInvalid, "%q does not name a planned run", c.When).WithAction("write next, 2027-01-31 or '2027-01-31 23:00'")
+	}
+	return call(e, func(cl *client.Client, out *futago.PlannedStart) error {
+		return cl.Do(e.ctx, http.MethodPost, triggerPath(c.Name)+"/operate", newKey(), op, out)
+	}, func(t *tabwriter.Writer, p futago.PlannedStart) {
+		row(t, fmt.Sprintf("Run of %s at %s: %s.", what(p.Unit, p.Job), shortly(p.At), printable(cmp.Or(p.Change, "as scheduled"))))
+	})
+}
+
+type plannedJobCmd struct {
+	plannedRunCmd
+	Job futago.JobID `arg:"" optional:"" help:"One of its jobs or nets. For hold and release, the default is the whole run."`
+}
+
+// Run changes a job of the run.
+func (c *plannedJobCmd) Run(e *env, k *kong.Context) error {
+	return c.operate(e, k, batch.PlanOperation{Job: c.Job})
+}
+
+type plannedMoveCmd struct {
+	plannedRunCmd
+	To string `required:"" help:"The new date and time (local, or RFC 3339)." placeholder:"TIME"`
+}
+
+// Run moves the run.
+func (c *plannedMoveCmd) Run(e *env, k *kong.Context) error {
+	to, ok := textfile.Time(c.To, time.Local)
+	if _, err := parseDay(c.To); !ok || err == nil {
+		return futago.Errorf(futago.CodeInvalid, "--to: %q is not a date with a time", c.To).WithAction("write it like '2027-01-31 23:00'")
+	}
+	return c.operate(e, k, batch.PlanOperation{To: to})
+}

@@ -1,0 +1,53 @@
+package batch
+
+import (
+	"time"
+
+	"github.com/futago/futago"
+)
+
+// DaysPath is the REST path that starts sessions for business days.
+const DaysPath = "/api/v1/business-days"
+
+// BusinessDays starts a session for each day of a range. Inside the manager, no Day means the present.
+type BusinessDays struct {
+	futago.JobStart
+	Day     string `json:"day" format:"date" doc:"The business day, or the first of a range."`
+	LastDay string `json:"last_day,omitempty" format:"date" doc:"The last day of a range of up to 100 days."`
+	Time    string `json:"time,omitempty" maxLength:"5" doc:"The due time, HH:MM. Default: the schedule's first of the day, or 12:00."`
+	Trigger string `json:"trigger,omitempty" maxLength:"64" doc:"The schedule that supplies due times and variables, if the unit has several."`
+}
+
+// Days returns the requested days, each as its midnight in UTC.
+func (r *BusinessDays) Days() (days []time.Time, _ error) {
+	first, err := time.Parse(time.DateOnly, r.Day)
+	last := first
+	if err == nil && r.LastDay != "" {
+		last, err = time.Parse(time.DateOnly, r.LastDay)
+	}
+	switch {
+	case err != nil || first.Year() < 1971 || last.Year() > 2199:
+		return nil, futago.Errorf(futago.CodeInvalid, "a business day must be a date from 1971 to 2199").WithAction("write it like 2027-01-31")
+	case last.Before(first):
+		return nil, futago.Errorf(futago.CodeInvalid, "the last day, %s, is before the first", r.LastDay)
+	case !last.Before(first.AddDate(0, 0, MaxWaiting)):
+		return nil, futago.Errorf(futago.CodeInvalid, "a range has at most %d days", MaxWaiting)
+	}
+	for day := first; !day.After(last); day = day.AddDate(0, 0, 1) {
+		days = append(days, day)
+	}
+	return days, nil
+}
+
+// StartedDays answers [BusinessDays].
+type StartedDays struct {
+	ID   string       `json:"id" doc:"The first session."`
+	Days []StartedDay `json:"days"`
+}
+
+// StartedDay is what became of one requested day.
+type StartedDay struct {
+	Day     string `json:"day"`
+	Session string `json:"session,omitempty" doc:"Absent if the day was left out."`
+	Note    string `json:"note,omitempty" doc:"Which due time was used, or why the day was left out."`
+}

@@ -1,0 +1,54 @@
+// Package batch has what the job engine, the managers, the API and the CLI share for running a
+// nightly batch: business days, changes of planned runs, queue order and usual durations.
+package batch
+
+import (
+	"slices"
+
+	"github.com/futago/futago"
+)
+
+// Resume is the operation that retries what has not succeeded in a job or session.
+const Resume futago.JobVerb = "resume"
+
+// MaxWaiting bounds the sessions of a unit that wait for their turn. Changing it needs a new cluster version.
+const MaxWaiting = 100
+
+// Session is a job session as it is stored.
+type Session struct {
+	Number uint64
+	Start  futago.JobSession
+	Jobs   []futago.SessionJob
+	Runs   []futago.SessionRun
+}
+
+// Job returns the state of a job, or zero.
+func (s *Session) Job(id futago.JobID) futago.SessionJob {
+	if i := slices.IndexFunc(s.Jobs, func(j futago.SessionJob) bool { return j.Job == id }); i >= 0 {
+		return s.Jobs[i]
+	}
+	return futago.SessionJob{}
+}
+
+// Archive is the part of the engine's world that has ended sessions.
+type Archive interface {
+	Session(id string) (Session, bool)
+}
+
+// Find returns the job with an ID in a net, the net itself for "", or nil.
+func Find(net *futago.Job, id futago.JobID) *futago.Job {
+	return First(net, func(j *futago.Job) bool { return id == "" || j.ID == id })
+}
+
+// First returns the first job that matches among a net and all within it, or nil.
+func First(net *futago.Job, matches func(*futago.Job) bool) *futago.Job {
+	if net == nil || matches(net) {
+		return net
+	}
+	for i := range net.Jobs {
+		if j := First(&net.Jobs[i], matches); j != nil {
+			return j
+		}
+	}
+	return nil
+}

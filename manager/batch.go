@@ -1,0 +1,157 @@
+package manager
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/manager/internal/scheduler"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// batchService adds business days and changes of planned runs to the API's backend.
+type batchService struct{ service }
+
+// StartDays starts a session for each requested day. Each waits for the one before.
+func (s batchService) StartDays(ctx context.Context, a httpapi.Actor, req batch.BusinessDays) (out batch.StartedDays, _ error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return out, err
+	}
+	starts, err := scheduler.ManualStarts(ctx, ses.replica, req, s.m.now())
+	if err == nil && len(starts) > 1 {
+		err = s.m.requireVersion(ctx, clusterversion.V3)
+	}
+	if err != nil {
+		return out, err
+	}
+	previous := ""
+	for _, start := range starts {
+		day := batch.StartedDay{Day: start.Day, Note: start.Note}
+		if !start.LeftOut {
+			start.Cause.By = a.Name
+			js, err := s.m.jobScheduler().Prepare(ctx, ses.replica, a.Proposal, start.JobStart, start.Cause)
+			if js.After = previous; err == nil {
+				err = s.propose(ctx, &command.StartSession{Session: js}, a)
+			}
+			if err != nil && previous != "" {
+				err = fmt.Errorf("only the days before %s were started: %w", start.Day, err)
+			}
+			if err != nil {
+				return out, err
+			}
+			if len(js.Closed) > 0 {
+				day.Note += fmt.Sprintf("; closed calendars: %v", js.Closed)
+			}
+			next := sha256.Sum256(a.Proposal[:]) // a repeated request names the same sessions
+			a.Proposal, previous, day.Session, out.ID = command.ID(next[:]), js.ID, js.ID, cmp.Or(out.ID, js.ID)
+		}
+		out.Days = append(out.Days, day)
+	}
+	return out, nil
+}
+
+// checkResume explains why a session of an earlier cluster version cannot be resumed.
+func (s batchService) checkResume(ctx context.Context, op futago.JobOperation) error {
+	ses, err := s.m.session()
+	if err != nil || op.Verb != batch.Resume {
+		return err
+	}
+	v, err := ses.store.Session(ctx, op.Session)
+	if err == nil && v.Start.ClusterVersion < clusterversion.V3 {
+		return futago.Errorf(futago.CodeConflict, "session %s began before cluster version 3, so it cannot be resumed", op.Session).WithAction("start its failed jobs")
+	}
+	return err
+}
+
+// checkQueues refuses units that could deadlock with each other or with the stored ones.
+func (s batchService) checkQueues(ctx context.Context, list []futago.JobUnit) error {
+	uses := func(f func(*futago.Job) bool) bool {
+		return slices.ContainsFunc(list, func(u futago.JobUnit) bool { return u.IfBusy != "" || batch.First(&u.Job, f) != nil })
+	}
+	ses, err := s.m.session()
+	if err != nil || !uses(func(j *futago.Job) bool { return j.Queue != "" || j.Start != nil }) {
+		return err
+	}
+	stored, err := ses.store.JobUnits(ctx)
+	if err != nil {
+		return err
+	}
+	units := map[futago.JobID]*futago.JobUnit{}
+	for _, u := range slices.Concat(stored, list) {
+		units[u.ID] = &u
+	}
+	if err := batch.CheckQueueOrder(units); err != nil || !uses(batch.QueuesNet) {
+		return err
+	}
+	return s.m.requireVersion(ctx, clusterversion.V3)
+}
+
+// ChangePlannedRun commits a change as a transition of the trigger, so it cannot race with the run's start.
+func (s batchService) ChangePlannedRun(ctx context.Context, a httpapi.Actor, name string, op batch.PlanOperation) (run futago.PlannedStart, _ error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return run, err
+	}
+	states, errStates := ses.store.TriggerStates(ctx) // first, so that a later change of the trigger is a conflict
+	t, errTrigger := ses.store.Trigger(ctx, name)
+	w, err := s.surroundings(ctx)
+	if err := cmp.Or(errStates, errTrigger, err); err != nil {
+		return run, err
+	}
+	x, err := w.fit(t)
+	if err != nil {
+		return run, err
+	}
+	u := w.unit(t.Start.Unit)
+	if op.Verb != "release" {
+		err = batch.CheckMarks(u, t.Start.Job, batch.Change{Skip: []futago.JobID{op.Job}})
+	}
+	if op.Verb == "skip" {
+		err = cmp.Or(err, access.CheckApprover(u, a.Name, "skip a job of a planned run"))
+	}
+	if err != nil {
+		return run, err
+	}
+	step, run, err := x.Operate(private.Key{}, stateOf(states, name), op, a.Name, s.m.now())
+	if err != nil {
+		return run, err
+	}
+	step.State.Step++
+	err = s.propose(ctx, &command.StepTrigger{State: step.State, Reports: step.Reports}, a)
+	if futago.CodeOf(err) == futago.CodeConflict {
+		err = futago.Errorf(futago.CodeConflict, "the plan was not changed").Wrap(err).WithAction("check futago trigger plan, and try again")
+	}
+	return run, err
+}
+
+func stateOf(states []futago.TriggerState, name string) futago.TriggerState {
+	if i := slices.IndexFunc(states, func(s futago.TriggerState) bool { return s.Trigger == name }); i >= 0 {
+		return states[i]
+	}
+	return futago.TriggerState{Trigger: name}
+}
+
+// unit returns the unit of a trigger that fits.
+func (w *surroundings) unit(id futago.JobID) *futago.JobUnit {
+	return &w.units[slices.IndexFunc(w.units, func(u futago.JobUnit) bool { return u.ID == id })]
+}
+
+// unfitChange says whether a planned run holds or skips a job that its unit no longer has.
+func (w *surroundings) unfitChange(start futago.JobStart, state futago.TriggerState, due time.Time) string {
+	if i := batch.IndexOf(state.Changes, due); i >= 0 {
+		if err := batch.CheckMarks(w.unit(start.Unit), start.Job, state.Changes[i]); err != nil {
+			return err.Error()
+		}
+	}
+	return ""
+}

@@ -1,0 +1,105 @@
+package alerting_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/triggers"
+)
+
+func TestSimLateFinishIsForecast(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setUnit(s, "{id: u, deadlines: [{must: end, elapsed: 90s}], jobs: [{id: a, approval: {question: A}}, {id: b, when: {job: a}, approval: {question: B}}]}")
+		night := func(a, b time.Duration, before, after string) {
+			id := startSession(s, "u")
+			time.Sleep(a * time.Second)
+			wantNotices(s, ops, "job-delayed", before)
+			operate(s, id, "a", futago.JobVerbApprove)
+			time.Sleep(b * time.Second)
+			operate(s, id, "b", futago.JobVerbApprove)
+			wantNotices(s, ops, "job-delayed", after)
+		}
+		night(0, 60, "", "")
+		night(10, 60, "", "")
+		s.Transfer()
+		night(35, 5, "warning", "warning ok")
+		wantNotices(s, ops, "job-late", "")
+		night(35, 60, "warning ok warning", "warning ok warning removed")
+	})
+}
+
+func TestSimRepairedChildResolvesItsParent(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setUnit(s, "{id: child, jobs: [{id: a, approval: {question: A}}]}")
+		setUnit(s, "{id: parent, jobs: [{id: c, start: {unit: child}}]}")
+		parent := startSession(s, "parent")
+		time.Sleep(time.Second)
+		child := sessionRuns(s, parent)[0].Child
+		operate(s, child, "a", futago.JobVerbDeny)
+		wantNotices(s, ops, "job-failed", "critical critical")
+		operate(s, child, "a", futago.JobVerbStart)
+		s.Restart(s.Leader().Env.Member)
+		operate(s, child, "a", futago.JobVerbApprove)
+		wantNotices(s, ops, "job-failed", "critical critical ok ok")
+	})
+}
+
+func changePlan(s *tasktest.Sim, op batch.PlanOperation) {
+	stored, err := s.Replica().Store.Trigger(s.Context(), "t")
+	s.Must(err)
+	states, err := s.Replica().Store.TriggerStates(s.Context())
+	s.Must(err)
+	x, err := triggers.New(stored, nil)
+	s.Must(err)
+	step, _, err := x.Operate(private.Key{}, states[0], op, "test", time.Now())
+	s.Must(err)
+	step.State.Step++
+	s.Must(s.Propose(&command.StepTrigger{State: step.State, Reports: step.Reports}))
+}
+
+func TestSimChangedRunsSurviveFailovers(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setUnit(s, "{id: u, jobs: [{id: a, approval: {question: A}}]}")
+		setTrigger(s, "{name: t, start: {unit: u}, schedule: {cron: '* * * * *'}, alone: true, if_busy: wait}")
+		zero := time.Now().Truncate(time.Minute)
+		at := func(seconds time.Duration) time.Time { return zero.Add(seconds * time.Second) }
+		for _, op := range []batch.PlanOperation{
+			{Verb: "cancel"},
+			{Verb: "move", At: at(120), To: at(270)},
+			{Verb: "hold", At: at(180)},
+			{Verb: "move", At: at(240), To: at(30)},
+			{Verb: "skip", At: at(30), Job: "a"},
+			{Verb: "cancel", At: at(300)},
+			{Verb: "restore", At: at(300)},
+		} {
+			changePlan(s, op)
+		}
+		for _, seconds := range []time.Duration{40, 130, 250, 310} {
+			time.Sleep(time.Until(at(seconds)))
+			s.Restart(s.Leader().Env.Member)
+		}
+		wantNotices(s, ops, "job-not-started", "")
+		page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{})
+		s.Must(err)
+		var got []string
+		for _, h := range slices.Backward(page.Sessions) {
+			got = append(got, fmt.Sprintf("%s at %s: %s %t", h.Trigger.Due.Sub(zero), h.StartedAt.Sub(zero).Round(time.Second), h.Whole.State, h.Whole.Held))
+		}
+		if want := []string{"4m0s at 30s: ended false", "3m0s at 3m0s: waiting true", "2m0s at 4m30s: running false", "5m0s at 5m0s: waiting false"}; !slices.Equal(got, want) {
+			s.Errorf("got %q, want %q", got, want)
+		}
+		if states, err := s.Replica().Store.TriggerStates(s.Context()); err != nil || states[0].Changes != nil {
+			s.Errorf("past changes are kept: %+v, %v", states, err)
+		}
+	})
+}
