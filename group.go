@@ -78,6 +78,12 @@ type GroupResource struct {
 	// [DefaultResourceTimeout]. A stop that takes longer, or fails, is forced.
 	StartTimeout Duration `json:"start_timeout,omitempty"`
 	StopTimeout  Duration `json:"stop_timeout,omitempty"`
+
+	// StartRetries is how often a failed start is retried on the same host: 0 to 100. Moves and
+	// Final then apply as those of a [GroupMonitor] do.
+	StartRetries int        `json:"start_retries,omitzero" since:"3"`
+	Moves        *int       `json:"moves,omitzero" since:"3"`
+	Final        GroupFinal `json:"final,omitzero" since:"3"`
 }
 
 // DefaultResourceTimeout is for the start and stop of resources that do not say.

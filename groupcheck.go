@@ -124,7 +124,15 @@ func (g *Group) checkResource(i int) error {
 			err = Errorf(CodeInvalid, "mount.path: / is the host's root file system").WithAction("use a directory below it")
 		}
 	}
-	return cmp.Or(err, span("start_timeout", r.StartTimeout, time.Second, time.Hour), span("stop_timeout", r.StopTimeout, time.Second, time.Hour))
+	return cmp.Or(err, span("start_timeout", r.StartTimeout, time.Second, time.Hour), span("stop_timeout", r.StopTimeout, time.Second, time.Hour),
+		within("start_retries", r.StartRetries, 100), within("moves", *cmp.Or(r.Moves, new(0)), 100), r.Final.validate())
+}
+
+func (f GroupFinal) validate() error {
+	if !slices.Contains([]GroupFinal{FinalNone, FinalStop, FinalLeave, FinalShutdown, FinalReboot}, f) {
+		return Errorf(CodeInvalid, "final: %q is unknown", f).WithAction("use stop, leave, shutdown or reboot, or leave it out to have it reported")
+	}
+	return nil
 }
 
 func (a *GroupAddress) validate() error {
@@ -318,10 +326,8 @@ func (g *Group) checkMonitor(i int) error {
 	if m.Moves != nil {
 		moves = *m.Moves
 	}
-	if !slices.Contains([]GroupFinal{FinalNone, FinalStop, FinalLeave, FinalShutdown, FinalReboot}, m.Final) {
-		return Errorf(CodeInvalid, "final: %q is unknown", m.Final).WithAction("use stop, leave, shutdown or reboot, or leave it out to have it reported")
-	}
 	return cmp.Or(
+		m.Final.validate(),
 		m.looksAt(g),
 		span("interval", m.Interval, 100*time.Millisecond, 24*time.Hour), span("timeout", m.Timeout, 100*time.Millisecond, time.Hour),
 		within("retries", m.Retries, 10_000), within("restarts", m.Restarts, 100), within("moves", moves, 100),

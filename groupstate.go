@@ -46,6 +46,8 @@ type GroupState struct {
 	// Failed are the hosts where it has failed, and Moves how often monitors have moved it.
 	Failed []GroupFailure `json:"failed,omitempty"`
 	Moves  int            `json:"moves,omitempty"`
+	// Paused are the monitors that no host runs until an operator continues them.
+	Paused []string `json:"paused,omitzero" since:"3"`
 }
 
 // GroupTopic is that of the internal events which tell what has become of groups. Their
@@ -221,6 +223,8 @@ func GroupOperator(name string) Role {
 type GroupWord struct {
 	Verb GroupVerb `json:"verb"`
 	Host MemberID  `json:"host,omitempty"`
+	// Monitor is for the verbs pause and continue; "" means all.
+	Monitor string `json:"monitor,omitempty"`
 }
 
 // What a group can be as a whole, beside the phases of a host.
@@ -298,6 +302,8 @@ type GroupPlace struct {
 	Phase GroupPhase `json:"phase"`
 	// Needs says what a person must do about it, "" for nothing.
 	Needs string `json:"needs,omitempty"`
+	// Unfit says why the other host could not take it over.
+	Unfit string `json:"unfit,omitempty"`
 }
 
 // GroupHostWord is a person's word about a host.

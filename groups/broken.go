@@ -3,6 +3,7 @@ package groups
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago"
 )
@@ -13,6 +14,12 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 	var m futago.GroupMonitor // what could not be started has no monitor
 	if i := slices.IndexFunc(g.Monitors, func(m futago.GroupMonitor) bool { return m.Name == o.Monitor }); i >= 0 && o.Monitor != "" {
 		m = g.Monitors[i]
+	}
+	limited := "its monitor"
+	for _, r := range g.Resources {
+		if o.Monitor == "" && strings.HasPrefix(o.Problem, r.Name+": ") { // hosts of every release report it so
+			m.Moves, m.Final, limited = r.Moves, r.Final, "resource "+r.Name
+		}
 	}
 	moves := futago.DefaultMonitorMoves
 	if m.Moves != nil {
@@ -25,7 +32,7 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 		}
 		s.Failed = append(slices.Clone(s.Failed), futago.GroupFailure{Host: s.Host, At: p.now.UTC(), Why: why, Grant: s.Grant})
 	}
-	no := "its monitor has reached its failover limit"
+	no := limited + " has reached its failover limit"
 	if s.Moves < moves {
 		h, none, await := p.choose(g, &s, s.Host)
 		if h != "" {
@@ -44,7 +51,7 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 		}
 		no = none
 	} else if moves == 0 {
-		no = "its monitor allows no failover"
+		no = limited + " allows no failover"
 	}
 	if dealt {
 		if p.host(s.Host).Barred {

@@ -27,8 +27,10 @@ func Operate(g futago.Group, s futago.GroupState, w futago.GroupWord, by string,
 	case futago.GroupVerbClear:
 		why = "cleared its failures"
 		forget(&s, "")
+	case "pause", "continue":
+		why, err = pause(&g, &s, w)
 	default:
-		err = futago.Errorf(futago.CodeInvalid, "%q is not a group operation", w.Verb).WithAction("use start, stop, move or clear")
+		err = futago.Errorf(futago.CodeInvalid, "%q is not a group operation", w.Verb).WithAction("use start, stop, move, clear, pause or continue")
 	}
 	if err != nil {
 		return s, err

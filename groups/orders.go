@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/futago/futago"
 )
@@ -25,6 +26,10 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 			continue
 		}
 		x, step := futago.GroupOrder{Group: *g, Grant: s.Grant}, uint64(0)
+		if len(s.Paused) > 0 {
+			x.Group.Monitors = slices.DeleteFunc(slices.Clone(g.Monitors), func(m futago.GroupMonitor) bool { return slices.Contains(s.Paused, m.Name) })
+			content = append(content, strings.Join(s.Paused, " ")...)
+		}
 		if s.Host == h {
 			last, step, x.Within = false, s.Step, s.Within
 			if x.Run = !s.Leaving && !w.awaitsPerson(g, s); x.Run {

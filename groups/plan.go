@@ -3,6 +3,7 @@ package groups
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -221,7 +222,7 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 		p.step(s, "host %s has come back without it; it waits for an operator to start it", s.Host)
 	case s.To != "":
 		p.wish(g, s)
-	case mine && o.Phase == futago.GroupBroken:
+	case mine && o.Phase == futago.GroupBroken && !slices.Contains(s.Paused, o.Monitor):
 		p.broken(g, s, o)
 	case p.host(s.Host).Barred:
 		p.barred(g, s)
@@ -233,6 +234,8 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 			p.problem(g, "%s", o.Problem)
 		case !mine || o.Phase != futago.GroupRunning:
 			p.problem(g, "host %s is starting it", s.Host)
+		case len(s.Paused) > 0:
+			p.problem(g, "paused monitors: %s", strings.Join(s.Paused, ", "))
 		}
 		p.failback(g, s, mine && o.Phase == futago.GroupRunning)
 	}

@@ -147,8 +147,8 @@ func (groupFinalSchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (groupVerbSchema) Schema(huma.Registry) *huma.Schema {
-	return text("Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again.",
-		string(futago.GroupVerbStart), string(futago.GroupVerbStop), string(futago.GroupVerbMove), string(futago.GroupVerbClear))
+	return text("Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again; pause or continue the given monitor, or all.",
+		string(futago.GroupVerbStart), string(futago.GroupVerbStop), string(futago.GroupVerbMove), string(futago.GroupVerbClear), "pause", "continue")
 }
 
 // Schema implements [huma.SchemaProvider].

@@ -2,6 +2,7 @@ package manager
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -204,7 +205,15 @@ func (m *Manager) placeGroups(ctx context.Context, st *futago.ClusterStatus) {
 	}
 	for i := range list {
 		g := &list[i]
-		st.Groups = append(st.Groups, futago.GroupPlace{Group: g.Name, Host: g.State.Host, Phase: g.Whole(), Needs: g.Needs()})
+		place := futago.GroupPlace{Group: g.Name, Host: g.State.Host, Phase: g.Whole(), Needs: g.Needs()}
+		for _, on := range g.On {
+			if on.Unfit != "" && on.Host != place.Host && g.State.Wanted {
+				place.Unfit = fmt.Sprintf("host %s cannot take over group %s: %s", on.Host, g.Name, on.Unfit)
+			}
+		}
+		if st.Groups = append(st.Groups, place); len(g.State.Paused) > 0 {
+			st.Advice = append(st.Advice, fmt.Sprintf("group %s has paused monitors: run futago groups continue %[1]s after the maintenance", g.Name))
+		}
 	}
 	hosts, err := ses.groupHosts(ctx)
 	if err != nil {

@@ -121,7 +121,7 @@ func (s service) ownGroup(ctx context.Context, a httpapi.Actor, w futago.GroupWo
 	case w.Verb == futago.GroupVerbClear:
 		return futago.Errorf(futago.CodeConflict, "no failures are recorded for group %q", futago.ManagersGroup).WithAction("see futago status for what is wrong now")
 	default:
-		return errBuiltIn("stopped")
+		return errBuiltIn("stopped or paused")
 	}
 }
 

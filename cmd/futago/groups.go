@@ -29,6 +29,8 @@ type groupsCmd struct {
 	Allow  groupsAllowCmd  `cmd:"" help:"Allow a host to run groups again."`
 	Bar    groupsBarCmd    `cmd:"" help:"Bar a host from running groups, and move them to the other host."`
 
+	Pause    groupsPauseCmd    `cmd:"" help:"Pause a group's monitors for maintenance, so that stopping a service moves nothing."`
+	Continue groupsPauseCmd    `cmd:"" aliases:"resume" help:"Continue a group's paused monitors."`
 	Template groupsTemplateCmd `cmd:"" help:"Print a sample definition of a file server on two hosts."`
 	Clients  groupsClientsCmd  `cmd:"" help:"As a group resource: make clients reconnect after their server's address moves."`
 	groupsOnHost
@@ -113,6 +115,9 @@ func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
 	row(t, "Since", since(s.Since)+": "+printable(s.Why))
 	if g.Problem != "" {
 		row(t, "Problem", printable(g.Problem))
+	}
+	if len(s.Paused) > 0 {
+		row(t, "Paused", strings.Join(s.Paused, ", "))
 	}
 	for _, f := range s.Failed {
 		row(t, "Failed on "+string(f.Host), f.At.Local().Format(time.DateTime)+": "+printable(f.Why))

@@ -61,6 +61,7 @@ func become(ctx context.Context, r resource.Resource, def futago.GroupResource) 
 // same reports whether a resource need not be started anew to become another one.
 func same(a, b futago.GroupResource) bool {
 	a.After, a.StartTimeout, a.StopTimeout = b.After, b.StartTimeout, b.StopTimeout
+	a.StartRetries, a.Moves, a.Final = b.StartRetries, b.Moves, b.Final
 	return reflect.DeepEqual(a, b)
 }
 

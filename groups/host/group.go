@@ -30,6 +30,8 @@ type group struct {
 	wake chan struct{}
 	// look makes the looks of monitors; the worker's alone.
 	look looks
+	// retried counts the retries of the current start, by resource; the worker's alone.
+	retried map[string]int
 
 	mu     sync.Mutex // guards what follows
 	order  futago.GroupOrder
@@ -83,6 +85,10 @@ func (g *group) set(o *futago.GroupOrder) {
 		if !o.Run && g.on.Phase == futago.GroupStopped {
 			g.on.Grant = o.Grant
 		}
+	}
+	if !reflect.DeepEqual(was.Group.Monitors, g.order.Group.Monitors) { // pausing a monitor interrupts no start
+		was.Group.Monitors = g.order.Group.Monitors
+		g.poke()
 	}
 	if was.Run != g.order.Run || was.Grant != g.order.Grant || !reflect.DeepEqual(was.Group, g.order.Group) {
 		if g.breakOff != nil {

@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -60,7 +61,7 @@ func (g *group) step(ctx context.Context) bool {
 	g.failing = ""
 	run := o.Run && allowed && g.stage == serving
 	again := alive && g.grant != o.Grant
-	idle := gaveUp && g.grant == o.Grant && g.revision == o.Group.Revision
+	idle := gaveUp && g.grant == o.Grant && g.revision == o.Group.Revision && (g.on.Monitor == "" || g.watches(g.on.Monitor))
 	g.mu.Unlock()
 	var stale []*member
 	if alive && run && !again && !idle {
@@ -90,7 +91,7 @@ func (g *group) stopped(ctx context.Context) {
 	g.mu.Lock()
 	g.gaveUp = false
 	clear(g.restarts)
-	g.members = nil
+	g.members, g.retried = nil, nil
 	def := g.order.Group
 	g.mu.Unlock()
 	g.phase(futago.GroupStopped, "", "")
@@ -101,7 +102,7 @@ func (g *group) stopped(ctx context.Context) {
 func (g *group) react(ctx context.Context, monitor string) bool {
 	g.mu.Lock()
 	i := slices.IndexFunc(g.def.Monitors, func(m futago.GroupMonitor) bool { return m.Name == monitor })
-	if i < 0 {
+	if i < 0 || !g.watches(monitor) {
 		g.mu.Unlock()
 		return true
 	}
@@ -164,7 +165,7 @@ func (g *group) start(parent context.Context) bool {
 		return true
 	}
 	g.gaveUp = false
-	revision := g.def.Revision
+	before := g.def
 	err := g.adopt()
 	var missing []*member
 	for _, m := range g.members {
@@ -187,7 +188,8 @@ func (g *group) start(parent context.Context) bool {
 		g.breakOff = nil
 	}()
 	if len(missing) == 0 && err == nil {
-		if def.Revision != revision { // so that another process would go by it
+		g.retried = nil
+		if !reflect.DeepEqual(def, before) { // so that another process would go by it
 			g.h.changed()
 		}
 		g.phase(futago.GroupRunning, "", "")
@@ -213,6 +215,7 @@ func (g *group) start(parent context.Context) bool {
 	g.phase(futago.GroupStarting, "", "")
 	var once sync.Once
 	var failure error
+	var failed futago.GroupResource
 	broken := inOrder(missing, false, func(m *member) error {
 		if ctx.Err() != nil || !g.h.allowed() {
 			g.member(m, futago.GroupStopped, nil)
@@ -220,7 +223,7 @@ func (g *group) start(parent context.Context) bool {
 		}
 		err := g.startOne(ctx, m)
 		if err != nil && ctx.Err() == nil {
-			once.Do(func() { failure = err })
+			once.Do(func() { failure, failed = err, m.def })
 			cancel() // the others need not go on
 		}
 		return err
@@ -242,11 +245,45 @@ func (g *group) start(parent context.Context) bool {
 	if err := g.stop(parent, begun); err != nil {
 		return false
 	}
-	if !wanted || failure == nil {
+	if !wanted || failure == nil || g.retryStart(parent, &failed, failure) {
 		return true
 	}
 	g.giveUp(failure.Error())
 	return false
+}
+
+// retryStart reports whether a resource has a retry left, and pauses before that.
+func (g *group) retryStart(ctx context.Context, r *futago.GroupResource, failure error) bool {
+	if g.retried[r.Name] >= r.StartRetries {
+		g.retried = nil
+		return false
+	}
+	if g.retried == nil {
+		g.retried = map[string]int{}
+	}
+	g.retried[r.Name]++
+	g.report(ctx, "a start has failed on host %s, which retries it (%d of %d): %v", g.h.o.Host, g.retried[r.Name], r.StartRetries, failure)
+	for pause := time.After(time.Second); g.wanted(); { // a stop must not wait for the pause
+		select {
+		case <-g.wake:
+		case <-pause:
+			return true
+		case <-ctx.Done():
+			return true
+		}
+	}
+	return true
+}
+
+func (g *group) wanted() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.order.Run && g.stage == serving
+}
+
+// watches reports whether the order has a monitor, which it does not while that is paused. The caller holds mu.
+func (g *group) watches(monitor string) bool {
+	return slices.ContainsFunc(g.order.Group.Monitors, func(m futago.GroupMonitor) bool { return m.Name == monitor })
 }
 
 // giveUp leaves the rest to the leader.

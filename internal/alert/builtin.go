@@ -21,6 +21,8 @@ var BuiltIn = []string{
 	"group-down",
 	"group-failover",
 	"job-ended",
+	"group-monitor",
+	"group-standby",
 	"job-delayed",
 	"job-failed",
 	"job-late",

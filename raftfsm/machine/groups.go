@@ -80,6 +80,9 @@ func (t *transaction) putGroup(p *command.PutGroup, entry uint64) (refused *futa
 		// Its host may go by either definition until it has heard of this one.
 		s.Within = max(s.Within, futago.Duration(x.Within()))
 	}
+	s.Paused = slices.DeleteFunc(s.Paused, func(name string) bool {
+		return !slices.ContainsFunc(x.Monitors, func(m futago.GroupMonitor) bool { return m.Name == name })
+	})
 	// What was decided from the old definition cannot follow.
 	s.Step, t.groups = entry, true
 	if err := t.tx.PutGroupState(s); err != nil {

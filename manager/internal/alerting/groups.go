@@ -2,6 +2,7 @@ package alerting
 
 import (
 	"context"
+	"regexp"
 	"slices"
 
 	"github.com/futago/futago"
@@ -41,5 +42,31 @@ func (w *watch) groups(ctx context.Context, st futago.ClusterStatus) error {
 		return slices.ContainsFunc(defined, func(g futago.Group) bool { return g.Name == name })
 	})
 	w.reconcile("group-down", "the group no longer needs an operator", down...)
+	w.unfitHosts(st)
 	return nil
+}
+
+// unfitHosts reports the groups that could not fail over. A monitor may have been paused or
+// its host lost, so the end of such a report is no recovery.
+func (w *watch) unfitHosts(st futago.ClusterStatus) {
+	unfit := map[string]bool{}
+	for _, g := range st.Groups {
+		s := system("group-standby", g.Group, alert.Warning, g.Unfit)
+		if unfit[g.Group] = g.Unfit != ""; g.Unfit != "" && w.open[s.Subject] == "" {
+			w.emit(s)
+		}
+	}
+	w.retire("group-standby", "the other host no longer reports a failure", func(name string) bool { return unfit[name] })
+}
+
+// monitorReport matches the events of a host that restarts a monitor's target, and of the leader's reactions.
+var monitorReport = regexp.MustCompile(`(?s)^group (\S+): (?:|.*?, because |.*?, though )monitor (\S+) (?:has )?failed|^host \S+: it is barred .*?: group (\S+): monitor (\S+) failed`)
+
+// groupEvent raises a monitor's failure, which a restart may have repaired before any status shows it.
+func (r *round) groupEvent(e *futago.Event) {
+	if m := monitorReport.FindStringSubmatch(e.Trap.Message); m != nil {
+		s := system("group-monitor", m[1]+m[3]+"/"+m[2]+m[4], alert.Warning, e.Trap.Message)
+		s.Expire, s.Event = occurrenceLife, e.ID
+		r.signal(s)
+	}
 }

@@ -246,6 +246,8 @@ func (r *round) readEvents(ctx context.Context) error {
 		case e.Trap.Own == nil || e.Reason == futago.ReasonReplayed:
 		case e.Trap.Own.Topic == "jobs":
 			err = r.jobEvent(ctx, e)
+		case e.Trap.Own.Topic == futago.GroupTopic:
+			r.groupEvent(e)
 		case e.Trap.Own.Topic == triggers.Topic:
 			err = r.triggerEvent(ctx, e)
 		}
