@@ -36,6 +36,7 @@ func newAdmission() admission {
 	}
 	class("event searches", 4, "list-events")
 	class("job session reads", 2, "get-session")
+	class("job history exports", 1, "export-sessions")
 	class("metric queries", 4, promQLRoute)
 	class("remote writes", 8, remoteWriteRoute)
 	class("posts of alerts", 2, postAlertsRoute)

@@ -19,7 +19,17 @@ func (j *job) unfinished() bool {
 	return j.State == futago.JobEnded && j.Reason != futago.JobSkipped && j.Reason != futago.JobUnmet && (j.Status == futago.JobAbnormal || j.Status == "")
 }
 
-func (r *run) succeeded() bool { return r.Status == futago.JobNormal || r.Status == futago.JobWarning }
+// overruled reports whether an operator has set the job's result.
+func (j *job) overruled() bool { return j.Reason == futago.JobSet && j.Status != "" }
+
+func (r *run) succeeded() bool {
+	return !r.Interrupted && (r.Status == futago.JobNormal || r.Status == futago.JobWarning)
+}
+
+// doubtful reports whether a run neither succeeded nor failed for certain. A command may exit with 0 when it is stopped.
+func (r *run) doubtful() bool {
+	return !r.succeeded() && (r.End == futago.RunIndeterminate || r.Interrupted && r.Status != futago.JobAbnormal)
+}
 
 // resume releases a job, and retries what has not succeeded in it.
 func (s *session) resume(i int) *futago.Error {
@@ -128,8 +138,8 @@ func (p *retries) check(allowance *int) *futago.Error {
 			}
 			continue
 		}
-		for n := 0; retried && n < len(j.runs); n++ {
-			if r := &j.runs[n]; r.End == futago.RunIndeterminate && !r.succeeded() || r.Interrupted && r.succeeded() {
+		for n := 0; retried && !j.overruled() && n < len(j.runs); n++ {
+			if r := &j.runs[n]; r.doubtful() {
 				return refuse("%s may or may not have completed%s", p.s.title(i), where(r)).
 					WithAction("check there; then futago session start %s %s, or end it with a value, and resume again", p.s.ID, j.Job)
 			}
@@ -195,8 +205,7 @@ func (j *job) keepsRuns() bool {
 			good++
 		}
 	}
-	overruled := j.Reason == futago.JobSet && j.Status != "" && (good == len(j.runs) || oneByOne(j.def))
-	return good > 0 && !overruled
+	return good > 0 && (!j.overruled() || good < len(j.runs) && !oneByOne(j.def))
 }
 
 // reconsider gives a job another turn after an operator has changed a result that it depends on.

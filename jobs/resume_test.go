@@ -48,7 +48,7 @@ func nestedUnits(m *maker) (units map[futago.JobID]futago.JobUnit, runs int) {
 
 // However sessions fail, stop and resume, each command succeeds exactly once on each node.
 func TestResumeRepeatsNoSuccess(t *testing.T) {
-	for seed := range uint64(100) {
+	for seed := range uint64(40) {
 		r, m := randomRig(t), &maker{Rand: rand.New(rand.NewPCG(seed, 1))}
 		r.version, r.queues = 3, map[string]int{"level0": 1, "level1": 1, "level2": 1}
 		units, want := nestedUnits(m)

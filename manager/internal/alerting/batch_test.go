@@ -39,11 +39,14 @@ func TestSimLateFinishIsForecast(t *testing.T) {
 func TestSimRepairedChildResolvesItsParent(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()
-		setUnit(s, "{id: child, jobs: [{id: a, approval: {question: A}}]}")
-		setUnit(s, "{id: parent, jobs: [{id: c, start: {unit: child}}]}")
+		setUnit(s, "{id: child, time_zone: Pacific/Pago_Pago, jobs: [{id: a, approval: {question: A}}]}")
+		setUnit(s, "{id: parent, time_zone: Pacific/Kiritimati, jobs: [{id: c, start: {unit: child}}]}")
 		parent := startSession(s, "parent")
 		time.Sleep(time.Second)
 		child := sessionRuns(s, parent)[0].Child
+		if p, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{}); err != nil || p.Sessions[0].Day != p.Sessions[1].Day {
+			s.Errorf("the child has another business day: %+v, %v", p, err)
+		}
 		operate(s, child, "a", futago.JobVerbDeny)
 		wantNotices(s, ops, "job-failed", "critical critical")
 		operate(s, child, "a", futago.JobVerbStart)

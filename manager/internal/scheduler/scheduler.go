@@ -158,6 +158,15 @@ func (s *Scheduler) Prepare(ctx context.Context, replica *task.Replica, id comma
 	if err != nil || replica.Machine.Version(private.Key{}) < clusterversion.V2 {
 		return js, err
 	}
+	if id, _, nested := strings.Cut(trigger.Run, "~"); nested {
+		parent, err := replica.Store.Session(ctx, id)
+		if err != nil {
+			return none, err
+		}
+		if parent.Start.ClusterVersion >= clusterversion.V3 {
+			js.Day = parent.Start.Day // also if the units' time zones differ
+		}
+	}
 	err = jobtext.FormatDates(&js)
 	js.Commands, _ = jobtext.Commands(&js.Unit) // a stored command that would now be refused keeps its meaning
 	return js, err
