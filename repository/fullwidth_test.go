@@ -13,7 +13,7 @@ func TestImportCSV_FullWidthHostName(t *testing.T) {
 	if err := e.ImportCSV(strings.NewReader("id,platform,host_names\nx,linux,ｄｂ２\n")); err != nil {
 		t.Fatal(err)
 	}
-	if n, _ := e.Node("x"); !slices.Equal(n.HostNames, []string{"db2"}) {
-		t.Errorf("got %q", n.HostNames)
+	if c, err := e.Change(); err != nil || !slices.Equal(c.Nodes[0].HostNames, []string{"db2"}) {
+		t.Errorf("got %+v, %v", c, err)
 	}
 }

@@ -1113,6 +1113,107 @@ components:
         - used
         - limit
       type: object
+    BatchBusinessDays:
+      additionalProperties: false
+      properties:
+        day:
+          description: The business day, or the first of a range.
+          format: date
+          type: string
+        job:
+          description: ID of a job or a job unit.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        last_day:
+          description: The last day of a range of up to 100 days.
+          format: date
+          type: string
+        time:
+          description: "The due time, HH:MM. Default: the schedule's first of the day, or 12:00."
+          maxLength: 5
+          type: string
+        trigger:
+          description: The schedule that supplies due times and variables, if the unit has several.
+          maxLength: 64
+          type: string
+        unit:
+          description: ID of a job or a job unit.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        variables:
+          additionalProperties:
+            type: string
+          type: object
+      required:
+        - day
+        - unit
+      type: object
+    BatchPlanOperation:
+      additionalProperties: false
+      properties:
+        at:
+          description: "The run's time in the plan. Default: the next run."
+          format: date-time
+          type: string
+        comment:
+          maxLength: 200
+          type: string
+        job:
+          description: For skip, and optionally for hold and release.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        to:
+          description: "For move: the new time."
+          format: date-time
+          type: string
+        until:
+          description: Selects the only run from at until before this time.
+          format: date-time
+          type: string
+        verb:
+          description: release removes a hold or skip, and restore every change.
+          enum:
+            - hold
+            - release
+            - skip
+            - cancel
+            - move
+            - restore
+          type: string
+      required:
+        - verb
+      type: object
+    BatchStartedDay:
+      properties:
+        day:
+          type: string
+        note:
+          description: Which due time was used, or why the day was left out.
+          type: string
+        session:
+          description: Absent if the day was left out.
+          type: string
+      required:
+        - day
+      type: object
+    BatchStartedDays:
+      properties:
+        days:
+          items:
+            $ref: "#/components/schemas/BatchStartedDay"
+          type:
+            - array
+            - "null"
+        id:
+          description: The first session.
+          type: string
+      required:
+        - id
+        - days
+      type: object
     Budget:
       properties:
         alert_steps:
@@ -3027,6 +3128,8 @@ components:
             - waiting
             - unheard
           type: string
+        unfit:
+          type: string
       required:
         - group
         - phase
@@ -3044,10 +3147,27 @@ components:
             - "null"
         exec:
           $ref: "#/components/schemas/GroupExec"
+        final:
+          description: "Final action when restarts and moves have not helped; by default the failure is only reported. All actions but stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted."
+          enum:
+            - ""
+            - stop
+            - leave
+            - shutdown
+            - reboot
+          type: string
         mount:
           $ref: "#/components/schemas/GroupMount"
+        moves:
+          format: int64
+          type:
+            - integer
+            - "null"
         name:
           type: string
+        start_retries:
+          format: int64
+          type: integer
         start_timeout:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
@@ -3107,6 +3227,12 @@ components:
         moves:
           format: int64
           type: integer
+        paused:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         since:
           format: date-time
           type: string
@@ -3307,13 +3433,17 @@ components:
             - b
             - w
           type: string
+        monitor:
+          type: string
         verb:
-          description: "Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again."
+          description: "Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again; pause or continue the given monitor, or all."
           enum:
             - start
             - stop
             - move
             - clear
+            - pause
+            - continue
           type: string
       required:
         - verb
@@ -3908,6 +4038,7 @@ components:
             - end
             - approve
             - deny
+            - resume
           type: string
         must:
           type: string
@@ -4163,6 +4294,10 @@ components:
           description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        if_busy:
+          enum:
+            - wait
           type: string
         if_skipped:
           format: int64
@@ -6014,7 +6149,7 @@ components:
         variables:
           additionalProperties:
             type: string
-          description: Values of the unit's input variables, by name.
+          description: Values of the unit's input variables and of trigger.NAME, by name.
           type: object
       required:
         - unit
@@ -6478,6 +6613,9 @@ components:
         comment:
           maxLength: 1000
           type: string
+        fresh:
+          description: "For start: begin a new nested session instead of resuming the one that failed."
+          type: boolean
         job:
           description: The default is the session itself.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
@@ -6508,6 +6646,7 @@ components:
             - end
             - approve
             - deny
+            - resume
           type: string
       required:
         - verb
@@ -6679,6 +6818,11 @@ components:
     PlannedStart:
       properties:
         at:
+          format: date-time
+          type: string
+        change:
+          type: string
+        due:
           format: date-time
           type: string
         job:
@@ -7532,8 +7676,16 @@ components:
     RetentionRunLimits:
       additionalProperties: false
       properties:
+        days:
+          description: "Of runs, with their output. Default: runs.keep of the leader's host."
+          format: int64
+          type: integer
         max_mib:
           description: 0 means no limit.
+          format: int64
+          type: integer
+        session_days:
+          description: "Of job sessions, with each job's times and results. Default: as long as runs."
           format: int64
           type: integer
       type: object
@@ -7983,6 +8135,8 @@ components:
       type: object
     SessionDetail:
       properties:
+        day:
+          type: string
         given:
           additionalProperties:
             type: string
@@ -8015,6 +8169,8 @@ components:
       type: object
     SessionHead:
       properties:
+        day:
+          type: string
         given:
           additionalProperties:
             type: string
@@ -8075,6 +8231,8 @@ components:
           type: integer
         held:
           type: boolean
+        held_by:
+          type: string
         job:
           description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
@@ -8143,9 +8301,16 @@ components:
         times:
           format: int64
           type: integer
+        turn_at:
+          format: date-time
+          type: string
         value:
           format: int64
           type: integer
+        was_held:
+          type: boolean
+        was_skip:
+          type: boolean
       required:
         - session
         - job
@@ -8183,6 +8348,8 @@ components:
         ended_at:
           format: date-time
           type: string
+        interrupted:
+          type: boolean
         job:
           description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
@@ -8203,6 +8370,8 @@ components:
         queued_at:
           format: date-time
           type: string
+        resume:
+          type: boolean
         run:
           type: string
         session:
@@ -8249,6 +8418,8 @@ components:
           type: integer
         held:
           type: boolean
+        held_by:
+          type: string
         job:
           description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
@@ -8331,6 +8502,9 @@ components:
         times:
           format: int64
           type: integer
+        turn_at:
+          format: date-time
+          type: string
         value:
           format: int64
           type: integer
@@ -8340,6 +8514,10 @@ components:
           type:
             - array
             - "null"
+        was_held:
+          type: boolean
+        was_skip:
+          type: boolean
       required:
         - session
         - job
@@ -8979,6 +9157,10 @@ components:
           $ref: "#/components/schemas/TriggerEvent"
         file:
           $ref: "#/components/schemas/TriggerFile"
+        if_busy:
+          enum:
+            - wait
+          type: string
         late:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
@@ -9117,6 +9299,10 @@ components:
           $ref: "#/components/schemas/TriggerEvent"
         file:
           $ref: "#/components/schemas/TriggerFile"
+        if_busy:
+          enum:
+            - wait
+          type: string
         late:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
@@ -10260,6 +10446,66 @@ paths:
       tags:
         - settings
       x-futago-role: admin
+  /api/v1/business-days:
+    post:
+      description: Each session has its day's variables and calendars, and waits until the previous day has succeeded. Requires the role operator.
+      operationId: start-days
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/BatchBusinessDays"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/BatchStartedDays"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Start a job unit for a business day, or a range of days
+      tags:
+        - jobs
+      x-futago-permission: jobs:operate
+      x-futago-role: operator
   /api/v1/calendars:
     get:
       description: All calendars, each with whether it is in its operating hours and when that changes. Requires the role viewer.
@@ -20899,6 +21145,14 @@ paths:
             description: Only sessions that started before this time.
             format: date-time
             type: string
+        - description: Only sessions of this business day.
+          explode: false
+          in: query
+          name: day
+          schema:
+            description: Only sessions of this business day.
+            format: date
+            type: string
         - description: "Cursor: sessions with a smaller number."
           explode: false
           in: query
@@ -21019,6 +21273,110 @@ paths:
         - jobs
       x-futago-permission: jobs:operate
       x-futago-role: operator
+  /api/v1/sessions.csv:
+    get:
+      description: The filters are those of the list. Times are in UTC. More than 16 MiB are refused. Requires the role viewer.
+      operationId: export-sessions
+      parameters:
+        - description: Only sessions of this unit.
+          explode: false
+          in: query
+          name: unit
+          schema:
+            description: Only sessions of this unit.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+        - description: Only sessions that have not ended.
+          explode: false
+          in: query
+          name: open
+          schema:
+            description: Only sessions that have not ended.
+            type: boolean
+        - description: Only sessions that ended so.
+          explode: false
+          in: query
+          name: result
+          schema:
+            description: Only sessions that ended so.
+            enum:
+              - succeeded
+              - failed
+              - skipped
+            type: string
+        - description: Only sessions that had not ended before this time.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: Only sessions that had not ended before this time.
+            format: date-time
+            type: string
+        - description: Only sessions that started before this time.
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: Only sessions that started before this time.
+            format: date-time
+            type: string
+        - description: Only sessions of this business day.
+          explode: false
+          in: query
+          name: day
+          schema:
+            description: Only sessions of this business day.
+            format: date
+            type: string
+        - description: Add a row for each job.
+          explode: false
+          in: query
+          name: jobs
+          schema:
+            description: Add a row for each job.
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            text/csv:
+              schema:
+                type: string
+          description: The sessions, newest first
+          headers:
+            Content-Type:
+              schema:
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Export job sessions as CSV
+      tags:
+        - jobs
+      x-futago-permission: jobs:read
+      x-futago-role: viewer
   /api/v1/sessions/{id}:
     get:
       description: As a tree, with what each job waits for. The output of a run is under /api/v1/runs, by the name shown here. Requires the role viewer.
@@ -23189,6 +23547,74 @@ paths:
       tags:
         - jobs
       x-futago-permission: triggers:write
+      x-futago-role: operator
+  /api/v1/triggers/{name}/operate:
+    post:
+      description: The trigger stays unchanged. The response is the run as it is now planned. Requires the role operator.
+      operationId: change-planned-run
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/BatchPlanOperation"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PlannedStart"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Hold, cancel or move a planned run, or skip one of its jobs
+      tags:
+        - jobs
+      x-futago-permission: jobs:operate
       x-futago-role: operator
   /api/v1/tzdata-releases:
     get:
