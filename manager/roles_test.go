@@ -284,6 +284,7 @@ func TestLimitedRole(t *testing.T) {
 	}
 	c.do(403, "POST", "runs", `{"nodes":["mine1"],"command":"true"}`)
 	c.do(403, "POST", "sessions", `{"unit":"mine-root"}`)
+	c.do(204, "PUT", "triggers/t", `{"name":"t","start":{"unit":"mine"},"schedule":{"cron":"0 0 1 1 *"}}`)
 	c.do(200, "POST", "triggers/t/operate", `{"verb":"cancel"}`)
 	c.do(403, "POST", "triggers/foreign/operate", `{"verb":"cancel"}`)
 	c.do(403, "PUT", "triggers/t", `{"name":"t","start":{"unit":"mine"},"event":{"pattern":"x"}}`)
