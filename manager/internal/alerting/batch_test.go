@@ -18,12 +18,12 @@ func TestSimLateFinishIsForecast(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()
 		setUnit(s, "{id: u, deadlines: [{must: end, elapsed: 90s}], jobs: [{id: a, approval: {question: A}}, {id: b, when: {job: a}, approval: {question: B}}]}")
-		night := func(a, b time.Duration, before, after string) {
+		night := func(a, b int, before, after string) {
 			id := startSession(s, "u")
-			time.Sleep(a * time.Second)
+			time.Sleep(time.Duration(a) * time.Second)
 			wantNotices(s, ops, "job-delayed", before)
 			operate(s, id, "a", futago.JobVerbApprove)
-			time.Sleep(b * time.Second)
+			time.Sleep(time.Duration(b) * time.Second)
 			operate(s, id, "b", futago.JobVerbApprove)
 			wantNotices(s, ops, "job-delayed", after)
 		}
@@ -75,7 +75,7 @@ func TestSimChangedRunsSurviveFailovers(t *testing.T) {
 		setUnit(s, "{id: u, jobs: [{id: a, approval: {question: A}}]}")
 		setTrigger(s, "{name: t, start: {unit: u}, schedule: {cron: '* * * * *'}, alone: true, if_busy: wait}")
 		zero := time.Now().Truncate(time.Minute)
-		at := func(seconds time.Duration) time.Time { return zero.Add(seconds * time.Second) }
+		at := func(seconds int) time.Time { return zero.Add(time.Duration(seconds) * time.Second) }
 		for _, op := range []batch.PlanOperation{
 			{Verb: "cancel"},
 			{Verb: "move", At: at(120), To: at(270)},
@@ -87,7 +87,7 @@ func TestSimChangedRunsSurviveFailovers(t *testing.T) {
 		} {
 			changePlan(s, op)
 		}
-		for _, seconds := range []time.Duration{40, 130, 250, 310} {
+		for _, seconds := range []int{40, 130, 250, 310} {
 			time.Sleep(time.Until(at(seconds)))
 			s.Restart(s.Leader().Env.Member)
 		}
