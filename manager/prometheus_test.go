@@ -97,8 +97,9 @@ remote_write:
 	}
 	for query, values := range map[string]bool{
 		`{job="node",__name__!~"ALERTS.*"}`: false, `sum by (instance, mode) (rate(node_cpu_seconds_total{job="node"}[1m]))`: false,
-		`{job="node",__name__=~"up|backup_failed|node_uname_info|node_boot_time_seconds|scrape_samples_.*"}`:         true,
+		`{job="node",__name__=~"up|backup_failed|node_uname_info|node_boot_time_seconds|scrape_samples_.*"}`:              true,
 		`node_memory_MemTotal_bytes{job="node"} / on (instance) count by (instance) (node_cpu_seconds_total{job="node"})`: true,
+		`node_memory_MemTotal_bytes{job="node"} / count by (instance, job) (node_cpu_seconds_total{job="node"})`:          true,
 	} {
 		same(query, query, values)
 	}

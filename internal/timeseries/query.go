@@ -246,6 +246,9 @@ func (q *querier) prepare(ctx context.Context, query string, start, end time.Tim
 	if err != nil {
 		return nil, err
 	}
+	if hideNode(expr) {
+		query = expr.String()
+	}
 	q.selectors = len(parser.ExtractSelectors(expr))
 	q.estimate = estimate{grid: grid{steps: 1}, selected: map[*labels.Matcher]shape{}, guards: map[parser.Expr]*guard{}, children: map[parser.Expr][]parser.Expr{}}
 	queryable := storage.QueryableFunc(func(_, _ int64) (storage.Querier, error) { return q, nil })

@@ -61,3 +61,37 @@ func Adapt(query string) (Adapted, error) {
 	}
 	return a, nil
 }
+
+// hideNode keeps the label node from changing the result of a query that handles instance but
+// not node, as a dashboard for Prometheus does. It reports whether it has changed the query.
+func hideNode(expr parser.Expr) (changed bool) {
+	onlyInstance := func(list []string) bool {
+		return slices.Contains(list, exposition.Instance) && !slices.Contains(list, labelNode)
+	}
+	// visit reports whether a result may have an instance without its node.
+	var visit func(parser.Node) bool
+	visit = func(node parser.Node) (bare bool) {
+		for _, child := range parser.Children(node) {
+			bare = visit(child) || bare
+		}
+		switch n := node.(type) {
+		case *parser.AggregateExpr:
+			if n.Without && onlyInstance(n.Grouping) {
+				n.Grouping, changed = append(n.Grouping, labelNode), true
+			} else if !n.Without && n.Op != parser.TOPK && n.Op != parser.BOTTOMK {
+				return onlyInstance(n.Grouping)
+			}
+		case *parser.BinaryExpr:
+			switch m := n.VectorMatching; {
+			case m == nil:
+			case m.On:
+				return bare || onlyInstance(m.MatchingLabels)
+			case onlyInstance(m.MatchingLabels), bare && !slices.Contains(m.MatchingLabels, labelNode):
+				m.MatchingLabels, changed = append(m.MatchingLabels, labelNode), true
+			}
+		}
+		return bare
+	}
+	visit(expr)
+	return changed
+}
