@@ -184,7 +184,7 @@ func (c *Client) do(ctx context.Context, method, path string, body content, key 
 					// A load balancer may be the only way to the managers.
 					err = c.once(context.WithValue(ctx, forwardKey{}, true), method, base, path, body, key, out)
 				}
-			} else if p.Code == futago.CodeNotLeader && method == http.MethodGet && !c.cfg.StayPut {
+			} else if p.Code == futago.CodeNotLeader && c.cfg.Socket != "" && !c.cfg.StayPut {
 				err = c.once(context.WithValue(ctx, forwardKey{}, true), method, base, path, body, key, out) // a socket leads nowhere else
 			}
 			return unwrapProblem(err)

@@ -220,7 +220,7 @@ func TestPlantedSecrets(t *testing.T) {
 			search(route+"/test", reply)
 		}
 	}
-	s.monitorAlerts(at, false, "http", "nagios", "prometheus", "samba", "sql", "steps", "values")
+	s.monitorAlerts(at, false, "basic", "http", "nagios", "prometheus", "samba", "scrape", "sql", "steps", "values")
 	admin.await("alerts?name=job-failed", "stdout")
 	admin.await("status", "the latest backup is")
 	s.require("messages", func() error {
