@@ -20,12 +20,6 @@ func (id FacilityID) Valid() bool {
 	return len(id) >= 1 && len(id) <= 64
 }
 
-// ViaLeader as a via has the leader check, whatever the node or its scopes say. It is not a valid ID.
-const ViaLeader FacilityID = "_leader"
-
-// ValidVia reports whether id may be the relay of a monitor, node or scope.
-func (id FacilityID) ValidVia() bool { return id == ViaLeader || id.Valid() && id != ScopeUnregistered }
-
 // Platform is what kind of system a node is.
 type Platform string
 

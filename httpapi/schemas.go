@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 )
@@ -259,7 +260,7 @@ var runStates = []any{
 func allowViaLeader(r huma.Registry) {
 	for _, s := range r.Map() {
 		if via := s.Properties["via"]; via != nil && via.Pattern == (facilitySchema{}).Schema(r).Pattern {
-			via.Pattern += "|^" + string(futago.ViaLeader) + "$"
+			via.Pattern += "|^" + string(relayid.Leader) + "$"
 			via.PrecomputeMessages()
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring/relayid"
 )
 
 // What a node may hold. Whoever needs more keeps it somewhere else.
@@ -102,8 +103,8 @@ func checkInventory(i *futago.Inventory) error {
 }
 
 func checkVia(via futago.FacilityID) error {
-	if via != "" && !via.ValidVia() {
-		return invalid("via: %q is not a valid relay", via).WithAction("name a node or a scope of nodes, or %s", futago.ViaLeader)
+	if via != "" && !relayid.Valid(via) {
+		return invalid("via: %q is not a valid relay", via).WithAction("name a node or a scope of nodes, or %s", relayid.Leader)
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/discovery/sweep"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/repository"
@@ -144,7 +145,7 @@ func TestNewNodesAreCheckedAsTheyWereFound(t *testing.T) {
 	s.scan.Settings.Scope, inherits.Via, differs.Credential, differs.SNMPVersion = "OSAKA", "gw", "", "1"
 	s.accept("a[switch]; b[switch]", inherits, differs)
 	a, _ := s.Index.Node("a")
-	if b, _ := s.Index.Node("b"); a.Via != "" || a.Credentials != nil || b.Via != futago.ViaLeader || *b.SNMP != (futago.SNMPAccess{Version: "1", Community: "public"}) {
+	if b, _ := s.Index.Node("b"); a.Via != "" || a.Credentials != nil || b.Via != relayid.Leader || *b.SNMP != (futago.SNMPAccess{Version: "1", Community: "public"}) {
 		t.Errorf("got %+v and %+v", a, b)
 	}
 }

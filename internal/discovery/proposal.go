@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/discovery/sweep"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
 )
@@ -212,7 +213,7 @@ func (p *proposer) settleNodes() {
 		}
 		if !c.known {
 			if n.Via = ""; monitoring.ViaOf(p.Index, n) != c.Via {
-				n.Via = cmp.Or(c.Via, futago.ViaLeader)
+				n.Via = cmp.Or(c.Via, relayid.Leader)
 			}
 		}
 		// A monitor of the table system knows better than a scan, which may be old.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring/relayid"
 )
 
 // Target is an address, as the leader or one relay sees it. Branch offices may use the same addresses.
@@ -92,9 +93,9 @@ func (s *ScanSettings) parseRange(text string) (span, futago.FacilityID, error) 
 	if named {
 		via = futago.FacilityID(relay)
 	}
-	if (named || via != "") && !via.ValidVia() {
+	if (named || via != "") && !relayid.Valid(via) {
 		return span{}, "", invalidf("%.64q is not a valid relay", via)
-	} else if via == futago.ViaLeader {
+	} else if via == relayid.Leader {
 		via = ""
 	}
 	r, err := parseSpan(text)

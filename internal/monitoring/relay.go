@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 )
@@ -32,7 +33,7 @@ func ViaOf(nodes *repository.Index, n *futago.Node) futago.FacilityID {
 }
 
 func relayOrNone(via futago.FacilityID) futago.FacilityID {
-	if via == futago.ViaLeader {
+	if via == relayid.Leader {
 		return ""
 	}
 	return via
@@ -62,12 +63,12 @@ func (m *Monitor) validateVia(t Type) error {
 	switch {
 	case m.Via == "":
 		return nil
-	case !m.Via.ValidVia():
-		return invalidf("via: must name a node or a scope of nodes, or be %s", futago.ViaLeader)
+	case !relayid.Valid(m.Via):
+		return invalidf("via: must name a node or a scope of nodes, or be %s", relayid.Leader)
 	case m.onLeader():
 		return invalidf("via: a check of type %s always runs on the leader", t.Name)
 	case m.Command != nil:
-		return require(m.Via != futago.ViaLeader, "via: the leader runs no commands; name a node that has an agent")
+		return require(m.Via != relayid.Leader, "via: the leader runs no commands; name a node that has an agent")
 	}
 	return require(!t.OnAgent, "via: a check of type "+t.Name+" measures the host that it runs on, so it needs the node's own agent")
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
@@ -93,7 +94,7 @@ func missingRelays(x *repository.Index, c futago.RepositoryChange) (notes []stri
 	}
 	for _, via := range slices.Sorted(maps.Keys(vias)) {
 		_, node := x.Node(via)
-		if _, scope := x.Scope(via); !node && !scope && via != "" && via != futago.ViaLeader {
+		if _, scope := x.Scope(via); !node && !scope && via != "" && via != relayid.Leader {
 			notes = append(notes, fmt.Sprintf("via: node or scope %q does not exist, so the checks that use it have no data", via))
 		}
 	}

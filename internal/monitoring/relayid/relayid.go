@@ -1,0 +1,12 @@
+// Package relayid defines the values of via, which monitors, nodes and scopes share.
+package relayid
+
+import "github.com/futago/futago"
+
+// Leader has the leader check, whatever the node or its scopes say. It is not a valid ID.
+const Leader futago.FacilityID = "_leader"
+
+// Valid reports whether id may be a via.
+func Valid(id futago.FacilityID) bool {
+	return id == Leader || id.Valid() && id != futago.ScopeUnregistered
+}
