@@ -137,6 +137,16 @@ func (p *Policy) lists(key string) bool {
 	return p.PromQL != nil && len(p.ThresholdsOf(key)) == 0 && p.keeps(compiled.Brief(), key)
 }
 
+// Problems returns the items that have an open warning or critical alert, as they were signalled.
+func (s *State) Problems() (list []Verdict) {
+	for _, i := range s.items {
+		if i.priority == alert.Warning || i.priority == alert.Critical {
+			list = append(list, Verdict{Key: i.last.Key, Priority: i.priority, Message: i.message})
+		}
+	}
+	return list
+}
+
 // Retire forgets all items, and returns the keys of those that had a problem.
 func (s *State) Retire() (keys []string) {
 	for i := range s.items {

@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/futago/futago"
@@ -77,6 +78,9 @@ func NodeInKey(key string) string {
 func keyOf(labels []exposition.Label) string {
 	pairs := make([]string, len(labels))
 	for i, l := range labels {
+		if strings.ContainsAny(l.Value, `,"`) {
+			l.Value = strconv.Quote(l.Value)
+		}
 		pairs[i] = l.Name + "=" + l.Value
 	}
 	whole := strings.Join(pairs, ",")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/repository"
 )
@@ -73,5 +74,11 @@ func TestPosted(t *testing.T) {
 	}
 	if b.Node != "shop.test" || b.Priority != alert.Critical || b.Expire != time.Minute || b.Subject != b.Clipped() || b.Key == c.Key || c.Priority != alert.OK {
 		t.Errorf("got %+v and %+v", b, c)
+	}
+}
+
+func TestKeyOf_QuotesCommas(t *testing.T) {
+	if got := keyOf(exposition.FromMap(map[string]string{"a": "1,b=2", "c": "3"})); got != `a="1,b=2",c=3` {
+		t.Errorf("got %s", got)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/exposition"
 	"github.com/futago/futago/internal/monitoring"
 )
@@ -83,8 +84,16 @@ type activeSeries struct {
 	firing      bool
 }
 
-// Update takes the result of an evaluation, and returns an item for each active series. A pending
-// one changes no alert, so an alert of an earlier leader stays open.
+// Resume continues from open alerts, as if their series had been seen last at a time.
+func Resume(open []monitoring.Verdict, seen time.Time) Active {
+	a := Active{}
+	for _, v := range open {
+		a[v.Key] = activeSeries{Firing: Firing{v.Key, v.Message, v.Priority == alert.Warning}, seen: seen, firing: true}
+	}
+	return a
+}
+
+// Update takes the result of an evaluation, and returns an item for each active series.
 func (a Active) Update(c *monitoring.PromQL, found []Firing, now time.Time, interval time.Duration) (r monitoring.Result) {
 	jitter := min(interval/4, time.Second) // an evaluation that starts a little early must not cost an interval
 	for _, f := range found {
@@ -92,7 +101,7 @@ func (a Active) Update(c *monitoring.PromQL, found []Firing, now time.Time, inte
 		if !known {
 			s.since = now
 		}
-		s.Firing, s.seen, s.firing = f, now, now.Sub(s.since)+jitter >= c.For.D()
+		s.Firing, s.seen, s.firing = f, now, s.firing || now.Sub(s.since)+jitter >= c.For.D()
 		a[f.Key] = s
 	}
 	for key, s := range a {

@@ -17,32 +17,22 @@ type Adapted struct {
 	SetsInstance bool
 }
 
-// Adapt adds node to each list of labels that has instance. The node follows from the instance,
-// so the result then has the same series as in Prometheus. Otherwise "without (instance)" would
-// keep the nodes apart, and "by (instance)" would no longer match plain series.
+// Adapt adds node to each aggregation by instance, so that a rule's alerts and series keep their node.
 func Adapt(query string) (Adapted, error) {
 	a, changed := Adapted{Query: query}, false
 	expr, err := parse(query, 0, new(patternCost))
 	if err != nil {
 		return a, err
 	}
-	extend := func(list *[]string, other []string) {
-		a.Labels = append(a.Labels, *list...)
-		if slices.Contains(*list, exposition.Instance) && !slices.Contains(*list, labelNode) && !slices.Contains(other, labelNode) {
-			*list, changed = append(*list, labelNode), true
-		}
-	}
 	parser.Inspect(expr, func(node parser.Node, _ []parser.Node) error {
 		switch n := node.(type) {
 		case *parser.AggregateExpr:
-			extend(&n.Grouping, nil)
+			if a.Labels = append(a.Labels, n.Grouping...); onlyInstance(n.Grouping) {
+				n.Grouping, changed = append(n.Grouping, labelNode), true
+			}
 		case *parser.BinaryExpr:
-			if m := n.VectorMatching; m != nil && m.On {
-				extend(&m.MatchingLabels, m.Include)
-				extend(&m.Include, m.MatchingLabels)
-			} else if m != nil {
-				extend(&m.MatchingLabels, nil)
-				extend(&m.Include, nil)
+			if m := n.VectorMatching; m != nil {
+				a.Labels = slices.Concat(a.Labels, m.MatchingLabels, m.Include)
 			}
 		case *parser.Call:
 			if n.Func.Name == "label_replace" || n.Func.Name == "label_join" {
@@ -65,9 +55,6 @@ func Adapt(query string) (Adapted, error) {
 // hideNode keeps the label node from changing the result of a query that handles instance but
 // not node, as a dashboard for Prometheus does. It reports whether it has changed the query.
 func hideNode(expr parser.Expr) (changed bool) {
-	onlyInstance := func(list []string) bool {
-		return slices.Contains(list, exposition.Instance) && !slices.Contains(list, labelNode)
-	}
 	// visit reports whether a result may have an instance without its node.
 	var visit func(parser.Node) bool
 	visit = func(node parser.Node) (bare bool) {
@@ -94,4 +81,8 @@ func hideNode(expr parser.Expr) (changed bool) {
 	}
 	visit(expr)
 	return changed
+}
+
+func onlyInstance(labels []string) bool {
+	return slices.Contains(labels, exposition.Instance) && !slices.Contains(labels, labelNode)
 }

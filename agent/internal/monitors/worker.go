@@ -122,6 +122,10 @@ func (m *Monitors) answer(ctx context.Context, a *monitoring.Assignment) {
 
 func sendable(r monitoring.Result) monitoring.Result {
 	if doc, _ := json.Marshal(r); len(doc) > maxReport {
+		if s := r[0].Samples; s != nil { // a failed scrape stores up
+			message := fmt.Sprintf("%d samples exceed a relay's limit of 1 MiB; reduce them with keep or drop", s.Kept)
+			return monitoring.Result{{Outcome: monitoring.Failed, Message: message, Samples: &monitoring.Samples{Seconds: s.Seconds, Scraped: s.Scraped, Kept: s.Kept}}}
+		}
 		return monitoring.Unknown(fmt.Sprintf("the result exceeds %d bytes", maxReport))
 	}
 	return r

@@ -40,34 +40,28 @@ type Result struct {
 	Notes    []Note
 }
 
-// origin starts the description of an imported monitor. The description identifies it in the next import.
-const origin = "Imported from Prometheus: "
-
 type converter struct {
 	Result
-	site   Site
-	global global
-	read   map[string]bool // absolute paths
-	// earlier has the monitors of other imports by description, until this one claims them.
-	earlier   map[string]monitoring.Monitor
-	described map[string]int
+	site    Site
+	global  global
+	read    map[string]bool // absolute paths
+	earlier earlier
+	// instances has the node of each value of the label instance.
+	instances map[string]futago.Node
 	names     map[string]bool // of all monitors
 	added     map[futago.FacilityID]bool
-	// sources are the starts of the descriptions of the jobs and rule files that were read.
-	sources []string
+	sources   []source // that were read
 }
 
 // Convert reads configuration and rule files, and the files that they name. It fails if one of
 // them is malformed.
 func Convert(paths []string, site Site) (Result, error) {
 	c := &converter{
-		site: site, read: map[string]bool{}, earlier: map[string]monitoring.Monitor{}, described: map[string]int{},
+		site: site, read: map[string]bool{}, earlier: earlierOf(site.Monitors), instances: map[string]futago.Node{},
 		names: map[string]bool{monitoring.AgentConnection: true}, added: map[futago.FacilityID]bool{},
 	}
 	for _, m := range site.Monitors {
-		if c.names[m.Name] = true; strings.HasPrefix(m.Description, origin) {
-			c.earlier[m.Description] = m
-		}
+		c.names[m.Name] = true
 	}
 	for _, rules := range []bool{false, true} { // a configuration gives its rule files their interval
 		for _, path := range paths {
@@ -80,10 +74,8 @@ func Convert(paths []string, site Site) (Result, error) {
 			}
 		}
 	}
-	for _, description := range slices.Sorted(maps.Keys(c.earlier)) {
-		if slices.ContainsFunc(c.sources, func(s string) bool { return strings.HasPrefix(description, origin+s) }) {
-			c.note(Approximated, "monitor "+c.earlier[description].Name, "an earlier import created it and this one did not; it runs until you remove it")
-		}
+	for _, name := range c.earlier.unclaimed(c.sources) {
+		c.note(Approximated, "monitor "+name, "an earlier import created it and this one did not; it runs until you remove it")
 	}
 	return c.Result, nil
 }
@@ -186,14 +178,11 @@ func (c *converter) glob(where, dir string, patterns []string) (paths []string) 
 
 // add validates a monitor and names it. Of one from an earlier import, it replaces only what
 // comes from the files. It returns the name, or "" if the monitor is left out.
-func (c *converter) add(where, name, description string, m monitoring.Monitor) string {
-	if c.described[description]++; c.described[description] > 1 {
-		description += fmt.Sprintf(" #%d", c.described[description])
-	}
-	m.Description = origin + description
-	if old, found := c.earlier[m.Description]; found {
+func (c *converter) add(where, name string, m monitoring.Monitor, old *monitoring.Monitor) string {
+	if old != nil {
 		old.On, old.Every, old.Timeout, old.Check, old.Runbook = m.On, m.Every, m.Timeout, m.Check, cmp.Or(m.Runbook, old.Runbook)
-		m = old
+		old.Description = m.Description
+		m = *old
 	}
 	for n := 1; m.Name == ""; n++ {
 		if m.Name = identifier(name); n > 1 {
@@ -204,10 +193,11 @@ func (c *converter) add(where, name, description string, m monitoring.Monitor) s
 		}
 	}
 	if err := monitoring.Monitors.Validate(&m); err != nil {
-		c.note(LeftOut, where, "%v", err)
+		if c.note(LeftOut, where, "%v", err); old != nil {
+			c.note(Approximated, "monitor "+old.Name, "it keeps running as an earlier import created it")
+		}
 		return ""
 	}
-	delete(c.earlier, m.Description)
 	c.names[m.Name], c.Monitors = true, append(c.Monitors, m)
 	return m.Name
 }

@@ -33,6 +33,8 @@ func TestConvert(t *testing.T) {
 		t.Errorf("a note has a secret:\n%s", &got)
 	}
 	_, _ = yamljson.Write(&got, r.Nodes), yamljson.Write(&got, r.Monitors)
+	here, _ := os.Getwd()
+	got = *bytes.NewBufferString(strings.ReplaceAll(got.String(), here, "."))
 	if os.Getenv("FUTAGO_UPDATE") != "" {
 		_ = os.WriteFile("testdata/converted.txt", got.Bytes(), 0o644)
 	}
@@ -72,5 +74,44 @@ func TestConvert_BadFiles(t *testing.T) {
 		if _, err := Convert([]string{path}, site()); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cret") {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 		}
+	}
+}
+
+func convertText(t *testing.T, s Site, dir, text string) Result {
+	t.Helper()
+	path := filepath.Join(dir, "f.yml")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r, err := Convert([]string{path}, s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func TestConvert_RulesKeepTheirMonitors(t *testing.T) {
+	const group, low, high = "groups: [{name: g, rules: [%s]}]", "{alert: A, expr: a > 1, labels: {severity: warning}}", "{alert: A, expr: a > 2}"
+	s, dir := site(), t.TempDir()
+	s.Monitors = convertText(t, s, dir, fmt.Sprintf(group, low+","+high)).Monitors
+	for name, c := range map[string]struct{ dir, rule, want string }{
+		"the first is deleted":      {dir, high, "A-2"},
+		"the second is also edited": {dir, "{alert: A, expr: a > 3}", "A-2"},
+		"a new one comes first":     {dir, "{alert: A, expr: b}," + low + "," + high, "A-3"},
+		"the file has moved":        {t.TempDir(), high, "A-2"},
+		"another file of that name": {t.TempDir(), "{alert: A, expr: a > 3}", "A-3"},
+	} {
+		if m := convertText(t, s, c.dir, fmt.Sprintf(group, c.rule)).Monitors[0]; m.Name != c.want || m.PromQL.Labels != nil || !m.PromQL.Alerting() {
+			t.Errorf("%s: %s with %+v", name, m.Name, m.PromQL)
+		}
+	}
+}
+
+func TestConvert_OneNodeForEachInstance(t *testing.T) {
+	r := convertText(t, site(), t.TempDir(), `scrape_configs:
+- {job_name: a, static_configs: [{targets: ["192.0.2.7:80"], labels: {instance: "192.0.2.1:9100"}}, {targets: ["192.0.2.1:81"], labels: {instance: shop}}]}
+- {job_name: b, static_configs: [{targets: ["192.0.2.8:80"], labels: {instance: shop}}]}`)
+	if len(r.Nodes) > 0 || len(r.Monitors) != 3 {
+		t.Errorf("not all targets belong to web1: %+v", r)
 	}
 }

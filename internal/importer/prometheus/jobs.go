@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"net/netip"
 	"net/url"
 	"slices"
@@ -29,12 +30,13 @@ const confirmScrapes = 3
 type scrapeJob struct {
 	*job
 	where  string
+	source source
 	shared monitoring.Scrape
 	seen   map[string]bool // targets
 }
 
 func (c *converter) job(path, dir string, j *job) (err error) {
-	s := scrapeJob{job: j, where: path + ", job " + j.Name, seen: map[string]bool{}}
+	s := scrapeJob{job: j, where: path + ", job " + j.Name, source: source{start: "job " + j.Name + ", "}, seen: map[string]bool{}}
 	for _, r := range slices.Concat(j.Relabel, j.MetricRelabel) {
 		if r == nil {
 			return futago.Errorf(futago.CodeInvalid, "%s: a relabelling rule is empty", s.where)
@@ -45,7 +47,7 @@ func (c *converter) job(path, dir string, j *job) (err error) {
 	if j.Name == "" {
 		return futago.Errorf(futago.CodeInvalid, "%s: a scrape configuration has no job_name", path)
 	}
-	c.sources = append(c.sources, "job "+j.Name+", ")
+	c.sources = append(c.sources, s.source)
 	if s.shared, err = c.client(s.where, dir, j); err != nil {
 		c.note(LeftOut, s.where, "the whole job: %v", err)
 		return nil
@@ -105,7 +107,7 @@ func (c *converter) metricFilters(j *scrapeJob) {
 			j.shared.Keep = monitoring.Pattern(pattern)
 		default:
 			renamed = renamed || r.TargetLabel == exposition.Name
-			c.note(LeftOut, j.where, "metric_relabel_configs[%d] (%s): only keep and drop by __name__ are supported, so the series differ from Prometheus's", i, r.Action)
+			c.note(LeftOut, j.where, "metric_relabel_configs[%d] (%s): only drops and one keep by __name__ are supported, so the series differ from Prometheus's", i, r.Action)
 		}
 	}
 	j.shared.Drop = monitoring.Pattern(strings.Join(drops, "|"))
@@ -163,11 +165,16 @@ func (c *converter) target(j *scrapeJob, address string, own map[string]string) 
 	} else if j.seen[key] = true; isLoopback(promalert.HostOf(all[model.AddressLabel])) {
 		c.note(Approximated, j.where, "%s now means the leading manager's host; change it unless the exporter runs on both managers", all[model.AddressLabel])
 	}
-	node := c.nodeOf(where, promalert.HostOf(address), m.Scrape)
+	node := c.nodeOfInstance(where, address, m.Scrape)
 	if m.On = node.ID; len(m.Scrape.Labels) == 0 {
 		m.Scrape.Labels = nil
 	}
-	if c.add(where, j.Name+"-"+strings.TrimSuffix(strings.TrimPrefix(strings.TrimPrefix(address, "https://"), "http://"), "/"), "job "+j.Name+", target "+address, m) != "" {
+	m.Description = j.source.describe("target " + address)
+	old := c.earlier.claim(m.Description, func(o monitoring.Monitor) bool { return o.Scrape != nil && o.Scrape.URL == m.Scrape.URL })
+	if old == nil {
+		old = c.earlier.claim(m.Description, func(monitoring.Monitor) bool { return true })
+	}
+	if c.add(where, j.Name+"-"+strings.TrimSuffix(strings.TrimPrefix(strings.TrimPrefix(address, "https://"), "http://"), "/"), m, old) != "" {
 		c.addNode(node)
 		c.note(Approximated, "all targets", "%d failed scrapes in a row raise an alert, besides any rule on up", confirmScrapes)
 	}
@@ -220,6 +227,26 @@ func (c *converter) monitor(j *scrapeJob, all map[string]string) (m monitoring.M
 		c.note(Approximated, j.where, "the timeout is %s", timeout)
 	}
 	return monitoring.Monitor{Every: c.interval(j.where, interval), Timeout: futago.Duration(timeout), Confirm: confirmScrapes, Check: monitoring.Check{Scrape: &s}}, nil
+}
+
+// nodeOfInstance gives all targets of one instance the same node, so that their series match.
+func (c *converter) nodeOfInstance(where, address string, s *monitoring.Scrape) futago.Node {
+	instance, named := cmp.Or(s.Instance, address), s.Labels[exposition.Node] != ""
+	if _, _, err := net.SplitHostPort(instance); err == nil || promalert.NodeOf(c.site.Nodes, instance) != "" {
+		address = instance // the exporter reports on that host
+	}
+	n := c.nodeOf(where, promalert.HostOf(address), s)
+	switch first, known := c.instances[instance]; {
+	case !known:
+		c.instances[instance] = n
+	case first.ID == n.ID:
+	case named:
+		c.note(Approximated, where, "node %s has the same instance, and rules that aggregate by instance keep the two apart", first.ID)
+	default:
+		c.note(Approximated, where, "it belongs to node %s, which has the same instance", first.ID)
+		return first
+	}
+	return n
 }
 
 // nodeOf returns the node of a target: the one that its label node names, or else that of its host.

@@ -33,9 +33,18 @@ func (c *converter) interval(where string, choices ...model.Duration) futago.Dur
 	return futago.Duration(d)
 }
 
+// convertedRule is a rule as a monitor without a name, and the monitor that it replaces.
+type convertedRule struct {
+	monitoring.Monitor
+	where, name string
+	old         *monitoring.Monitor
+}
+
 func (c *converter) ruleGroups(path string, groups []ruleGroup) {
-	source := filepath.Base(path) + ", group "
-	c.sources = append(c.sources, source)
+	absolute, _ := filepath.Abs(path) // it succeeded when the file was read
+	file := source{filepath.Base(path) + ", group ", inFolder + filepath.Dir(absolute)}
+	c.sources = append(c.sources, file)
+	var rules []*convertedRule
 	for _, g := range groups {
 		where := path + ", group " + g.Name
 		c.leaveOut(where, g.Other)
@@ -53,14 +62,34 @@ func (c *converter) ruleGroups(path string, groups []ruleGroup) {
 				m.Runbook = link
 				delete(check.Annotations, "runbook_url")
 			}
-			given := c.add(at, name, source+g.Name+", rule "+name, m)
-			if given == "" {
+			m.Description = file.describe(g.Name + ", rule " + name)
+			rules, recorded = append(rules, &convertedRule{Monitor: m, where: at, name: name}), append(recorded, r.Record)
+		}
+	}
+	c.findEarlier(rules)
+	for _, r := range rules {
+		given := c.add(r.where, r.name, r.Monitor, r.old)
+		if given == "" {
+			continue
+		} else if r.PromQL.Record == "" && given != r.name {
+			c.note(Approximated, r.where, "its monitor and alerts are named %s, because the name is taken or not valid", given)
+		}
+		c.addNode(futago.Node{ID: rulesNode, Platform: futago.PlatformOther, Description: "Runs the rules that were imported from Prometheus."})
+	}
+}
+
+// findEarlier pairs the rules of one name with the most similar monitors first. A monitor from
+// another folder counts only if it is the same rule, whose file has moved.
+func (c *converter) findEarlier(rules []*convertedRule) {
+	type same struct{ folder, query, labels bool }
+	for _, need := range []same{{true, true, true}, {true, false, true}, {true, true, false}, {true, false, false}, {false, true, true}} {
+		for _, r := range rules {
+			if r.old != nil {
 				continue
-			} else if r.Alert != "" && given != r.Alert {
-				c.note(Approximated, at, "its monitor and alerts are named %s, because the name is taken or not valid", given)
 			}
-			c.addNode(futago.Node{ID: rulesNode, Platform: futago.PlatformOther, Description: "Runs the rules that were imported from Prometheus."})
-			recorded = append(recorded, r.Record)
+			r.old = c.earlier.claim(r.Description, func(m monitoring.Monitor) bool {
+				return m.PromQL != nil && need == same{m.Description == r.Description, m.PromQL.Query == r.PromQL.Query, maps.Equal(m.PromQL.Labels, r.PromQL.Labels)}
+			})
 		}
 	}
 }
@@ -126,7 +155,10 @@ func (c *converter) query(where, expr string, recorded []string) (query string, 
 	return a.Query, true
 }
 
-var external = regexp.MustCompile(`[$.][eE]xternal(Labels|URL)`)
+var (
+	external  = regexp.MustCompile(`[$.][eE]xternal(Labels|URL)`)
+	nodeLabel = regexp.MustCompile(`[lL]abels(\.| +")node\b`)
+)
 
 // templates removes those that cannot be expanded.
 func (c *converter) templates(where, kind string, texts map[string]string) {
@@ -137,13 +169,16 @@ func (c *converter) templates(where, kind string, texts map[string]string) {
 		} else if external.MatchString(texts[name]) {
 			c.note(Approximated, where, "%s %s: $externalLabels and $externalURL are empty", kind, name)
 		}
+		if nodeLabel.MatchString(texts[name]) {
+			c.note(Approximated, where, "%s %s: $labels.node is Futago's node; a scraped exporter's own is $labels.exported_node", kind, name)
+		}
 	}
 }
 
 func (c *converter) severity(where string, p *monitoring.PromQL) {
 	switch s := p.Labels["severity"]; {
 	case !p.Alerting():
-		p.Labels["severity"] = string(alert.Critical) // without any field of a rule, its alerts would not go to their nodes
+		p.Annotations = map[string]string{"summary": "the query matches with the value {{ $value }}"} // without any field of a rule, its alerts would not go to their nodes
 	case s == "" || s == string(alert.Critical) || s == string(alert.Warning) || strings.Contains(s, "{{"):
 	case promalert.IsWarning(s):
 		c.note(Approximated, where, "severity %s has the priority warning", s)

@@ -43,7 +43,7 @@ func (e *Engine) ruleChecker(c *monitoring.PromQL, in *instance) monitoring.Chec
 	if err != nil {
 		return monitoring.Constant(err)
 	}
-	active := promalert.Active{}
+	var active promalert.Active
 	return func(ctx context.Context) monitoring.Result {
 		var unfed bool
 		now := time.Now()
@@ -68,6 +68,11 @@ func (e *Engine) ruleChecker(c *monitoring.PromQL, in *instance) monitoring.Chec
 				}
 				return promalert.Registered(nodes, labels)
 			})
+		}
+		if active == nil {
+			e.mu.Lock()
+			active = promalert.Resume(in.state.Problems(), now.Add(-in.policy.Interval()))
+			e.mu.Unlock()
 		}
 		r := active.Update(c, found, now, in.policy.Interval())
 		if len(r) == 0 && unfed {

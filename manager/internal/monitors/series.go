@@ -1,6 +1,7 @@
 package monitors
 
 import (
+	"maps"
 	"strings"
 	"time"
 
@@ -94,7 +95,10 @@ func (e *Engine) succeed(in, next *instance) {
 	if !next.storesSeries() {
 		e.endSeries(in)
 	}
-	if in.alertsOnOtherNodes() != next.alertsOnOtherNodes() {
+	// A rule's labels are part of its keys, and a key that vanished would count as a recovery.
+	before, after := in.policy.PromQL, next.policy.PromQL
+	rekeyed := before.Alerting() != after.Alerting() || before.Alerting() && !maps.Equal(before.Labels, after.Labels)
+	if rekeyed || in.alertsOnOtherNodes() != next.alertsOnOtherNodes() {
 		e.retire(in)
 		next.state = monitoring.State{}
 	}
