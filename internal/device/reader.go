@@ -72,7 +72,7 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 	if r.Table == System {
 		return r.uptime.read(agent, now, v.inventory)
 	}
-	if r.hadItems && len(v.items) == 0 { // not empty, which allow_empty would make healthy
+	if r.hadItems && len(v.items) == 0 && r.Table != Sensors { // allow_empty would make it healthy; the leader tracks each sensor itself
 		return monitoring.Unknown("the device no longer reports usable " + r.Table + " values"), nil
 	}
 	return v.result(), nil

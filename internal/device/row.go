@@ -83,6 +83,7 @@ func plausible(table, metric string, n float64) bool {
 
 // limited applies the device's limits, unless its state already says as much.
 func (s *source) limited(item monitoring.Item, r row) monitoring.Item {
+	item.Unread = len(item.Values) == 0 && len(s.limits) > 0
 	if len(item.Values) == 0 || item.Outcome == monitoring.Failed {
 		return item
 	}

@@ -231,6 +231,9 @@ func (p *proposer) settleNodes() {
 // settleSNMP makes a node sign in as the scan did, unless the site has already said how.
 func (p *proposer) settleSNMP(c *candidate, set monitoring.CredentialSet) (changes []string) {
 	n := &c.node
+	if !c.has("snmp") && c.readsSystem {
+		p.note("are monitored by SNMP, but did not answer it", string(n.ID))
+	}
 	if !c.has("snmp") || monitoring.HasOwnSNMP(n) {
 		return nil
 	}

@@ -185,6 +185,9 @@ func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 	}
 	h := Hit{rule: r, at: o.At, count: o.since(r.start), clears: v.matcher == r.clear, folded: o.Count > 1, arrivals: o.Arrivals}
 	h.Signal = alert.Signal{Subject: subject.Clipped(), Priority: alert.OK, Message: v.text, Event: o.Event, Expire: r.Expire.D()}
+	if v.Syslog != nil && strings.HasPrefix(v.Message, v.tag+":") {
+		h.Message = v.Message // it has kept its tag
+	}
 	if h.wins() {
 		if h.Priority = v.priority(r); r.Message != "" {
 			h.Message = v.expand(r.Message)

@@ -97,6 +97,8 @@ type Item struct {
 	Empty bool `json:"empty,omitempty"`
 	// Incomplete lists the metrics in Values of which another value was unreadable or cut off.
 	Incomplete []string `json:"incomplete,omitempty"`
+	// Unread says that a sensor has no reading to compare with its device's limits.
+	Unread bool `json:"unread,omitempty"`
 	// Samples is set in the only item of a scrape or a recording rule.
 	Samples *Samples `json:"samples,omitempty"`
 	// Inventory is set in the only item of the SNMP table system.

@@ -88,15 +88,23 @@ func (s *State) Reconcile(open func(key string) bool) {
 
 // Observe takes a result and returns the confirmed changes.
 func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
+	renumbered := s.renumbered(r)
+	r = s.withVanishedSensors(p, r)
 	complete := r.complete()
 	r = p.orEmpty(r)
 	complete = complete || r.complete()
 	for _, item := range r {
 		i := s.item(item.Key)
-		if exceeded := i.exceeded; i.observe(p, item) {
+		if exceeded, noData := i.exceeded, i.noData; i.observe(p, item) {
 			v := i.last
 			v.Exceeded, i.message = append([]string{}, i.exceeded...), v.Message // never nil
-			if metric := p.unjudged(item, exceeded); v.Priority == alert.OK && metric != "" {
+			switch metric := p.unjudged(item, exceeded); {
+			case v.Priority != alert.OK:
+			case slices.Contains(renumbered, unnumbered(item.Key)):
+				v.Priority, v.Message = alert.Removed, "one of several items of this name no longer exists"
+			case noData && item.Empty && p.SNMP != nil && p.SNMP.Profiled():
+				v.Priority, v.Message = alert.Removed, "the device has no such values, as allow_empty permits"
+			case metric != "":
 				v.Priority, v.Message = alert.Removed, metric+" is no longer measured, or has no threshold"
 			}
 			changes = append(changes, v)

@@ -27,8 +27,9 @@ sensors:
 # Some models put the state into the name.
 - key: 'Temperature {first(match(name, `(?i)^(.+?),? (?:normal|green|yellow|red|faulty|failed|not ?present|not ?exist|critical|warning|shutdown)\b`), name)}'
   under: 1.3.6.1.4.1.9.9.13.1.3.1
-  columns: {name: 2, value: 3, state: 6}
+  columns: {name: 2, value: 3, shutdown: 4, state: 6}
   values: {celsius: value}
+  limits: {critical: shutdown}
   state:
     ok: {1: normal}
     warning: {2: warning}

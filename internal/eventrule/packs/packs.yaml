@@ -3,7 +3,7 @@ name: standard
 description: Links, restarts, wrong communities, BGP, OSPF and failed parts, by the standard traps
 rules:
 - name: standard-link
-  event: {trap: linkDown, exclude: 'ifAdminStatus[.\d]*=down'}
+  event: {trap: linkDown, exclude: 'ifAdminStatus[.\d]*=down|=administratively down'}
   clear: {trap: linkUp}
 - name: standard-cold-start
   event: {trap: coldStart}

@@ -89,12 +89,6 @@ func (u *unit) queue(j *job, e *element) {
 		u.fail("its queue %q is not imported", e.word("queueId"))
 		return
 	}
-	probe := futago.JobUnit{Job: futago.Job{ID: "net", Queue: j.out.Queue, Jobs: []futago.Job{marker("job", "job", 0)}}}
-	if err := probe.Validate(); err != nil && (j.kind == typeNet || j.kind == typeTransfer) {
-		j.out.Queue = ""
-		u.leaveOut("its queue, which a net or transfer cannot have")
-		return
-	}
 	for net := j.parent; net != nil; net = net.parent {
 		if net.out.Queue == j.out.Queue {
 			j.out.Queue = ""

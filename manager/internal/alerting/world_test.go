@@ -154,7 +154,7 @@ func (w *world) judge(accepted []tasktest.Accepted, always bool) (violations []s
 				if incidents[node], ok = follow(incidents[node], w.faults[node], n, m.Time); !ok || n.Priority == alert.Removed && (w.unwatched[node].IsZero() || m.Time.Before(w.unwatched[node])) {
 					fail("%+v is false or out of order after %+v", n, incidents[node])
 				}
-			case alert.FromSystem:
+			case alert.FromSystem, alert.FromPrometheus:
 			}
 		}
 	}

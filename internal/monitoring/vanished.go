@@ -1,0 +1,70 @@
+package monitoring
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/compiled"
+)
+
+// withVanishedSensors gives no data to the sensors that a device has reported before and omits
+// now, because many omit a part that is dead or pulled. Resolving that alert retires the sensor.
+func (s *State) withVanishedSensors(p *Policy, r Result) Result {
+	empty := len(r) == 1 && r[0].Empty
+	if p.SNMP == nil || p.SNMP.Table != "sensors" || !empty && !r.complete() {
+		return r
+	}
+	var all Result
+	if !empty {
+		all = slices.Clone(r)
+	}
+	at, brief := positions(all), compiled.Brief()
+	for _, i := range s.items {
+		switch n, listed := at[i.last.Key]; {
+		case i.last.Key == "" || i.noData && i.resend:
+		case !listed && i.used && p.keeps(brief, i.last.Key):
+			all = append(all, Item{Key: i.last.Key, Outcome: NoData, Message: "the device no longer reports this sensor; resolve the alert if that is intended"})
+		case listed && i.priority != alert.OK && all[n].Outcome == "" && len(all[n].Values) == 0 && (all[n].Unread || len(i.exceeded) > 0):
+			all[n].Outcome, all[n].Message = NoData, "the sensor has no reading"
+		}
+	}
+	if len(all) == 0 {
+		return r
+	}
+	return all
+}
+
+func positions(r Result) map[string]int {
+	at := make(map[string]int, len(r))
+	for n := range r {
+		at[r[n].Key] = n
+	}
+	return at
+}
+
+// renumbered returns the names of which a result has fewer items than before. Those are
+// numbered by position, so a key may now stand for another item.
+func (s *State) renumbered(r Result) (names []string) {
+	var at map[string]int
+	for k := range s.items {
+		i := &s.items[k]
+		if name := unnumbered(i.last.Key); name != i.last.Key && !i.last.NoData {
+			if at == nil {
+				at = positions(r)
+			}
+			if _, listed := at[i.last.Key]; !listed {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
+// unnumbered removes the number that [Result.Bounded] adds to a repeated key.
+func unnumbered(key string) string {
+	if name, numbered := strings.CutSuffix(strings.TrimRight(key, "0123456789"), " #"); numbered {
+		return name
+	}
+	return key
+}

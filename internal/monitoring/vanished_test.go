@@ -1,0 +1,58 @@
+package monitoring_test
+
+import (
+	"cmp"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/monitoringtest"
+)
+
+func TestVanishedItems(t *testing.T) {
+	for name, c := range map[string]struct{ table, results, want string }{
+		"a healthy fan is pulled":      {"sensors", "a,b a a,b", "- b:unknown? b:ok"},
+		"a failed fan is pulled":       {"sensors", "a,b:failed a a", "b:critical b:unknown? -"},
+		"the only sensor vanishes":     {"sensors", "a none none", "- a:unknown? -"},
+		"a new leader remembers it":    {"sensors", "a,b failover a", "- b:unknown?"},
+		"an operator retires it":       {"sensors", "a,b a resolve a a", "- b:unknown? b:removed -"},
+		"an empty slot vanishes":       {"sensors", "a,b:down a", "- -"},
+		"a hot sensor has no reading":  {"sensors", "a:unread a:degraded a:unread a", "- a:warning a:unknown? a:ok"},
+		"a fan takes another's place":  {"sensors", "a:failed,a a", "a:critical a:removed,a #2:unknown?"},
+		"a disk takes another's place": {"storage", "a:failed,a a", "a:critical a:removed"},
+		"no values are no recovery":    {"cpu", ":no-data none", ":unknown? :removed"},
+	} {
+		p := monitoring.NewPolicy(monitoringtest.Parse(t, "allow_empty: true, snmp: {table: "+c.table+"}"))
+		var s monitoring.State
+		var got []string
+		for step := range strings.FieldsSeq(c.results) {
+			var r monitoring.Result
+			switch step {
+			case "resolve":
+				s.Reconcile(func(string) bool { return false })
+				continue
+			case "failover":
+				used := s.Used()
+				s = monitoring.State{}
+				s.SetUsed(used)
+				continue
+			case "none":
+				r = r.OrUnknown("no values")
+			default:
+				for text := range strings.SplitSeq(step, ",") {
+					text, unread := strings.CutSuffix(text, ":unread")
+					key, outcome, _ := strings.Cut(text, ":")
+					r = append(r, monitoring.Item{Key: key, Outcome: monitoring.Outcome(outcome), Unread: unread})
+				}
+			}
+			var changes []string
+			for _, v := range s.Observe(p, r.Bounded()) {
+				changes = append(changes, v.Key+":"+string(v.Priority)+map[bool]string{true: "?"}[v.NoData])
+			}
+			got = append(got, cmp.Or(strings.Join(changes, ","), "-"))
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s: got %q, want %s", name, got, c.want)
+		}
+	}
+}
