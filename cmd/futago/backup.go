@@ -45,7 +45,7 @@ func (f passphraseFlag) read(e *env, prompt string) (string, error) {
 
 // lostWithoutKeys says what a restore without the cluster's keys costs.
 const lostWithoutKeys = `A restore without the keys loses:
-  - Every secret: the URLs and passwords of channels, and the credentials of monitors, nodes, jobs, triggers,
+  - Every secret: the URLs and passwords of channels, shared credentials, and those of monitors, nodes, jobs, triggers,
     groups, destinations, directories, certificates, backup schedules and SNMPv3 users.
     Channels with a secret deliver NO NOTIFICATION until it is set again. futago status lists the objects.
   - The enrolment of every agent. No agent connects until it is enrolled again.

@@ -18,6 +18,9 @@ const (
 	repayment = 100
 	// barTime is how long an object that has exceeded its debt gets only short searches.
 	barTime = time.Minute
+	// All objects together may owe maxTotal, and repay as fast as sharing single ones.
+	maxTotal = 2 * time.Second
+	sharing  = 25
 )
 
 // Allowance keeps one rule or trigger from using the time of the others, which see the same
@@ -29,6 +32,11 @@ type Allowance struct {
 	barred  map[string]time.Time // until when
 	pruned  time.Time
 	skipped []string
+
+	total debt // divided by sharing
+	// Patterns of largeSteps or more are barred until largeUntil, whoever has them.
+	largeSteps int64
+	largeUntil time.Time
 
 	costliest string
 	most      int64
@@ -52,7 +60,7 @@ func (a *Allowance) Find(name string, p *Pattern, text string) (found []int, com
 		return p.FindStringSubmatchIndex(text), true
 	}
 	start := a.Now()
-	if a.prune(start); !start.Before(a.barred[name]) {
+	if a.prune(start); !start.Before(a.barred[name]) && (!start.Before(a.largeUntil) || p.steps < a.largeSteps) {
 		owed, free := a.debts[name].left(start), time.Duration(len(text))*byteTime
 		limit := max(maxDebt/time.Duration(len(a.barred)+1), minDebt)
 		found, complete = p.find(text, func() bool { return a.Now().Sub(start) < free+max(limit-owed, 0) })
@@ -60,6 +68,10 @@ func (a *Allowance) Find(name string, p *Pattern, text string) (found []int, com
 		excess := max(0, end.Sub(start)-free)
 		if a.debts[name] = (debt{owed + excess, end}); !complete || excess > 0 && owed+excess >= limit {
 			a.barred[name] = end.Add(barTime)
+		}
+		a.total = debt{a.total.left(end) + min(excess, limit)/sharing, end}
+		if a.total.amount > maxTotal/sharing && excess > time.Millisecond {
+			a.largeSteps, a.largeUntil = p.steps/2, end.Add(barTime)
 		}
 	}
 	if !complete && !slices.Contains(a.skipped, name) {
