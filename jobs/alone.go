@@ -3,6 +3,7 @@ package jobs
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -62,7 +63,40 @@ func (s *session) wouldOverlap(op futago.JobOperation) *futago.Error {
 			return stillOpen(&s.JobSession, open)
 		}
 	}
+	if s.over() && (starts || continues || op.Verb == batch.Resume) {
+		return s.callerMustWait()
+	}
 	return nil
+}
+
+// callerMustWait refuses to reopen a nested session while a session above it would have to wait
+// for its turn or a queue, because those protect the nested jobs too.
+func (s *session) callerMustWait() *futago.Error {
+	id, _, nested := strings.Cut(s.Trigger.Run, "~")
+	if !nested || s.e.recall(id) == nil {
+		return nil
+	}
+	parent, i, _ := s.e.find(s.Trigger.Run)
+	if parent == nil || !parent.recovers() {
+		return nil
+	}
+	if refused := parent.callerMustWait(); refused != nil {
+		return refused
+	}
+	busy := ""
+	if parent.takesTurns() && !parent.hasTurn() && parent.rival() != "" {
+		busy = "session " + parent.rival()
+	}
+	for ; i >= 0; i = parent.jobs[i].parent {
+		j := &parent.jobs[i]
+		if room := queueRoom(j.def.Queue); j.def.Queue != "" && j.State != futago.JobRunning && !s.e.rooms.free(room, s.e.limit(room)) {
+			busy = "queue " + j.def.Queue
+		}
+	}
+	if busy == "" {
+		return nil
+	}
+	return refuse("it is part of session %s, which must wait for %s", id, busy).WithAction("use futago session resume %s, which waits, or try again later", id)
 }
 
 func (s *session) takesTurns() bool { return s.recovers() && (s.Unit.Alone || s.Alone) }
