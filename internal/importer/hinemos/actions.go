@@ -32,7 +32,7 @@ func (u *unit) action(j *job) {
 	})
 	if failure != "" {
 		j.out, j.fixed, j.blocked, e.consumed = plain, map[int]int{0: normal}, true, true
-		j.out.Approval = &futago.JobApproval{Question: "Not imported from Hinemos: " + strings.ReplaceAll(failure, "{{", "{ {") + ". Has its work been done by hand?"}
+		j.out.Approval = &futago.JobApproval{Question: "Not imported from Hinemos: " + strings.ReplaceAll(failure, "{{", "{ {") + ". Has its work been done by hand? Denying this counts as its failure."}
 		u.attempt(e, func() { u.leaveOut("not imported: %s; an approval takes its place, so its successors wait", failure) })
 	}
 }
@@ -65,7 +65,9 @@ func (u *unit) node(j *job, id string) string {
 	if id == "" || variableSyntax().MatchString(id) {
 		return u.text(j, id, beforeNode)
 	}
-	if !u.exists(placeID(id)) {
+	if id == "INTERNAL" {
+		u.fail("it runs on Hinemos's scope INTERNAL")
+	} else if !u.exists(placeID(id)) {
 		u.approximate("it fails until the node or scope %s exists", placeID(id))
 	}
 	return string(placeID(id))

@@ -93,6 +93,10 @@ func (u *unit) fork(j *job) {
 		}
 		b, order := &branch{from: j, jobs: j.successors, excluded: endOf(e, "exclusiveBranch")}, map[*job]int{}
 		for i, next := range e.ordered("exclusiveJobValue", "order") {
+			if next.word("nextJobId") == "" {
+				u.fail("the order of its exclusive branches cannot be read")
+				return
+			}
 			order[u.byName[j.prefix+next.word("nextJobId")]] = i + math.MinInt32 // unlisted jobs come last
 		}
 		if len(b.jobs) < 2 {

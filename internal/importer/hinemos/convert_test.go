@@ -213,6 +213,18 @@ func TestCalendarsAndChannels(t *testing.T) {
 		{{.Alert.Message}}`)
 }
 
+func TestSecretsAndUnreadableJobs(t *testing.T) {
+	r := fromXML(`<RepositoryNode><NodeInfo facilityId="db" platformFamily="LINUX"/></RepositoryNode>`,
+		`<NodeVariableList><NodeVariableInfo facilityId="db" nodeVariableName="DB_PASSWORD" nodeVariableValue="hunter2"/></NodeVariableList>`,
+		`<jobMasters><JobInfo id="U" jobunitId="U" type="0"><param paramId="CONN" value="postgres://u:long-secret@db/x"/></JobInfo>
+		<JobInfo id="A" jobunitId="U" parentJobId="U" type="2" facilityId="INTERNAL" startCommand="x"/>
+		<JobInfo id="B" jobunitId="U" parentJobId="U" type="2" facilityId="n" startCommand="x" exclusiveBranch="true"><exclusiveJobValue next="A"/></JobInfo></jobMasters>`)
+	expect(t, r, "the variable DB_PASSWORD, because\ntype:secret\nscope INTERNAL; an approval\ncannot be read; the job is held")
+	if bytes.Contains(must(json.Marshal(r)), []byte("hunter2")) {
+		t.Error("a node has the password")
+	}
+}
+
 func TestStoredSettingsStay(t *testing.T) {
 	site := repository.New([]futago.Node{{ID: "web1", Credentials: []string{"own"}}}, []futago.Scope{{ID: "WMS", Credentials: []string{"shared"}}})
 	expect(t, must(Convert(must(ReadFiles(sampleDir)), Options{Nodes: site})), "credentials:[own]\ncredentials:[shared]")
@@ -227,6 +239,7 @@ func TestReadFiles(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"<a>\n<b></a>": "export.xml: line 2, column 8", "<a><b>": "unexpected EOF", "": "one root", `<a p="x&hunter2"/>`: "entity", strings.Repeat("<a>", 100): "levels",
+		"<a/>junk": "outside the root", `<a p="1" p="2"/>`: "occurs twice",
 	} {
 		must(0, os.WriteFile(name+".xml", []byte(text), 0o600))
 		if _, err := ReadFiles(name + ".xml"); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hunter2") {

@@ -165,8 +165,12 @@ func (c *converter) node(id string, e *element) futago.Node {
 	variables := map[string]string{}
 	maps.Copy(variables, n.Variables)
 	for _, v := range e.all("NodeVariableInfo") {
-		name := v.word("nodeVariableName")
-		variables[c.named(name, nodeVariableName(name))] = v.raw("nodeVariableValue")
+		name, value := v.word("nodeVariableName"), v.raw("nodeVariableValue")
+		if isSecret(name, value) {
+			c.leaveOut("the variable %s, because it holds a credential and everyone can read a node's variables; give the jobs a secret variable instead", name)
+			continue
+		}
+		variables[c.named(name, nodeVariableName(name))] = value
 	}
 	if name := e.word("characterSet"); encoding(name) != "" {
 		variables["charset"] = encoding(name)

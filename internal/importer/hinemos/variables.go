@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/credential"
 )
 
 // usage is where a job's text is used.
@@ -21,6 +22,11 @@ var (
 	validVariable  = lazily(`^[A-Za-z]\w{0,63}$`)
 	secretVariable = lazily(`(?i)(passw(or)?d|secret|token|api_?key|(^|[_.-]|db)(pass|pwd?))\d*$`)
 )
+
+// isSecret reports whether a variable has the name of a credential, or one within its value.
+func isSecret(name, value string) bool {
+	return secretVariable().MatchString(name) || len(credential.In("env", name, value)) > 0
+}
 
 func variableName(id string) string {
 	if validVariable().MatchString(id) {
@@ -69,6 +75,12 @@ func (u *unit) declareVariables(root *element) {
 			u.jobVariable(j, p)
 		}
 	}
+	for i := range u.out.Variables {
+		v := &u.out.Variables[i]
+		if v.Value != nil && isSecret(v.Name, *v.Value) || slices.ContainsFunc(v.Choices, func(c string) bool { return isSecret(v.Name, c) }) {
+			v.Type, v.Choices = futago.JobTypeSecret, nil
+		}
+	}
 }
 
 // askedVariables declares what kicks supply. The first manual kick gives the defaults.
@@ -77,6 +89,9 @@ func (u *unit) askedVariables() {
 	for _, kick := range u.kicks {
 		for _, p := range kick.all("jobRuntimeInfos") {
 			v, value, choices := u.declare(p.word("paramId")), p.raw("defaultValue"), p.ordered("JobRuntimeDetailInfos", "orderNo")
+			if isSecret(v.Name, value) {
+				v.Type = futago.JobTypeSecret
+			}
 			v.Ask, free[v.Name] = cmp.Or(p.word("description"), v.Ask, v.Name), free[v.Name] || choices == nil || value == "" && !p.flag("requiredFlg")
 			if required := p.flag("requiredFlg"); kick.name == "ManualInfo" && v.Value == nil && (value != "" || !required) {
 				v.Value = &value

@@ -150,7 +150,12 @@ func (r *xmlReader) content(d *xml.Decoder, e *element, depth int) error {
 				return fmt.Errorf("the export has more than %d settings or %d levels", maxSettings, maxDepth)
 			}
 			child := &element{name: unique.Make(t.Name.Local).Value()}
+			named := make(map[xml.Name]bool, len(t.Attr))
 			for _, a := range t.Attr {
+				if named[a.Name] {
+					return fmt.Errorf("the attribute %s occurs twice", a.Name.Local)
+				}
+				named[a.Name] = true
 				if a.Name.Space == "" && a.Name.Local != "xmlns" {
 					child.children = append(child.children, &element{name: unique.Make(a.Name.Local).Value(), text: a.Value})
 				}
@@ -160,6 +165,9 @@ func (r *xmlReader) content(d *xml.Decoder, e *element, depth int) error {
 				return err
 			}
 		case xml.CharData:
+			if depth == 0 && strings.TrimSpace(string(t)) != "" {
+				return errors.New("there is text outside the root element")
+			}
 			text = append(text, t...)
 		case xml.EndElement:
 			e.text = string(text)
