@@ -163,6 +163,17 @@ func TestOnlyAnsweredSourcesAreReadAgain(t *testing.T) {
 	}
 }
 
+func TestSameNamesKeepTheirRows(t *testing.T) {
+	const second = "E.9.9.13.1.4.1.2.2=Tray; E.9.9.13.1.4.1.3.2=1"
+	set, r := setOf(t, ""), &Reader{Table: Sensors}
+	if got := read(t, r, set, variables("E.9.9.13.1.4.1.2.1=Tray; E.9.9.13.1.4.1.3.1=3;"+second), noon); got != "Fan Tray (1) failed [] critical; Fan Tray (2) [] normal" {
+		t.Errorf("two fans: %s", got)
+	}
+	if got := read(t, r, set, variables(second), noon); got != "Fan Tray (2) [] normal" {
+		t.Errorf("after the first was pulled: %s", got)
+	}
+}
+
 func TestReboots(t *testing.T) {
 	const day = 24 * time.Hour
 	set := setOf(t, "")

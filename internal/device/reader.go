@@ -38,7 +38,9 @@ type Reader struct {
 	sources  []*source
 	detected time.Time
 	hadItems bool // with this set and object
-	uptime   uptime
+	// shared has the names that several items have had. Their keys end in their indexes.
+	shared map[string]bool
+	uptime uptime
 }
 
 // Read returns an error if the device did not answer every request.
@@ -75,7 +77,25 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 	if r.hadItems && len(v.items) == 0 && r.Table != Sensors { // allow_empty would make it healthy; the leader tracks each sensor itself
 		return monitoring.Unknown("the device no longer reports usable " + r.Table + " values"), nil
 	}
+	r.distinguish(v)
 	return v.result(), nil
+}
+
+// distinguish keeps an item from taking the key of another that has the same name and vanishes.
+func (r *Reader) distinguish(v *visit) {
+	first, shared := map[string]string{}, map[string]bool{}
+	for i, item := range v.items {
+		if index, seen := first[item.Key]; seen && index != v.indexes[i] || r.shared[item.Key] {
+			shared[item.Key] = true
+		}
+		first[item.Key] = v.indexes[i]
+	}
+	for i := range v.items {
+		if item := &v.items[i]; shared[item.Key] && v.indexes[i] != "" {
+			item.Key += " (" + v.indexes[i] + ")"
+		}
+	}
+	r.shared = shared
 }
 
 // Profiles returns the names of the profiles that the device answered.
@@ -98,6 +118,7 @@ type visit struct {
 	variables int
 	taken     int // rows
 	items     monitoring.Result
+	indexes   []string // of the items' rows
 	inventory Inventory
 	unnamed   []monitoring.Item // sources with an OID name that no MIB defines
 }
@@ -150,7 +171,7 @@ func (v *visit) take(s *source, r row) {
 		v.inventory.fill(s, r)
 	default:
 		if item, ok := s.item(v.table, r); ok {
-			v.items = append(v.items, item)
+			v.items, v.indexes = append(v.items, item), append(v.indexes, r.index)
 		}
 	}
 }

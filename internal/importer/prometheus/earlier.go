@@ -1,6 +1,7 @@
 package prometheus
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -8,14 +9,19 @@ import (
 )
 
 // The description of an imported monitor starts with origin, and identifies it in the next import.
-// That of a rule ends with inFolder and the folder of its file.
+// It ends with inFolder and the path of a job's file, or of a rule file's folder.
 const (
 	origin   = "Imported from Prometheus: "
 	inFolder = ", in "
 )
 
-// source is a job or rule file, as the start and end of its monitors' descriptions.
+// source is the jobs or rules of a file, as the start and end of its monitors' descriptions.
 type source struct{ start, end string }
+
+func jobsOf(path string) source {
+	absolute, _ := filepath.Abs(path) // it succeeded when the file was read
+	return source{"job ", inFolder + absolute}
+}
 
 func (s source) describe(what string) string { return origin + s.start + what + s.end }
 

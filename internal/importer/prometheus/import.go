@@ -122,7 +122,7 @@ func (c *converter) file(path, dir string) error {
 	if err != nil || c.read[absolute] {
 		return err
 	}
-	c.read[absolute] = true
+	c.read[absolute], c.sources = true, append(c.sources, jobsOf(path))
 	docs, err := readDocuments[document](path)
 	if err == nil && len(docs) == 0 {
 		c.note(LeftOut, path, "the file is empty")

@@ -115,3 +115,12 @@ func TestConvert_OneNodeForEachInstance(t *testing.T) {
 		t.Errorf("not all targets belong to web1: %+v", r)
 	}
 }
+
+func TestConvert_NamesDeletedJob(t *testing.T) {
+	const config = "scrape_configs: [{job_name: %s, static_configs: [{targets: ['web1:80']}]}]"
+	s, dir := site(), t.TempDir()
+	s.Monitors = convertText(t, s, dir, fmt.Sprintf(config, "old")).Monitors
+	if notes := fmt.Sprint(convertText(t, s, dir, fmt.Sprintf(config, "new")).Notes); !strings.Contains(notes, "monitor old-web1.80") {
+		t.Errorf("got %s", notes)
+	}
+}

@@ -36,7 +36,7 @@ type scrapeJob struct {
 }
 
 func (c *converter) job(path, dir string, j *job) (err error) {
-	s := scrapeJob{job: j, where: path + ", job " + j.Name, source: source{start: "job " + j.Name + ", "}, seen: map[string]bool{}}
+	s := scrapeJob{job: j, where: path + ", job " + j.Name, source: jobsOf(path), seen: map[string]bool{}}
 	for _, r := range slices.Concat(j.Relabel, j.MetricRelabel) {
 		if r == nil {
 			return futago.Errorf(futago.CodeInvalid, "%s: a relabelling rule is empty", s.where)
@@ -47,7 +47,6 @@ func (c *converter) job(path, dir string, j *job) (err error) {
 	if j.Name == "" {
 		return futago.Errorf(futago.CodeInvalid, "%s: a scrape configuration has no job_name", path)
 	}
-	c.sources = append(c.sources, s.source)
 	if s.shared, err = c.client(s.where, dir, j); err != nil {
 		c.note(LeftOut, s.where, "the whole job: %v", err)
 		return nil
@@ -57,6 +56,9 @@ func (c *converter) job(path, dir string, j *job) (err error) {
 	if s.shared.SampleLimit = cmp.Or(j.SampleLimit, c.global.SampleLimit); s.shared.SampleLimit > exposition.MaxSamples {
 		s.shared.SampleLimit = 0
 		c.note(Approximated, s.where, "sample_limit is %d", exposition.MaxSamples)
+	}
+	if j.HonorLabels {
+		c.note(Approximated, s.where, "its series and their alerts belong to the target's node, whatever their label instance says")
 	}
 	c.metricFilters(&s)
 	groups, err := c.targetGroups(&s, dir)
@@ -169,7 +171,7 @@ func (c *converter) target(j *scrapeJob, address string, own map[string]string) 
 	if m.On = node.ID; len(m.Scrape.Labels) == 0 {
 		m.Scrape.Labels = nil
 	}
-	m.Description = j.source.describe("target " + address)
+	m.Description = j.source.describe(j.Name + ", target " + address)
 	old := c.earlier.claim(m.Description, func(o monitoring.Monitor) bool { return o.Scrape != nil && o.Scrape.URL == m.Scrape.URL })
 	if old == nil {
 		old = c.earlier.claim(m.Description, func(monitoring.Monitor) bool { return true })

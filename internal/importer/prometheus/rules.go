@@ -141,7 +141,7 @@ func (c *converter) query(where, expr string, recorded []string) (query string, 
 		return "", false
 	}
 	if slices.Contains(a.Labels, exposition.Node) {
-		c.note(Approximated, where, "it uses the label node, which is Futago's node; a scraped exporter's own is exported_node")
+		c.note(Approximated, where, "it uses the label node, which is Futago's node; if it means a scraped exporter's own, the rule is wrong until you write exported_node")
 	}
 	if slices.Contains(a.Labels, "scope") {
 		c.note(Approximated, where, "it uses the label scope, which selects by the node's scopes where a series lacks it")

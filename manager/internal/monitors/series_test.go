@@ -124,14 +124,14 @@ func TestSimRules(t *testing.T) {
 
 func TestSimRules_NoRecoveryByFailoverOrEdit(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
-		const rule = `{"name":"High","on":"n1","every":"5s","allow_empty":true,"promql":{"query":"load > 5","keep_firing_for":"2m","labels":{"team":"a"}}}`
+		const rule = `{"name":"High","on":"n1","every":"5s","allow_empty":true,"promql":{"query":"load > 5","keep_firing_for":"2m","labels":{"team":%q}}}`
 		serve := exporters(s)
 		serve("n1", "load 9\n")
 		s.AddNodes("n1")
 		s.Set(monitoring.Monitors, scrapeLinux)
-		s.Set(monitoring.Monitors, rule)
+		s.Set(monitoring.Monitors, rule, "a")
 		awaitAlerts(s, false, "High")
-		s.Set(monitoring.Monitors, strings.Replace(rule, `"a"`, `"b"`, 1))
+		s.Set(monitoring.Monitors, rule, "b")
 		if a := awaitAlerts(s, true, "High")[0]; a.Priority != alert.Removed {
 			s.Errorf("a new label ended the alert as %s", a.Priority)
 		}
