@@ -19,6 +19,9 @@ func (j *job) unfinished() bool {
 	return j.State == futago.JobEnded && j.Reason != futago.JobSkipped && j.Reason != futago.JobUnmet && (j.Status == futago.JobAbnormal || j.Status == "")
 }
 
+// derived reports whether the unit itself skipped a job. It ran nothing, so its result only reflects its conditions.
+func (j *job) derived() bool { return j.def.Skip && j.def.Jobs == nil && j.Reason == futago.JobSkipped }
+
 // overruled reports whether an operator has set the job's result.
 func (j *job) overruled() bool { return j.Reason == futago.JobSet && j.Status != "" }
 
@@ -111,7 +114,7 @@ func (p *retries) add(i int) {
 		}
 	}
 	for _, k := range j.after {
-		if next := &s.jobs[k]; (next.Reason == futago.JobUnmet || next.State == futago.JobQueued) && p.closedNet(k) < 0 {
+		if next := &s.jobs[k]; (next.Reason == futago.JobUnmet || next.derived() || next.State == futago.JobQueued) && p.closedNet(k) < 0 {
 			p.add(k)
 		}
 	}
@@ -174,12 +177,12 @@ func (p *retries) apply() {
 func (s *session) retry(i int) {
 	j := &s.jobs[i]
 	before, runs := j.SessionJob, j.runs
-	nested, partial := j.child() != "", j.keepsRuns()
+	nested, partial, derived := j.child() != "", j.keepsRuns(), j.derived()
 	if nested || partial {
 		j.runs = nil // so that reset leaves them stored
 	}
 	s.reset(i)
-	j.Held, j.Skip, j.Forced, j.Times = before.Held || before.WasHeld, before.Skip || before.WasSkip, before.Forced, before.Times
+	j.Held, j.Skip, j.Forced, j.Times = before.Held || before.WasHeld, before.Skip || before.WasSkip || derived, before.Forced, before.Times
 	switch {
 	case nested:
 		j.runs = runs
@@ -213,7 +216,7 @@ func (s *session) reconsider(i int) {
 	switch j := &s.jobs[i]; {
 	case !s.recovers():
 		s.reset(i)
-	case j.State != futago.JobEnded || j.Reason == futago.JobUnmet:
+	case j.State != futago.JobEnded || j.Reason == futago.JobUnmet || j.derived():
 		s.retry(i)
 	}
 }

@@ -264,7 +264,7 @@ func (s *session) set(i int, how end) *futago.Error {
 			return refuse("net %s has not run", s.jobs[p].def.ID).WithAction("end that")
 		}
 		s.revive(i, s.later(i, func(j *job) bool {
-			return j.Reason == futago.JobUnmet || j.State == futago.JobQueued
+			return j.Reason == futago.JobUnmet || j.State == futago.JobQueued || s.recovers() && j.derived()
 		}), s.reconsider)
 		j.State = futago.JobWaiting
 		s.count()
