@@ -97,6 +97,8 @@ func (c *converter) permissions(privileges []*element) map[string]access.Level {
 // limit confines a role to the units and places that it owns, that all users own, or that it was granted.
 func (c *converter) limit(r *access.Role, id string, grants []*element) {
 	units, places := map[string]bool{}, map[futago.FacilityID]bool{}
+	own := func(owner string) bool { return owner == id || owner == "ALL_USERS" || owner == "" }
+	c.lowerToGrants(r, grants, own)
 	for _, g := range grants {
 		switch kind, object, level := g.word("objectType"), g.word("objectId"), privilegeLevel(g.word("objectPrivilege")); kind {
 		case "JOB":
@@ -107,7 +109,6 @@ func (c *converter) limit(r *access.Role, id string, grants []*element) {
 			c.leaveOut("its privilege for %s %s", kind, object)
 		}
 	}
-	own := func(owner string) bool { return owner == id || owner == "ALL_USERS" || owner == "" }
 	for _, name := range sortedKeys(c.units) {
 		if enough, granted := units[name]; enough || own(c.units[name].owner) {
 			r.Units = append(r.Units, string(jobID(name)))
@@ -129,16 +130,38 @@ func (c *converter) limit(r *access.Role, id string, grants []*element) {
 	c.confine(r, hidden)
 }
 
+// lowerToGrants gives a role that owns no unit no more than its highest privilege for one.
+func (c *converter) lowerToGrants(r *access.Role, grants []*element, own func(string) bool) {
+	for _, u := range c.units {
+		if own(u.owner) {
+			return
+		}
+	}
+	highest := 0
+	for _, g := range grants {
+		if g.word("objectType") == "JOB" && c.units[g.word("objectId")] != nil {
+			highest = max(highest, privilegeLevel(g.word("objectPrivilege")))
+		}
+	}
+	if highest < slices.Index(levels, r.Permissions["jobs"]) {
+		r.Permissions["jobs"], r.Permissions["triggers"] = levels[highest], access.Read
+	}
+}
+
 // confine drops the limits that exclude nothing, and the permissions that the others rule out.
 func (c *converter) confine(r *access.Role, hiddenNodes bool) {
 	if !hiddenNodes {
 		r.Scopes = nil
+		c.approximate("it covers every node of the export, so it also gets those that only Futago has; set its scopes to prevent that")
 	} else if r.Scopes == nil {
 		c.fail("it has access to no node")
 	}
 	switch {
-	case r.Permissions["jobs"] == "", len(r.Units) == len(c.units) && r.Scopes == nil:
+	case r.Permissions["jobs"] == "":
 		r.Units = nil
+	case len(r.Units) == len(c.units) && r.Scopes == nil:
+		r.Units = nil
+		c.approximate("it covers every job unit of the export, so it also gets those that only Futago has; set its units to prevent that")
 	case r.Units == nil:
 		delete(r.Permissions, "jobs")
 		delete(r.Permissions, "triggers")

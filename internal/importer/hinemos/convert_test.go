@@ -225,6 +225,13 @@ func TestSecretsAndUnreadableJobs(t *testing.T) {
 	}
 }
 
+func TestRoleWithLowerGrant(t *testing.T) {
+	expect(t, fromXML(`<Role><RoleInfo roleId="RO"/></Role>`,
+		`<SystemPrivilege><SystemPrivilegeInfo roleId="RO" systemFunction="JobManagement" systemPrivilege="EXEC"/></SystemPrivilege>`,
+		`<ObjectPrivilege><ObjectPrivilegeInfo roleId="RO" objectType="JOB" objectId="U" objectPrivilege="READ"/></ObjectPrivilege>`,
+		`<jobMasters><JobInfo id="U" jobunitId="U" type="0" ownerRoleId="PAY"/></jobMasters>`), "jobs:read\nit covers every job unit")
+}
+
 func TestStoredSettingsStay(t *testing.T) {
 	site := repository.New([]futago.Node{{ID: "web1", Credentials: []string{"own"}}}, []futago.Scope{{ID: "WMS", Credentials: []string{"shared"}}})
 	expect(t, must(Convert(must(ReadFiles(sampleDir)), Options{Nodes: site})), "credentials:[own]\ncredentials:[shared]")
