@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/klauspost/compress/s2"
+
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/exposition"
 	"github.com/futago/futago/internal/monitoring"
@@ -25,15 +27,17 @@ const (
 	maxSetStall = time.Minute
 )
 
-// maxSetBytes bounds the queue of sets. It holds several scrapes of a million series, which
-// arrive while their series are created.
+// maxSetBytes bounds the queue of sets. It holds some minutes of scrapes of a million series,
+// which arrive while their series are created.
 func maxSetBytes() int { return int(min(160<<20, memlimit.Capacity(private.Key{})/8)) }
 
 func sizeOf(s *monitoring.SeriesSet) int { return cap(s.Series) + setOverhead }
 
-// AddSeries queues a set of labelled samples. It never blocks.
+// AddSeries queues a set of labelled samples, compressed. It never blocks.
 func (r *Recorder) AddSeries(s monitoring.SeriesSet) error {
-	outcome := r.enqueue(s)
+	queued := s
+	queued.Series = slices.Clone(s2.EncodeBetter(nil, s.Series))
+	outcome := r.enqueue(queued)
 	if outcome == stored {
 		return nil
 	}
@@ -106,7 +110,7 @@ func (r *Recorder) flushSets(ctx context.Context, a *appender) error {
 	return nil
 }
 
-// appendSets commits whole sets from the start of the list, and returns what each of them lost.
+// appendSets commits whole queued sets from the start of the list, and returns what each of them lost.
 func (a *appender) appendSets(ctx context.Context, list []monitoring.SeriesSet, now time.Time) (dropped []error, _ error) {
 	d, err := a.begin(ctx, now)
 	for first, size := a.step, 0; err == nil && len(dropped) < len(list); {
@@ -114,7 +118,10 @@ func (a *appender) appendSets(ctx context.Context, list []monitoring.SeriesSet, 
 		if len(dropped) > 0 && (a.step != first || len(d.batch)+size > batchSamples || len(d.change.Series) > samples.MaxRows/2) {
 			break // it would probably not fit, and leave a small entry for its rest
 		}
-		err = w.write(ctx)
+		var series []byte
+		if series, err = s2.Decode(nil, w.set.Series); err == nil {
+			err = w.write(ctx, series)
+		}
 		dropped, size = append(dropped, w.lost.err()), len(w.series)
 	}
 	if err != nil {
@@ -138,8 +145,8 @@ type setWriter struct {
 
 var errTooMany = errors.New("too many samples")
 
-func (w *setWriter) write(ctx context.Context) error {
-	if err := w.addAll(ctx, w.set.Series); err != nil || w.set.Source == "" {
+func (w *setWriter) write(ctx context.Context, series exposition.Packed) error {
+	if err := w.addAll(ctx, series); err != nil || w.set.Source == "" {
 		return err
 	}
 	before, found := w.reported[w.set.Source], len(w.series)

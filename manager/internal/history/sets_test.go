@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klauspost/compress/s2"
+
 	"github.com/futago/futago/internal/exposition"
 	"github.com/futago/futago/internal/monitoring"
 )
@@ -16,7 +18,7 @@ import (
 func (r *rig) scrape(page string) (dropped error) {
 	var p exposition.Packer
 	r.Must(exposition.Parse(page, "", p.Add))
-	lost, err := r.appender.appendSets(r.Context(), []monitoring.SeriesSet{{Series: p.Packed, Source: "s", At: r.Clock}}, r.Clock)
+	lost, err := r.appender.appendSets(r.Context(), []monitoring.SeriesSet{{Series: s2.Encode(nil, p.Packed), Source: "s", At: r.Clock}}, r.Clock)
 	r.Must(err)
 	r.Clock = r.Clock.Add(30 * time.Second)
 	return lost[0]
