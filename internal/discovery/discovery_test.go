@@ -125,8 +125,10 @@ func TestOneDeviceIsOneNode(t *testing.T) {
 
 func TestExistingNodes(t *testing.T) {
 	s := newSite(t, []futago.Node{
-		{ID: "mine", Platform: futago.PlatformNetwork, Addresses: addresses(1)}, {ID: "off", Addresses: addresses(2), Unmanaged: true},
-		{ID: "named"}, {ID: "gone", Addresses: addresses(9)},
+		{ID: "mine", Platform: futago.PlatformNetwork, Addresses: addresses(1)},
+		{ID: "off", Addresses: addresses(2), Unmanaged: true},
+		{ID: "named"},
+		{ID: "gone", Addresses: addresses(9)},
 	})
 	s.Monitors = []monitoring.Monitor{{Name: "alive", On: "mine", Check: monitoring.Check{Ping: &monitoring.Ping{}}}}
 	s.selection.Skip = []string{"192.0.2.4-5"}

@@ -152,12 +152,12 @@ func printf(format string, args ...any) (string, error) {
 func humanize(number any, step float64, large, small string) (string, error) {
 	v, err := templates.ConvertToFloat(number)
 	prefix := ""
-	for _, p := range strings.Fields(large) {
+	for p := range strings.FieldsSeq(large) {
 		if math.Abs(v) >= step && !math.IsInf(v, 0) {
 			v, prefix = v/step, p
 		}
 	}
-	for _, p := range strings.Fields(small) {
+	for p := range strings.FieldsSeq(small) {
 		if math.Abs(v) < 1 && v != 0 {
 			v, prefix = v*step, p
 		}

@@ -62,7 +62,7 @@ func (r *run) add(p Point) {
 		r.data = append(make([]byte, 0, len(r.data)+len(r.data)/4+24), r.data...)
 	}
 	if r.bits = bits; r.repeats > 0 {
-		r.data, r.repeats = binary.AppendVarint(r.data, int64(r.repeats)<<2|recordRepeats), 0
+		r.data, r.repeats = binary.AppendVarint(r.data, int64(r.repeats)<<2+recordRepeats), 0
 	}
 	if n, exact := scaled(p.V, 100); exact && shift == 0 {
 		r.data, r.base = binary.AppendVarint(r.data, (n-r.base)<<2|recordRegular), n

@@ -89,7 +89,7 @@ func (d *writeDecoder) series(message []byte) error {
 	if invalid = cmp.Or(invalid, s.Labels.Sort()); invalid == nil {
 		err = eachField(message, func(number protowire.Number, field []byte, _ uint64) error {
 			if number != 2 || invalid != nil {
-				return nil
+				return nil //nolint:nilerr // only this series is refused, below
 			} else if d.Count == exposition.MaxSamples {
 				return fmt.Errorf("it has more than %d samples", exposition.MaxSamples)
 			}
@@ -109,9 +109,10 @@ func (d *writeDecoder) series(message []byte) error {
 
 func decodeLabel(message []byte) (l exposition.Label, _ error) {
 	err := eachField(message, func(number protowire.Number, text []byte, _ uint64) error {
-		if number == 1 {
+		switch int(number) {
+		case 1:
 			l.Name = string(text)
-		} else if number == 2 {
+		case 2:
 			l.Value = string(text)
 		}
 		return nil
@@ -122,9 +123,10 @@ func decodeLabel(message []byte) (l exposition.Label, _ error) {
 func decodeSample(message []byte, s *exposition.Sample) error {
 	s.Value, s.Time = 0, 0
 	return eachField(message, func(number protowire.Number, _ []byte, n uint64) error {
-		if number == 1 {
+		switch int(number) {
+		case 1:
 			s.Value = math.Float64frombits(n)
-		} else if number == 2 {
+		case 2:
 			s.Time = int64(n)
 		}
 		return nil

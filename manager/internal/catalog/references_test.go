@@ -14,9 +14,9 @@ import (
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
 )
 

@@ -251,12 +251,12 @@ func TestSimRelayGetsOnlyWhatItNeeds(t *testing.T) {
 			"r2": {`the-community "get":"1.3.6.1.2.1.1.3.0" ["check_x","81"] "ifOutQLen":"1.3.6.1.2.1.2.2.1.21"`, `web-password "ping"`},
 		} {
 			plan, _ := json.Marshal(b.agents[id].plan)
-			for _, text := range strings.Fields(c.has) {
+			for text := range strings.FieldsSeq(c.has) {
 				if !strings.Contains(string(plan), text) {
 					s.Errorf("%s lacks %s: %s", id, text, plan)
 				}
 			}
-			for _, text := range strings.Fields(c.lacks + ` ssh-password winrm-password private-note "direct" "local" ` + futago.SealedPrefix) {
+			for text := range strings.FieldsSeq(c.lacks + ` ssh-password winrm-password private-note "direct" "local" ` + futago.SealedPrefix) {
 				if strings.Contains(string(plan), text) {
 					s.Errorf("%s has %s", id, text)
 				}
