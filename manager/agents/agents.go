@@ -222,6 +222,7 @@ func (l *List) Poll(a futago.Agent, p futago.AgentPoll, from netip.Addr, answer 
 		answer(futago.AgentOrders{}, err)
 		return v.leave
 	}
+	l.tellWays() // an agent that has just enrolled may know a manager that joined since the last sweep
 	if p.Trial {
 		answer(l.try(a, p))
 		return v.leave

@@ -219,5 +219,11 @@ func TestTellWays(t *testing.T) {
 		if o, err := answer(); err != nil || len(o.Managers) != 2 {
 			t.Errorf("%+v, %v", o, err)
 		}
+		w.mu.Lock()
+		w.ways = []string{"a:7700", "c:7700"}
+		w.mu.Unlock()
+		if o, _ := h.must(); !slices.Equal(o.Managers, w.ways) {
+			t.Errorf("a poll before the next sweep is told %q", o.Managers)
+		}
 	})
 }
