@@ -316,3 +316,18 @@ func TestSimFailedTransferStaysOpen(t *testing.T) {
 		wantNotices(s, ops, "job-failed", "critical")
 	})
 }
+
+func TestSimRepairLeavesOnlyTheWarning(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setUnit(s, "{id: pay, jobs: [{id: a, approval: {question: 'A?'}}, {id: w, approval: {question: 'W?'}, ends: {normal: '0', warning: '1'}}]}")
+		time.Sleep(time.Second)
+		id := startSession(s, "pay")
+		operate(s, id, "a", "deny")
+		operate(s, id, "w", "deny")
+		wantNotices(s, ops, "job-failed", "critical")
+		operate(s, id, "a", "resume")
+		operate(s, id, "a", "approve")
+		wantNotices(s, ops, "job-failed", "critical warning")
+	})
+}

@@ -125,7 +125,7 @@ func (r *round) resolve(ctx context.Context, s *session) error {
 		}
 		return nil
 	}
-	names := u.jobs("")
+	names, before := u.jobs(""), u.priority()
 	dropped := r.drop(s.unit, u, func(f failure) (repaired bool) {
 		if err == nil {
 			repaired, err = r.repairs(ctx, s, u, f)
@@ -135,7 +135,13 @@ func (r *round) resolve(ctx context.Context, s *session) error {
 	if err != nil || !dropped {
 		return err
 	}
-	if len(u.Failures) > 0 {
+	if len(u.Failures) > 0 && u.priority() != before {
+		open, err := r.isOpen(ctx, failedSubject(s.unit))
+		if open {
+			r.signal(jobSignal(jobFailed, string(s.unit), s.unit, u.priority(), "only warnings remain: "+few(u.jobs(""), ", ")+s.pointer()))
+		}
+		return err
+	} else if len(u.Failures) > 0 {
 		return r.refreshEarlier(ctx, s.unit, u)
 	}
 	r.end(s.unit, u, few(names, ", ")+" succeeded", s.pointer())
