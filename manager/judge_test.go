@@ -65,7 +65,7 @@ func TestJudge(t *testing.T) {
 		{"standby starting", func(st *futago.ClusterStatus) {
 			st.Members[1].Local = futago.LocalStatus{State: stateStarting}
 		}, futago.RedundancyNoSpare, []string{"it is starting"}},
-		{"standby taken back", func(st *futago.ClusterStatus) { st.ThirdVote.Holders = "a" }, futago.RedundancySurvivesOne, []string{"only manager a is recorded"}},
+		{"standby taken back", func(st *futago.ClusterStatus) { st.ThirdVote.Holders = "a" }, futago.RedundancySurvivesOne, []string{"only manager a has the latest data"}},
 		{"standby behind", func(st *futago.ClusterStatus) { st.Members[1].Lag = caughtUp + 1 }, futago.RedundancySurvivesOne, []string{"4097 entries behind"}},
 		{"standby nearly in step", func(st *futago.ClusterStatus) { st.Members[1].Lag = caughtUp }, futago.RedundancyFull, nil},
 		{"witness dead", func(st *futago.ClusterStatus) {

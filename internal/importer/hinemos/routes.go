@@ -133,12 +133,16 @@ func (n *notification) convert() {
 		}
 	}
 	routes := n.routes(names)
-	switch job := n.item.number("notifyType", 0) == byJob; {
+	job := n.item.number("notifyType", 0) == byJob
+	if job && routes != nil {
+		n.approximate("a new route also starts its job for the alerts that are open; resolve those that Hinemos has handled before the cut-over")
+	}
+	switch {
 	case !n.item.enabled("validFlg"):
 		n.approximate("it is disabled, so no route leads to its channels")
 	case job && n.DisableTriggers:
 		routes = nil
-		n.leaveOut("its routes, which would start jobs, because of --disable-triggers")
+		n.leaveOut("its routes, which would start jobs, because of --disable-triggers; those of an earlier import still do, until futago route remove")
 	case len(n.Routes)+len(routes) > alert.Routes.Limit:
 		n.fail("its routes would exceed the limit of %d", alert.Routes.Limit)
 	case names[alert.Info] != nil && slices.ContainsFunc(n.subscriptions[n.id], func(s subscription) bool { return s.jobAlert == "" }):
