@@ -16,7 +16,9 @@ logs=build/test/$tier quick=build/test/quick report=build/test/testreport
 [ "$tier" = quick ] || export PATH=$PATH:/usr/sbin:/sbin
 # Slow packages start first, so that none runs alone at the end. Those with few dependencies
 # lead, so that their waiting overlaps the build of the others.
-[ $# -gt 0 ] || set -- ./raftfsm/thirdvote/model ./groups/template ./groups/host ./raftfsm/thirdvote ./manager ./cmd/futago ./httpapi ./...
+[ $# -gt 0 ] || set -- ./raftfsm/thirdvote/model ./groups/template ./groups/host ./raftfsm/thirdvote ./httpapi ./...
+# The quick tier runs these one at a time: beside other packages, their clusters miss heartbeats and change leaders.
+clusters='/futago/(manager|cmd/futago)$'
 # These use the whole machine, so the lab tier runs them one at a time. A mount namespace
 # that another package creates would keep the disks of groups/resource in use.
 alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failover|integration/internal/costliest|integration/internal/guestlab|integration/internal/upgrade|packaging) '
@@ -56,7 +58,12 @@ export FUTAGO_TEST_TIER=$tier FUTAGO_RIG_LOGS=${FUTAGO_RIG_LOGS:-$PWD/$logs}
 checks=()
 if [ "$tier" = quick ]; then
 	# Most tests wait for timers, so four packages at a time keep two cores busy.
-	FUTAGO_TEST_RERUN=yes run tests -p 4 "$@"
+	packages=$(go list -e "$@") || exit
+	mapfile -t shared < <(grep -Ev "$clusters" <<<"$packages")
+	[ ${#shared[@]} -eq 0 ] || FUTAGO_TEST_RERUN=yes run tests -p 4 "${shared[@]}"
+	while read -r package; do
+		FUTAGO_TEST_RERUN=yes run tests "$package"
+	done < <(grep -E "$clusters" <<<"$packages")
 else
 	if [ "$(cat $quick/sources 2>/dev/null)" != "$sources" ]; then
 		echo "running the quick tier first, to find the lab tests"
