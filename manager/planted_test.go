@@ -353,6 +353,7 @@ func TestCredentialsInClear(t *testing.T) {
 		}
 		return nil
 	})
+	s.awaitReply(admin.at, "/switches", `"cause":"planned"`) // the former leader may have sealed them, and not know its successor yet
 	admin.do(200, "POST", "monitor-tests", admin.await("monitors/m", futago.Masked))
 	mu.Lock()
 	defer mu.Unlock()
