@@ -85,7 +85,11 @@ func (a *API) receive(route string, limit int64, success int, store func(context
 			err = futago.Errorf(futago.CodeUnavailable, "the data cannot be stored now: %v", err).WithAction("retry")
 		}
 		if err != nil {
-			writeProblem(w, r, a.problem(ctx, err))
+			p := a.problem(ctx, err)
+			if p.Status == http.StatusUnprocessableEntity { // both protocols use 400
+				p.Status, p.Title = http.StatusBadRequest, http.StatusText(http.StatusBadRequest)
+			}
+			writeProblem(w, r, p)
 		}
 	}
 }
