@@ -34,7 +34,7 @@ type Allowance struct {
 	skipped []string
 
 	total debt // divided by sharing
-	// Patterns of largeSteps or more are barred until largeUntil, whoever has them.
+	// Patterns of largeSteps or more are barred until largeUntil, for every object.
 	largeSteps int64
 	largeUntil time.Time
 

@@ -148,7 +148,7 @@ func (n *notification) convert() {
 	case names[alert.Info] != nil && slices.ContainsFunc(n.subscriptions[n.id], func(s subscription) bool { return s.jobAlert == "" }):
 		n.approximate("its settings for info do not apply to a check's recovery, which goes where the problem went and starts no job")
 	case routes != nil && !job:
-		n.approximate("whoever is told of a problem is also told of its end")
+		n.approximate("a channel that is notified of a problem is also notified of its end")
 	}
 	if n.ok(nil) {
 		n.Channels, n.Routes = append(n.Channels, channels...), append(n.Routes, routes...)
