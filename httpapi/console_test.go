@@ -150,10 +150,11 @@ func TestHostileSenders(t *testing.T) {
 }
 
 var (
-	scripts  = regexp.MustCompile(`<script[^>]*>`)
-	handlers = regexp.MustCompile(`<[a-z][^>]*\s(on[a-z]+|style)=`)
-	values   = regexp.MustCompile(`="[^"]*"`)
-	foreign  = regexp.MustCompile(`(src|href|action)="(https?:)?//[^"]*"`)
+	scripts   = regexp.MustCompile(`<script[^>]*>`)
+	ownScript = regexp.MustCompile(`^<script src="/static/[a-z-]+\.js\?v=[0-9a-f]+" defer>$`)
+	handlers  = regexp.MustCompile(`<[a-z][^>]*\s(on[a-z]+|style)=`)
+	values    = regexp.MustCompile(`="[^"]*"`)
+	foreign   = regexp.MustCompile(`(src|href|action)="(https?:)?//[^"]*"`)
 )
 
 // wantHarmless checks that nothing a sender wrote is markup, and that the page
@@ -166,7 +167,7 @@ func wantHarmless(t *testing.T, path, page string) {
 		}
 	}
 	for _, tag := range scripts.FindAllString(page, -1) {
-		if tag != `<script src="/static/console.js" defer>` {
+		if !ownScript.MatchString(tag) {
 			t.Errorf("%s: %s", path, tag)
 		}
 	}
@@ -354,7 +355,7 @@ func TestStaticFiles(t *testing.T) {
 		if a.status != 200 || !strings.HasPrefix(a.header.Get("Content-Type"), want) {
 			t.Errorf("%s: %d, %s", path, a.status, a.header.Get("Content-Type"))
 		}
-		if strings.Contains(string(a.body), "http://") && path != "icon.svg" || strings.Contains(string(a.body), "https://") {
+		if text := strings.ReplaceAll(string(a.body), "http://www.w3.org/", ""); strings.Contains(text, "http://") || strings.Contains(text, "https://") { // XML namespaces are only names
 			t.Errorf("%s asks another host", path)
 		}
 	}

@@ -48,6 +48,14 @@ func (v *roleView) Shows(path string) bool {
 	return err == nil
 }
 
+// Reads reports whether the console may list a kind through this view.
+func (v *roleView) Reads(kind string) bool { return v.reads(kind) }
+
+// Writes reports whether the console offers to change a kind.
+func (v *roleView) Writes(kind string) bool {
+	return v.needing(permission{kind, access.Write}).role.Grants(kind, access.Write)
+}
+
 func (v *roleView) needing(p permission) *roleView { return cmp.Or(v.unions[p], v) }
 
 // operates decides whether a reply shows controls, and what only operators may read.

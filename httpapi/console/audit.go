@@ -4,45 +4,15 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
 
 	"github.com/futago/futago"
 	audit "github.com/futago/futago/internal/access"
 )
 
-// auditReader and customRole are optional parts of Backend.
-type (
-	auditReader interface {
-		AuditTrail(ctx context.Context, q audit.Query) (audit.Page, error)
-	}
-	customRole interface {
-		RoleName() futago.Role
-		Shows(path string) bool
-	}
-)
-
-// framedPage is a page with its header. Caller has only a custom role's rights on that page.
-type framedPage struct {
-	page
-	Role  futago.Role
-	Links []navItem
-}
-
-// ClusterLine reports whether the caller may see the cluster's status.
-func (p framedPage) ClusterLine() bool {
-	return slices.ContainsFunc(p.Links, func(n navItem) bool { return n.Path == "/cluster" })
-}
-
-// header returns the name of the caller's role and the pages that it may open.
-func (c *console) header(who Caller) (futago.Role, []navItem) {
-	if role, ok := c.o.Backend.(customRole); ok {
-		return role.RoleName(), audit.Filter(nav, func(n navItem) bool { return role.Shows(n.Path) })
-	}
-	if _, ok := c.o.Backend.(auditReader); ok && who.Role == futago.RoleAdmin {
-		return who.Role, append(slices.Clone(nav), navItem{"/audit", "Audit"})
-	}
-	return who.Role, nav
+// auditReader is an optional part of Backend.
+type auditReader interface {
+	AuditTrail(ctx context.Context, q audit.Query) (audit.Page, error)
 }
 
 type auditBody struct {

@@ -70,7 +70,7 @@ func (c *console) clusterPage(w http.ResponseWriter, r *http.Request, who Caller
 
 // clusterLine is the summary at the top of every page.
 func (c *console) clusterLine(w http.ResponseWriter, r *http.Request, _ Caller) error {
-	c.write(w, http.StatusOK, c.pages["cluster"], "cluster-line", c.statusOf(r))
+	c.write(w, http.StatusOK, templatesOf("cluster"), "cluster-line", c.statusOf(r))
 	return nil
 }
 

@@ -7,9 +7,7 @@ package console
 import (
 	"cmp"
 	"context"
-	"embed"
 	"errors"
-	"html/template"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -86,17 +84,11 @@ type Options struct {
 	Now     func() time.Time
 }
 
-//go:embed templates/*.html
-var templateFiles embed.FS
-
-//go:embed static
-var staticFiles embed.FS
-
 // console serves the pages.
 type console struct {
 	o      Options
 	log    *slog.Logger
-	pages  map[string]*template.Template
+	routes chi.Routes
 	status *shared[futago.ClusterStatus]
 	open   *shared[openSessions]
 	agents *shared[*roster]
@@ -105,39 +97,22 @@ type console struct {
 	forecast *shared[futago.Forecast]
 }
 
-// pageNames are the templates that fill the layout.
-var pageNames = []string{
-	"live", "event", "sign-in", "problem", "agents", "nodes", "node", "sessions", "session", "job", "run", "units", "unit", "calendars", "calendar",
-	"groups", "group", "alerts", "alert", "config", "lb", "guests", "audit", "cluster", "schedule",
-}
-
-// Mount adds the console's routes. It panics when a built-in template is wrong,
-// which a test would have seen.
+// Mount adds the console's routes.
 func Mount(r chi.Router, o Options) {
 	c := &console{
-		o: o, log: o.Logger.With("component", "console"), pages: map[string]*template.Template{},
+		o: o, log: o.Logger.With("component", "console"), routes: r,
 		status: &shared[futago.ClusterStatus]{ask: o.Backend.Status, now: o.Now},
 		open:   &shared[openSessions]{ask: lookAtOpen(o.Backend), now: o.Now, version: o.Backend.RunChanges},
 		agents: &shared[*roster]{ask: callRoll(o.Backend), now: o.Now, rest: 10},
 	}
 	c.recent = &shared[activity]{ask: c.activity, now: o.Now, rest: 10}
 	c.forecast = &shared[futago.Forecast]{ask: c.whatIf, now: o.Now}
-	for _, name := range pageNames {
-		t := template.New("").Funcs(funcs)
-		for _, file := range []string{"layout", "parts", "work", name} {
-			template.Must(t.New(file + ".html").Parse(source(file)))
-		}
-		c.pages[name] = t
-	}
 	r.Group(func(r chi.Router) {
 		r.Use(http.NewCrossOriginProtection().Handler)
-		for _, name := range []string{"console.js", "console.css", "icon.svg", "graphs.js", "uplot.js", "uplot.css", "form.js", "config.js", "ja.js"} {
-			r.Get("/static/"+name, func(w http.ResponseWriter, r *http.Request) {
-				// A new version of the program brings new files under the same names.
-				w.Header().Set("Cache-Control", "no-cache")
-				http.ServeFileFS(w, r, staticFiles, "static/"+name)
-			})
+		for name := range assets() {
+			r.Get("/static/"+name, serveAsset)
 		}
+		r.Get("/part/names", c.member(c.namesPart))
 		r.Get("/sign-in", c.signInPage)
 		r.Post("/sign-in", c.signIn)
 		r.Post("/sign-out", c.signOut)
@@ -210,6 +185,8 @@ type page struct {
 	Path   string
 	Status int // of the answer, 200 when zero
 	Body   any
+
+	console *console
 }
 
 // Operates says that the reader may operate jobs and alerts.
@@ -222,6 +199,9 @@ type handler func(w http.ResponseWriter, r *http.Request, who Caller) error
 func (c *console) member(h handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		chooseLanguage(w, r)
+		if r.Method == http.MethodGet && acceptsGzip(r) {
+			w = compressible{w}
+		}
 		who, err := c.o.Caller(r)
 		if err == nil && !who.Role.Allows(futago.RoleViewer) {
 			err = futago.Errorf(futago.CodeForbidden, "%s may not read", who.Name).WithAction("ask an admin for the role viewer")
@@ -287,7 +267,7 @@ func (c *console) render(w http.ResponseWriter, status int, name string, p page)
 	if status == http.StatusServiceUnavailable {
 		w.Header().Set("Retry-After", "1")
 	}
-	c.write(w, status, c.pages[name], "layout.html", p)
+	c.write(w, status, templatesOf(name), "layout.html", p)
 }
 
 // show answers with a live page, or with the part of it that the script asks for. Such a part
@@ -295,11 +275,11 @@ func (c *console) render(w http.ResponseWriter, status int, name string, p page)
 func (c *console) show(w http.ResponseWriter, r *http.Request, name string, p page) error {
 	p.Path, p.Refresh = r.URL.RequestURI(), true
 	if part := r.Header.Get(partHeader); part != "" {
-		t := c.pages[name].Lookup("part-" + part)
-		if t == nil {
+		t := templatesOf(name)
+		if t.Lookup("part-"+part) == nil {
 			return futago.Errorf(futago.CodeNotFound, "the page has no part %q", part)
 		}
-		c.write(w, http.StatusOK, t, t.Name(), p)
+		c.write(w, http.StatusOK, t, "part-"+part, p)
 		return nil
 	}
 	p.Unknown = c.unknown(r.Context())

@@ -149,7 +149,7 @@ func (c *console) histogramPart(w http.ResponseWriter, r *http.Request, _ Caller
 			h.All = all
 		}
 	}
-	c.write(w, http.StatusOK, c.pages["live"], "histogram", h)
+	c.write(w, http.StatusOK, templatesOf("live"), "histogram", h)
 	return nil
 }
 

@@ -225,12 +225,3 @@ func (c *console) nodeGraphs(w http.ResponseWriter, r *http.Request, _ Caller) e
 	}
 	return writeJSON(w, g)
 }
-
-func writeJSON[T any](w http.ResponseWriter, v T) error {
-	body, err := json.Marshal(v)
-	if err == nil {
-		w.Header().Set("Content-Type", "application/json")
-		_, _ = w.Write(body) // the reader may be gone
-	}
-	return err
-}

@@ -1,12 +1,10 @@
 package console
 
 import (
-	_ "embed"
 	"fmt"
 	"html/template"
 	"net/http"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 
@@ -17,9 +15,10 @@ import (
 // or an action is replaced wherever it occurs in a template's source; any other only if it
 // is a whole element, branch or label. A text that starts with ^ is a regular expression for
 // functions t and state, which translate what the program wrote. Users' data is never translated.
-//
-//go:embed templates/ja.tsv
-var japaneseText string
+// The first translation of a text applies.
+func japaneseText() string {
+	return string(concatenate(templateFiles, "templates", "ja.tsv", "ja-*.tsv"))
+}
 
 const (
 	languageCookie = "futago-language"
@@ -46,7 +45,7 @@ type translator struct {
 	patterns []textPattern
 	passages *strings.Replacer
 	texts    *regexp.Regexp
-	sets     sync.Map // parsed templates, by their files
+	pages    templateCache
 }
 
 type textPattern struct {
@@ -57,7 +56,7 @@ type textPattern struct {
 var japanese = sync.OnceValue(func() *translator {
 	tr := &translator{words: map[string]string{}, texts: regexp.MustCompile(`(>|\}\}|(?:label|placeholder|title)=")([^<>{}"]+)(<|\{\{|"|$)`)}
 	var passages []string
-	for line := range strings.Lines(japaneseText) {
+	for line := range strings.Lines(japaneseText()) {
 		english, translation, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
 		switch {
 		case strings.HasPrefix(english, "^"):
@@ -65,7 +64,9 @@ var japanese = sync.OnceValue(func() *translator {
 		case strings.ContainsAny(english, "<{"):
 			passages = append(passages, english, translation)
 		default:
-			tr.words[english] = translation
+			if _, known := tr.words[english]; !known {
+				tr.words[english] = translation
+			}
 		}
 	}
 	tr.passages = strings.NewReplacer(passages...)
@@ -127,22 +128,6 @@ func (tr *translator) source(text string) string {
 
 // templates returns the translation of a set of templates.
 func (tr *translator) templates(english *template.Template) *template.Template {
-	var files []string
-	for _, t := range english.Templates() {
-		if file, ok := strings.CutSuffix(t.Name(), ".html"); ok {
-			files = append(files, file)
-		}
-	}
-	slices.Sort(files)
-	key := strings.Join(files, " ")
-	cached, _ := tr.sets.Load(key)
-	set, found := cached.(*template.Template)
-	if !found {
-		set = template.New("").Funcs(funcs).Funcs(template.FuncMap{"t": tr.message, "state": tr.state})
-		for _, file := range files {
-			template.Must(set.New(file + ".html").Parse(tr.source(source(file))))
-		}
-		tr.sets.Store(key, set)
-	}
-	return set
+	read := func(file string) string { return tr.source(source(file)) }
+	return tr.pages.get(strings.TrimPrefix(english.Name(), pagePrefix), read, template.FuncMap{"t": tr.message, "state": tr.state})
 }

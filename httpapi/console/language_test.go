@@ -43,7 +43,7 @@ func TestTranslatedTemplates(t *testing.T) {
 			t.Errorf("%s does not parse, or its attributes changed: %v", file, err)
 		}
 	}
-	for line := range strings.Lines(japaneseText) {
+	for line := range strings.Lines(japaneseText()) {
 		if english, _, found := strings.Cut(line, "\t"); !found || english[0] != '^' && strings.ContainsAny(english, "<{") && !strings.Contains(all.String(), english) {
 			t.Errorf("no template contains %q", english)
 		}
@@ -55,7 +55,7 @@ func TestTemplatesHaveNoUntranslatedText(t *testing.T) {
 	kept := regexp.MustCompile(`Futago|English|JavaScript|Linux|[Ss]yslog|ProcID|MsgID|inform|generic|specific|ActiveConn|InActConn|OutBPS|begin\*|nodes/web1|&quot;`)
 	code, tags := regexp.MustCompile(`\{\{.*?\}\}|<code>.*?</code>`), regexp.MustCompile(`<[^>]*>`)
 	attributes, english := regexp.MustCompile(`(?:label|placeholder|title)="([^"]*)"`), regexp.MustCompile(`[A-Za-z ]*[a-z]{2}[A-Za-z ]*`)
-	for _, name := range append([]string{"layout", "parts", "work"}, pageNames...) {
+	for _, name := range slices.Concat(templateNames()) {
 		html := code.ReplaceAllString(japanese().source(source(name)), "|")
 		texts := []string{tags.ReplaceAllString(html, "|")}
 		for _, match := range attributes.FindAllStringSubmatch(html, -1) {
@@ -83,8 +83,8 @@ func TestTranslatedMessages(t *testing.T) {
 		t.Errorf("got %+v", d)
 	}
 	for _, n := range nav {
-		if japanese().message(n.Name) == n.Name {
-			t.Errorf("ja.tsv lacks %q", n.Name)
+		if japanese().message(n.Name) == n.Name || n.Section != "" && japanese().message(n.Section) == n.Section {
+			t.Errorf("ja.tsv lacks %q or %q", n.Name, n.Section)
 		}
 	}
 }

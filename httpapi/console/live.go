@@ -183,12 +183,12 @@ func (c *console) eventsPart(w http.ResponseWriter, r *http.Request, who Caller)
 	if err != nil {
 		return err
 	}
-	c.write(w, http.StatusOK, c.pages["live"], "events", b)
+	c.write(w, http.StatusOK, templatesOf("live"), "events", b)
 	return nil
 }
 
 func (c *console) statusPart(w http.ResponseWriter, r *http.Request, _ Caller) error {
-	c.write(w, http.StatusOK, c.pages["cluster"], "status", c.statusOf(r))
+	c.write(w, http.StatusOK, templatesOf("cluster"), "status", c.statusOf(r))
 	return nil
 }
 

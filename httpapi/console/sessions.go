@@ -92,7 +92,7 @@ func (c *console) alarmPart(w http.ResponseWriter, r *http.Request, _ Caller) er
 	if err != nil {
 		return err // the page keeps the alarm that it has
 	}
-	c.write(w, http.StatusOK, c.pages["live"], "alarm", o.unknown)
+	c.write(w, http.StatusOK, templatesOf("live"), "alarm", o.unknown)
 	return nil
 }
 

@@ -37,6 +37,9 @@ var funcs = template.FuncMap{
 	"managers": func() []futago.MemberID { return []futago.MemberID{futago.MemberA, futago.MemberB} },
 	"group":    group,
 	"lines":    lines,
+	"asset":    assetURL,
+	"icon":     icon,
+	"quantity": quantity,
 
 	"t":            func(text string) string { return text }, // see japaneseText
 	"state":        func(s any) string { return fmt.Sprint(s) },
@@ -54,25 +57,6 @@ var funcs = template.FuncMap{
 	"causeOf":      causeOf,
 	"serviceAfter": serviceAfter,
 	"startedBy":    func(t futago.JobTrigger) string { return cmp.Or(t.Run, t.By, t.Kind) },
-}
-
-// navItem is a list that every page leads to.
-type navItem struct{ Path, Name string }
-
-var nav = []navItem{
-	{"/", "Alerts"},
-	{"/events", "Events"},
-	{"/sessions", "Sessions"},
-	{"/jobs", "Jobs"},
-	{"/schedule", "Schedule"},
-	{"/nodes", "Nodes"},
-	{"/agents", "Agents"},
-	{"/calendars", "Calendars"},
-	{"/groups", "Groups"},
-	{"/lb", "Load balancer"},
-	{"/guests", "Guests"},
-	{"/cluster", "Cluster"},
-	{"/config", "Configure"},
 }
 
 // dict gives a template more than one value.

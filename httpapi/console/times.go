@@ -61,3 +61,6 @@ func withDate(s string, now time.Time) string {
 	}
 	return now.Format("2006-01-02 ") + s
 }
+
+// ServerTime lets the script compute ages without trusting the browser's clock.
+func (p page) ServerTime() time.Time { return p.console.o.Now() }

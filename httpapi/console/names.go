@@ -1,0 +1,142 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+)
+
+// objectLister is an optional part of Backend. It does not check that the role may read the kind.
+type objectLister interface {
+	ListObjects(ctx context.Context, k resource.Kind, r record.Range) ([]resource.Object, error)
+}
+
+const maxSuggestions = 30
+
+// suggestion is an entry of a picker or of the global search.
+type suggestion struct {
+	Kind   string `json:"kind"`
+	Name   string `json:"name"`
+	Detail string `json:"detail"`
+	URL    string `json:"url"`
+
+	keywords string
+	rank     int
+}
+
+// namesPart lists what matches q: the exact name first, then names that start with it.
+func (c *console) namesPart(w http.ResponseWriter, r *http.Request, who Caller) error {
+	v, found := r.URL.Query(), []suggestion{}
+	text := strings.ToLower(typed(v.Get("q")))
+	words := searchWords(text)
+	for _, kind := range slices.Compact(slices.Sorted(strings.SplitSeq(v.Get("kinds"), ","))) {
+		list, err := c.namesOf(r.Context(), who, kind, formatterOf(w))
+		if err != nil {
+			return err
+		}
+		for _, s := range list {
+			switch name := strings.ToLower(s.Name); {
+			case name == text:
+			case strings.HasPrefix(name, text):
+				s.rank = 2
+			case has(name+"\n"+strings.ToLower(s.Detail)+"\n"+s.keywords, words):
+				s.rank = 4
+			default:
+				continue
+			}
+			if kind == "nodes" { // there are so many that they would hide the rest
+				s.rank++
+			}
+			s.Kind, s.Detail = kind, plain(s.Detail)
+			found = append(found, s)
+		}
+	}
+	slices.SortStableFunc(found, func(a, b suggestion) int { return cmp.Compare(a.rank, b.rank) })
+	return writeJSON(w, found[:min(len(found), maxSuggestions)])
+}
+
+// namesOf returns nothing for a kind that is unknown or that the caller may not read.
+func (c *console) namesOf(ctx context.Context, who Caller, kind string, tr formatter) (list []suggestion, _ error) {
+	switch kind {
+	case "pages":
+		for _, s := range (page{Caller: who, console: c}).Sections() {
+			list = append(list, suggestion{Name: tr(s.Name), URL: s.Pages[0].Path, keywords: strings.ToLower(s.Name)})
+			for _, p := range s.Pages[1:] {
+				list = append(list, suggestion{Name: tr(p.Name), Detail: tr(s.Name), URL: p.Path, keywords: strings.ToLower(p.Name)})
+			}
+		}
+		return list, nil
+	case "nodes", "scopes":
+		return c.facilityNames(ctx, kind)
+	case "jobs":
+		if !c.reads(kind) {
+			return nil, nil
+		}
+		units, err := c.o.Backend.JobUnits(ctx)
+		for _, u := range units {
+			list = append(list, suggestion{Name: string(u.ID), Detail: u.Name, URL: "/jobs/" + string(u.ID)})
+		}
+		return list, err
+	case "triggers":
+		reader, ok := c.o.Backend.(triggerReader)
+		if !ok || !c.reads(kind) {
+			return nil, nil
+		}
+		triggers, err := reader.Triggers(ctx)
+		for i := range triggers {
+			list = append(list, objectSuggestion(kind, triggers[i].Name))
+		}
+		return list, err
+	case "roles":
+		for _, role := range []futago.Role{futago.RoleViewer, futago.RoleOperator, futago.RoleAdmin} {
+			list = append(list, suggestion{Name: string(role)})
+		}
+	}
+	stored, err := c.objectNames(ctx, kind)
+	return append(list, stored...), err
+}
+
+func (c *console) facilityNames(ctx context.Context, kind string) (list []suggestion, _ error) {
+	x, err := c.o.Backend.Repository(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if kind == "scopes" {
+		for _, s := range x.Scopes() {
+			list = append(list, suggestion{Name: string(s.ID), Detail: s.Name, URL: "/nodes?scope=" + string(s.ID)})
+		}
+		return list, nil
+	}
+	for _, n := range x.Members(futago.ScopeAll) {
+		list = append(list, suggestion{Name: string(n.ID), Detail: n.Name, URL: "/nodes/" + string(n.ID), keywords: textOfNode(n)})
+	}
+	return list, nil
+}
+
+func (c *console) objectNames(ctx context.Context, plural string) (list []suggestion, _ error) {
+	lister, ok := c.o.Backend.(objectLister)
+	i := slices.IndexFunc(kinds.Generic, func(k resource.Kind) bool { return k.Describe().Plural == plural })
+	if !ok || i < 0 || !c.reads(plural) {
+		return nil, nil
+	}
+	objects, err := lister.ListObjects(ctx, kinds.Generic[i], record.Range{})
+	for _, o := range objects {
+		list = append(list, objectSuggestion(plural, o.Name))
+	}
+	return list, err
+}
+
+func objectSuggestion(plural, name string) suggestion {
+	if plural == "monitors" || plural == "calendars" {
+		return suggestion{Name: name, URL: "/" + plural + "/" + url.PathEscape(name)}
+	}
+	return suggestion{Name: name, URL: link("/config", url.Values{"kind": {plural}, "name": {name}})}
+}

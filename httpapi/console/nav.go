@@ -1,0 +1,105 @@
+package console
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/futago/futago"
+)
+
+// navItem is a page in the sidebar. One with a Section starts that section.
+type navItem struct{ Path, Name, Section, Icon string }
+
+var nav = []navItem{
+	{"/", "Overview", "Overview", "layout-dashboard"},
+	{"/alerts", "Open alerts", "Alerts", "bell"},
+	{Path: "/alerts?resolved", Name: "History"},
+	{Path: "/silences", Name: "Silences"},
+	{"/nodes", "All nodes", "Nodes", "server"},
+	{Path: "/agents", Name: "Agents"},
+	{"/monitors", "Monitors", "Monitors", "activity"},
+	{"/explore", "Explore", "Metrics", "chart-line"},
+	{Path: "/dashboards", Name: "Dashboards"},
+	{"/events", "Search", "Events", "list"},
+	{Path: "/config?kind=rules", Name: "Rules"},
+	{"/jobs", "Job units", "Jobs", "workflow"},
+	{Path: "/sessions", Name: "Sessions"},
+	{Path: "/schedule", Name: "Schedule"},
+	{Path: "/calendars", Name: "Calendars"},
+	{"/reports", "Reports", "Reports", "file-text"},
+	{"/cluster", "Status", "Cluster", "network"},
+	{Path: "/groups", Name: "Groups"},
+	{Path: "/lb", Name: "Load balancer"},
+	{Path: "/guests", Name: "Guests"},
+	{"/config", "Configuration", "Settings", "settings"},
+	{Path: "/audit", Name: "Audit"},
+}
+
+// customRole is an optional part of Backend: the view of a role that is not built in.
+type customRole interface {
+	RoleName() futago.Role
+	Shows(path string) bool
+	Reads(kind string) bool
+	Writes(kind string) bool
+}
+
+// reads reports whether the role may list a kind of object, named by its plural.
+func (c *console) reads(kind string) bool {
+	role, custom := c.o.Backend.(customRole)
+	return !custom || role.Reads(kind)
+}
+
+// opens reports whether the caller may open a page.
+func (c *console) opens(who Caller, address string) bool {
+	path, query, _ := strings.Cut(address, "?")
+	if !c.routes.Match(chi.NewRouteContext(), http.MethodGet, path) {
+		return false
+	}
+	if role, custom := c.o.Backend.(customRole); custom {
+		kind, named := strings.CutPrefix(query, "kind=")
+		return role.Shows(path) && (!named || role.Reads(kind))
+	}
+	_, audited := c.o.Backend.(auditReader)
+	return path != "/audit" || audited && who.Role == futago.RoleAdmin
+}
+
+// Opens reports whether the reader may open another page.
+func (p page) Opens(address string) bool { return p.console.opens(p.Caller, address) }
+
+// Writes reports whether the reader may change a kind of object that operators may change.
+func (p page) Writes(kind string) bool {
+	if role, custom := p.console.o.Backend.(customRole); custom {
+		return role.Writes(kind)
+	}
+	return p.Operates()
+}
+
+// RoleName is the reader's role. Caller has only a custom role's rights on this page.
+func (p page) RoleName() futago.Role {
+	if role, custom := p.console.o.Backend.(customRole); custom {
+		return role.RoleName()
+	}
+	return p.Caller.Role
+}
+
+type navSection struct {
+	Name, Icon string
+	Pages      []navItem
+	Current    bool
+}
+
+// Sections returns the part of the sidebar that the reader may open.
+func (p page) Sections() (list []navSection) {
+	for _, n := range nav {
+		if n.Section != "" {
+			list = append(list, navSection{Name: n.Section, Icon: n.Icon})
+		}
+		if s := &list[len(list)-1]; p.Opens(n.Path) {
+			s.Pages, s.Current = append(s.Pages, n), s.Current || n.Path == p.Nav
+		}
+	}
+	return slices.DeleteFunc(list, func(s navSection) bool { return s.Pages == nil })
+}

@@ -1,0 +1,54 @@
+package console
+
+import (
+	"math"
+	"strconv"
+	"strings"
+)
+
+// quantity formats a value with the unit that its metric's name ends in. ui.quantity in console.js does the same.
+func quantity(metric string, v float64) string {
+	if math.IsNaN(v) {
+		return "–"
+	}
+	if amount, rate := strings.CutSuffix(metric, "_per_second"); rate {
+		return quantity(amount, v) + "/s"
+	}
+	scaled := func(step float64, units ...string) string {
+		for ; math.Abs(v) >= step && len(units) > 1; units = units[1:] {
+			v /= step
+		}
+		return rounded(v) + " " + units[0]
+	}
+	switch metric[strings.LastIndexByte(metric, '_')+1:] {
+	case "percent":
+		return rounded(v) + "%"
+	case "bytes":
+		return scaled(1024, "B", "KiB", "MiB", "GiB", "TiB", "PiB")
+	case "bps":
+		return scaled(1000, "bit/s", "kbit/s", "Mbit/s", "Gbit/s", "Tbit/s")
+	case "ms":
+		return scaled(1000, "ms", "s")
+	case "seconds":
+		if math.Abs(v) >= 86400 {
+			return rounded(v/86400) + " d"
+		}
+		return scaled(60, "s", "min", "h")
+	case "days":
+		return rounded(v) + " d"
+	case "celsius":
+		return rounded(v) + " °C"
+	}
+	if math.Abs(v) >= 1e6 {
+		return scaled(1000, "", "k", "M", "G", "T", "P", "E")
+	}
+	return rounded(v)
+}
+
+// rounded keeps three significant digits, or all those before the decimal point.
+func rounded(v float64) string {
+	if a := math.Abs(v); a >= 100 && a < 1e15 {
+		return strconv.FormatFloat(v, 'f', 0, 64)
+	}
+	return strconv.FormatFloat(v, 'g', 3, 64)
+}

@@ -1,0 +1,178 @@
+// Updates the parts of a page when the manager reports a change. All HTML comes from the manager, escaped there.
+(() => {
+  const $ = (id) => document.getElementById(id), streaming = document.body.dataset.refresh === "yes";
+
+  // Each part names the messages that renew it, and where it comes from.
+  const parts = [...document.querySelectorAll("[data-renew]")], title = document.title;
+  let paused = false, newest = 0, busy = {}, again = {};
+
+  function marks() {
+    const table = document.querySelector("table.events");
+    if (table) {
+      for (const row of table.querySelectorAll("tr[data-id]"))
+        if (newest && Number(row.dataset.id) > newest) row.classList.add("new");
+      newest = Math.max(newest, Number(table.dataset.newest));
+    }
+    const button = $("pause");
+    if (button) {
+      button.hidden = false;
+      button.textContent = t(paused ? "Resume" : "Pause");
+      button.setAttribute("aria-pressed", paused);
+      $("live-mark").textContent = t(paused ? "paused" : "live");
+    }
+    const state = document.querySelector(".state[data-word]"), unhandled = Number($("unhandled")?.firstElementChild?.dataset.count);
+    document.title = (unhandled ? `(${unhandled}) ` : "") + (state ? title.replace(/^\S*/, state.dataset.word || "?") : title);
+    for (const e of document.querySelectorAll("[data-load]")) visibility.observe(e);
+    const peer = document.querySelector("[data-peer]")?.dataset.peer;
+    if (peer) Object.assign($("gone-peer"), { hidden: false, href: peer + location.pathname.slice(1) + location.search });
+  }
+
+  // What the reader has opened, closed, ticked or typed outlives an update.
+  function remember(root) {
+    for (const d of root.querySelectorAll("details")) {
+      d.was ??= d.open;
+      if (d.dataset.keep) d.id ||= `keep-${d.dataset.keep}`;
+    }
+  }
+  const callbacks = {
+    beforeNodeMorphed(old, fresh) {
+      if (!old.dataset) return true;
+      if (old.id && ("static" in old.dataset || old.dataset.load && old.dataset.load === fresh.dataset.load)) return false;
+      if (old.matches("details")) old.open === old.was ? old.was = fresh.open : fresh.open = old.open;
+      return !old.matches("dialog[open], select:focus");
+    },
+    beforeAttributeUpdated(name, e) {
+      if (name === "value" && e.matches("input, textarea")) return e !== document.activeElement && e.value === e.defaultValue;
+      if (name === "checked") return e.checked === e.defaultChecked;
+      if (name === "selected") return [...e.closest("select")?.options ?? []].every((o) => o.selected === o.defaultSelected);
+      return !(e.dataset.pick && /^(role|aria-)/.test(name));
+    },
+  };
+  function replace(part, html) {
+    const fresh = part.cloneNode();
+    fresh.innerHTML = html;
+    remember(fresh);
+    ui.localTimes(fresh);
+    Idiomorph.morph(part, [...fresh.childNodes], { morphStyle: "innerHTML", callbacks });
+    remember(part);
+    marks();
+    part.dispatchEvent(new Event("renewed", { bubbles: true }));
+  }
+
+  // An element with data-load is filled when it first becomes visible, one request at a time.
+  let loading = Promise.resolve();
+  async function load(e) {
+    const r = await fetch(e.dataset.load, { headers: { "Futago-Part": "load" }, signal: AbortSignal.timeout(30000) });
+    if (!r.ok) throw new Error(r.statusText);
+    e.innerHTML = await r.text();
+    ui.localTimes(e);
+  }
+  const visibility = new IntersectionObserver((entries) => {
+    for (const { target } of entries.filter((e) => e.isIntersecting && !e.target.requested)) {
+      target.requested = true;
+      loading = loading.then(() => load(target)).catch(() => { target.textContent = t("not available"); });
+    }
+  });
+
+  // A part is not replaced while text in it is selected: somebody is copying.
+  const selecting = (part) => {
+    const s = getSelection();
+    return s && !s.isCollapsed && part.contains(s.anchorNode);
+  };
+
+  // Nor while the pointer is down: a button would be gone before it is clicked.
+  let pressed = false;
+  addEventListener("pointerdown", () => { pressed = true; });
+  for (const up of ["pointerup", "pointercancel"]) addEventListener(up, () => setTimeout(() => { pressed = false; }));
+
+  // Nor while an input method composes text in it, which would be lost.
+  let composing;
+  addEventListener("compositionstart", (e) => { composing = e.target; });
+  addEventListener("compositionend", () => { composing = null; });
+
+  // What was left out then is made up for when nothing is selected any more.
+  const missed = new Set();
+  document.addEventListener("selectionchange", () => {
+    for (const part of missed) if (!selecting(part)) { missed.delete(part); renew(part); }
+  });
+
+  // A part that cannot be renewed says so, and is tried again.
+  function failed(part) {
+    if (!gone && !part.dataset.old) part.dataset.old = new Date().toLocaleTimeString();
+    clearTimeout(part.retry);
+    part.retry = setTimeout(renew, 5000, part);
+  }
+
+  async function renew(part) {
+    const name = part.id;
+    if (document.hidden) return;
+    if (selecting(part)) { missed.add(part); return; }
+    if (name === "events" && (paused || !$("live-mark"))) return;
+    if (busy[name]) { again[name] = true; return; }
+    busy[name] = true;
+    const began = performance.now(), from = part.dataset.from || location.pathname, search = location.search;
+    try {
+      const r = await fetch(from.includes("?") ? from : from + search, { headers: { "Futago-Part": name }, signal: AbortSignal.timeout(10000) });
+      if (r.status === 401 && streaming) { location.reload(); return; }
+      if (!r.ok) { failed(part); return; }
+      const html = await r.text();
+      delete part.dataset.old;
+      if (search !== location.search || pressed || composing && part.contains(composing)) again[name] = true;
+      else if (selecting(part)) missed.add(part);
+      else replace(part, html);
+    } catch { failed(part); } finally {
+      busy[name] = false;
+      // Large parts are renewed less often, so that the browser stays quick.
+      if (again[name]) { again[name] = false; setTimeout(renew, Math.max(200, 3 * (performance.now() - began)), part); }
+    }
+  }
+  const renewAll = (what) => { for (const p of parts) if (!what || p.dataset.renew === what) renew(p); };
+
+  let source, heard, gone = 0;
+  function alive() {
+    heard = Date.now();
+    if (!gone) return;
+    gone = 0;
+    $("gone").hidden = true;
+    renewAll();
+  }
+  function lost() {
+    if (gone) return;
+    gone = Date.now();
+    $("gone-since").textContent = new Date(heard).toLocaleTimeString();
+    $("gone").hidden = false;
+  }
+  function connect() {
+    if (source) source.close();
+    heard = heard || Date.now();
+    source = new EventSource("/live");
+    source.addEventListener("hello", () => { alive(); renewAll(); });
+    for (const what of ["events", "jobs", "status"]) source.addEventListener(what, () => { alive(); renewAll(what); });
+    source.addEventListener("sign-in", () => location.reload());
+    source.addEventListener("bye", () => lost());
+    source.onerror = () => { lost(); source.close(); setTimeout(connect, 2000); };
+  }
+  addEventListener("pagehide", () => source?.close());
+  // The stream says something every two seconds; a cut cable says nothing.
+  setInterval(() => {
+    if (Date.now() - heard > 8000) {
+      lost();
+      if (Date.now() - Math.max(heard, gone) > 5000) { gone = Date.now(); connect(); }
+    }
+  }, 1000);
+
+  document.addEventListener("click", (e) => {
+    if (e.target.id !== "pause") return;
+    paused = !paused;
+    marks();
+    renewAll("events");
+  });
+  document.addEventListener("visibilitychange", () => { if (!document.hidden) renewAll(); });
+  remember(document);
+  marks();
+  ui.refresh = () => renewAll();
+  if (streaming) return connect();
+  // A form holds no stream, and is never reloaded under its user. Only its top bar updates.
+  renewAll();
+  setInterval(renewAll, 10000);
+})();

@@ -1,0 +1,45 @@
+// Filters a table as the reader types, and tracks which rows are selected.
+(() => {
+  const boxes = (form) => [...form.elements].filter((e) => e.matches("td.tick input"));
+  const forms = () => document.querySelectorAll("form.selection");
+
+  function count(form) {
+    const all = form.elements.all, ticked = boxes(form).filter((b) => b.checked).length, label = form.querySelector(".selected");
+    if (all) all.indeterminate = !all.checked && ticked > 0;
+    if (label) label.textContent = t("{} selected", all?.checked ? form.total ?? all.dataset.total : ticked);
+  }
+
+  let anchor;
+  document.addEventListener("click", ({ target, shiftKey }) => {
+    if (!target.matches(".tick input") || !target.form) return;
+    const { form, checked } = target, { all, newest } = form.elements, list = boxes(form);
+    if (target === all) {
+      for (const b of list) b.checked = checked;
+      // Rows that arrive later are not part of the selection.
+      form.total = all.dataset.total;
+      if (newest) newest.value = all.closest("table").dataset.newest;
+    } else {
+      const ends = [list.indexOf(anchor), list.indexOf(target)].sort((a, b) => a - b);
+      if (shiftKey && ends[0] >= 0) for (const b of list.slice(ends[0], ends[1] + 1)) b.checked = checked;
+      if (all) all.checked = false;
+      anchor = target;
+    }
+    count(form);
+  });
+  document.addEventListener("renewed", () => forms().forEach(count));
+
+  function filter(input) {
+    const url = new URL(location);
+    url.searchParams.delete("page");
+    input.value ? url.searchParams.set("search", input.value) : url.searchParams.delete("search");
+    history.replaceState(null, "", url);
+    for (const b of document.querySelectorAll(".tick input")) b.checked = false;
+    for (const { elements: { next } } of forms()) if (next) next.value = url.pathname + url.search;
+    url.searchParams.set("format", "csv");
+    for (const a of document.querySelectorAll("a.csv")) a.href = url;
+    ui.refresh();
+  }
+  for (const type of ["input", "compositionend"]) {
+    document.addEventListener(type, (e) => { if (e.target.matches(".filter [name=search]") && !e.isComposing) filter(e.target); });
+  }
+})();

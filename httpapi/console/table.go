@@ -1,0 +1,203 @@
+package console
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"maps"
+	"math"
+	"mime"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/futago/futago/internal/textfile"
+)
+
+// column describes one column of a [table]. Without a Title it is only searched and exported.
+type column[T any] struct {
+	Key, Title, Class string
+	// Text is searched and exported, and sorts the column unless it has a Number.
+	Text func(T) string
+	// Number is NaN for a row without a value. Such rows come last in both directions.
+	Number func(T) float64
+}
+
+// table is a list that the URL filters (search), sorts (sort=key or -key) and pages (page).
+type table[T any] struct {
+	pager
+	Rows     []T // of this page
+	Matching []T
+	Search   string
+	Path     string
+	// Form is the ID of the form that acts on selected rows, if there is one.
+	Form string
+
+	columns []column[T]
+	query   url.Values
+	order   string
+}
+
+// maxSearchWords bounds the work of one search. The words after it count as one phrase.
+const maxSearchWords = 16
+
+func searchWords(text string) []string {
+	words := strings.Fields(strings.ToLower(text))
+	if len(words) > maxSearchWords {
+		return append(words[:maxSearchWords], strings.Join(words[maxSearchWords:], " "))
+	}
+	return words
+}
+
+// newTable does not modify rows. Their order decides between equal ones.
+func newTable[T any](r *http.Request, rows []T, order string, columns ...column[T]) *table[T] {
+	return tableAt(r.URL, rows, order, columns)
+}
+
+func tableAt[T any](u *url.URL, rows []T, order string, columns []column[T]) *table[T] {
+	v := u.Query()
+	t := &table[T]{Matching: rows, Search: typed(v.Get("search")), Path: u.Path, columns: columns, query: v, order: cmp.Or(v.Get("sort"), order)}
+	if words := searchWords(t.Search); len(words) > 0 {
+		t.Matching = slices.DeleteFunc(slices.Clone(rows), func(row T) bool { return !has(t.text(row), words) })
+	}
+	t.sort()
+	t.pager = turn(t.Path, v, len(t.Matching))
+	t.Rows = part(t.Matching, t.pager)
+	return t
+}
+
+func (t *table[T]) text(row T) string {
+	var b strings.Builder
+	for _, c := range t.columns {
+		if c.Text != nil {
+			b.WriteString(c.Text(row))
+			b.WriteByte('\n')
+		}
+	}
+	return strings.ToLower(b.String())
+}
+
+func (c column[T]) hasValues() bool { return c.Text != nil || c.Number != nil }
+
+func (t *table[T]) sort() {
+	name, descending := strings.CutPrefix(t.order, "-")
+	at := slices.IndexFunc(t.columns, func(c column[T]) bool { return c.Key == name && c.hasValues() })
+	if at < 0 || name == "" {
+		return
+	}
+	type sortKey struct {
+		number float64
+		text   string
+		row    int
+	}
+	c, keys := t.columns[at], make([]sortKey, len(t.Matching))
+	for i, row := range t.Matching {
+		if keys[i].row = i; c.Number != nil {
+			keys[i].number = c.Number(row)
+		} else {
+			keys[i].text = strings.ToLower(c.Text(row))
+		}
+	}
+	slices.SortFunc(keys, func(a, b sortKey) int {
+		order := cmp.Or(cmp.Compare(a.number, b.number), strings.Compare(a.text, b.text))
+		if descending || math.IsNaN(a.number) || math.IsNaN(b.number) { // NaN compares as the smallest
+			order = -order
+		}
+		return cmp.Or(order, a.row-b.row)
+	})
+	sorted := make([]T, len(keys))
+	for i, k := range keys {
+		sorted[i] = t.Matching[k.row]
+	}
+	t.Matching = sorted
+}
+
+// With links to the first page of the table with one parameter changed, or removed if the value is empty.
+func (t *table[T]) With(name, value string) string {
+	v := maps.Clone(t.query)
+	v.Del("page")
+	if v.Del(name); value != "" {
+		v.Set(name, value)
+	}
+	return link(t.Path, v)
+}
+
+// Kept returns the parameters that a form with one field must repeat.
+func (t *table[T]) Kept(field string) map[string]string {
+	kept := map[string]string{}
+	for name := range t.query {
+		if name != field && name != "page" {
+			kept[clean(name)] = clean(t.query.Get(name))
+		}
+	}
+	return kept
+}
+
+type heading struct{ Title, Class, Link, Sorted string }
+
+// Headings link to the other direction of the sorted column. Numbers start with the largest.
+func (t *table[T]) Headings() (list []heading) {
+	for _, c := range t.columns {
+		h := heading{Title: c.Title, Class: c.Class}
+		switch {
+		case c.Title == "":
+			continue
+		case !c.hasValues():
+		case t.order == c.Key:
+			h.Sorted, h.Link = "ascending", t.With("sort", "-"+c.Key)
+		case t.order == "-"+c.Key:
+			h.Sorted, h.Link = "descending", t.With("sort", c.Key)
+		case c.Number != nil:
+			h.Link = t.With("sort", "-"+c.Key)
+		default:
+			h.Link = t.With("sort", c.Key)
+		}
+		list = append(list, h)
+	}
+	return list
+}
+
+func wantsCSV(r *http.Request) bool { return r.URL.Query().Get("format") == "csv" }
+
+// writeCSV exports the matching rows of all pages, under the keys of the columns.
+func (t *table[T]) writeCSV(w http.ResponseWriter, name string) error {
+	records := make([][]string, 1+len(t.Matching))
+	for _, c := range t.columns {
+		if !c.hasValues() {
+			continue
+		}
+		records[0] = append(records[0], c.Key)
+		for i, row := range t.Matching {
+			var cell string
+			if c.Text != nil {
+				cell = c.Text(row)
+			} else if n := c.Number(row); !math.IsNaN(n) {
+				cell = strconv.FormatFloat(n, 'f', -1, 64)
+			}
+			records[i+1] = append(records[i+1], cell)
+		}
+	}
+	return writeCSV(w, name, records)
+}
+
+// writeCSV sends name.csv. It changes the cells that a spreadsheet would take for formulas.
+func writeCSV(w http.ResponseWriter, name string, records [][]string) error {
+	for _, record := range records {
+		for i, cell := range record {
+			if strings.Trim(strings.TrimPrefix(cell, "-"), "0123456789.") != "" { // a negative number stays one
+				record[i] = textfile.Protect(cell)
+			}
+		}
+	}
+	file := bytes.NewBufferString("\uFEFF") // Excel needs the byte order mark
+	out := csv.NewWriter(file)
+	out.UseCRLF = true
+	if err := out.WriteAll(records); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name + ".csv"}))
+	sendBody(w, http.StatusOK, "text/csv; charset=utf-8", file.Bytes())
+	return nil
+}
