@@ -247,7 +247,7 @@ func (c *Client) once(ctx context.Context, method, base, path string, body conte
 	if err != nil {
 		return err
 	}
-	res, err := c.http.Do(req)
+	res, err := c.sendWithRevision(req)
 	if err != nil {
 		return err
 	}

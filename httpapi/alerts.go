@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -14,7 +15,8 @@ type alertBackend interface {
 	Alerts(ctx context.Context, q alert.Query) (alert.Page, error)
 	Alert(ctx context.Context, id uint64) (alert.Alert, error)
 	OperateAlerts(ctx context.Context, a Actor, op alert.Operation) error
-	TestChannel(ctx context.Context, name string) error
+	// TestChannel tests the stored channel, or a draft unless that is nil.
+	TestChannel(ctx context.Context, name string, draft json.RawMessage) error
 }
 
 func (a *API) alertOperations(api huma.API) {
@@ -65,7 +67,7 @@ func (a *API) alertOperations(api huma.API) {
 		if err != nil {
 			return nil, err
 		}
-		return nil, b.TestChannel(ctx, in.Name)
+		return nil, b.TestChannel(ctx, in.Name, nil)
 	})
 	change(a, api, huma.Operation{
 		OperationID: "operate-alerts", Method: http.MethodPost, Path: path + "/operations", Tags: tags, Summary: "Acknowledge, comment on, silence or resolve alerts",

@@ -127,6 +127,8 @@ func (a *API) operations(api huma.API) {
 	a.alertOperations(api)
 	a.calendarOperations(api)
 	a.userOperations(api)
+	a.ownAccountOperations(api)
+	a.channelTestOperation(api)
 	a.directoryOperation(api)
 	a.auditOperation(api)
 	a.secretKeyOperations(api)

@@ -156,6 +156,9 @@ func (a *authenticator) authenticate(r *http.Request) (caller, error) {
 }
 
 func (a *authenticator) token(ctx context.Context, text string) (caller, error) {
+	if session, ok := strings.CutPrefix(text, loginPrefix); ok {
+		return a.session(ctx, session)
+	}
 	bad := futago.Errorf(futago.CodeUnauthorized, "the token is not valid").WithAction("create one with futago token create")
 	id, hash, ok := account.SplitToken(text)
 	if !ok {

@@ -44,7 +44,7 @@ func (a *API) monitorOperations(api huma.API) {
 	})
 	change(a, api, huma.Operation{
 		OperationID: "test-monitor", Method: http.MethodPost, Path: monitoring.TestPath, Tags: tags, Summary: "Run a monitor once",
-		Description: "Nothing is stored and no alert is raised. A repeated request checks again.",
+		Description: "Nothing is stored and no alert is raised. A repeated request checks again. On UNREGISTERED, a check that names its own target runs without a node.",
 	}, monitoring.Monitors.Write, func(ctx context.Context, _ Actor, in *body[monitoring.Monitor]) (*body[[]monitoring.Status], error) {
 		if in.Body.Via != "" { // the relay receives the credentials of nodes
 			if err := cmp.Or(callerOf(ctx).mayWrite(kinds.Nodes.Info), a.mayRelayCredentials(ctx, &in.Body.Check)); err != nil {

@@ -60,6 +60,8 @@ var permissions = func() map[string]permission {
 	grant("monitors", access.Write, "test-monitor walk-snmp list-available-templates plan-template")
 	grant("prometheus", access.Write, remoteWriteRoute+" "+postAlertsRoute)
 	grant("channels", access.Operate, "test-channel")
+	grant("channels", access.Write, "test-draft-channel")
+	grant("", access.Read, "change-own-password create-login GET:/profile GET:/add GET:/add/{flow} GET:/part/checklist POST:/config/yaml")
 	grant("rules", access.Write, "test-rules")
 	grant("mibs", access.Write, "upload-mibs")
 	return all

@@ -82,12 +82,19 @@ func (a *authenticator) signIn(w http.ResponseWriter, r *http.Request, name, pas
 		return err
 	}
 	draft.Who, draft.Outcome = u.Name, access.SignedIn
-	end := a.o.Now().Add(sessionFor)
+	a.startSession(w, u)
+	return nil
+}
+
+func (a *authenticator) startSession(w http.ResponseWriter, u futago.User) {
 	http.SetCookie(w, &http.Cookie{
 		Name: cookieName, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode, MaxAge: int(sessionFor / time.Second),
-		Value: base64.RawURLEncoding.EncodeToString([]byte(u.Name)) + "|" + strconv.FormatInt(end.Unix(), 10) + "|" + a.sign(u, end.Unix()),
+		Value: a.sessionOf(u, a.o.Now().Add(sessionFor)),
 	})
-	return nil
+}
+
+func (a *authenticator) sessionOf(u futago.User, end time.Time) string {
+	return base64.RawURLEncoding.EncodeToString([]byte(u.Name)) + "|" + strconv.FormatInt(end.Unix(), 10) + "|" + a.sign(u, end.Unix())
 }
 
 func (a *authenticator) signOut(w http.ResponseWriter) {

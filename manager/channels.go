@@ -2,6 +2,7 @@ package manager
 
 import (
 	"context"
+	"encoding/json"
 	"net"
 	"net/netip"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/catalog"
 )
 
 // channelTestTimeout is shorter than a client waits.
@@ -35,12 +37,20 @@ func consoleURL(c *config.Config, own string, leads bool) string {
 }
 
 // TestChannel sends a test message from this manager, bypassing the outbox.
-func (s service) TestChannel(ctx context.Context, name string) error {
+func (s service) TestChannel(ctx context.Context, name string, draft json.RawMessage) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err
 	}
 	c, found, err := notify.Channels.Records().Get(ctx, ses.replica.Records(), name)
+	if draft != nil && err == nil {
+		b, _, refusal := catalog.Of(ses.replica, s.m.dir.Keys()).Plan(ctx, notify.Channels, resource.Change{Set: []json.RawMessage{draft}})
+		if refusal != nil {
+			return refusal
+		}
+		c, found = notify.Channel{}, true
+		err = json.Unmarshal(b.Writes[0].Value, &c)
+	}
 	if err != nil {
 		return err
 	} else if !found {

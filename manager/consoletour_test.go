@@ -58,7 +58,7 @@ func (r remote) tour(b *browsertest.Browser, base, session, run string, event ui
 		{"guests", "/guests", "Probe", "プローブ"},
 		{"cluster", "/cluster", "planned switchover", "計画切り替え"},
 		{"config", "/config", "Template", "テンプレート"},
-		{"form", "/config?kind=monitors&name=shop", "thresholds", "しきい値"},
+		{"form", "/config?kind=monitors&name=shop", "Thresholds", "しきい値"},
 		{"audit", "/audit", "done", "成功"},
 		{"problem", "/nodes/missing", "there is no node", "存在しません"},
 	}

@@ -51,6 +51,10 @@ func (s service) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monit
 	if err != nil {
 		return nil, err
 	}
+	on := m.On
+	if on == futago.ScopeUnregistered { // valid only in a test
+		m.On = futago.ScopeAll
+	}
 	doc, err := json.Marshal(m)
 	if err != nil {
 		return nil, err
@@ -65,6 +69,7 @@ func (s service) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monit
 	if err := resource.Open(&m, s.m.dir.Keys()); err != nil {
 		return nil, err
 	}
+	m.On = on
 	return e.Test(ctx, &m)
 }
 

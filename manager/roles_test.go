@@ -75,14 +75,15 @@ func TestEveryRouteForCustomRoles(t *testing.T) {
 	for route, methods := range doc.Paths {
 		// The unknown parameter makes a permitted request fail without effect.
 		path := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(route, "9") + "?unknown=1"
+		ownAccount := route == "/api/v1/whoami" || route == "/api/v1/password" || route == "/api/v1/logins"
 		for method, op := range methods {
-			if op.Permission == "" && op.Role != "admin" && op.Role != "" && !builtInOnly.MatchString(route) {
+			if op.Permission == "" && !ownAccount && op.Role != "admin" && op.Role != "" && !builtInOnly.MatchString(route) {
 				t.Errorf("%s %s is open to the role %s, but no custom role can be granted it", method, route, op.Role)
 			}
 			needKind, needLevel, _ := strings.Cut(op.Permission, ":")
 			for has, c := range roles {
 				want := 403
-				if kind, level, _ := strings.Cut(has, ":"); route == "/api/v1/whoami" ||
+				if kind, level, _ := strings.Cut(has, ":"); ownAccount ||
 					has != "" && op.Role != "admin" && kind == needKind && (method == "get" || level != "read") && slices.Index(levels, level) >= slices.Index(levels, needLevel) {
 					want = 422
 				}

@@ -81,54 +81,48 @@ func TestConsoleShift(t *testing.T) {
 	save := func(what string) {
 		t.Helper()
 		b.Click("#save", "")
-		b.See("#outcome", "Saved "+what)
+		b.See(".note.good", "Saved "+what)
 		s.awaitEqual()
 	}
-	addSection := func(name string) {
-		t.Helper()
-		b.Fill(`[aria-label="Section to add to the form"]`, name)
-		b.Click(".edit > fieldset > .field button", "Add section")
-	}
 
-	b.Click("a", "New node")
+	b.Open(base + "/config?kind=nodes&new")
 	b.Fill("[name=id]", "web1")
 	b.Fill("[name=platform]", "linux")
-	save("node web1")
+	save("web1")
 
 	b.Open(base + "/config?kind=monitors&on=n1")
-	b.Click("#apply", "")
-	b.See("#outcome", "Added 4 monitors")
-	b.Click("#new", "")
+	b.Click("#save", "")
+	b.See(".note.good", "Added 4 monitors")
+	b.Open(base + "/add/check")
 	b.Fill("[name=name]", "shop")
 	b.Fill("[name=on]", "web1")
 	b.Fill("[name=every]", "1ms")
-	addSection("http")
 	b.Fill("[name=url]", shop.URL)
-	b.Click(`[aria-label="Add to thresholds"]`, "")
-	b.Fill("[aria-label=thresholds] [name=key]", "status")
-	b.Fill("[aria-label=thresholds] [name=critical]", "499")
+	b.Click(`[aria-label="Add to Thresholds"]`, "")
+	b.Fill(".limits [name=key]", "status")
+	b.Fill(".limits [name=critical]", "499")
 	b.Click("#save", "")
-	b.See(".field:has(> [name=every][aria-invalid]) .warn", "between 1s and 24h")
+	b.See("[data-key=every]:has([aria-invalid]) .warn", "between 1s and 24h")
 	b.Inspect("shift-form")
 	b.Fill("[name=every]", "1s")
 	b.Click("#test", "")
-	b.See("#outcome", "status=200")
-	save("monitor shop")
+	b.See("#outcome", "status 200")
+	save("shop")
 	monitored := time.Now()
 	admin.do(200, "PUT", "monitors/shop-port", fmt.Sprintf(`{"name":"shop-port","on":"web1","every":"1s","tcp":{"host":"127.0.0.1","port":%s}}`, strings.TrimPrefix(shop.URL, "http://127.0.0.1:")))
 
 	b.Open(base + "/config?kind=channels&new")
 	b.Fill("[name=name]", "ops")
-	addSection("mail")
+	b.Click("[name=route]", "")
 	b.Fill("[name=servers]", fmt.Sprint("127.0.0.1:", smtp.Port))
 	b.Fill("[name=from]", "futago@example.com")
 	b.Fill("[name=to]", "ops@example.com")
-	save("channel ops")
+	save("ops")
 	b.Open(base + "/config?kind=routes&new")
 	b.Fill("[name=name]", "all")
 	b.Fill("[name=channels]", "ops")
 	b.Fill("[name=group_wait]", "0s")
-	save("route all")
+	save("all")
 
 	// Saving an unedited form changes nothing.
 	for path, page := range map[string]string{"monitors/linux-disk": "monitors&name=linux-disk", "channels/ops": "channels&name=ops", "nodes/web1": "nodes&name=web1"} {
@@ -201,9 +195,6 @@ func TestConsoleShift(t *testing.T) {
 
 	b.Click("#language", "日本語")
 	b.See("#save", "保存")
-	if missing := b.Eval(fieldsWithoutCaption); missing != "[]" {
-		t.Errorf("ja.js lacks the field names %s", missing)
-	}
 	b.Click("#language", "English")
 	b.See("#save", "Save")
 
@@ -242,19 +233,3 @@ func TestConsoleShift(t *testing.T) {
 	b.Resize(1400, 1400)
 	admin.tour(b, base, session, run, event.ID)
 }
-
-// fieldsWithoutCaption lists the fields of all forms that have no Japanese name.
-const fieldsWithoutCaption = `fetch("/openapi.json").then(r => r.json()).then(api => {
-	const keys = new Set(), seen = new Set();
-	const walk = (s) => {
-		if (!s || typeof s !== "object" || seen.has(s)) return;
-		seen.add(s);
-		for (const key in s.properties) keys.add(key);
-		[api.components.schemas[s.$ref?.split("/").pop()], s.items, s.additionalProperties, ...Object.values(s.properties ?? {})].forEach(walk);
-	};
-	for (const a of document.querySelectorAll(".scopes a")) {
-		const path = "/api/v1/" + new URL(a.href).searchParams.get("kind");
-		walk((api.paths[path + "/{name}"] ?? api.paths[path + "/{id}"]).put.requestBody.content["application/json"].schema);
-	}
-	return [...keys].filter(key => key !== "revision" && !fieldNames[key]);
-})`

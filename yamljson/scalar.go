@@ -3,7 +3,6 @@ package yamljson
 import (
 	"encoding"
 	"errors"
-	"math"
 	"reflect"
 	"slices"
 	"strconv"
@@ -56,7 +55,7 @@ var spellings = map[reflect.Type]func(string) string{
 	reflect.TypeFor[futago.VirtualForwarding](): textfile.Fold,
 }
 
-func readScalar(n *yaml.Node, v reflect.Value) error {
+func readScalar(n *yaml.Node, v reflect.Value, key string) error {
 	if n.Kind != yaml.ScalarNode {
 		return wrong(n, "one value is expected here").WithAction(`%s if it starts with { or [ or contains ": "`, quoteIt)
 	}
@@ -85,10 +84,7 @@ func readScalar(n *yaml.Node, v reflect.Value) error {
 			return wrong(n, "%q is neither true nor false", n.Value)
 		}
 	case v.CanFloat():
-		f, err := strconv.ParseFloat(strings.ReplaceAll(textfile.Fold(n.Value), "_", ""), v.Type().Bits())
-		if v.SetFloat(f); err != nil || math.IsNaN(f) || math.IsInf(f, 0) {
-			return wrong(n, "%q is not a valid number", n.Value)
-		}
+		return readFloat(n, v, key)
 	default:
 		return readInt(n, v)
 	}

@@ -80,6 +80,7 @@ func ReadList(_ private.Key, file []byte, list reflect.Value) error {
 type reader struct {
 	left   int                               // values that may still come from aliases
 	depth  int                               // of aliases around the present value
+	key    string                            // of the map entry around the current value
 	fields map[reflect.Type]map[string][]int // places of fields by their names in JSON
 }
 
@@ -105,7 +106,7 @@ func (r *reader) read(n *yaml.Node, v reflect.Value) error {
 		return checkNull(n, v.Type())
 	}
 	if isScalar(v.Type()) {
-		return readScalar(n, v)
+		return readScalar(n, v, r.key)
 	}
 	switch v.Kind() {
 	case reflect.Pointer:
@@ -189,7 +190,10 @@ func (r *reader) entries(n *yaml.Node, v reflect.Value) error {
 	v.Set(reflect.MakeMap(v.Type()))
 	return r.pairs(n, func(s string) string { return s }, map[string]bool{}, func(key, value *yaml.Node) error {
 		k, x := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+		outer := r.key
+		r.key = key.Value
 		err := errors.Join(r.read(key, k), r.read(value, x))
+		r.key = outer
 		v.SetMapIndex(k, x)
 		return err
 	})

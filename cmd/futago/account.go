@@ -34,7 +34,7 @@ func (*userListCmd) Run(e *env) error {
 	return call(e, func(c *client.Client, out *[]httpapi.UserView) error {
 		return c.Get(e.ctx, "/api/v1/users", nil, out)
 	}, func(t *tabwriter.Writer, us []httpapi.UserView) {
-		row(t, "NAME", "ROLE", "CREATED")
+		row(t, "NAME", "ROLE", zoned("CREATED"))
 		for _, u := range us {
 			row(t, u.Name, u.Role, u.CreatedAt.Local().Format(time.DateTime))
 		}
@@ -146,7 +146,7 @@ func (*tokenListCmd) Run(e *env) error {
 	return call(e, func(c *client.Client, out *[]httpapi.TokenView) error {
 		return c.Get(e.ctx, "/api/v1/tokens", nil, out)
 	}, func(t *tabwriter.Writer, ts []httpapi.TokenView) {
-		row(t, "ID", "NAME", "ROLE", "CREATED BY", "EXPIRES")
+		row(t, "ID", "NAME", "ROLE", "CREATED BY", zoned("EXPIRES"))
 		for _, k := range ts {
 			expires := "never"
 			if !k.ExpiresAt.IsZero() {

@@ -29,7 +29,7 @@ func (*agentsListCmd) Run(e *env) error {
 			row(t, "No agent is enrolled. Start with futago token agent.")
 			return
 		}
-		row(t, "AGENT", "SERVES", "SINCE", "VERSION", "PROBLEM")
+		row(t, "AGENT", "SERVES", zoned("SINCE"), "VERSION", "PROBLEM")
 		for i := range all {
 			a := &all[i]
 			since := "-"
@@ -93,7 +93,7 @@ func (c *agentsRemoveCmd) find(all []futago.AgentStatus) (id string, err error) 
 type tokenAgentCmd struct {
 	Agents   int                 `help:"Number of agents that may enrol with it." default:"1"`
 	Valid    time.Duration       `help:"Validity period of the token." default:"1h"`
-	Facility []futago.FacilityID `help:"Restrict the agents to these nodes." placeholder:"ID"`
+	Facility []futago.FacilityID `aliases:"on" help:"Restrict the agents to these nodes. Also --on." placeholder:"ID"`
 }
 
 // Help tells the uses.

@@ -25,7 +25,7 @@ type alertingCmds struct {
 	Alert      alertCmd                  `cmd:"" aliases:"alerts" help:"List, explain, acknowledge and silence alerts."`
 	Channel    channelCmd                `cmd:"" aliases:"channels" set:"kind=channel" help:"Where notifications are sent."`
 	Route      kindCmd[alert.Route]      `cmd:"" aliases:"routes" set:"kind=route" help:"Which alerts go to which channels."`
-	Silence    kindCmd[alert.Silence]    `cmd:"" aliases:"silences" set:"kind=silence" help:"Silences and maintenance windows."`
+	Silence    silenceCmd                `cmd:"" aliases:"silences" set:"kind=silence" help:"Silences and maintenance windows."`
 	Dependency kindCmd[alert.Dependency] `cmd:"" aliases:"dependencies" set:"kind=dependency" help:"Which nodes are reached through which."`
 }
 
@@ -81,7 +81,7 @@ func (f alertFilter) fetch(e *env, c *client.Client, resolved bool, limit int) (
 type alertListCmd struct {
 	alertFilter
 	Resolved bool `help:"List resolved alerts, newest first."`
-	Limit    int  `default:"200" help:"List at most this many."`
+	Limit    int  `short:"n" default:"200" help:"List at most this many."`
 }
 
 // Run lists alerts.
@@ -94,7 +94,7 @@ func (c *alertListCmd) Run(e *env) error {
 			row(t, "No alerts.")
 			return
 		}
-		row(t, "ID", "PRIORITY", "SINCE", "ALERT", "STATE", "MESSAGE")
+		row(t, "ID", "PRIORITY", zoned("SINCE"), "ALERT", "STATE", "MESSAGE")
 		for _, a := range page.Alerts {
 			p := a.LastProblem()
 			row(t, a.ID, p.Priority, a.Since.Local().Format(time.DateTime), printable(a.Title()), printable(a.Status()), printable(p.Message))
@@ -161,6 +161,8 @@ func (c *alertOperateCmd) Run(e *env, k *kong.Context) error {
 	if filtered := c.All || cmp.Or(c.On, c.Name, c.Priority) != ""; filtered == (len(c.IDs) > 0) {
 		return futago.Errorf(futago.CodeInvalid, "select alerts either by ID or with --on, --name, --priority or --all")
 	}
+	silences := k.Selected().Name == alert.ActionSilence && len(c.IDs) == 0
+	var ahead alert.Silence
 	return call(e, func(cl *client.Client, ids *[]uint64) error {
 		if *ids = append([]uint64{}, c.IDs...); len(c.IDs) == 0 {
 			page, err := c.fetch(e, cl, false, alert.MaxLive+1)
@@ -170,6 +172,11 @@ func (c *alertOperateCmd) Run(e *env, k *kong.Context) error {
 			for _, a := range page.Alerts {
 				*ids = append(*ids, a.ID)
 			}
+		}
+		if silences && len(*ids) == 0 {
+			return (&silenceAddCmd{alertFilter: c.alertFilter, All: c.All, For: c.For, Comment: c.Comment}).create(e, cl, &ahead)
+		} else if silences {
+			fmt.Fprintln(e.err, "This silences only the alerts that are open now. To cover new ones too, use futago silence add.")
 		}
 		done := 0
 		for chunk := range slices.Chunk(*ids, alert.MaxSignals) {
@@ -182,5 +189,9 @@ func (c *alertOperateCmd) Run(e *env, k *kong.Context) error {
 			done += len(chunk)
 		}
 		return nil
-	}, func(t *tabwriter.Writer, ids []uint64) { row(t, fmt.Sprint("Alerts updated: ", len(ids))) })
+	}, func(t *tabwriter.Writer, ids []uint64) {
+		if row(t, fmt.Sprint("Alerts updated: ", len(ids))); ahead.Name != "" {
+			printSilence(t, ahead)
+		}
+	})
 }

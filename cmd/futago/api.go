@@ -9,11 +9,13 @@ import (
 	"path/filepath"
 	"slices"
 	"text/tabwriter"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager"
+	"github.com/futago/futago/yamljson"
 )
 
 // client connects to the managers named by flags, or else to this host's own
@@ -29,7 +31,7 @@ func (e *env) client() (*client.Client, error) {
 		socket := filepath.Join(g.Dir, manager.SocketName)
 		if _, err := os.Stat(socket); err != nil {
 			return nil, futago.Errorf(futago.CodeUnavailable, "no manager is running on this host: %v", err).
-				WithAction("start it (futago controller), give its directory with --dir, or name a manager with --api host:7700")
+				WithAction("start it (futago controller), give its directory with --dir, or name a manager with --api host:7700 or futago login")
 		}
 		cfg.Socket = socket
 	}
@@ -44,6 +46,9 @@ func (e *env) client() (*client.Client, error) {
 func (e *env) clientConfig() (client.Config, error) {
 	g := e.global
 	cfg := client.Config{Addresses: g.API, Token: g.APIToken}
+	if e.login != nil {
+		cfg.CA = []byte(e.login.CA)
+	}
 	if g.CA != "" {
 		pem, err := os.ReadFile(g.CA)
 		if err != nil {
@@ -70,6 +75,9 @@ func call[T any](e *env, request func(c *client.Client, out *T) error, show func
 
 // print writes v as JSON or by show, as --output says.
 func (e *env) print(v any, show func(t *tabwriter.Writer)) error {
+	if e.global.yaml {
+		return printRecord(e, v)
+	}
 	if e.global.Output == "json" {
 		enc := json.NewEncoder(e.out)
 		enc.SetIndent("", "  ")
@@ -79,6 +87,21 @@ func (e *env) print(v any, show func(t *tabwriter.Writer)) error {
 	show(t)
 	return t.Flush()
 }
+
+// printRecord writes one of a series of values, as a line of JSON or a YAML document.
+func printRecord[T any](e *env, v T) error {
+	if !e.global.yaml {
+		return json.NewEncoder(e.out).Encode(v)
+	}
+	if e.printedYAML {
+		fmt.Fprintln(e.out, "---")
+	}
+	e.printedYAML = true
+	return yamljson.Write(e.out, []T{v})
+}
+
+// zoned is the title of a column of local times.
+func zoned(title string) string { return title + time.Now().Format("(MST)") }
 
 // row writes one line of a table.
 func row(t *tabwriter.Writer, cells ...any) {

@@ -40,7 +40,7 @@ func (c auditListCmd) fetch(e *env, cl *client.Client, out *access.Page) error {
 // Run prints a table.
 func (c *auditListCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *access.Page) error { return c.fetch(e, cl, out) }, func(t *tabwriter.Writer, p access.Page) {
-		row(t, "ID", "TIME", "WHO", "FROM", "OUTCOME", "REQUEST")
+		row(t, "ID", zoned("TIME"), "WHO", "FROM", "OUTCOME", "REQUEST")
 		for _, v := range p.Entries {
 			row(t, v.ID, v.At.Local().Format(time.DateTime), printable(cmp.Or(v.Who, "-")), v.From, v.Outcome, printable(cmp.Or(v.Request, v.Detail)))
 		}

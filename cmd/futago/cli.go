@@ -25,11 +25,16 @@ type globals struct {
 	CA       string   `help:"CA certificate of the cluster (pki/ca.crt)." env:"FUTAGO_CA" placeholder:"FILE"`
 	APIToken string   `help:"API token." env:"FUTAGO_TOKEN" placeholder:"TOKEN"`
 	Dir      string   `help:"Data directory of this host's manager." env:"FUTAGO_DIR" default:"${dir}"`
+
+	yaml bool // print as YAML what Output calls JSON
 }
 
 // settle makes variables of the environment that are set to nothing count as not set.
 func (g *globals) settle() {
 	g.API = slices.DeleteFunc(g.API, func(a string) bool { return a == "" })
+	if g.Output == "yaml" {
+		g.Output, g.yaml = "json", true
+	}
 	g.Dir = cmp.Or(g.Dir, config.Default().DataDir)
 }
 
@@ -82,8 +87,10 @@ type cli struct {
 	Group    groupsCmd   `cmd:"" aliases:"groups" help:"Failover groups: addresses, mounts, services and scripts that run on one manager's host at a time."`
 	LB       lbCmd       `cmd:"" name:"lb" help:"Show, drain, diagnose and import load-balanced services."`
 	Settings settingsCmd `cmd:"" help:"Show and change the settings of trap intake."`
-	User     userCmd     `cmd:"" help:"Manage users."`
-	Token    tokenCmd    `cmd:"" help:"Manage API tokens, join tokens and agent enrolment tokens."`
+	User     userCmd     `cmd:"" aliases:"users" help:"Manage users."`
+	Login    loginCmd    `cmd:"" help:"Sign in to a cluster, so that later commands need no connection flags."`
+	Logout   logoutCmd   `cmd:"" help:"Delete the saved login."`
+	Token    tokenCmd    `cmd:"" aliases:"tokens" help:"Manage API tokens, join tokens and agent enrolment tokens."`
 	Agents   agentsCmd   `cmd:"" hidden:"" help:"List agents and their problems."`
 	Switch   switchCmd   `cmd:"" help:"Transfer leadership to the other manager."`
 
@@ -105,6 +112,7 @@ type cli struct {
 	safeguardCmds
 	accessCmds
 
+	Edit   editCmd   `cmd:"" help:"Change one object in your editor."`
 	Export exportCmd `cmd:"" help:"Write the whole configuration to a directory."`
 	Apply  applyCmd  `cmd:"" help:"Make the configuration match a directory, and print the diff."`
 
@@ -116,6 +124,7 @@ type cli struct {
 	HelpCommand    helpCmd          `cmd:"" name:"help" help:"Show the help of a command."`
 	VersionCommand versionCmd       `cmd:"" name:"version" help:"Print the version."`
 	Completion     completionCmd    `cmd:"" help:"Print a completion script for your shell."`
+	CompleteNames  namesCmd         `cmd:"" hidden:"" help:"Print the names of objects, for completion."`
 	Version        kong.VersionFlag `help:"Print the version."`
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,6 +26,7 @@ func (*completionCmd) Help() string {
 func (c *completionCmd) Run(e *env, k *kong.Kong) error {
 	var t completions
 	t.collect(k.Model.Node, "")
+	t.collectEdit(k.Model.Node)
 	switch c.Shell {
 	case "fish":
 		_, err := fmt.Fprint(e.out, t.fish())
@@ -53,10 +55,14 @@ type flagWords struct{ flag, words string }
 
 // collect notes the words that may follow each command path.
 func (t *completions) collect(n *kong.Node, path string) {
-	p := pathWords{path: path}
-	for _, group := range n.AllFlags(true) {
+	runs := cmp.Or(n.DefaultCmd, n)
+	p := pathWords{path: path, words: strings.Fields(argumentNames(runs))}
+	for _, group := range runs.AllFlags(true) {
 		for _, f := range group {
 			p.words = append(p.words, "--"+f.Name)
+			for _, alias := range f.Aliases {
+				p.words = append(p.words, "--"+alias)
+			}
 			t.flag(f)
 		}
 	}
@@ -83,7 +89,7 @@ func (t *completions) flag(f *kong.Flag) {
 	if f.IsBool() {
 		return
 	}
-	w := flagWords{flag: "--" + f.Name}
+	w := flagWords{flag: "--" + f.Name, words: flagNames[f.Name]}
 	if f.Enum != "" {
 		w.words = strings.Join(f.EnumSlice(), " ")
 	}
@@ -113,11 +119,13 @@ func (t *completions) bash() string {
 	esac
 }
 _futago() {
-	local path="" flag="" w="" words="" cur="${COMP_WORDS[COMP_CWORD]}"
+	local path="" flag="" w="" words="" cur="${COMP_WORDS[COMP_CWORD]}" all=""
+	local -a where=()
 	for w in "${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
 		if [[ $w == "=" ]]; then
 			continue
 		elif [[ -n $flag ]]; then
+			if [[ $flag == --dir ]]; then where=(--dir "$w"); fi
 			flag=""
 		elif _futago_values "$w" >/dev/null; then
 			flag="$w"
@@ -127,7 +135,14 @@ _futago() {
 	done
 	if [[ $cur == "=" ]]; then cur=""; fi
 	if [[ -n $flag ]]; then words=$(_futago_values "$flag"); else words=$(_futago_words "$path"); fi
-	COMPREPLY=($(compgen -W "$words" -- "$cur"))
+	for w in $(echo "$words"); do
+		if [[ $w != @* ]]; then
+			all="$all $w"
+		elif [[ $cur != -* ]]; then
+			all="$all $("${COMP_WORDS[0]}" "${where[@]}" complete-names "${w#@}" 2>/dev/null)"
+		fi
+	done
+	COMPREPLY=($(compgen -W "$all" -- "$cur"))
 }
 complete -o default -F _futago futago
 `)
@@ -153,7 +168,7 @@ func (t *completions) fish() string {
 			if name, ok := strings.CutPrefix(w, "--"); ok {
 				fmt.Fprintf(&b, "complete -c futago -n \"__futago_at '%s'\" -l %s%s\n", p.path, name, t.fishValue(w))
 			} else {
-				fmt.Fprintf(&b, "complete -c futago -n \"__futago_at '%s'\" -f -a %s\n", p.path, w)
+				fmt.Fprintf(&b, "complete -c futago -n \"__futago_at '%s'\" -f -a '%s'\n", p.path, fishWords(w))
 			}
 		}
 	}
@@ -168,8 +183,19 @@ func (t *completions) fishValue(flag string) string {
 		case v.words == "":
 			return " -r"
 		default:
-			return " -x -a '" + v.words + "'"
+			return " -x -a '" + fishWords(v.words) + "'"
 		}
 	}
 	return ""
+}
+
+// fishWords replaces each @collection with the command that lists it.
+func fishWords(words string) string {
+	list := strings.Fields(words)
+	for i, w := range list {
+		if collection, ok := strings.CutPrefix(w, "@"); ok {
+			list[i] = "(futago complete-names " + collection + " 2>/dev/null)"
+		}
+	}
+	return strings.Join(list, " ")
 }

@@ -245,7 +245,7 @@ func (*discoverListCmd) Run(e *env) error {
 			row(t, "There are no scans. Start one with futago discover RANGE.")
 			return
 		}
-		row(t, "SCAN", "STARTED", "BY", "STATE", "PROBED", "ANSWERED", "RANGES")
+		row(t, "SCAN", zoned("STARTED"), "BY", "STATE", "PROBED", "ANSWERED", "RANGES")
 		for _, s := range all {
 			row(t, s.ID, s.Created.Local().Format(time.DateTime), printable(cmp.Or(s.By, "discovery "+s.Discovery)), s.State, fmt.Sprint(s.Probed, "/", s.Total), s.Found, printable(discovery.Few(s.Settings.Ranges)))
 		}

@@ -23,7 +23,7 @@ type eventsCmd struct {
 	Severity string   `help:"At least this severe (emerg … debug)."`
 	Source   string   `help:"From this address or prefix."`
 	Host     string   `help:"Only events whose message names this host."`
-	Facility []string `help:"From this node, or from the nodes of this scope; UNREGISTERED for no known node." placeholder:"ID"`
+	Facility []string `aliases:"on" help:"From this node, or from the nodes of this scope; UNREGISTERED for no known node. Also --on." placeholder:"ID"`
 	Limit    int      `short:"n" default:"50" help:"Maximum number of events."`
 	Before   uint64   `help:"Only events older than this ID, for the next page."`
 	Follow   bool     `short:"f" help:"Print events as they are recorded, until interrupted."`
@@ -101,7 +101,7 @@ func (c *eventsCmd) Run(e *env) error {
 		*out, err = c.page(e, cl, q)
 		return err
 	}, func(t *tabwriter.Writer, p futago.EventPage) {
-		row(t, "ID", "TIME", "SEVERITY", "KIND", "SOURCE", "NODE", "SEEN BY", "COUNT", "MESSAGE")
+		row(t, "ID", zoned("TIME"), "SEVERITY", "KIND", "SOURCE", "NODE", "SEEN BY", "COUNT", "MESSAGE")
 		for _, ev := range p.Events {
 			eventRow(t, ev)
 		}
@@ -193,7 +193,7 @@ func (c *eventsCmd) follow(e *env, q futago.EventQuery) error {
 	t := tabwriter.NewWriter(e.out, 0, 8, 2, ' ', 0)
 	return cl.Follow(e.ctx, q, func(ev futago.Event) error {
 		if e.global.Output == "json" {
-			return json.NewEncoder(e.out).Encode(ev)
+			return printRecord(e, ev)
 		}
 		eventRow(t, ev)
 		return t.Flush()

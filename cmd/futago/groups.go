@@ -25,6 +25,7 @@ type groupsCmd struct {
 	Clear  groupsClearCmd  `cmd:"" help:"Clear a group's failures, so that every host is eligible again."`
 	Set    groupsSetCmd    `cmd:"" help:"Create groups, or replace their definitions, from files in YAML or JSON."`
 	Export groupsExportCmd `cmd:"" help:"Print group definitions in the format that set accepts."`
+	Edit   editGroup       `cmd:"" help:"Change a group in your editor."`
 	Remove groupsDeleteCmd `cmd:"" aliases:"delete" help:"Remove a group. It must be stopped."`
 	Allow  groupsAllowCmd  `cmd:"" help:"Allow a host to run groups again."`
 	Bar    groupsBarCmd    `cmd:"" help:"Bar a host from running groups, and move them to the other host."`
@@ -59,7 +60,7 @@ func (*groupsListCmd) Run(e *env) error {
 		}
 		return c.Get(e.ctx, client.GroupHostsPath, nil, &out.Hosts)
 	}, func(t *tabwriter.Writer, l groupsListed) {
-		row(t, "GROUP", "STATE", "HOST", "SINCE", "WHY")
+		row(t, "GROUP", "STATE", "HOST", zoned("SINCE"), "WHY")
 		for i := range l.Groups {
 			g := &l.Groups[i]
 			row(t, g.Name, g.Whole(), dash(string(g.State.Host)), since(g.State.Since), printable(cmp.Or(g.Problem, g.State.Why)))

@@ -168,7 +168,7 @@ func printGroupsHost(t *tabwriter.Writer, s *host.Status) {
 	case s.Left < 0 && len(s.Groups) > 0:
 		row(t, "The lease for groups expired "+(-s.Left.D()).Round(time.Second).String()+" ago: what still runs here is being stopped.")
 	}
-	row(t, "GROUP", "RESOURCE", "PHASE", "SINCE", "PROBLEM")
+	row(t, "GROUP", "RESOURCE", "PHASE", zoned("SINCE"), "PROBLEM")
 	for i := range s.Groups {
 		g := &s.Groups[i]
 		row(t, g.Group, "", string(g.Phase), g.Since.Local().Format(time.DateTime), g.Problem)

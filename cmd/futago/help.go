@@ -17,7 +17,8 @@ import (
 // helpGroups arranges the top-level commands by task.
 var helpGroups = [][2]string{
 	{"Set up", "demo setup init join controller witness agent"},
-	{"Configure", "node scope repository settings retention export apply import"},
+	{"Configure", "node scope repository settings retention edit"},
+	{"Files", "export apply import"},
 	{"Monitor", "monitor template query event rule probe guest destination"},
 	{"Devices", "discover discovery credential profile snmp mib"},
 	{"Notify", "alert route channel silence dependency"},
@@ -27,7 +28,7 @@ var helpGroups = [][2]string{
 	{"Operate", "status why what-if switch maintenance drill purge clock"},
 	{"Back up", "backup backup-schedule restore"},
 	{"Repair", "diag references safe-mode recover verify seize replay"},
-	{"Other", "completion version help"},
+	{"Other", "login logout completion version help"},
 }
 
 // grouped returns the visible commands of each help group. Unlisted ones join the last.
@@ -58,8 +59,8 @@ func overview(root *kong.Node) string {
 		fmt.Fprintf(&b, "  %-11s%s\n", helpGroups[g][0], strings.Join(names, ", "))
 	}
 	return b.String() + `
-Run "futago help COMMAND" for details and all flags. -o json prints JSON.
-Away from a manager's host, pass --api HOST:PORT, --ca FILE and --api-token.
+Run "futago help COMMAND" for details. For scripts: -o json|yaml.
+Away from a manager's host, run futago login, or pass --api, --ca, --api-token.
 
 ` + program.ExitCodes + "\n"
 }

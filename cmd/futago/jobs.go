@@ -20,6 +20,7 @@ type jobsCmd struct {
 	List   jobsListCmd   `cmd:"" default:"1" help:"List the job units."`
 	Show   jobsShowCmd   `cmd:"" help:"Print a job unit in the format that set accepts."`
 	Set    jobsSetCmd    `cmd:"" help:"Create units, or replace them, from files in YAML or JSON."`
+	Edit   editJobUnit   `cmd:"" help:"Change a unit in your editor."`
 	Remove jobsRemoveCmd `cmd:"" help:"Remove a unit. Its sessions continue."`
 	Plan   jobsPlanCmd   `cmd:"" help:"Show what a session would do."`
 	Run    jobsRunCmd    `cmd:"" help:"Start a session: of a unit, or of a part of it."`

@@ -12,7 +12,7 @@ import (
 type sessionLogCmd struct {
 	Session string            `arg:"" help:"ID of the session, or of a unit for its newest one."`
 	Job     futago.JobID      `arg:"" optional:"" help:"One of its jobs, or a net; default is all."`
-	Node    futago.FacilityID `help:"Only on this node."`
+	Node    futago.FacilityID `aliases:"on" help:"Only on this node. Also --on."`
 	Follow  bool              `short:"f" help:"Follow the output until the jobs end."`
 }
 

@@ -27,10 +27,12 @@ func main() {
 
 // env is what every command gets.
 type env struct {
-	ctx      context.Context //nolint:containedctx // the life of one command
-	out, err io.Writer
-	global   *globals
-	clients  []*client.Client
+	ctx         context.Context //nolint:containedctx // the life of one command
+	out, err    io.Writer
+	global      *globals
+	clients     []*client.Client
+	login       *savedLogin // nil unless the command uses it
+	printedYAML bool
 }
 
 // run executes one command line and returns the exit code.
@@ -41,13 +43,14 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 		c.settle()
 		e := &env{ctx: ctx, out: out, err: errw, global: &c.globals}
 		e.ctx = warning.WithReceiver(ctx, func(w string) { fmt.Fprintf(e.err, "Warning: %s\n", printable(w)) })
+		e.useLogin(k.Command())
 		defer showElapsed(e, program.Path(k.Selected()))()
 		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals})
 		// Exit code 5 promises that nothing was changed.
 		if code := futago.CodeOf(err); (code == futago.CodeUnavailable || code == futago.CodeNotLeader) && slices.ContainsFunc(e.clients, cutOff) {
 			err = futago.Errorf(futago.CodeUnknown, "the command partially took effect").Wrap(err)
 		}
-		return ofCommand(k, err)
+		return ofCommand(k, e.login.explain(err))
 	})
 }
 

@@ -21,6 +21,8 @@ type monitorsCmd struct {
 	kindCmd[monitoring.Monitor]
 	Add      monitorAddCmd      `cmd:"" help:"Monitor nodes, scopes or enrolled agents with a template."`
 	Template monitorTemplateCmd `cmd:"" help:"Print the monitors of a template."`
+	Enable   monitorSwitchCmd   `cmd:"" help:"Resume a disabled monitor."`
+	Disable  monitorSwitchCmd   `cmd:"" help:"Stop the checks of a monitor, and keep its settings."`
 	Status   monitorStatusCmd   `cmd:"" help:"Show the latest values and verdicts."`
 	Test     monitorTestCmd     `cmd:"" help:"Run the monitors in a file once, without storing them. Exits with 1 unless all are ok."`
 }
@@ -49,7 +51,7 @@ func printMonitorStatus(t *tabwriter.Writer, list []monitoring.Status) {
 		row(t, "No monitors are running.")
 		return
 	}
-	row(t, "MONITOR", "NODE", "KEY", "VERDICT", "CHECKED", "RESULT")
+	row(t, "MONITOR", "NODE", "KEY", "VERDICT", zoned("CHECKED"), "RESULT")
 	for _, s := range list {
 		at := "-"
 		if !s.At.IsZero() {

@@ -24,6 +24,7 @@ const (
 
 type nodesCmd struct {
 	Scope string `arg:"" optional:"" help:"Only nodes in this scope; see futago scopes."`
+	On    string `help:"The same as the argument."`
 }
 
 // Help shows examples.
@@ -34,8 +35,10 @@ func (*nodesCmd) Help() string {
 // Run lists the nodes.
 func (c *nodesCmd) Run(e *env) error {
 	q := url.Values{}
-	if c.Scope != "" {
-		q.Set("scope", c.Scope)
+	if c.Scope != "" && c.On != "" {
+		return futago.Errorf(futago.CodeInvalid, "give the scope either as an argument or with --on")
+	} else if scope := c.Scope + c.On; scope != "" {
+		q.Set("scope", scope)
 	}
 	return call(e, func(cl *client.Client, out *[]httpapi.NodeView) error {
 		return cl.Get(e.ctx, nodesPath, q, out)
@@ -66,6 +69,7 @@ func spaced[T any](list []T) string {
 type nodeCmd struct {
 	Show   nodeShowCmd   `cmd:"" default:"withargs" help:"Show one node."`
 	Set    nodeSetCmd    `cmd:"" help:"Add a node, or change the given fields."`
+	Edit   editNode      `cmd:"" help:"Change a node in your editor."`
 	Remove nodeRemoveCmd `cmd:"" help:"Remove a node; its events stay."`
 }
 

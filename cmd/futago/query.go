@@ -63,7 +63,7 @@ func printSeries(t *tabwriter.Writer, series []promSeries) {
 		row(t, "No series matches.")
 		return
 	}
-	row(t, "SERIES", "TIME", "VALUE")
+	row(t, "SERIES", zoned("TIME"), "VALUE")
 	for _, s := range series {
 		if s.Value[0] != nil {
 			s.Values = []promSample{s.Value}

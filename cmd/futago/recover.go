@@ -2,7 +2,6 @@ package main
 
 import (
 	"bufio"
-	"encoding/json"
 	"fmt"
 	"os"
 	"strings"
@@ -101,7 +100,7 @@ func (c *recoverCmd) configuration(e *env) (config.Config, error) {
 // show prints a plan.
 func (c *recoverCmd) show(e *env, p recovery.Plan) {
 	if e.global.Output == "json" {
-		_ = json.NewEncoder(e.out).Encode(p) // an output that is closed is no reason to stop
+		_ = printRecord(e, p) // an output that is closed is no reason to stop
 		return
 	}
 	fmt.Fprintln(e.out, printable(p.Found))

@@ -23,6 +23,7 @@ type kindCmd[T any] struct {
 	List   kindListCmd[T]   `cmd:"" default:"1" help:"List every ${kind}."`
 	Show   kindShowCmd[T]   `cmd:"" help:"Show one ${kind} as YAML."`
 	Set    kindSetCmd[T]    `cmd:"" help:"Create or replace each ${kind} in a YAML or JSON file."`
+	Edit   kindEditCmd[T]   `cmd:"" help:"Change one ${kind} in your editor."`
 	Remove kindRemoveCmd[T] `cmd:"" help:"Remove one ${kind} that nothing refers to."`
 }
 

@@ -50,7 +50,7 @@ func (c *ruleTestCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *eventrule.Report) error {
 		return cl.Do(e.ctx, http.MethodPost, "/api/v1/rule-tests", newKey(), d, out)
 	}, func(t *tabwriter.Writer, r eventrule.Report) {
-		row(t, "EVENT", "TIME", "ALERT", "EFFECT", "MESSAGE")
+		row(t, "EVENT", zoned("TIME"), "ALERT", "EFFECT", "MESSAGE")
 		for _, f := range r.Findings {
 			id := "-"
 			if f.Event != 0 {

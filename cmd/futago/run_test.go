@@ -263,7 +263,7 @@ func TestRuns(t *testing.T) {
 	}
 	f.looks = 9
 	futagoPrints(t, 0, `
-RUN        ORDERED              BY              COMMAND                                    OUTCOME
+RUN        ORDERED(UTC)         BY              COMMAND                                    OUTCOME
 k3f9:evil  2026-11-22 03:00:00  local operator  echo ␛[2Jxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx…  exit 0 after 1.2s
 k3f9:well  2026-11-22 03:00:00  local operator  echo ␛[2Jxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx…  exit 0 after 1.2s
 `, "runs", "--dir", dir)

@@ -22,7 +22,7 @@ type runsCmd struct {
 
 type runsListCmd struct {
 	Batch  string `help:"Only runs of this batch."`
-	Node   string `help:"On this node."`
+	Node   string `aliases:"on" help:"On this node. Also --on."`
 	State  string `help:"${enum}" enum:"ordered,granted,ended,expired,refused,stopped,indeterminate," default:"" placeholder:"STATE"`
 	Limit  int    `short:"n" default:"50" help:"Maximum number of runs."`
 	Before uint64 `help:"Only runs older than this number, for the next page."`
@@ -44,7 +44,7 @@ func (c *runsListCmd) Run(e *env) error {
 			row(t, "There is no such run. Start one with futago run.")
 			return
 		}
-		row(t, "RUN", "ORDERED", "BY", "COMMAND", "OUTCOME")
+		row(t, "RUN", zoned("ORDERED"), "BY", "COMMAND", "OUTCOME")
 		for _, r := range p.Runs {
 			row(t, r.Name, r.Batch.OrderedAt.Local().Format(time.DateTime), printable(r.Batch.OrderedBy), title(r.Batch.Order), outcome(r))
 		}

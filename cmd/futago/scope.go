@@ -37,6 +37,7 @@ func tree(t *tabwriter.Writer, all []httpapi.ScopeView, above futago.FacilityID,
 type scopeCmd struct {
 	Show   scopeShowCmd   `cmd:"" default:"withargs" help:"Show one scope with its own members."`
 	Set    scopeSetCmd    `cmd:"" help:"Add a scope, or change the given fields."`
+	Edit   editScope      `cmd:"" help:"Change a scope in your editor."`
 	Remove scopeRemoveCmd `cmd:"" help:"Remove a scope; its nodes stay."`
 }
 

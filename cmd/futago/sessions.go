@@ -66,7 +66,7 @@ func (c *sessionsCmd) Run(e *env, k *kong.Context) (err error) {
 			row(t, "There is no such session. futago jobs run starts one.")
 			return
 		}
-		row(t, "SESSION", "UNIT", "STARTED", "BY", "DAY", "ENDED", "STATE")
+		row(t, "SESSION", "UNIT", zoned("STARTED"), "BY", "DAY", "ENDED", "STATE")
 		for _, s := range p.Sessions {
 			row(t, s.ID, ofUnit(&s.SessionStart, s.Whole.Job), s.StartedAt.Local().Format(time.DateTime), printable(startedBy(s.Trigger)),
 				s.Day, since(s.Whole.EndedAt), jobState(&s.Whole))
@@ -233,7 +233,7 @@ func (c *sessionVerbCmd) operate(e *env, k *kong.Context, o httpapi.Operation) e
 
 type sessionStartCmd struct {
 	sessionVerbCmd
-	Node  []futago.FacilityID `help:"Rerun only on this node."`
+	Node  []futago.FacilityID `aliases:"on" help:"Rerun only on this node. Also --on."`
 	Fresh bool                `help:"For a job whose nested session failed: start a new one instead of resuming it."`
 }
 

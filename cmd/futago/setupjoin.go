@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -91,20 +92,29 @@ func memberOf(st futago.ClusterStatus, id futago.MemberID) futago.MemberStatus {
 	return futago.MemberStatus{}
 }
 
-// fingerprintAt returns the pin of the CA that a manager presents. It sends no data.
-func fingerprintAt(ctx context.Context, address string) (pin string, err error) {
+// fingerprintAt returns the pin of the CA that a manager presents.
+func fingerprintAt(ctx context.Context, address string) (string, error) {
+	chain, err := chainAt(ctx, address)
+	if err != nil {
+		return "", err
+	}
+	return enrol.Pin(chain[len(chain)-1]), nil
+}
+
+// chainAt returns the unverified certificates that a manager presents. It sends no data.
+func chainAt(ctx context.Context, address string) (chain []*x509.Certificate, err error) {
 	ctx, cancel := context.WithTimeout(ctx, contactTimeout)
 	defer cancel()
 	unverified := enrol.PinnedTLS("")
 	unverified.VerifyConnection = func(s tls.ConnectionState) error {
-		pin = enrol.Pin(s.PeerCertificates[len(s.PeerCertificates)-1])
+		chain = s.PeerCertificates
 		return nil
 	}
 	conn, err := (&tls.Dialer{Config: unverified}).DialContext(ctx, "tcp", address)
 	if err != nil {
-		return "", fmt.Errorf("no manager answers at %s: %w", address, err)
+		return nil, fmt.Errorf("no manager answers at %s: %w", address, err)
 	}
-	return pin, conn.Close()
+	return chain, conn.Close()
 }
 
 // signedIn sends requests with a password to a manager whose CA is pinned.

@@ -43,7 +43,7 @@ func (*triggersCmd) Run(e *env) error {
 }
 
 // shortly writes a time by this host's clock.
-func shortly(t time.Time) string { return t.Local().Format("Mon 2006-01-02 15:04") }
+func shortly(t time.Time) string { return t.Local().Format("Mon 2006-01-02 15:04 MST") }
 
 // what names a unit, or a job in it.
 func what(unit, job futago.JobID) string {
@@ -77,6 +77,7 @@ func when(t *futago.Trigger) string {
 type triggerCmd struct {
 	Show    triggerShowCmd    `cmd:"" help:"Print a trigger in the format that set accepts."`
 	Set     triggerSetCmd     `cmd:"" help:"Create triggers, or replace them, from files in YAML or JSON."`
+	Edit    editTrigger       `cmd:"" help:"Change a trigger in your editor."`
 	Remove  triggerRemoveCmd  `cmd:"" help:"Remove a trigger. Sessions that it started continue."`
 	Enable  triggerEnableCmd  `cmd:"" help:"Enable a trigger."`
 	Disable triggerDisableCmd `cmd:"" help:"Disable a trigger."`

@@ -35,7 +35,7 @@ func (c *whyCmd) Run(e *env) error {
 			row(t, "No change of leader is recorded yet.")
 			return
 		}
-		row(t, "TIME", "TERM", "WHAT HAPPENED")
+		row(t, zoned("TIME"), "TERM", "WHAT HAPPENED")
 		for _, s := range list {
 			row(t, s.At.Local().Format(time.DateTime), s.Term, printable(s.String()))
 		}

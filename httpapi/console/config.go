@@ -1,53 +1,123 @@
 package console
 
 import (
+	"cmp"
+	"encoding/json"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
+	"github.com/go-chi/chi/v5"
+
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/mib"
-	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/tzdata"
+	"github.com/futago/futago/internal/kinds/forms"
+	"github.com/futago/futago/internal/resource"
 )
 
-// editable is a collection of the REST API that config.js edits. The script derives its
-// forms from the OpenAPI document and sends them to the API, which authorises, audits and
-// forwards them like any other request.
-type editable struct{ Plural, Name, Doc string }
-
-func editables() []editable {
-	list := []editable{
-		{"nodes", "node", "A node is a host or device that Futago monitors or runs jobs on."},
-		{"scopes", "scope", "A scope is a group of nodes."},
-		{"triggers", "trigger", "A trigger starts a job unit by schedule, event or file."},
-		{"users", "user", "A user signs in with a password and has one role."},
-	}
-	for _, k := range kinds.Generic {
-		if i := k.Describe(); k != mib.Modules && k != tzdata.Releases { // these are compiled from files
-			list = append(list, editable{i.Plural, i.Name, i.Doc})
-		}
-	}
-	slices.SortFunc(list, func(a, b editable) int { return strings.Compare(a.Plural, b.Plural) })
-	return list
+func (c *console) mountForms(r chi.Router) {
+	r.Post("/config/yaml", c.member(convertYAML))
+	r.Get("/add", c.member(c.addPage))
+	r.Get("/add/{flow}", c.member(c.addPage))
+	r.Get("/part/checklist", c.member(c.checklistPart))
+	r.Get("/profile", c.member(c.profilePage))
 }
 
-type configBody struct {
-	Kinds []editable
-	editable
+// formBody is a page whose scripts build a form and send it to the REST API, which
+// authorises, audits and forwards it like any other request.
+type formBody struct {
+	formData
+	Heading, About string
+	Editing        bool
+	Scripts        []string
+	Flows          []flow
+}
+
+// formData is what the scripts get.
+type formData struct {
+	Flow   string        `json:"flow"`
+	Plural string        `json:"plural"`
+	Key    string        `json:"key"`
+	Writes bool          `json:"writes"`
+	YAML   bool          `json:"yaml"`
+	Home   string        `json:"home"` // the kind's own list, with a page for each object below it
+	Next   string        `json:"next"`
+	Fields []forms.Field `json:"fields"`
+}
+
+// JSON is the value of an attribute.
+func (d formData) JSON() (string, error) {
+	doc, err := json.Marshal(d)
+	return string(doc), err
+}
+
+func formScripts(w http.ResponseWriter, own ...string) []string {
+	shared := []string{"form.js", "formpage.js"}
+	if w.Header().Get(languageHeader) == "ja" {
+		shared = append(shared, "errors-ja.js")
+	}
+	return append(shared, own...)
+}
+
+func kindOf(plural string) resource.Kind { return kinds.At("/api/v1/" + plural) }
+
+// permissionOf returns the name of a kind in a role.
+func permissionOf(plural string) string {
+	if plural == kinds.Scopes.Plural {
+		return kinds.Nodes.Plural
+	}
+	return plural
+}
+
+// mayChange also knows the kinds that only admins change.
+func (c *console) mayChange(who Caller, plural string) bool {
+	if role, custom := c.o.Backend.(customRole); custom {
+		return role.Writes(permissionOf(plural))
+	}
+	if k := kindOf(plural); k != nil && k.Describe().Write == futago.RoleAdmin {
+		return who.Role == futago.RoleAdmin
+	}
+	return who.Role.Allows(futago.RoleOperator)
+}
+
+func (c *console) formOf(w http.ResponseWriter, r *http.Request, who Caller, plural string) formData {
+	k := kindOf(plural)
+	d := formData{
+		Plural: plural, Key: cmp.Or(k.Describe().Key, "name"), Writes: c.mayChange(who, plural), YAML: hasYAML(k),
+		Fields: forms.Of(k, w.Header().Get(languageHeader) == "ja").Fields,
+	}
+	if c.routes.Match(chi.NewRouteContext(), http.MethodGet, "/"+plural+"/name") {
+		d.Home = "/" + plural
+	}
+	if next := r.URL.Query().Get("next"); next != "" {
+		d.Next = local(next)
+	}
+	return d
 }
 
 func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	b, plural := configBody{Kinds: editables()}, r.URL.Query().Get("kind")
-	if plural == "" {
-		plural = monitoring.Monitors.Plural
+	q, f := r.URL.Query(), formatterOf(w)
+	plural, editing := q.Get("kind"), q.Has("name") || q.Has("new")
+	if plural == "" && !editing && !q.Has("on") {
+		return c.settingsPage(w, r, who)
 	}
-	i := slices.IndexFunc(b.Kinds, func(e editable) bool { return e.Plural == plural })
+	if plural = cmp.Or(plural, "monitors"); plural == "monitors" && q.Has("on") && !editing {
+		http.Redirect(w, r, "/add/template?"+url.Values{"on": q["on"]}.Encode(), http.StatusSeeOther)
+		return nil
+	}
+	i := slices.IndexFunc(settings, func(s setting) bool { return s.Plural == plural })
 	if i < 0 {
 		return futago.Errorf(futago.CodeNotFound, "%.64q is not a kind of configuration", plural)
 	}
-	b.editable = b.Kinds[i]
-	c.render(w, http.StatusOK, "config", page{Title: "Configure", Name: plural, Nav: "/config", Caller: who, Unknown: c.unknown(r.Context()), Body: b})
-	return nil
+	s, name := settings[i], typed(q.Get("name"))
+	b := formBody{formData: c.formOf(w, r, who, plural), Heading: cmp.Or(name, f(s.Title)), About: s.About, Editing: editing, Scripts: formScripts(w, "config.js")}
+	if editing && name == "" {
+		b.Heading = f("New %[1]s", strings.ReplaceAll(kindOf(plural).Describe().Name, "-", " "), f(s.Title))
+	}
+	return c.show(w, r, "config", page{Title: s.Title, Name: name, Nav: cmp.Or(s.Nav, "/config"), Caller: who, Body: b})
+}
+
+func (c *console) profilePage(w http.ResponseWriter, r *http.Request, who Caller) error {
+	return c.show(w, r, "profile", page{Title: "Change password", Caller: who, Body: formBody{Scripts: formScripts(w, "profile.js")}})
 }

@@ -135,6 +135,7 @@ func Mount(r chi.Router, o Options) {
 		r.Get("/part/cluster", c.member(c.clusterLine))
 		r.Get("/schedule", c.member(c.schedulePage))
 		r.Get("/config", c.member(c.configPage))
+		c.mountForms(r)
 		r.Get("/agents", c.member(c.agentsPage))
 		r.Get("/nodes", c.member(c.nodesPage))
 		r.Get("/nodes/{id}", c.member(c.nodePage))

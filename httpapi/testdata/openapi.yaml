@@ -4732,6 +4732,18 @@ components:
         - transfers
         - host
       type: object
+    Login:
+      properties:
+        expires_at:
+          format: date-time
+          type: string
+        token:
+          description: "Send it as Authorization: Bearer."
+          type: string
+      required:
+        - token
+        - expires_at
+      type: object
     Maintenance:
       properties:
         by:
@@ -6772,6 +6784,24 @@ components:
         - member
         - clock_offset
         - records
+      type: object
+    PasswordChange:
+      additionalProperties: false
+      properties:
+        current:
+          format: password
+          maxLength: 1024
+          type: string
+          writeOnly: true
+        password:
+          format: password
+          maxLength: 1024
+          minLength: 12
+          type: string
+          writeOnly: true
+      required:
+        - current
+        - password
       type: object
     PathStatus:
       properties:
@@ -11311,6 +11341,62 @@ paths:
       tags:
         - settings
       x-futago-role: admin
+  /api/v1/channel-tests:
+    post:
+      description: Masked secrets are those of the stored channel. A failed delivery is a 409 with the cause. Requires the role operator.
+      operationId: test-draft-channel
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NotifyChannel"
+        required: true
+      responses:
+        "204":
+          description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Send a test message through a channel without storing it
+      tags:
+        - settings
+      x-futago-permission: channels:write
+      x-futago-role: operator
   /api/v1/channels:
     get:
       description: Sorted by name. Requires the role viewer.
@@ -16216,6 +16302,33 @@ paths:
       tags:
         - cluster
       x-futago-role: admin
+  /api/v1/logins:
+    post:
+      description: Needs Basic authentication. The token acts as the user on both managers for 12 hours, or until the password changes. Requires the role viewer.
+      operationId: create-login
+      responses:
+        "201":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Login"
+          description: Created
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Exchange a password for a temporary token
+      tags:
+        - accounts
+      x-futago-role: viewer
   /api/v1/maintenance/{member}:
     delete:
       description: Its absence is reported again. It does not take leadership back. Requires the role admin.
@@ -16907,7 +17020,7 @@ paths:
       x-futago-role: viewer
   /api/v1/monitor-tests:
     post:
-      description: Nothing is stored and no alert is raised. A repeated request checks again. Requires the role operator.
+      description: Nothing is stored and no alert is raised. A repeated request checks again. On UNREGISTERED, a check that names its own target runs without a node. Requires the role operator.
       operationId: test-monitor
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -17625,6 +17738,61 @@ paths:
         - repository
       x-futago-permission: nodes:write
       x-futago-role: operator
+  /api/v1/password:
+    put:
+      description: Ends the user's other sessions and logins. Requires the role viewer.
+      operationId: change-own-password
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/PasswordChange"
+        required: true
+      responses:
+        "204":
+          description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change the caller's password
+      tags:
+        - accounts
+      x-futago-role: viewer
   /api/v1/profiles:
     get:
       description: Sorted by name. Requires the role viewer.

@@ -143,3 +143,12 @@ func (r *Role) Deny(format string, args ...any) error {
 
 // Grantable reports whether custom roles can name a kind.
 func Grantable(kind string) bool { return ceilings[kind].unlimited != "" }
+
+// Levels returns the levels that a role without limits can have, by kind.
+func Levels() map[string][]string {
+	all := map[string][]string{}
+	for kind, c := range ceilings {
+		all[kind] = []string{string(Read), string(Operate), string(Write)}[:c.unlimited.rank()+1]
+	}
+	return all
+}

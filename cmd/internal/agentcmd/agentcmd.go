@@ -253,7 +253,7 @@ func (c *statusCmd) Run(e *Env) error {
 	for _, r := range records {
 		s.InHand = append(s.InHand, runOutput{r.Run.Run, r.Run.Job, r.Start.Facility, state(r), r.Start.At})
 	}
-	if e.Output == "json" {
+	if e.Output == "json" || e.Output == "yaml" { // JSON is valid YAML, and the agent has no YAML writer
 		enc := json.NewEncoder(e.Out)
 		enc.SetIndent("", "  ")
 		return errors.Join(err, enc.Encode(s))

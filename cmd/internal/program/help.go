@@ -20,6 +20,10 @@ func (l Line) help(options kong.HelpOptions, k *kong.Context) error {
 		return err
 	}
 	hideAliases(k.Model.Node)
+	global := &kong.Group{Key: "global", Title: "Global flags:"} // groups follow the command's own flags
+	for _, f := range k.Model.Flags {
+		f.Group = global
+	}
 	return kong.DefaultHelpPrinter(options, k)
 }
 

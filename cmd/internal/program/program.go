@@ -21,7 +21,7 @@ import (
 
 // Globals are the flags of every command.
 type Globals struct {
-	Output   string `help:"How results are printed: ${enum}." short:"o" enum:"table,json" default:"table"`
+	Output   string `help:"How results are printed: ${enum}." short:"o" enum:"table,json,yaml" default:"table"`
 	LogLevel string `help:"Log level of the daemons: ${enum}." enum:"debug,info,warn,error" default:"info" env:"FUTAGO_LOG_LEVEL"`
 	LogJSON  bool   `help:"Daemons log JSON lines instead of text."`
 }
@@ -101,11 +101,12 @@ func Run(ctx context.Context, l Line, command func(*kong.Context) error) int {
 	p, err := kong.New(l.Grammar, kong.Name("futago"), kong.Description(l.Description), l.Vars,
 		kong.Writers(l.Out, l.Err), kong.Exit(func(n int) { printed = n }),
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(decodeDuration)),
-		kong.Help(l.help), kong.ConfigureHelp(kong.HelpOptions{Compact: true}))
+		kong.Help(l.help), kong.ConfigureHelp(kong.HelpOptions{Compact: true, FlagsLast: true}))
 	if err != nil {
 		fmt.Fprintln(l.Err, "futago:", err)
 		return ExitFailed
 	}
+	acceptDelete(p.Model.Node)
 	k, err := p.Parse(l.Args)
 	if printed >= 0 { // help or version
 		return printed
@@ -113,7 +114,7 @@ func Run(ctx context.Context, l Line, command func(*kong.Context) error) int {
 	if err == nil {
 		err = command(k)
 	} else {
-		err = futago.Errorf(futago.CodeInvalid, "%v", err).WithAction("see %s", helpFor(err))
+		err = l.usageError(err)
 	}
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
 		return ExitInterrupted

@@ -1,148 +1,160 @@
 "use strict";
-// Lists, creates, edits and tests configuration through the REST API.
-(async () => {
-  const root = document.getElementById("config"), outcome = document.getElementById("outcome");
-  const { plural } = root.dataset, noun = t(root.dataset.noun), query = new URLSearchParams(location.search);
-  const key = plural === "nodes" || plural === "scopes" ? "id" : "name", list = `/config?kind=${plural}`;
-  const pathOf = (name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
-  const pageSize = 200;
-  const warnings = [];
-  let form;
-
-  async function call(method, path, body, headers) {
-    const r = await fetch(path, { method, body: body && JSON.stringify(body), headers: { "Content-Type": "application/json", ...headers } });
-    const text = await r.text(), reply = text ? JSON.parse(text) : null;
-    if (!r.ok) throw Object.assign(new Error(reply.detail + (reply.action ? `; ${reply.action}` : "")), { status: r.status, errors: reply.errors });
-    if (r.headers.has("Futago-Warning")) warnings.push(r.headers.get("Futago-Warning"));
-    return { reply, etag: r.headers.get("ETag"), more: r.headers.has("Link") };
-  }
-  const report = (...lines) => outcome.replaceChildren(...lines.map((line) => h("p", { className: "note" }, line)));
-
-  // Errors name their field in a list, or before a colon.
-  function showError(e) {
-    outcome.replaceChildren(h("p", { className: "note bad" }, e.message));
-    const paths = [...form?.fields.keys() ?? []].filter((p) => p).sort((a, b) => b.length - a.length);
-    for (const { field, message } of e.errors ?? [{ field: "", message: e.message }]) {
-      const path = paths.find((p) => field === `body.${p}` || ` ${message}`.includes(` ${p}:`) || message.includes(`body.${p}:`));
-      const at = form?.fields.get(path), input = at?.querySelector("input, select, textarea");
-      at?.append(h("p", { className: "warn", role: "alert" }, message));
-      if (input) { input.ariaInvalid = true; input.focus(); }
-    }
-  }
-  const action = (work) => async (event) => {
-    event.preventDefault();
-    if (root.ariaBusy) return;
-    for (const e of root.querySelectorAll(".warn")) e.remove();
-    for (const e of root.querySelectorAll("[aria-invalid]")) e.ariaInvalid = null;
-    root.ariaBusy = true;
-    report(t("Working…"));
-    try { await work(); } catch (e) { showError(e); } finally { root.ariaBusy = null; }
-  };
-  const done = (message) => { sessionStorage.setItem("outcome", [message, ...warnings].join(" ")); location.assign(list); };
+// Lists, edits and tests the objects of one kind through the REST API.
+(() => {
+  const { h } = ui, page = formPage, { call, get, note, link, query, data } = page, { plural, key, writes } = data;
+  const list = `/config?kind=${plural}`, fields = data.fields, pathOf = (name) => page.pathOf(plural, name);
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const routesOf = (routes, channel) => routes.filter((r) => [r, ...r.escalate ?? []].some((step) => step.channels.includes(channel)));
+  const readRoutes = () => plural === "channels" ? get("routes").catch((e) => { if (e.status !== 403) throw e; }) : undefined;
 
   const tests = {
-    async monitors(monitor) {
-      const { reply } = await call("POST", "/api/v1/monitor-tests", monitor);
-      const values = (item) => (item.values ?? []).map((v) => `${v.metric}=${Number(v.value.toPrecision(6))}`).join(" ");
-      return reply.flatMap((s) => s.items.map((item) => `${s.node} ${item.key}: ${t(item.priority)} ${item.message ?? ""} ${values(item)}`)).slice(0, 100);
-    },
+    monitors: async (monitor) => [page.results((await call("POST", "monitor-tests", monitor)).reply)],
     async rules(rule) {
-      const { reply } = await call("POST", "/api/v1/rule-tests", { rules: [rule], limit: 10 });
-      return [t("{} of the newest {} events match.", reply.matched, reply.scanned), ...(reply.findings ?? []).map((f) => `${f.effect}: ${f.message}`)];
+      const { reply } = await call("POST", "rule-tests", { rules: [rule], limit: 10 });
+      return [note("", ...[t("{} of the newest {} events match.", reply.matched, reply.scanned), ...(reply.findings ?? []).map((f) => `${t(f.effect)}: ${f.message}`)].map((line) => h("span", {}, line)))];
     },
     async channels(channel) {
-      await call("POST", `${pathOf(channel.name)}/test`);
-      return [t("The stored channel has sent a test message.")];
+      await call("POST", "channel-tests", channel);
+      return [note("good", t("The test message was accepted. Check that it arrived, then save."))];
     },
   };
 
-  async function edit(name) {
-    const [{ reply: api }, stored] = await Promise.all([call("GET", "/openapi.json"), name && call("GET", pathOf(name))]);
-    const newUser = plural === "users" && !name;
-    const operation = newUser ? api.paths["/api/v1/users"].post : api.paths[`/api/v1/${plural}/{${key}}`].put;
-    const precondition = !name ? { "If-None-Match": "*" } : stored.etag ? { "If-Match": stored.etag } : {};
-    form = schemaForm(api.components.schemas, operation.requestBody.content["application/json"].schema, name ? stored.reply : JSON.parse(query.get("new") || "{}"));
-    const nameField = form.element.querySelector(`:scope > .field > [name=${key}]`);
-    if (name && nameField) nameField.readOnly = true;
-    const onsubmit = action(async () => {
-      const value = form.read(), target = name || value[key];
-      if (!target) throw new Error(t("{}: is required", key));
-      if (plural === "nodes") value.scopes ??= []; // otherwise they would stay
-      if (newUser) await call("POST", "/api/v1/users", value);
-      else await call("PUT", pathOf(target), value, precondition);
-      if (plural === "triggers" && value.schedule) warnings.push(...await nextStarts(target).catch((e) => [e.message]));
-      done(t("Saved {}.", `${noun} ${target}`));
-    });
-    const test = action(async () => report(...await tests[plural](form.read())));
-    const remove = action(async () => {
-      if (!confirm(t("Remove {}?", `${noun} ${name}`))) return report();
-      await call("DELETE", pathOf(name), undefined, precondition);
-      done(t("Removed {}.", `${noun} ${name}`));
-    });
-    root.append(h("form", { className: "edit", onsubmit }, h("h2", {}, name ? t("Edit {}", name) : t("New {}", noun)), form.element,
-      h("div", { className: "actions" }, outcome, h("div", { className: "buttons" }, h("button", { id: "save" }, t("Save")),
-        tests[plural] && (name || plural !== "channels") && h("button", { type: "button", id: "test", className: "quiet", onclick: test }, t("Test")),
-        name && h("button", { type: "button", id: "remove", className: "quiet", onclick: remove }, t("Remove")), h("a", { href: list }, t("Cancel"))))));
-    form.element.querySelector("input:not([readonly]), select")?.focus();
+  async function proposed() {
+    const given = JSON.parse(query.get("new") || "{}");
+    if (data.flow === "mail") given.name = await page.find(plural, "mail") ? undefined : "mail";
+    return { ...{
+      channels: { language: document.documentElement.lang, time_zone: zone }, calendars: { time_zone: zone }, "retention-policies": { name: "default" },
+      "backup-schedules": { name: "daily", at: "02:30", time_zone: zone }, users: { role: ["viewer"] }, silences: { name: `silence-${Date.now().toString(36)}` },
+    }[plural], ...given };
   }
 
-  // templateForm stores what the manager plans, as futago monitor add does. A role that may not change monitors gets none.
-  async function templateForm() {
-    const all = (await call("GET", "/api/v1/available-templates").catch((e) => { if (e.status !== 403) throw e; }))?.reply;
-    if (!all) return null;
-    const values = h("div", { className: "search" }), about = h("p", { className: "sub" });
-    const oninput = () => {
-      const chosen = all.find((x) => x.name === choice.value);
-      about.textContent = t(chosen.description ?? "");
-      values.replaceChildren(...(chosen.parameters ?? []).map((p) =>
-        h("label", { title: t(p.description ?? "") }, p.name, h("input", { name: p.name, placeholder: chosen.defaults[p.name] }))));
-    };
-    const choice = h("select", { name: "template", oninput }, ...all.map((x) => h("option", { selected: x.name === "linux-host" }, x.name)));
-    const on = h("input", { name: "on", required: true, value: query.get("on") ?? "" }), replace = h("input", { type: "checkbox", name: "replace" });
-    oninput();
-    const onsubmit = action(async () => {
-      const q = new URLSearchParams({ template: choice.value, name: on.value.trim(), replace: replace.checked, consistency: "strong" });
-      for (const input of values.querySelectorAll("input")) if (input.value) q.append("set", `${input.name}=${input.value}`);
-      const { reply: plan } = await call("GET", `/api/v1/template-plan?${q}`, undefined, { "Futago-Forward": "true" });
-      warnings.push(...plan.warnings ?? []);
-      if (plan.repository) await call("PUT", "/api/v1/repository", plan.repository);
-      if (plan.monitors) await call("POST", "/api/v1/monitors", plan.monitors);
-      if (plan.dependencies) await call("POST", "/api/v1/dependencies", plan.dependencies);
-      done(`${t("{} is monitored as {}.", plan.uses[0].id, choice.value)} ${t("Added {} monitors.", plan.monitors?.length ?? 0)}`);
-    });
-    return h("form", { onsubmit }, h("div", { className: "search" }, h("label", {}, t("Template"), choice), h("label", {}, t("Node or scope"), on),
-      h("label", { className: "pick" }, replace, t("Replace its monitors")), h("button", { id: "apply" }, t("Apply"))), about, values);
-  }
-
-  // nextStarts describes when a stored schedule is due, in the browser's zone, and what is doubtful about it.
+  // nextStarts says when a stored schedule is due, and collects its warnings.
   async function nextStarts(name) {
-    const status = (await call("GET", "/api/v1/triggers")).reply.find((x) => x.name === name);
-    const notes = [status.problem, ...status.warnings ?? []].filter((n) => n);
-    if (!status.next) return notes;
-    const from = new Date(status.next), until = new Date(+from + 31 * 86400e3);
-    const { reply } = await call("GET", `/api/v1/trigger-plan?from=${from.toISOString()}&until=${until.toISOString()}`);
-    const starts = reply.starts.filter((s) => s.trigger === name).slice(0, 5).map((s) => new Date(s.at).toLocaleString("sv", { dateStyle: "short", timeStyle: "short" }));
-    return [t("Next starts: {}.", starts.join(", ")), ...notes];
+    const status = (await get("triggers")).find((x) => x.name === name);
+    page.warnings.push(...[status.problem, ...status.warnings ?? []].filter(Boolean));
+    if (!status.next) return "";
+    const from = new Date(status.next), plan = await get(`trigger-plan?from=${from.toISOString()}&until=${new Date(+from + 31 * 864e5).toISOString()}`);
+    return t("Next starts: {}.", plan.starts.filter((s) => s.trigger === name).slice(0, 5).map((s) => ui.formatTime(new Date(s.at))).join(", "));
+  }
+
+  // routeOffer is for a channel that no route uses, and that would therefore receive nothing.
+  function routeOffer(routes, name) {
+    if (!routes || routesOf(routes, name).length) return null;
+    const form = buildForm({ fields: [{ key: "route", type: "boolean", label: t("Send all alerts"), help: t("Creates a route, which you can narrow later. Without a route, a channel receives no alerts.") }] }, { route: !name });
+    async function store(channel) {
+      if (channel.heartbeat || !form.read().route) return "";
+      let route = channel.name;
+      for (let n = 2; routes.some((r) => r.name === route); n++) route = `${channel.name.slice(0, 60)}-${n}`;
+      await call("PUT", page.pathOf("routes", route), { name: route, channels: [channel.name] }, { "If-None-Match": "*" });
+      return t("Route {} sends it all alerts.", route);
+    }
+    // A command or job for every alert is never a default.
+    page.root.addEventListener("input", ({ target }) => {
+      if (target.name !== "variant") return;
+      form.element.hidden = target.value === "heartbeat";
+      if (["command", "job"].includes(target.value)) form.element.querySelector(":checked")?.click();
+    });
+    return { element: form.element, store: (channel) => store(channel).catch((e) => { page.warnings.push(t("Its route was not created, so it receives no alerts."), e.message); }) };
+  }
+
+  // views shows a value as a form or as YAML, and reads it from the one in sight.
+  function views(initial) {
+    const slot = h("div"), text = h("textarea", { id: "yaml", rows: 20, spellcheck: false, ariaLabel: "YAML", readOnly: !writes });
+    const convert = async (body) => {
+      const { reply } = await ui.api("POST", `/config/yaml?kind=${plural}`, body, { "Futago-Part": "yaml", "Futago-Forward": "false" });
+      if (reply.error) throw new Error(reply.error);
+      return reply;
+    };
+    const read = async (draft) => page.form ? page.form.read(draft) : (await convert({ text: text.value })).value;
+    const showForm = (value) => slot.replaceChildren(h("fieldset", { disabled: !writes }, (page.form = buildForm({ fields }, value)).element));
+    const tab = (id, label, show) => page.button(id, label, async () => {
+      await show(await read(true));
+      for (const b of tabs.children) b.ariaPressed = b.id === id;
+      page.report();
+    }, "");
+    const tabs = h("div", { className: "tabs" }, Object.assign(tab("as-form", t("Form"), showForm), { ariaPressed: true }), tab("as-yaml", "YAML", async (value) => {
+      text.value = (await convert({ value })).text;
+      page.form = null;
+      slot.replaceChildren(text);
+    }));
+    showForm(initial);
+    return { element: h("div", {}, data.yaml && !data.flow && tabs, slot), read };
+  }
+
+  async function edit(name) {
+    const [stored, routes] = await Promise.all([name && call("GET", pathOf(name)), readRoutes()]);
+    const unchanged = stored?.etag ? { "If-Match": stored.etag } : {}, field = (k) => fields.find((f) => f.key === k);
+    const pageOf = (x) => data.next || (data.home ? data.home + (x ? `/${encodeURIComponent(x)}` : "") : list);
+    field(key).fixed = !!name;
+    if (plural === "users") {
+      const custom = await get("roles");
+      Object.assign(field("role"), { type: "list", choices: ["viewer", "operator", "admin", ...custom.map((r) => r.name)], help: t("One built-in role, or one or more custom roles."), details: {
+        viewer: t("Reads everything except accounts and secrets."), operator: t("Also changes configuration and runs commands."), admin: t("Also manages accounts and the cluster."),
+        ...Object.fromEntries(custom.map((r) => [r.name, r.description])),
+      } });
+      if (name) Object.assign(field("password"), { required: false, help: t("Leave it empty to keep the password.") });
+      if (name) stored.reply.role = stored.reply.role.split(",");
+      // A built-in role excludes all others.
+      page.root.addEventListener("input", ({ target }) => {
+        const builtIn = (box) => !custom.some((r) => r.name === box.value);
+        if (target.name === "role") for (const box of page.root.querySelectorAll("[name=role]")) if (box !== target && (builtIn(box) || builtIn(target))) box.checked = false;
+      });
+    }
+    const view = views(name ? stored.reply : await proposed()), offer = writes && !stored?.reply?.heartbeat ? routeOffer(routes, name) : null;
+    async function read() {
+      const value = await view.read();
+      page.checkName(key, value[key]);
+      return value;
+    }
+    async function save() {
+      const value = await read();
+      const everything = plural === "silences" && !name && !["on", "alerts", "priorities", "keys", "units", "variables", "subject"].some((k) => value[k]);
+      if (everything && !confirm(t("Silence every alert of every node?"))) return page.report();
+      if (plural === "nodes") value.scopes ??= []; // otherwise they would stay
+      if (plural === "users") await call(name ? "PUT" : "POST", name ? pathOf(name) : plural, { name: name ? undefined : value.name, role: value.role.join(), password: value.password }, unchanged);
+      else await (name ? call("PUT", pathOf(name), value, unchanged) : page.create(plural, key, value));
+      const more = value.schedule ? await nextStarts(value.name).catch((e) => e.message) : await offer?.store(value);
+      page.done(`${t("Saved {}.", value[key])} ${more ?? ""}`, pageOf(value[key]));
+    }
+    async function remove() {
+      await call("DELETE", `${pathOf(name)}?dry_run=true`, null, unchanged);
+      if (!confirm([t("Remove {}?", name), ...page.warnings.map(page.message)].join("\n"))) return page.report();
+      await call("DELETE", pathOf(name), null, unchanged);
+      page.warnings.length = 0;
+      page.done(t("Removed {}.", name), data.home || list);
+    }
+    page.show([view.element, offer?.element], writes && t("Save"), save,
+      writes && tests[plural] && page.button("test", t("Test"), async () => page.report(...await tests[plural](await read()))),
+      link(pageOf(name), t(writes ? "Cancel" : "Back"), "button quiet"), writes && name && page.button("remove", t("Remove"), remove, "quiet danger push"));
+    if (!writes) page.report(note("", t("Your role may not change this.")));
+  }
+
+  // columns returns the titles and texts of the main fields that any object sets.
+  function columns(items, routes) {
+    const text = (f, v) => f.type === "time" ? ui.formatTime(new Date(v)) : f.type === "boolean" ? "✓" : f.type === "duration" ? v.replace(/(?<=m)0s$/, "").replace(/(?<=h)0m$/, "")
+      : f.type === "object" ? Object.entries(v).filter(([, x]) => typeof x !== "object").map(([k, x]) => `${f.fields.find((c) => c.key === k)?.label}: ${x}`).join(", ") : [v].flat().join(", ");
+    const plain = (f) => f.key !== key && !f.variant && !f.hidden && !f.multiline && !["secret", "map"].includes(f.type) && f.item?.type !== "object" && (f.type !== "object" || f.required);
+    const set = fields.filter((f) => plain(f) && items.some((x) => x[f.key])), always = (f) => ["disabled", "description"].includes(f.key);
+    return [
+      fields[0].variant && [t("Type"), (x) => fields.find((f) => f.variant && x[f.key])?.label],
+      routes && [t("Routes"), (x) => routesOf(routes, x.name).map((r) => r.name).join(", ") || (x.heartbeat ? "" : h("span", { className: "is poor" }, t("None: it receives no alerts")))],
+      ...[...set.filter((f) => !f.advanced && !always(f)).slice(0, 5), ...set.filter(always)].map((f) => [f.label, (x) => x[f.key] ? text(f, x[f.key]).replace(/(?<=^.{120}).+/s, "…") : ""]),
+    ].filter(Boolean);
   }
 
   async function index() {
-    const { reply, more } = await call("GET", `/api/v1/${plural}?limit=${pageSize}&after=${encodeURIComponent(query.get("after") ?? "")}`);
-    const items = (reply ?? []).filter((item) => !item.built_in);
-    const summary = (item) => Object.entries(item).filter(([k]) => k !== key && k !== "description" && k !== "revision")
-      .map(([k, v]) => typeof v === "object" ? k : `${k}: ${v}`.slice(0, 40)).join(", ");
-    const rows = items.map((item) => h("tr", {}, h("td", { className: "main" }, h("a", { href: `${list}&name=${encodeURIComponent(item[key])}` }, item[key])),
-      h("td", {}, item.description), h("td", {}, summary(item))));
-    root.append(h("div", {}, h("p", {}, h("a", { id: "new", href: `${list}&new` }, t("New {}", noun))), plural === "monitors" && await templateForm(), outcome,
-      rows.length ? h("table", { className: "list" }, h("thead", {}, h("tr", {}, ...["Name", "Description", "Settings"].map((title) => h("th", {}, t(title))))), h("tbody", {}, ...rows))
-        : h("p", { className: "empty" }, t("There are none yet. Start with “New {}”.", noun)),
-      more && h("a", { href: `${list}&after=${encodeURIComponent(reply.at(-1)[key])}` }, t("Next page"))));
-    if (sessionStorage.getItem("outcome")) report(sessionStorage.getItem("outcome"));
-    sessionStorage.removeItem("outcome");
+    const [all, routes] = await Promise.all([get(plural), readRoutes()]), items = (all ?? []).filter((x) => !x.built_in), shown = columns(items, routes);
+    const slot = h("div"), step = 200, search = h("input", { type: "search", placeholder: t("Filter"), ariaLabel: t("Filter"), oninput: () => draw(step) });
+    function draw(limit) {
+      const matching = items.filter((x) => JSON.stringify(Object.values(x)).toLowerCase().includes(search.value.trim().toLowerCase()));
+      const rows = matching.slice(0, limit).map((x) => [link(`${list}&name=${encodeURIComponent(x[key])}`, x[key]), ...shown.map(([, cell]) => cell(x))]);
+      slot.replaceChildren(rows.length ? page.table([t("Name"), ...shown.map(([title]) => title)], rows) : h("p", { className: "empty" }, t(items.length ? "Nothing matches." : "There are none yet.")));
+      if (matching.length > limit) slot.append(h("button", { className: "quiet", onclick: () => draw(limit + step) }, t("Show more of {}", matching.length)));
+    }
+    if (plural === "retention-policies" && items.length) document.getElementById("new")?.remove(); // there is only one
+    draw(step);
+    page.root.append(items.length > 5 ? h("div", { className: "toolbar" }, search) : "", slot);
   }
 
-  try {
-    await (query.has("name") || query.has("new") ? edit(query.get("name")) : index());
-  } catch (e) {
-    showError(e);
-  }
+  (data.flow || query.has("name") || query.has("new") ? edit(query.get("name")) : index()).catch(page.fail);
 })();

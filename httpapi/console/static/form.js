@@ -1,114 +1,226 @@
 "use strict";
-// Builds a form from a JSON schema. A field that was not edited keeps its value exactly.
-function h(tag, properties, ...children) {
-  const e = Object.assign(document.createElement(tag), properties);
-  e.append(...children.filter((c) => c));
-  return e;
-}
-
-// caption is a field's name in the reader's language, followed by the key that errors and files use.
-function caption(key) {
-  const name = window.fieldNames?.[key] ?? key;
-  return name.toLowerCase() === key ? [name] : [name, " ", h("code", {}, key)];
-}
-
-// schemaForm returns the form's element, a reader of its value, and its fields by path as of the last read.
-function schemaForm(schemas, root, initial) {
-  const fields = new Map(), first = ["name", "id", "on"];
-  const multiline = /^(notes|ca|private_key|certificate|body|script|query|text)$/;
+// buildForm turns a field of package forms into controls. What was not edited keeps its value exactly.
+// It returns the element, a reader of the value, and the fields by path as of the last read.
+const buildForm = (() => {
+  const { h } = ui;
   let ids = 0;
-  const resolve = (s) => s.$ref ? { ...schemas[s.$ref.split("/").pop()], description: s.description } : s;
-  const typeOf = (s) => [s.type].flat()[0];
-  const button = (text, onclick, ariaLabel = null) => h("button", { type: "button", className: "quiet", onclick, ariaLabel }, text);
-  const focus = (e) => (e.querySelector("input, select, textarea") ?? e.querySelector("button"))?.focus();
+  const fold = (text) => text.normalize("NFKC").trim();
+  const refuse = (...text) => { throw new Error(t(...text)); };
+  const choiceText = (v) => ({ en: "English", ja: "日本語" })[v] ?? (/^(critical|warning|unknown|info|read|operate|write)$/.test(v) ? t(v) : v);
+  const select = (choices, value, empty = "") => h("select", {}, ...[...new Set(["", ...choices, value ?? ""])].map((v) => h("option", { value: v, selected: v === value }, v ? choiceText(v) : empty)));
 
-  function scalar(s, name, value, required) {
-    const type = typeOf(s), id = `field-${++ids}`, numeric = type === "integer" || type === "number";
-    let input, edited = false;
-    if (type === "boolean") input = h("input", { type: "checkbox", checked: value === true });
-    else if (s.enum) input = h("select", {}, ...[...new Set(["", ...s.enum, value ?? ""])].map((v) => h("option", { selected: v === value }, `${v}`)));
-    else if (type === "string" && (multiline.test(name) || value?.includes("\n"))) input = h("textarea", { rows: 3, value: value ?? "" });
-    else input = h("input", { type: s.format === "password" ? "password" : "text", value: typeof value === "object" && value ? JSON.stringify(value) : value ?? "" });
-    Object.assign(input, { id, name, spellcheck: false, autocomplete: s.format === "password" ? "new-password" : "off", ariaRequired: required, oninput: () => { edited = true; } });
-    if (s.examples && !s.enum) input.placeholder = t("such as {}", s.examples[0]);
-    input.setAttribute("aria-describedby", `${id}-help`);
-    const element = h("div", { className: "field" }, h("label", { htmlFor: id }, ...caption(name), required && " *"), input, h("small", { id: `${id}-help` }, s.description));
-    function read() {
-      if (!edited) return value;
-      if (type === "boolean") return input.checked;
-      const text = numeric ? input.value.normalize("NFKC").trim() : input.value;
-      if (text === "") return undefined;
-      if (numeric) return Number.isFinite(Number(text)) ? Number(text) : text; // the server names the error
-      if (type !== "string") try { return JSON.parse(text); } catch { /* it is a string */ }
-      return text;
-    }
-    return { element, read };
+  // The units of thresholds, as in yamljson/units.go. The first is the metric's own.
+  const sizes = { B: 1, KB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40 };
+  const times = { ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5 };
+  const unitsBySuffix = {
+    percent: { "%": 1 }, bytes: sizes, bytes_per_second: Object.fromEntries(Object.entries(sizes).map(([u, n]) => [`${u}/s`, n])),
+    bps: { bps: 1, kbps: 1e3, Mbps: 1e6, Gbps: 1e9 }, ms: times, seconds: { s: times.s, ...times }, days: { d: times.d, ...times },
+  };
+  const unitsOf = (metric) => Object.entries(Object.entries(unitsBySuffix).find(([suffix]) => `_${metric}`.endsWith(`_${suffix}`))?.[1] ?? {});
+
+  function number(text, metric) {
+    const [, digits, unit] = /^([-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)\s*(.*)$/i.exec(text) ?? [], units = unitsOf(metric);
+    const size = unit !== "M" && units.find(([name]) => name.toLowerCase() === unit?.toLowerCase())?.[1], value = unit ? size && digits * size / units[0][1] : Number(digits);
+    if (Number.isFinite(value)) return value;
+    return units.length ? refuse("Enter a number, optionally in {}.", units.map(([name]) => name).join(", ")) : refuse("Enter a number.");
+  }
+  function milliseconds(text) {
+    const parts = [...text.matchAll(/(\d+(?:\.\d*)?)(ms|[smhdw])/g)];
+    return parts.map((p) => p[0]).join("") === text ? parts.reduce((sum, [, n, unit]) => sum + n * (times[unit] ?? 7 * times.d), 0) : NaN;
   }
 
-  // collection edits an array, or a map with keys that the user chooses.
-  function collection(s, name, value, required) {
-    const map = typeOf(s) === "object", rows = new Set(), list = h("div");
-    function add(key, item) {
-      const row = { key: map && scalar({ type: "string" }, "key", key, true), item: field(map ? s.additionalProperties : s.items, map ? "value" : name, item, false) };
-      row.item.element.querySelector(":scope > small")?.replaceChildren();
-      const element = h("div", { className: map ? "row" : "row bare" }, row.key && row.key.element, row.item.element,
-        button(t("Remove"), () => { rows.delete(row); element.remove(); more.focus(); }, t("Remove this entry of {}", name)));
-      rows.add(row);
-      list.append(element);
-      return element;
-    }
-    const more = button(t("Add"), () => focus(add()), t("Add to {}", name));
-    for (const [key, item] of Object.entries(value ?? {})) add(key, item);
-    if (required && !rows.size) add();
-    function read(path) {
-      const entries = [];
-      for (const row of rows) {
-        const key = map ? row.key.read() ?? "" : entries.length, item = row.item.read(map ? `${path}.${key}` : `${path}[${key}]`);
-        if (item !== undefined || map && key) entries.push([key, item ?? ""]);
+  // parse converts typed text. around has the values of earlier fields, and the key of the enclosing map entry.
+  function parse(f, raw, around) {
+    const text = fold(raw), compact = text.replaceAll(" ", "");
+    switch (f.type) {
+      case "list": return text.split(/[,;、]/).filter((item) => item.trim()).map((item) => parse({ ...f.item, key: f.key }, item.trim(), around));
+      case "integer":
+        if (/(^|_)ports?$/.test(f.key) && !(text >= 0 && text <= 65535)) refuse("Enter a port from 1 to 65535.");
+        return /^-?\d{1,15}$/.test(text) ? Number(text) : refuse("Enter a whole number.");
+      case "number": return number(text, around.entry);
+      case "duration": return text === "0" || milliseconds(compact) >= 0 ? compact : refuse("Enter a duration with its unit, such as 30s, 5m or 2h.");
+      case "time": {
+        const at = ui.parseTime(text) ?? new Date(Math.max(Date.now(), new Date(around.values.from ?? 0)) + milliseconds(compact));
+        if (f.key === "until" && at < Date.now()) refuse("This time has passed.");
+        return isNaN(at) ? refuse("Enter a time such as {}, or a duration such as 2h.", ui.formatTime(new Date())) : at.toISOString();
       }
-      if (!entries.length && !required && !(value && !Object.keys(value).length)) return undefined;
-      return map ? Object.fromEntries(entries) : entries.map((e) => e[1]);
+      default: return f.pick || f.key === "id" ? text : /^(name|url|host|address|from)$/.test(f.key) ? raw.trim() : raw;
     }
-    return { read, element: h("div", { className: "field", role: "group", ariaLabel: name }, h("span", {}, ...caption(name), required && " *"), h("div", {}, list, more), h("small", {}, s.description)) };
+  }
+  function display(f, value) {
+    if (value == null) return "";
+    if (f.type === "duration") return value.replace(/(?<=m)0s$/, "").replace(/(?<=h)0m$/, "");
+    return f.type === "time" ? ui.formatTime(new Date(value)) : f.type === "list" ? value.join(", ") : value;
   }
 
-  // object shows its optional sections, such as a monitor's check, only when they are added.
-  function object(s, name, value = {}) {
-    const properties = s.properties ?? {}, required = s.required ?? [], shown = new Map();
-    const sections = h("div"), element = h("fieldset", {}, name && h("legend", {}, ...caption(name)), s.description && h("p", { className: "sub" }, s.description));
-    const choice = h("select", { ariaLabel: t("Section to add to {}", name || t("the form")) });
-    const rank = (key) => first.includes(key) && required.includes(key) ? first.indexOf(key) : required.includes(key) ? 5 : 9;
-    const keys = Object.keys(properties).filter((key) => key !== "revision").sort((a, b) => rank(a) - rank(b));
-    const optionalSection = (key) => !required.includes(key) && typeOf(resolve(properties[key])) === "object" && typeof resolve(properties[key]).additionalProperties !== "object";
-    const offer = () => choice.replaceChildren(...keys.filter((key) => optionalSection(key) && !shown.has(key)).map((key) => h("option", { value: key }, ...caption(key))));
-    function show(key) {
-      // A new schedule starts in the zone in which the console shows times.
-      const proposed = key === "schedule" && resolve(properties[key]).properties?.time_zone ? { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone } : undefined;
-      const f = field(properties[key], key, value[key] ?? proposed, required.includes(key));
-      shown.set(key, f);
-      if (optionalSection(key)) f.element.append(button(t("Remove {}", key), () => { shown.delete(key); f.element.remove(); offer(); choice.focus(); }));
-      return f.element;
-    }
-    element.append(...keys.filter((key) => required.includes(key)).map(show), sections);
-    sections.append(...keys.filter((key) => optionalSection(key) && value[key]).map(show));
-    if (keys.some(optionalSection)) {
-      element.append(h("div", { className: "field" }, h("span", {}, t("section")), h("div", { className: "buttons" }, choice, button(t("Add section"), () => {
-        if (choice.value) focus(sections.appendChild(show(choice.value)));
-        offer();
-      }))));
-    }
-    element.append(...keys.filter((key) => !required.includes(key) && !optionalSection(key)).map(show));
-    offer();
-    return { element, read: (path) => Object.fromEntries([...shown].map(([key, f]) => [key, f.read(path ? `${path}.${key}` : key)])) };
+  // row lays out a label, a control and the help. Without an input, the control is a group.
+  function row(f, control, input) {
+    const id = `field-${++ids}`, mark = f.required && h("span", { className: "needed", ariaHidden: true }, " *");
+    if (input) Object.assign(input, { id, name: f.key, ariaRequired: !!f.required }).setAttribute("aria-describedby", `${id}-help`);
+    const element = h("div", { className: "field", ...!input && { role: "group", ariaLabel: f.label } },
+      h(input ? "label" : "span", { htmlFor: id, title: f.key }, f.label, mark), control, h("small", { id: `${id}-help` }, f.help));
+    if (input?.type === "checkbox") control.append(element.lastChild);
+    Object.assign(element.dataset, { key: f.key, type: f.type });
+    return element;
   }
 
-  function field(schema, name, value, required) {
-    const s = resolve(schema), type = typeOf(s);
-    const build = type === "array" || typeof s.additionalProperties === "object" && s.additionalProperties ? collection : type === "object" ? object : scalar;
-    const { element, read } = build(s, name, value, required);
-    return { element, read(path) { fields.set(path, element); return read(path); } };
+  function scalar(f, value) {
+    let input, edited = false;
+    if (f.type === "boolean") input = h("input", { type: "checkbox", checked: value === true });
+    else if (f.choices) input = select(f.choices, value, f.required ? t("Choose…") : "–");
+    else if (f.multiline || String(value).includes("\n")) input = h("textarea", { rows: 3, value: value ?? "" });
+    else input = h("input", { type: { secret: "password", date: "date" }[f.type] ?? "text", value: display(f, value), readOnly: !!f.fixed });
+    Object.assign(input, { spellcheck: false, autocapitalize: "off", autocomplete: f.autocomplete ?? (f.type === "secret" ? "new-password" : "off"), oninput: () => { edited = true; } });
+    if (f.type === "secret" && value) input.onfocus = () => edited || input.select(); // typing replaces the mask
+    if (f.example) input.placeholder = t("such as {}", f.example);
+    if (f.pick) Object.assign(input.dataset, { pick: f.pick }, (f.type === "list" || f.pick === "roles") && { many: "" });
+    const control = h("div", { className: "control" }, f.type === "time" ? ui.timeInput(input) : input, h("span", { className: "unit" }, f.unit));
+    function read(_, around) {
+      if (input.validity.badInput) refuse("Complete the date.");
+      if (!edited) return value;
+      if (f.type === "boolean") return input.checked;
+      return input.value.trim() ? parse(f, input.value, around) : undefined;
+    }
+    return { element: row(f, control, input), input, read };
   }
 
-  const form = field(root, "", initial, true);
-  return { element: form.element, fields, read() { fields.clear(); return form.read(""); } };
-}
+  function checkboxes(f, value) {
+    const boxes = [...new Set([...f.choices, ...value ?? []])].map((v) => h("input", { type: "checkbox", name: f.key, value: v, checked: !!value?.includes(v) }));
+    const onchange = () => { value = boxes.filter((b) => b.checked).map((b) => b.value); };
+    const control = h("div", { className: `choices ${f.details ? "tall" : ""}`, onchange },
+      ...boxes.map((b) => h("label", {}, b, choiceText(b.value), f.details && h("small", {}, f.details[b.value]))));
+    return { element: row(f, control), read: () => value?.length ? value : undefined };
+  }
+
+  // metricKey offers the metrics of the chosen check, and shows the unit of the one that is typed.
+  function metricKey(input, entry, context) {
+    const list = entry.appendChild(h("datalist", { id: `metrics-${++ids}` }));
+    const showUnit = () => { for (const e of entry.querySelectorAll("[data-type=number] .unit")) e.textContent = unitsOf(input.value)[0]?.[0] ?? ""; };
+    input.setAttribute("list", list.id);
+    input.onfocus = () => list.replaceChildren(...context.metrics().map((m) => h("option", {}, m)));
+    input.addEventListener("input", showUnit);
+    showUnit();
+  }
+
+  // collection edits a list, or a map whose keys the user chooses.
+  function collection(f, value, context) {
+    const map = f.type === "map", limits = f.key === "thresholds", nested = f.item.type === "object", entries = new Set(), list = h("div");
+    function add(name, stored) {
+      const key = map && field({ type: "string", key: "key", label: t(limits ? "Metric" : "Name"), required: true }, name, context);
+      const entry = { key, item: field({ ...f.item, key: f.key, label: map ? t("Value") : f.label, bare: true }, stored, context) };
+      const onclick = () => { entries.delete(entry); element.remove(); more.focus(); };
+      const element = h("div", { className: `entry ${limits ? "limits" : nested ? "nested" : map ? "pair" : "single"}` }, h("div", {}, key?.element, entry.item.element),
+        h("button", { type: "button", className: "bare small", ariaLabel: t("Remove this entry of {}", f.label), onclick }, ui.icon("x")));
+      if (limits) metricKey(key.input, element, context);
+      entries.add(entry);
+      return list.appendChild(element);
+    }
+    const unused = () => limits ? context.metrics().find((m) => ![...entries].some((e) => e.key.input.value === m)) : undefined;
+    const more = h("button", { type: "button", className: "quiet small add", ariaLabel: t("Add to {}", f.label), onclick: () => add(unused()).querySelector("input, select, textarea").focus() }, ui.icon("plus"), t("Add"));
+    for (const [name, item] of Object.entries(value ?? {})) add(name, item);
+    if (f.required && value === undefined) add();
+    function read(path, around) {
+      const values = new Map();
+      for (const { key, item } of entries) {
+        const name = map ? key.read(`${path}#${values.size}`, around)?.trim() : values.size;
+        if (name && values.has(name)) refuse("{} is listed twice.", name);
+        const v = item.read(map ? `${path}.${name}` : `${path}[${name}]`, { ...around, entry: name });
+        if (v !== undefined || map) values.set(name, v ?? "");
+      }
+      if (!values.size && !f.required && !(value && !Object.keys(value).length)) return undefined;
+      return map ? Object.fromEntries(values) : [...values.values()];
+    }
+    return { element: row(f, h("div", {}, list, more)), read };
+  }
+
+  // members builds an object's fields, apart from the place where the main and the advanced ones go.
+  function members(f, value, context) {
+    value ??= {};
+    const all = (f.fields ?? []).filter((x) => !x.hidden), variants = all.filter((x) => x.variant), main = h("div"), more = h("div");
+    const kind = variants.length ? variant(variants, value, context) : null;
+    if (variants.some((x) => x.metrics)) context = { ...context, metrics: () => kind.chosen()?.metrics ?? [] };
+    if (kind) { main.append(kind.chooser, kind.main); more.append(kind.more); }
+    const shown = all.filter((x) => !x.variant).map((x) => {
+      const built = field(x, value[x.key], context);
+      if (kind && x.key === "name") kind.chooser.after(built.element);
+      else (x.advanced && value[x.key] === undefined ? more : main).append(built.element); // what is set stays in sight
+      return [x.key, built];
+    });
+    function read(path, around) {
+      const at = (key) => path ? `${path}.${key}` : key, values = { ...value, ...kind?.read(at, around) };
+      for (const [key, built] of shown) values[key] = built.read(at(key), { ...around, values });
+      return values;
+    }
+    return { main, more, read };
+  }
+
+  // variant chooses one of several types. What was typed for another type is kept until the form is left.
+  function variant(list, value, context) {
+    const built = new Map(), slot = h("div"), more = h("div"), about = h("p", { className: "sub" });
+    const input = h("select", { oninput: show }, ...list.map((x) => h("option", { value: x.key, selected: !!value[x.key] }, x.label)));
+    const chosen = () => list[input.selectedIndex];
+    function show() {
+      const x = chosen(), proposed = x.key === "schedule" ? { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone } : {};
+      if (!built.has(x)) built.set(x, members(x, value[x.key] ?? proposed, context));
+      about.textContent = x.help ?? "";
+      slot.replaceChildren(built.get(x).main);
+      more.replaceChildren(built.get(x).more);
+    }
+    show();
+    const read = (at, around) => Object.fromEntries(list.map((x) => [x.key, x === chosen() ? built.get(x).read(at(x.key), around) : undefined]));
+    return { chooser: row({ key: "variant", label: t("Type") }, h("div", { className: "control" }, input, about), input), main: slot, more, chosen, read };
+  }
+
+  function object(f, value, context) {
+    const { main, more, read } = members(f, value, context);
+    return { read, element: h("div", { className: "members" }, main, h("details", { className: "advanced" }, h("summary", {}, t("Advanced")), more)) };
+  }
+
+  // section is an object within a form. An optional one has a checkbox, and is built when that is first ticked.
+  function section(f, value, context) {
+    const slot = h("div", { className: "section" }), box = h("input", { type: "checkbox", checked: !!(value || f.required), onchange: show });
+    let built;
+    function show() {
+      slot.hidden = !box.checked;
+      if (box.checked && !built) slot.append((built = object(f, value, context)).element);
+    }
+    show();
+    const element = f.required ? row({ ...f, required: false }, h("span")) : row(f, h("div", { className: "control" }, box), box);
+    element.append(slot);
+    return { element, read: (...where) => box.checked ? built.read(...where) : undefined };
+  }
+
+  function builderOf(f, value) {
+    if (f.type === "object") return f.bare ? object : section;
+    if (f.type === "list" && f.choices) return checkboxes;
+    const oneLine = f.type === "list" && (f.commas || f.pick || f.item.type === "integer") && !value?.some((v) => /[,;、]/.test(v));
+    return f.item && !oneLine ? collection : scalar;
+  }
+
+  function field(f, value, context) {
+    const built = builderOf(f, value)(f, value, context);
+    function read(path, around) {
+      context.fields.set(path, { element: built.element, label: f.label });
+      try {
+        const v = built.read(path, around);
+        return f.required && (v ?? "") === "" ? refuse("Fill in this field.") : v;
+      } catch (e) {
+        context.errors.push({ field: path, message: e.message, missing: !built.input?.value && !!built.input });
+      }
+    }
+    return { ...built, read };
+  }
+
+  return (spec, initial) => {
+    const context = { fields: new Map(), errors: [], metrics: () => [] }, root = field({ type: "object", ...spec, bare: true }, initial, context);
+    // A draft may lack required fields.
+    function read(draft) {
+      context.fields.clear();
+      context.errors.length = 0;
+      const value = root.read("", {}), errors = context.errors.filter((e) => !(draft && e.missing));
+      if (errors.length) throw Object.assign(new Error(), { errors, own: true });
+      return value;
+    }
+    return { element: root.element, fields: context.fields, read };
+  };
+})();

@@ -198,6 +198,8 @@ parameters:
 - {name: url, description: The page to check., variable: true}
 - {name: contains, description: Text that the page must contain., sets: [web-page.http.contains]}
 - {name: slow_ms, description: Response time that raises a warning., sets: [web-page.thresholds.latency_ms.warning]}
+- {name: every, description: The interval of checks., sets: [web-page.every]}
+- {name: insecure, description: "With true, any certificate is accepted.", sets: [web-page.http.insecure]}
 monitors:
 - name: web-page
   http: {url: "{{node.url}}"}

@@ -128,6 +128,9 @@ func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.
 		return nil, err
 	}
 	nodes := c.nodes.Members(m.On)
+	if m.On == futago.ScopeUnregistered { // a target that is no node yet
+		nodes = []*futago.Node{{ID: m.On, Platform: futago.PlatformOther}}
+	}
 	if len(nodes) == 0 || len(nodes) > maxTestNodes {
 		return nil, futago.Errorf(futago.CodeInvalid, "on: %s has %d nodes; a test needs 1 to %d", m.On, len(nodes), maxTestNodes).WithAction("name a node with --on")
 	}

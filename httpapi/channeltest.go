@@ -1,0 +1,33 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/internal/resource"
+)
+
+func (a *API) channelTestOperation(api huma.API) {
+	routes := kindRoutes{a, api, notify.Channels, notify.Channels.Describe()}
+	op := routes.operation("test-draft-channel", http.MethodPost, "", "Send a test message through a channel without storing it",
+		"Masked secrets are those of the stored channel. A failed delivery is a 409 with the cause.", notify.Channels.Type(), nil)
+	op.Path = "/api/v1/channel-tests"
+	change(a, api, op, routes.Write, func(ctx context.Context, who Actor, in *struct{ Body json.RawMessage }) (*nothing, error) {
+		b, err := optional[alertBackend](a)
+		if err != nil {
+			return nil, err
+		}
+		// Only a caller who could store the channel may test it.
+		dry := resource.WithRequest(ctx, &resource.Request{DryRun: true, MayWrite: callerOf(ctx).mayWrite})
+		masked, err := routes.apply(dry, who, resource.Change{Set: []json.RawMessage{in.Body}})
+		if err != nil {
+			return nil, err
+		}
+		draftOf(ctx).Detail = string(masked[0].Value)
+		return nil, b.TestChannel(ctx, masked[0].Name, in.Body)
+	})
+}

@@ -1,0 +1,57 @@
+package console
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/futago/futago"
+)
+
+// flow is a short way to add something. One without an icon is reached only by links.
+type flow struct {
+	Name, Title, Icon string
+	changes           string // the kinds that the role must be able to change
+	kind              string // whose declared fields it uses
+	about             string
+}
+
+var flows = []flow{
+	{"site", "Web site", "globe", "nodes monitors", "", "Checks that a page answers, how fast, and when its certificate expires."},
+	{"host", "Linux host", "server", "nodes monitors dependencies", "nodes", "After you save, you get the command that installs its agent."},
+	{"windows", "Windows host", "monitor", "nodes monitors dependencies", "nodes", "Windows is monitored over WinRM. After you save, you can also install an agent."},
+	{"switch", "SNMP device", "network", "nodes monitors dependencies", "nodes", "A switch, router or other device that answers SNMP."},
+	{"subnet", "Subnet", "radar", "discoveries", "discoveries", "Finds hosts and proposes what to monitor. You choose which of them to add."},
+	{"template", "Template", "copy", "monitors", "", "Gives existing nodes or scopes a set of monitors."},
+	{"check", "Other check", "activity", "monitors", "monitors", "One check at an interval, on a node or on each node of a scope."},
+	{"mail", "Mail or chat", "mail", "channels", "channels", "Where alerts are sent. Test sends a message without saving."},
+	{"agent", "Install an agent", "", "agents", "", "The agent reports its host's values and runs jobs there."},
+}
+
+func (c *console) addPage(w http.ResponseWriter, r *http.Request, who Caller) error {
+	name := chi.URLParam(r, "flow")
+	named := func(f flow) bool { return name == "" || f.Name == name }
+	allowed := slices.DeleteFunc(slices.Clone(flows), func(f flow) bool {
+		return slices.ContainsFunc(strings.Fields(f.changes), func(kind string) bool { return !c.mayChange(who, kind) })
+	})
+	i := slices.IndexFunc(allowed, named)
+	if !slices.ContainsFunc(flows, named) {
+		return futago.Errorf(futago.CodeNotFound, "there is no such page")
+	} else if i < 0 {
+		return futago.Errorf(futago.CodeForbidden, "your role may not add this")
+	}
+	f, title := allowed[i], allowed[i].Title
+	b := formBody{About: f.about, Scripts: formScripts(w, "enrolment.js", "add.js")}
+	if f.kind != "" {
+		b.formData = c.formOf(w, r, who, f.kind)
+	}
+	if b.Flow = f.Name; f.Name == "check" || f.Name == "mail" {
+		b.Scripts = formScripts(w, "config.js")
+	}
+	if f.Icon != "" {
+		title, b.Flows = "Add", slices.DeleteFunc(allowed, func(f flow) bool { return f.Icon == "" })
+	}
+	return c.show(w, r, "add", page{Title: title, Caller: who, Body: b})
+}

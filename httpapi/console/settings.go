@@ -1,0 +1,50 @@
+package console
+
+import (
+	"net/http"
+
+	"github.com/futago/futago"
+)
+
+// setting presents a kind that has a form. Nav is its entry in the sidebar, unless that is Settings.
+type setting struct{ Group, Plural, Title, About, Nav string }
+
+var settings = []setting{
+	{"Notifications", "channels", "Channels", "Where messages go: mail, chat, a pager or a command.", ""},
+	{"Notifications", "routes", "Routes", "Which alerts go to which channels, with reminders and escalation.", ""},
+	{"Notifications", "silences", "Silences", "Withhold notifications for a period, or on a calendar.", "/silences"},
+	{"Notifications", "dependencies", "Dependencies", "Withhold the notifications of nodes whose parents are down.", ""},
+	{"Access", "users", "Users", "Who may sign in, and with which role.", ""},
+	{"Access", "roles", "Roles", "Custom permissions, within scopes and job units.", ""},
+	{"Access", "directories", "Directories", "Sign-in through LDAP or Active Directory.", ""},
+	{"Access", "certificates", "Certificates", "Further DNS names and certificates of the console and the API.", ""},
+	{"System", "backup-schedules", "Backup schedules", "Regular backups to a directory of the leader's host.", ""},
+	{"System", "retention-policies", "Retention", "The age and size limits of the history.", ""},
+	{"System", "destinations", "Destinations", "External stores that receive all samples or events.", ""},
+	{"Monitoring", "monitors", "Monitors", "One check at an interval, on a node or on each node of a scope.", "/monitors"},
+	{"Monitoring", "rules", "Rules", "Raise and clear alerts from syslog messages, traps and log lines.", "/config?kind=rules"},
+	{"Monitoring", "templates", "Templates", "Your own sets of monitors, besides the shipped ones.", ""},
+	{"Monitoring", "profiles", "Device profiles", "Where SNMP devices keep their CPU, memory and sensors.", ""},
+	{"Inventory", "nodes", "Nodes", "The hosts and devices that Futago monitors or runs jobs on.", "/nodes"},
+	{"Inventory", "scopes", "Scopes", "Groups of nodes.", ""},
+	{"Inventory", "credentials", "Credentials", "SNMP communities and database users that nodes share.", ""},
+	{"Inventory", "discoveries", "Scheduled scans", "Scan address ranges at an interval, and report new hosts.", ""},
+	{"Jobs and failover", "triggers", "Triggers", "Start a job unit by schedule, event or file.", "/schedule"},
+	{"Jobs and failover", "calendars", "Calendars", "Business days, holidays and operating hours.", "/calendars"},
+	{"Jobs and failover", "groups", "Failover groups", "Addresses and services that run on one manager's host at a time. A new group starts when you save it.", "/groups"},
+	{"Jobs and failover", "guests", "Guests", "Kernel probes in virtual machines.", "/guests"},
+}
+
+func (c *console) settingsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
+	var groups [][]setting
+	for _, s := range settings {
+		if !c.reads(permissionOf(s.Plural)) || s.Plural == "users" && who.Role != futago.RoleAdmin {
+			continue
+		}
+		if groups == nil || groups[len(groups)-1][0].Group != s.Group {
+			groups = append(groups, nil)
+		}
+		groups[len(groups)-1] = append(groups[len(groups)-1], s)
+	}
+	return c.show(w, r, "settings", page{Title: "Settings", Nav: "/config", Caller: who, Body: groups})
+}

@@ -1,0 +1,180 @@
+"use strict";
+// The short ways to monitor something: a web site, a host, a template and a subnet.
+(() => {
+  const { h } = ui, page = formPage, { call, get, note, link, query, data } = page;
+  const declared = (key, changes) => ({ ...data.fields.find((f) => f.key === key), ...changes });
+  const input = (name) => page.root.querySelector(`[name=${name}]`);
+  const nodePage = (id) => `/nodes/${encodeURIComponent(id)}`;
+
+  // plan and apply do what futago monitor add does.
+  async function plan(template, names, values = {}, replace = false) {
+    const set = Object.entries(values).filter(([, v]) => v).map(([name, v]) => ["set", `${name}=${v}`]);
+    const q = new URLSearchParams([...Object.entries({ template, replace, consistency: "strong" }), ...names.map((n) => ["name", n]), ...set]);
+    return (await call("GET", `template-plan?${q}`, null, { "Futago-Forward": "true" })).reply;
+  }
+  async function apply(p) {
+    if (p.repository) await call("PUT", "repository", p.repository);
+    if (p.monitors) await call("POST", "monitors", p.monitors);
+    if (p.dependencies) await call("POST", "dependencies", p.dependencies);
+  }
+
+  function address(text) {
+    text = text.trim();
+    try {
+      const url = new URL(text.includes("://") ? text : `https://${text}`);
+      return /^https?:$/.test(url.protocol) && !url.host.includes("%") ? url : null;
+    } catch { return null; }
+  }
+
+  function site() {
+    page.form = buildForm({ fields: [
+      { key: "url", type: "string", label: "URL", required: true, example: "https://www.example.com/" },
+      { key: "name", type: "string", label: t("Name"), required: true, help: t("The site is listed under this name among the nodes.") },
+      { key: "contains", type: "string", label: t("Must contain"), help: t("Text that the page must contain.") },
+      { key: "every", type: "duration", label: t("Interval"), example: "30s", advanced: true },
+      { key: "slow_ms", type: "integer", label: t("Warn if slower than"), unit: "ms", example: "3000", advanced: true },
+      { key: "insecure", type: "boolean", label: t("Skip certificate check"), help: t("For a self-signed certificate."), advanced: true },
+    ] });
+    let suggested = "", started;
+    async function read() {
+      const { name, ...values } = page.form.read(true), url = address(values.url ?? "");
+      if (!url) throw page.fieldError("url", "Enter an http:// or https:// address.");
+      if (url.username || url.password) throw page.fieldError("url", "For a page that needs a password, use “Other check”, which stores it encrypted.");
+      page.checkName("name", name);
+      if (name !== started && await page.find("nodes", name)) throw page.fieldError("name", "{} exists already. Choose another name.", name);
+      return { name, url: url.href, planned: await plan("web-site", [name], { ...values, url: url.href }) };
+    }
+    // The monitors that the site would get run once, without its node.
+    async function test() {
+      const { url, planned } = await read(), monitors = planned.monitors ?? await Promise.all(planned.uses[0].monitors.map((m) => get(page.pathOf("monitors", m))));
+      const replies = await Promise.all(monitors.filter((m) => m.http?.url).map((m) => call("POST", "monitor-tests", { ...m, on: "UNREGISTERED", http: { ...m.http, url: m.http.url.replace("{{node.url}}", () => url) } })));
+      const statuses = replies.map(({ reply }) => ({ ...reply[0], title: url }));
+      if (statuses.some((s) => /certificate/.test(s.items[0]?.message))) input("insecure").closest("details").open = true;
+      page.report(page.results(statuses));
+    }
+    page.show([page.form.element], t("Save"), async () => {
+      const { name, planned } = await read();
+      started = name; // a second attempt completes the first
+      await apply(planned);
+      page.warnings.push(...planned.warnings ?? []);
+      page.done(t("{} is now monitored.", name), nodePage(name));
+    }, page.button("test", t("Test"), test));
+    input("url").addEventListener("input", ({ target }) => {
+      const url = address(target.value);
+      if (input("name").value !== suggested) return;
+      suggested = url ? (url.host + url.pathname).replace(/(%..|[^A-Za-z0-9.])+/g, "-").slice(0, 64).replace(/^\W+|\W+$/g, "") : "";
+      ui.changed(input("name"), suggested);
+    });
+  }
+
+  async function host(platform, chosen, offered, access) {
+    const all = (await get("available-templates")).filter((x) => !x.parameters?.some((p) => p.variable)), names = all.map((x) => x.name);
+    const choices = [...new Set([...chosen, ...offered, ...all.filter((x) => !x.shipped).map((x) => x.name)])].filter((x) => names.includes(x));
+    page.form = buildForm({ fields: [
+      declared("id"), declared("addresses", { label: t("Address"), required: platform !== "linux", help: t(platform === "linux" ? "Optional with an agent, which reports it." : "An IP address or a DNS name.") }), declared("scopes"),
+      { key: "templates", type: "list", label: t("What to monitor"), choices, details: Object.fromEntries(all.map((x) => [x.name, t(x.description ?? "")])) },
+      ...access ? [declared(access)] : [], declared("description", { advanced: true }), declared("credentials"), declared("via"),
+    ] }, { templates: chosen.filter((x) => names.includes(x)), scopes: query.has("scope") ? query.getAll("scope") : undefined, ...access && { [access]: {} } });
+    let created;
+    page.show([page.form.element], t("Save"), async () => {
+      const { templates = [], ...node } = { ...page.form.read(), platform };
+      const needsAgent = all.some((x) => templates.includes(x.name) && x.down === "agent-connection");
+      page.checkName("id", node.id);
+      if (templates.length && !needsAgent && !node.addresses) throw page.fieldError("addresses", "Fill in this field.");
+      if (templates.includes("windows-host") && !node.winrm) throw page.fieldError("winrm", "windows-host needs a WinRM account.");
+      const isName = (a) => /[a-z]/i.test(a) && !a.includes(":");
+      Object.assign(node, { host_names: node.addresses?.filter(isName), addresses: node.addresses?.filter((a) => !isName(a)) });
+      if (node.snmp?.user) node.snmp.version ??= "3";
+      for (const id of node.scopes ?? []) {
+        page.checkName("scopes", id);
+        if (await page.find("scopes", id)) continue;
+        if (!confirm(t("Create the scope {}?", id))) return page.report();
+        await page.create("scopes", "id", { id });
+      }
+      await (created === node.id ? call("PUT", page.pathOf("nodes", node.id), node) : page.create("nodes", "id", node));
+      created = node.id; // a second attempt completes the first
+      if (needsAgent) await enrolment.silence(node.id);
+      for (const name of templates) {
+        const planned = await plan(name, [node.id]);
+        page.warnings.push(...(planned.warnings ?? []).filter((w) => !needsAgent || !w.includes("has no agent")));
+        await apply(planned);
+      }
+      page.done(t("Saved {}.", node.id), needsAgent || platform === "windows" ? `/add/agent?node=${encodeURIComponent(node.id)}` : nodePage(node.id));
+    });
+  }
+
+  async function template(initial = { template: "linux-host", on: query.has("on") ? query.getAll("on") : undefined }) {
+    const all = await get("available-templates"), chosen = all.find((x) => x.name === initial.template);
+    const parameters = (chosen?.parameters ?? []).map((p) => ({
+      key: p.name, type: "string", help: t(p.description ?? ""), example: chosen.defaults[p.name],
+      label: window.translations?.[`parameter ${p.name}`] ?? p.name.replaceAll("_", " ").replace(/^(cpu|url|tls|.)/, (start) => start.toUpperCase()),
+    }));
+    page.form = buildForm({ fields: [
+      { key: "template", type: "string", label: t("Template"), required: true, choices: all.map((x) => x.name), help: t(chosen?.description ?? "") },
+      { key: "on", type: "list", item: { type: "string" }, label: t("Nodes or scopes"), required: true, pick: "nodes scopes" },
+      { key: "values", type: "object", bare: true, fields: parameters },
+      { key: "replace", type: "boolean", label: t("Replace its monitors"), help: t("Rewrites the monitors that it already has from this template.") },
+    ] }, initial);
+    page.show([page.form.element], t("Apply"), async () => {
+      const v = page.form.read(), planned = await plan(v.template, v.on, v.values, !!v.replace).catch((e) => {
+        throw e.message.includes("pass --replace") ? page.fieldError("replace", "It has this template with other settings. Tick this to rewrite its monitors.") : e;
+      });
+      await apply(planned);
+      page.warnings.push(...planned.warnings ?? []);
+      const [first, second] = planned.uses;
+      page.done(`${t("{} is monitored as {}.", v.on.join(", "), v.template)} ${t("Added {} monitors.", planned.monitors?.length ?? 0)}`,
+        second ? "/nodes" : first.scope ? `/nodes?scope=${encodeURIComponent(first.id)}` : nodePage(first.id));
+    }, link(`/config?kind=monitors&new=${encodeURIComponent(JSON.stringify({ on: query.get("on") ?? undefined }))}`, t("Add a single check instead")));
+    input("template").addEventListener("input", () => template({ ...page.form.read(true), values: {} }).then(() => input("template").focus(), page.fail));
+  }
+
+  function subnet() {
+    if (query.has("scan")) return follow(page.pathOf("scans", query.get("scan")));
+    const community = { key: "community", type: "secret", label: t("SNMP community"), help: t("It is sent to each address, and stored as a credential. Default: public.") };
+    const settings = data.fields.filter((f) => !["name", "every", "description", "disabled", "calendar", "ranges"].includes(f.key));
+    page.form = buildForm({ fields: [declared("ranges"), community, ...settings] });
+    page.show([page.form.element], t("Scan"), async () => {
+      const { community, ...scan } = page.form.read(), name = `snmp-${Date.now().toString(36)}`;
+      if (community) {
+        await page.create("credentials", "name", { name, description: scan.ranges[0], snmp: { community } });
+        scan.credentials = [name, ...scan.credentials ?? []];
+      }
+      const { reply } = await call("POST", "scans", scan).catch(async (e) => {
+        if (community && e.status < 500) await call("DELETE", page.pathOf("credentials", name));
+        throw e;
+      });
+      location.assign(`/add/subnet?scan=${reply.id}`);
+    });
+  }
+
+  async function follow(path) {
+    const bar = h("progress", { ariaLabel: t("Scan") }), count = h("p", { id: "progress" });
+    page.show([bar, count], null, () => {}, page.button("stop", t("Stop"), () => call("POST", `${path}/stop`)));
+    await page.poll(async () => {
+      const scan = await get(path);
+      Object.assign(bar, { max: scan.total, value: scan.probed ?? 0 });
+      count.textContent = t("{} of {} addresses probed, {} answered.", scan.probed ?? 0, scan.total, scan.found ?? 0);
+      return scan.state.endsWith("complete");
+    });
+    const proposal = await get(`${path}/proposal`), nodes = proposal.nodes ?? [], boxes = nodes.map((n) => h("input", { type: "checkbox", name: "only", value: n.id, checked: true }));
+    const every = h("input", { type: "checkbox", checked: true, onchange: () => { for (const b of boxes) b.checked = every.checked; } });
+    const rows = nodes.map((n, i) => [h("label", {}, boxes[i], " ", n.id), n.address, n.inventory?.model ?? n.platform, n.templates?.join(", "), n.parents?.join(", "), n.new ? t("New node") : n.changes?.join("; ")]);
+    page.show([count, proposal.scan.state !== "complete" && note("poor", t("The scan is incomplete.")), ...[...proposal.scan.problems ?? [], ...proposal.notes ?? []].map((text) => note("", page.message(text))),
+      rows.length ? page.table([h("label", {}, every, " ", t("Name")), t("Address"), t("Type"), t("What to monitor"), t("Reached through"), t("Change")], rows) : h("p", { className: "empty" }, t("There is nothing new to add.")),
+    ], rows.length > 0 && t("Add the selected"), async () => {
+      const ids = (checked) => boxes.filter((b) => b.checked === checked).map((b) => b.value), only = ids(true), skip = ids(false);
+      if (!only.length) throw new Error(t("Select at least one host."));
+      const { reply } = await call("POST", `${path}/accept`, only.length < skip.length ? { only } : { skip }), { scope } = proposal.scan.settings;
+      page.warnings.push(...(reply.notes ?? []).filter((n) => !proposal.notes?.includes(n)));
+      page.done(t("Nodes added or changed: {}.", reply.nodes?.length ?? 0), scope && reply.nodes?.some((n) => n.new) ? `/nodes?scope=${encodeURIComponent(scope)}` : "/nodes");
+    }, link("/add/subnet", t("New scan"), "button quiet"));
+  }
+
+  const flows = {
+    site, template, subnet, agent: () => enrolment.show(query.get("node")),
+    host: () => host("linux", ["linux-host"], ["ping", "ssh", "nginx"]),
+    windows: () => host("windows", ["windows-host"], ["ping", "rdp"], "winrm"),
+    switch: () => host("network", ["snmp-switch", "snmp-health"], ["ping"], "snmp"),
+  };
+  Promise.resolve().then(flows[data.flow]).catch(page.fail);
+})();

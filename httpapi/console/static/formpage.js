@@ -1,0 +1,136 @@
+"use strict";
+// formPage has what pages with forms share: requests, buttons, and errors at their fields.
+const formPage = (() => {
+  const { h } = ui, root = document.getElementById("form"), outcome = h("div", { id: "outcome", role: "status" }), warnings = [];
+  const page = { root, outcome, warnings, query: new URLSearchParams(location.search), data: JSON.parse(root.dataset.form), form: null };
+
+  page.call = async (method, path, body, headers) => {
+    const result = await ui.api(method, `/api/v1/${path}`, body, headers);
+    if (result.warning) warnings.push(result.warning);
+    return result;
+  };
+  page.get = async (path) => (await page.call("GET", path)).reply;
+  page.pathOf = (plural, name) => `${plural}/${encodeURIComponent(name)}`;
+  page.find = (plural, name) => page.get(page.pathOf(plural, name)).catch((e) => { if (e.status !== 404) throw e; });
+  page.fieldError = (field, ...text) => Object.assign(new Error(), { errors: [{ field, message: t(...text) }], own: true });
+  page.checkName = (key, name) => {
+    if (!/^[A-Za-z0-9][\w.@-]{0,63}$/.test(name ?? "")) throw page.fieldError(key, "Use up to 64 letters, digits and . _ @ -, without spaces.");
+  };
+  page.create = (plural, key, value) => page.call("PUT", page.pathOf(plural, value[key]), value, { "If-None-Match": "*" })
+    .catch((e) => { throw e.status === 412 ? page.fieldError(key, "{} exists already. Choose another name.", value[key]) : e; });
+
+  // The API words some errors for programmers, or for the command line.
+  const rewordings = [
+    [/; (see futago|correct the request|pass --|repeat the request|name others with --)[^;]*|, or use --force \([^)]*\)/g, ""],
+    [/expected string to be either RFC.*|ParseAddr\(.*/, "is not a valid IP address; write it like 192.0.2.11"],
+    [/netip\.ParsePrefix\(.*/, "is not a valid address; write it like 192.0.2.20/24"],
+    [/failed to parse mail address ("[^"]*").*/, "$1 is not a valid mail address"],
+    [/expected length >= (\d+)/, "needs at least $1 characters"],
+    [/expected string to be letters, /, "use letters, "],
+    [/expected (number|length) <= /, "the maximum is "], [/expected number >= /, "must be at least "],
+    [/dial (tcp|udp)( \S+)?: (connect: )?|tls: failed to verify certificate: x509: /g, ""],
+    [/json: cannot unmarshal number (\S+) into.*/, "$1 is out of range"],
+    [/insecure disables verification/, "to accept it, tick “Skip certificate check”"],
+    [/name a node with --on/, "test it on one node"],
+  ];
+  // message is a manager's text in the reader's language.
+  page.message = (text) => {
+    for (const [pattern, wording] of rewordings) text = text.replace(pattern, wording);
+    return window.translateError?.(text) ?? text;
+  };
+  page.note = (look, ...content) => h("p", { className: `note ${look}` }, ...content);
+  page.report = (...parts) => outcome.replaceChildren(...parts.filter(Boolean));
+  page.link = (href, text, className = "") => h("a", { href, className }, text);
+  page.table = (titles, rows) => h("table", { className: "list" }, h("thead", {}, h("tr", {}, ...titles.map((title) => h("th", {}, title)))),
+    h("tbody", {}, ...rows.map((cells) => h("tr", {}, ...cells.map((cell, i) => {
+      const td = h("td", { className: i ? "" : "main" }, cell);
+      if (i) td.dataset.label = titles[i];
+      return td;
+    })))));
+
+  // results shows the verdicts of checks.
+  page.results = (statuses) => {
+    const looks = { ok: "good", warning: "poor", critical: "bad" }, most = 100;
+    const values = (item) => (item.values ?? []).map((v) => `${t(v.metric.replace(/_(percent|bytes|ms|bps|seconds|days)$/, "").replaceAll("_", " "))} ${ui.quantity(v.metric, v.value)}`);
+    const rows = statuses.flatMap((s) => (s.items?.length ? s.items : [{ priority: "unknown", message: t("The check found no items.") }]).map((item) => [
+      [s.title ?? s.node, item.key].filter(Boolean).join(" "), h("span", { className: `is ${looks[item.priority] ?? "dim"}` }, t(item.priority)),
+      [page.message(item.message ?? ""), ...values(item)].filter(Boolean).join(" · ")]));
+    rows.sort((a, b) => a[1].matches(".good") - b[1].matches(".good"));
+    return h("div", {}, page.table([t("Check"), t("State"), t("Result")], rows.slice(0, most)), rows.length > most && h("p", { className: "sub" }, t("{} more are not shown.", rows.length - most)));
+  };
+
+  // locate finds the field of an error. A manager names it in a list, or before a colon.
+  function locate({ field, message }, own) {
+    const fields = page.form?.fields ?? new Map(), parts = own ? [field, message] : [...field && field !== "body" ? [field] : [], ...message.split(": ")];
+    for (let i = parts.length - 2; i >= 0; i--) {
+      const named = parts[i].replace(/^(body\.|parameter )/, ""), path = fields.has(named) ? named : named.replace(/\[\d+\]$/, "");
+      const similar = [...fields.keys()].filter((p) => p === path || p.endsWith(`.${path}`)), rest = parts.slice(i + 1).join(": ");
+      const exact = field || i < 2 ? fields.get(path) : undefined, at = path && (similar.length === 1 ? fields.get(similar[0]) : exact);
+      if (at) return { ...at, text: own ? rest : page.message(rest) };
+    }
+    return { text: own ? message : page.message(parts.join(": ")) };
+  }
+
+  page.fail = (e) => {
+    if (e.status === 401) return page.report(page.note("bad", t("Your session has ended. Sign in in another tab, then try again here."), " ", h("a", { href: "/sign-in", target: "_blank" }, t("Sign in"))));
+    if (e.status === 412) return page.report(page.note("bad", t("It was changed since you opened it, so nothing was saved. Reload the page to see that change.")));
+    const found = (e.errors ?? [{ message: e.message }]).map((error) => locate(error, e.own));
+    for (const { element, text } of found.filter((f) => f.element)) {
+      for (let d = element; (d = d.parentElement?.closest("details"));) d.open = true;
+      element.append(h("p", { className: "warn" }, text));
+      element.querySelector("input, select, textarea")?.setAttribute("aria-invalid", true);
+    }
+    page.report(page.note("bad", ...found.slice(0, 3).map((f) => h("span", {}, f.label ? `${f.label}: ${f.text}` : f.text))));
+    root.querySelector("[aria-invalid]")?.focus();
+  };
+
+  // action returns an event handler that does one piece of work at a time.
+  page.action = (work) => async (event) => {
+    event?.preventDefault();
+    if (root.ariaBusy) return;
+    for (const e of root.querySelectorAll("p.warn")) e.remove();
+    for (const e of root.querySelectorAll("[aria-invalid]")) e.ariaInvalid = null;
+    root.ariaBusy = true;
+    warnings.length = 0;
+    page.report(h("span", { className: "is busy" }, t("Working…")));
+    try { await work(); } catch (e) { page.fail(e); } finally { root.ariaBusy = null; }
+  };
+  page.button = (id, text, work, className = "quiet") => h("button", { type: "button", id, className, onclick: page.action(work) }, text);
+
+  page.show = (content, label, submit, ...buttons) => {
+    root.replaceChildren(h("form", { className: "form", noValidate: true, onsubmit: page.action(submit) }, ...content,
+      h("div", { className: "end" }, outcome, h("div", { className: "buttons" }, label && h("button", { id: "save" }, label), ...buttons))));
+    root.querySelector("input:not([readonly], [type=checkbox])")?.focus({ preventScroll: true });
+  };
+
+  // done leaves the page, unless there are warnings to read first.
+  page.done = (message, next) => {
+    if (warnings.length) {
+      page.report(page.note("good", message), ...[...new Set(warnings)].map((w) => page.note("poor", page.message(w))));
+      return root.replaceChildren(outcome, page.link(next, t("Continue"), "button"));
+    }
+    ui.flash(message);
+    location.assign(next);
+  };
+
+  // poll repeats work until it returns true. It outlasts a failover, and slows down if replies do.
+  page.poll = async (work) => {
+    for (;;) {
+      const began = performance.now();
+      try {
+        const finished = await work();
+        page.report();
+        if (finished) return;
+      } catch (e) {
+        page.fail(e);
+        if ([403, 404, 422].includes(e.status)) return;
+      }
+      await new Promise((resume) => setTimeout(resume, Math.min(15000, Math.max(1000, 5 * (performance.now() - began)))));
+    }
+  };
+
+  // A test that passed says nothing about changed settings.
+  root.addEventListener("input", () => { if (outcome.querySelector(".good")) page.report(); });
+  root.append(outcome);
+  return page;
+})();
