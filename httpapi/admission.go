@@ -38,6 +38,7 @@ func newAdmission() admission {
 	class("job session reads", 2, "get-session")
 	class("job history exports", 1, "export-sessions")
 	class("metric queries", 4, promQLRoute)
+	class("reports", 2, "report-availability", "report-availability-csv", "report-jobs", "report-jobs-csv")
 	class("remote writes", 8, remoteWriteRoute)
 	class("posts of alerts", 2, postAlertsRoute)
 	class("imports", 2, "put-repository", "put-jobs", "replay")

@@ -117,6 +117,7 @@ func (a *API) operations(api huma.API) {
 	a.resourceOperations(api)
 	a.referenceOperation(api)
 	a.monitorOperations(api)
+	a.reportOperations(api)
 	a.deviceOperations(api)
 	a.templateOperations(api)
 	a.scanOperations(api)

@@ -45,6 +45,8 @@ var permissions = func() map[string]permission {
 	grant("jobs", access.Read, "list-jobs get-jobs plan-jobs list-sessions export-sessions get-session GET:/jobs GET:/jobs/{id} GET:/sessions GET:/sessions/{id} GET:/sessions/{id}/jobs/{job}")
 	grant("jobs", access.Operate, "start-session start-days operate-session change-planned-run POST:/jobs/{id} POST:/sessions/{id}")
 	grant("jobs", access.Write, "put-jobs delete-jobs set-units")
+	grant("jobs", access.Read, "report-jobs report-jobs-csv")
+	grant("monitors", access.Read, "report-availability report-availability-csv")
 	grant("job-queues", access.Read, "list-job-queues get-job-queue")
 	grant("job-queues", access.Write, "put-job-queue delete-job-queue")
 	grant("triggers", access.Read, "list-triggers get-trigger plan-triggers GET:/schedule")

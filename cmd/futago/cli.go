@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/cmd/internal/agentcmd"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/dashboard"
 	"github.com/futago/futago/internal/discovery"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/version"
@@ -65,6 +66,8 @@ type cli struct {
 	Discovery  kindCmd[discovery.Discovery]   `cmd:"" aliases:"discoveries" set:"kind=discovery" help:"Repeat futago discover at an interval."`
 	Credential kindCmd[monitoring.Credential] `cmd:"" aliases:"credentials" set:"kind=credential" help:"SNMP communities and database users that nodes share."`
 	Query      queryCmd                       `cmd:"" help:"Evaluate a PromQL expression on the collected values."`
+	Report     reportCmd                      `cmd:"" aliases:"reports" help:"Report availability and job results for a period."`
+	Dashboard  kindCmd[dashboard.Dashboard]   `cmd:"" aliases:"dashboards" set:"kind=dashboard" help:"Saved graphs of the console."`
 	Import     importCmd                      `cmd:"" help:"Convert the configuration of another monitoring system."`
 	alertingCmds
 	ruleCmds

@@ -19,7 +19,7 @@ var helpGroups = [][2]string{
 	{"Set up", "demo setup init join controller witness agent"},
 	{"Configure", "node scope repository settings retention edit"},
 	{"Files", "export apply import"},
-	{"Monitor", "monitor template query event rule probe guest destination"},
+	{"Monitor", "monitor template query report dashboard event rule probe guest destination"},
 	{"Devices", "discover discovery credential profile snmp mib"},
 	{"Notify", "alert route channel silence dependency"},
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},

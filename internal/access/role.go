@@ -35,7 +35,7 @@ var ceilings = map[string]struct{ unlimited, limited Level }{
 	"nodes": {Write, Read}, "agents": {Write, Read}, "monitors": {Write, Read}, "calendars": {Write, Read}, "job-queues": {Write, Read},
 	"groups": {Operate, ""}, "settings": {Write, ""}, "channels": {Write, ""}, "routes": {Write, ""},
 	"silences": {Write, ""}, "dependencies": {Write, ""}, "rules": {Write, ""}, "mibs": {Write, ""}, "profiles": {Write, ""},
-	"templates": {Write, ""}, "prometheus": {Write, ""}, "credentials": {Write, ""},
+	"templates": {Write, ""}, "prometheus": {Write, ""}, "credentials": {Write, ""}, "dashboards": {Write, Read},
 }
 
 // MaxCutOff is how long a manager that knows no leader still grants admin rights over the

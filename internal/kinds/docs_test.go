@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/dashboard"
 	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/discovery"
 	"github.com/futago/futago/internal/kinds"
@@ -58,4 +59,5 @@ func TestExamples(t *testing.T) {
 	examples(t, templates.Templates)
 	examples(t, monitoring.Credentials)
 	examples(t, discovery.Discoveries)
+	examples(t, dashboard.Dashboards)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/dashboard"
 	"github.com/futago/futago/internal/destination"
 	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/discovery"
@@ -36,6 +37,7 @@ var All = []resource.Kind{
 	monitoring.Monitors,
 	templates.Templates,
 	discovery.Discoveries,
+	dashboard.Dashboards,
 	JobQueues,
 	Groups,
 	JobUnits,

@@ -133,6 +133,7 @@ type view struct {
 	db       *DB
 	from, to int64
 	head     Snapshot
+	blocks   []samples.Block // all, also outside the range
 	// raw and summaries are the blocks that overlap the range; recent are the raw ones
 	// that are in no summary yet.
 	raw, recent, summaries []uint32
@@ -146,13 +147,12 @@ func (db *DB) view(ctx context.Context, series []samples.Series, from, to int64)
 		ids[i] = series[i].ID
 	}
 	v := &view{db: db, from: from, to: to}
-	var blocks []samples.Block
-	if err := db.current(ctx, func() { v.head, blocks = db.snapshot(ids), db.blocks }); err != nil {
+	if err := db.current(ctx, func() { v.head, v.blocks = db.snapshot(ids), db.blocks }); err != nil {
 		return nil, err
 	}
 	var summarised uint64
 	firstSample := int64(math.MaxInt64)
-	for _, b := range blocks {
+	for _, b := range v.blocks {
 		switch {
 		case b.Ready && b.Summary:
 			summarised = b.Through
@@ -160,7 +160,7 @@ func (db *DB) view(ctx context.Context, series []samples.Series, from, to int64)
 			firstSample = min(firstSample, b.First)
 		}
 	}
-	for _, b := range blocks {
+	for _, b := range v.blocks {
 		switch {
 		case !b.Ready || b.Last < from || Floor(b.First, Hour) > to:
 		case b.Summary:

@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/report"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -136,8 +137,7 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 			return err
 		}
 		p.batch.Step, p.dryRun = before.step, p.dryRun || request.DryRun
-		start := eventrule.Start{Event: e.Replica.Machine.Applied().NextEvent, Changed: e.Now().UTC()}
-		if err := eventrule.Complete(ctx, e.Replica.Records(), &p.batch, start); err != nil {
+		if err := e.complete(ctx, &p.batch); err != nil {
 			return err
 		}
 		if err = e.Budget.spend(ctx, e.Replica, p, func() error { return e.commit(ctx, p, try) }); err == nil {
@@ -151,6 +151,15 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 			return err
 		}
 	}
+}
+
+// complete adds the documents that record when a change took effect.
+func (e Editor) complete(ctx context.Context, b *record.Batch) error {
+	start := eventrule.Start{Event: e.Replica.Machine.Applied().NextEvent, Changed: e.Now().UTC()}
+	if err := eventrule.Complete(ctx, e.Replica.Records(), b, start); err != nil {
+		return err
+	}
+	return report.Journal(ctx, e.Replica.Records(), b, start.Changed)
 }
 
 // Rewrite commits documents of one kind without validating them again, and advances b for

@@ -57,6 +57,7 @@ var objects = map[string]string{
 // sinceV3 are further objects, with fields of cluster version 3.
 var sinceV3 = map[string]string{
 	"credentials": `[{"name":"x-campus","snmp":{"community":"c"}}]`,
+	"dashboards":  `[{"name":"x-board","panels":[{"metric":"cpu_used_percent","on":"x-web2"}]}]`,
 	"discoveries": `[{"name":"x-sweep","every":"24h","ranges":["192.0.2.1@x-host"],"via":"x-host","scope":"x-web2","calendar":"x-office","credentials":["x-campus"],"disabled":true}]`,
 	"monitors":    `[{"name":"x-remote","on":"x-web2","via":"x-host","disabled":true,"ping":{}}]`,
 	"routes":      `[{"name":"x-owners","units":["x-other"],"channels":["x-hook"],"except":[{"on":["x-web1","x-web2"],"alerts":["x-link"]}]}]`,

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/eventnote"
 	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/report"
 	"github.com/futago/futago/internal/retention"
 )
 
@@ -24,7 +25,7 @@ func (w *worker) expireRecords(ctx context.Context) error {
 	return errors.Join(
 		expireNumbered(ctx, w, "alerts", alert.Archive, func(a *alert.Alert) (uint64, time.Time) { return a.ID, a.ChangedAt }),
 		expireNumbered(ctx, w, "messages", alert.Sent, func(d *alert.Delivery) (uint64, time.Time) { return d.Number, d.EndedAt }),
-		w.expireSilences(ctx), w.expireNotes(ctx))
+		w.expireSilences(ctx), w.expireJournal(ctx), w.expireNotes(ctx))
 }
 
 // expireNumbered deletes documents, oldest first, until a page has none that has expired.
@@ -60,11 +61,18 @@ func (w *worker) expireSilences(ctx context.Context) error {
 	return w.write(ctx, record.Configuration, func(b *record.Batch) error {
 		all, err := alert.Silences.All(ctx, w.replica.Records())
 		for _, s := range all {
-			if !s.Until.IsZero() && s.Until.Before(w.daysAgo(silenceDays)) && len(b.Writes) < record.MaxWrites {
+			if !s.Until.IsZero() && s.Until.Before(w.daysAgo(silenceDays)) && len(b.Writes) < record.MaxWrites-1 {
 				alert.Silences.Records().Delete(b, s.Name)
 			}
 		}
-		return err
+		return cmp.Or(err, report.Journal(ctx, w.replica.Records(), b, w.daysAgo(0)))
+	})
+}
+
+// expireJournal keeps past maintenance windows as long as the samples that they apply to.
+func (w *worker) expireJournal(ctx context.Context) error {
+	return w.write(ctx, sequence, func(b *record.Batch) error {
+		return report.ExpireJournal(ctx, w.replica.Records(), b, w.daysAgo(max(report.MaxDays, w.policy.Metrics.Days, w.policy.Metrics.SummaryDays)))
 	})
 }
 

@@ -1,0 +1,28 @@
+package alert
+
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/repository"
+)
+
+// Maintenance returns the silence as a maintenance window of whole monitors. It returns nil
+// for a silence of single alerts, items, priorities or job units, and for a nil one.
+func (s *Silence) Maintenance() *Silence {
+	if s == nil || s.Subject != nil || len(s.Priorities)+len(s.Keys)+len(s.Units) > 0 {
+		return nil
+	}
+	window := *s
+	window.Comment, window.Except = "", nil
+	for _, x := range s.Except {
+		if len(x.Units) == 0 { // a monitor that is partly left out is not in maintenance
+			window.Except = append(window.Except, Exclusion{On: x.On, Alerts: x.Alerts, Variables: x.Variables})
+		}
+	}
+	return &window
+}
+
+// Covers reports whether a maintenance window selects a monitor on a node, at whatever time.
+func (s *Silence) Covers(nodes *repository.Index, node futago.FacilityID, monitor string) bool {
+	p := policy{Config: &Config{Nodes: nodes}, scopes: map[string][]futago.FacilityID{string(node): append([]futago.FacilityID{node}, nodes.ScopesOf(node)...)}}
+	return p.selects(&s.Selector, &Alert{Subject: Subject{Source: FromMonitor, Name: monitor, Node: string(node)}})
+}

@@ -1,0 +1,99 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+)
+
+// Jobs is the results of the sessions that started in a period.
+type Jobs struct {
+	Period
+	Rows []UnitRow `json:"rows" doc:"The most failures first."`
+}
+
+// UnitRow counts the sessions of one job unit.
+type UnitRow struct {
+	Unit      futago.JobID `json:"unit"`
+	Sessions  int          `json:"sessions"`
+	Succeeded int          `json:"succeeded"`
+	Warned    int          `json:"warned"`
+	Failed    int          `json:"failed" doc:"Includes stopped sessions."`
+	NotRun    int          `json:"not_run"`
+	Open      int          `json:"open"`
+	Success   *float64     `json:"success_percent,omitempty" doc:"Of the sessions that ran and ended."`
+	Median    *float64     `json:"median_seconds,omitempty" doc:"Of the sessions that succeeded."`
+	Longest   *float64     `json:"longest_seconds,omitempty" doc:"Of the sessions that succeeded."`
+
+	seconds []float64
+}
+
+// JobSource is the API's backend, or a role's view of it.
+type JobSource interface {
+	JobUnits(ctx context.Context) ([]futago.JobUnitHead, error)
+	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)
+}
+
+// JobResults reports on one unit, or on all if unit is empty. Units that never ran have a row too.
+func JobResults(ctx context.Context, source JobSource, p Period, unit futago.JobID) (Jobs, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeLimit)
+	defer cancel()
+	units, err := source.JobUnits(ctx)
+	rows := map[futago.JobID]UnitRow{}
+	for _, u := range units {
+		if unit == "" || u.ID == unit {
+			rows[u.ID] = UnitRow{}
+		}
+	}
+	q := futago.SessionQuery{Unit: unit, From: p.From, To: p.To, Limit: futago.MaxPage}
+	for more := true; more && err == nil; more = q.Before != 0 {
+		var page futago.SessionPage
+		page, err = source.Sessions(ctx, q)
+		for i := range page.Sessions {
+			if s := &page.Sessions[i]; !s.StartedAt.Before(p.From) {
+				rows[s.Unit] = rows[s.Unit].with(s)
+			}
+		}
+		q.Before = page.Next
+	}
+	if err != nil {
+		return Jobs{}, explainTimeout(ctx, err)
+	}
+	if unit != "" && len(rows) == 0 {
+		return Jobs{}, futago.Errorf(futago.CodeNotFound, "there is no job unit %q", unit)
+	}
+	out := Jobs{p, []UnitRow{}}
+	for id, r := range rows {
+		if r.Unit = id; r.Succeeded+r.Warned+r.Failed > 0 {
+			r.Success = share(int64(r.Succeeded), int64(r.Succeeded+r.Warned+r.Failed))
+		}
+		if n := len(r.seconds); n > 0 {
+			slices.Sort(r.seconds)
+			r.Median, r.Longest = new((r.seconds[(n-1)/2]+r.seconds[n/2])/2), new(r.seconds[n-1])
+		}
+		out.Rows = append(out.Rows, r)
+	}
+	slices.SortFunc(out.Rows, func(a, b UnitRow) int { return cmp.Or(cmp.Compare(b.Failed, a.Failed), cmp.Compare(a.Unit, b.Unit)) })
+	return out, nil
+}
+
+func (r UnitRow) with(s *futago.SessionHead) UnitRow {
+	r.Sessions++
+	switch j := &s.Whole; {
+	case j.State != futago.JobEnded:
+		r.Open++
+	case j.Status == futago.JobAbnormal || j.Reason == futago.JobStopped || j.Reason == futago.JobFailed:
+		r.Failed++
+	case j.Reason == futago.JobSkipped || j.Reason == futago.JobUnmet || j.StartedAt.IsZero():
+		r.NotRun++
+	case j.Status == futago.JobNormal:
+		r.Succeeded++
+		r.seconds = append(r.seconds, max(0, j.EndedAt.Sub(j.StartedAt)).Round(time.Millisecond).Seconds())
+	default:
+		r.Warned++
+	}
+	return r
+}

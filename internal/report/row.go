@@ -1,0 +1,112 @@
+package report
+
+import (
+	"math"
+	"strconv"
+
+	"github.com/futago/futago"
+)
+
+// Row is the availability of a scope, a node, a monitor, or a monitor on a node. Its four
+// times add up to the period. For several nodes they are the mean.
+type Row struct {
+	Scope   futago.FacilityID `json:"scope,omitempty"`
+	Node    futago.FacilityID `json:"node,omitempty"`
+	Monitor string            `json:"monitor,omitempty"`
+	Nodes   int               `json:"nodes"`
+
+	Available    *float64 `json:"available_percent,omitempty" doc:"Up, of the period without maintenance. Time without data counts against it. Absent if nothing was measured."`
+	WhenMeasured *float64 `json:"when_measured_percent,omitempty" doc:"Up, of the time that was up or down. Absent if nothing was measured."`
+	Up           float64  `json:"up_seconds"`
+	Down         float64  `json:"down_seconds"`
+	Maintenance  float64  `json:"maintenance_seconds"`
+	NoData       float64  `json:"no_data_seconds"`
+	Outages      int      `json:"outages" doc:"The sum over its nodes."`
+	Timeline     []string `json:"timeline" enum:"up,dip,down,maintenance,partial,none" doc:"Equal parts of the period. A dip was down for less than 1% of its measured time; partial lacks data for more than 1%."`
+}
+
+// Decimal formats a figure of a report, or returns "" if there is none.
+func Decimal(p *float64) string {
+	if p == nil {
+		return ""
+	}
+	return strconv.FormatFloat(*p, 'f', 3, 64)
+}
+
+// share rounds down, so that only a period without any failure has 100%.
+func share(part, whole int64) *float64 {
+	if part == whole {
+		return new(100.0)
+	}
+	return new(min(math.Floor(1e5*float64(part)/float64(whole)), 99_999) / 1e3)
+}
+
+// states are disjoint. The remaining time has no data.
+type states struct{ up, down, maintenance spans }
+
+// with combines two monitors of a node: down comes before up, and up before maintenance.
+func (s states) with(other states) states {
+	down, up := union(s.down, other.down), union(s.up, other.up)
+	return states{up.without(down), down, union(s.maintenance, other.maintenance).without(union(up, down))}
+}
+
+// times are milliseconds.
+type times struct{ all, up, down, maintenance int64 }
+
+func (t times) noData() int64 { return t.all - t.up - t.down - t.maintenance }
+
+func (t times) state() string {
+	switch {
+	case t.down > 0 && t.down*100 < t.up+t.down:
+		return "dip"
+	case t.down > 0:
+		return "down"
+	case t.maintenance > 0:
+		return "maintenance"
+	case t.up == 0:
+		return "none"
+	case t.noData()*100 > t.all:
+		return "partial"
+	}
+	return "up"
+}
+
+// sum adds up the nodes of a row.
+type sum struct {
+	nodes, outages int
+	parts          []times // the whole period, and then its slices
+}
+
+func (s *sum) add(node states, parts []span) {
+	if s.parts == nil {
+		s.parts = make([]times, len(parts))
+	}
+	s.nodes, s.outages = s.nodes+1, s.outages+len(node.down)
+	for i, part := range parts {
+		t := s.parts[i]
+		s.parts[i] = times{t.all + part.to - part.from, t.up + node.up.length(part), t.down + node.down.length(part), t.maintenance + node.maintenance.length(part)}
+	}
+}
+
+// rowKey has the fields that name a row.
+type rowKey struct {
+	scope, node futago.FacilityID
+	monitor     string
+}
+
+func (s *sum) row(key rowKey) Row {
+	r := Row{Scope: key.scope, Node: key.node, Monitor: key.monitor, Nodes: s.nodes, Outages: s.outages, Timeline: make([]string, 0, len(s.parts))}
+	if s.nodes == 0 {
+		return r
+	}
+	t := s.parts[0]
+	mean := func(ms int64) float64 { return math.Round(float64(ms)/float64(s.nodes)) / 1e3 }
+	r.Up, r.Down, r.Maintenance, r.NoData = mean(t.up), mean(t.down), mean(t.maintenance), mean(t.noData())
+	if t.up+t.down > 0 {
+		r.Available, r.WhenMeasured = share(t.up, t.all-t.maintenance), share(t.up, t.up+t.down)
+	}
+	for _, part := range s.parts[1:] {
+		r.Timeline = append(r.Timeline, part.state())
+	}
+	return r
+}

@@ -1,0 +1,181 @@
+package history
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/report"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/repository"
+)
+
+func checked(node futago.FacilityID, monitor string, at time.Time, up bool) monitoring.Sample {
+	s := monitoring.Sample{Monitor: monitor, Type: monitoring.UpType, Node: node, At: at, Value: monitoring.Value{Metric: monitoring.UpMetric}}
+	if up {
+		s.Value.Value = 1
+	}
+	return s
+}
+
+// configure sets an object, or removes it if v is nil, as the catalog does.
+func configure[T any](r *rig, kind *resource.Declaration[T], name string, v *T) {
+	r.Write(record.Configuration, func(b *record.Batch) error {
+		if v == nil {
+			kind.Records().Delete(b, name)
+		} else {
+			r.Must(kind.Records().Put(b, name, *v))
+		}
+		return report.Journal(r.Context(), r.Records(), b, r.Clock)
+	})
+}
+
+func (r *rig) monitor(name string, on futago.FacilityID, every time.Duration) {
+	configure(r, monitoring.Monitors, name, &monitoring.Monitor{Name: name, On: on, Every: futago.Duration(every), Check: monitoring.Check{Ping: &monitoring.Ping{}}})
+}
+
+func (r *rig) site() timeseries.Source {
+	nodes := []futago.Node{{ID: "a"}, {ID: "b"}, {ID: "idle"}}
+	return timeseries.Source{DB: r.log.DB, Nodes: repository.New(nodes, []futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"a", "b"}}})}
+}
+
+// expectMinutes compares rows as "NAME up/down/maintenance/no data".
+func (r *rig) expectMinutes(source timeseries.Source, q report.Query, want string) report.Availability {
+	r.Helper()
+	a, err := report.Available(r.Context(), source, report.Period{From: epoch, To: r.Clock}, q)
+	r.Must(err)
+	var rows []string
+	for _, x := range a.Rows {
+		rows = append(rows, fmt.Sprintf("%s%s%s %g/%g/%g/%g", x.Scope, x.Node, x.Monitor, x.Up/60, x.Down/60, x.Maintenance/60, x.NoData/60))
+	}
+	if got := strings.Join(rows, ", "); got != want {
+		r.Errorf("%+v:\n got %s\nwant %s", q, got, want)
+	}
+	return a
+}
+
+func TestAvailabilityOfNodesScopesAndMonitors(t *testing.T) {
+	r := newRig(t)
+	r.monitor("-ping", "WEB", time.Minute)
+	r.monitor("-web", "WEB", time.Minute)
+	r.run(2, func(at time.Time, n int) []monitoring.Sample {
+		list := []monitoring.Sample{checked("a", "-ping", at, n >= 10), checked("a", "-web", at, n < 5 || n >= 30)}
+		if n < 60 {
+			list = append(list, checked("b", "-ping", at, true))
+		}
+		return list
+	})
+	r.expectMinutes(r.site(), report.Query{By: "check"}, "a-web 95/25/0/0, a-ping 110/10/0/0, b-ping 60/0/0/60, b-web 0/0/0/120")
+	r.expectMinutes(r.site(), report.Query{By: "scope"}, "WEB 75/15/0/30")
+	r.expectMinutes(r.site(), report.Query{By: "monitor", Monitor: "-ping"}, "-ping 85/5/0/30")
+	a := r.expectMinutes(r.site(), report.Query{}, "a 90/30/0/0, b 60/0/0/60, idle 0/0/0/120")
+	if b, idle := a.Rows[1], a.Rows[2]; *b.Available != 50 || *b.WhenMeasured != 100 || idle.Available != nil || b.Timeline[11] != "up" || b.Timeline[12] != "none" {
+		t.Errorf("time without data: %+v, %+v", b, idle)
+	}
+	if len(a.Outages) != 2 || !a.Outages[0].From.Equal(epoch.Add(5*time.Minute)) || a.Total.Outages != 1 {
+		t.Errorf("outages: %+v", a.Outages)
+	}
+	limited := r.site()
+	limited.Visible = func(id futago.FacilityID) bool { return id == "b" }
+	r.expectMinutes(limited, report.Query{On: "WEB"}, "b 60/0/0/60")
+	for _, q := range []report.Query{{On: "a"}, {On: "typo"}, {Monitor: "typo"}} {
+		if _, err := report.Available(t.Context(), limited, a.Period, q); futago.CodeOf(err) != futago.CodeNotFound {
+			t.Errorf("%+v: %v", q, err)
+		}
+	}
+}
+
+func TestLaterChangesDoNotRewriteAvailability(t *testing.T) {
+	r := newRig(t)
+	down := func(at time.Time, _ int) []monitoring.Sample {
+		return []monitoring.Sample{checked("a", "m", at, false)}
+	}
+	far := epoch.AddDate(1, 0, 0)
+	r.monitor("m", "a", time.Minute)
+	for _, s := range []alert.Silence{
+		{Name: "one-alert", Subject: &alert.Subject{Source: alert.FromMonitor, Name: "m", Node: "a"}},
+		{Name: "warnings", Selector: alert.Selector{Priorities: []alert.Priority{alert.Warning}}},
+		{Name: "elsewhere", Selector: alert.Selector{On: []futago.FacilityID{"b"}}},
+		{Name: "others", Selector: alert.Selector{Except: []alert.Exclusion{{Alerts: []string{"m"}, Keys: []string{"/"}}}}},
+	} {
+		s.Until = far
+		configure(r, alert.Silences, s.Name, &s)
+	}
+	r.run(1, down)
+	configure(r, alert.Silences, "work", &alert.Silence{Name: "work", Selector: alert.Selector{On: []futago.FacilityID{"WEB"}}, From: epoch, Until: far})
+	r.run(1, down)
+	configure(r, alert.Silences, "work", nil)
+	r.run(1, func(at time.Time, n int) []monitoring.Sample {
+		if n%60 >= 10 {
+			return nil
+		}
+		return []monitoring.Sample{checked("a", "m", at, true)}
+	})
+	const want = "a 10/60/60/50"
+	r.expectMinutes(r.site(), report.Query{On: "a"}, want)
+	r.monitor("m", "a", time.Hour)
+	r.expectMinutes(r.site(), report.Query{On: "a"}, want)
+	configure(r, monitoring.Monitors, "m", nil)
+	r.expectMinutes(r.site(), report.Query{On: "a"}, want)
+}
+
+// The report skips the samples of steady hours, and must equal a count of every minute.
+func TestAvailabilityEqualsACountOfMinutes(t *testing.T) {
+	r, random := newRig(t), rand.New(rand.NewPCG(1, 2))
+	r.monitor("m", "a", time.Minute)
+	const phase, up, down, missing = 17 * time.Second, 0, 1, 2
+	var states []int
+	state := up
+	r.run(80, func(at time.Time, _ int) []monitoring.Sample {
+		if random.IntN(150) == 0 {
+			state = random.IntN(3)
+		}
+		if states = append(states, state); state == missing {
+			return nil
+		}
+		return []monitoring.Sample{checked("a", "m", at.Add(phase), state == up)}
+	})
+	compare := func(first, last int, shift time.Duration, estimated bool) {
+		t.Helper()
+		var want [3]float64
+		for _, s := range states[first:last] {
+			want[s] += 60
+		}
+		p := report.Period{From: epoch.Add(time.Duration(first)*time.Minute + shift), To: epoch.Add(time.Duration(last)*time.Minute + shift)}
+		a, err := report.Available(t.Context(), r.site(), p, report.Query{On: "a"})
+		if got := [3]float64{a.Total.Up, a.Total.Down, a.Total.NoData}; err != nil || got != want || a.Estimated != estimated {
+			t.Errorf("minutes %d to %d: got %v (estimated %t, %v), want %v", first, last, got, a.Estimated, err, want)
+		}
+	}
+	for range 100 {
+		first := random.IntN(len(states))
+		compare(first, first+random.IntN(len(states)-first), phase, false)
+	}
+	r.setLimits(retention.MetricLimits{Days: 1})
+	r.run(30, func(at time.Time, _ int) []monitoring.Sample { return []monitoring.Sample{sample("b", "", at, 1)} })
+	compare(0, len(states), 0, true)
+}
+
+func BenchmarkAvailability(b *testing.B) {
+	const nodes = 100
+	r := newRig(b)
+	r.run(30*24, func(at time.Time, n int) (list []monitoring.Sample) {
+		for i := range nodes { // each fails once a week
+			list = append(list, checked(futago.FacilityID(fmt.Sprint("n", i)), "m", at, (n+97*i)%10080 > 5))
+		}
+		return list
+	})
+	for b.Loop() {
+		_, err := report.Available(b.Context(), r.source(), report.Period{From: epoch, To: r.Clock}, report.Query{})
+		r.Must(err)
+	}
+	b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N*nodes), "µs/check")
+}
