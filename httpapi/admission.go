@@ -83,6 +83,8 @@ var pageOperations = map[string]string{
 	"/events": "list-events", "/part/events": "list-events", "/part/histogram": "list-events", "/events.csv": "list-events",
 	"/nodes/{id}/graphs": promQLRoute,
 	"/sessions/{id}":     "get-session", "/sessions/{id}/jobs/{job}": "get-session", "/jobs/{id}": "plan-jobs", "/schedule": "plan-triggers",
+	"/sessions/{id}/failures": "get-session", "/schedule/preview": "plan-triggers", previewPath: "plan-jobs", "/explore/top": promQLRoute,
+	"/reports": "report-availability", "/part/availability": "report-availability", "/reports/jobs": "report-jobs",
 }
 
 // pageSlot is the slot that a console request holds, if any.
@@ -104,7 +106,7 @@ func withPageSlot(next http.Handler) http.Handler {
 func (a *API) admitPage(r *http.Request) error {
 	c := a.admission[pageOperations[chi.RouteContext(r.Context()).RoutePattern()]]
 	slot, ok := r.Context().Value(pageSlot{}).(*pageSlot)
-	if c == nil || !ok || slot.class != nil || r.Method == http.MethodPost {
+	if c == nil || !ok || slot.class != nil || r.Method == http.MethodPost && r.URL.Path != previewPath {
 		return nil
 	}
 	err := c.enter(r.Context())

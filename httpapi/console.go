@@ -13,6 +13,9 @@ import (
 	"github.com/futago/futago/httpapi/console"
 )
 
+// previewPath takes a POST that changes nothing, so either manager answers it without an audit entry.
+const previewPath = "/editor/preview"
+
 // mountConsole adds the console for those whom who knows.
 func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)) {
 	byRole := func(next http.Handler) http.Handler {
@@ -27,7 +30,9 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 				draftOf(ctx).Who = c.name
 				c, err = c.permit(r.Method + ":" + chi.RouteContext(ctx).RoutePattern())
 			}
-			if err == nil {
+			if err == nil && r.URL.Path == previewPath {
+				draftOf(ctx).skip = true
+			} else if err == nil {
 				var answered bool
 				if answered, err = a.forwardForm(w, r, c); answered {
 					return

@@ -93,13 +93,14 @@ func TestConsole_Schedule(t *testing.T) {
 	s := serveAs(t, f, everyMinute{f})
 	wantContains(t, s.page(t, "/schedule"), "There are no triggers.")
 	f.triggers = []futago.Trigger{{Name: "poll", Start: futago.JobStart{Unit: "poll"}, Schedule: &futago.Schedule{Cron: "* * * * *"}}}
+	f.triggers = append(f.triggers, futago.Trigger{Name: "off", Start: futago.JobStart{Unit: "off"}, Schedule: &futago.Schedule{Cron: "5 22 * * *"}})
 	got := s.page(t, "/schedule?days=999")
-	wantOrder(t, got, `href="/schedule?days=31&amp;from=2026-11-22T03%3A50%3A00Z"`, `href="/jobs/poll?at=2026-11-22T03%3a00%3a00Z#plan"`, "will not run", "* * * * *", `href="/sessions/s1"`)
+	wantOrder(t, got, `href="/schedule?days=31&amp;from=2026-12-23T03%3A00%3A00Z"`, `href="/sessions/s1"`, "* * * * *", ">300+<", "daily at 22:05", "UTC", `href="/jobs/poll?at=2026-11-22T03%3a00%3a00Z#plan"`, "will not run")
 	wantHarmless(t, "/schedule", got)
-	if n := strings.Count(got, "#plan"); n != 100 {
-		t.Errorf("%d starts, want 100", n)
+	if n := strings.Count(got, "#plan"); n != 6 {
+		t.Errorf("%d starts, want 3 of each trigger", n)
 	}
-	wantContains(t, s.page(t, "/schedule?from=2026-11-22T03:50:00Z"), "2026-11-22 04:39:00")
+	wantContains(t, s.page(t, "/schedule?trigger=poll&from=2026-11-22T03:50:00Z"), "2026-11-22 05:29", "from=2026-11-22T05%3A30%3A00Z")
 	wantStatus(t, s.with(t, s.session(t), "GET", "/schedule?from=whenever", nil), http.StatusUnprocessableEntity)
 }
 

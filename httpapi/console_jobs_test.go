@@ -45,7 +45,7 @@ func night(text string) futago.SessionDetail {
 	asks.Runs = []futago.SessionRun{{Session: "n1", Job: "ask", State: futago.JobRunning, Detail: text}}
 	asks.Waits = []futago.JobWait{{Job: "ask", For: "person", Detail: text}}
 	failed := part("n1", "locks", futago.JobEnded)
-	failed.Status, failed.Value, failed.Detail = futago.JobAbnormal, 3, text
+	failed.Status, failed.Value, failed.Detail, failed.Orders = futago.JobAbnormal, 3, text, 1
 	well := part("n1", "space", futago.JobEnded)
 	well.Runs = []futago.SessionRun{{Session: "n1", Job: "space", Node: "disk9", State: futago.JobEnded, End: futago.RunExited, Status: futago.JobNormal}}
 	held := part("n1", "report", futago.JobWaiting)
@@ -86,7 +86,7 @@ func TestConsole_Sessions(t *testing.T) {
 	s := newServer(t)
 	play(s.fake, "why")
 	got := s.page(t, "/sessions")
-	wantContains(t, got, `<bdi>evidence why</bdi>`, `href="/sessions/n1"`, "dump may or may not have run on db1:", "<b>ask</b> asks:", ">abnormal -1</span>", ">normal 0</span>", "1 min 30 s")
+	wantContains(t, got, `<bdi>evidence why</bdi>`, `href="/sessions/n1"`, "dump may or may not have run on db1:", "<b>ask</b> asks:", ">failed</span>", ">succeeded</span>", "1 min 30 s")
 	wantOrder(t, got, ">Open<", `href="/sessions/n1">nightly`, `href="/sessions/t1">tidy`, "Failed or ended with a warning", `href="/sessions/b1"`, "Succeeded", `href="/sessions/t0"`)
 	if got := s.page(t, "/sessions?unit=tidy"); strings.Contains(got, `href="/sessions/n1"`) || !strings.Contains(got, `href="/sessions/t1"`) {
 		t.Error("the list is not of one unit")
@@ -131,10 +131,13 @@ func TestConsole_Session(t *testing.T) {
 	play(s.fake, "why")
 	got := s.page(t, "/sessions/n1")
 	wantContains(t, got, "1 of 6 jobs succeeded", "1 failed", "2 in progress, 2 pending", "DAY", "Unknown outcome of dump on", "asks: <q><bdi>why</bdi></q>",
-		"is held, and waits to be released", ">abnormal 3</span>", "waiting for <b><bdi>why</bdi></b>", " and 1 more", `on <a href="/nodes/disk9">`)
+		"is held, and waits to be released", ">failed (exit 3)</span>", "waiting for <b><bdi>why</bdi></b>", " and 1 more", `on <a href="/nodes/disk9">`)
 	if strings.Contains(got, "<button name") {
 		t.Error("a viewer has buttons")
 	}
+	wantContains(t, got, `id="chosen" data-job="locks"`)
+	wantContains(t, s.page(t, "/sessions/n1?job=dump"), ">oops<")
+	wantContains(t, s.page(t, "/sessions/n1/failures"), `href="/sessions/n1?job=locks"`)
 	got = s.page(t, "/sessions/n1/jobs/dump")
 	wantContains(t, got, "evidence why", `href="/nodes/db1"`, "Standard output, 1.0 GiB; only the end is shown", "first</bdi>\t<bdi>column</bdi>\n", `>ESC</span>[31mred`, `>CR</span>`, "Standard error, 4 B", ">oops<")
 	wantContains(t, s.page(t, "/sessions/n1/jobs/space"), `<a href="/sessions/n1/jobs/check">check</a>`)

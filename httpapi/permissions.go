@@ -45,8 +45,11 @@ var permissions = func() map[string]permission {
 	grant("jobs", access.Read, "list-jobs get-jobs plan-jobs list-sessions export-sessions get-session GET:/jobs GET:/jobs/{id} GET:/sessions GET:/sessions/{id} GET:/sessions/{id}/jobs/{job}")
 	grant("jobs", access.Operate, "start-session start-days operate-session change-planned-run POST:/jobs/{id} POST:/sessions/{id}")
 	grant("jobs", access.Write, "put-jobs delete-jobs set-units")
-	grant("jobs", access.Read, "report-jobs report-jobs-csv")
-	grant("monitors", access.Read, "report-availability report-availability-csv")
+	grant("jobs", access.Read, "report-jobs report-jobs-csv GET:/reports/jobs GET:/sessions/{id}/failures")
+	grant("jobs", access.Write, "GET:/editor POST:/editor/preview")
+	grant("triggers", access.Write, "GET:/schedule/edit GET:/schedule/preview")
+	grant("dashboards", access.Read, "GET:/dashboards GET:/dashboards/{name}")
+	grant("monitors", access.Read, "report-availability report-availability-csv GET:/reports GET:/part/availability GET:/explore GET:/explore/top")
 	grant("job-queues", access.Read, "list-job-queues get-job-queue")
 	grant("job-queues", access.Write, "put-job-queue delete-job-queue")
 	grant("triggers", access.Read, "list-triggers get-trigger plan-triggers GET:/schedule")
@@ -83,7 +86,7 @@ func (c caller) permit(route string) (caller, error) {
 		return c, role.Deny("use %s, which needs a built-in role", route)
 	case p.kind != "" && !role.Grants(p.kind, p.level):
 		return c, role.Deny("%s %s", p.level, p.kind)
-	case c.custom.operates(p.kind), route == "GET:/" && c.custom.operates("alerts"):
+	case c.custom.operates(p.kind), route == "GET:/schedule" && c.custom.operates("jobs"), route == "GET:/" && c.custom.operates("alerts"):
 		c.role = futago.RoleOperator
 	default:
 		c.role = futago.RoleViewer

@@ -142,7 +142,7 @@ func (v *roleView) OperateSession(ctx context.Context, a Actor, op futago.JobOpe
 
 func (v *roleView) Triggers(ctx context.Context) ([]futago.TriggerStatus, error) {
 	r, err := v.reach(ctx)
-	if err != nil {
+	if err != nil || !v.reads("triggers") {
 		return nil, err
 	}
 	all, err := v.fullBackend.Triggers(ctx)

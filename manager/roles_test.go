@@ -215,7 +215,7 @@ func TestLimitedRole(t *testing.T) {
 		"nodes":"read","agents":"read","monitors":"read","runs":"operate","jobs":"write","triggers":"write"}`)
 
 	for list := range strings.FieldsSeq(`events events?text=from events?facility=ALL alerts nodes scopes repository repository?format=csv monitors monitors?limit=1 monitor-status
-		reports/availability?by=check reports/availability?by=monitor reports/availability.csv?by=scope reports/jobs reports/jobs.csv
+		reports/availability?by=check reports/availability?by=monitor reports/availability.csv?by=scope reports/jobs reports/jobs.csv /reports /reports/jobs /schedule
 		runs runs?limit=2 jobs sessions sessions?limit=2 triggers trigger-plan?from=2099-12-31T12:00:00Z / /alerts /events /nodes /jobs /sessions`) {
 		admin.await(list, "foreign")
 		if got := c.await(list, "mine"); strings.Contains(got, "foreign") {

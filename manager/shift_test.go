@@ -159,10 +159,11 @@ func TestConsoleShift(t *testing.T) {
 
 	b.Open(base + "/jobs/repair")
 	b.Click("button", "Start now")
-	b.Until("document.querySelectorAll('a.box.good').length === 3 && document.querySelectorAll('.drawing path').length === 2")
+	b.Until("document.querySelectorAll('.net-graph a.good').length === 3 && document.querySelectorAll('.net-graph svg > path').length === 2")
 	var session, run string
 	s.must(json.Unmarshal([]byte(b.Eval("location.pathname")), &session))
-	b.Click("a.box", "fix")
+	b.Click(".net-graph a", "fix")
+	b.See("#chosen h2", "fix")
 	b.Click("a", "Command")
 	b.See("figcaption", "Script")
 	s.must(json.Unmarshal([]byte(b.Eval("location.pathname")), &run))

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
@@ -195,13 +196,15 @@ func (s service) PlanTriggers(ctx context.Context, from, until time.Time) (p fut
 	if err != nil {
 		return p, err
 	}
+	limit, limited := batch.PlanLimitOf(ctx)
+	all = slices.DeleteFunc(all, func(t futago.Trigger) bool { return limited && !slices.Contains(limit.Triggers, t.Name) })
 	for _, t := range all {
 		x, problem := w.arm(t)
 		if x == nil {
 			continue // it starts nothing, and futago triggers says why
 		}
 		state := stateOf(states, t.Name)
-		for _, start := range x.Starts(private.Key{}, state, from, until, maxPlan+1) {
+		for _, start := range x.Starts(private.Key{}, state, from, until, cmp.Or(limit.Each, maxPlan+1)) {
 			at := cmp.Or(start.Due, start.At)
 			if problem != nil {
 				start.Problem = problem.Error()
@@ -212,6 +215,9 @@ func (s service) PlanTriggers(ctx context.Context, from, until time.Time) (p fut
 		}
 	}
 	slices.SortStableFunc(p.Starts, func(a, b futago.PlannedStart) int { return a.At.Compare(b.At) })
+	if limited {
+		return p, nil
+	}
 	// What is due at the same time stays together, so that Next can be asked for.
 	n := min(maxPlan, len(p.Starts))
 	for n > 0 && n < len(p.Starts) && p.Starts[n].At.Equal(p.Starts[n-1].At) {

@@ -55,7 +55,7 @@ func await(e *env, cl *client.Client, id string) error {
 				break
 			}
 			if s.Whole.Status != futago.JobNormal {
-				return fmt.Errorf("session %s ended: %s", id, jobState(&s.Whole.SessionJob))
+				return fmt.Errorf("session %s ended: %s%s", id, jobState(&s.Whole.SessionJob), c.firstFailure(&s.Whole))
 			}
 			return nil
 		}
@@ -64,6 +64,28 @@ func await(e *env, cl *client.Client, id string) error {
 		case <-time.After(pause):
 		}
 	}
+}
+
+// firstFailure names the first job that failed on a node, with the last line of its output.
+func (c *chronicle) firstFailure(whole *futago.SessionTree) string {
+	var failed []futago.SessionRun
+	each(whole, "", func(j *futago.SessionTree, _ string) {
+		for _, r := range j.Runs {
+			if r.Node != "" && j.Status == futago.JobAbnormal && r.Status == futago.JobAbnormal {
+				failed = append(failed, r)
+			}
+		}
+	})
+	if failed == nil {
+		return ""
+	}
+	first := slices.MinFunc(failed, func(a, b futago.SessionRun) int { return a.EndedAt.Compare(b.EndedAt) })
+	text := first.Detail
+	if run, err := c.client.Run(c.ctx, first.Run); err == nil && run.Result != nil { // a role may not read output
+		text = cmp.Or(strings.TrimSpace(string(run.Result.Stderr.Tail)), strings.TrimSpace(string(run.Result.Stdout.Tail)), text)
+	}
+	text = fmt.Sprintf("; job %s failed on %s: %.300s", first.Job, first.Node, printable(text[strings.LastIndexByte(text, '\n')+1:]))
+	return fmt.Sprintf("%s; see futago session log %s %s", strings.TrimSuffix(text, ": "), c.id, first.Job)
 }
 
 // tell prints what is new, in the order in which it happened.

@@ -63,7 +63,7 @@ func (c *availabilityReportCmd) Run(e *env) error {
 	return printReport(e, c.reportFlags, report.AvailabilityPath, q, &a, &a.Period, func(t *tabwriter.Writer) {
 		row(t, strings.ToUpper(a.By), "AVAILABLE", "WHEN MEASURED", "UP", "DOWN", "MAINTENANCE", "NO DATA", "OUTAGES")
 		for _, r := range append(a.Rows, a.Total) {
-			name := cmp.Or(string(r.Scope), strings.TrimSpace(string(r.Node)+" "+r.Monitor), "(all nodes)")
+			name := cmp.Or(string(r.Scope), strings.TrimSpace(string(r.Node)+" "+r.Monitor), "(mean of all nodes)")
 			row(t, printable(name), reportPercent(r.Available), reportPercent(r.WhenMeasured), reportTime(&r.Up), reportTime(&r.Down), reportTime(&r.Maintenance), reportTime(&r.NoData), r.Outages)
 		}
 		if a.Total.NoData > 0 {

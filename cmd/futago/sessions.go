@@ -22,6 +22,7 @@ import (
 type sessionsCmd struct {
 	Unit   futago.JobID `help:"Only sessions of this unit."`
 	Open   bool         `help:"Only sessions that have not ended."`
+	Failed bool         `help:"The same as --state failed."`
 	State  string       `enum:",open,succeeded,failed,skipped" default:"" help:"Only sessions in this state: open, succeeded, failed (also with a warning) or skipped."`
 	From   string       `help:"Only sessions that had not ended before this time (local, RFC 3339, or a duration like 24h ago)."`
 	To     string       `help:"Only sessions that started before this time."`
@@ -43,6 +44,11 @@ func (c *sessionsCmd) Run(e *env, k *kong.Context) (err error) {
 	to, errTo := parseTime(c.To, time.Now())
 	if err := cmp.Or(errFrom, errTo); err != nil {
 		return err
+	}
+	if c.Failed {
+		if c.State = cmp.Or(c.State, "failed"); c.State != "failed" || c.Open {
+			return futago.Errorf(futago.CodeInvalid, "--failed cannot be combined with another state")
+		}
 	}
 	q := futago.SessionQuery{Unit: c.Unit, Open: c.Open, Result: c.State, From: from, To: to, Before: c.Before, Limit: c.Limit}
 	if c.State == "open" {

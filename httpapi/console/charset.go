@@ -26,6 +26,9 @@ func (c *console) shownRun(ctx context.Context, name string) (shownRun, error) {
 	return shownRun{run, charset.OfNode(n.Variables)}, nil
 }
 
+// Charset is that of the output, or "" for UTF-8.
+func (r shownRun) Charset() string { return r.charset }
+
 // Decoded converts the text of a stream for display.
 func (r shownRun) Decoded(raw futago.Output, o output) output {
 	if r.charset != "" {

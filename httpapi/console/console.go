@@ -150,6 +150,8 @@ func Mount(r chi.Router, o Options) {
 		r.Post("/jobs/{id}", c.member(c.start))
 		r.Get("/calendars", c.member(c.calendarsPage))
 		r.Get("/calendars/{name}", c.member(c.calendarPage))
+		c.mountJobs(r)
+		c.mountReports(r)
 		r.Get("/groups", c.member(c.groupsPage))
 		r.Get("/groups/{name}", c.member(c.groupPage))
 		r.Post("/groups/{name}", c.member(c.operateGroup))

@@ -3,13 +3,15 @@ package console
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
-	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 )
 
 // triggerReader is an optional part of Backend.
@@ -18,32 +20,125 @@ type triggerReader interface {
 	PlanTriggers(ctx context.Context, from, until time.Time) (futago.TriggerPlan, error)
 }
 
-const maxScheduleDays = 31
+const (
+	maxScheduleDays = 31
+	drawnStarts     = 300 // of one trigger
+	listedStarts    = 3   // of one trigger among others, besides those that were changed
+	axisWidth       = 1000
+)
 
 type scheduleBody struct {
-	Days   int
-	From   time.Time
-	Starts []futago.PlannedStart
-	Later  string // link to the starts after these
-	pager
-	Triggers []futago.TriggerStatus
+	Days    int
+	Trigger string // if set, the only one
+	Any     bool
+	Axis    []axisMark
+	T       *table[*triggerRow]
+	Starts  []futago.PlannedStart
+	Later   string
+
+	From, Until time.Time
 }
 
-// firstStarts returns one page of a plan. It widens the period step by step, because planning
-// costs time for every start. Starts of the same instant stay together, so the next page can
-// begin at a time.
-func firstStarts(ctx context.Context, reader triggerReader, from time.Time, period time.Duration) (futago.TriggerPlan, error) {
-	for step := time.Hour; ; step *= 4 {
-		p, err := reader.PlanTriggers(ctx, from, from.Add(min(step, period)))
-		for n := paged; n < len(p.Starts); n++ {
-			if !p.Starts[n].At.Equal(p.Starts[n-1].At) {
-				return futago.TriggerPlan{Starts: p.Starts[:n], Next: p.Starts[n].At}, err
-			}
-		}
-		if err != nil || step >= period || !p.Next.IsZero() {
-			return p, err
+type axisMark struct {
+	Percent float64
+	Text    string
+}
+
+// triggerRow is a trigger with its starts on the time axis.
+type triggerRow struct {
+	futago.TriggerStatus
+	// Count includes the starts that will not run.
+	Count, NotRun int
+	// Due, Changed and Off are SVG paths of ticks.
+	Due, Changed, Off strings.Builder
+	// Rest is where the starts begin that are too many to draw, or 0.
+	Rest int
+}
+
+// scheduleWords returns a schedule in words if it is a common one, followed by its zone and calendar.
+func scheduleWords(s *futago.Schedule) []string {
+	text := s.Cron
+	if fields := strings.Fields(s.Cron); s.Every != 0 {
+		text = strings.TrimSuffix("every "+length(s.Every)+" from "+s.From, " from ")
+	} else if len(fields) == 5 {
+		days := cronDays(fields[2], fields[3], fields[4])
+		if at, err := time.Parse("4 15", fields[0]+" "+fields[1]); err == nil && days != "" {
+			text = days + at.Format(" at 15:04")
 		}
 	}
+	return append([]string{text}, strings.Fields(cmp.Or(strings.TrimSpace(s.TimeZone+" "+s.Calendar), "UTC"))...)
+}
+
+// cronDays names the days that the schedule form's presets write, and returns "" for others.
+func cronDays(day, month, weekdays string) string {
+	switch _, err := strconv.Atoi(day); {
+	case month == "*" && weekdays == "*" && err == nil:
+		return "monthly on day " + day
+	case month != "*" || day != "*":
+		return ""
+	case weekdays == "*":
+		return "daily"
+	case weekdays == "1-5" || weekdays == "mon-fri":
+		return "Monday to Friday"
+	}
+	names := strings.Split(weekdays, ",")
+	for i, name := range names {
+		n, err := strconv.ParseUint(name, 10, 3)
+		if err != nil {
+			return ""
+		}
+		names[i] = time.Weekday(n % 7).String()[:3]
+	}
+	return strings.Join(names, ", ")
+}
+
+func (b *scheduleBody) position(t time.Time) float64 {
+	return t.Sub(b.From).Seconds() / b.Until.Sub(b.From).Seconds()
+}
+
+func (b *scheduleBody) markAxis() {
+	hours, layout := 3, "15:04"
+	if b.Days > 1 {
+		hours, layout = 24*(1+b.Days/8), "01-02"
+	}
+	for h := 0; h <= 24*(b.Days+1); h += hours {
+		t := time.Date(b.From.Year(), b.From.Month(), b.From.Day(), h, 0, 0, 0, b.From.Location())
+		if at := b.position(t); at > 0.03 && at < 0.97 {
+			b.Axis = append(b.Axis, axisMark{100 * at, t.Format(layout)})
+		}
+	}
+}
+
+// place draws and lists starts. It returns where the next page begins.
+func (b *scheduleBody) place(starts []futago.PlannedStart) (next time.Time) {
+	rows := map[string]*triggerRow{}
+	for _, row := range b.T.Rows {
+		rows[row.Name] = row
+	}
+	for _, s := range starts {
+		row, x := rows[s.Trigger], 2+int((axisWidth-4)*b.position(s.At))
+		if row == nil || row.Rest > 0 {
+			continue
+		}
+		if row.Count == drawnStarts {
+			row.Rest = x
+			continue
+		}
+		path := &row.Due
+		if s.Problem != "" {
+			path, row.NotRun = &row.Off, row.NotRun+1
+		} else if s.Change != "" {
+			path = &row.Changed
+		}
+		fmt.Fprintf(path, "M%d 2v14", x)
+		switch row.Count++; {
+		case b.Trigger != "" && row.Count > paged:
+			next = cmp.Or(next, s.At)
+		case b.Trigger != "" || row.Count <= listedStarts || s.Change != "":
+			b.Starts = append(b.Starts, s)
+		}
+	}
+	return cmp.Or(next, b.Until)
 }
 
 func (c *console) schedulePage(w http.ResponseWriter, r *http.Request, who Caller) error {
@@ -51,29 +146,45 @@ func (c *console) schedulePage(w http.ResponseWriter, r *http.Request, who Calle
 	if !ok {
 		return futago.Errorf(futago.CodeNotFound, "this server has no triggers")
 	}
-	v := r.URL.Query()
+	v, now := r.URL.Query(), c.localNow(r)
 	days, _ := strconv.Atoi(v.Get("days")) // else one
-	from, err := parseTime(typed(v.Get("from")), c.localNow(r))
-	if err != nil {
-		return err
-	}
-	b := scheduleBody{Days: min(max(days, 1), maxScheduleDays), From: cmp.Or(from, c.o.Now())}
-	until := b.From.Add(time.Duration(b.Days) * 24 * time.Hour)
-	plan, err := firstStarts(r.Context(), reader, b.From, until.Sub(b.From))
-	if err != nil {
-		return err
-	}
-	b.Starts = plan.Starts
-	b.Later = link("/schedule", url.Values{"days": {strconv.Itoa(b.Days)}, "from": {cmp.Or(plan.Next, until).UTC().Format(time.RFC3339)}})
-
+	from, errFrom := parseTime(typed(v.Get("from")), now)
 	all, err := reader.Triggers(r.Context())
+	if err = cmp.Or(errFrom, err); err != nil {
+		return err
+	}
+	b := scheduleBody{Days: min(max(days, 1), maxScheduleDays), Trigger: typed(v.Get("trigger")), Any: len(all) > 0}
+	b.From = cmp.Or(from, now).In(now.Location())
+	b.Until = b.From.Add(time.Duration(b.Days) * 24 * time.Hour)
+	var rows []*triggerRow
+	for _, t := range all {
+		if b.Trigger == "" || b.Trigger == t.Name {
+			rows = append(rows, &triggerRow{TriggerStatus: t})
+		}
+	}
+	slices.SortStableFunc(rows, func(x, y *triggerRow) int { return cmp.Compare(min(len(y.Problem), 1), min(len(x.Problem), 1)) })
+	b.T = newTable(r, rows, "",
+		column[*triggerRow]{Key: "trigger", Title: "Trigger", Text: func(t *triggerRow) string { return t.Name }},
+		column[*triggerRow]{Key: "unit", Title: "Unit", Text: func(t *triggerRow) string { return string(t.Start.Unit) }},
+		column[*triggerRow]{Title: "When"},
+		timeColumn(r, "next_start", "Next start", -1, func(t *triggerRow) time.Time { return t.Next }),
+		column[*triggerRow]{Title: "Timeline"},
+		column[*triggerRow]{Title: "Planned", Class: "n"},
+		column[*triggerRow]{Key: "problem", Text: func(t *triggerRow) string { return t.Problem }})
+	if wantsCSV(r) {
+		return b.T.writeCSV(w, "triggers")
+	}
+	limit := batch.PlanLimit{Each: drawnStarts + 1}
+	for _, row := range b.T.Rows {
+		limit.Triggers = append(limit.Triggers, row.Name)
+	}
+	plan, err := reader.PlanTriggers(batch.WithPlanLimit(r.Context(), limit), b.From, b.Until)
 	if err != nil {
 		return err
 	}
-	slices.SortStableFunc(all, func(x, y futago.TriggerStatus) int {
-		return cmp.Compare(min(len(y.Problem), 1), min(len(x.Problem), 1))
-	})
-	b.pager = turn("/schedule", v, len(all))
-	b.Triggers = part(all, b.pager)
+	b.markAxis()
+	v.Set("days", strconv.Itoa(b.Days))
+	v.Set("from", b.place(plan.Starts).UTC().Format(time.RFC3339))
+	b.Later = link("/schedule", v)
 	return c.show(w, r, "schedule", page{Title: "Schedule", Nav: "/schedule", Caller: who, Body: b})
 }

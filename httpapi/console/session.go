@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 
 	"github.com/go-chi/chi/v5"
 
@@ -23,6 +24,7 @@ type jobRow struct {
 	Shut bool
 	// Lost are its runs of which nobody knows whether they have taken place.
 	Lost []futago.SessionRun
+	Bar  *jobBar
 }
 
 // maxDepth is how deep jobs are indented.
@@ -107,10 +109,12 @@ const manyJobs = 60
 // sessionBody is a session with all its jobs.
 type sessionBody struct {
 	futago.SessionStart
-	Whole *jobRow
-	Tally tally
-	Asks  []*jobRow // jobs that wait for a person
-	sessionDrawing
+	Whole    *jobRow
+	Tally    tally
+	Asks     []*jobRow // jobs that wait for a person
+	Failures []*jobRow
+	Chosen   jobBody
+	Maps     []jobMap
 }
 
 func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller) error {
@@ -119,9 +123,9 @@ func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller
 		return err
 	}
 	b := sessionBody{SessionStart: s.SessionStart}
-	var nets []*jobRow
+	var all, nets []*jobRow
 	b.Whole = look(&s.Whole, nil, &b.Tally, func(j *jobRow) {
-		if j.Asks() {
+		if all = append(all, j); j.Asks() {
 			b.Asks = append(b.Asks, j)
 		}
 		if j.SessionTree.Jobs != nil && j.Above != nil {
@@ -132,7 +136,13 @@ func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller
 		j.Shut = b.Tally.All > manyJobs && (j.State == futago.JobWaiting || j.Is.Look == "good" || j.Is.Look == "dim")
 	}
 	slices.SortStableFunc(b.Asks, func(a, b *jobRow) int { return cmp.Compare(len(b.Lost), len(a.Lost)) })
-	if b.sessionDrawing, err = c.drawSession(r.Context(), &b); err != nil {
+	placeBars(all, b.StartedAt, cmp.Or(b.Whole.EndedAt, c.o.Now()))
+	b.Failures = failuresOf(all)
+	b.Chosen = jobBody{SessionStart: s.SessionStart, Job: chosenJob(all, b.Failures, futago.JobID(r.URL.Query().Get("job")))}
+	if err := c.readRuns(r, &b.Chosen, shownOutputs); err != nil {
+		return err
+	}
+	if b.Maps, err = c.drawSession(r.Context(), &b, all); err != nil {
 		return err
 	}
 	return c.show(w, r, "session", page{Name: string(s.Unit) + " " + s.ID, Nav: "/sessions", Caller: who, Body: b})
@@ -147,6 +157,7 @@ type jobBody struct {
 	More int // runs that are not shown
 	// Earlier are the runs of previous attempts, the newest first.
 	Earlier []runBody
+	Older   int // the order with which they continue, or 0
 }
 
 // jobRun is a job's run on a node.
@@ -182,43 +193,52 @@ func (c *console) jobPage(w http.ResponseWriter, r *http.Request, who Caller) er
 		b.Path = append(b.Path, p)
 	}
 	slices.Reverse(b.Path)
-	for _, run := range b.Job.Runs {
-		b.Runs = append(b.Runs, jobRun{SessionRun: run, Is: stateOfRun(run)})
-	}
-	slices.SortStableFunc(b.Runs, func(x, y jobRun) int { return cmp.Compare(x.urgency(), y.urgency()) })
-	if b.More = max(0, len(b.Runs)-shownRuns); b.More > 0 {
-		b.Runs = b.Runs[:shownRuns]
-	}
-	if err := c.fetchOutputs(r.Context(), b.Runs); err != nil {
-		return err
-	}
-	if b.Earlier, err = c.earlierRuns(r.Context(), b.Job); err != nil {
+	if err := c.readRuns(r, &b, shownRuns); err != nil {
 		return err
 	}
 	return c.show(w, r, "job", page{Name: string(job) + " " + id, Nav: "/sessions", Caller: who, Body: b})
 }
 
-// shownAttempts is how many of a job's latest orders are searched for earlier runs.
+// readRuns adds up to limit runs of the job, and about as many of earlier attempts.
+func (c *console) readRuns(r *http.Request, b *jobBody, limit int) error {
+	for _, run := range b.Job.Runs {
+		b.Runs = append(b.Runs, jobRun{SessionRun: run, Is: stateOfRun(run)})
+	}
+	slices.SortStableFunc(b.Runs, func(x, y jobRun) int { return cmp.Compare(x.urgency(), y.urgency()) })
+	if b.More = max(0, len(b.Runs)-limit); b.More > 0 {
+		b.Runs = b.Runs[:limit]
+	}
+	if err := c.fetchOutputs(r.Context(), b.Runs); err != nil {
+		return err
+	}
+	b.Older = b.Job.Orders
+	if n, err := strconv.Atoi(r.URL.Query().Get("attempt")); err == nil {
+		b.Older = max(0, min(n, b.Older))
+	}
+	return c.earlierRuns(r.Context(), b, limit)
+}
+
+// shownAttempts is how many of a job's orders one page searches for earlier runs.
 const shownAttempts = 50
 
-// earlierRuns returns the runs of a job that later ones have replaced.
-func (c *console) earlierRuns(ctx context.Context, j *jobRow) (list []runBody, _ error) {
+// earlierRuns adds the runs of a job that later ones have replaced.
+func (c *console) earlierRuns(ctx context.Context, b *jobBody, limit int) error {
 	current := map[string]bool{}
-	for _, run := range j.Runs {
+	for _, run := range b.Job.Runs {
 		current[run.Run] = run.State != futago.JobWaiting
 	}
-	for n := j.Orders; n > max(0, j.Orders-shownAttempts) && len(list) < shownRuns; n-- {
-		page, err := c.o.Backend.Runs(ctx, futago.RunQuery{Batch: fmt.Sprintf("%s~%s~%d", j.Session, j.Job, n), Limit: shownRuns})
+	for end := max(0, b.Older-shownAttempts); b.Older > end && len(b.Earlier) < limit; b.Older-- {
+		page, err := c.o.Backend.Runs(ctx, futago.RunQuery{Batch: fmt.Sprintf("%s~%s~%d", b.ID, b.Job.Job, b.Older), Limit: shownRuns})
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, run := range page.Runs {
 			if !current[run.Name] {
-				list = append(list, runBody{shownRun{Run: run}, stateOfOrder(run)})
+				b.Earlier = append(b.Earlier, runBody{shownRun{Run: run}, stateOfOrder(run)})
 			}
 		}
 	}
-	return list, nil
+	return nil
 }
 
 // urgency orders the runs of a job: what is wrong, what is under way, the rest.
@@ -240,6 +260,7 @@ func (c *console) fetchOutputs(ctx context.Context, runs []jobRun) error {
 		order, err := c.shownRun(ctx, r.Run)
 		switch {
 		case futago.CodeOf(err) == futago.CodeNotFound: // it could not be ordered, or was removed
+		case futago.CodeOf(err) == futago.CodeForbidden: // the role may read the job, but not its output
 		case err != nil:
 			return err
 		default:

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/futago/futago"
 )
@@ -37,7 +38,7 @@ func rowOfSession(h futago.SessionHead) sessionRow {
 	r := sessionRow{SessionHead: h, State: stateOf(&h.Whole)}
 	for _, w := range h.Persons {
 		if w.Node != "" {
-			r.Unknown = append(r.Unknown, w)
+			r.Unknown, r.State = append(r.Unknown, w), State{"outcome unknown", "bad"}
 		} else {
 			r.Asks = append(r.Asks, w)
 		}
@@ -131,6 +132,7 @@ type sessionsBody struct {
 	Failed, Well, Skipped []sessionRow
 	// Older and Newest are links to other pages, "" when there are none.
 	Older, Newest string
+	CSV           string
 }
 
 // shownOpen is how many open sessions the list has, those first that want somebody.
@@ -144,7 +146,7 @@ func (c *console) sessionsPage(w http.ResponseWriter, r *http.Request, who Calle
 	if err != nil {
 		return err
 	}
-	if before > 0 {
+	if b.CSV = b.export(from, to); before > 0 {
 		b.Newest = b.link(0)
 	} else if b.ShowsOpen() {
 		o, err := c.open.get(r.Context())
@@ -182,6 +184,25 @@ func (c *console) sessionsPage(w http.ResponseWriter, r *http.Request, who Calle
 		b.Older = b.link(p.Next)
 	}
 	return c.show(w, r, "sessions", page{Title: "Sessions", Nav: "/sessions", Caller: who, Body: b})
+}
+
+// export links to the same sessions as CSV.
+func (f sessionFilter) export(from, to time.Time) string {
+	v := url.Values{}
+	if f.State == "open" {
+		v.Set("open", "true")
+	} else if f.State != "" {
+		v.Set("result", f.State)
+	}
+	for key, t := range map[string]time.Time{"from": from, "to": to} {
+		if !t.IsZero() {
+			v.Set(key, t.Format(time.RFC3339Nano))
+		}
+	}
+	if f.Unit != "" {
+		v.Set("unit", string(f.Unit))
+	}
+	return link("/api/v1/sessions.csv", v)
 }
 
 func (f sessionFilter) link(before uint64) string {

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -37,21 +38,30 @@ func stateOf(j *futago.SessionJob) State {
 }
 
 func endOf(j *futago.SessionJob) State {
-	if j.Status == "" {
-		if j.Reason == futago.JobUnmet || j.Reason == futago.JobSkipped {
-			return State{string(j.Reason), "dim"}
-		}
-		return State{string(j.Reason), "poor"}
+	s := State{map[futago.JobReason]string{
+		futago.JobUnmet: "did not run", futago.JobSkipped: "skipped", futago.JobFailed: "could not start", futago.JobStopped: "stopped", futago.JobSet: "ended by hand",
+	}[j.Reason], "poor"}
+	switch {
+	case j.Reason == futago.JobRan:
+		return resultState(j.Status, j.Value, j.Orders > 0)
+	case j.Status == futago.JobAbnormal || j.Status == futago.JobWarning:
+		s.Look = lookOf(j.Status)
+	case j.Reason == futago.JobUnmet || j.Reason == futago.JobSkipped || j.Reason == futago.JobSet:
+		s.Look = "dim"
 	}
-	word := fmt.Sprintf("%s %d", j.Status, j.Value)
-	if j.Reason != futago.JobRan {
-		word = string(j.Reason) + ", " + word
+	if j.Reason == futago.JobSet {
+		s.Word += fmt.Sprintf(", %s %d", j.Status, j.Value)
 	}
-	look := lookOf(j.Status)
-	if (j.Reason == futago.JobSkipped || j.Reason == futago.JobUnmet) && look == "good" {
-		look = "dim"
+	return s
+}
+
+// resultState names a result. exited says that the value is an exit code, not that of a net.
+func resultState(status futago.JobStatus, value int, exited bool) State {
+	word := cmp.Or(map[futago.JobStatus]string{futago.JobNormal: "succeeded", futago.JobWarning: "warning"}[status], "failed")
+	if exited && value != -1 && (value != 0 || status != futago.JobNormal) {
+		word += fmt.Sprintf(" (exit %d)", value)
 	}
-	return State{word, look}
+	return State{word, lookOf(status)}
 }
 
 func lookOf(s futago.JobStatus) string {
@@ -59,7 +69,7 @@ func lookOf(s futago.JobStatus) string {
 	case futago.JobNormal:
 		return "good"
 	case futago.JobWarning:
-		return "fair"
+		return "poor"
 	default:
 		return "bad"
 	}
@@ -73,7 +83,7 @@ func stateOfRun(r futago.SessionRun) State {
 	case r.State == futago.JobEnded && r.End == futago.RunNotStarted:
 		return State{"not started", "bad"}
 	case r.State == futago.JobEnded:
-		return State{fmt.Sprintf("%s %d", r.Status, r.Value), lookOf(r.Status)}
+		return resultState(r.Status, r.Value, r.Node != "")
 	case r.State == futago.JobRunning:
 		return State{"running", "busy"}
 	default:

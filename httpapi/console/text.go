@@ -57,6 +57,8 @@ var funcs = template.FuncMap{
 	"causeOf":      causeOf,
 	"serviceAfter": serviceAfter,
 	"startedBy":    func(t futago.JobTrigger) string { return cmp.Or(t.Run, t.By, t.Kind) },
+
+	"scheduleWords": scheduleWords,
 }
 
 // dict gives a template more than one value.

@@ -7,19 +7,12 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
 )
-
-func (c *console) unitsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	list, err := c.o.Backend.JobUnits(r.Context())
-	if err != nil {
-		return err
-	}
-	return c.show(w, r, "units", page{Title: "Jobs", Nav: "/jobs", Caller: who, Body: list})
-}
 
 // unitBody is a unit: what it asks, what it would do, and what it is made of.
 type unitBody struct {
@@ -30,7 +23,12 @@ type unitBody struct {
 	At        string // when the plan begins, as it was typed
 	Plan      []futago.JobStep
 	NoPlan    *futago.Error // why there is none
-	Sessions  []sessionRow
+	Planned   bool          // the reader asked for the plan
+	Recent    recentSessions
+	Grid      runGrid
+	Maps      []jobMap
+	Triggers  []futago.TriggerStatus
+	Zone      *time.Location // of the reader
 	// Refused is why a session was not started.
 	Refused *futago.Error
 }
@@ -109,18 +107,15 @@ func startOf(unit futago.JobID, v url.Values) futago.JobStart {
 	return s
 }
 
-// shownSessions is how many sessions the page of a unit has.
-const shownSessions = 5
-
 func (c *console) unitPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	v := r.URL.Query()
-	b, err := c.unit(r.Context(), formatterOf(w), futago.JobID(chi.URLParam(r, "id")), v)
+	b, err := c.unit(r.Context(), r, formatterOf(w), futago.JobID(chi.URLParam(r, "id")), v)
 	if err != nil {
 		return err
 	}
-	b.At = typed(v.Get("at"))
+	b.At, b.Planned = typed(v.Get("at")), v.Has("at")
 	at, err := parseTime(b.At, c.localNow(r))
-	if err == nil {
+	if err == nil && r.Header.Get(partHeader) == "" {
 		if at.IsZero() {
 			at = c.o.Now()
 		}
@@ -132,14 +127,21 @@ func (c *console) unitPage(w http.ResponseWriter, r *http.Request, who Caller) e
 	return c.show(w, r, "unit", page{Name: string(b.ID), Nav: "/jobs", Caller: who, Body: b})
 }
 
-func (c *console) unit(ctx context.Context, f formatter, id futago.JobID, given url.Values) (b unitBody, err error) {
+func (c *console) unit(ctx context.Context, r *http.Request, f formatter, id futago.JobID, given url.Values) (b unitBody, err error) {
 	if b.JobUnit, err = c.o.Backend.JobUnit(ctx, id); err != nil {
 		return b, err
 	}
 	b.Questions, b.Part, b.Defs = questionsOf(&b.JobUnit, given), futago.JobID(typed(given.Get("part"))), f.define(&b.Job, 0)
-	p, err := c.o.Backend.Sessions(ctx, futago.SessionQuery{Unit: id, Limit: shownSessions})
-	for _, h := range p.Sessions {
-		b.Sessions = append(b.Sessions, rowOfSession(h))
+	triggers, err := c.triggersByUnit(ctx)
+	if err != nil {
+		return b, err
+	}
+	b.Triggers, b.Zone = triggers[id], c.localNow(r).Location()
+	if r.Header.Get(partHeader) == "" {
+		b.Maps = jobMaps(&b.Job, func(job futago.JobID) boxLook { return boxLook{Link: "#job-" + string(job)} })
+	}
+	if b.Recent, err = c.recentSessions(ctx, id, shownSessions); err == nil && r.Header.Get(partHeader) != "of-unit" {
+		b.Grid, err = c.runGrid(ctx, b.Recent, b.Defs[1:])
 	}
 	return b, err
 }
@@ -171,7 +173,7 @@ func (c *console) start(w http.ResponseWriter, r *http.Request, who Caller) erro
 	defer cancel()
 	session, err := by.StartSession(ctx, startOf(id, r.PostForm))
 	if futago.CodeOf(err) == futago.CodeInvalid {
-		b, e := c.unit(ctx, formatterOf(w), id, r.PostForm)
+		b, e := c.unit(ctx, r, formatterOf(w), id, r.PostForm)
 		if e != nil {
 			return e
 		}

@@ -1597,6 +1597,52 @@ components:
         - key
         - msg
       type: object
+    DashboardDashboard:
+      additionalProperties: false
+      properties:
+        description:
+          type: string
+        name:
+          type: string
+        panels:
+          items:
+            $ref: "#/components/schemas/DashboardPanel"
+          type:
+            - array
+            - "null"
+      required:
+        - name
+      type: object
+    DashboardPanel:
+      additionalProperties: false
+      properties:
+        lowest:
+          description: Show the lowest values instead of the highest.
+          type: boolean
+        metric:
+          description: A series name, such as disk_used_percent.
+          type: string
+        "on":
+          description: "A node or scope. Default: all."
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        query:
+          description: PromQL, instead of a metric.
+          type: string
+        title:
+          type: string
+        top:
+          description: How many series to show, up to 100. Default 10.
+          format: int64
+          type: integer
+        view:
+          description: Default graph.
+          enum:
+            - graph
+            - table
+          type: string
+      type: object
     DedupRule:
       additionalProperties: false
       properties:
@@ -7412,6 +7458,204 @@ components:
         - now
         - parts
       type: object
+    ReportAvailability:
+      properties:
+        by:
+          type: string
+        estimated:
+          description: Some samples have expired. Hourly summaries say how many checks failed, but not when within the hour.
+          type: boolean
+        from:
+          format: date-time
+          type: string
+        outages:
+          description: The 100 longest.
+          items:
+            $ref: "#/components/schemas/ReportOutage"
+          type:
+            - array
+            - "null"
+        rows:
+          description: The longest downtime first.
+          items:
+            $ref: "#/components/schemas/ReportRow"
+          type:
+            - array
+            - "null"
+        to:
+          description: Exclusive, and never in the future.
+          format: date-time
+          type: string
+        total:
+          $ref: "#/components/schemas/ReportRow"
+          description: The mean of all nodes.
+      required:
+        - by
+        - total
+        - rows
+        - outages
+        - from
+        - to
+      type: object
+    ReportJobs:
+      properties:
+        from:
+          format: date-time
+          type: string
+        rows:
+          description: The most failures first.
+          items:
+            $ref: "#/components/schemas/ReportUnitRow"
+          type:
+            - array
+            - "null"
+        to:
+          description: Exclusive, and never in the future.
+          format: date-time
+          type: string
+      required:
+        - rows
+        - from
+        - to
+      type: object
+    ReportOutage:
+      properties:
+        from:
+          format: date-time
+          type: string
+        monitor:
+          type: string
+        node:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        to:
+          description: Exclusive, and never in the future.
+          format: date-time
+          type: string
+      required:
+        - node
+        - monitor
+        - from
+        - to
+      type: object
+    ReportRow:
+      properties:
+        available_percent:
+          description: Up, of the period without maintenance. Time without data counts against it. Absent if nothing was measured.
+          format: double
+          type: number
+        down_seconds:
+          format: double
+          type: number
+        maintenance_seconds:
+          format: double
+          type: number
+        monitor:
+          type: string
+        no_data_seconds:
+          format: double
+          type: number
+        node:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        nodes:
+          format: int64
+          type: integer
+        outages:
+          description: The sum over its nodes.
+          format: int64
+          type: integer
+        scope:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        timeline:
+          description: Equal parts of the period. A dip was down for less than 1% of its measured time; partial lacks data for more than 1%.
+          items:
+            enum:
+              - up
+              - dip
+              - down
+              - maintenance
+              - partial
+              - none
+            type: string
+          type:
+            - array
+            - "null"
+        unmeasured_nodes:
+          description: Those that have no data for the whole period.
+          format: int64
+          type: integer
+        up_seconds:
+          format: double
+          type: number
+        when_measured_percent:
+          description: Up, of the time that was up or down. Absent if nothing was measured.
+          format: double
+          type: number
+      required:
+        - nodes
+        - unmeasured_nodes
+        - up_seconds
+        - down_seconds
+        - maintenance_seconds
+        - no_data_seconds
+        - outages
+        - timeline
+      type: object
+    ReportUnitRow:
+      properties:
+        failed:
+          description: Includes stopped sessions.
+          format: int64
+          type: integer
+        longest_seconds:
+          description: Of the sessions that succeeded.
+          format: double
+          type: number
+        median_seconds:
+          description: Of the sessions that succeeded.
+          format: double
+          type: number
+        not_run:
+          format: int64
+          type: integer
+        open:
+          format: int64
+          type: integer
+        sessions:
+          format: int64
+          type: integer
+        succeeded:
+          format: int64
+          type: integer
+        success_percent:
+          description: Of the sessions that ran and ended.
+          format: double
+          type: number
+        unit:
+          description: ID of a job or a job unit.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        warned:
+          format: int64
+          type: integer
+      required:
+        - unit
+        - sessions
+        - succeeded
+        - warned
+        - failed
+        - not_run
+        - open
+      type: object
     Repository:
       properties:
         changed_at:
@@ -12249,6 +12493,378 @@ paths:
       tags:
         - settings
       x-futago-permission: credentials:write
+      x-futago-role: operator
+  /api/v1/dashboards:
+    get:
+      description: Sorted by name. Requires the role viewer.
+      operationId: list-dashboards
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/DashboardDashboard"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List dashboards
+      tags:
+        - settings
+      x-futago-permission: dashboards:read
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Requires the role operator.
+      operationId: set-dashboards
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/DashboardDashboard"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several dashboards
+      tags:
+        - settings
+      x-futago-permission: dashboards:write
+      x-futago-role: operator
+  /api/v1/dashboards/{name}:
+    delete:
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
+      operationId: delete-dashboard
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one dashboard
+      tags:
+        - settings
+      x-futago-permission: dashboards:write
+      x-futago-role: operator
+    get:
+      description: As it was set, with secrets masked. Requires the role viewer.
+      operationId: get-dashboard
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DashboardDashboard"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one dashboard
+      tags:
+        - settings
+      x-futago-permission: dashboards:read
+      x-futago-role: viewer
+    put:
+      description: A dashboard is a saved set of graphs and tables in the console. Requires the role operator.
+      operationId: put-dashboard
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DashboardDashboard"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DashboardDashboard"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one dashboard
+      tags:
+        - settings
+      x-futago-permission: dashboards:write
       x-futago-role: operator
   /api/v1/dependencies:
     get:
@@ -18395,6 +19011,400 @@ paths:
       tags:
         - cluster
       x-futago-role: admin
+  /api/v1/reports/availability:
+    get:
+      description: Time is up, down, in maintenance or without data. A node is down while any of its monitors fails. Requires the role viewer.
+      operationId: report-availability
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: today, yesterday, this-month, last-month, a month like 2026-11, a date, or a duration like 7d. Default 30d.
+          explode: false
+          in: query
+          name: period
+          schema:
+            description: today, yesterday, this-month, last-month, a month like 2026-11, a date, or a duration like 7d. Default 30d.
+            maxLength: 40
+            type: string
+        - description: A date or time, instead of period.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: A date or time, instead of period.
+            maxLength: 40
+            type: string
+        - description: "A time, or the last date. Default: now."
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: "A time, or the last date. Default: now."
+            maxLength: 40
+            type: string
+        - description: The IANA zone of dates and months. Default UTC.
+          explode: false
+          in: query
+          name: time_zone
+          schema:
+            description: The IANA zone of dates and months. Default UTC.
+            maxLength: 64
+            type: string
+        - description: What a row stands for. A check is one monitor on one node.
+          explode: false
+          in: query
+          name: by
+          schema:
+            default: node
+            description: What a row stands for. A check is one monitor on one node.
+            enum:
+              - scope
+              - node
+              - monitor
+              - check
+            type: string
+        - description: Only this node or scope.
+          explode: false
+          in: query
+          name: "on"
+          schema:
+            description: Only this node or scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+        - description: Only this monitor.
+          explode: false
+          in: query
+          name: monitor
+          schema:
+            description: Only this monitor.
+            maxLength: 64
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ReportAvailability"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Report availability
+      tags:
+        - events
+      x-futago-permission: monitors:read
+      x-futago-role: viewer
+  /api/v1/reports/availability.csv:
+    get:
+      description: Time is up, down, in maintenance or without data. A node is down while any of its monitors fails. Requires the role viewer.
+      operationId: report-availability-csv
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: today, yesterday, this-month, last-month, a month like 2026-11, a date, or a duration like 7d. Default 30d.
+          explode: false
+          in: query
+          name: period
+          schema:
+            description: today, yesterday, this-month, last-month, a month like 2026-11, a date, or a duration like 7d. Default 30d.
+            maxLength: 40
+            type: string
+        - description: A date or time, instead of period.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: A date or time, instead of period.
+            maxLength: 40
+            type: string
+        - description: "A time, or the last date. Default: now."
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: "A time, or the last date. Default: now."
+            maxLength: 40
+            type: string
+        - description: The IANA zone of dates and months. Default UTC.
+          explode: false
+          in: query
+          name: time_zone
+          schema:
+            description: The IANA zone of dates and months. Default UTC.
+            maxLength: 64
+            type: string
+        - description: What a row stands for. A check is one monitor on one node.
+          explode: false
+          in: query
+          name: by
+          schema:
+            default: node
+            description: What a row stands for. A check is one monitor on one node.
+            enum:
+              - scope
+              - node
+              - monitor
+              - check
+            type: string
+        - description: Only this node or scope.
+          explode: false
+          in: query
+          name: "on"
+          schema:
+            description: Only this node or scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+        - description: Only this monitor.
+          explode: false
+          in: query
+          name: monitor
+          schema:
+            description: Only this monitor.
+            maxLength: 64
+            type: string
+      responses:
+        "200":
+          content:
+            text/csv:
+              schema:
+                type: string
+          description: The rows
+          headers:
+            Content-Type:
+              schema:
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Report availability as CSV
+      tags:
+        - events
+      x-futago-permission: monitors:read
+      x-futago-role: viewer
+  /api/v1/reports/jobs:
+    get:
+      description: It counts the stored sessions that started in the period. Requires the role viewer.
+      operationId: report-jobs
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: today, yesterday, this-month, last-month, a month like 2026-11, a date, or a duration like 7d. Default 30d.
+          explode: false
+          in: query
+          name: period
+          schema:
+            description: today, yesterday, this-month, last-month, a month like 2026-11, a date, or a duration like 7d. Default 30d.
+            maxLength: 40
+            type: string
+        - description: A date or time, instead of period.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: A date or time, instead of period.
+            maxLength: 40
+            type: string
+        - description: "A time, or the last date. Default: now."
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: "A time, or the last date. Default: now."
+            maxLength: 40
+            type: string
+        - description: The IANA zone of dates and months. Default UTC.
+          explode: false
+          in: query
+          name: time_zone
+          schema:
+            description: The IANA zone of dates and months. Default UTC.
+            maxLength: 64
+            type: string
+        - description: Only this job unit.
+          explode: false
+          in: query
+          name: unit
+          schema:
+            description: Only this job unit.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ReportJobs"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Report the success and duration of job units
+      tags:
+        - jobs
+      x-futago-permission: jobs:read
+      x-futago-role: viewer
+  /api/v1/reports/jobs.csv:
+    get:
+      description: It counts the stored sessions that started in the period. Requires the role viewer.
+      operationId: report-jobs-csv
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: today, yesterday, this-month, last-month, a month like 2026-11, a date, or a duration like 7d. Default 30d.
+          explode: false
+          in: query
+          name: period
+          schema:
+            description: today, yesterday, this-month, last-month, a month like 2026-11, a date, or a duration like 7d. Default 30d.
+            maxLength: 40
+            type: string
+        - description: A date or time, instead of period.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: A date or time, instead of period.
+            maxLength: 40
+            type: string
+        - description: "A time, or the last date. Default: now."
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: "A time, or the last date. Default: now."
+            maxLength: 40
+            type: string
+        - description: The IANA zone of dates and months. Default UTC.
+          explode: false
+          in: query
+          name: time_zone
+          schema:
+            description: The IANA zone of dates and months. Default UTC.
+            maxLength: 64
+            type: string
+        - description: Only this job unit.
+          explode: false
+          in: query
+          name: unit
+          schema:
+            description: Only this job unit.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+      responses:
+        "200":
+          content:
+            text/csv:
+              schema:
+                type: string
+          description: The rows
+          headers:
+            Content-Type:
+              schema:
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Report the success and duration of job units as CSV
+      tags:
+        - jobs
+      x-futago-permission: jobs:read
+      x-futago-role: viewer
   /api/v1/repository:
     get:
       description: All nodes and scopes as JSON or YAML, or the nodes as a table. Secrets are shown as ********. Requires the role viewer.

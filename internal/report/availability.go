@@ -179,7 +179,7 @@ func (b *builder) configured(within timeseries.Source) map[futago.FacilityID]che
 }
 
 func (b *builder) addNode(ctx context.Context, from history, node futago.FacilityID, all checks) error {
-	var whole states
+	var paced []pacedStates
 	_, counts := b.source.Nodes.Node(node)
 	counts = counts && b.Monitor == ""
 	for _, monitor := range slices.Sorted(maps.Keys(all)) {
@@ -194,7 +194,8 @@ func (b *builder) addNode(ctx context.Context, from history, node futago.Facilit
 		}
 		windows := b.past.maintenance(b.source.Nodes, node, monitor)
 		s := states{e.up.without(windows), e.down.without(windows), windows}
-		whole, counts, b.out.Estimated = whole.with(s), true, b.out.Estimated || e.estimated
+		every, _ := e.paces.at(e.period.to - 1)
+		paced, counts, b.out.Estimated = append(paced, pacedStates{s, every}), true, b.out.Estimated || e.estimated
 		b.add(ByMonitor, rowKey{monitor: monitor}, s)
 		b.add(ByCheck, rowKey{node: node, monitor: monitor}, s)
 		b.addOutages(node, monitor, s.down)
@@ -202,6 +203,7 @@ func (b *builder) addNode(ctx context.Context, from history, node futago.Facilit
 	if !counts {
 		return nil
 	}
+	whole := nodeStates(paced)
 	b.total.add(whole, b.parts)
 	b.add(ByNode, rowKey{node: node}, whole)
 	for _, scope := range b.source.Nodes.ScopesOf(node) {

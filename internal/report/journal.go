@@ -30,7 +30,11 @@ type pace struct {
 }
 
 func paceOf(m *monitoring.Monitor) pace {
-	return pace{futago.Duration(m.Interval()), futago.Duration(m.TimeLimit())}
+	every := m.Interval()
+	if m.Log != nil { // an agent repeats an unchanged result only at its heartbeat
+		every = (monitoring.LogHeartbeat + every - 1).Truncate(every)
+	}
+	return pace{futago.Duration(every), futago.Duration(m.TimeLimit())}
 }
 
 const journal record.Class[replaced] = "report journal"

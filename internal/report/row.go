@@ -3,6 +3,7 @@ package report
 import (
 	"math"
 	"strconv"
+	"time"
 
 	"github.com/futago/futago"
 )
@@ -10,10 +11,11 @@ import (
 // Row is the availability of a scope, a node, a monitor, or a monitor on a node. Its four
 // times add up to the period. For several nodes they are the mean.
 type Row struct {
-	Scope   futago.FacilityID `json:"scope,omitempty"`
-	Node    futago.FacilityID `json:"node,omitempty"`
-	Monitor string            `json:"monitor,omitempty"`
-	Nodes   int               `json:"nodes"`
+	Scope      futago.FacilityID `json:"scope,omitempty"`
+	Node       futago.FacilityID `json:"node,omitempty"`
+	Monitor    string            `json:"monitor,omitempty"`
+	Nodes      int               `json:"nodes"`
+	Unmeasured int               `json:"unmeasured_nodes" doc:"Those that have no data for the whole period."`
 
 	Available    *float64 `json:"available_percent,omitempty" doc:"Up, of the period without maintenance. Time without data counts against it. Absent if nothing was measured."`
 	WhenMeasured *float64 `json:"when_measured_percent,omitempty" doc:"Up, of the time that was up or down. Absent if nothing was measured."`
@@ -44,10 +46,26 @@ func share(part, whole int64) *float64 {
 // states are disjoint. The remaining time has no data.
 type states struct{ up, down, maintenance spans }
 
-// with combines two monitors of a node: down comes before up, and up before maintenance.
-func (s states) with(other states) states {
-	down, up := union(s.down, other.down), union(s.up, other.up)
-	return states{up.without(down), down, union(s.maintenance, other.maintenance).without(union(up, down))}
+// pacedStates are those of a check, with its interval in milliseconds.
+type pacedStates struct {
+	states
+	every int64
+}
+
+// nodeStates combines checks: down comes before up, and up before maintenance. Only the most
+// frequent ones show that the node is up, or a daily check would cover every gap in the others.
+func nodeStates(checks []pacedStates) states {
+	frequent := int64(math.MaxInt64)
+	for _, c := range checks {
+		frequent = min(frequent, max(c.every, time.Minute.Milliseconds()))
+	}
+	var up, down, maintenance spans
+	for _, c := range checks {
+		if down = union(down, c.down); c.every <= frequent {
+			up, maintenance = union(up, c.up), union(maintenance, c.maintenance)
+		}
+	}
+	return states{up.without(down), down, maintenance.without(union(up, down))}
 }
 
 // times are milliseconds.
@@ -73,8 +91,8 @@ func (t times) state() string {
 
 // sum adds up the nodes of a row.
 type sum struct {
-	nodes, outages int
-	parts          []times // the whole period, and then its slices
+	nodes, unmeasured, outages int
+	parts                      []times // the whole period, and then its slices
 }
 
 func (s *sum) add(node states, parts []span) {
@@ -82,6 +100,9 @@ func (s *sum) add(node states, parts []span) {
 		s.parts = make([]times, len(parts))
 	}
 	s.nodes, s.outages = s.nodes+1, s.outages+len(node.down)
+	if len(node.up)+len(node.down)+len(node.maintenance) == 0 {
+		s.unmeasured++
+	}
 	for i, part := range parts {
 		t := s.parts[i]
 		s.parts[i] = times{t.all + part.to - part.from, t.up + node.up.length(part), t.down + node.down.length(part), t.maintenance + node.maintenance.length(part)}
@@ -95,7 +116,7 @@ type rowKey struct {
 }
 
 func (s *sum) row(key rowKey) Row {
-	r := Row{Scope: key.scope, Node: key.node, Monitor: key.monitor, Nodes: s.nodes, Outages: s.outages, Timeline: make([]string, 0, len(s.parts))}
+	r := Row{Scope: key.scope, Node: key.node, Monitor: key.monitor, Nodes: s.nodes, Unmeasured: s.unmeasured, Outages: s.outages, Timeline: make([]string, 0, len(s.parts))}
 	if s.nodes == 0 {
 		return r
 	}

@@ -1,6 +1,7 @@
 "use strict";
 // t translates a text if ja.js is loaded, and replaces each {} with the next value.
 const t = (text, ...values) => (window.translations?.[text] ?? text).replaceAll("{}", () => values.shift());
+const errorText = (text) => window.translateError?.(text) ?? text;
 
 // ui has what the scripts of all pages share.
 const ui = (() => {

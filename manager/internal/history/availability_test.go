@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/report"
@@ -91,6 +92,24 @@ func TestAvailabilityOfNodesScopesAndMonitors(t *testing.T) {
 			t.Errorf("%+v: %v", q, err)
 		}
 	}
+}
+
+func TestADailyCheckCoversNoGapInAvailability(t *testing.T) {
+	r := newRig(t)
+	r.monitor("-daily", "WEB", 24*time.Hour)
+	r.monitor("-ping", "a", time.Minute)
+	r.add(checked("a", "-daily", epoch, true), checked("a", "-ping", epoch, true), checked("b", "-daily", epoch, true))
+	r.Clock = epoch.Add(time.Hour)
+	r.expectMinutes(r.site(), report.Query{On: "WEB"}, "a 1/0/0/59, b 60/0/0/0")
+}
+
+func TestRecurringMaintenanceInAvailability(t *testing.T) {
+	r := newRig(t)
+	r.monitor("m", "a", time.Minute)
+	configure(r, kinds.Calendars, "patch", &futago.Calendar{Name: "patch", TimeZone: "Asia/Tokyo", Rules: []futago.CalendarRule{{Hours: []string{"10:00-10:30"}}}})
+	configure(r, alert.Silences, "patch", &alert.Silence{Name: "patch", Selector: alert.Selector{Calendar: "patch"}})
+	r.Clock = epoch.Add(26 * time.Hour)
+	r.expectMinutes(r.site(), report.Query{On: "a"}, "a 0/0/60/1500")
 }
 
 func TestLaterChangesDoNotRewriteAvailability(t *testing.T) {

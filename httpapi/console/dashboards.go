@@ -1,0 +1,32 @@
+package console
+
+import (
+	"encoding/json"
+	"net/http"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/dashboard"
+	"github.com/futago/futago/internal/record"
+)
+
+func (c *console) dashboardsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
+	reader, ok := c.o.Backend.(objectLister)
+	if !ok {
+		return futago.Errorf(futago.CodeNotFound, "this server has no metric history")
+	}
+	objects, err := reader.ListObjects(r.Context(), dashboard.Dashboards, record.Range{})
+	list := make([]dashboard.Dashboard, len(objects))
+	for i := 0; i < len(objects) && err == nil; i++ {
+		err = json.Unmarshal(objects[i].Value, &list[i])
+	}
+	if err != nil {
+		return err
+	}
+	return c.show(w, r, "dashboards", page{Title: "Dashboards", Nav: "/dashboards", Caller: who, Body: list})
+}
+
+func (c *console) dashboardPage(w http.ResponseWriter, r *http.Request, who Caller) error {
+	return c.show(w, r, "dashboard", page{Name: typed(chi.URLParam(r, "name")), Nav: "/dashboards", Caller: who})
+}

@@ -1,0 +1,266 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/report"
+	"github.com/futago/futago/internal/timeseries"
+)
+
+func (c *console) mountReports(r chi.Router) {
+	r.Get("/reports", c.member(c.availabilityPage))
+	r.Get("/reports/jobs", c.member(c.jobReportPage))
+	r.Get("/part/availability", c.member(c.availabilityPart))
+	r.Get("/explore", c.member(c.explorePage))
+	r.Get("/explore/top", c.member(c.topSeries))
+	r.Get("/dashboards", c.member(c.dashboardsPage))
+	r.Get("/dashboards/{name}", c.member(c.dashboardPage))
+}
+
+func (c *console) metricSource(ctx context.Context) (timeseries.Source, error) {
+	reader, ok := c.o.Backend.(monitorReader)
+	if !ok {
+		return timeseries.Source{}, futago.Errorf(futago.CodeNotFound, "this server has no metric history")
+	}
+	return reader.MetricHistory(ctx)
+}
+
+// reportForm is what both reports have.
+type reportForm struct {
+	Path    string
+	Values  url.Values
+	Period  report.Period
+	Problem *futago.Error
+}
+
+func (c *console) reportForm(r *http.Request) (f reportForm, err error) {
+	f = reportForm{Path: r.URL.Path, Values: url.Values{}}
+	for key := range strings.FieldsSeq("period from to by on monitor sort print") {
+		if value := typed(r.URL.Query().Get(key)); value != "" {
+			f.Values.Set(key, value)
+		}
+	}
+	if f.Values.Has("from") || f.Values.Has("to") {
+		f.Values.Del("period")
+	} else if !f.Values.Has("period") {
+		f.Values.Set("period", "30d")
+	}
+	f.Period, err = report.ParsePeriod(f.Values.Get("period"), f.Values.Get("from"), f.Values.Get("to"), c.localNow(r))
+	return f, err
+}
+
+// refuse keeps an error in the reader's input on the page, and returns any other.
+func (f *reportForm) refuse(r *http.Request, err error) (status int, _ error) {
+	code := futago.CodeOf(err)
+	if err == nil || wantsCSV(r) || code != futago.CodeInvalid && code != futago.CodeNotFound {
+		return 0, err
+	}
+	f.Problem = asError(err)
+	return statusOf[code], nil
+}
+
+// With links to the report with other parameters. An empty value removes one.
+func (f reportForm) With(pairs ...string) string {
+	v := maps.Clone(f.Values)
+	v.Del("print")
+	for i := 0; i+1 < len(pairs); i += 2 {
+		if v.Del(pairs[i]); pairs[i+1] != "" {
+			v.Set(pairs[i], pairs[i+1])
+		}
+	}
+	return link(f.Path, v)
+}
+
+// At links to another report of the same period.
+func (f reportForm) At(path string) string {
+	f.Path = path
+	return f.With("by", "", "on", "", "monitor", "", "sort", "")
+}
+
+type reportOption struct {
+	Title, Link string
+	Current     bool
+}
+
+// Periods are those that one click chooses.
+func (f reportForm) Periods() (list []reportOption) {
+	for _, p := range [][2]string{{"24h", "1 day"}, {"7d", "7 days"}, {"30d", "30 days"}, {"this-month", "This month"}, {"last-month", "Last month"}} {
+		list = append(list, reportOption{p[1], f.With("period", p[0], "from", "", "to", ""), f.Values.Get("period") == p[0]})
+	}
+	return list
+}
+
+// Percent formats a share.
+func (reportForm) Percent(p *float64) string {
+	if p == nil {
+		return "–"
+	}
+	return strings.TrimSuffix(report.Decimal(p), ".000") + "%"
+}
+
+// Time formats seconds with their two largest units.
+func (reportForm) Time(seconds float64) string {
+	d := time.Duration(seconds * float64(time.Second))
+	switch hours := int(d.Hours()); {
+	case d == 0:
+		return "0"
+	case hours >= 48:
+		return fmt.Sprintf("%d d %d h", hours/24, hours%24)
+	}
+	return span(d)
+}
+
+// stripPart is a run of equal slices in a timeline.
+type stripPart struct {
+	X, Width     int
+	State, Title string
+}
+
+// Strip merges equal neighbours, which keeps long tables small.
+func (f reportForm) Strip(timeline []string) (parts []stripPart) {
+	for i, state := range timeline {
+		if i == 0 || state != timeline[i-1] {
+			parts = append(parts, stripPart{X: i, State: state})
+		}
+		parts[len(parts)-1].Width++
+	}
+	for i, p := range parts {
+		parts[i].Title = f.Period.Slice(p.X).From.Format("01-02 15:04 – ") + f.Period.Slice(p.X+p.Width-1).To.Format("01-02 15:04")
+	}
+	return parts
+}
+
+func sendReport(w http.ResponseWriter, name string, p report.Period, file []byte) {
+	w.Header().Set("Content-Disposition", `attachment; filename="`+name+p.From.Format("-2006-01-02")+`.csv"`)
+	sendBody(w, http.StatusOK, "text/csv; charset=utf-8", file)
+}
+
+func figureColumn[T any](key, title string, of func(T) *float64) column[T] {
+	return column[T]{Key: key, Title: title, Class: "n", Number: func(x T) float64 { return *cmp.Or(of(x), new(math.NaN())) }}
+}
+
+type availabilityBody struct {
+	reportForm
+	Report report.Availability
+	T      *table[report.Row]
+}
+
+// Groupings are what a row can stand for.
+func (b availabilityBody) Groupings() (list []reportOption) {
+	for _, by := range [][2]string{{report.ByScope, "By scope"}, {report.ByNode, "By node"}, {report.ByMonitor, "By monitor"}, {report.ByCheck, "By node and monitor"}} {
+		list = append(list, reportOption{by[1], b.With("by", by[0]), b.Report.By == by[0]})
+	}
+	return list
+}
+
+// MeasuredTime is the time that has data.
+func (b availabilityBody) MeasuredTime() string {
+	return quantity("seconds", b.Report.Total.Up+b.Report.Total.Down)
+}
+
+// Measured is the percentage of the period, without maintenance, that has data.
+func (b availabilityBody) Measured() int {
+	t := b.Report.Total
+	return int(100 * (t.Up + t.Down) / max(t.Up+t.Down+t.NoData, 1))
+}
+
+func (c *console) availability(r *http.Request, by string) (b availabilityBody, err error) {
+	if b.reportForm, err = c.reportForm(r); err != nil {
+		return b, err
+	}
+	source, err := c.metricSource(r.Context())
+	if err != nil {
+		return b, err
+	}
+	q := report.Query{By: by, On: futago.FacilityID(b.Values.Get("on")), Monitor: b.Values.Get("monitor")}
+	if _, node := source.Nodes.Node(q.On); node && by == "" {
+		q.By = report.ByCheck
+	}
+	b.Report, err = report.Available(r.Context(), source, b.Period, q)
+	return b, err
+}
+
+func (c *console) availabilityPage(w http.ResponseWriter, r *http.Request, who Caller) error {
+	b, err := c.availability(r, typed(r.URL.Query().Get("by")))
+	status, err := b.refuse(r, err)
+	if err != nil {
+		return err
+	}
+	if wantsCSV(r) {
+		sendReport(w, "availability", b.Period, b.Report.CSV())
+		return nil
+	}
+	b.T = newTable(r, b.Report.Rows, "",
+		column[report.Row]{Key: "name", Title: "Name", Text: func(x report.Row) string { return string(x.Scope+x.Node) + " " + x.Monitor }},
+		column[report.Row]{Title: "Timeline"},
+		figureColumn("available", "Availability", func(x report.Row) *float64 { return x.Available }),
+		figureColumn("measured", "When measured", func(x report.Row) *float64 { return x.WhenMeasured }),
+		figureColumn("down", "Downtime", func(x report.Row) *float64 { return &x.Down }),
+		figureColumn("maintenance", "Maintenance", func(x report.Row) *float64 { return &x.Maintenance }),
+		figureColumn("no_data", "No data", func(x report.Row) *float64 { return &x.NoData }),
+		figureColumn("outages", "Outages", func(x report.Row) *float64 { return new(float64(x.Outages)) }))
+	if b.Values.Has("print") {
+		b.T.Rows = b.T.Matching
+	}
+	return c.show(w, r, "availability", page{Title: "Availability", Nav: "/reports", Caller: who, Status: status, Body: b})
+}
+
+// availabilityPart is the strip of one monitor or node.
+func (c *console) availabilityPart(w http.ResponseWriter, r *http.Request, _ Caller) error {
+	b, err := c.availability(r, report.ByMonitor)
+	if _, err = b.refuse(r, err); err != nil {
+		return err
+	}
+	c.write(w, http.StatusOK, templatesOf("availability"), "availability-strip", b)
+	return nil
+}
+
+type jobReportBody struct {
+	reportForm
+	T *table[report.UnitRow]
+}
+
+func (c *console) jobReportPage(w http.ResponseWriter, r *http.Request, who Caller) error {
+	var jobs report.Jobs
+	f, err := c.reportForm(r)
+	if err == nil {
+		jobs, err = report.JobResults(r.Context(), c.o.Backend, f.Period, "")
+	}
+	status, err := f.refuse(r, err)
+	if err != nil {
+		return err
+	}
+	if wantsCSV(r) {
+		sendReport(w, "jobs", f.Period, jobs.CSV())
+		return nil
+	}
+	count := func(key, title string, of func(report.UnitRow) int) column[report.UnitRow] {
+		return figureColumn(key, title, func(x report.UnitRow) *float64 { return new(float64(of(x))) })
+	}
+	t := newTable(r, jobs.Rows, "",
+		column[report.UnitRow]{Key: "unit", Title: "Unit", Text: func(x report.UnitRow) string { return string(x.Unit) }},
+		figureColumn("success", "Success rate", func(x report.UnitRow) *float64 { return x.Success }),
+		count("sessions", "Sessions", func(x report.UnitRow) int { return x.Sessions }),
+		count("succeeded", "Succeeded", func(x report.UnitRow) int { return x.Succeeded }),
+		count("warned", "With a warning", func(x report.UnitRow) int { return x.Warned }),
+		count("failed", "Failed", func(x report.UnitRow) int { return x.Failed }),
+		count("not_run", "Did not run", func(x report.UnitRow) int { return x.NotRun }),
+		count("open", "Not ended", func(x report.UnitRow) int { return x.Open }),
+		figureColumn("median", "Median duration", func(x report.UnitRow) *float64 { return x.Median }),
+		figureColumn("longest", "Longest", func(x report.UnitRow) *float64 { return x.Longest }))
+	if f.Values.Has("print") {
+		t.Rows = t.Matching
+	}
+	return c.show(w, r, "jobreport", page{Title: "Job results", Nav: "/reports", Caller: who, Status: status, Body: jobReportBody{f, t}})
+}

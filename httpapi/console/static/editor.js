@@ -1,0 +1,190 @@
+"use strict";
+// The job editor. The manager converts between the form's unit and YAML, checks it and draws it.
+(async () => {
+  const { h } = ui, $ = (id) => document.getElementById(id), query = new URLSearchParams(location.search);
+  const fields = $("fields"), yaml = $("yaml"), editing = query.get("unit"), source = editing || query.get("copy");
+  const path = (id) => `/api/v1/jobs/${encodeURIComponent(id)}`;
+  const convert = async (draft) => (await ui.api("POST", "/editor/preview", draft, { "Futago-Part": "preview" })).reply;
+  let unit = { id: "", time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone, jobs: [] }, job;
+  let before = "", untouched, precondition = { "If-None-Match": "*" };
+  let typedYAML = false; // the YAML is newer than the form
+  let turn = 0, timer, problem;
+  const history = [], maxHistory = 100, find = (id) => jobModel.all(unit).find((j) => j.id === id);
+
+  function showChoice() {
+    const options = (j, depth) => [new Option(j === unit ? t("Unit settings") : "\u2003".repeat(depth) + j.id, j === unit ? "" : j.id, false, j === job), ...(j.jobs ?? []).flatMap((inner) => options(inner, depth + 1))];
+    $("choose").replaceChildren(...options(unit, 0));
+    $("add-after").hidden = $("remove-job").hidden = job === unit;
+    for (const box of $("graph").querySelectorAll("[data-job]")) {
+      box.ariaCurrent = box.dataset.job === job.id ? "true" : null;
+      box.classList.toggle("bad", box.dataset.job === problem?.job);
+    }
+  }
+  function showForm(next, focus) {
+    job = next;
+    fields.replaceChildren(...jobFields(unit, job, !editing, changed));
+    showChoice();
+    showProblem();
+    const input = focus && fields.querySelector(`[name="${focus}"]`);
+    input?.focus?.();
+    input?.select?.();
+  }
+
+  const lineOf = (id) => yaml.value.split("\n").findIndex((line) => /^[\s-]*\{?id: "?([^",\s]*)/.exec(line)?.[1] === id) + 1;
+  function showLine(number, select) {
+    const lines = yaml.value.split("\n"), start = lines.slice(0, number - 1).join("\n").length + (number > 1);
+    if (select) { yaml.focus(); yaml.setSelectionRange(start, start + (lines[number - 1] ?? "").length); }
+    yaml.scrollTop = (number - 3) * parseFloat(getComputedStyle(yaml).lineHeight);
+  }
+  // A message names its field by a line of the YAML, by its value, or by its key.
+  function culprit() {
+    if (!problem || typedYAML && problem.line || (find(problem.job) ?? unit) !== job) return null;
+    const inputs = [...fields.querySelectorAll("[name]")], text = problem.line ? yaml.value.split("\n")[problem.line - 1] : problem.english;
+    const named = (key) => inputs.find((input) => input.name.split(".").at(-1) === key);
+    return inputs.find((input) => input.value && input.name !== "id" && problem.english.includes(`"${input.value}"`))
+      ?? (text.toLowerCase().match(/\w+/g) ?? []).map((word) => named(word === "node" ? "on" : word)).find(Boolean);
+  }
+  function showProblem() {
+    fields.querySelector(".warn")?.remove();
+    for (const input of fields.querySelectorAll("[aria-invalid]")) input.ariaInvalid = null;
+    const invalid = fields.querySelector("[name]:invalid"), input = invalid ?? culprit(), text = invalid?.validationMessage ?? problem?.text;
+    if (input) {
+      input.ariaInvalid = true;
+      input.after(h("span", { className: "warn" }, text));
+      input.closest("details")?.setAttribute("open", "");
+    }
+    const line = typedYAML && (problem?.line ?? Number(/: line (\d+):/.exec(problem?.english)?.[1])), where = !invalid && (line ? t("Line {}", line) : problem?.job);
+    const go = () => line ? showLine(line, true) : showForm(find(problem.job) ?? unit);
+    $("verdict").className = `note ${text ? "poor" : ""}`;
+    $("verdict").replaceChildren(where ? h("button", { className: "quiet small", onclick: go }, where) : "", " ", text ?? t("Choose a box to edit its job. Nodes, calendars and permissions are checked when you review."));
+  }
+
+  // check returns the preview, or nothing if the draft has changed meanwhile or the manager did not answer.
+  async function check(compare) {
+    clearTimeout(timer);
+    const mine = ++turn;
+    const reply = await convert({ ...typedYAML ? { yaml: yaml.value } : { unit }, before: compare }).catch((e) => ({
+      problem: { english: "", text: e.status === 401 ? t("Your session has ended. Sign in again in another tab, and then continue here.") : e.message },
+    }));
+    if (mine !== turn) return null;
+    problem = reply.problem && { english: reply.problem.text, ...reply.problem, text: errorText(reply.problem.text) };
+    if (!typedYAML && reply.yaml) yaml.value = reply.yaml;
+    if (!typedYAML && problem?.line) problem.job = jobModel.all(unit).findLast((j) => lineOf(j.id) <= problem.line)?.id;
+    if (reply.unit) {
+      $("graph").innerHTML = reply.graph;
+      if (!reply.graph) $("graph").append(h("p", { className: "empty" }, t("Add the first job.")));
+      for (const net of $("graph").querySelectorAll("details")) net.open = true;
+      if (typedYAML) { unit = reply.unit; showForm(find(job.id) ?? unit); }
+      if (editing && unit.id !== editing) problem = { english: "id", text: t("A unit's ID cannot change. Use Copy to create another unit.") };
+      else if (!unit.id && (job === unit || !problem)) problem = { english: compare === undefined ? "" : "id", text: t("Give the unit an ID, such as nightly-backup.") };
+      else if (!unit.jobs?.length) problem = { english: "", text: t("Add the first job.") };
+    }
+    $("form").inert = $("add-job").disabled = typedYAML && !reply.unit;
+    yaml.readOnly = !typedYAML && !reply.yaml;
+    remember();
+    showChoice();
+    showProblem();
+    $("editor").ariaBusy = null;
+    return reply;
+  }
+  function remember() {
+    const state = JSON.stringify(unit);
+    if (state !== history.at(-1) && history.push(state) > maxHistory) history.shift();
+    $("undo").disabled = history.length < 2 && !$("form").inert;
+  }
+  // Until the other side has caught up, it cannot be edited.
+  function schedule(fromYAML) {
+    typedYAML = $("form").inert = $("add-job").disabled = fromYAML;
+    yaml.readOnly = !fromYAML;
+    $("editor").ariaBusy = true;
+    turn++;
+    clearTimeout(timer);
+    timer = setTimeout(check, 200);
+  }
+  function changed(rebuild) {
+    schedule(false);
+    if (rebuild) showForm(job, document.activeElement.name);
+  }
+  // An input that was refused is not in the unit, so leaving its form would lose it.
+  function act(change, focus) {
+    if (!fields.reportValidity()) return showChoice();
+    remember();
+    problem = null;
+    showForm(change(), focus);
+    changed();
+  }
+  function choose(id) {
+    if (!fields.reportValidity()) return showChoice();
+    showForm(find(id) ?? unit);
+    showLine(lineOf(job.id));
+    $("form").scrollIntoView({ block: "nearest" });
+  }
+
+  const explain = (e) => e.status !== 412 ? errorText(e.message) : t(editing ? "The unit was changed since you opened it. Copy your YAML, and reload the page." : "A unit with this ID already exists.");
+  const leave = (text, to) => { window.onbeforeunload = null; ui.flash(text); location.assign(to); };
+  async function review() {
+    const draft = fields.reportValidity() && await check(before);
+    if (!draft) return;
+    try {
+      if (!problem) return showReview(draft, (await ui.api("PUT", `${path(unit.id)}?dry_run=true`, draft.unit, precondition)).reply.doubts);
+    } catch (e) {
+      problem = { text: explain(e), english: "", job: /\bjob "([^"]+)"/.exec(e.message)?.[1] };
+    }
+    showForm(find(problem.job) ?? unit);
+    $("verdict").className = "note bad";
+    fields.querySelector("[aria-invalid]")?.focus();
+  }
+  function showReview(draft, warnings) {
+    const note = (look, text) => h("p", { className: `note ${look}` }, text);
+    $("warnings").replaceChildren(...warnings.map((text) => note("poor", errorText(text))));
+    $("diff").replaceChildren(...(draft.diff || t("Nothing has changed.")).trimEnd().split("\n")
+      .map((line, i) => line.startsWith("@@") ? i ? h("hr") : "" : h({ "+": "ins", "-": "del" }[line[0]] ?? "span", {}, line)));
+    $("save").disabled = !draft.diff;
+    $("save").onclick = () => {
+      $("save").disabled = true;
+      ui.api("PUT", path(unit.id), draft.unit, precondition).then(() => leave(t("Saved {}.", unit.id), `/jobs/${unit.id}`), (e) => {
+        $("warnings").replaceChildren(note("bad", explain(e)));
+        $("save").disabled = false;
+      });
+    };
+    $("changes").showModal();
+  }
+
+  try {
+    if (source) {
+      const { reply, etag } = await ui.api("GET", path(source)), stored = await convert({ unit: reply });
+      if (!stored.unit) throw new Error(stored.problem.text);
+      unit = stored.unit;
+      if (editing) [before, precondition] = [stored.yaml, { "If-Match": etag }];
+      else unit.id = "";
+    }
+  } catch (e) {
+    return Object.assign($("verdict"), { className: "note bad", textContent: e.message });
+  }
+  untouched = JSON.stringify(unit);
+  window.onbeforeunload = (event) => { if ($("form").inert || JSON.stringify(unit) !== untouched) event.preventDefault(); };
+  yaml.oninput = () => schedule(true);
+  fields.onsubmit = (event) => event.preventDefault();
+  $("choose").oninput = () => choose($("choose").value);
+  $("graph").onclick = (event) => {
+    const box = event.target.closest("[data-job]");
+    if (box) { event.preventDefault(); choose(box.dataset.job); }
+  };
+  $("add-job").onclick = () => act(() => jobModel.add(unit, job.jobs || job === unit ? job : jobModel.netOf(unit, job)), "id");
+  $("add-after").onclick = () => act(() => jobModel.add(unit, jobModel.netOf(unit, job), job), "id");
+  $("remove-job").onclick = () => { fields.replaceChildren(); act(() => jobModel.remove(unit, job)); };
+  $("undo").onclick = () => {
+    remember();
+    if (history.length > 1 && !$("form").inert) history.pop();
+    unit = JSON.parse(history.at(-1));
+    showForm(find(job.id) ?? unit);
+    changed();
+  };
+  $("review").onclick = review;
+  if (editing) $("remove-unit").onclick = () => confirm(t("Remove {}?", editing)) && ui.api("DELETE", path(editing), null, precondition)
+    .then(() => leave(t("Removed {}.", editing), "/jobs"), (e) => ui.toast(explain(e), "bad"));
+  $("editor").hidden = $("review").disabled = false;
+  showForm(find(query.get("job")) ?? unit, !editing && "id");
+  await check();
+  showLine(lineOf(job.id));
+})();

@@ -1,0 +1,109 @@
+"use strict";
+// What the job pages do without a form: zoom, choose a job, follow output, pause a trigger, change a planned run.
+(() => {
+  const $ = (id) => document.getElementById(id), main = $("main");
+  const triggerPath = (name) => `/api/v1/triggers/${encodeURIComponent(name)}`;
+
+  // The zoom is kept outside the parts that update. A factor of 0 fits the graph.
+  function zoom(factor) {
+    const svg = main.querySelector(".net-graph svg");
+    if (!svg) return;
+    const { width, height } = svg.getBoundingClientRect(), natural = svg.viewBox.baseVal;
+    main.style.setProperty("--zoom", Math.max(0.2, Math.min(3, factor * Math.min(width / natural.width, height / natural.height))));
+    main.classList.toggle("zoomed", factor > 0);
+  }
+
+  async function pause(name, disabled) {
+    const { reply } = await ui.api("GET", `${triggerPath(name)}?consistency=strong`, null, { "Futago-Forward": "true" });
+    await ui.api("PUT", triggerPath(name), { ...reply, disabled });
+    ui.toast(t(disabled ? "Paused {}." : "Resumed {}.", name));
+    ui.refresh();
+  }
+
+  function replan({ replan: trigger, at, unit }) {
+    const form = $("replan").querySelector("form"), { verb, job, to, comment } = form.elements, problem = form.querySelector(".note");
+    const offer = () => {
+      for (const [field, verbs] of [[job, ["hold", "release", "skip"]], [to, ["move"]]]) field.disabled = field.closest("label").hidden = !verbs.includes(verb.value);
+      job.required = verb.value === "skip";
+    };
+    const ids = (net) => (net.jobs ?? []).flatMap((j) => [j.id, ...ids(j)]);
+    form.reset();
+    job.length = 1;
+    to.value = ui.formatTime(new Date(at));
+    $("replan-run").textContent = `${unit}, ${to.value}`;
+    problem.hidden = true;
+    const fail = (e) => Object.assign(problem, { hidden: false, textContent: errorText(e.message) });
+    ui.api("GET", `/api/v1/jobs/${unit}`).then(({ reply }) => job.replaceChildren(job.firstChild, ...ids(reply).map((id) => new Option(id))), fail);
+    form.onchange = offer;
+    form.onsubmit = (event) => {
+      event.preventDefault();
+      const operation = { verb: verb.value, at, comment: comment.value, job: !job.disabled && job.value || undefined, to: to.disabled ? undefined : ui.parseTime(to.value) };
+      if (operation.to === null) return fail(new Error(t("Write the time like 2027-01-31 22:00.")));
+      ui.api("POST", `${triggerPath(trigger)}/operate`, operation).then(() => { $("replan").close(); ui.toast(t("The planned run was changed.")); ui.refresh(); }, fail);
+    };
+    offer();
+    $("replan").showModal();
+  }
+
+  main.addEventListener("click", (event) => {
+    const data = event.target.closest("button")?.dataset ?? {}, link = event.target.closest("#session a[href^='?job=']");
+    if (data.zoom) zoom(Number(data.zoom));
+    if (data.replan) replan(data);
+    if (data.pause || data.resume) pause(data.pause || data.resume, !data.resume).catch((e) => ui.toast(errorText(e.message), "bad"));
+    if (link && !event.ctrlKey && !event.metaKey) {
+      event.preventDefault();
+      history.replaceState(null, "", link.getAttribute("href"));
+      getSelection().removeAllRanges();
+      $("chosen").scrollIntoView({ block: "nearest" });
+      ui.refresh();
+    } else if (event.target.closest("#chosen")) { // it stays while the reader works in it
+      history.replaceState(null, "", `?job=${$("chosen").dataset.job}`);
+    }
+  });
+
+  const keptLetters = 200_000, keptParts = 2000, followed = new Map();
+  // Colours are dropped, and other control characters are shown instead of obeyed.
+  const printable = (text) => text.replace(/\x1b\[[\d;]*m|\r(?=\n|$)/g, "").replace(/\r/g, "\n")
+    .replace(/(?![\n\t])[\p{Cc}\p{Cf}]/gu, (c) => `‹U+${c.codePointAt(0).toString(16).toUpperCase().padStart(4, "0")}›`);
+
+  function follow(figure) {
+    const pre = figure.querySelector("pre"), status = figure.querySelector(".is"), place = { stdout: 0, stderr: 0 };
+    const decoder = () => { try { return new TextDecoder(figure.dataset.charset || "utf-8"); } catch { return new TextDecoder(); } };
+    const decoders = { stdout: decoder(), stderr: decoder() };
+    const say = (look, text) => Object.assign(status, { className: `is ${look}`, textContent: t(text) });
+    let letters = 0;
+    function append(className, text) {
+      const atEnd = pre.scrollHeight - pre.scrollTop - pre.clientHeight < 24;
+      pre.append(ui.h("span", { className }, text));
+      for (letters += text.length; pre.childNodes.length > (letters > keptLetters ? 1 : keptParts); pre.firstChild.remove()) {
+        letters -= pre.firstChild.textContent.length;
+        pre.dataset.cut = t("Earlier output is not shown.");
+      }
+      if (atEnd) pre.scrollTop = pre.scrollHeight;
+    }
+    (function connect() {
+      if (!figure.isConnected) return;
+      const source = new EventSource(`/api/v1/runs/${encodeURIComponent(figure.dataset.run)}/output?${new URLSearchParams(place)}`);
+      followed.set(figure, source);
+      source.onopen = () => say("busy", "live");
+      source.onerror = () => { source.close(); say("poor", "reconnecting"); setTimeout(connect, 2000); };
+      source.onmessage = ({ data }) => {
+        const { part, state } = JSON.parse(data);
+        if (state && state !== "ordered" && state !== "granted") { source.close(); say("dim", "ended"); }
+        if (!part) return;
+        const bytes = Uint8Array.from(atob(part.data ?? ""), (c) => c.charCodeAt(0)), missed = part.offset - place[part.stream];
+        if (missed > 0) append("sub", `\n${t("[{} omitted]", ui.quantity("bytes", missed))}\n`);
+        append(part.stream, printable(decoders[part.stream].decode(bytes.subarray(Math.max(0, -missed)), { stream: !part.last })));
+        place[part.stream] = Math.max(place[part.stream], part.offset + bytes.length);
+      };
+    })();
+  }
+
+  function outputs() {
+    for (const [figure, source] of followed) if (!figure.isConnected) { source.close(); followed.delete(figure); }
+    for (const figure of main.querySelectorAll("[data-run]")) if (!followed.has(figure)) follow(figure);
+    for (const pre of main.querySelectorAll("pre.tail")) if (!pre.seen) Object.assign(pre, { seen: true, scrollTop: pre.scrollHeight });
+  }
+  main.addEventListener("renewed", outputs);
+  outputs();
+})();
