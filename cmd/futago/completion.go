@@ -119,9 +119,9 @@ func (t *completions) bash() string {
 	esac
 }
 _futago() {
-	local path="" flag="" w="" words="" cur="${COMP_WORDS[COMP_CWORD]}" all=""
+	local at="" flag="" w="" words="" cur="${COMP_WORDS[COMP_CWORD]}" all=""
 	local -a where=()
-	for w in "${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
+	for w in "${COMP_WORDS[@]:1:$((COMP_CWORD-1))}"; do
 		if [[ $w == "=" ]]; then
 			continue
 		elif [[ -n $flag ]]; then
@@ -129,12 +129,12 @@ _futago() {
 			flag=""
 		elif _futago_values "$w" >/dev/null; then
 			flag="$w"
-		elif _futago_words "${path:+$path }$w" >/dev/null; then
-			path="${path:+$path }$w"
+		elif _futago_words "${at:+$at }$w" >/dev/null; then
+			at="${at:+$at }$w"
 		fi
 	done
 	if [[ $cur == "=" ]]; then cur=""; fi
-	if [[ -n $flag ]]; then words=$(_futago_values "$flag"); else words=$(_futago_words "$path"); fi
+	if [[ -n $flag ]]; then words=$(_futago_values "$flag"); else words=$(_futago_words "$at"); fi
 	for w in $(echo "$words"); do
 		if [[ $w != @* ]]; then
 			all="$all $w"

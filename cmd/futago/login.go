@@ -154,7 +154,7 @@ func (c *loginCmd) target(e *env) (savedLogin, error) {
 		c.Managers = e.global.API
 	}
 	var addresses []string
-	for _, a := range strings.Fields(strings.ReplaceAll(strings.Join(c.Managers, " "), ",", " ")) {
+	for a := range strings.FieldsSeq(strings.ReplaceAll(strings.Join(c.Managers, " "), ",", " ")) {
 		a, _, _ = strings.Cut(strings.TrimPrefix(a, "https://"), "/")
 		if _, _, err := net.SplitHostPort(a); err != nil {
 			a = net.JoinHostPort(strings.Trim(a, "[]"), "7700")

@@ -28,7 +28,9 @@ func (l Line) usageError(err error) error {
 	}
 	var verbs []string
 	for _, child := range noun.Children {
-		if !child.Hidden {
+		if child.Name == verb || slices.Contains(child.Aliases, verb) {
+			return futago.Errorf(futago.CodeInvalid, "%ss only lists", Path(noun)).WithAction("use %s", Path(child))
+		} else if !child.Hidden {
 			verbs = append(verbs, child.Name)
 		}
 	}
@@ -62,12 +64,18 @@ func (l Line) unknownVerb(err error) (noun *kong.Node, verb string) {
 	}
 	named := func(n *kong.Node, word string) bool { return n.Name == word || slices.Contains(n.Aliases, word) }
 	at := slices.IndexFunc(l.Args, func(word string) bool { return named(noun, word) })
+	// A plural that only lists has its subcommands under the singular.
+	singular := slices.IndexFunc(noun.Parent.Children, func(n *kong.Node) bool { return n.Name+"s" == noun.Name })
+	plural := singular >= 0 && len(noun.Children) == 0
+	if plural {
+		noun = noun.Parent.Children[singular]
+	}
 	if len(noun.Children) == 0 || at < 0 || at+1 == len(l.Args) {
 		return nil, ""
 	}
 	verb = l.Args[at+1]
 	known := slices.ContainsFunc(noun.Children, func(n *kong.Node) bool { return named(n, verb) })
-	if known || strings.HasPrefix(verb, "-") || synonyms(verb) == nil && !strings.HasPrefix(err.Error(), "unexpected argument") {
+	if known && !plural || strings.HasPrefix(verb, "-") || synonyms(verb) == nil && !strings.HasPrefix(err.Error(), "unexpected argument") {
 		return nil, ""
 	}
 	return noun, verb

@@ -203,7 +203,7 @@ const buildForm = (() => {
       context.fields.set(path, { element: built.element, label: f.label });
       try {
         const v = built.read(path, around);
-        return f.required && (v ?? "") === "" ? refuse("Fill in this field.") : v;
+        return f.required && v === undefined ? refuse("Fill in this field.") : v;
       } catch (e) {
         context.errors.push({ field: path, message: e.message, missing: !built.input?.value && !!built.input });
       }
