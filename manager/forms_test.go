@@ -12,10 +12,12 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/tier"
 )
 
 // TestFormRequests sends what the console's forms send, through the standby.
 func TestFormRequests(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	s := newSite(t, cluster.ThirdVoteRegister)
 	s.spawnPair()

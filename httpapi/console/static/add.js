@@ -19,7 +19,7 @@
   }
 
   function address(text) {
-    text = text.trim();
+    text = text.trim().replace(/[{}]/g, encodeURIComponent); // a check would take braces for a variable
     try {
       const url = new URL(text.includes("://") ? text : `https://${text}`);
       return /^https?:$/.test(url.protocol) && !url.host.includes("%") ? url : null;
