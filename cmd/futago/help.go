@@ -17,16 +17,16 @@ import (
 // helpGroups arranges the top-level commands by task.
 var helpGroups = [][2]string{
 	{"Set up", "demo setup init join controller witness agent"},
-	{"Configure", "node scope repository settings retention edit"},
-	{"Files", "export apply import"},
-	{"Monitor", "monitor template query report dashboard event rule probe guest destination"},
+	{"Configure", "node scope repository settings edit export apply import"},
+	{"Monitor", "monitor template event rule probe guest"},
+	{"Metrics", "query report dashboard destination"},
 	{"Devices", "discover discovery credential profile snmp mib"},
 	{"Notify", "alert route channel silence dependency"},
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},
 	{"Fail over", "group lb sambamon nfsmon"},
 	{"Access", "user token role directory certificate key audit"},
 	{"Operate", "status why what-if switch maintenance drill purge clock"},
-	{"Back up", "backup backup-schedule restore"},
+	{"Back up", "backup backup-schedule restore retention"},
 	{"Repair", "diag references safe-mode recover verify seize replay"},
 	{"Other", "login logout completion version help"},
 }
