@@ -126,6 +126,11 @@ func (v *roleView) MonitorStatus(ctx context.Context, q monitoring.Query) (monit
 	if err != nil {
 		return monitoring.Page{}, err
 	}
+	if q.Summary {
+		p, err := v.fullBackend.MonitorStatus(ctx, q)
+		p.Summary.Nodes = slices.DeleteFunc(p.Summary.Nodes, func(n monitoring.NodeSummary) bool { return !r.Covers(n.Node) })
+		return p, err
+	}
 	list, err := fillPage(&q.After, func() ([]monitoring.Status, string, error) {
 		p, err := v.fullBackend.MonitorStatus(ctx, q)
 		return p.Statuses, p.Next, err

@@ -78,8 +78,8 @@ func TestAlerts_APIAndConsole(t *testing.T) {
 		}
 		return nil
 	})
-	if page, _ := s.http(at, 200, "GET", "/", ""); !strings.Contains(page, "acknowledged by") {
-		t.Errorf("the first page is %s", page)
+	if page, _ := s.http(at, 200, "GET", "/alerts?show=handled", ""); !strings.Contains(page, "acknowledged by") {
+		t.Errorf("the handled alerts are %s", page)
 	}
 }
 

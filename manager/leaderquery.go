@@ -90,4 +90,5 @@ func serveLeaderQueries(m *Manager) {
 	groupsQuery.serve(m)
 	guestsQuery.serve(m)
 	monitorsQuery.serve(m)
+	summaryQuery.serve(m)
 }

@@ -93,7 +93,22 @@ var monitorsQuery = leaderQuery[monitoring.Page]{
 	},
 }
 
+var summaryQuery = leaderQuery[monitoring.Summary]{
+	"/peer/v1/monitor-summary", "the results of monitors",
+	func(ctx context.Context, m *Manager, _ url.Values) (monitoring.Summary, error) {
+		e, err := service{m}.monitors()
+		if err != nil {
+			return monitoring.Summary{}, err
+		}
+		return e.Summary(ctx)
+	},
+}
+
 func (s service) MonitorStatus(ctx context.Context, q monitoring.Query) (monitoring.Page, error) {
+	if q.Summary {
+		summary, err := summaryQuery.forward(ctx, s.m, nil)
+		return monitoring.Page{Summary: summary}, err
+	}
 	return monitorsQuery.forward(ctx, s.m, url.Values{"monitor": {q.Monitor}, "on": {q.On}, "after": {q.After}, "limit": {strconv.Itoa(q.Limit)}})
 }
 

@@ -93,7 +93,7 @@ func TestEveryRouteForCustomRoles(t *testing.T) {
 			}
 		}
 	}
-	for page := range strings.FieldsSeq("/metrics /audit /alerts /events /part/events /agents /nodes /sessions /jobs /runs/x /calendars /groups") {
+	for page := range strings.FieldsSeq("/metrics /audit /alerts /events /part/events /agents /nodes /sessions /jobs /runs/x /calendars /groups /monitors /silences /wall /part/unhandled") {
 		roles[""].do(403, "GET", page, "")
 	}
 	roles[""].do(200, "GET", "/", "")
@@ -216,7 +216,8 @@ func TestLimitedRole(t *testing.T) {
 
 	for list := range strings.FieldsSeq(`events events?text=from events?facility=ALL alerts nodes scopes repository repository?format=csv monitors monitors?limit=1 monitor-status
 		reports/availability?by=check reports/availability?by=monitor reports/availability.csv?by=scope reports/jobs reports/jobs.csv /reports /reports/jobs /schedule
-		runs runs?limit=2 jobs sessions sessions?limit=2 triggers trigger-plan?from=2099-12-31T12:00:00Z / /alerts /events /nodes /jobs /sessions`) {
+		runs runs?limit=2 jobs sessions sessions?limit=2 triggers trigger-plan?from=2099-12-31T12:00:00Z / /alerts /events /nodes /jobs /sessions
+		/wall /monitors /alerts?format=csv /nodes?format=csv /nodes?format=ids /part/names?kinds=nodes,scopes,monitors,jobs,triggers`) {
 		admin.await(list, "foreign")
 		if got := c.await(list, "mine"); strings.Contains(got, "foreign") {
 			t.Errorf("%s shows too much: %s", list, got)

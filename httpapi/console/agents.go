@@ -122,7 +122,7 @@ func turn(path string, v url.Values, n int) (p pager) {
 	to := func(page int) string {
 		w := url.Values{}
 		for k := range v {
-			if s := typed(v.Get(k)); s != "" && k != "page" {
+			if s := typed(v.Get(k)); (s != "" || k == "resolved") && k != "page" {
 				w.Set(k, s)
 			}
 		}

@@ -1,12 +1,14 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
+	"net/url"
+	"slices"
 	"strconv"
-
-	"github.com/go-chi/chi/v5"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -25,105 +27,197 @@ type (
 
 var errNoAlerts error = futago.Errorf(futago.CodeNotFound, "this server has no alerts")
 
-// maxTiles bounds the status grid. It is sorted worst first.
-const maxTiles = 60
-
 type alertsBody struct {
-	alert.Page
-	Query    alert.Query
-	Activity activity
-	More     string // link to the next page
+	Table *table[*alertRow]
+	Query alert.Query
+	// Show is handled, all, or empty for unhandled. Group is name, node or empty.
+	Show, Group        string
+	Unhandled, Handled int
+	Newest             uint64
+	Older              string // the next page of the history
+	Problem            *futago.Error
+
+	groupSizes map[string]int
 }
 
-func priorityLook(p alert.Priority) string {
-	return map[alert.Priority]string{alert.Critical: "bad", alert.Warning: "poor", alert.Unknown: "fair", alert.OK: "good", alert.Removed: "fair", alert.Info: "fair", alert.NotMonitored: "dim"}[p]
+func alertColumns(now time.Time) []column[*alertRow] {
+	return []column[*alertRow]{
+		{Key: "id", Number: func(a *alertRow) float64 { return float64(a.ID) }},
+		{Key: "priority", Title: "Priority", Text: func(a *alertRow) string { return string(a.Priority) }, Number: func(a *alertRow) float64 { return float64(a.Priority.Rank()) }},
+		{
+			Key: "since", Title: "Age", Class: "n", NotSearched: true,
+			Text: func(a *alertRow) string { return a.Since.In(now.Location()).Format(time.RFC3339) }, Number: func(a *alertRow) float64 { return now.Sub(a.Since).Seconds() },
+		},
+		{Key: "node", Title: "Node", Text: func(a *alertRow) string { return a.Node }},
+		{Key: "name", Title: "Alert", Text: func(a *alertRow) string { return a.Name }},
+		{Key: "key", Text: func(a *alertRow) string { return a.Key }},
+		{Key: "message", Title: "Message", Class: "wide-only", Text: func(a *alertRow) string { return a.Message }},
+		{Key: "state", Title: "State", Text: func(a *alertRow) string { return a.Status }},
+		{Key: "owner", Text: func(a *alertRow) string { return a.Ack.Owner }},
+		{Key: "comment", Text: func(a *alertRow) string { return a.Ack.Comment }},
+	}
 }
 
-// home shows the alerts. A query is an event search, and a manager that cannot read its
-// alerts shows the event page instead.
-func (c *console) home(w http.ResponseWriter, r *http.Request, who Caller) error {
-	if r.URL.RawQuery == "" {
-		if err := c.alertsPage(w, r, who); err == nil || r.Header.Get(partHeader) != "" {
-			return err
+// alertsAt returns the list of an address. After an error its table is empty.
+func (c *console) alertsAt(r *http.Request, u *url.URL) (b alertsBody, err error) {
+	v := u.Query()
+	b.Query = alert.Query{Resolved: v.Has("resolved"), On: typed(v.Get("on")), Name: typed(v.Get("name")), Priority: alert.Priority(typed(v.Get("priority")))}
+	b.Query.Cursor, _ = strconv.ParseUint(v.Get("cursor"), 10, 64) // else the first page
+	var list alertList
+	if b.Query == (alert.Query{}) {
+		list, err = c.allOpenAlerts(r)
+	} else {
+		list, err = c.readAlerts(r.Context(), b.Query)
+	}
+	rows := list.unhandled()
+	b.Unhandled, b.Handled = len(rows), len(list.rows)-len(rows)
+	switch show := v.Get("show"); {
+	case show == "all" || b.Query.Resolved:
+		b.Show, rows = "all", list.rows
+	case show == "handled":
+		b.Show, rows = show, list.where((*alertRow).Handled)
+	}
+	for _, a := range rows {
+		b.Newest = max(b.Newest, a.ID)
+	}
+	if b.Table = tableAt(u, rows, "", alertColumns(c.localNow(r))); list.next != 0 {
+		b.Older = b.Table.With("cursor", fmt.Sprint(list.next))
+	}
+	if by := v.Get("group"); by == "name" || by == "node" {
+		b.groupBy(by)
+	}
+	return b, err
+}
+
+func (b *alertsBody) groupOf(a *alertRow) string {
+	if b.Group == "node" {
+		return a.Node
+	}
+	return a.Name
+}
+
+// groupBy moves each alert up to the first of its group.
+func (b *alertsBody) groupBy(field string) {
+	t, first := b.Table, map[string]int{}
+	b.Group, b.groupSizes = field, map[string]int{}
+	for i, a := range slices.Backward(t.Matching) {
+		first[b.groupOf(a)] = i
+		b.groupSizes[b.groupOf(a)]++
+	}
+	t.Matching = slices.SortedStableFunc(slices.Values(t.Matching), func(x, y *alertRow) int { return cmp.Compare(first[b.groupOf(x)], first[b.groupOf(y)]) })
+	t.Rows = part(t.Matching, t.pager)
+}
+
+type alertGroup struct {
+	Name, Link string
+	Size       int
+}
+
+// GroupAt returns the group that starts at a row of the page, if one does.
+func (b *alertsBody) GroupAt(i int) *alertGroup {
+	a := b.Table.Rows[i]
+	g := &alertGroup{Name: b.groupOf(a), Size: b.groupSizes[b.groupOf(a)]}
+	switch {
+	case b.Group == "" || i > 0 && b.groupOf(b.Table.Rows[i-1]) == g.Name:
+		return nil
+	case b.Group == "name":
+		g.Link = b.Table.With("name", g.Name)
+	case a.Registered:
+		g.Link = b.Table.With("on", g.Name)
+	}
+	return g
+}
+
+func (c *console) alertsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
+	b, err := c.alertsAt(r, r.URL)
+	p := page{Title: "Alerts", Nav: "/alerts", Caller: who, Body: &b}
+	switch {
+	case futago.CodeOf(err) == futago.CodeInvalid && !wantsCSV(r):
+		b.Problem, p.Status = asError(err), http.StatusUnprocessableEntity
+	case err != nil:
+		return err
+	case wantsCSV(r):
+		return b.Table.writeCSV(w, "alerts")
+	}
+	if b.Query.Resolved {
+		p.Nav += "?resolved"
+	} else if p.Operates() {
+		b.Table.Form = "alert-form"
+	}
+	return c.show(w, r, "alerts", p)
+}
+
+// selectedAlerts returns the ticked alerts or, with all, those of the form's page that are not newer than the selection.
+func (c *console) selectedAlerts(r *http.Request, from *url.URL) (ids []uint64, _ error) {
+	if r.PostForm.Get("all") == "" {
+		for _, text := range r.PostForm["alert"] {
+			id, err := alertID(text)
+			if err != nil {
+				return nil, err
+			}
+			ids = append(ids, id)
+		}
+		return ids, nil
+	}
+	newest, err := alertID(r.PostForm.Get("newest"))
+	if err != nil || from.Path != "/alerts" {
+		return nil, errNoAction()
+	}
+	b, err := c.alertsAt(r, from)
+	for _, a := range b.Table.Matching {
+		if a.ID <= newest {
+			ids = append(ids, a.ID)
 		}
 	}
-	return c.live(w, r, who)
+	return ids, err
 }
 
-func (c *console) alertsPage(w http.ResponseWriter, r *http.Request, who Caller) (err error) {
-	reader, ok := c.o.Backend.(alertReader)
-	if !ok {
-		return errNoAlerts
-	}
-	form := r.URL.Query()
-	b := alertsBody{Query: alert.Query{Resolved: form.Has("resolved"), On: form.Get("on"), Name: form.Get("name"), Priority: alert.Priority(form.Get("priority"))}}
-	b.Query.Cursor, _ = strconv.ParseUint(form.Get("cursor"), 10, 64) // else the first page
-	if b.Page, err = reader.Alerts(r.Context(), b.Query); err != nil {
-		return err
-	}
-	if b.Next != 0 {
-		form.Set("cursor", fmt.Sprint(b.Next))
-		b.More = "/alerts?" + form.Encode()
-	}
-	b.Scopes = b.Scopes[:min(len(b.Scopes), maxTiles)]
-	b.Activity, _ = c.recent.get(r.Context()) // alerts are shown without it
-	return c.show(w, r, "alerts", page{Title: "Alerts", Nav: "/", Caller: who, Body: b})
-}
-
-func alertID(text string) (uint64, error) {
-	id, err := strconv.ParseUint(text, 10, 64)
-	if err != nil {
-		return 0, futago.Errorf(futago.CodeNotFound, "alert %q does not exist", text)
-	}
-	return id, nil
-}
-
-func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	reader, ok := c.o.Backend.(alertReader)
-	if !ok {
-		return errNoAlerts
-	}
-	id, err := alertID(chi.URLParam(r, "id"))
-	if err != nil {
-		return err
-	}
-	a, err := reader.Alert(r.Context(), id)
-	if err != nil {
-		return err
-	}
-	return c.show(w, r, "alert", page{Title: "Alert", Name: fmt.Sprint(id), Nav: "/", Caller: who, Body: &a})
-}
-
+// operateAlerts splits a large selection into operations, which commit one by one.
 func (c *console) operateAlerts(w http.ResponseWriter, r *http.Request, _ Caller) error {
 	if err := readForm(w, r, maxForm); err != nil {
 		return err
 	}
-	by, err := c.o.Changes(r, r.PostForm.Get("key"))
-	if err != nil {
+	f := r.PostForm
+	if _, err := c.o.Changes(r, f.Get("key")); err != nil {
 		return err
 	}
-	operator, ok := by.(alertOperator)
-	if !ok {
-		return errNoAlerts
-	}
-	op := alert.Operation{Action: r.PostForm.Get("verb"), Comment: r.PostForm.Get("comment")}
-	if d := r.PostForm.Get("for"); d != "" {
+	op := alert.Operation{Action: f.Get("verb"), Comment: f.Get("comment")}
+	if d := f.Get("for"); d != "" {
 		if err := op.For.UnmarshalText([]byte(d)); err != nil {
 			return err
 		}
 	}
-	for _, text := range r.PostForm["alert"] {
-		id, err := alertID(text)
-		if err != nil {
+	from, _ := url.Parse(local(f.Get("next"))) // local has parsed it
+	ids, err := c.selectedAlerts(r, from)
+	if err != nil {
+		return err
+	} else if ids == nil && f.Get("all") == "" {
+		return futago.Errorf(futago.CodeInvalid, "no alert is selected")
+	}
+	done := 0
+	for op.IDs = range slices.Chunk(ids, alert.MaxSignals) {
+		if f.Get("all") != "" || done > 0 { // the form's content identifies the change, and is audited
+			f.Set("alerts", fmt.Sprintf("%d of %d, up to alert %d", done+len(op.IDs), len(ids), op.IDs[len(op.IDs)-1]))
+		}
+		if err := c.applyToAlerts(r, op); err != nil && done > 0 {
+			return futago.Errorf(futago.CodeOf(err), "only %d of %d alerts were updated: %s", done, len(ids), asError(err).Message)
+		} else if err != nil {
 			return err
 		}
-		op.IDs = append(op.IDs, id)
+		done += len(op.IDs)
+	}
+	from.Fragment = fmt.Sprint("updated-", done)
+	http.Redirect(w, r, from.String(), http.StatusSeeOther)
+	return nil
+}
+
+func (c *console) applyToAlerts(r *http.Request, op alert.Operation) error {
+	by, err := c.o.Changes(r, r.PostForm.Get("key"))
+	operator, ok := by.(alertOperator)
+	if err != nil || !ok {
+		return cmp.Or(err, errNoAlerts)
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()
-	if err := operator.OperateAlerts(ctx, op); err != nil {
-		return err
-	}
-	http.Redirect(w, r, local(r.PostForm.Get("next")), http.StatusSeeOther)
-	return nil
+	return operator.OperateAlerts(ctx, op)
 }

@@ -17,6 +17,8 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/repository"
 )
 
@@ -93,6 +95,8 @@ type console struct {
 	open   *shared[openSessions]
 	agents *shared[*roster]
 
+	alerts   *shared[alertList]
+	summary  *shared[monitoring.Summary]
 	recent   *shared[activity]
 	forecast *shared[futago.Forecast]
 }
@@ -105,6 +109,8 @@ func Mount(r chi.Router, o Options) {
 		open:   &shared[openSessions]{ask: lookAtOpen(o.Backend), now: o.Now, version: o.Backend.RunChanges},
 		agents: &shared[*roster]{ask: callRoll(o.Backend), now: o.Now, rest: 10},
 	}
+	c.alerts = &shared[alertList]{ask: func(ctx context.Context) (alertList, error) { return c.readAlerts(ctx, alert.Query{}) }, now: o.Now, rest: 10}
+	c.summary = &shared[monitoring.Summary]{ask: c.readSummary, now: o.Now, rest: 10}
 	c.recent = &shared[activity]{ask: c.activity, now: o.Now, rest: 10}
 	c.forecast = &shared[futago.Forecast]{ask: c.whatIf, now: o.Now}
 	r.Group(func(r chi.Router) {
@@ -117,6 +123,7 @@ func Mount(r chi.Router, o Options) {
 		r.Post("/sign-in", c.signIn)
 		r.Post("/sign-out", c.signOut)
 		r.Get("/", c.member(c.home))
+		c.mountMonitoring(r)
 		r.Get("/alerts", c.member(c.alertsPage))
 		r.Post("/alerts", c.member(c.operateAlerts))
 		r.Get("/alerts/{id}", c.member(c.alertPage))

@@ -75,6 +75,7 @@ func (c *console) monitorsOf(ctx context.Context, node futago.FacilityID) *monit
 		s.Items = s.Items[:len(s.Items)-omitted]
 		b.Rows = append(b.Rows, monitorRow{s, omitted})
 	}
+	slices.SortStableFunc(b.Rows, func(a, b monitorRow) int { return b.Worst().Rank() - a.Worst().Rank() })
 	return b
 }
 
@@ -92,13 +93,18 @@ type graphs struct {
 type chart struct {
 	Monitor   string               `json:"monitor"`
 	Metric    string               `json:"metric"`
+	Label     string               `json:"label"`
+	Editable  bool                 `json:"editable"` // its monitor checks the node, and can have a threshold for it
 	Every     float64              `json:"every"`
 	Threshold monitoring.Threshold `json:"threshold"`
 	Lines     []*graphLine         `json:"lines"`
+
+	derived bool // from whether the check succeeded
 }
 
 type graphLine struct {
-	Key string `json:"key"`
+	Key       string               `json:"key"`
+	Threshold monitoring.Threshold `json:"threshold,omitzero"`
 	// Points are time, mean, minimum and maximum.
 	Points [][4]float64 `json:"points"`
 }
@@ -106,6 +112,7 @@ type graphLine struct {
 type marker struct {
 	ID       uint64         `json:"id"`
 	Monitor  string         `json:"monitor"`
+	Key      string         `json:"key"`
 	Priority alert.Priority `json:"priority"`
 	From     int64          `json:"from"`
 	To       int64          `json:"to"`
@@ -128,20 +135,40 @@ func spanOf(v url.Values, now time.Time) (from, to time.Time, err error) {
 	return from, to, nil
 }
 
+// importance ranks a series from 0, for those that describe a host's load.
+func importance(s samples.Series) int {
+	switch {
+	case s.Type == monitoring.UpType:
+		return 3
+	case s.Metric == "used_percent":
+		return 0
+	case slices.Contains([]string{"latency_ms", "loss_percent", "in_bps", "out_bps", "load_per_cpu", "value"}, s.Metric):
+		return 1
+	}
+	return 2
+}
+
+// chooseSeries applies the parameters monitor, key and metric, and puts the important series first.
+func chooseSeries(all []samples.Series, v url.Values) []samples.Series {
+	monitor, key := v.Get("monitor"), v.Get("key")
+	all = slices.DeleteFunc(all, func(s samples.Series) bool {
+		return monitor != "" && s.Monitor != monitor || key != "" && s.Key != key || v.Has("metric") && !slices.Contains(v["metric"], s.Metric)
+	})
+	slices.SortStableFunc(all, func(a, b samples.Series) int { return importance(a) - importance(b) })
+	return all
+}
+
 // arrange groups sorted series into charts, and returns the series of all lines in their order.
-func (g *graphs) arrange(all []samples.Series, monitor string) (shown []samples.Series, lines []*graphLine) {
+func (g *graphs) arrange(all []samples.Series) (shown []samples.Series, lines []*graphLine) {
 	var last *chart
 	for _, s := range all {
-		if monitor != "" && s.Monitor != monitor {
-			continue
-		}
-		same := last != nil && last.Monitor == s.Monitor && last.Metric == s.Metric
+		same := last != nil && last.Monitor == s.Monitor && last.Metric == s.Metric && last.derived == (s.Type == monitoring.UpType)
 		if same && len(last.Lines) == maxLines || !same && len(g.Charts) == maxCharts {
 			g.Omitted++
 			continue
 		}
 		if !same {
-			last = &chart{Monitor: s.Monitor, Metric: s.Metric}
+			last = &chart{Monitor: s.Monitor, Metric: s.Metric, derived: s.Type == monitoring.UpType}
 			g.Charts = append(g.Charts, last)
 		}
 		l := &graphLine{Key: s.Key, Points: [][4]float64{}}
@@ -156,7 +183,11 @@ func (ch *chart) describe(ctx context.Context, reader monitorReader, source time
 	if o, err := reader.GetObject(ctx, monitoring.Monitors, ch.Monitor); err != nil || json.Unmarshal(o.Value, &m) != nil {
 		return
 	}
-	policy, _ := monitoring.NewPolicy(&m).ForNode(source.Nodes, node)
+	policy, enabled := monitoring.NewPolicy(&m).ForNode(source.Nodes, node)
+	ch.Editable = enabled && !ch.derived
+	for _, l := range ch.Lines {
+		l.Threshold = policy.ThresholdsOf(l.Key)[ch.Metric]
+	}
 	key := ""
 	if len(ch.Lines) == 1 {
 		key = ch.Lines[0].Key
@@ -175,7 +206,7 @@ func (c *console) markers(ctx context.Context, node futago.FacilityID, g *graphs
 			return err
 		}
 		for _, a := range page.Alerts {
-			m := marker{a.ID, a.Name, a.LastProblem().Priority, a.Since.Unix(), g.To}
+			m := marker{a.ID, a.Name, a.Key, a.LastProblem().Priority, a.Since.Unix(), g.To}
 			if resolved {
 				m.To = a.ChangedAt.Unix()
 			}
@@ -205,7 +236,7 @@ func (c *console) nodeGraphs(w http.ResponseWriter, r *http.Request, _ Caller) e
 		return err
 	}
 	g := graphs{From: from.Unix(), To: to.Unix(), Charts: []*chart{}, Alerts: []marker{}}
-	shown, lines := g.arrange(all, r.URL.Query().Get("monitor"))
+	shown, lines := g.arrange(chooseSeries(all, r.URL.Query()))
 	summaries, period, err := source.Graph(ctx, shown, from, to)
 	if err = cmp.Or(err, c.markers(ctx, node, &g)); err != nil {
 		return err
@@ -221,6 +252,7 @@ func (c *console) nodeGraphs(w http.ResponseWriter, r *http.Request, _ Caller) e
 		}
 	}
 	for _, ch := range g.Charts {
+		ch.Label = formatterOf(w)(metricLabel(ch.Metric))
 		ch.describe(ctx, reader, source, node)
 	}
 	return writeJSON(w, g)

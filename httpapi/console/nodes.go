@@ -3,8 +3,10 @@ package console
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -24,6 +26,7 @@ type scopeRow struct {
 	Chosen  bool
 	Within  bool // the chosen one is below
 	BuiltIn bool
+	Status  alert.Priority
 	Scopes  []*scopeRow
 }
 
@@ -58,64 +61,6 @@ func scopesOf(x *repository.Index, chosen futago.FacilityID) (own, builtIn []*sc
 	return own, builtIn
 }
 
-// nodesBody is the tree of scopes, and the nodes of one.
-type nodesBody struct {
-	Scope        futago.Scope // the chosen one, ALL by default
-	Search       string
-	Own, BuiltIn []*scopeRow
-	pager
-	Nodes []nodeRow
-	// NoAgents is why it is not known which agents serve them.
-	NoAgents *futago.Error
-}
-
-// nodeRow is a node in a list.
-type nodeRow struct {
-	futago.Node
-	Agents []*agentRow
-	Status alert.Priority // "" if the reader may not see alerts
-}
-
-func (c *console) nodesPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	x, err := c.o.Backend.Repository(r.Context())
-	if err != nil {
-		return err
-	}
-	v := r.URL.Query()
-	id := futago.FacilityID(typed(v.Get("scope")))
-	if id == "" {
-		id = futago.ScopeAll
-	}
-	b := nodesBody{Search: typed(v.Get("search"))}
-	known := false
-	if b.Scope, known = x.Scope(id); !known {
-		return futago.Errorf(futago.CodeNotFound, "there is no scope %q", id).WithAction("choose one in the tree")
-	}
-	b.Own, b.BuiltIn = scopesOf(x, id)
-	words := strings.Fields(strings.ToLower(b.Search))
-	var found []futago.FacilityID
-	for _, id := range x.Nodes(id) {
-		if n, _ := x.Node(id); words == nil || has(textOfNode(&n), words) {
-			found = append(found, id)
-		}
-	}
-	b.pager = turn("/nodes", v, len(found))
-	agents, err := c.agents.get(r.Context())
-	if err != nil {
-		b.NoAgents = asError(err)
-	}
-	status := c.openAlerts(r.Context(), alert.Query{Limit: 1}).Nodes
-	for _, id := range part(found, b.pager) {
-		n, _ := x.Node(id)
-		row := nodeRow{Node: n, Status: status[id]}
-		if agents != nil {
-			row.Agents = agents.serving[id]
-		}
-		b.Nodes = append(b.Nodes, row)
-	}
-	return c.show(w, r, "nodes", page{Title: "Nodes", Nav: "/nodes", Caller: who, Body: b})
-}
-
 func textOfNode(n *futago.Node) string {
 	parts := append([]string{string(n.ID), n.Name, n.Description, string(n.Platform), n.Notes}, n.HostNames...)
 	for _, a := range n.Addresses {
@@ -135,27 +80,14 @@ type nodeBody struct {
 	Events   []eventRow
 	Monitors *monitorsBody
 	Monitor  string // whose graphs are shown; all if empty
-	Alerts   alert.Page
+	Alerts   []*alertRow
+	// Status is empty if the alerts cannot be read.
+	Status alert.Priority
 }
-
-// Status is the node's worst alert or, without one, what its monitors say.
-func (b nodeBody) Status() alert.Priority { return b.Alerts.Nodes[b.ID] }
 
 // NeedsAgent reports whether a monitor runs on the node's agent.
 func (b nodeBody) NeedsAgent() bool {
 	return b.Monitors != nil && slices.ContainsFunc(b.Monitors.Rows, func(r monitorRow) bool { return r.Monitor == monitoring.AgentConnection })
-}
-
-// openAlerts returns an empty page if the alerts cannot be read, so that no status is shown.
-func (c *console) openAlerts(ctx context.Context, q alert.Query) (page alert.Page) {
-	if reader, ok := c.o.Backend.(alertReader); ok {
-		var err error
-		if page, err = reader.Alerts(ctx, q); err != nil {
-			c.log.Debug("cannot read the alerts of nodes", "err", err)
-			return alert.Page{}
-		}
-	}
-	return page
 }
 
 // access is a way to a node, without its secrets.
@@ -199,6 +131,10 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 		return err
 	}
 	id := futago.FacilityID(chi.URLParam(r, "id"))
+	if _, scope := x.Scope(id); scope { // so that a link need not know what an ID names
+		http.Redirect(w, r, link("/nodes", url.Values{"scope": {string(id)}}), http.StatusSeeOther)
+		return nil
+	}
 	n, ok := x.Node(id)
 	if !ok {
 		return futago.Errorf(futago.CodeNotFound, "there is no node %q", id).WithAction("search for it in the list")
@@ -209,7 +145,11 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 		b.Monitors = c.monitorsOf(r.Context(), id)
 	}
 	if part == "" || part == "health" {
-		b.Alerts = c.openAlerts(r.Context(), alert.Query{On: string(id), Limit: shownLatest})
+		open, err := c.allOpenAlerts(r)
+		if err != nil && part != "" && !errors.Is(err, errNoAlerts) {
+			return err
+		}
+		b.Status, b.Alerts = open.status[id], open.where(func(a *alertRow) bool { return a.Node == string(id) })
 	}
 	b.Scopes = slices.DeleteFunc(slices.Clone(x.ScopesOf(id)), repository.BuiltIn)
 	if agents, err := c.agents.get(r.Context()); err != nil {
@@ -217,8 +157,10 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	} else {
 		b.Agents = agents.serving[id]
 	}
-	if err := c.latest(r.Context(), who.Role, &b); err != nil {
-		return err
+	if part == "" || part == "runs" || part == "latest" {
+		if err := c.latest(r.Context(), who.Role, &b); err != nil {
+			return err
+		}
 	}
 	return c.show(w, r, "node", page{Name: string(id), Nav: "/nodes", Caller: who, Body: b})
 }

@@ -1,69 +1,92 @@
 package console
 
 import (
-	"context"
-	"time"
+	"cmp"
+	"net/http"
+	"slices"
+
+	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
 )
 
-const (
-	ratePeriod    = 5 * time.Minute
-	overviewLimit = time.Second
-)
-
-// activity is the tiles about events and jobs on the first page. Each is nil if it is not known.
-type activity struct {
-	Events *eventRate
-	Jobs   *recentJobs
+func (c *console) mountMonitoring(r chi.Router) {
+	r.Get("/wall", c.member(c.overviewPage))
+	r.Get("/part/unhandled", c.member(c.unhandledPart))
+	r.Get("/silences", c.member(c.silencesPage))
+	r.Get("/monitors", c.member(c.monitorsPage))
+	r.Get("/monitors/{name}", c.member(c.monitorPage))
 }
 
-type eventRate struct{ PerMinute uint64 }
+// shownBusiest is the length of the overview's lists of nodes and jobs.
+const shownBusiest = 5
 
-// recentJobs counts the open sessions and those that ended in the last 24 hours, up to a page of each result.
-type recentJobs struct{ Open, Well, Failed, Skipped int }
-
-func (c *console) activity(ctx context.Context) (a activity, _ error) {
-	ctx, cancel := context.WithTimeout(ctx, overviewLimit)
-	defer cancel()
-	role, limited := c.o.Backend.(customRole)
-	if !limited { // IDs count the events of all nodes
-		a.Events = c.eventRate(ctx)
-	}
-	if !limited || role.Shows("/sessions") {
-		a.Jobs = c.recentJobs(ctx)
-	}
-	return a, nil
+type overviewBody struct {
+	Wall      bool
+	Alerts    []*alertRow // unhandled
+	Counts    stateCounts // of those
+	Handled   int
+	LateJobs  int
+	Grid      nodeGrid
+	Busiest   []usageList
+	NoResults *futago.Error
+	Activity  activity
 }
 
-func (c *console) eventRate(ctx context.Context) *eventRate {
-	first, err1 := c.o.Backend.Events(ctx, futago.EventQuery{From: c.o.Now().Add(-ratePeriod), Ascending: true, Limit: 1})
-	last, err2 := c.o.Backend.Events(ctx, futago.EventQuery{Limit: 1})
-	switch {
-	case err1 != nil || err2 != nil || !first.Complete:
-		return nil
-	case len(first.Events) == 0 || len(last.Events) == 0:
-		return &eventRate{}
-	}
-	return &eventRate{(last.Events[0].ID-first.Events[0].ID)/uint64(ratePeriod.Minutes()) + 1}
+type usageList struct {
+	Title, Column string
+	Nodes         []nodeUsage
 }
 
-func (c *console) recentJobs(ctx context.Context) *recentJobs {
-	open, err := c.open.get(ctx)
+type nodeUsage struct {
+	Node  futago.FacilityID
+	Usage *monitoring.Usage
+}
+
+func busiest(s *monitoring.Summary, of func(*monitoring.NodeSummary) *monitoring.Usage) (list []nodeUsage) {
+	for i := range s.Nodes {
+		if u := of(&s.Nodes[i]); u != nil {
+			list = append(list, nodeUsage{s.Nodes[i].Node, u})
+		}
+	}
+	slices.SortFunc(list, func(a, b nodeUsage) int {
+		return cmp.Or(cmp.Compare(b.Usage.Percent, a.Usage.Percent), cmp.Compare(a.Node, b.Node))
+	})
+	return list[:min(len(list), shownBusiest)]
+}
+
+// home shows the overview. A query is an event search, and a manager that cannot read its
+// alerts shows the event page instead.
+func (c *console) home(w http.ResponseWriter, r *http.Request, who Caller) error {
+	if r.URL.RawQuery == "" {
+		if err := c.overviewPage(w, r, who); err == nil || r.Header.Get(partHeader) != "" {
+			return err
+		}
+	}
+	return c.live(w, r, who)
+}
+
+func (c *console) overviewPage(w http.ResponseWriter, r *http.Request, who Caller) error {
+	summary := c.summary.start(r.Context())
+	open, err := c.allOpenAlerts(r)
 	if err != nil {
-		return nil
+		return err
 	}
-	jobs, since := &recentJobs{Open: len(open.list)}, c.o.Now().Add(-24*time.Hour)
-	for result, count := range map[string]*int{"succeeded": &jobs.Well, "failed": &jobs.Failed, "skipped": &jobs.Skipped} {
-		page, err := c.o.Backend.Sessions(ctx, futago.SessionQuery{Result: result, From: since, Limit: futago.MaxPage})
-		if err != nil {
-			return nil
-		}
-		for i := range page.Sessions { // a backend of an earlier release ignores the filters
-			if whole := &page.Sessions[i].Whole; resultOf(whole) == result && !whole.EndedAt.Before(since) {
-				*count++
-			}
-		}
+	x, err := c.o.Backend.Repository(r.Context())
+	if err != nil {
+		return err
 	}
-	return jobs
+	b := &overviewBody{Wall: r.URL.Path == "/wall", Alerts: open.unhandled()}
+	b.Counts, b.Handled, b.Grid = countPriorities(b.Alerts), len(open.rows)-len(b.Alerts), newNodeGrid(x, open.status, b.Alerts)
+	b.LateJobs = len(open.where(func(a *alertRow) bool { return a.Name == "job-late" }))
+	b.Activity, _ = c.recent.get(r.Context()) // alerts are shown without it
+	results, err := summary()
+	b.NoResults = shownError(err)
+	b.Busiest = slices.DeleteFunc([]usageList{
+		{"Fullest disks", "disk", busiest(&results, func(n *monitoring.NodeSummary) *monitoring.Usage { return n.Disk })},
+		{"Highest CPU", "cpu", busiest(&results, func(n *monitoring.NodeSummary) *monitoring.Usage { return n.CPU })},
+		{"Highest memory", "memory", busiest(&results, func(n *monitoring.NodeSummary) *monitoring.Usage { return n.Memory })},
+	}, func(l usageList) bool { return len(l.Nodes) == 0 })
+	return c.show(w, r, "overview", page{Title: "Overview", Nav: "/", Caller: who, Body: b})
 }

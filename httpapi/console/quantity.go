@@ -1,9 +1,12 @@
 package console
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/futago/futago/internal/monitoring"
 )
 
 // quantity formats a value with the unit that its metric's name ends in. ui.quantity in console.js does the same.
@@ -51,4 +54,27 @@ func rounded(v float64) string {
 		return strconv.FormatFloat(v, 'f', 0, 64)
 	}
 	return strconv.FormatFloat(v, 'g', 3, 64)
+}
+
+// reading formats a value with the unit that a plugin gave it, or else with its metric's.
+func reading(v monitoring.Value) string {
+	if v.Unit != "" {
+		return rounded(v.Value) + " " + plain(v.Unit)
+	}
+	return quantity(v.Metric, v.Value)
+}
+
+// metricLabel is the caption of a common metric, or else its name.
+func metricLabel(metric string) string {
+	if label, ok := metricLabels[metric]; ok {
+		return label
+	}
+	return cmp.Or(plain(metric), "Value")
+}
+
+var metricLabels = map[string]string{
+	"used_percent": "Used", "free_bytes": "Free", "available_bytes": "Available memory", "inodes_percent": "Inodes", "swap_percent": "Swap",
+	"iowait_percent": "I/O wait", "steal_percent": "Steal", "load_per_cpu": "Load per CPU", "latency_ms": "Latency", "loss_percent": "Packet loss",
+	"in_bps": "Inbound", "out_bps": "Outbound", "errors_per_second": "Errors", "certificate_days": "Certificate validity", "status": "Status",
+	"uptime_seconds": "Uptime", "celsius": "Temperature", "offset_ms": "Clock offset", "up": "Up", "value": "Value",
 }

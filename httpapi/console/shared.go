@@ -96,3 +96,16 @@ func (s *shared[T]) get(ctx context.Context) (T, error) {
 	s.last = a
 	return a.value, a.err
 }
+
+// start asks in the background, so that a page can wait for several answers at once.
+func (s *shared[T]) start(ctx context.Context) (wait func() (T, error)) {
+	done := make(chan answer[T], 1)
+	go func() {
+		value, err := s.get(ctx)
+		done <- answer[T]{value: value, err: err}
+	}()
+	return func() (T, error) {
+		a := <-done
+		return a.value, a.err
+	}
+}

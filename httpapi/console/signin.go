@@ -52,7 +52,7 @@ func isPage(address string) bool {
 		return false
 	}
 	section, _, _ := strings.Cut(strings.TrimPrefix(path.Clean(u.Path), "/"), "/")
-	return section == "alerts" || section == "runs" || section == "audit" || slices.ContainsFunc(nav, func(n navItem) bool { return n.Path == "/"+section })
+	return section == "wall" || section == "runs" || slices.ContainsFunc(nav, func(n navItem) bool { return n.Path == "/"+section })
 }
 
 // local keeps a redirect on this site: a path of our own, else the live page.

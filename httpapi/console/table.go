@@ -23,6 +23,8 @@ type column[T any] struct {
 	Text func(T) string
 	// Number is NaN for a row without a value. Such rows come last in both directions.
 	Number func(T) float64
+	// NotSearched is for text that would match by accident, such as a time.
+	NotSearched bool
 }
 
 // table is a list that the URL filters (search), sorts (sort=key or -key) and pages (page).
@@ -71,7 +73,7 @@ func tableAt[T any](u *url.URL, rows []T, order string, columns []column[T]) *ta
 func (t *table[T]) text(row T) string {
 	var b strings.Builder
 	for _, c := range t.columns {
-		if c.Text != nil {
+		if c.Text != nil && !c.NotSearched {
 			b.WriteString(c.Text(row))
 			b.WriteByte('\n')
 		}
@@ -124,11 +126,11 @@ func (t *table[T]) With(name, value string) string {
 	return link(t.Path, v)
 }
 
-// Kept returns the parameters that a form with one field must repeat.
-func (t *table[T]) Kept(field string) map[string]string {
+// Kept returns the parameters that a form with some fields must repeat.
+func (t *table[T]) Kept(fields ...string) map[string]string {
 	kept := map[string]string{}
 	for name := range t.query {
-		if name != field && name != "page" {
+		if !slices.Contains(fields, name) && name != "page" {
 			kept[clean(name)] = clean(t.query.Get(name))
 		}
 	}
@@ -160,6 +162,20 @@ func (t *table[T]) Headings() (list []heading) {
 }
 
 func wantsCSV(r *http.Request) bool { return r.URL.Query().Get("format") == "csv" }
+
+func wantsExport(r *http.Request) bool { return wantsCSV(r) || r.URL.Query().Get("format") == "ids" }
+
+// export is writeCSV or, for an action on all that match, their first column as JSON.
+func (t *table[T]) export(w http.ResponseWriter, r *http.Request, name string) error {
+	if wantsCSV(r) {
+		return t.writeCSV(w, name)
+	}
+	ids := make([]string, len(t.Matching))
+	for i, row := range t.Matching {
+		ids[i] = t.columns[0].Text(row)
+	}
+	return writeJSON(w, ids)
+}
 
 // writeCSV exports the matching rows of all pages, under the keys of the columns.
 func (t *table[T]) writeCSV(w http.ResponseWriter, name string) error {

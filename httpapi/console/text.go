@@ -37,6 +37,8 @@ var funcs = template.FuncMap{
 	"managers": func() []futago.MemberID { return []futago.MemberID{futago.MemberA, futago.MemberB} },
 	"group":    group,
 	"lines":    lines,
+	"reading":  reading,
+	"metric":   metricLabel,
 	"asset":    assetURL,
 	"icon":     icon,
 	"quantity": quantity,

@@ -63,3 +63,8 @@ func (s *State) withheld(p *policy, a *Alert) (_ Hold, reason string) {
 	}
 	return "", ""
 }
+
+// Silenced reports whether a silence withholds the alert. Below version 3 only the reason is stored.
+func (a *Alert) Silenced() bool {
+	return a.Hold == holdSilence || a.Hold == "" && strings.HasPrefix(a.Withheld, "silence ")
+}

@@ -1,6 +1,7 @@
 package textfile
 
 import (
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"io"
@@ -91,8 +92,10 @@ func rows(r *csv.Reader, skipped int) (table []Row, _ error) {
 
 // Protect returns text as a cell that no spreadsheet takes for a formula, and that Table
 // reads back unchanged. It adds an apostrophe before a formula sign or leading white
-// space, and after trailing white space.
+// space, and after trailing white space. A spreadsheet that splits at semicolons ignores
+// the quotes of a file with commas, so a formula after a semicolon, tab or line break gets one too.
 func Protect(text string) string {
+	text = mapInnerFormulas(text, func(piece string) string { return "'" + piece })
 	if riskyStart(text) {
 		text = "'" + text
 	}
@@ -109,13 +112,30 @@ func unprotect(cell string) string {
 	if riskyStart(cell) {
 		cell = strings.TrimPrefix(cell, "'")
 	}
-	return cell
+	return mapInnerFormulas(cell, func(piece string) string { return strings.TrimPrefix(piece, "'") })
+}
+
+const formulaSigns = "=+-@＝＋－＠"
+
+// mapInnerFormulas changes each piece of a text that follows a separator and starts like a formula.
+func mapInnerFormulas(text string, change func(string) string) string {
+	var out strings.Builder
+	for text != "" {
+		end := cmp.Or(strings.IndexAny(text, ";\t\r\n")+1, len(text))
+		piece := text[:end]
+		if out.Len() > 0 && strings.IndexAny(strings.TrimLeft(piece, `'" `), formulaSigns) == 0 {
+			piece = change(piece)
+		}
+		out.WriteString(piece)
+		text = text[end:]
+	}
+	return out.String()
 }
 
 // Both ignore apostrophes, so that text which looks protected is protected again.
 func riskyStart(s string) bool {
 	r, _ := utf8.DecodeRuneInString(strings.TrimLeft(s, "'"))
-	return unicode.IsSpace(r) || strings.ContainsRune("=+-@＝＋－＠", r)
+	return unicode.IsSpace(r) || strings.ContainsRune(formulaSigns, r)
 }
 
 func riskyEnd(s string) bool {

@@ -38,7 +38,7 @@ func TestTable(t *testing.T) {
 }
 
 func FuzzTable(f *testing.F) {
-	for _, s := range []string{"=1+1", "'=1", "'x'", " ", "a \n", "a '", "\t@x", "id;a\n\"b"} {
+	for _, s := range []string{"=1+1", "'=1", "'x'", " ", "a \n", "a '", "\t@x", "id;a\n\"b", "a;=1", "a;'=1;\"@x\n-2", ";="} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
@@ -49,7 +49,7 @@ func FuzzTable(f *testing.F) {
 		var b bytes.Buffer
 		cell := textfile.Protect(s)
 		_ = csv.NewWriter(&b).WriteAll([][]string{{"id", "text"}, {"x", cell}})
-		if rows, err := textfile.Table(b.Bytes(), "id"); err != nil || rows[1].Cells[1] != s || strings.IndexAny(cell, "=+-@\t") == 0 {
+		if rows, err := textfile.Table(b.Bytes(), "id"); err != nil || rows[1].Cells[1] != s || strings.IndexAny(cell, "=+-@\t") == 0 || strings.Contains(cell, ";=") {
 			t.Fatalf("%q became %q and then %v, %v", s, cell, rows, err)
 		}
 	})

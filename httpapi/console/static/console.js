@@ -28,7 +28,7 @@ const ui = (() => {
   }
 
   async function api(method, path, body, headers) {
-    const r = await fetch(path, { method, body: body == null ? undefined : JSON.stringify(body), headers: { "Content-Type": "application/json", ...headers } })
+    const r = await fetch(path, { method, body: body == null || body instanceof Blob ? body : JSON.stringify(body), headers: { "Content-Type": "application/json", ...headers } })
       .catch(() => { throw new Error(t("The manager did not respond.")); });
     const reply = r.headers.get("Content-Type")?.includes("json") && r.status !== 204 ? await r.json() : null;
     if (r.ok) return { reply, etag: r.headers.get("ETag"), warning: r.headers.get("Futago-Warning") };
@@ -43,6 +43,23 @@ const ui = (() => {
     if (look === "good") setTimeout(() => note.remove(), 8000);
   }
   const flash = (text) => sessionStorage.setItem("flash", text);
+
+  // submits runs work for a form, once at a time, and shows its error in the form's alert or a toast.
+  function submits(form, work) {
+    form?.addEventListener("submit", async (e) => {
+      e.preventDefault();
+      if (form.ariaBusy) return;
+      const note = form.querySelector("[role=alert]");
+      if (note) note.hidden = true;
+      form.ariaBusy = true;
+      try {
+        await work(form.elements, e.submitter?.value);
+      } catch ({ message }) {
+        note ? Object.assign(note, { hidden: false, textContent: message }) : toast(message, "bad");
+      }
+      form.ariaBusy = null;
+    });
+  }
 
   // The same as quantity in quantity.go.
   function quantity(metric, v) {
@@ -79,12 +96,14 @@ const ui = (() => {
   }
   // Ages follow the manager's clock, because the browser's may be wrong.
   const skew = new Date(document.body.dataset.now) - performance.timeOrigin - (performance.getEntriesByType("navigation")[0]?.responseStart ?? 0);
+  const now = () => Date.now() + skew;
   // Times arrive in UTC and are shown in the reader's own zone.
   function localTimes(root, selector = "time[datetime]") {
     for (const e of root.querySelectorAll(selector)) {
-      const d = new Date(e.dateTime), form = e.dataset.form, past = Date.now() + skew - d;
+      const d = new Date(e.dateTime), form = e.dataset.form, past = now() - d;
       if (isNaN(d)) continue;
       let text = e.title = `${formatTime(d)}:${pad(d.getSeconds())}`;
+      if (form === "title") { e.title += `.${pad(d.getMilliseconds(), 3)}`; continue; }
       if (form === "age") text = age(Math.max(past, 0));
       else if (form === "ago") text = t(past > -1000 ? "{} ago" : "in {}", age(Math.abs(past)));
       else if (form === "minute") text = formatTime(d);
@@ -135,5 +154,5 @@ const ui = (() => {
   if (sessionStorage.getItem("flash")) toast(sessionStorage.getItem("flash"));
   sessionStorage.removeItem("flash");
 
-  return { h, icon, colour, api, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed };
+  return { h, icon, colour, api, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits };
 })();

@@ -1,33 +1,14 @@
 "use strict";
-// Draws the graphs of a node's page with uPlot. The range and the monitor are in the URL.
+// Draws the graphs of a node with uPlot. The range and the monitor are in the URL; data-query has the page's defaults.
 (() => {
   const root = document.getElementById("graphs"), note = document.getElementById("graphs-note");
   if (!root) return;
   const dark = matchMedia("(prefers-color-scheme: dark)");
-  const lightLines = ["#0b5cad", "#176b3a", "#7a3fb0", "#00798c", "#a3357a", "#6b5a00"];
-  const darkLines = ["#7cb8ff", "#56d48b", "#c9a0ff", "#4fd3e0", "#ff9bd2", "#e6cf4e"];
-  const height = 190;
-  let plots = [], shown, request = 0;
+  const lightLines = ["#2f6fde", "#12998f", "#8a55d1", "#c2478f", "#5f7187", "#7d8f1c"];
+  const darkLines = ["#6ea4ff", "#3fc9bd", "#b990f5", "#f08bc4", "#a3b1c4", "#bccf55"];
+  let height, plots = [], shown, request = 0;
 
-  // A canvas cannot resolve light-dark(), but an element can.
-  function colour(name) {
-    root.style.color = `var(--${name})`;
-    const resolved = getComputedStyle(root).color;
-    root.style.color = "";
-    return resolved;
-  }
-  function element(tag, text) {
-    const e = document.createElement(tag);
-    e.textContent = text ?? "";
-    return e;
-  }
-  function format(metric, v) {
-    if (v == null) return "–";
-    const bytes = metric.endsWith("_bytes"), base = bytes ? 1024 : 1000;
-    let power = 0;
-    for (; power < 5 && Math.abs(v) >= (power || bytes ? base : 1e4); power++) v /= base;
-    return `${Number(v.toPrecision(4))}${power ? " " + "kMGTP"[power - 1] + (bytes ? "i" : "") : ""}`.replace("ki", "Ki");
-  }
+  const { h, colour, quantity: format } = ui, spans = ["from", "to", "range"];
   const pad = (n) => String(n).padStart(2, "0");
   const day = (d) => `${pad(d.getMonth() + 1)}-${pad(d.getDate())}`;
   const clock = (d, seconds) => `${pad(d.getHours())}:${pad(d.getMinutes())}${seconds ? ":" + pad(d.getSeconds()) : ""}`;
@@ -66,9 +47,9 @@
     ctx.save();
     ctx.setLineDash([6 * devicePixelRatio, 4 * devicePixelRatio]);
     ctx.lineWidth = devicePixelRatio;
-    ctx.font = `${11 * devicePixelRatio}px system-ui, sans-serif`;
+    ctx.font = `${11 * devicePixelRatio}px ${getComputedStyle(root).fontFamily}`;
     ctx.textBaseline = "bottom";
-    for (const [name, value] of limits) {
+    for (const [name, value, key] of limits) {
       const y = u.valToPos(value, "y", true), left = name === "warning";
       if (y < bbox.top || y > bbox.top + bbox.height) continue;
       ctx.strokeStyle = ctx.fillStyle = colours[name];
@@ -77,17 +58,32 @@
       ctx.lineTo(bbox.left + bbox.width, y);
       ctx.stroke();
       ctx.textAlign = left ? "left" : "right";
-      ctx.fillText(`${t(name)} ${format(metric, value)}`, left ? bbox.left + 4 : bbox.left + bbox.width - 4, y - 2);
+      ctx.fillText(`${t(name)} ${format(metric, value)}${key}`, left ? bbox.left + 4 : bbox.left + bbox.width - 4, y - 2);
     }
     ctx.restore();
   }
 
+  const powersOfTwo = Array.from({ length: 60 }, (_, i) => 2 ** i);
+  const alertsOf = (g, c) => g.alerts.filter((a) => a.monitor === c.monitor && (!a.key || c.lines.some((l) => l.key === a.key)));
+
+  // A monitor's row shows the highest line of its first graph.
+  function drawSparklines(g) {
+    for (const c of g.charts.toReversed()) {
+      const latest = (l) => l.points.at(-1)?.[1] ?? -Infinity, { points } = c.lines.reduce((a, b) => latest(b) > latest(a) ? b : a);
+      const values = points.map((p) => p[1]), low = Math.min(0, ...values), range = Math.max(...values) - low || 1;
+      const step = (p, i) => `${i && p[0] - points[i - 1][0] <= 2.5 * Math.max(c.every, g.period) ? "L" : "M"}${100 * (p[0] - g.from) / (g.to - g.from)} ${15 - 14 * (p[1] - low) / range}`;
+      document.getElementById(`spark-${c.monitor}`)?.firstChild.setAttribute("d", points.map(step).join(""));
+    }
+  }
+
   function plot(g, c, figure, colours) {
     const palette = dark.matches ? darkLines : lightLines, gap = c.every ? 2.5 * Math.max(c.every, g.period) : Infinity;
-    const value = (_, v) => format(c.metric, v), single = c.lines.length === 1;
+    // Away from the pointer, the legend has the latest values.
+    const value = (u, v, s, i) => format(c.metric, i == null ? u.data?.[s]?.findLast((y) => y != null) : v), single = c.lines.length === 1;
     const tables = c.lines.map((l) => table(l.points, 1, gap));
     const series = c.lines.map((l, i) => ({
       label: l.key || t("value"), stroke: palette[i % palette.length], dash: i < palette.length ? undefined : [5, 3], width: 1.5, value,
+      fill: single ? `${palette[0]}18` : undefined,
       // A point between two gaps has no line.
       points: { show: l.points.length < 30, size: 4, filter: (u, s, all) => all ? null : u.data[s].flatMap((v, j, y) => v != null && !(j && y[j - 1] !== null) && !(j + 1 < y.length && y[j + 1] !== null) ? [j] : []) },
     }));
@@ -95,19 +91,21 @@
     if (banded) {
       for (const [label, column] of [[t("min"), 2], [t("max"), 3]]) {
         tables.push(table(c.lines[0].points, column, gap));
-        series.push({ label, stroke: palette[0] + "40", width: 0.5, value, points: { show: false } });
+        series.push({ label, stroke: palette[0] + "40", width: 0.5, value, points: { show: false }, class: "extreme" });
       }
     }
-    const limits = [c.threshold, c.threshold.low ?? {}].flatMap((side) => ["warning", "critical"].filter((name) => name in side).map((name) => [name, side[name]]));
-    const alerts = g.alerts.filter((a) => a.monitor === c.monitor);
-    const axis = { stroke: colours.text, grid: { stroke: colours.line, width: 1 }, ticks: { show: false } };
+    const limitsOf = (x = {}, key) => [x, x.low ?? {}].flatMap((side) => ["warning", "critical"].filter((name) => name in side).map((name) => [name, side[name], key]));
+    const common = limitsOf(c.threshold, "");
+    const limits = [...common, ...c.lines.flatMap((l) => limitsOf(l.threshold, ` ${l.key}`)).filter((own) => !common.some((l) => l[0] === own[0] && l[1] === own[1]))];
+    const alerts = alertsOf(g, c);
+    const axis = { font: `11px ${getComputedStyle(root).fontFamily}`, stroke: colours.text, grid: { stroke: colours.line, width: 1 }, ticks: { show: false } };
     const u = new uPlot({
       width: figure.clientWidth - 16, height, padding: [16, 16, 0, 0],
-      series: [{ label: t("time"), value: (_, t) => t == null ? "–" : `${day(new Date(t * 1000))} ${clock(new Date(t * 1000), true)}` }, ...series],
+      series: [{ label: t("time"), class: "moment", value: (_, s) => s == null ? t("Latest") : `${day(new Date(s * 1000))} ${clock(new Date(s * 1000), true)}` }, ...series],
       bands: banded ? [{ series: [3, 2], fill: palette[0] + "30" }] : [],
       axes: [
         { ...axis, size: 28, space: 70, values: (_u, ticks, _i, _space, step) => ticks.map((t) => tick(t, step)) },
-        { ...axis, size: 60, values: (_, ticks) => ticks.map((v) => format(c.metric, v)) },
+        { ...axis, size: /_(bytes|bps)/.test(c.metric) ? 68 : 52, space: 24, incrs: c.metric.includes("_bytes") ? powersOfTwo : undefined, values: (_, ticks) => ticks.map((v) => format(c.metric, v)) },
       ],
       scales: {
         x: { range: [g.from, g.to] },
@@ -127,23 +125,21 @@
       },
     }, uPlot.join(tables), figure);
     u.ctx.canvas.setAttribute("role", "img");
-    u.ctx.canvas.setAttribute("aria-label", c.lines.map((l) => `${l.key || c.metric}: latest ${format(c.metric, l.points.at(-1)?.[1])}`).join(", "));
+    u.ctx.canvas.setAttribute("aria-label", c.lines.map((l) => `${l.key || c.metric}: ${format(c.metric, l.points.at(-1)?.[1])}`).join(", "));
     return u;
   }
 
   function draw(g) {
     shown = g;
+    if (!root.clientWidth) return; // its tab is hidden
+    height = g.charts.length > 2 ? 160 : 250;
+    drawSparklines(g);
     for (const u of plots) u.destroy();
     const colours = { text: colour("dim"), line: colour("line"), critical: colour("bad"), warning: colour("poor"), unknown: colour("fair") };
-    const figures = g.charts.map((c) => {
-      const figure = element("figure"), caption = element("figcaption");
-      caption.append(element("b", c.monitor), ` ${c.metric}`);
-      for (const a of g.alerts.filter((a) => a.monitor === c.monitor).slice(0, 3)) {
-        caption.append(Object.assign(element("a", t("alert {}", a.id)), { href: `/alerts/${a.id}` }));
-      }
-      figure.append(caption);
-      return figure;
-    });
+    const edit = (c) => () => root.dispatchEvent(new CustomEvent("threshold", { detail: c }));
+    const figures = g.charts.map((c) => h("figure", {}, h("figcaption", {}, h("b", {}, c.monitor), h("span", { className: "sub", title: c.metric }, c.label),
+      ...alertsOf(g, c).slice(0, root.dataset.query ? 0 : 1).map((a) => h("a", { className: "tag", href: `/alerts/${a.id}` }, t("alert {}", a.id))),
+      c.editable && document.getElementById("threshold") && h("button", { className: "bare small push", value: `${c.monitor} ${c.metric}`, onclick: edit(c) }, ui.icon("pencil"), t("Threshold")))));
     root.style.minHeight = `${root.offsetHeight}px`; // keeps the scroll position
     root.replaceChildren(...figures);
     plots = g.charts.map((c, i) => plot(g, c, figures[i], colours));
@@ -153,10 +149,12 @@
   }
 
   async function load() {
-    const mine = ++request, query = new URLSearchParams(location.search), range = query.has("from") ? "" : query.get("range") || "1h";
+    const mine = ++request, query = new URLSearchParams(location.search), chosen = spans.some((name) => query.has(name));
+    for (const [name, value] of new URLSearchParams(root.dataset.query)) if (!chosen || !spans.includes(name)) query.append(name, value);
+    const range = query.has("from") ? "" : query.get("range") || "1h";
     for (const b of document.querySelectorAll("[data-range]")) b.setAttribute("aria-pressed", b.dataset.range === range);
     try {
-      const r = await fetch(root.dataset.from + location.search, { headers: { "Futago-Part": "graphs" } });
+      const r = await fetch(`/nodes/${encodeURIComponent(root.dataset.node)}/graphs?${query}`, { headers: { "Futago-Part": "graphs" } });
       if (!r.ok) throw new Error(r.status === 422 ? t("the time range is not valid") : `status ${r.status}`);
       const g = await r.json();
       if (mine === request) draw(g);
@@ -166,7 +164,7 @@
   }
   function show(span) {
     const query = new URLSearchParams(location.search);
-    for (const name of ["from", "to", "range"]) name in span ? query.set(name, span[name]) : query.delete(name);
+    for (const name of spans) name in span ? query.set(name, span[name]) : query.delete(name);
     history.pushState(null, "", `?${query}`);
     load();
   }
@@ -180,8 +178,9 @@
     }
   });
   addEventListener("popstate", load);
+  root.addEventListener("outdated", load);
   dark.addEventListener("change", () => shown && draw(shown));
   addEventListener("resize", () => { for (const u of plots) u.setSize({ width: u.root.parentNode.clientWidth - 16, height }); });
-  setInterval(() => { if (!document.hidden && !location.search.includes("from=") && !root.matches(":hover, :focus-within")) load(); }, 15000);
+  setInterval(() => { if (!document.hidden && !location.search.includes("from=") && !root.matches(":hover, :has(:focus-visible)")) load(); }, 15000);
   load();
 })();

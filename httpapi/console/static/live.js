@@ -105,9 +105,10 @@
 
   async function renew(part) {
     const name = part.id;
-    if (document.hidden) return;
+    if (document.hidden && name !== "unhandled" || part.closest("[id^=tab-][hidden]")) return; // a background tab's title still counts alerts
     if (selecting(part)) { missed.add(part); return; }
     if (name === "events" && (paused || !$("live-mark"))) return;
+    if (name === "events" && part.querySelector(":checked")) return; // the selected rows would leave the page
     if (busy[name]) { again[name] = true; return; }
     busy[name] = true;
     const began = performance.now(), from = part.dataset.from || location.pathname, search = location.search;

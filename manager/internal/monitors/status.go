@@ -70,3 +70,18 @@ func (e *Engine) status(in *instance) monitoring.Status {
 	}
 	return s
 }
+
+// Summary condenses the latest results of all monitors.
+func (e *Engine) Summary(ctx context.Context) (s monitoring.Summary, _ error) {
+	c, err := e.current(ctx)
+	if err != nil {
+		return s, err
+	}
+	for _, in := range c.instances {
+		if in.monitor != monitoring.AgentConnection {
+			status := e.status(in)
+			s.Add(&in.policy.Check, &status)
+		}
+	}
+	return s, nil
+}

@@ -1,0 +1,115 @@
+package console
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/community"
+	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/trapview"
+)
+
+// alertBody is one alert, with as much of its context as the reader may see.
+type alertBody struct {
+	*alert.Alert
+	Row     *alertRow
+	Host    futago.Node
+	Others  []*alertRow // of the node
+	Cause   string      // the text of its event
+	Runbook string
+	Origin  string // the page of its monitor or rule
+	Graphs  string // the query of its graphs
+}
+
+// RunbookIsLink reports whether the runbook is only a web address.
+func (b *alertBody) RunbookIsLink() bool {
+	return (strings.HasPrefix(b.Runbook, "https://") || strings.HasPrefix(b.Runbook, "http://")) && !strings.ContainsAny(b.Runbook, " \n{")
+}
+
+func alertID(text string) (uint64, error) {
+	id, err := strconv.ParseUint(text, 10, 64)
+	if err != nil {
+		return 0, futago.Errorf(futago.CodeNotFound, "alert %q does not exist", text)
+	}
+	return id, nil
+}
+
+func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) error {
+	reader, ok := c.o.Backend.(alertReader)
+	if !ok {
+		return errNoAlerts
+	}
+	id, err := alertID(chi.URLParam(r, "id"))
+	if err != nil {
+		return err
+	}
+	a, err := reader.Alert(r.Context(), id)
+	if err != nil {
+		return err
+	}
+	x, err := c.o.Backend.Repository(r.Context())
+	if err != nil {
+		return err
+	}
+	host, registered := x.Node(futago.FacilityID(a.Node))
+	b := &alertBody{Alert: &a, Row: alertRowOf(&a, registered), Host: host}
+	open, err := c.alerts.get(r.Context())
+	if err != nil {
+		return err
+	}
+	b.Others = open.where(func(o *alertRow) bool { return o.Node == a.Node && a.Node != "" && o.ID != id })
+	if a.Event != 0 && a.Source == alert.FromRule && c.reads("events") {
+		if e, err := c.o.Backend.Event(r.Context(), a.Event); err == nil { // it may have expired
+			e = community.Event(who.Role, e)
+			b.Cause = trapview.Line(&e.Trap)
+		}
+	}
+	c.findOrigin(r.Context(), b)
+	return c.show(w, r, "alert", page{Title: "Alert", Name: fmt.Sprint(id), Nav: "/alerts", Caller: who, Body: b})
+}
+
+// findOrigin adds what the alert's monitor or rule contributes, if that still exists.
+func (c *console) findOrigin(ctx context.Context, b *alertBody) {
+	kind := map[alert.Source]resource.Kind{alert.FromMonitor: monitoring.Monitors, alert.FromRule: eventrule.Rules}[b.Source]
+	reader, ok := c.o.Backend.(monitorReader)
+	if !ok || kind == nil || !c.reads(kind.Describe().Plural) {
+		return
+	}
+	var origin struct{ Runbook string }
+	if o, err := reader.GetObject(ctx, kind, b.Name); err != nil || json.Unmarshal(o.Value, &origin) != nil {
+		return
+	}
+	b.Runbook, b.Origin = origin.Runbook, objectSuggestion(kind.Describe().Plural, b.Name).URL
+	if b.Source == alert.FromMonitor && b.Node != "" {
+		b.Graphs = graphQuery(b.Alert, c.o.Now()).Encode()
+	}
+}
+
+// graphQuery selects the alert's item and metrics, over a period that shows how it began.
+func graphQuery(a *alert.Alert, now time.Time) url.Values {
+	v := url.Values{"monitor": {a.Name}, "key": {a.Key}, "metric": a.Exceeded}
+	if !a.Open() {
+		margin := max(a.ChangedAt.Sub(a.Since)/2, 15*time.Minute)
+		v.Set("from", fmt.Sprint(a.Since.Add(-margin).Unix()))
+		v.Set("to", fmt.Sprint(min(a.ChangedAt.Add(margin).Unix(), now.Unix())))
+		return v
+	}
+	for _, hours := range []float64{1, 6, 24, 168, 720, 8760} {
+		if v.Set("range", fmt.Sprint(hours, "h")); now.Sub(a.Since).Hours() < hours*0.8 {
+			break
+		}
+	}
+	return v
+}

@@ -1,0 +1,211 @@
+package console
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// worstFirst are the states of nodes and checks.
+var worstFirst = []alert.Priority{alert.Critical, alert.Warning, alert.Unknown, alert.OK, alert.NotMonitored}
+
+func priorityLook(p alert.Priority) string {
+	switch p {
+	case alert.Critical:
+		return "bad"
+	case alert.Warning:
+		return "poor"
+	case alert.Unknown, alert.Removed, alert.Info:
+		return "fair"
+	case alert.OK:
+		return "good"
+	default:
+		return "dim"
+	}
+}
+
+// stateCounts counts nodes or alerts by priority.
+type stateCounts map[alert.Priority]int
+
+// Of returns one count.
+func (s stateCounts) Of(p alert.Priority) int { return s[p] }
+
+// Total is the sum of the counts.
+func (s stateCounts) Total() (n int) {
+	for _, count := range s {
+		n += count
+	}
+	return n
+}
+
+// Worst is the highest priority that occurs.
+func (s stateCounts) Worst() alert.Priority {
+	for _, p := range worstFirst {
+		if s[p] > 0 {
+			return p
+		}
+	}
+	return alert.NotMonitored
+}
+
+// stateShare is one state's part of a bar. From and Width are percentages.
+type stateShare struct {
+	State       alert.Priority
+	Count       int
+	From, Width string
+}
+
+// Shares returns the states that occur, worst first.
+func (s stateCounts) Shares() (list []stateShare) {
+	percent := func(n int) string { return fmt.Sprintf("%.2f%%", 100*float64(n)/float64(s.Total())) }
+	before := 0
+	for _, p := range worstFirst {
+		if n := s[p]; n > 0 {
+			list = append(list, stateShare{p, n, percent(before), percent(n)})
+			before += n
+		}
+	}
+	return list
+}
+
+// alertRow is what lists show of an alert.
+type alertRow struct {
+	ID uint64
+	alert.Subject
+	alert.Problem
+	Since    time.Time
+	Status   string
+	Ack      alert.Ack
+	Silenced bool
+	// Registered says that its node has a page.
+	Registered bool
+	// Output is the page of the job session that it is about.
+	Output string
+}
+
+// Handled reports whether an operator has acknowledged or silenced it.
+func (a *alertRow) Handled() bool { return a.Ack.Owner != "" || a.Silenced }
+
+func alertRowOf(a *alert.Alert, registered bool) *alertRow {
+	row := &alertRow{ID: a.ID, Subject: a.Subject, Problem: a.LastProblem(), Since: a.Since, Status: a.Status(), Silenced: a.Silenced(), Registered: registered}
+	if a.Ack != nil {
+		row.Ack = *a.Ack
+	}
+	// The alerts of jobs end with the command that shows their session.
+	if i := strings.LastIndex(row.Message, sessionCommand); i >= 0 && a.Source == alert.FromSystem && a.Unit != "" {
+		if id := row.Message[i+len(sessionCommand):]; !strings.ContainsAny(id, " /?#") {
+			row.Message, row.Output = row.Message[:i], "/sessions/"+id
+		}
+	}
+	return row
+}
+
+const sessionCommand = "; see futago session show "
+
+// alertList is the result of a query. It is shared between requests, and never modified.
+type alertList struct {
+	rows   []*alertRow
+	status map[futago.FacilityID]alert.Priority
+	scopes []alert.ScopeStatus
+	next   uint64
+}
+
+// maxResolved is how many resolved alerts one page of the history searches and sorts.
+const maxResolved = 1000
+
+func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList, _ error) {
+	reader, ok := c.o.Backend.(alertReader)
+	if !ok {
+		return list, errNoAlerts
+	}
+	if q.Limit = alert.MaxLive; q.Resolved {
+		q.Limit = maxResolved
+	}
+	x, err := c.o.Backend.Repository(ctx)
+	if err != nil {
+		return list, err
+	}
+	page, err := reader.Alerts(ctx, q)
+	list = alertList{status: page.Nodes, scopes: page.Scopes, next: page.Next}
+	for i := range page.Alerts {
+		_, registered := x.Node(futago.FacilityID(page.Alerts[i].Node))
+		list.rows = append(list.rows, alertRowOf(&page.Alerts[i], registered))
+	}
+	return list, err
+}
+
+// allOpenAlerts shares one reading between live updates. A whole page may follow a change
+// that the other manager handled, so it reads again.
+func (c *console) allOpenAlerts(r *http.Request) (alertList, error) {
+	if r.Header.Get(partHeader) == "" {
+		c.alerts.expire()
+	}
+	return c.alerts.get(r.Context())
+}
+
+func (l alertList) where(keep func(*alertRow) bool) (rows []*alertRow) {
+	for _, a := range l.rows {
+		if keep(a) {
+			rows = append(rows, a)
+		}
+	}
+	return rows
+}
+
+func (l alertList) unhandled() []*alertRow {
+	return l.where(func(a *alertRow) bool { return !a.Handled() })
+}
+
+func countPriorities(rows []*alertRow) stateCounts {
+	counts := stateCounts{}
+	for _, a := range rows {
+		counts[a.Priority]++
+	}
+	return counts
+}
+
+// unhandledPart is the count in the top bar.
+func (c *console) unhandledPart(w http.ResponseWriter, r *http.Request, _ Caller) error {
+	if _, ok := c.o.Backend.(alertReader); !ok {
+		return nil
+	}
+	open, err := c.alerts.get(r.Context())
+	if err == nil {
+		c.write(w, http.StatusOK, templatesOf("alerts"), "unhandled", countPriorities(open.unhandled()))
+	}
+	return err
+}
+
+// readSummary returns an empty summary with an error, and if the role may not read monitors.
+func (c *console) readSummary(ctx context.Context) (monitoring.Summary, error) {
+	reader, ok := c.o.Backend.(monitorReader)
+	if !ok || !c.reads("monitors") {
+		return monitoring.Summary{}, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, statusLimit)
+	defer cancel()
+	page, err := reader.MonitorStatus(ctx, monitoring.Query{Summary: true})
+	return page.Summary, err
+}
+
+func percentUsed(u *monitoring.Usage) float64 {
+	if u == nil {
+		return math.NaN()
+	}
+	return u.Percent
+}
+
+// shownError is nil without an error.
+func shownError(err error) *futago.Error {
+	if err == nil {
+		return nil
+	}
+	return asError(err)
+}

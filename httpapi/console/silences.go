@@ -1,0 +1,149 @@
+package console
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/resource"
+)
+
+// storedObjects decodes the objects of a kind that the role sees.
+func storedObjects[T any](ctx context.Context, b Backend, kind *resource.Declaration[T]) ([]T, error) {
+	lister, ok := b.(objectLister)
+	if !ok {
+		return nil, futago.Errorf(futago.CodeNotFound, "this server has no %s", kind.Plural)
+	}
+	objects, err := lister.ListObjects(ctx, kind, record.Range{})
+	list := make([]T, len(objects))
+	for i := 0; err == nil && i < len(list); i++ {
+		err = json.Unmarshal(objects[i].Value, &list[i])
+	}
+	return list, err
+}
+
+type silenceRow struct {
+	alert.Silence
+	Is State
+}
+
+func silenceRowOf(s *alert.Silence, now time.Time) *silenceRow {
+	row := &silenceRow{*s, State{Word: "in effect", Look: "busy"}}
+	switch {
+	case alert.Silences.Ended(s, now):
+		row.Is = State{Word: "expired", Look: "dim"}
+	case now.Before(s.From):
+		row.Is = State{Word: "planned", Look: "dim"}
+	case s.Calendar != "":
+		row.Is = State{Word: "recurring", Look: "dim"}
+	}
+	if s.Subject != nil {
+		row.Alerts = []string{s.Subject.Title()}
+	}
+	return row
+}
+
+// Narrowed reports whether it has conditions that the list has no column for.
+func (s *silenceRow) Narrowed() bool {
+	return len(s.Priorities)+len(s.Keys)+len(s.Units)+len(s.Variables)+len(s.Except) > 0
+}
+
+func silenceTime(key, title string, zone *time.Location, of func(*silenceRow) time.Time) column[*silenceRow] {
+	return column[*silenceRow]{Key: key, Title: title, NotSearched: true, Text: func(s *silenceRow) string {
+		if of(s).IsZero() {
+			return ""
+		}
+		return of(s).In(zone).Format(time.RFC3339)
+	}, Number: func(s *silenceRow) float64 {
+		if of(s).IsZero() {
+			return math.NaN()
+		}
+		return float64(of(s).Unix())
+	}}
+}
+
+type silencesBody struct {
+	Table *table[*silenceRow]
+	// Adding shows the form, whose fields are On, Name and Priority.
+	Adding             bool
+	On, Name, Priority string
+	Preview            *silencePreview
+}
+
+// silencePreview has the open alerts that the form would silence.
+type silencePreview struct {
+	Nodes   int
+	Alerts  []*alertRow
+	Problem *futago.Error
+}
+
+func (c *console) silencesPage(w http.ResponseWriter, r *http.Request, who Caller) error {
+	stored, err := storedObjects(r.Context(), c.o.Backend, alert.Silences)
+	if err != nil {
+		return err
+	}
+	v, now, rows := r.URL.Query(), c.localNow(r), make([]*silenceRow, len(stored))
+	for i := range stored {
+		rows[i] = silenceRowOf(&stored[i], now)
+	}
+	b := &silencesBody{Adding: v.Has("on") || v.Has("name"), On: typed(v.Get("on")), Name: typed(v.Get("name")), Priority: typed(v.Get("priority"))}
+	b.Table = newTable(r, rows, "-until", []column[*silenceRow]{
+		{Key: "state", Title: "State", Text: func(s *silenceRow) string { return s.Is.Word }},
+		{Key: "name", Title: "Name", Text: func(s *silenceRow) string { return s.Name }},
+		{Key: "on", Title: "Node or scope", Text: func(s *silenceRow) string { return strings.Trim(fmt.Sprint(s.On), "[]") }},
+		{Key: "alerts", Title: "Alerts", Text: func(s *silenceRow) string { return strings.Join(s.Alerts, " ") }},
+		silenceTime("from", "Begins", now.Location(), func(s *silenceRow) time.Time { return s.From }),
+		silenceTime("until", "Ends", now.Location(), func(s *silenceRow) time.Time { return s.Until }),
+		{Key: "calendar", Text: func(s *silenceRow) string { return s.Calendar }},
+		{Key: "comment", Title: "Comment", Text: func(s *silenceRow) string { return s.Comment }},
+		{Title: "Actions", Class: "n"},
+	}...)
+	if wantsCSV(r) {
+		return b.Table.writeCSV(w, "silences")
+	}
+	if b.On+b.Name != "" && r.Header.Get(partHeader) != "silences" && c.reads("alerts") && c.reads("nodes") {
+		preview, err := c.previewSilence(r.Context(), b)
+		b.Preview, preview.Problem = &preview, shownError(err)
+	}
+	return c.show(w, r, "silences", page{Title: "Silences", Nav: "/silences", Caller: who, Body: b})
+}
+
+// maxSilenced is how many nodes and scopes one silence can name.
+const maxSilenced = 100
+
+func (c *console) previewSilence(ctx context.Context, b *silencesBody) (p silencePreview, _ error) {
+	x, err := c.o.Backend.Repository(ctx)
+	if err != nil {
+		return p, err
+	}
+	names, nodes, unregistered := strings.Fields(strings.ReplaceAll(b.On, ",", " ")), map[string]bool{}, false
+	if len(names) > maxSilenced {
+		return p, futago.Errorf(futago.CodeInvalid, "a silence takes up to %d nodes and scopes", maxSilenced)
+	}
+	for _, name := range names {
+		id := futago.FacilityID(name)
+		if _, scope := x.Scope(id); !scope && len(x.Nodes(id)) == 0 {
+			return p, futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", id)
+		}
+		for _, node := range x.Nodes(id) {
+			nodes[string(node)] = true
+		}
+		unregistered = unregistered || id == futago.ScopeUnregistered
+	}
+	q := alert.Query{Name: b.Name, Priority: alert.Priority(b.Priority)}
+	if len(names) == 1 {
+		q.On = names[0]
+	}
+	open, err := c.readAlerts(ctx, q)
+	covered := func(a *alertRow) bool {
+		return len(names) <= 1 || nodes[a.Node] || unregistered && a.Node != "" && !a.Registered
+	}
+	return silencePreview{Nodes: len(nodes), Alerts: open.where(covered)}, err
+}

@@ -1,0 +1,137 @@
+"use strict";
+// The actions of the pages of alerts, silences, nodes and monitors. Changes use the REST API.
+(() => {
+  const $ = (selector) => document.querySelector(selector);
+  const objectPath = (plural, name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
+  const maxNamed = 100; // nodes in a silence or a link
+
+  const updated = /^#updated-(\d+)$/.exec(location.hash)?.[1];
+  if (updated) {
+    ui.toast(t("Alerts updated: {}", updated), updated === "0" ? "poor" : "good");
+    history.replaceState(null, "", location.pathname + location.search);
+  }
+  $("#alert-form")?.addEventListener("click", ({ target: button }) => {
+    if (button.name === "verb") button.form.elements.comment.required = button.value === "comment";
+  });
+
+  const tabs = [...document.querySelectorAll("#node-tabs a")];
+  function showTab() {
+    const chosen = tabs.find((a) => a.hash === location.hash) ?? tabs[0];
+    for (const a of tabs) [a.ariaCurrent, $(a.hash).hidden] = a === chosen ? [true, false] : [null, true];
+  }
+  for (const a of tabs) {
+    a.onclick = (e) => {
+      e.preventDefault();
+      history.replaceState(null, "", a.hash);
+      showTab();
+      ui.refresh();
+      $("#graphs")?.dispatchEvent(new Event("outdated"));
+    };
+  }
+  addEventListener("popstate", showTab);
+  showTab();
+
+  async function testMonitor(name, node) {
+    const { reply: monitor } = await ui.api("GET", objectPath("monitors", name));
+    const { reply } = await ui.api("POST", "/api/v1/monitor-tests", { ...monitor, on: node });
+    const items = reply.flatMap((s) => s.items), problems = items.filter((i) => i.priority !== "ok" && i.priority !== "not monitored");
+    const describe = (i) => [i.key, t(i.priority), i.message ?? (i.values?.[0] && ui.quantity(i.values[0].metric, i.values[0].value))].filter(Boolean).join(" · ");
+    ui.toast(`${name}: ${(problems.length ? problems : items).slice(0, 4).map(describe).join("; ")}`, problems.length || !items.length ? "poor" : "good");
+  }
+  document.addEventListener("click", async ({ target }) => {
+    const button = target.closest("[data-test], [data-end-silence]");
+    if (!button) return;
+    const { test, node, endSilence } = button.dataset;
+    button.disabled = true;
+    try {
+      await (test ? testMonitor(test, node) : ui.api("DELETE", objectPath("silences", endSilence)));
+      if (endSilence) ui.toast(t("Removed the silence {}.", endSilence));
+    } catch (e) {
+      ui.toast(e.message, "bad");
+    }
+    ui.refresh();
+  });
+
+  // moment reads a local time, the next occurrence of a time of day, or a duration after a start.
+  function moment(input, start) {
+    const text = input.value.normalize("NFKC").trim(), minutes = { m: 1, h: 60, d: 1440 };
+    if (/^(\d{1,5}(\.\d+)? ?(min|m|h|d) ?)+$/.test(text)) return new Date([...text.matchAll(/([\d.]+) ?([mhd])/g)].reduce((at, m) => at + m[1] * minutes[m[2]] * 60e3, +start));
+    const daily = /^\d\d?:\d\d$/.test(text), at = ui.parseTime(daily ? `${ui.formatTime(start).slice(0, 10)} ${text}` : text);
+    if (!at) throw new Error(t("Write a time such as {}, 23:00, or a duration such as 2h.", ui.formatTime(start)));
+    if (daily && at <= start) at.setDate(at.getDate() + 1);
+    return at;
+  }
+  function period(f) {
+    const now = new Date(ui.now()), from = f.from.value.trim() ? moment(f.from, now) : now, until = moment(f.until, from);
+    if (until <= Math.max(from, now)) throw new Error(t("The end must be in the future, and after the beginning."));
+    return [from, until];
+  }
+  function previewSilence() {
+    const f = silence.elements, query = `?${new URLSearchParams({ on: f.on.value, name: f.name.value, priority: f.priority.value })}`;
+    try { f.period.value = period(f).map(ui.formatTime).join(" – "); } catch (e) { f.period.value = e.message; }
+    if (query === location.search) return;
+    history.replaceState(null, "", query);
+    ui.refresh();
+  }
+  const silence = $("#silence-form");
+  silence?.addEventListener("input", previewSilence, true);
+  if (silence) previewSilence();
+  ui.submits(silence, async (f) => {
+    const [from, until] = period(f), on = f.on.value.split(/[\s,]+/).filter(Boolean), alerts = [f.name.value.trim()].filter(Boolean);
+    if (!on.length && !alerts.length) throw new Error(t("Choose a node, a scope or an alert name."));
+    const name = `silence-${ui.formatTime(from).replace(/\D/g, "").slice(0, 8)}-${crypto.randomUUID().slice(0, 4)}`;
+    const body = { name, on, alerts, priorities: [f.priority.value].filter(Boolean), comment: f.comment.value, from: f.from.value.trim() ? from : undefined, until };
+    const { warning } = await ui.api("PUT", objectPath("silences", name), body, { "If-None-Match": "*" });
+    ui.flash([t("Silenced from {} to {}.", ui.formatTime(from), ui.formatTime(until)), warning].filter(Boolean).join(" "));
+    location.assign("/silences");
+  });
+
+  // selected returns the ticked IDs or, with the box in the heading, those on all pages of the table.
+  async function selected(form) {
+    if (!form.elements.all.checked) return new FormData(form).getAll("id");
+    const url = new URL(location);
+    url.searchParams.set("format", "ids");
+    return (await ui.api("GET", url, null, { "Futago-Part": "ids" })).reply;
+  }
+  const done = (text) => { ui.flash(text); location.reload(); };
+
+  ui.submits($("#monitor-form"), async (_, verb) => {
+    const names = await selected($("#monitor-form"));
+    for (const [i, name] of names.entries()) {
+      try {
+        const { reply, etag } = await ui.api("GET", objectPath("monitors", name));
+        await ui.api("PUT", objectPath("monitors", name), { ...reply, disabled: verb === "disable" }, { "If-Match": etag });
+      } catch (e) {
+        throw new Error(`${t("Monitors updated: {}", i)} / ${names.length}. ${name}: ${e.message}`);
+      }
+    }
+    done(t("Monitors updated: {}", names.length));
+  });
+
+  const nodes = $("#node-form");
+  ui.submits(nodes, async (f, verb) => {
+    const query = new URLSearchParams(location.search), wholeScope = f.all.checked && !query.get("search") && !query.get("state");
+    const ids = wholeScope ? [nodes.dataset.scope] : await selected(nodes);
+    if (ids.length > maxNamed) throw new Error(t("For more than {} nodes, add them to a scope first.", maxNamed));
+    location.assign(verb === "silence" ? `/silences?on=${ids}` : `/add/template?${new URLSearchParams(ids.map((id) => ["on", id]))}`);
+  });
+  ui.submits($("#to-scope form"), async (f) => {
+    const id = f.scope.value.trim(), ids = await selected(nodes);
+    const { reply: scope } = await ui.api("GET", objectPath("scopes", id)).catch((e) => e.status === 404 ? { reply: { id } } : Promise.reject(e));
+    const before = scope.nodes ?? [], after = [...new Set([...before, ...ids])];
+    await ui.api("PUT", objectPath("scopes", id), { ...scope, nodes: after });
+    done(t("Nodes added to {}: {}", id, after.length - before.length));
+  });
+
+  // The manager detects the file's character set, so it is sent as it is.
+  async function upload(file, dryRun) {
+    const type = /\.(ya?ml|json)$/i.test(file.name) ? "application/yaml" : "text/csv";
+    return (await ui.api("PUT", `/api/v1/repository?dry_run=${dryRun}`, file, { "Content-Type": type })).reply.differences ?? [];
+  }
+  $("#import [name=file]")?.addEventListener("change", async ({ target: { files: [file] } }) => {
+    const line = (d) => `${d.id}: ${t(d.effect)} ${(d.fields ?? []).map((x) => `${x.field}=${x.new ?? ""}`).join(" ")}`;
+    const text = file && await upload(file, true).then((list) => [t("Changes: {}", list.length), ...list.map(line)].join("\n"), (e) => e.message);
+    Object.assign($("#import pre"), { hidden: !file, textContent: text });
+  });
+  ui.submits($("#import form"), async (f) => done(t("Changes: {}", (await upload(f.file.files[0], false)).length)));
+})();

@@ -1,0 +1,106 @@
+package monitoring
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+)
+
+// Summary condenses the latest results of all monitors, for pages that compare many nodes.
+// The standby fetches it from the leader, so its JSON is compact.
+type Summary struct {
+	Monitors []string      `json:"monitors"`
+	Nodes    []NodeSummary `json:"nodes"`
+
+	positions map[futago.FacilityID]int
+}
+
+// NodeSummary has a node's highest usage of each resource that is measured.
+type NodeSummary struct {
+	Node   futago.FacilityID `json:"n"`
+	CPU    *Usage            `json:"c,omitempty"`
+	Memory *Usage            `json:"m,omitempty"`
+	Disk   *Usage            `json:"d,omitempty"`
+	// Results each combine an index of Monitors with one of summaryStates.
+	Results []int `json:"r"`
+}
+
+// Usage is the used_percent of one item.
+type Usage struct {
+	Percent float64 `json:"v"`
+	Key     string  `json:"k,omitempty"`
+	// Problem is the item's priority, unless that is ok.
+	Problem alert.Priority `json:"p,omitempty"`
+}
+
+var summaryStates = [...]alert.Priority{alert.Unknown, alert.OK, alert.Warning, alert.Critical, alert.NotMonitored}
+
+// Add takes the status of one check. Calls must be grouped by monitor.
+func (s *Summary) Add(c *Check, status *Status) {
+	if len(s.Monitors) == 0 || s.Monitors[len(s.Monitors)-1] != status.Monitor {
+		s.Monitors = append(s.Monitors, status.Monitor)
+	}
+	if s.positions == nil {
+		s.positions = map[futago.FacilityID]int{}
+	}
+	at, known := s.positions[status.Node]
+	if !known {
+		at, s.Nodes = len(s.Nodes), append(s.Nodes, NodeSummary{Node: status.Node})
+		s.positions[status.Node] = at
+	}
+	n := &s.Nodes[at]
+	n.Results = append(n.Results, (len(s.Monitors)-1)*len(summaryStates)+max(0, slices.Index(summaryStates[:], status.Worst())))
+	switch resource := c.remoteResource(); {
+	case c.CPU != nil, resource == "cpu":
+		n.CPU = highestUsage(n.CPU, status.Items)
+	case c.Memory != nil, resource == "memory":
+		n.Memory = highestUsage(n.Memory, status.Items)
+	case c.Disk != nil, resource == "disk":
+		n.Disk = highestUsage(n.Disk, status.Items)
+	case resource == "storage": // it also lists memory and swap, whose names are neither paths nor drives
+		n.Disk = highestUsage(n.Disk, slices.DeleteFunc(slices.Clone(status.Items), func(v Verdict) bool { return !strings.ContainsAny(v.Key, "/:") }))
+	}
+}
+
+func (c *Check) remoteResource() string {
+	if c.SNMP != nil {
+		return c.SNMP.Table
+	}
+	return cmp.Or(c.WindowsResource, &WindowsResource{}).Type
+}
+
+func highestUsage(highest *Usage, items []Verdict) *Usage {
+	for _, item := range items {
+		for _, v := range item.Values {
+			if v.Metric == "used_percent" && (highest == nil || v.Value > highest.Percent) {
+				if highest = (&Usage{Percent: v.Value, Key: item.Key}); item.Priority != alert.OK {
+					highest.Problem = item.Priority
+				}
+			}
+		}
+	}
+	return highest
+}
+
+// Counts returns how many of the Nodes each monitor has in each state.
+func (s *Summary) Counts() map[string]map[alert.Priority]int {
+	totals := make([]int, len(s.Monitors)*len(summaryStates))
+	for i := range s.Nodes {
+		for _, result := range s.Nodes[i].Results {
+			totals[result]++
+		}
+	}
+	counts := map[string]map[alert.Priority]int{}
+	for result, n := range totals {
+		if monitor := s.Monitors[result/len(summaryStates)]; n > 0 {
+			if counts[monitor] == nil {
+				counts[monitor] = map[alert.Priority]int{}
+			}
+			counts[monitor][summaryStates[result%len(summaryStates)]] = n
+		}
+	}
+	return counts
+}
