@@ -54,35 +54,36 @@ func (d *demo) set(ctx context.Context, args ...string) error {
 }
 
 func (d *demo) startAgent(ctx context.Context, id futago.FacilityID) error {
-	dir := d.path(string(id))
-	file := dir + ".toml"
-	switch _, err := os.Stat(file); {
-	case err == nil: // of an earlier time
-	case !errors.Is(err, fs.ErrNotExist):
-		return err
-	default:
-		if err := d.enrol(ctx, id, dir, file); err != nil {
-			return err
-		}
+	_, err := d.enrol(ctx, string(id), []futago.FacilityID{id})
+	if err == nil {
+		d.supervise(ctx, "agent "+string(id), "agent", "run", "--config", d.path(string(id)+".toml"))
 	}
-	d.supervise(ctx, "agent "+string(id), "agent", "run", "--config", file)
-	return nil
+	return err
 }
 
-// enrol makes an agent that serves one node, whatever this host is called.
-func (d *demo) enrol(ctx context.Context, id futago.FacilityID, dir, file string) error {
-	c := config.DefaultAgent()
-	c.DataDir, c.HostName, c.Facilities = dir, string(id), []futago.FacilityID{id}
-	c.AwakePort = 0 // both would want the same one
+func (d *demo) enrolled(name string) bool {
+	_, err := os.Stat(d.path(name + ".toml"))
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// enrol creates an agent that serves some nodes, whatever this host is called, unless an earlier run did.
+func (d *demo) enrol(ctx context.Context, name string, nodes []futago.FacilityID) (config.Agent, error) {
+	c, file := config.DefaultAgent(), d.path(name+".toml")
+	c.DataDir, c.HostName, c.Facilities = d.path(name), name, nodes
+	c.AwakePort = 0 // all would want the same one
 	b, err := toml.Marshal(c)
-	if err != nil {
-		return err
+	if err != nil || d.enrolled(name) {
+		return c, err
 	}
 	if err := os.WriteFile(file, b, 0o600); err != nil {
-		return err
+		return c, err
+	}
+	args := []string{"token", "agent", "--dir", d.path("a")}
+	for _, id := range nodes {
+		args = append(args, "--facility", string(id))
 	}
 	err = retry(ctx, func() error {
-		token, err := d.futago(ctx, "token", "agent", "--facility", string(id), "--dir", d.path("a"))
+		token, err := d.futago(ctx, args...)
 		if err == nil {
 			_, err = d.futago(ctx, "agent", "enrol", "--config", file, strings.TrimSpace(token))
 		}
@@ -91,5 +92,5 @@ func (d *demo) enrol(ctx context.Context, id futago.FacilityID, dir, file string
 	if err != nil {
 		err = errors.Join(err, os.Remove(file))
 	}
-	return err
+	return c, err
 }

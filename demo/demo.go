@@ -34,6 +34,8 @@ type Options struct {
 	// Net is the first three bytes of the addresses: all of 127.0.0.0/8 is this
 	// host. "127.0.0" when empty.
 	Net string
+	// Small leaves out the sample site, as a Rate of 0 does.
+	Small bool
 }
 
 // Ports, none of which needs root.
@@ -134,6 +136,9 @@ func (d *demo) start(ctx context.Context) error {
 	if err := d.startAgents(ctx); err != nil {
 		return err
 	}
+	if err := d.startSite(ctx); err != nil {
+		return err
+	}
 	if err := d.startAlerts(ctx); err != nil {
 		return err
 	}
@@ -214,5 +219,5 @@ Get an alert, in another terminal:
   kill -9 $(cat %[6]s/manager-a.pid)     # the other one takes over, jobs too; a comes back after %[7]s
 
 Logs are in %[6]s. Ctrl-C ends everything.
-`, d.hostA, d.hostB, d.user, d.secret, d.exe, d.o.Dir, d.o.Restart, portSyslog, portSNMP, portCustom, d.explainDevices())
+`, d.hostA, d.hostB, d.user, d.secret, d.exe, d.o.Dir, d.o.Restart, portSyslog, portSNMP, portCustom, d.explainSite()+d.explainDevices())
 }

@@ -9,7 +9,7 @@ npm install --silent --ignore-scripts --no-audit
 export PATH=$PWD/node_modules/.bin:$PATH REDOCLY_TELEMETRY=off REDOCLY_SUPPRESS_UPDATE_NOTICE=true
 
 data=$(mktemp -d) net=127.$((RANDOM % 250 + 1)).$((RANDOM % 250))
-"$futago" demo --data "$data/d" --net "$net" >"$data/log" 2>&1 &
+"$futago" demo --small --data "$data/d" --net "$net" >"$data/log" 2>&1 &
 demo=$!
 trap 'kill $demo; wait; rm -rf "$data"' EXIT
 for _ in {1..300}; do

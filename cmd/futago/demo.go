@@ -8,7 +8,8 @@ import (
 
 type demoCmd struct {
 	Data    string        `help:"Data directory; the default is a temporary one, removed on exit." type:"path"`
-	Rate    float64       `help:"Sample traps a second; 0 sends none, and simulates no devices." default:"2"`
+	Rate    float64       `help:"Sample traps a second; 0 sends none, and simulates no devices or hosts." default:"2"`
+	Small   bool          `help:"Leave out the simulated hosts and their sample history."`
 	Restart time.Duration `help:"Delay before a killed process restarts." default:"20s"`
 	Net     string        `help:"First three bytes of the loopback addresses; change them to run a second demo at the same time." default:"127.0.0"`
 }
@@ -20,5 +21,5 @@ func (*demoCmd) Help() string {
 
 // Run shows a whole cluster on loopback.
 func (c *demoCmd) Run(e *env) error {
-	return demo.Run(e.ctx, demo.Options{Dir: c.Data, Out: e.out, Rate: c.Rate, Restart: c.Restart, Net: c.Net})
+	return demo.Run(e.ctx, demo.Options{Dir: c.Data, Out: e.out, Rate: c.Rate, Restart: c.Restart, Net: c.Net, Small: c.Small})
 }

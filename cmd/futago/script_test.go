@@ -268,13 +268,16 @@ func pidIn(ts *testscript.TestScript, file string) int {
 var demos sync.Map
 
 // cmdDemo starts a demonstration in a directory, its output in DIR.out, and
-// waits until it says what to try: futago-demo DIR.
+// waits until it says what to try: futago-demo DIR [site].
 func cmdDemo(ts *testscript.TestScript, _ bool, args []string) {
 	exe, err := exec.LookPath("futago")
 	ts.Check(err)
 	out, err := os.Create(ts.MkAbs(args[0] + ".out"))
 	ts.Check(err)
 	cmd := exec.CommandContext(context.Background(), exe, "demo", "--data", ts.MkAbs(args[0]), "--net", ts.Getenv("NET"), "--rate", "20", "--restart", "2s")
+	if len(args) == 1 {
+		cmd.Args = append(cmd.Args, "--small")
+	}
 	cmd.Stdout, cmd.Stderr = out, out
 	ts.Check(cmd.Start())
 	ended := make(chan error, 1)

@@ -1,0 +1,117 @@
+package demo
+
+import (
+	"context"
+	"crypto/rand"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/agent"
+	"github.com/futago/futago/agent/polls"
+	"github.com/futago/futago/agent/uplink"
+	"github.com/futago/futago/internal/capability"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+const (
+	sampleAgent = "sample-hosts"
+	sampleEvery = 10 * time.Second
+)
+
+// sampleHosts is one agent that serves all simulated hosts. It runs nothing, and reports invented results.
+type sampleHosts struct {
+	managers *uplink.Uplink
+	poll     futago.AgentPoll
+	plan     monitoring.Plan
+}
+
+func (d *demo) connectSampleHosts(ctx context.Context, nodes []futago.FacilityID) (*sampleHosts, error) {
+	c, err := d.enrol(ctx, sampleAgent, nodes)
+	if err != nil {
+		return nil, err
+	}
+	managers, err := agent.Uplink(c)
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(ctx, managers.Close)
+	h := &sampleHosts{managers: managers, poll: futago.AgentPoll{
+		Instance: rand.Text(), StartedAt: time.Now(), Version: "simulated", Platform: futago.PlatformLinux, HostNames: []string{sampleAgent},
+		Facilities: nodes, Capabilities: []string{capability.Monitors}, Interval: futago.Duration(time.Minute),
+	}}
+	return h, h.awaitPlan(ctx, 0)
+}
+
+// awaitPlan polls, which waits up to hold for a change, and fetches the plan.
+func (h *sampleHosts) awaitPlan(ctx context.Context, hold time.Duration) error {
+	h.poll.Hold, h.poll.Monitoring, h.plan = futago.Duration(hold), h.plan.Revision, monitoring.Plan{}
+	err := retry(ctx, func() error {
+		h.poll.Now = time.Now()
+		return h.managers.Try(ctx, polls.Path, h.poll, new(futago.AgentOrders), hold)
+	})
+	if err != nil {
+		return err
+	}
+	return h.managers.Send(ctx, monitoring.PlanPath, struct{}{}, &h.plan)
+}
+
+func (h *sampleHosts) entry(a *monitoring.Assignment, at time.Time) monitoring.Entry {
+	return monitoring.Entry{Monitor: a.Monitor, Node: a.Node, Revision: a.Revision, Request: a.Request, At: at, Result: sampleResult(a, at, h.poll.StartedAt)}
+}
+
+func (h *sampleHosts) report(ctx context.Context, entries []monitoring.Entry) error {
+	for batch := range slices.Chunk(entries, monitoring.MaxReportEntries) {
+		if err := h.managers.Send(ctx, monitoring.ReportPath, monitoring.Report{Entries: batch}, nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reportHistory sends past results, as an agent does after an outage: a day for the hosts,
+// and two months for the checkout service. The last hour has one for each minute.
+func (h *sampleHosts) reportHistory(ctx context.Context) error {
+	err := retry(ctx, func() error {
+		if err := h.awaitPlan(ctx, 0); err != nil || slices.ContainsFunc(h.plan.Assignments, func(a monitoring.Assignment) bool { return a.Monitor == "checkout" }) {
+			return err
+		}
+		return futago.Errorf(futago.CodeUnavailable, "the sample monitors have not started")
+	})
+	if err != nil {
+		return err
+	}
+	var entries []monitoring.Entry
+	now := time.Now().Truncate(time.Second)
+	for i := range h.plan.Assignments {
+		a, age := &h.plan.Assignments[i], 24*time.Hour
+		if a.Monitor == "checkout" {
+			age *= 62
+		}
+		for step := a.Every.D(); age >= 0; age -= step {
+			if entries = append(entries, h.entry(a, now.Add(-age))); age <= time.Hour {
+				step = time.Minute
+			}
+		}
+	}
+	slices.SortStableFunc(entries, func(a, b monitoring.Entry) int { return a.At.Compare(b.At) })
+	return h.report(ctx, entries)
+}
+
+// run reports until ctx ends. Errors do not end the demo, because the user may kill both managers
+// or remove this agent; the console then shows it as not connected.
+func (h *sampleHosts) run(ctx context.Context) error {
+	for {
+		entries := make([]monitoring.Entry, len(h.plan.Assignments))
+		for i := range entries {
+			entries[i] = h.entry(&h.plan.Assignments[i], time.Now().Truncate(time.Second))
+		}
+		_ = h.report(ctx, entries)
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(time.Second):
+		}
+		_ = h.awaitPlan(ctx, sampleEvery)
+	}
+}
