@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -13,6 +12,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -92,7 +92,7 @@ func (s *site) fillHistory(dir string, events uint64) {
 	s.must(errors.Join(<-indexed, index.Close(), db.Close()))
 }
 
-// fillSite adds nodes, scopes, open alerts, job units with hourly triggers, and sessions.
+// fillSite adds nodes with three monitors each, scopes, open alerts, job units with hourly triggers, and sessions.
 func (r remote) fillSite() (session string) {
 	repo := futago.Repository{Scopes: make([]futago.Scope, benchScopes)}
 	for i := range benchNodes {
@@ -101,9 +101,19 @@ func (r remote) fillSite() (session string) {
 		scope := &repo.Scopes[i%benchScopes]
 		scope.ID, scope.Nodes = futago.FacilityID(fmt.Sprint("rack", i%benchScopes)), append(scope.Nodes, id)
 	}
-	doc, err := json.Marshal(repo)
-	r.s.must(err)
-	r.do(200, "PUT", "repository", string(doc), "Content-Type", "application/json")
+	r.importNodes(repo)
+	var reports []func(func(string, int) float64)
+	for racks := range slices.Chunk(repo.Scopes, 10) {
+		var nodes []futago.FacilityID
+		for _, rack := range racks {
+			nodes = append(nodes, rack.Nodes...)
+		}
+		reports = append(reports, r.usageAgent(nodes))
+	}
+	r.monitorUsage("ALL")
+	for _, report := range reports {
+		report(func(_ string, node int) float64 { return float64(node % 80) })
+	}
 	r.do(200, "PUT", "rules/raid", `{"name":"raid","event":{"pattern":"RAID degraded"}}`)
 	for i := range benchAlerts {
 		host, _ := benchNode(i)
@@ -135,6 +145,8 @@ func BenchmarkConsolePages(b *testing.B) {
 		/events?text=publickey /events?text=orders+4711 /events?text=absent /events?severity=err /events?severity=emerg /events?to=10h
 		/events?facility=rack7 /events?facility=host00007 /events?facility=host09999 /events?facility=ALL
 		/part/histogram /part/histogram?text=publickey /part/histogram?facility=rack7 /part/histogram?facility=host00007
+		/alerts /alerts?group=node&search=raid /silences?on=rack7 /monitors /monitors/cpu /monitors/disk?sort=-used_percent
+		/part/unhandled /part/names?kinds=pages,scopes,nodes,monitors,jobs&q=h /nodes?sort=-disk
 		/nodes /nodes?scope=rack7 /nodes?search=host0999 /nodes/host00007 /nodes/host09999 /nodes/host00007/graphs /agents
 		/sessions /%[2]s /jobs /jobs/u1 /schedule /schedule?days=31 /calendars /groups /lb /guests /cluster /part/cluster /audit
 		/config /api/v1/nodes?limit=200`, *consoleEvents/3, session)) {

@@ -43,7 +43,7 @@ func TestConsoleInTokyo(t *testing.T) {
 	b.See("#chosen", "Earlier attempts")
 	b.Open(base + "/")
 	b.See("#alerts", "job j0 of night failed on n1 with exit code 3")
-	b.Click("a.poor", "not normal")
+	b.Click("#count-failed.bad", "")
 	b.See("table.sessions", "j0 failed (exit 3)")
 
 	b.Open(base + "/events")

@@ -36,7 +36,7 @@ func (r remote) tour(b *browsertest.Browser, base, session, run string, event ui
 	r.do(204, "PUT", "groups/web", `{"name":"web","resources":[{"name":"http","virtual_service":{"address":"192.0.2.20","port":80,"real_servers":[{"address":"192.0.2.12"}]}}]}`)
 	r.s.awaitEqual()
 	pages := []struct{ name, path, english, japanese string }{
-		{"alerts", "/", "notified", "通知済み"},
+		{"alerts", "/alerts", "notified", "通知済み"},
 		{"alert", "/alerts/1", "acknowledged by mai", "mai が確認済み"},
 		{"events", "/events", "Choose a bar", "棒を選ぶ"},
 		{"event", fmt.Sprint("/events/", event), "Receipts", "受信時刻"},

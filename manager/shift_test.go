@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/shim"
@@ -108,7 +107,6 @@ func TestConsoleShift(t *testing.T) {
 	b.Click("#test", "")
 	b.See("#outcome", "status 200")
 	save("shop")
-	monitored := time.Now()
 	admin.do(200, "PUT", "monitors/shop-port", fmt.Sprintf(`{"name":"shop-port","on":"web1","every":"1s","tcp":{"host":"127.0.0.1","port":%s}}`, strings.TrimPrefix(shop.URL, "http://127.0.0.1:")))
 
 	b.Open(base + "/config?kind=channels&new")
@@ -144,6 +142,8 @@ func TestConsoleShift(t *testing.T) {
 	b.Open(base + "/alerts?name=shop")
 	b.Click("input[name=alert]", "")
 	b.Click("#alert-form button", "Acknowledge")
+	b.See("#toasts", "Alerts updated: 1")
+	b.Click(".segments a", "Handled")
 	b.See("#alerts", "acknowledged by mai")
 
 	hosts[at].kill()
@@ -172,7 +172,7 @@ func TestConsoleShift(t *testing.T) {
 	b.Open(base + "/nodes/web1?range=3m&monitor=shop")
 	b.See("#monitors .is", "ok")
 	b.See("#graphs figcaption a", "alert")
-	b.Until("document.querySelectorAll('#graphs canvas').length === 2")
+	b.Until("document.querySelectorAll('#graphs canvas').length === 3") // latency, status and up
 	var corner struct{ X, Y float64 }
 	s.must(json.Unmarshal([]byte(b.Eval("document.querySelector('.u-over').getBoundingClientRect().toJSON()")), &corner))
 	for i, kind := range []string{"Moved", "Pressed", "Moved", "Released"} {
@@ -221,16 +221,6 @@ func TestConsoleShift(t *testing.T) {
 	s.awaitEqual()
 
 	admin.addSampleSite()
-	b.Resize(1400, 720)
-	b.Open(base + "/")
-	b.Until("[...document.querySelectorAll('[data-label=State]')].every(e => e.textContent.includes('notified'))")
-	b.See("#cluster-line", "FULL")
-	b.Inspect("readme-alerts")
-	b.Resize(1400, 640)
-	b.Open(fmt.Sprintf("%s/nodes/web1?range=%s", base, time.Since(monitored).Round(time.Second)))
-	b.See("#graphs figcaption a", "alert")
-	b.See("#cluster-line", "FULL")
-	b.Inspect("readme-node")
 	b.Resize(1400, 1400)
 	admin.tour(b, base, session, run, event.ID)
 }

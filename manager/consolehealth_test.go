@@ -1,0 +1,139 @@
+package manager_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/agent"
+	"github.com/futago/futago/agent/identity"
+	"github.com/futago/futago/agent/polls"
+	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/capability"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// usageAgent connects one agent for up to 1,000 nodes. The function that it returns
+// reports used_percent for the monitors of [remote.monitorUsage].
+func (r remote) usageAgent(nodes []futago.FacilityID) (report func(percent func(monitor string, node int) float64)) {
+	s, cfg, name := r.s, config.DefaultAgent(), string(nodes[0])
+	ctx := s.t.Context()
+	cfg.DataDir = s.t.TempDir()
+	_, err := identity.Enrol(ctx, identity.Enrolment{Dir: cfg.DataDir, Name: name, Token: s.agentToken(r.at, map[string][]futago.FacilityID{"facilities": nodes})})
+	s.must(err)
+	up, err := agent.Uplink(cfg)
+	s.must(err)
+	s.t.Cleanup(up.Close)
+	poll := futago.AgentPoll{
+		Instance: "0123456789abcdef", StartedAt: time.Now(), Now: time.Now(), Platform: futago.PlatformLinux, HostNames: []string{name},
+		Facilities: nodes, Capabilities: []string{capability.Monitors}, Interval: futago.Duration(10 * time.Minute),
+	}
+	s.must(up.Send(ctx, polls.Path, poll, new(futago.AgentOrders)))
+	return func(percent func(string, int) float64) {
+		var plan monitoring.Plan
+		s.require("the plan", func() error {
+			if s.must(up.Send(ctx, monitoring.PlanPath, struct{}{}, &plan)); len(plan.Assignments) != 3*len(nodes) {
+				return fmt.Errorf("%d assignments", len(plan.Assignments))
+			}
+			return nil
+		})
+		for batch := range slices.Chunk(plan.Assignments, monitoring.MaxReportEntries) {
+			var entries []monitoring.Entry
+			for _, a := range batch {
+				result := monitoring.Result{monitoring.Item{}.With("used_percent", percent(a.Monitor, slices.Index(nodes, a.Node)))}
+				if a.Check.Disk != nil {
+					result[0].Key = "/data"
+					result = append(result, monitoring.Item{Key: "/"}.With("used_percent", 1).With("free_bytes", 73182621696))
+				}
+				entries = append(entries, monitoring.Entry{Monitor: a.Monitor, Node: a.Node, Revision: a.Revision, At: time.Now(), Result: result})
+			}
+			s.must(up.Send(ctx, monitoring.ReportPath, monitoring.Report{Entries: entries}, nil))
+		}
+	}
+}
+
+func (r remote) monitorUsage(on string) {
+	for _, check := range []string{"cpu", "memory", "disk"} {
+		r.do(200, "PUT", "monitors/"+check, fmt.Sprintf(`{"name":%q,%[1]q:{},"on":%q,"every":"1h","thresholds":{"used_percent":{"warning":80,"critical":90,"recover":78}}}`, check, on))
+	}
+}
+
+// monitorServers gives the 210 Linux hosts of [threeDataCentres] results.
+func (r remote) monitorServers(percent func(monitor string, node int) float64) {
+	scopes := threeDataCentres().Scopes
+	report := r.usageAgent(scopes[len(scopes)-1].Nodes)
+	r.monitorUsage("SERVERS")
+	report(percent)
+}
+
+// awaitAlerts waits until a number of the open alerts of a query meet a condition.
+func (r remote) awaitAlerts(query string, want int, meets func(*alert.Alert) bool) (found []alert.Alert) {
+	r.s.t.Helper()
+	r.s.require(fmt.Sprint(want, " alerts of ", query), func() error {
+		var page alert.Page
+		reply, _ := r.do(200, "GET", "alerts?limit=1000&"+query, "")
+		r.s.must(json.Unmarshal([]byte(reply), &page))
+		if found = slices.DeleteFunc(page.Alerts, func(a alert.Alert) bool { return !meets(&a) }); len(found) != want {
+			return fmt.Errorf("got %d", len(found))
+		}
+		return nil
+	})
+	return found
+}
+
+func isAcknowledged(a *alert.Alert) bool { return a.Ack != nil }
+
+func TestHealthPages(t *testing.T) {
+	admin := newAdmin(t)
+	admin.importNodes(threeDataCentres())
+	admin.monitorServers(func(monitor string, node int) float64 {
+		if monitor == "disk" || node == 0 {
+			return 91 + float64(node)/100
+		}
+		return 10
+	})
+	disks := admin.awaitAlerts("name=disk", 210, (*alert.Alert).Open)
+	admin.awaitAlerts("name=cpu", 1, (*alert.Alert).Open)
+	admin.do(200, "PUT", "silences/s", `{"name":"s","on":["OSAKA-SW"],"comment":"<b>x;=1","until":"2099-01-01T00:00:00Z"}`)
+	admin.s.awaitEqual()
+	standby := admin
+	standby.at = admin.at.Peer()
+	for path, want := range map[string]string{
+		"/wall": "<b>90</b> not monitored", "/alerts?name=disk&group=node": "1–100 of 210", "/alerts?resolved": "No alerts match",
+		"/nodes?sort=-disk&format=csv": "notes\r\nnag-db10,critical,1,10,10,93.09,", "/nodes?scope=TOKYO&state=not+monitored": "1–30 of 30",
+		"/nodes/tok-web01": "68.2 GiB", "/monitors?format=csv": "cpu,critical,cpu,SERVERS,3600,,1,0,0,209,0", "/monitors/disk": "1–100 of 420",
+		"/monitors/agent-connection": "of 210", "/monitors": "/monitors/disk", "/silences?format=csv": "<b>x;'=1", "/silences?on=nowhere": "there is no node or scope",
+		"/silences?on=OSAKA-DB,tok-web01": `covers <span class="count">13<`, fmt.Sprint("/alerts/", disks[0].ID): "metric=used_percent",
+		"/part/names?kinds=nodes,pages&q=127.1.24.15": `"name":"nag-sw15"`,
+	} {
+		standby.await(path, want)
+		standby.do(200, "GET", path, "", "Accept-Language", "ja")
+	}
+
+	tokyo := admin.withRole("tokyo", `"permissions":{"alerts":"read","nodes":"read","monitors":"read"},"scopes":["TOKYO"]`)
+	for path, want := range map[string]string{"/": "Fullest disks", "/monitors?format=csv": ",1,0,0,69,0", "/monitors/disk": "of 140", "/part/unhandled": `data-count="72"`} {
+		if page := tokyo.await(path, want); strings.Contains(page, "nag-") || strings.Contains(page, "OSAKA") {
+			t.Errorf("%s shows other scopes: %s", path, page)
+		}
+	}
+	blind := admin.withRole("blind", `"permissions":{"alerts":"read","nodes":"read"}`)
+	for _, path := range []string{"/", "/nodes", "/part/names?kinds=monitors,silences"} {
+		if page, _ := blind.do(200, "GET", path, ""); strings.Contains(page, `class="meter`) || strings.Contains(page, `"kind"`) {
+			t.Errorf("%s shows what the role may not read: %s", path, page)
+		}
+	}
+
+	// All that match are more than one operation takes. The newest alert came after the selection.
+	form := fmt.Sprint("key=01234567890123456789&verb=acknowledge&all=1&next=%2Falerts%3Fname%3Ddisk&newest=", disks[1].ID)
+	tokyo.do(403, "POST", "/alerts", form, "Content-Type", "application/x-www-form-urlencoded")
+	if _, h := standby.do(303, "POST", "/alerts", form, "Content-Type", "application/x-www-form-urlencoded"); h.Get("Location") != "/alerts?name=disk#updated-209" {
+		t.Errorf("it returns to %s", h.Get("Location"))
+	}
+	admin.awaitAlerts("priority=critical", 209, isAcknowledged)
+	standby.await("/alerts?name=disk", "1–1 of 1<")
+}

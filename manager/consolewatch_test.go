@@ -1,0 +1,146 @@
+package manager_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/futago/futago/internal/alert"
+)
+
+// agrees waits until the numbers in some elements equal those that a script computes from the REST API.
+func (c *consoleSite) agrees(selector, script string) {
+	c.t.Helper()
+	c.Until(fmt.Sprintf(`(async () => {
+		const get = async (path) => (await ui.api("GET", "/api/v1/" + path)).reply;
+		const {alerts, scopes} = await get("alerts?limit=1000"), {statuses} = await get("monitor-status?limit=1000");
+		const unhandled = (list) => list.filter(a => !a.acknowledged && a.hold !== "silence");
+		const priorities = ["critical", "warning", "unknown"], states = [...priorities, "ok", "not monitored"];
+		const byPriority = (list) => priorities.map(p => unhandled(list).filter(a => a.priority === p).length);
+		const nodes = (scope) => states.map(s => scopes.find(x => x.scope === scope).nodes[s] ?? 0);
+		const used = (s) => Math.max(...s.items.map(i => i.values[0].value)), of = (monitor) => statuses.filter(s => s.monitor === monitor);
+		const worst = (s) => states.find(p => s.items.some(i => i.priority === p)), sum = (list) => list.reduce((a, b) => a + b);
+		const all = (selector) => [...document.querySelectorAll(selector)];
+		const shown = all(%q).flatMap(e => e.textContent.match(/\d+/g) ?? []);
+		return shown.length > 0 && String(shown) === String((await Promise.all(%s)).flat(2));
+	})()`, selector, script))
+}
+
+func (c *consoleSite) checkOverview() {
+	c.t.Helper()
+	c.Open(c.base + "/")
+	c.agrees("#unhandled, #alerts h2", `[unhandled(alerts).length, unhandled(alerts).length]`)
+	c.agrees(".stat[id] b", `[byPriority(alerts), alerts.length - unhandled(alerts).length, nodes("ALL")[3], sum(nodes("ALL")), (await get("sessions?result=failed")).sessions.length]`)
+	c.agrees("#node-grid .state-key", `nodes("ALL").filter(Boolean)`)
+	c.agrees("#node-grid .state-key", `["bad", "poor", "fair", "good", "dim"].map(look => all(".cells ." + look).length).filter(Boolean)`)
+	c.agrees("#node-grid .counts .is", `all("#node-grid a.push").map(async a => byPriority((await get("alerts" + a.search)).alerts).filter(Boolean))`)
+	c.agrees(".scope-alerts .is", `all(".scope-alerts a").map(async a => unhandled((await get("alerts" + a.search)).alerts).length)`)
+	c.agrees(".busiest .meter", `["disk", "cpu", "memory"].map(m => of(m).map(used).sort((a, b) => b - a).slice(0, 5))`)
+}
+
+// TestConsoleMonitoring does the daily tasks on alerts and nodes, and compares the pages' numbers with the API.
+func TestConsoleMonitoring(t *testing.T) {
+	c := newConsoleSite(t)
+	c.admin.monitorServers(func(monitor string, node int) float64 {
+		return float64(map[string]int{"disk": node*37%95 + 4, "cpu": node * 13 % 86, "memory": node*7%60 + 25}[monitor])
+	})
+	c.admin.do(200, "PUT", "rules/link", `{"name":"link","priority":"critical","event":{"pattern":"changed state to down"}}`)
+	for i := 1; i <= 12; i++ {
+		c.admin.s.sendAs(fmt.Sprintf("osa-sw%02d", i), "Interface <b>Gi0/1</b>, changed state to down", c.admin.at)
+	}
+	c.admin.awaitAlerts("on=OSAKA-SW", 12, (*alert.Alert).Open)
+	c.admin.do(200, "PUT", "jobs/close", `{"id":"close","jobs":[{"id":"rates","on":"n1","run":{"command":"echo no rate for today >&2; exit 3"}}]}`)
+	session := c.admin.start("close")
+	c.admin.awaitAlerts("name=job-failed", 1, (*alert.Alert).Open)
+	c.checkOverview()
+
+	c.task("acknowledge a scope", 3, func() {
+		c.Click(".scope-alerts a", "OSAKA-SW")
+		c.Click("[name=all]", "")
+		c.See("output.selected", "12 selected")
+		c.Inspect("alerts-selected")
+		c.Click("#alert-form button", "Acknowledge")
+		c.See("#toasts", "Alerts updated: 12")
+		c.See("#alerts", "No unhandled alerts")
+		c.admin.awaitAlerts("priority=critical", 12, isAcknowledged)
+	})
+	c.task("find a failed job's output", 2, func() {
+		c.Click("#alerts a", "job-failed")
+		c.See("#story", "no rate for today")
+		c.Click(".head a", "Job output")
+		c.Until(fmt.Sprintf("location.pathname === '/%s'", session))
+	})
+	c.task("see an alert's graph, and silence it", 2, func() {
+		c.Click("#alerts a", "/data")
+		c.See("#graphs .u-legend", "%")
+		c.Click("#alert-form button", "Silence")
+		c.admin.awaitAlerts("name=disk", 1, (*alert.Alert).Silenced)
+	})
+	c.task("silence a scope for a night", 3, func() {
+		c.Click("#node-grid a", "Nagoya")
+		c.Click(".head a", "Silence")
+		c.agrees("#preview h2", `[(await get("alerts?on=NAGOYA")).alerts.length]`)
+		c.Type("[name=from]", "2098-12-26 23:00")
+		c.Type("[name=until]", "6:00")
+		c.Click("[name=save]", "")
+		c.See("#silences", "2098-12-27 06:00")
+		c.admin.await("silences", `"on":["NAGOYA"],"from":"2098-12-26T14:00:00Z","until":"2098-12-26T21:00:00Z"`)
+	})
+	c.task("find the fullest disks", 1, func() {
+		c.Click("#top-disk a", "View all")
+		c.agrees("[data-label=Disk]", `of("disk").map(used).sort((a, b) => b - a).slice(0, 100)`)
+		c.agrees(".nodes td:is(.n, .usage)", `all("td.main a").map(({text}) => [alerts.filter(a => a.node === text).length || [], ...["cpu", "memory", "disk"].map(m => used(of(m).find(s => s.node === text)))])`)
+		c.agrees(".segments .count", `[sum(nodes("ALL")), nodes("ALL").filter(Boolean)]`)
+	})
+	c.task("change one host's disk threshold", 3, func() {
+		c.Type("#find", "tok-web03")
+		c.Click("#suggestions div", "tok-web03")
+		c.Click(`button[value="disk used_percent"]`, "")
+		c.Type("[name=warning]", "70%")
+		c.Inspect("threshold")
+		c.Click("#threshold [name=save]", "")
+		c.admin.await("monitors/disk", `"overrides":[{"on":"tok-web03","thresholds":{"used_percent":{"warning":70,"critical":90,"recover":68}}}]`)
+	})
+	c.checkOverview()
+	c.checkLists()
+	disk := c.admin.awaitAlerts("name=disk", 1, (*alert.Alert).Silenced)[0]
+	for name, path := range map[string]string{
+		"overview": "/", "wall": "/wall", "alerts": "/alerts?show=all&group=name", "alert": fmt.Sprint("/alerts/", disk.ID), "silences": "/silences?on=OSAKA",
+		"nodes": "/nodes?scope=TOKYO", "node": "/nodes/" + disk.Node, "monitors": "/monitors", "monitor": "/monitors/disk",
+	} {
+		c.inspectAll("site-"+name, path)
+	}
+	c.Resize(390, 844)
+	c.Open(c.base + "/")
+	c.Until("document.querySelector('#alerts tbody tr').getBoundingClientRect().bottom < innerHeight")
+}
+
+// checkLists uses the filter and the actions on a selection.
+func (c *consoleSite) checkLists() {
+	c.Open(c.base + "/nodes")
+	c.Type("#search", "-web")
+	c.See(".pager", "of 105")
+	c.Click("[name=all]", "")
+	c.Eval("scrollTo(0, 500); document.querySelector('main').addEventListener('renewed', () => window.renewed = true)")
+	c.Until("window.renewed && scrollY === 500 && document.activeElement.value === '-web' && document.querySelectorAll('td :checked').length === 100")
+	c.Click("#node-form button", "Add to scope")
+	c.Type("#to-scope [name=scope]", "FRONT")
+	c.Click("#to-scope [name=save]", "")
+	c.See("#toasts", "Nodes added to FRONT: 105")
+	c.admin.await("scopes/FRONT", "osa-web35")
+
+	c.Click(".head button", "Import")
+	c.Eval(`{ const d = new DataTransfer(); d.items.add(new File(["\ufeffid;platform\r\nnew1;linux\r\n"], "nodes.csv"));
+		Object.assign(document.querySelector("[name=file]"), {files: d.files}).dispatchEvent(new Event("change")) }`)
+	c.See("#import pre", "new1: added")
+	c.admin.do(404, "GET", "nodes/new1", "")
+	c.Click("#import [name=save]", "")
+	c.See("#toasts", "Changes: 1")
+	c.admin.do(200, "GET", "nodes/new1", "")
+
+	c.Open(c.base + "/monitors?sort=name")
+	c.agrees(".counts .is", `["cpu", "disk", "memory"].map(m => states.map(p => of(m).filter(s => worst(s) === p).length).filter(Boolean))`)
+	c.Click("#pick-memory", "")
+	c.Click("#monitor-form button", "Disable")
+	c.See("#toasts", "Monitors updated: 1")
+	c.admin.await("monitors/memory", `"disabled":true`)
+}
