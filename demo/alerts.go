@@ -85,6 +85,9 @@ func (m mailbox) Data(r io.Reader) error {
 		return err
 	}
 	subject, _ := new(mime.WordDecoder).DecodeHeader(msg.Header.Get("Subject"))
+	if m.d.hasSite() && aboutSamples(subject) { // these would push the password off the screen
+		return nil
+	}
 	_, err = fmt.Fprintf(m.d.o.Out, "Mail %q is in %s\n", subject, file)
 	return err
 }

@@ -11,7 +11,7 @@ import (
 
 // sampleProblems are the percentages that some items reach in the hour before the demo starts.
 var sampleProblems = map[string]float64{
-	"tok-db01 /data": 94, "osa-db02 /data": 91, "tok-web07 /": 86, "osa-app03 /": 83, "tok-db03 /data": 82,
+	"tok-db01 /data": 94, "osa-db02 /data": 92, "tok-web07 /": 86, "osa-app03 /": 83, "tok-db03 /data": 82,
 	"tok-app04 cpu": 92, "tok-db01 cpu": 91, "osa-app05 memory": 98, "tok-app09 memory": 93,
 }
 

@@ -24,7 +24,7 @@ func (r remote) usageAgent(nodes []futago.FacilityID) (report func(percent func(
 	s, cfg, name := r.s, config.DefaultAgent(), string(nodes[0])
 	ctx := s.t.Context()
 	cfg.DataDir = s.t.TempDir()
-	_, err := identity.Enrol(ctx, identity.Enrolment{Dir: cfg.DataDir, Name: name, Token: s.agentToken(r.at, map[string][]futago.FacilityID{"facilities": nodes})})
+	_, err := identity.Enrol(ctx, identity.Enrolment{Dir: cfg.DataDir, Name: name, Token: s.agentToken(r.at, map[string][]futago.FacilityID{})})
 	s.must(err)
 	up, err := agent.Uplink(cfg)
 	s.must(err)

@@ -33,7 +33,7 @@ func (c *consoleSite) checkOverview() {
 	c.agrees("#node-grid .state-key", `nodes("ALL").filter(Boolean)`)
 	c.agrees("#node-grid .state-key", `["bad", "poor", "fair", "good", "dim"].map(look => all(".cells ." + look).length).filter(Boolean)`)
 	c.agrees("#node-grid .counts .is", `all("#node-grid a.push").map(async a => byPriority((await get("alerts" + a.search)).alerts).filter(Boolean))`)
-	c.agrees(".scope-alerts .is", `all(".scope-alerts a").map(async a => unhandled((await get("alerts" + a.search)).alerts).length)`)
+	c.agrees(".scope-alerts .is", `all(".scope-alerts a").map(async a => byPriority((await get("alerts" + a.search)).alerts).filter(Boolean))`)
 	c.agrees(".busiest .meter", `["disk", "cpu", "memory"].map(m => of(m).map(used).sort((a, b) => b - a).slice(0, 5))`)
 }
 

@@ -93,6 +93,11 @@ type alertRow struct {
 // Handled reports whether an operator has acknowledged or silenced it.
 func (a *alertRow) Handled() bool { return a.Ack.Owner != "" || a.Silenced }
 
+// Generated reports whether Futago wrote the message, which can then be translated.
+func (a *alertRow) Generated() bool {
+	return a.Source == alert.FromMonitor || a.Source == alert.FromSystem
+}
+
 func alertRowOf(a *alert.Alert, registered bool) *alertRow {
 	row := &alertRow{ID: a.ID, Subject: a.Subject, Problem: a.LastProblem(), Since: a.Since, Status: a.Status(), Silenced: a.Silenced(), Registered: registered}
 	if a.Ack != nil {

@@ -1,11 +1,8 @@
 package console
 
 import (
-	"net/http"
 	"slices"
 	"strings"
-
-	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
 )
@@ -55,9 +52,6 @@ func (c *console) reads(kind string) bool {
 // opens reports whether the caller may open a page.
 func (c *console) opens(who Caller, address string) bool {
 	path, query, _ := strings.Cut(address, "?")
-	if !c.routes.Match(chi.NewRouteContext(), http.MethodGet, path) {
-		return false
-	}
 	if role, custom := c.o.Backend.(customRole); custom {
 		kind, named := strings.CutPrefix(query, "kind=")
 		return role.Shows(path) && (!named || role.Reads(kind))

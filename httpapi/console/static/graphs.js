@@ -48,9 +48,10 @@
     ctx.setLineDash([6 * devicePixelRatio, 4 * devicePixelRatio]);
     ctx.lineWidth = devicePixelRatio;
     ctx.font = `${11 * devicePixelRatio}px ${getComputedStyle(root).fontFamily}`;
-    ctx.textBaseline = "bottom";
     for (const [name, value, key] of limits) {
-      const y = u.valToPos(value, "y", true), left = name === "warning";
+      const y = u.valToPos(value, "y", true), left = !key;
+      const under = limits.some((other) => other[1] > value) && y < bbox.top + bbox.height * 0.85; // so that close limits stay legible
+      ctx.textBaseline = under ? "top" : "bottom";
       if (y < bbox.top || y > bbox.top + bbox.height) continue;
       ctx.strokeStyle = ctx.fillStyle = colours[name];
       ctx.beginPath();
@@ -58,7 +59,7 @@
       ctx.lineTo(bbox.left + bbox.width, y);
       ctx.stroke();
       ctx.textAlign = left ? "left" : "right";
-      ctx.fillText(`${t(name)} ${format(metric, value)}${key}`, left ? bbox.left + 4 : bbox.left + bbox.width - 4, y - 2);
+      ctx.fillText(`${t(name)} ${format(metric, value)}${key}`, left ? bbox.left + 4 : bbox.left + bbox.width - 4, under ? y + 3 : y - 2);
     }
     ctx.restore();
   }
@@ -70,8 +71,8 @@
   function drawSparklines(g) {
     for (const c of g.charts.toReversed()) {
       const latest = (l) => l.points.at(-1)?.[1] ?? -Infinity, { points } = c.lines.reduce((a, b) => latest(b) > latest(a) ? b : a);
-      const values = points.map((p) => p[1]), low = Math.min(0, ...values), range = Math.max(...values) - low || 1;
-      const step = (p, i) => `${i && p[0] - points[i - 1][0] <= 2.5 * Math.max(c.every, g.period) ? "L" : "M"}${100 * (p[0] - g.from) / (g.to - g.from)} ${15 - 14 * (p[1] - low) / range}`;
+      const values = points.map((p) => p[1]), low = Math.min(0, ...values), range = Math.max(c.metric === "used_percent" ? 100 : 0, ...values) - low || 1;
+      const step = (p, i) => `${i && p[0] - points[i - 1][0] <= 2.5 * Math.max(c.every, g.period) ? "L" : "M"}${100 * (p[0] - points[0][0]) / (g.to - points[0][0] || 1)} ${15 - 14 * (p[1] - low) / range}`;
       document.getElementById(`spark-${c.monitor}`)?.firstChild.setAttribute("d", points.map(step).join(""));
     }
   }

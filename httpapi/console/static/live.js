@@ -18,7 +18,7 @@
       button.hidden = false;
       button.textContent = t(paused ? "Resume" : "Pause");
       button.setAttribute("aria-pressed", paused);
-      $("live-mark").textContent = t(paused ? "paused" : "live");
+      $("live-mark").textContent = t(paused || table?.querySelector(":checked") ? "paused" : "live");
     }
     const state = document.querySelector(".state[data-word]"), unhandled = Number($("unhandled")?.firstElementChild?.dataset.count);
     document.title = (unhandled ? `(${unhandled}) ` : "") + (state ? title.replace(/^\S*/, state.dataset.word || "?") : title);
@@ -163,8 +163,8 @@
   }, 1000);
 
   document.addEventListener("click", (e) => {
-    if (e.target.id !== "pause") return;
-    paused = !paused;
+    if (e.target.id === "pause") paused = !paused;
+    else if (!e.target.matches("#events input")) return;
     marks();
     renewAll("events");
   });
