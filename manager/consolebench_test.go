@@ -12,7 +12,6 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -102,18 +101,11 @@ func (r remote) fillSite() (session string) {
 		scope.ID, scope.Nodes = futago.FacilityID(fmt.Sprint("rack", i%benchScopes)), append(scope.Nodes, id)
 	}
 	r.importNodes(repo)
-	var reports []func(func(string, int) float64)
-	for racks := range slices.Chunk(repo.Scopes, 10) {
-		var nodes []futago.FacilityID
-		for _, rack := range racks {
-			nodes = append(nodes, rack.Nodes...)
-		}
-		reports = append(reports, r.usageAgent(nodes))
+	var nodes []futago.FacilityID
+	for _, rack := range repo.Scopes {
+		nodes = append(nodes, rack.Nodes...)
 	}
-	r.monitorUsage("ALL")
-	for _, report := range reports {
-		report(func(_ string, node int) float64 { return float64(node % 80) })
-	}
+	r.monitorUsage("ALL", nodes, func(_ string, node int) float64 { return float64(node % 80) })
 	r.do(200, "PUT", "rules/raid", `{"name":"raid","event":{"pattern":"RAID degraded"}}`)
 	for i := range benchAlerts {
 		host, _ := benchNode(i)

@@ -18,13 +18,13 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 )
 
-// usageAgent connects one agent for up to 1,000 nodes. The function that it returns
+// usageAgent connects one agent for up to 100 nodes. The function that it returns
 // reports used_percent for the monitors of [remote.monitorUsage].
 func (r remote) usageAgent(nodes []futago.FacilityID) (report func(percent func(monitor string, node int) float64)) {
 	s, cfg, name := r.s, config.DefaultAgent(), string(nodes[0])
 	ctx := s.t.Context()
 	cfg.DataDir = s.t.TempDir()
-	_, err := identity.Enrol(ctx, identity.Enrolment{Dir: cfg.DataDir, Name: name, Token: s.agentToken(r.at, map[string][]futago.FacilityID{})})
+	_, err := identity.Enrol(ctx, identity.Enrolment{Dir: cfg.DataDir, Name: name, Token: s.agentToken(r.at, map[string][]futago.FacilityID{"facilities": nodes})})
 	s.must(err)
 	up, err := agent.Uplink(cfg)
 	s.must(err)
@@ -57,18 +57,25 @@ func (r remote) usageAgent(nodes []futago.FacilityID) (report func(percent func(
 	}
 }
 
-func (r remote) monitorUsage(on string) {
+// monitorUsage adds three monitors to a scope, and reports a result for each of its nodes.
+func (r remote) monitorUsage(on string, nodes []futago.FacilityID, percent func(monitor string, node int) float64) {
+	const perAgent = 100
+	var reports []func(func(string, int) float64)
+	for some := range slices.Chunk(nodes, perAgent) {
+		reports = append(reports, r.usageAgent(some))
+	}
 	for _, check := range []string{"cpu", "memory", "disk"} {
 		r.do(200, "PUT", "monitors/"+check, fmt.Sprintf(`{"name":%q,%[1]q:{},"on":%q,"every":"1h","thresholds":{"used_percent":{"warning":80,"critical":90,"recover":78}}}`, check, on))
+	}
+	for i, report := range reports {
+		report(func(monitor string, node int) float64 { return percent(monitor, i*perAgent+node) })
 	}
 }
 
 // monitorServers gives the 210 Linux hosts of [threeDataCentres] results.
 func (r remote) monitorServers(percent func(monitor string, node int) float64) {
 	scopes := threeDataCentres().Scopes
-	report := r.usageAgent(scopes[len(scopes)-1].Nodes)
-	r.monitorUsage("SERVERS")
-	report(percent)
+	r.monitorUsage("SERVERS", scopes[len(scopes)-1].Nodes, percent)
 }
 
 // awaitAlerts waits until a number of the open alerts of a query meet a condition.
@@ -93,7 +100,7 @@ func TestHealthPages(t *testing.T) {
 	admin.importNodes(threeDataCentres())
 	admin.monitorServers(func(monitor string, node int) float64 {
 		if monitor == "disk" || node == 0 {
-			return 91 + float64(node)/100
+			return float64(9100+node) / 100
 		}
 		return 10
 	})
