@@ -111,7 +111,7 @@ func (reportForm) Percent(p *float64) string {
 
 // Time formats seconds with their two largest units.
 func (reportForm) Time(seconds float64) string {
-	d := time.Duration(seconds * float64(time.Second))
+	d := time.Duration(seconds * float64(time.Second)).Round(time.Millisecond)
 	switch hours := int(d.Hours()); {
 	case d == 0:
 		return "0"

@@ -26,7 +26,7 @@ const (
 const (
 	maxRows    = 20_000
 	maxOutages = 100
-	timeLimit  = 20 * time.Second
+	timeLimit  = 14 * time.Second // below the CLI's timeout
 )
 
 // Query selects what an availability report covers.

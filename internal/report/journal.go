@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"reflect"
 	"time"
 
@@ -37,11 +36,8 @@ func paceOf(m *monitoring.Monitor) pace {
 	return pace{futago.Duration(every), futago.Duration(m.TimeLimit())}
 }
 
+// journal is named by the steps of the configuration, whose order no clock can disturb.
 const journal record.Class[replaced] = "report journal"
-
-func journalName(at time.Time, step uint64) string {
-	return fmt.Sprintf("%016d-%016d", at.UnixMilli(), step)
-}
 
 // Journal adds to a batch of the configuration what it replaces, unless the batch is full.
 func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Time) error {
@@ -70,7 +66,7 @@ func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Tim
 		return nil
 	}
 	extended := *b
-	err := journal.Put(&extended, journalName(now, b.Step), entry)
+	err := journal.Put(&extended, alert.DocName(b.Step), entry)
 	if extended.Check() == nil {
 		*b = extended
 	}
@@ -92,14 +88,18 @@ func versions[T any](ctx context.Context, r record.Reader, w record.Doc) (old, n
 
 // ExpireJournal adds the deletion of some entries from before a time to a batch.
 func ExpireJournal(ctx context.Context, r record.Reader, b *record.Batch, before time.Time) error {
-	docs, err := r.Scan(ctx, string(journal), record.Range{Before: journalName(before, 0), Limit: journalPage})
+	docs, err := r.Scan(ctx, string(journal), record.Range{Limit: journalPage})
 	for _, d := range docs {
+		var entry replaced
+		if err := json.Unmarshal(d.Value, &entry); err != nil || !entry.At.Before(before) {
+			return err
+		}
 		journal.Delete(b, d.Name)
 	}
 	return err
 }
 
-const journalPage = 500
+const journalPage = 50
 
 // walkJournal visits the entries from the newest to the oldest, until visit returns false.
 func walkJournal(ctx context.Context, r record.Reader, visit func(replaced) bool) error {

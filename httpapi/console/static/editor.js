@@ -162,6 +162,7 @@
     return Object.assign($("verdict"), { className: "note bad", textContent: e.message });
   }
   untouched = JSON.stringify(unit);
+  remember();
   window.onbeforeunload = (event) => { if ($("form").inert || JSON.stringify(unit) !== untouched) event.preventDefault(); };
   yaml.oninput = () => schedule(true);
   fields.onsubmit = (event) => event.preventDefault();

@@ -106,4 +106,5 @@
   }
   main.addEventListener("renewed", outputs);
   outputs();
+  main.querySelector(".run-grid")?.scrollTo(main.querySelector(".run-grid").scrollWidth, 0); // to the newest
 })();

@@ -17,6 +17,8 @@ const metricPanel = (() => {
     for (const s of data.series) Object.assign(s, { unit: p.metric, detail: [several && s.monitor, s.key].filter(Boolean).join(" ") });
     return data;
   }
+  // These aggregations drop the name of a metric, but keep its unit.
+  const unitOf = (query) => /^(?:avg|sum|min|max)\s*(?:by\s*\([\w, ]*\)\s*)?\((\w+)(?:\{[^}]*\})?\)$/.exec(query)?.[1] ?? "";
   async function ofQuery(p, range) {
     const to = range.to ?? Math.ceil((Date.parse(document.body.dataset.now) + performance.now()) / 1000), length = range.seconds ?? to - range.from;
     const step = Math.ceil(length / 360), from = to - Math.floor(length / step) * step;
@@ -24,7 +26,7 @@ const metricPanel = (() => {
     const series = data.result.map(({ metric: { __name__: name = "", node, ...labels }, values = [] }) => {
       const points = values.map(([at, v]) => [at, Number(v)]).filter(([, v]) => Number.isFinite(v)), numbers = points.map(([, v]) => v), [at, latest] = points.at(-1) ?? [];
       const detail = [name, ...Object.entries(labels).map((pair) => pair.join("="))].join(" ").trim() || (node ? "" : p.query);
-      return { node, detail, unit: name, points, at, latest, ...at && { min: Math.min(...numbers), max: Math.max(...numbers), mean: numbers.reduce((a, b) => a + b) / numbers.length } };
+      return { node, detail, unit: name || unitOf(p.query), points, at, latest, ...at && { min: Math.min(...numbers), max: Math.max(...numbers), mean: numbers.reduce((a, b) => a + b) / numbers.length } };
     }).sort((a, b) => (b.at === to) - (a.at === to) || (p.lowest ? -1 : 1) * (b.latest - a.latest));
     return { from, to, total: series.length, series: series.slice(0, p.top ?? 10) };
   }

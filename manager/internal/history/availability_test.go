@@ -144,6 +144,12 @@ func TestLaterChangesDoNotRewriteAvailability(t *testing.T) {
 	r.expectMinutes(r.site(), report.Query{On: "a"}, want)
 	configure(r, monitoring.Monitors, "m", nil)
 	r.expectMinutes(r.site(), report.Query{On: "a"}, want)
+	for i, want := range []string{want, "a 10/120/0/50"} { // until the removal of the silence is forgotten
+		r.Write("retention", func(b *record.Batch) error {
+			return report.ExpireJournal(t.Context(), r.Records(), b, epoch.Add(time.Minute+time.Duration(2*i)*time.Hour))
+		})
+		r.expectMinutes(r.site(), report.Query{On: "a"}, want)
+	}
 }
 
 // The report skips the samples of steady hours, and must equal a count of every minute.
