@@ -140,6 +140,7 @@ func BenchmarkConsolePages(b *testing.B) {
 		/alerts /alerts?group=node&search=raid /silences?on=rack7 /monitors /monitors/cpu /monitors/disk?sort=-used_percent
 		/part/unhandled /part/names?kinds=pages,scopes,nodes,monitors,jobs&q=h /nodes?sort=-disk
 		/nodes /nodes?scope=rack7 /nodes?search=host0999 /nodes/host00007 /nodes/host09999 /nodes/host00007/graphs /agents
+		/reports /reports?on=rack7 /reports/jobs /part/availability?monitor=cpu /explore/top?metric=disk_used_percent
 		/sessions /%[2]s /jobs /jobs/u1 /schedule /schedule?days=31 /calendars /groups /lb /guests /cluster /part/cluster /audit
 		/config /api/v1/nodes?limit=200`, *consoleEvents/3, session)) {
 		b.Run(strings.Replace(path, session, "sessions/ID", 1), func(b *testing.B) {

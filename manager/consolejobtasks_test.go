@@ -76,6 +76,12 @@ func (c *consoleSite) watchAndRerun(dir string) (session string) {
 		c.Until("!document.querySelector('[data-run]')")
 	})
 	session = replyOf[futago.SessionPage](c.admin, "sessions?result=failed").Sessions[0].ID
+	c.task("go from an alert to the job's output", 2, func() {
+		c.Click("main a", "job-failed")
+		c.Click("a.button", "Job output")
+		c.Until("location.pathname.includes('" + session + "')")
+		c.See("pre.tail", "no rate")
+	})
 	c.task("find why a job failed, and rerun it", 5, func() {
 		c.Click(".nav a", "Jobs")
 		c.Click(".nav a", "Sessions")

@@ -194,8 +194,11 @@ func (b *builder) addNode(ctx context.Context, from history, node futago.Facilit
 		}
 		windows := b.past.maintenance(b.source.Nodes, node, monitor)
 		s := states{e.up.without(windows), e.down.without(windows), windows}
+		if c.configured && c.series != 0 {
+			e.active.to = e.period.to
+		}
 		every, _ := e.paces.at(e.period.to - 1)
-		paced, counts, b.out.Estimated = append(paced, pacedStates{s, every}), true, b.out.Estimated || e.estimated
+		paced, counts, b.out.Estimated = append(paced, pacedStates{s, every, e.active}), true, b.out.Estimated || e.estimated
 		b.add(ByMonitor, rowKey{monitor: monitor}, s)
 		b.add(ByCheck, rowKey{node: node, monitor: monitor}, s)
 		b.addOutages(node, monitor, s.down)

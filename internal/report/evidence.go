@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"sort"
@@ -21,6 +22,7 @@ type evidence struct {
 	period   span
 	paces    paces
 	up, down spans
+	active   span // from the first result to the end of the last
 	// estimated says that the order of results within an hour is no longer known.
 	estimated bool
 	pending   result
@@ -35,6 +37,7 @@ type result struct {
 
 func (e *evidence) add(next result) {
 	r := e.pending
+	e.active = span{cmp.Or(e.active.from, next.from), max(e.active.to, next.to)}
 	if e.pending = next; next.from <= r.to+r.grace {
 		r.to = next.from
 	}

@@ -50,20 +50,23 @@ type states struct{ up, down, maintenance spans }
 type pacedStates struct {
 	states
 	every int64
+	// active is from its first result to its last, or to the end if the monitor still applies.
+	active span
 }
 
 // nodeStates combines checks: down comes before up, and up before maintenance. Only the most
-// frequent ones show that the node is up, or a daily check would cover every gap in the others.
+// frequent active ones show that the node is up, or a daily check would cover every gap in the others.
 func nodeStates(checks []pacedStates) states {
-	frequent := int64(math.MaxInt64)
-	for _, c := range checks {
-		frequent = min(frequent, max(c.every, time.Minute.Milliseconds()))
-	}
 	var up, down, maintenance spans
 	for _, c := range checks {
-		if down = union(down, c.down); c.every <= frequent {
-			up, maintenance = union(up, c.up), union(maintenance, c.maintenance)
+		var outpaced spans
+		for _, other := range checks {
+			if max(other.every, time.Minute.Milliseconds()) < c.every {
+				outpaced = append(outpaced, other.active)
+			}
 		}
+		outpaced = union(outpaced)
+		up, down, maintenance = union(up, c.up.without(outpaced)), union(down, c.down), union(maintenance, c.maintenance.without(outpaced))
 	}
 	return states{up.without(down), down, maintenance.without(union(up, down))}
 }
@@ -79,7 +82,7 @@ func (t times) state() string {
 		return "dip"
 	case t.down > 0:
 		return "down"
-	case t.maintenance > 0:
+	case t.maintenance*100 > t.all:
 		return "maintenance"
 	case t.up == 0:
 		return "none"

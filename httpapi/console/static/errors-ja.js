@@ -426,6 +426,7 @@ window.translateError = (() => {
     "{} is {} (above {})": "$1 は $2 です（$3 超）",
     "{} is {} (below {})": "$1 は $2 です（$3 未満）",
     // Job units and planned runs
+    "variable {} is masked, but has no stored value": "変数 $1 は伏せ字ですが、保存された値がありません",
     "the command is missing": "コマンドを入力してください",
     "the path is missing": "パスを入力してください",
     "the question is missing": "質問を入力してください",
@@ -499,6 +500,8 @@ window.translateError = (() => {
     "for a run that has started, use {}": "開始済みの場合は $1 を使ってください",
   };
   const nouns = {
+    "day of the month": "日",
+    "day of the week": "曜日",
     "node or scope": "ノードまたはスコープ",
     "node": "ノード",
     "scope": "スコープ",

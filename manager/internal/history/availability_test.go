@@ -101,6 +101,11 @@ func TestADailyCheckCoversNoGapInAvailability(t *testing.T) {
 	r.add(checked("a", "-daily", epoch, true), checked("a", "-ping", epoch, true), checked("b", "-daily", epoch, true))
 	r.Clock = epoch.Add(time.Hour)
 	r.expectMinutes(r.site(), report.Query{On: "WEB"}, "a 1/0/0/59, b 60/0/0/0")
+	r.monitor("-ping", "WEB", time.Minute) // the time before a monitor is no gap
+	r.expectMinutes(r.site(), report.Query{On: "b"}, "b 60/0/0/0")
+	r.add(checked("b", "-ping", r.Clock, true))
+	r.Clock = r.Clock.Add(time.Hour)
+	r.expectMinutes(r.site(), report.Query{On: "b"}, "b 61/0/0/59")
 }
 
 func TestRecurringMaintenanceInAvailability(t *testing.T) {
