@@ -22,8 +22,9 @@ type triggerReader interface {
 
 const (
 	maxScheduleDays = 31
-	drawnStarts     = 300 // of one trigger
-	listedStarts    = 3   // of one trigger among others, besides those that were changed
+	drawnStarts     = 300    // of one trigger
+	pageStarts      = 10_000 // of all triggers
+	listedStarts    = 3      // of one trigger among others, besides those that were changed
 	axisWidth       = 1000
 )
 
@@ -92,6 +93,9 @@ func cronDays(day, month, weekdays string) string {
 	return strings.Join(names, ", ")
 }
 
+// drawn is how many starts of each trigger the axis has.
+func (b *scheduleBody) drawn() int { return min(drawnStarts, pageStarts/max(len(b.T.Rows), 1)) }
+
 func (b *scheduleBody) position(t time.Time) float64 {
 	return t.Sub(b.From).Seconds() / b.Until.Sub(b.From).Seconds()
 }
@@ -120,7 +124,7 @@ func (b *scheduleBody) place(starts []futago.PlannedStart) (next time.Time) {
 		if row == nil || row.Rest > 0 {
 			continue
 		}
-		if row.Count == drawnStarts {
+		if row.Count == b.drawn() {
 			row.Rest = x
 			continue
 		}
@@ -174,7 +178,7 @@ func (c *console) schedulePage(w http.ResponseWriter, r *http.Request, who Calle
 	if wantsCSV(r) {
 		return b.T.writeCSV(w, "triggers")
 	}
-	limit := batch.PlanLimit{Each: drawnStarts + 1}
+	limit := batch.PlanLimit{Each: b.drawn() + 1}
 	for _, row := range b.T.Rows {
 		limit.Triggers = append(limit.Triggers, row.Name)
 	}
