@@ -101,6 +101,7 @@ func TestConsoleMonitoring(t *testing.T) {
 		c.admin.await("monitors/disk", `"overrides":[{"on":"tok-web03","thresholds":{"used_percent":{"warning":70,"critical":90,"recover":68}}}]`)
 	})
 	c.checkOverview()
+	c.Until(`document.querySelectorAll('.cells .handled[href*="-sw"]').length === 12`)
 	c.checkLists()
 	disk := c.admin.awaitAlerts("name=disk", 1, (*alert.Alert).Silenced)[0]
 	for name, path := range map[string]string{

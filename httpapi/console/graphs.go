@@ -197,17 +197,18 @@ func (ch *chart) describe(ctx context.Context, reader monitorReader, source time
 
 func (c *console) markers(ctx context.Context, node futago.FacilityID, g *graphs) error {
 	reader, ok := c.o.Backend.(alertReader)
-	for _, resolved := range []bool{false, true} {
+	for _, q := range []alert.Query{{Cursor: beforeFirstAlert}, {Resolved: true}} {
 		if !ok || len(g.Charts) == 0 {
 			break
 		}
-		page, err := reader.Alerts(ctx, alert.Query{On: string(node), Resolved: resolved, Limit: maxMarkers})
+		q.On, q.Limit = string(node), maxMarkers
+		page, err := reader.Alerts(ctx, q)
 		if err != nil {
 			return err
 		}
 		for _, a := range page.Alerts {
 			m := marker{a.ID, a.Name, a.Key, a.LastProblem().Priority, a.Since.Unix(), g.To}
-			if resolved {
+			if q.Resolved {
 				m.To = a.ChangedAt.Unix()
 			}
 			if a.Source == alert.FromMonitor && m.From <= g.To && m.To >= g.From {

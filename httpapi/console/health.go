@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -125,10 +126,18 @@ type alertList struct {
 // maxResolved is how many resolved alerts one page of the history searches and sorts.
 const maxResolved = 1000
 
+// beforeFirstAlert is a cursor that skips no open alert. With a cursor, the manager does not
+// ask every monitor for the status of its nodes.
+const beforeFirstAlert = math.MaxUint64
+
+// readAlerts returns the status of nodes and scopes only for the empty query.
 func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList, _ error) {
 	reader, ok := c.o.Backend.(alertReader)
 	if !ok {
 		return list, errNoAlerts
+	}
+	if q != (alert.Query{}) && !q.Resolved {
+		q.Cursor = cmp.Or(q.Cursor, beforeFirstAlert)
 	}
 	if q.Limit = alert.MaxLive; q.Resolved {
 		q.Limit = maxResolved

@@ -37,6 +37,8 @@ type gridGroup struct {
 type gridCell struct {
 	Node  futago.FacilityID
 	State alert.Priority
+	// Handled says that it has alerts, and that all of them are.
+	Handled bool
 }
 
 // gridScopes returns the top-level scopes, those that most likely describe the site first:
@@ -49,19 +51,24 @@ func gridScopes(x *repository.Index) []*scopeRow {
 	return top
 }
 
-func newNodeGrid(x *repository.Index, status map[futago.FacilityID]alert.Priority, unhandled []*alertRow) nodeGrid {
+func newNodeGrid(x *repository.Index, open alertList) nodeGrid {
+	handled := map[string]bool{}
+	for _, a := range open.rows {
+		others, seen := handled[a.Node]
+		handled[a.Node] = a.Handled() && (others || !seen)
+	}
 	all := x.Nodes(futago.ScopeAll)
 	g := nodeGrid{Counts: stateCounts{}, Condensed: len(all) > maxGridCells}
-	alerts, placed := alertsByScope(x, unhandled), make(map[futago.FacilityID]bool, len(all))
+	alerts, placed := alertsByScope(x, open.unhandled()), make(map[futago.FacilityID]bool, len(all))
 	isPlaced := func(id futago.FacilityID) bool { return placed[id] }
 	add := func(s futago.Scope, nodes []futago.FacilityID) {
 		group := gridGroup{ID: s.ID, Name: s.Name, Counts: stateCounts{}, Alerts: alerts[s.ID]}
 		for _, id := range nodes {
-			state := cmp.Or(status[id], alert.Unknown)
+			state := cmp.Or(open.status[id], alert.Unknown)
 			group.Counts[state]++
 			g.Counts[state]++
 			if placed[id] = true; !g.Condensed {
-				group.Cells = append(group.Cells, gridCell{id, state})
+				group.Cells = append(group.Cells, gridCell{id, state, handled[string(id)]})
 			}
 		}
 		g.Groups = append(g.Groups, group)

@@ -87,14 +87,14 @@ func (c *console) nodesPage(w http.ResponseWriter, r *http.Request, who Caller) 
 
 // nodeRows also sets the states of the body's scopes. After an error the rows lack what could not be read.
 func (c *console) nodeRows(r *http.Request, x *repository.Index, b *nodesBody) (rows []*nodeRow, _ error) {
-	summary := c.summary.start(r.Context())
+	summary, connected := c.summary.start(r.Context()), c.agents.start(r.Context())
 	open, noAlerts := c.allOpenAlerts(r)
 	if errors.Is(noAlerts, errNoAlerts) {
 		noAlerts = nil
 	}
-	agents, noAgents := c.agents.get(r.Context())
+	agents, noAgents := connected()
 	results, noResults := summary()
-	usage, alerts, worst := map[futago.FacilityID]*monitoring.NodeSummary{}, map[string]int{}, map[futago.FacilityID]alert.Priority{}
+	usage, alerts, worst := make(map[futago.FacilityID]*monitoring.NodeSummary, len(results.Nodes)), map[string]int{}, map[futago.FacilityID]alert.Priority{}
 	for i := range results.Nodes {
 		usage[results.Nodes[i].Node] = &results.Nodes[i]
 	}

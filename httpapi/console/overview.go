@@ -78,7 +78,7 @@ func (c *console) overviewPage(w http.ResponseWriter, r *http.Request, who Calle
 		return err
 	}
 	b := &overviewBody{Wall: r.URL.Path == "/wall", Alerts: open.unhandled()}
-	b.Counts, b.Handled, b.Grid = countPriorities(b.Alerts), len(open.rows)-len(b.Alerts), newNodeGrid(x, open.status, b.Alerts)
+	b.Counts, b.Handled, b.Grid = countPriorities(b.Alerts), len(open.rows)-len(b.Alerts), newNodeGrid(x, open)
 	b.LateJobs = len(open.where(func(a *alertRow) bool { return a.Name == "job-late" }))
 	b.Activity, _ = c.recent.get(r.Context()) // alerts are shown without it
 	results, err := summary()
