@@ -27,7 +27,8 @@
   function fill() {
     const was = current();
     f.key.parentNode.hidden = f.reach.value === "all" || f.key.length === 1;
-    if (!edited.has("below")) f.below.value = was.below ? "1" : "";
+    const runsOut = !Object.keys(was).length && /^(free|available|certificate|charge|runtime)_/.test(chart.metric);
+    if (!edited.has("below")) f.below.value = was.below || runsOut ? "1" : "";
     for (const name of limits) if (!edited.has(name)) f[name].value = show(was[name]);
     const moved = was.recover + parse(f.warning.value || f.critical.value) - (was.warning ?? was.critical);
     if (!edited.has("recover")) f.recover.value = Number.isFinite(moved) && (moved > 0 || was.recover <= 0) ? show(Number(moved.toPrecision(15))) : "";
