@@ -69,11 +69,11 @@ func (h *sampleHosts) report(ctx context.Context, entries []monitoring.Entry) er
 	return nil
 }
 
-// reportHistory sends past results, as an agent does after an outage: a day for the hosts,
-// and two months for the checkout service. The last hour has one for each minute.
+// reportHistory sends past results, as an agent does after an outage: a day of usage,
+// and two months of availability. The last hour has one for each minute.
 func (h *sampleHosts) reportHistory(ctx context.Context) error {
 	err := retry(ctx, func() error {
-		if err := h.awaitPlan(ctx, 0); err != nil || slices.ContainsFunc(h.plan.Assignments, func(a monitoring.Assignment) bool { return a.Monitor == "checkout" }) {
+		if err := h.awaitPlan(ctx, 0); err != nil || slices.ContainsFunc(h.plan.Assignments, func(a monitoring.Assignment) bool { return a.Monitor == sampleService }) {
 			return err
 		}
 		return futago.Errorf(futago.CodeUnavailable, "the sample monitors have not started")
@@ -85,11 +85,11 @@ func (h *sampleHosts) reportHistory(ctx context.Context) error {
 	now := time.Now().Truncate(time.Second)
 	for i := range h.plan.Assignments {
 		a, age := &h.plan.Assignments[i], 24*time.Hour
-		if a.Monitor == "checkout" {
+		if a.Monitor == sampleService {
 			age *= 62
 		}
 		for step := a.Every.D(); age >= 0; age -= step {
-			if entries = append(entries, h.entry(a, now.Add(-age))); age <= time.Hour {
+			if entries = append(entries, h.entry(a, now.Add(-age))); age <= max(time.Hour, step) {
 				step = time.Minute
 			}
 		}

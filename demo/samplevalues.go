@@ -43,11 +43,11 @@ func sampleResult(a *monitoring.Assignment, at, started time.Time) monitoring.Re
 			r = append(r, usage("/data", "free_bytes", level("/data", 54, 0.4), 500<<30))
 		}
 		return r
-	case a.Monitor != "checkout":
+	case a.Monitor != sampleService:
 		return monitoring.Unknown("this host is simulated, and has only CPU, memory and disk values")
 	}
-	if hours := int(started.Sub(at).Hours()); hours > 24 && hours%431 == int(sha256.Sum256([]byte(a.Node))[0]) {
+	if hours := int(started.Sub(at).Hours()); hours > 24 && hours/2 == 7*int(sha256.Sum256([]byte(a.Node))[0]) {
 		return monitoring.Result{{Outcome: monitoring.Failed, Message: "sample outage"}}
 	}
-	return monitoring.Result{monitoring.Item{}.With("latency_ms", level("checkout", 180, 50))}
+	return monitoring.Result{monitoring.Item{}.With("latency_ms", level(sampleService, 180, 50))}
 }

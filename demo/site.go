@@ -13,6 +13,9 @@ import (
 	"github.com/futago/futago/client"
 )
 
+// sampleService is the monitor with the long history. It is created last.
+const sampleService = "server-service"
+
 // sampleScope has the hosts that the demo simulates.
 const sampleScope = "SAMPLE-HOSTS"
 
@@ -40,7 +43,7 @@ func (d *demo) sampleSite() (site futago.Repository, monitored []futago.Facility
 			site.Scopes = append(site.Scopes, scope)
 		}
 	}
-	site.Scopes = append(site.Scopes, futago.Scope{ID: sampleScope, Nodes: monitored}, futago.Scope{ID: "CHECKOUT", Nodes: []futago.FacilityID{"tok-web01", "tok-web02", "osa-web01"}})
+	site.Scopes = append(site.Scopes, futago.Scope{ID: sampleScope, Nodes: monitored})
 	return site, monitored
 }
 
@@ -53,7 +56,7 @@ var sampleObjects = [][2]string{
 	{"monitors/server-disk", `{"name":"server-disk","description":"Sample data","on":"SAMPLE-HOSTS","every":"5m","disk":{},
 		"runbook":"Remove old dumps and logs. If usage keeps growing, extend the volume.","thresholds":{"used_percent":{"warning":80,"critical":90,"recover":78}}}`},
 	// With confirm, the outages of its history raise no alert today.
-	{"monitors/checkout", `{"name":"checkout","description":"Sample data","on":"CHECKOUT","every":"30m","confirm":10,"command":{"run":["check_checkout"]}}`},
+	{"monitors/server-service", `{"name":"server-service","description":"Sample data","on":"SAMPLE-HOSTS","every":"2h","confirm":10,"command":{"run":["check_service"]}}`},
 	{"jobs/stock-sync", `{"id":"stock-sync","name":"Copy stock levels to the shop","jobs":[
 		{"id":"export","on":"db2","run":{"command":"echo exported 1204 items"}},
 		{"id":"publish","on":"web1","when":{"job":"export"},"run":{"command":"echo published"}}]}`},

@@ -142,5 +142,6 @@ func TestHealthPages(t *testing.T) {
 		t.Errorf("it returns to %s", h.Get("Location"))
 	}
 	admin.awaitAlerts("priority=critical", 209, isAcknowledged)
+	admin.await("audit", "209+of+209")
 	standby.await("/alerts?name=disk", "1–1 of 1<")
 }

@@ -197,7 +197,7 @@ func (c *console) operateAlerts(w http.ResponseWriter, r *http.Request, _ Caller
 	done := 0
 	for op.IDs = range slices.Chunk(ids, alert.MaxSignals) {
 		if f.Get("all") != "" || done > 0 { // the form's content identifies the change, and is audited
-			f.Set("alerts", fmt.Sprintf("%d of %d, up to alert %d", done+len(op.IDs), len(ids), op.IDs[len(op.IDs)-1]))
+			f.Set("alert", fmt.Sprintf("%d of %d in %s, up to alert %d", done+len(op.IDs), len(ids), from, op.IDs[len(op.IDs)-1]))
 		}
 		if err := c.applyToAlerts(r, op); err != nil && done > 0 {
 			return futago.Errorf(futago.CodeOf(err), "only %d of %d alerts were updated: %s", done, len(ids), asError(err).Message)

@@ -33,10 +33,8 @@
 
   async function testMonitor(name, node) {
     const { reply: monitor } = await ui.api("GET", objectPath("monitors", name));
-    // Stored secrets are valid only with the stored scope, so a monitor that has any is tested on all its nodes.
-    const test = (on) => ui.api("POST", "/api/v1/monitor-tests", { ...monitor, on });
-    const { reply } = await test(node).catch((e) => e.status === 422 && monitor.on !== node ? test(monitor.on) : Promise.reject(e));
-    const items = reply.filter((s) => s.node === node).flatMap((s) => s.items), problems = items.filter((i) => i.priority !== "ok" && i.priority !== "not monitored");
+    const { reply } = await ui.api("POST", "/api/v1/monitor-tests", { ...monitor, on: node });
+    const items = reply.flatMap((s) => s.items), problems = items.filter((i) => i.priority !== "ok" && i.priority !== "not monitored");
     const describe = (i) => [i.key, t(i.priority), i.message ?? (i.values?.[0] && ui.quantity(i.values[0].metric, i.values[0].value))].filter(Boolean).join(" · ");
     ui.toast(`${name}: ${(problems.length ? problems : items).slice(0, 4).map(describe).join("; ")}`, problems.length || !items.length ? "poor" : "good");
   }
