@@ -182,8 +182,10 @@ func cmdAwait(ts *testscript.TestScript, _ bool, args []string) {
 }
 
 // wait polls f. A timeout is a missed deadline, unless the databases have diverged.
-func wait(ts *testscript.TestScript, f func() (string, bool)) {
-	for deadline := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+func wait(ts *testscript.TestScript, f func() (string, bool)) { waitUpTo(ts, patience, f) }
+
+func waitUpTo(ts *testscript.TestScript, limit time.Duration, f func() (string, bool)) {
+	for deadline := time.Now().Add(limit); ; time.Sleep(50 * time.Millisecond) {
 		out, ok := f()
 		if ok {
 			return
@@ -275,8 +277,9 @@ func cmdDemo(ts *testscript.TestScript, _ bool, args []string) {
 	out, err := os.Create(ts.MkAbs(args[0] + ".out"))
 	ts.Check(err)
 	cmd := exec.CommandContext(context.Background(), exe, "demo", "--data", ts.MkAbs(args[0]), "--net", ts.Getenv("NET"), "--rate", "20", "--restart", "2s")
+	limit := 4 * patience // the sample site commits its history first
 	if len(args) == 1 {
-		cmd.Args = append(cmd.Args, "--small")
+		cmd.Args, limit = append(cmd.Args, "--small"), patience
 	}
 	cmd.Stdout, cmd.Stderr = out, out
 	ts.Check(cmd.Start())
@@ -289,7 +292,7 @@ func cmdDemo(ts *testscript.TestScript, _ bool, args []string) {
 			_ = stop(os.Kill) // the script has failed
 		}
 	})
-	wait(ts, func() (string, bool) {
+	waitUpTo(ts, limit, func() (string, bool) {
 		text := ts.ReadFile(args[0] + ".out")
 		return text, strings.Contains(text, "Ctrl-C ends everything")
 	})
