@@ -174,7 +174,6 @@ func frames(c net.Conn, got chan<- []byte) {
 func TestClients(t *testing.T) {
 	tier.Lab(t)
 	l := lab.New(t, lab.Config{Hosts: []string{"a", "d1"}})
-	r, got := receiver(t, l)
 	snmp := snmptrap.New(snmptrap.Options{})
 	settings := &futago.IntakeSettings{SNMPUsers: []futago.SNMPUser{{
 		Name: user.Name, Auth: user.Auth, AuthPass: futago.Secret(user.AuthPass), Priv: user.Priv, PrivPass: futago.Secret(user.PrivPass),
@@ -187,6 +186,8 @@ func TestClients(t *testing.T) {
 			if c.Name == "snmpinform-v3" {
 				t.Skip("needs an engine, see TestInformV3")
 			}
+			// rsyslog delivers at least once, so a shared receiver could pass its repeat to the next client.
+			r, got := receiver(t, l)
 			if err := c.Send(t.Context(), l.Host("d1"), r, text); err != nil {
 				t.Fatal(err)
 			}
