@@ -35,7 +35,8 @@ func withRequest[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[
 		x := exchangeOf(ctx)
 		r, _ := humachi.Unwrap(x)
 		request := resource.RequestOf(ctx)
-		request.MayWrite = callerOf(ctx).mayWrite
+		c := callerOf(ctx)
+		request.MayWrite, request.Limited = c.mayWrite, c.custom != nil && c.custom.role.Limited()
 		if conditional(r) && singleObject(op.Path) {
 			request.Precondition = a.precondition
 		}

@@ -27,10 +27,14 @@ func Union(roles []*Role, kind string, level Level) *Role {
 			u.Scopes, u.Units, u.RunAs = unite(u.Scopes, r.Scopes), unite(u.Units, r.Units), unite(u.RunAs, r.RunAs)
 		}
 	}
+	wider := map[*Role][]*Role{}
+	for _, p := range u.parts {
+		wider[p] = Filter(roles, p.within)
+	}
 	for other := range ceilings {
 		for _, l := range []Level{Read, Operate, Write} {
 			if u.parts != nil && !slices.ContainsFunc(u.parts, func(p *Role) bool {
-				return !slices.ContainsFunc(roles, func(r *Role) bool { return r.Grants(other, l) && p.within(r) })
+				return !slices.ContainsFunc(wider[p], func(r *Role) bool { return r.Grants(other, l) })
 			}) {
 				u.Permissions[other] = l
 			}
@@ -68,12 +72,20 @@ func (r *Role) within(other *Role) bool {
 
 // subset and unite take nil for everything.
 func subset[T comparable](a, b []T) bool {
-	return b == nil || a != nil && !slices.ContainsFunc(a, func(v T) bool { return !slices.Contains(b, v) })
+	return b == nil || a != nil && !slices.ContainsFunc(a, absentFrom(b))
 }
 
 func unite[T comparable](a, b []T) []T {
 	if a == nil || b == nil {
 		return nil
 	}
-	return append(a, Filter(b, func(v T) bool { return !slices.Contains(a, v) })...)
+	return append(a, Filter(b, absentFrom(a))...)
+}
+
+func absentFrom[T comparable](list []T) func(T) bool {
+	set := make(map[T]bool, len(list))
+	for _, v := range list {
+		set[v] = true
+	}
+	return func(v T) bool { return !set[v] }
 }

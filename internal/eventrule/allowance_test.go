@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/repository"
@@ -70,5 +71,33 @@ func TestSkippedRulesAreNamedAndRaiseNothing(t *testing.T) {
 	state.Settle(7, a)
 	if len(hits) != 0 || len(state.signals) != 2 || state.signals[0].Key != "rule exclude" || !strings.HasPrefix(state.signals[1].Message, "rule structured was not tried on event 7") {
 		t.Errorf("hits %+v, signals %+v", hits, state.signals)
+	}
+}
+
+func TestTemplatesCannotMultiplyAnEvent(t *testing.T) {
+	for _, text := range []string{"${line}${line}", "${#1} ${#01}"} {
+		if _, err := Compile(Rule{Name: "r", Event: Match{Pattern: "a", Text: text}}); err == nil || !strings.Contains(err.Error(), "each of them once") {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+	steps := func(text string) int64 {
+		return (&Rule{Event: Match{Pattern: `\d+`, Text: text}}).estimate().EventSteps
+	}
+	if one, two := steps("${#1}"), steps("${#1} ${#2}"); one == 0 || two != 2*one {
+		t.Errorf("one variable costs %d steps, and two %d", one, two)
+	}
+	v := variables{view: newView(&futago.Trap{Message: strings.Repeat("a", 60_000)}, nil), matcher: &matcher{}}
+	if n := len(v.expand(strings.Repeat("${message}", 200))); n != maxExpanded {
+		t.Errorf("a message has %d bytes", n)
+	}
+}
+
+func TestMergedMatchesAreCounted(t *testing.T) {
+	s := newState()
+	for i := range 25 {
+		s.emit(alert.Signal{Priority: alert.Info, Message: fmt.Sprint("line ", i+1)})
+	}
+	if len(s.signals) != 10 || s.signals[8].Message != "line 9" || s.signals[9].Message != "16 matches, the last: line 25" {
+		t.Errorf("%+v", s.signals)
 	}
 }

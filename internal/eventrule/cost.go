@@ -2,6 +2,7 @@ package eventrule
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/resource"
@@ -34,7 +35,7 @@ func (r *Rule) estimate() (c resource.Cost) {
 		if m.Trap == "" && m.Tag == "" && !slices.ContainsFunc(clauses, func(c clause) bool { return c.shortest() >= selective }) {
 			pattern, _ := compiled.Estimate(string(m.Pattern)) // both were validated
 			exclude, _ := compiled.Estimate(string(m.Exclude))
-			c.EventSteps += pattern.Steps + exclude.Steps
+			c.EventSteps += (pattern.Steps + exclude.Steps) * int64(max(1, strings.Count(m.Text, "${")))
 		}
 	}
 	if r.On != "" {

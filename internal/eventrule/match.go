@@ -79,6 +79,9 @@ func newMatcher(m Match) (x *matcher, err error) {
 	if m.Text != "" && m.Pattern+m.Exclude == "" || len(m.Text) > maxPattern {
 		return nil, fmt.Errorf("text: needs pattern or exclude, and is limited to %d bytes", maxPattern)
 	}
+	if err := checkSearched(m.Text); err != nil {
+		return nil, err
+	}
 	x = &matcher{Match: m, severity: futago.SeverityDebug}
 	x.literals = sync.OnceValue(x.clauses)
 	if m.Severity != "" {

@@ -166,6 +166,10 @@ func (s *State) emit(sig alert.Signal) {
 	switch i, queued := s.last[sig.Subject]; {
 	case !changed && sig.Priority.Closes():
 	case !changed && queued && (!eachNotified || s.signals[i].Message == sig.Message || s.separate[sig.Subject] >= maxSeparate):
+		if eachNotified && s.separate[sig.Subject] >= maxSeparate && s.signals[i].Message != sig.Message {
+			s.separate[sig.Subject]++
+			sig.Message = fmt.Sprintf("%d matches, the last: %s", s.separate[sig.Subject]-maxSeparate+1, sig.Message)
+		}
 		sig.Again = sig.Again || s.signals[i].Again
 		s.signals[i] = sig
 	default:

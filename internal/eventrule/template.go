@@ -124,24 +124,45 @@ func bindingAt(t *futago.SNMPFields, n int) string {
 	return ""
 }
 
-// maxSearched bounds the values in the text of a condition, in bytes.
-const maxSearched = 1 << 20
+const (
+	// maxSearched bounds the variables in the text of a condition.
+	maxSearched = 32
+	// maxExpanded bounds the values in a key or message, in bytes. An alert keeps less than that.
+	maxExpanded = 4 * alert.MaxText
+)
+
+// checkSearched keeps the text of a condition within a few times the size of its event.
+func checkSearched(template string) error {
+	var names []string
+	for _, ref := range variable.FindAllStringSubmatch(template, -1) {
+		name := ref[1]
+		if n := position(name); n > 0 {
+			name = "#" + strconv.Itoa(n)
+		}
+		if slices.Contains(names, name) || len(names) == maxSearched {
+			return fmt.Errorf("text: may have %d variables, each of them once", maxSearched)
+		}
+		names = append(names, name)
+	}
+	return nil
+}
 
 // searched expands the text of a condition.
 func (v view) searched(template string) string {
-	values, left := variables{view: v, matcher: &matcher{}}, maxSearched
-	return variable.ReplaceAllStringFunc(template, func(ref string) string {
-		s := values.get(strings.Trim(ref, "${}"))
-		s = s[:min(len(s), left)]
-		left -= len(s)
-		return s
-	})
+	values := variables{view: v, matcher: &matcher{}}
+	return variable.ReplaceAllStringFunc(template, func(ref string) string { return values.get(strings.Trim(ref, "${}")) })
 }
 
 func (v variables) expand(template string) string {
+	left := maxExpanded
 	return variable.ReplaceAllStringFunc(template, func(ref string) string {
+		if left <= 0 {
+			return ""
+		}
 		s := v.get(strings.Trim(ref, "${}"))
-		return s[:min(len(s), alert.MaxText)]
+		s = s[:min(len(s), alert.MaxText)]
+		left -= len(s)
+		return s
 	})
 }
 

@@ -8,6 +8,9 @@ import (
 	"github.com/futago/futago/internal/compiled"
 )
 
+// maxVanished bounds the vanished sensors of a node, whose keys may never stop changing.
+const maxVanished = 200
+
 // withVanishedSensors gives no data to the sensors that a device has reported before and omits
 // now, because many omit a part that is dead or pulled. Resolving that alert retires the sensor.
 func (s *State) withVanishedSensors(p *Policy, r Result) Result {
@@ -20,10 +23,21 @@ func (s *State) withVanishedSensors(p *Policy, r Result) Result {
 		all = slices.Clone(r)
 	}
 	at, brief := positions(all), compiled.Brief()
+	room := maxVanished
+	for k := range s.items {
+		if _, listed := at[s.items[k].last.Key]; !listed && s.items[k].last.NoData {
+			room--
+		}
+	}
 	for _, i := range s.items {
 		switch n, listed := at[i.last.Key]; {
 		case i.last.Key == "" || i.noData && i.resend:
 		case !listed && i.used && p.keeps(brief, i.last.Key):
+			if !i.last.NoData {
+				if room--; room < 0 {
+					continue
+				}
+			}
 			all = append(all, Item{Key: i.last.Key, Outcome: NoData, Message: "the device no longer reports this sensor; resolve the alert if that is intended"})
 		case listed && i.priority != alert.OK && all[n].Outcome == "" && len(all[n].Values) == 0 && (all[n].Unread || len(i.exceeded) > 0):
 			all[n].Outcome, all[n].Message = NoData, "the sensor has no reading"

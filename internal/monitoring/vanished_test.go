@@ -2,6 +2,7 @@ package monitoring_test
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -54,5 +55,17 @@ func TestVanishedItems(t *testing.T) {
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%s: got %q, want %s", name, got, c.want)
 		}
+	}
+}
+
+func TestVanishedSensorsAreBounded(t *testing.T) {
+	p := monitoring.NewPolicy(monitoringtest.Parse(t, "snmp: {table: sensors}"))
+	var s monitoring.State
+	changes := 0
+	for i := range 500 {
+		changes += len(s.Observe(p, monitoring.Result{{Key: strconv.Itoa(i)}}))
+	}
+	if s.Len() != 201 || changes != 200 {
+		t.Errorf("%d items after %d changes", s.Len(), changes)
 	}
 }

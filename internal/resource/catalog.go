@@ -208,9 +208,11 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 	if err != nil {
 		return nil, out, err
 	}
-	if added > 0 && len(all) > info.Limit {
+	if limit := RequestOf(ctx).Usable(int64(info.Limit)); added > 0 && int64(len(all)) > limit {
 		if n := len(slices.DeleteFunc(slices.Clone(all), func(d record.Doc) bool { return !k.counts(d.Value, c.Now) })); n > info.Limit {
 			return nil, out, futago.Errorf(futago.CodeInvalid, "there would be %d %s; the limit is %d", n, info.Plural, info.Limit)
+		} else if int64(n) > limit {
+			return nil, out, futago.Errorf(futago.CodeInvalid, "there would be %d %s; the limit for a limited role is %d", n, info.Plural, limit).WithAction("ask an administrator")
 		}
 	}
 	return writes, out, k.validateAll(all)

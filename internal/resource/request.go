@@ -7,6 +7,8 @@ import "context"
 // take further arguments.
 type Request struct {
 	DryRun, Force bool
+	// Limited says that the client has a limited role.
+	Limited bool
 	// Assumed are targets that count as existing.
 	Assumed []Target
 	// MayWrite refuses a kind whose objects the client may not change by force.
@@ -18,6 +20,14 @@ type Request struct {
 
 	// Notes are the warnings and side effects of the change.
 	Notes []string
+}
+
+// Usable returns how much of a shared limit the client may use.
+func (r *Request) Usable(limit int64) int64 {
+	if r.Limited {
+		return limit - limit/5
+	}
+	return limit
 }
 
 type requestKey struct{}

@@ -123,14 +123,11 @@ func (b *Budget) spend(ctx context.Context, r *task.Replica, p plan, commit func
 		return err
 	}
 	after := b.use(d.nodes, d.nodeBytes, d.totals)
-	if len(Exceeded(&after)) > 0 {
+	if request := resource.RequestOf(ctx); request.Limited || len(Exceeded(&after)) > 0 {
 		before := b.use(x, l.nodeBytes, nil)
 		b.last.Store(&before)
-		was := measures(&before)
-		for i, m := range measures(&after) {
-			if m.Used > m.Limit && m.Used > was[i].Used {
-				return futago.Errorf(futago.CodeInvalid, "after this change, %s", m.excess).WithAction("%s", m.action)
-			}
+		if err := refusal(&before, &after, request); err != nil {
+			return err
 		}
 	}
 	if err = commit(); err == nil && !p.dryRun {
@@ -138,6 +135,21 @@ func (b *Budget) spend(ctx context.Context, r *task.Replica, p plan, commit func
 		b.last.Store(&after)
 	}
 	return err
+}
+
+func refusal(before, after *futago.Budget, request *resource.Request) error {
+	was := measures(before)
+	for i, m := range measures(after) {
+		switch {
+		case m.Used <= was[i].Used:
+		case m.Used > m.Limit:
+			return futago.Errorf(futago.CodeInvalid, "after this change, %s", m.excess).WithAction("%s", m.action)
+		case m.Used > request.Usable(m.Limit):
+			return futago.Errorf(futago.CodeInvalid, "after this change, %s; a limited role cannot use the last fifth of that", m.excess).
+				WithAction("ask an administrator, or %s", m.action)
+		}
+	}
+	return nil
 }
 
 // measure is one limit of a budget, with the words for exceeding it.

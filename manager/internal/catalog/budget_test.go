@@ -153,3 +153,38 @@ func TestLedgerFollowsEveryKind(t *testing.T) {
 		}
 	}
 }
+
+func TestLimitedRolesLeaveAReserve(t *testing.T) {
+	b := newBudgeted(t, 64<<30)
+	if err := b.addNodes(monitoring.MaxPairs/100 - 10); err != nil {
+		t.Fatal(err)
+	}
+	if err := b.setEach(monitoring.Monitors, 79, `{"name":"m#","on":"REGISTERED","ping":{}}`); err != nil {
+		t.Fatal(err)
+	}
+	set := func(name string, limited bool) error {
+		doc := fmt.Appendf(nil, `{"name":%q,"on":"REGISTERED","ping":{}}`, name)
+		var c resource.Change
+		c.Set = append(c.Set, doc)
+		return b.change(b.editor(), &resource.Request{Limited: limited}, monitoring.Monitors, c)
+	}
+	if err := set("last", true); err != nil {
+		t.Fatal(err)
+	}
+	b.refused("last fifth", func() error { return set("reserved", true) })
+	if err := set("reserved", false); err != nil {
+		t.Errorf("an operator cannot use the reserve: %v", err)
+	}
+	if err := set("last", true); err != nil {
+		t.Errorf("a change that costs nothing: %v", err)
+	}
+	const dependency = `{"name":"d#","on":["n0"],"parents":["n1"]}`
+	for _, half := range []string{"a#", "b#"} {
+		if err := b.setEach(alert.Dependencies, 800, strings.Replace(dependency, "#", half, 1)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var c resource.Change
+	c.Set = append(c.Set, []byte(strings.Replace(dependency, "#", "", 1)))
+	b.refused("limited role is 1600", func() error { return b.change(b.editor(), &resource.Request{Limited: true}, alert.Dependencies, c) })
+}

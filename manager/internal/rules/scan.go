@@ -16,6 +16,8 @@ import (
 
 const (
 	page = 2000 // events per read
+	// pageHits also ends a page, because one event can hit a rule of every set.
+	pageHits = 10_000
 	// A page ends after pageTime. If its event is then older than maxLag, the rules are too slow.
 	pageTime = time.Second
 	maxLag   = time.Minute
@@ -115,16 +117,16 @@ func (x *run) scanNew(ctx context.Context, last uint64) error {
 		return nil
 	}
 	var matches []match
-	start := time.Now()
+	start, held := time.Now(), 0
 	err := x.replica.Store.Follow(ctx, private.Key{}, x.cursor.Event+1, int(last-x.cursor.Event), func(row *store.EventRow, t *futago.Trap) error {
 		if row.ID > last || row.Reason == futago.ReasonReplayed {
 			return nil
 		}
 		o := occurrence(row, t)
 		if hits := x.match(o); hits != nil {
-			matches = append(matches, match{o, hits})
+			matches, held = append(matches, match{o, hits}), held+len(hits)
 		}
-		if time.Since(start) > pageTime { // lets the alerts so far out, and changed rules in
+		if held > pageHits || time.Since(start) > pageTime { // lets the alerts so far out, and changed rules in
 			last = row.ID
 			x.reportLag(o)
 		}
