@@ -9,7 +9,7 @@ import (
 
 // watchContact notes when this manager last knew a leader.
 func (m *Manager) watchContact(ctx context.Context) {
-	for ; ctx.Err() == nil; sleep(ctx, time.Second) {
+	for ; ctx.Err() == nil; nextBeat(ctx, time.Second) {
 		if (service{m}).knowsLeader() {
 			m.contact.Store(new(time.Now()))
 		}

@@ -227,6 +227,9 @@ func (m *Manager) absent(ctx context.Context, wait func(context.Context)) {
 
 func sleep(ctx context.Context, d time.Duration) { task.Sleep(ctx, d) }
 
+// nextBeat waits for the next round of a periodic check.
+func nextBeat(ctx context.Context, interval time.Duration) { task.Sleep(ctx, task.Beat(interval)) }
+
 // runSession returns why the session ended; nil only when ctx did.
 func (m *Manager) runSession(ctx context.Context) error {
 	if err := m.checkSpace(); err != nil {

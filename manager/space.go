@@ -147,7 +147,7 @@ func (m *Manager) gateIntake(s *session) {
 
 // watchPeerSpace is separate from watchSpace, which must not wait for the network.
 func (m *Manager) watchPeerSpace(ctx context.Context, s *session) {
-	for ; ctx.Err() == nil; sleep(ctx, peerSpaceCheck) {
+	for ; ctx.Err() == nil; nextBeat(ctx, peerSpaceCheck) {
 		m.askPeerSpace(ctx, s)
 	}
 }

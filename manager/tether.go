@@ -194,7 +194,7 @@ func (t *tether) showSettings(ctx context.Context) error {
 func (t *tether) showSwitches(ctx context.Context) {
 	const look, memory = time.Second, time.Hour
 	shown := uint64(0) // the term of the last one
-	for ; ctx.Err() == nil; sleep(ctx, look) {
+	for ; ctx.Err() == nil; nextBeat(ctx, look) {
 		s, err := t.m.session()
 		if err != nil {
 			continue

@@ -29,7 +29,7 @@ func Compact(ctx context.Context, env task.Env, r *task.Replica, lowSpace func()
 	for ctx.Err() == nil {
 		start, event := time.Now(), r.Machine.Applied().NextEvent
 		if start.Sub(idleAt) < idlePause && event-idleEvent < idleEvents && !lowSpace() {
-			task.Sleep(ctx, sizeInterval)
+			task.Sleep(ctx, task.Beat(sizeInterval))
 			continue
 		}
 		horizon, before := r.Machine.Applied().Horizon, int64(math.MaxInt64)

@@ -81,7 +81,7 @@ func (e Enforcer) repeat(ctx context.Context, name string, interval time.Duratio
 		}
 		w := e.on(r)
 		var last, lastDate time.Time
-		for ; ctx.Err() == nil; task.Sleep(ctx, sizeInterval) {
+		for ; ctx.Err() == nil; task.Sleep(ctx, task.Beat(sizeInterval)) {
 			changed, err := w.loadPolicy(ctx)
 			if date := e.Env.Expiry().Round(0); err == nil && (changed || time.Since(last) >= interval || date.Sub(lastDate) > clock.MaxJump) {
 				last, lastDate = time.Now(), date

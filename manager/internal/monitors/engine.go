@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
@@ -102,9 +103,8 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 	if err := replica.Raft.VerifyRead(ctx); err != nil {
 		return err
 	}
-	tick := time.NewTicker(configInterval)
-	defer tick.Stop()
 	for nextSweep, nextRoutes, nextInventories := time.Now(), time.Now(), time.Now(); ; {
+		revised := replica.Machine.Revised(private.Key{})
 		if e.views.outdated(e.config.Load(), replica) {
 			if err := e.reload(ctx, replica); err != nil {
 				return err
@@ -119,9 +119,9 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 			}
 			nextSweep = start.Add(min(max(sweepInterval, 100*time.Since(start)), time.Minute/2))
 		}
-		if now := time.Now(); now.After(nextRoutes) {
+		if now := time.Now(); !now.Before(nextRoutes) {
 			e.chooseRelays()
-			nextRoutes = now.Add(routeInterval)
+			nextRoutes = now.Add(task.Beat(routeInterval))
 		}
 		if now := time.Now(); now.After(nextInventories) {
 			e.storeInventories(ctx, replica)
@@ -131,13 +131,29 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 		if err := e.flush(); err != nil {
 			return err
 		}
+		if !e.pause(ctx, replica, revised) {
+			return nil
+		}
+	}
+}
+
+// pause waits for the next round, which a change brings forward. It reports whether to continue.
+func (e *Engine) pause(ctx context.Context, replica *task.Replica, revised <-chan struct{}) bool {
+	next := time.NewTimer(task.Beat(routeInterval))
+	defer next.Stop()
+	for {
 		select {
-		case <-tick.C:
+		case <-revised:
+			revised = nil
+			next.Reset(task.Beat(configInterval))
+		case <-next.C:
+			return true
 		case <-e.wake:
+			return true
 		case <-replica.Closed:
-			return nil
+			return false
 		case <-ctx.Done():
-			return nil
+			return false
 		}
 	}
 }

@@ -109,6 +109,7 @@ func (e *Engine) storePorts(in *instance, ports []string) {
 		doc.Value, _ = json.Marshal(ports) // strings always encode
 	}
 	e.writes = append(e.writes, doc)
+	e.notify()
 }
 
 // retire closes the alerts of an instance that was removed. The caller holds mu.

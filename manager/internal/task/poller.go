@@ -27,7 +27,7 @@ func (p *Poller) Wait(ctx context.Context, r *Replica) bool {
 	if p.revised != nil {
 		select {
 		case <-p.revised:
-		case <-time.After(pollIdle):
+		case <-time.After(Beat(pollIdle)):
 		case <-r.Closed:
 		case <-ctx.Done():
 		}

@@ -49,7 +49,7 @@ func (e Env) SyncSafeMode(ctx context.Context) {
 func (e Env) Unless(t safemode.Task, run func(context.Context)) func(context.Context) {
 	await := func(ctx context.Context, suspended bool) {
 		for ctx.Err() == nil && e.Guard.Suspended(safemode.Object{Task: t}) != suspended {
-			Sleep(ctx, time.Second)
+			Sleep(ctx, Beat(time.Second))
 		}
 	}
 	return func(ctx context.Context) {

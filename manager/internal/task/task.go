@@ -123,3 +123,9 @@ func Sleep(ctx context.Context, d time.Duration) {
 	case <-time.After(d):
 	}
 }
+
+// Beat returns the time until the next multiple of an interval. Periodic checks that wait so
+// wake together, and waking an idle process costs more than most of them do.
+func Beat(interval time.Duration) time.Duration {
+	return interval - time.Duration(uint64(time.Now().UnixNano())%uint64(interval))
+}
