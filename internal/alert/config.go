@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,6 +30,7 @@ type Route struct {
 	Repeat    futago.Duration  `json:"repeat,omitempty" doc:"Interval of reminders until the alert is acknowledged."`
 	Escalate  []Step           `json:"escalate,omitempty"`
 	Limit     *RateLimit       `json:"limit,omitempty"`
+	Since     time.Time        `json:"since,omitzero" since:"3" doc:"Leaves out the alerts that have not changed or recurred since this time."`
 }
 
 // Step adds channels once an alert has been open and unacknowledged for a time.
@@ -57,6 +59,12 @@ func durationOr(d *futago.Duration, fallback time.Duration) time.Duration {
 }
 
 func (r *Route) wait() time.Duration { return durationOr(r.GroupWait, defaultGroupWait) }
+
+// tooOld reports whether an alert is too old for the route. Its end does not make it new.
+func (r *Route) tooOld(a *Alert) bool {
+	return a.ChangedAt.Before(r.Since) || !a.Open() && a.Since.Before(r.Since) &&
+		!slices.ContainsFunc(a.Notified, func(n Notified) bool { return n.Route == r.Name })
+}
 
 func (r *Route) steps() []Step { return append([]Step{{Channels: r.Channels}}, r.Escalate...) }
 
@@ -160,7 +168,10 @@ type Dependency struct {
 	Parents []futago.FacilityID `json:"parents" doc:"Nodes and scopes. One healthy parent is enough."`
 	Alerts  []string            `json:"alerts,omitempty" doc:"The critical alerts that mean a parent is down. Default: any monitor's."`
 	Wait    *futago.Duration    `json:"wait,omitempty" doc:"How long an alert waits for its parents' next check, and after their recovery. Default 1m."`
+	Only    []string            `json:"only,omitzero" since:"3" doc:"The alerts that are withheld; * and ? are wildcards. Default: all."`
 }
+
+func (d *Dependency) covers(a *Alert) bool { return matchesName(d.Only, a.Name) }
 
 func (d *Dependency) wait() time.Duration { return durationOr(d.Wait, time.Minute) }
 
@@ -180,13 +191,13 @@ var Dependencies = &resource.Declaration[Dependency]{
 		case d.wait() < 0 || d.wait() > time.Hour:
 			return invalidf("wait: must be between 0s and 1h")
 		}
-		return validatePatterns("alerts", d.Alerts)
+		return cmp.Or(validatePatterns("alerts", d.Alerts), validatePatterns("only", d.Only))
 	},
 	Estimate: func(d *Dependency) resource.Cost {
-		return resource.Cost{AlertSteps: comparisons(d.Alerts), Bytes: indexBytes * int64(len(d.On)+len(d.Parents))}
+		return resource.Cost{AlertSteps: comparisons(d.Alerts) + comparisons(d.Only), Bytes: indexBytes * int64(len(d.On)+len(d.Parents))}
 	},
 	References: func(d *Dependency) []resource.Ref {
-		return slices.Concat(placeRefs("on", &d.On), placeRefs("parents", &d.Parents), alertRefs("alerts", d.Alerts))
+		return slices.Concat(placeRefs("on", &d.On), placeRefs("parents", &d.Parents), alertRefs("alerts", d.Alerts), alertRefs("only", d.Only))
 	},
 	Columns: []string{"on", "parents", "wait"},
 	Row:     func(d *Dependency) []string { return []string{cell(d.On), cell(d.Parents), d.wait().String()} },

@@ -74,6 +74,7 @@ func (p *policy) dependency(a *Alert, critical map[string]map[Subject]bool) bloc
 	}
 	return x.known.of(a, func() blocking {
 		own, others := p.dependenciesOf(a.Node)
+		others = slices.DeleteFunc(others, func(i int) bool { return !x.list[i].covers(a) })
 		b, node := p.ownDependency(a, own), vertex{id: futago.FacilityID(a.Node)}
 		for _, i := range others {
 			b.wait = max(b.wait, x.list[i].wait())
@@ -102,18 +103,24 @@ func (p *policy) dependenciesOf(node string) (own, others []int) {
 }
 
 // ownDependency is dependency for a node that is its own parent. The alerts that say that the
-// node is down are never withheld by it.
+// node is down are never withheld by it. Those that say so of a service are withheld only with the node.
 func (p *policy) ownDependency(a *Alert, own []int) (b blocking) {
+	cause := slices.ContainsFunc(own, func(i int) bool {
+		d := &p.dependencies.list[i]
+		return len(d.Alerts) > 0 && matchesName(d.Alerts, a.Name)
+	})
 	for _, i := range own {
 		d := &p.dependencies.list[i]
-		if len(d.Alerts) == 0 {
+		if len(d.Alerts) == 0 || len(d.Only) > 0 && (cause || !d.covers(a) || len(a.Exceeded) > 0 && !a.NoData) {
 			continue
 		}
 		if matchesName(d.Alerts, a.Name) {
 			return blocking{}
 		}
 		down := p.isDown(futago.FacilityID(a.Node), d)
-		if down {
+		if down && len(d.Only) > 0 {
+			b.hold, b.reason = holdNodeDown, fmt.Sprintf("dependency %s: %s is critical on %s", d.Name, strings.Join(d.Alerts, " or "), a.Node)
+		} else if down {
 			b.hold, b.reason = holdNodeDown, fmt.Sprintf("dependency %s: %s is down", d.Name, a.Node)
 		}
 		// An event or a measured value shows that the node was up, so it need not wait.

@@ -226,6 +226,9 @@ func (p *policy) routesTo(a *Alert, n Notified, routes []*Route, news bool) []*R
 // routesOf returns the routes that select an alert now, and names one that its calendar excludes.
 func (p *policy) routesOf(a *Alert) (routes []*Route, closed string) {
 	for _, r := range p.selecting(a) {
+		if r.tooOld(a) {
+			continue
+		}
 		if p.work += int64(4 + len(r.Channels)*(1+len(a.Notified)/4)); p.operates(r.Calendar) {
 			routes = append(routes, r)
 		} else {

@@ -356,7 +356,7 @@ func (p *planner) install(u Use) error {
 		u.Monitors = append(u.Monitors, m.Name)
 	}
 	if p.Uses = append(p.Uses, u); down != "" && (have == nil || p.Replace) {
-		p.depend(u.On, down)
+		p.depend(u, down)
 	}
 	return nil
 }
@@ -382,9 +382,13 @@ func (p *planner) nameFor(plain string, on futago.FacilityID) (string, error) {
 	return name, nil
 }
 
-// depend adds the dependency by which a host that is down withholds its other alerts.
-func (p *planner) depend(on futago.FacilityID, down string) {
-	hosts := []futago.FacilityID{on}
+// depend adds the dependency by which a host or service that is down withholds its other alerts.
+func (p *planner) depend(u Use, down string) {
+	on, hosts := u.On, []futago.FacilityID{u.On}
+	var only []string
+	if p.Service {
+		only = u.Monitors
+	}
 	names := []string{nameOn(p.Name, on)}
 	if on == p.shared() {
 		names = []string{p.Name, names[0]}
@@ -392,7 +396,7 @@ func (p *planner) depend(on futago.FacilityID, down string) {
 	for _, name := range names {
 		i := slices.IndexFunc(p.Site.Dependencies, func(d alert.Dependency) bool { return d.Name == name })
 		if i < 0 {
-			p.Plan.Dependencies = append(p.Plan.Dependencies, alert.Dependency{Name: name, On: hosts, Parents: hosts, Alerts: []string{down}})
+			p.Plan.Dependencies = append(p.Plan.Dependencies, alert.Dependency{Name: name, On: hosts, Parents: hosts, Alerts: []string{down}, Only: only})
 		}
 		if i < 0 || slices.Contains(p.Site.Dependencies[i].On, on) {
 			return

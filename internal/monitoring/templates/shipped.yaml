@@ -216,6 +216,8 @@ parameters:
 - {name: connections_warning, description: Percent of max_connections., sets: [postgresql-connections.thresholds.used_percent.warning]}
 - {name: transaction_seconds, description: Age of a transaction that raises a warning., sets: [postgresql-transactions.thresholds.oldest_seconds.warning]}
 - {name: lag_seconds, description: Replication lag that raises a warning., sets: [postgresql-replication.thresholds.lag_seconds.warning]}
+down: postgresql-connections
+service: true
 monitors:
 - name: postgresql-connections
   sql:
@@ -284,6 +286,8 @@ parameters:
 - {name: tls, description: true or false., sets: ["*.sql.tls"]}
 - {name: connections_warning, description: Percent of max_connections., sets: [mariadb-connections.thresholds.used_percent.warning]}
 - {name: transaction_seconds, description: Age of a transaction that raises a warning., sets: [mariadb-transactions.thresholds.oldest_seconds.warning]}
+down: mariadb-connections
+service: true
 monitors:
 - name: mariadb-connections
   sql:

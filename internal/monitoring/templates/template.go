@@ -29,6 +29,7 @@ type Template struct {
 	Parameters  []Parameter `json:"parameters,omitempty" doc:"What may be chosen when the template is applied."`
 	Monitors    []Member    `json:"monitors" doc:"Without on. Their values are the parameters' defaults."`
 	Down        string      `json:"down,omitempty" doc:"The monitor whose critical alert withholds the node's other alerts, or agent-connection."`
+	Service     bool        `json:"service,omitempty" doc:"down withholds only the alerts of this template's monitors."`
 	Discover    []string    `json:"discover,omitempty" doc:"Discovery proposes the template for hosts with all these traits, such as snmp or port-6379. no- negates one."`
 }
 
@@ -82,6 +83,8 @@ func (t *Template) validate() error {
 		return invalidf("monitors: needs 1 to %d monitors", maxMonitors)
 	case len(t.Parameters) > maxParameters:
 		return invalidf("parameters: has more than %d entries", maxParameters)
+	case t.Service && t.Down == "":
+		return invalidf("service: needs down")
 	case t.Down != "" && t.Down != monitoring.AgentConnection && !t.has(t.Down):
 		return invalidf("down: %q is neither a monitor of the template nor %s", t.Down, monitoring.AgentConnection)
 	}
