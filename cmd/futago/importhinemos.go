@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"golang.org/x/term"
 
@@ -47,10 +48,13 @@ func (c *importHinemosCmd) Run(e *env) error {
 		return err
 	}
 	var site futago.Repository
+	var routes []alert.Route
 	cl, err := e.client()
 	if err == nil {
 		defer cl.Close()
-		err = cl.Get(e.ctx, repositoryPath, nil, &site)
+		if err = cl.Get(e.ctx, repositoryPath, nil, &site); err == nil {
+			err = cl.Get(e.ctx, alert.Routes.Path(), nil, &routes)
+		}
 	}
 	if err != nil && c.Out == "" {
 		return err
@@ -62,6 +66,7 @@ func (c *importHinemosCmd) Run(e *env) error {
 	result, err := hinemos.Convert(export, hinemos.Options{
 		Nodes: repository.Of(site), TimeZone: c.TimeZone, HostZone: cmp.Or(os.Getenv("TZ"), hostZone),
 		MailServer: c.MailServer, MailFrom: c.MailFrom, DisableTriggers: c.DisableTriggers,
+		Now: time.Now().UTC().Truncate(time.Millisecond), StoredRoutes: routes,
 	})
 	if err != nil {
 		return err

@@ -32,7 +32,8 @@ func (u *unit) action(j *job) {
 	})
 	if failure != "" {
 		j.out, j.fixed, j.blocked, e.consumed = plain, map[int]int{0: normal}, true, true
-		j.out.Approval = &futago.JobApproval{Question: "Not imported from Hinemos: " + strings.ReplaceAll(failure, "{{", "{ {") + ". Has its work been done by hand? Denying this counts as its failure."}
+		j.standIn = true
+		j.out.Approval = &futago.JobApproval{Question: "Not imported from Hinemos: " + strings.ReplaceAll(failure, "{{", "{ {") + ". Has its work been done by hand? A denial asks again."}
 		u.attempt(e, func() { u.leaveOut("not imported: %s; an approval takes its place, so its successors wait", failure) })
 	}
 }

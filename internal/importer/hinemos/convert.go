@@ -33,6 +33,9 @@ type Options struct {
 	MailServer, MailFrom string
 	// DisableTriggers keeps schedules, files and alerts from starting jobs.
 	DisableTriggers bool
+	// Now is from when new routes start jobs. Those in StoredRoutes keep their own time.
+	Now          time.Time
+	StoredRoutes []alert.Route
 }
 
 // Result has the converted objects, with secrets in plain text.

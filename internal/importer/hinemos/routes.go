@@ -134,8 +134,11 @@ func (n *notification) convert() {
 	}
 	routes := n.routes(names)
 	job := n.item.number("notifyType", 0) == byJob
-	if job && routes != nil {
-		n.approximate("a new route also starts its job for the alerts that are open; resolve those that Hinemos has handled before the cut-over")
+	for i := 0; job && i < len(routes); i++ { // Hinemos has handled the alerts that are open
+		routes[i].Since = n.Now
+		if k := slices.IndexFunc(n.StoredRoutes, func(r alert.Route) bool { return r.Name == routes[i].Name }); k >= 0 {
+			routes[i].Since = n.StoredRoutes[k].Since
+		}
 	}
 	switch {
 	case !n.item.enabled("validFlg"):

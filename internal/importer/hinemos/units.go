@@ -10,7 +10,10 @@ import (
 	"github.com/futago/futago/internal/jobtext"
 )
 
-const minute = futago.Duration(time.Minute)
+const (
+	minute    = futago.Duration(time.Minute)
+	maxRounds = 1000
+)
 
 // Hinemos's job types.
 const (
@@ -57,6 +60,8 @@ type job struct {
 	branch     *branch
 	// blocked says that it waits for a person, because it is not fully converted.
 	blocked bool
+	// standIn says that an approval has taken its place.
+	standIn bool
 	out     futago.Job
 }
 
@@ -177,12 +182,19 @@ func marker(id futago.JobID, what string, value int) futago.Job {
 func (u *unit) assemble(j *job) futago.Job {
 	for _, child := range j.children {
 		j.out.Jobs = append(j.out.Jobs, u.assemble(child))
+		j.blocked = j.blocked || child.blocked && !child.out.Skip
 	}
 	if j.children != nil {
 		u.attempt(j.source, func() { u.decide(j) })
 	}
 	for i := 0; j.blocked && i < len(j.out.Deadlines); i++ {
-		j.out.Deadlines[i].Else = "" // ending it would release its successors
+		if d := &j.out.Deadlines[i]; d.Else != "" {
+			d.Else = ""
+			u.attempt(j.source, func() { u.leaveOut("the action of its deadline, which would pass over work that is not imported") })
+		}
+	}
+	if j.standIn { // a denial must not start the successors that wait for a failure
+		j.out.Repeat = &futago.JobRepeat{Times: maxRounds, Until: []futago.JobStatus{futago.JobNormal}}
 	}
 	usual := futago.JobEnds{Normal: "0", Warning: noValue}
 	if j.out.Jobs != nil || j.out.Monitor != nil {

@@ -150,3 +150,20 @@ func TestRandomNetsEndAsInHinemos(t *testing.T) {
 		}
 	}
 }
+
+func TestDeniedStandInAsksAgain(t *testing.T) {
+	u := unitOf(jobXML("U", "A", `type="14">`), jobXML("U", "B", commandXML+">"+after(`jobId="A" status="4"`))).Units[0]
+	now, engine := time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC), jobs.New(world{})
+	if _, refused := engine.Start(now, must(jobs.Prepare(futago.JobSession{ID: "s", Unit: u, StartedAt: now, ClusterVersion: 3}, nil))); refused != nil {
+		t.Fatal(refused)
+	}
+	for _, verb := range []futago.JobVerb{futago.JobVerbDeny, futago.JobVerbDeny, futago.JobVerbApprove} {
+		now = now.Add(time.Minute)
+		engine.Advance(now)
+		effects, refused := engine.Operate(now, futago.JobOperation{Session: "s", Job: "A", Verb: verb})
+		started := slices.ContainsFunc(effects.Actions, func(a jobs.Action) bool { return a.Order != nil })
+		if refused != nil || started != (verb == futago.JobVerbApprove) {
+			t.Fatalf("%s: the successor started: %t, %v", verb, started, refused)
+		}
+	}
+}
