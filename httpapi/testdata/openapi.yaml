@@ -582,6 +582,13 @@ components:
           type:
             - array
             - "null"
+        only:
+          description: "The alerts that are withheld; * and ? are wildcards. Default: all."
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         parents:
           description: Nodes and scopes. One healthy parent is enough.
           items:
@@ -944,6 +951,10 @@ components:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        since:
+          description: Leaves out the alerts that have not changed or recurred since this time.
+          format: date-time
           type: string
         units:
           description: Job units; * and ? are wildcards.
@@ -9020,6 +9031,9 @@ components:
           type:
             - array
             - "null"
+        service:
+          description: down withholds only the alerts of this template's monitors.
+          type: boolean
         shipped:
           description: It comes with Futago, and the site has none of this name.
           type: boolean
@@ -9241,6 +9255,9 @@ components:
           type:
             - array
             - "null"
+        service:
+          description: down withholds only the alerts of this template's monitors.
+          type: boolean
       required:
         - name
         - monitors
