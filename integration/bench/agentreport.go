@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"strings"
 
 	"github.com/futago/futago/integration/report"
 )
@@ -15,28 +16,28 @@ func renderAgents(o *options) error {
 	}
 	r, b := &s.Results, &bytes.Buffer{}
 	b.WriteString(s.Heading(fmt.Sprintf("%d agents", r.Agents)))
-	fmt.Fprintf(b, "All were enrolled and connected after %.0f s. %d runs ended, and the managers recorded %v. Load average before: %.1f.\n\n", r.Coming, r.Runs, r.Recorded, r.Load)
-	b.WriteString("| idle | goal | CPU cores | memory: own / mapped files, MiB |\n|---|---|---|---|\n")
+	fmt.Fprintf(b, "All were enrolled and connected after %.0f s. %d runs ended, and the managers recorded %s. Load average before: %.1f.\n\n", r.Coming, r.Runs, numbers("%d", r.Recorded), r.Load)
+	b.WriteString("| idle | CPU cores | memory: own / mapped files, MiB |\n|---|---|---|\n")
 	for _, i := range r.Idle {
-		name, goal := "standby "+string(i.Member), ""
+		name := "standby " + string(i.Member)
 		if i.Leads {
-			name, goal = "leader "+string(i.Member), "< 0.15 cores, < 400 MB"
+			name = "leader " + string(i.Member)
 		}
-		fmt.Fprintf(b, "| %s | %s | %.2f | %s / %s |\n", name, goal, i.CPU, mib(i.Memory.Anonymous), mib(i.Memory.File))
+		fmt.Fprintf(b, "| %s | %.2f | %s / %s |\n", name, i.CPU, mib(i.Memory.Anonymous), mib(i.Memory.File))
 	}
-	b.WriteString("\n| orders, one node each; ms at p50 / p99 / max | goal | orders | confirmed | delivered | start granted | end recorded | cores: leader, standby, agents | missing |\n")
-	b.WriteString("|---|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("\n| orders, one node each; ms at p50 / p99 / max | orders | confirmed | delivered | start granted | end recorded | cores: leader, standby, agents | missing |\n")
+	b.WriteString("|---|---|---|---|---|---|---|---|\n")
 	for _, x := range r.Orders {
-		fmt.Fprintf(b, "| %s | %s | %d, %.0f/s | %s | %s | %s | %s | %.2f, %.2f, %.2f | %d |\n",
-			x.Name, x.Goal, x.N, x.Rate, spread(x.Confirmed), spread(x.Got), spread(x.Granted), spread(x.Ended), x.CPU, x.Standby, x.Crowd, x.Missing)
+		fmt.Fprintf(b, "| %s | %d, %.0f/s | %s | %s | %s | %s | %.2f, %.2f, %.2f | %d |\n",
+			x.Name, x.N, x.Rate, spread(x.Confirmed), spread(x.Got), spread(x.Granted), spread(x.Ended), x.CPU, x.Standby, x.Crowd, x.Missing)
 	}
-	b.WriteString("\n| one job on many nodes (goal: first to last start of 1000 < 3 s) | first start, ms | last start | starts/s | last end recorded, ms | session ended |\n|---|---|---|---|---|---|\n")
+	b.WriteString("\n| one job on many nodes | first start, ms | last start | starts/s | last end recorded, ms | session ended |\n|---|---|---|---|---|---|\n")
 	for _, w := range r.Wide {
 		fmt.Fprintf(b, "| %d nodes | %.0f | %.0f | %.0f | %.0f | %.0f |\n", w.Nodes, w.First, w.Last, float64(w.Nodes)/(w.Last-w.First)*1000, w.Ended, w.Closed)
 	}
-	b.WriteString("\n| switch | agents back, ms at p50 / p99 / max (goal: < 10,000) | writes of another client before | until all agents were back | the longest of these, ms | CPU time: former leader, leader, agents |\n|---|---|---|---|---|---|\n")
+	b.WriteString("\n| switch | agents back, ms at p50 / p99 / max | writes of another client before | until all agents were back | the longest of these, ms | CPU time: former leader, leader, agents |\n|---|---|---|---|---|---|\n")
 	for _, m := range r.Moves {
-		fmt.Fprintf(b, "| %s | %s | %s | %s | %.0f | %.1f s |\n", m.Name, spread(m.Back), spread(m.Before), spread(m.Meanwhile), m.Longest, m.CPU)
+		fmt.Fprintf(b, "| %s | %s | %s | %s | %s | %s s |\n", m.Name, spread(m.Back), spread(m.Before), spread(m.Meanwhile), numbers("%.0f", m.Longest), numbers("%.1f", m.CPU[:]))
 	}
 	for _, x := range r.Orders {
 		if x.Problem != "" {
@@ -44,6 +45,14 @@ func renderAgents(o *options) error {
 		}
 	}
 	return report.Replace(o.doc, "make bench-agents", b.String())
+}
+
+func numbers[T int | float64](format string, list []T) string {
+	texts := make([]string, len(list))
+	for i, v := range list {
+		texts[i] = fmt.Sprintf(format, v)
+	}
+	return strings.Join(texts, ", ")
 }
 
 // spread shows the percentiles that count.

@@ -158,7 +158,7 @@ func renderEtcd(b *bytes.Buffer, o *options) error {
 	for _, r := range s.Results {
 		fmt.Fprintf(b, "| %.0f | %.1f / %.1f | %.0f | %.1f / %.1f | %.2f |\n", r.Futago.Rate, r.Futago.P50, r.Futago.P99, r.Etcd.Rate, r.Etcd.P50, r.Etcd.P99, r.ratio())
 	}
-	fmt.Fprintf(b, "\nMedian ratio: %.2f (goal: 2).\n\n", median(s.Results, etcdRun.ratio))
+	fmt.Fprintf(b, "\nMedian ratio: %.2f.\n\n", median(s.Results, etcdRun.ratio))
 	return nil
 }
 

@@ -52,7 +52,7 @@ func renderIdle(b *bytes.Buffer, o *options) error {
 		return err
 	}
 	b.WriteString(s.Heading("Idle cost"))
-	fmt.Fprintf(b, "The leader's host uses %.1f%% of a core and the standby's %.1f%% (goal: under 2%%).\n\n",
+	fmt.Fprintf(b, "The leader's host uses %.1f%% of a core and the standby's %.1f%%.\n\n",
 		median(s.Results, func(r idleRun) float64 { return r.Leader }), median(s.Results, func(r idleRun) float64 { return r.Standby }))
 	return nil
 }

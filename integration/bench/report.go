@@ -57,8 +57,8 @@ func renderTraps(b *bytes.Buffer, o *options) error {
 		return err
 	}
 	b.WriteString(s.Heading("Traps to both managers, recorded once, committed on both"))
-	b.WriteString("| load | goal | offered /s | for | committed on both /s | last commit after last arrival | age of newest event, median / max | kernel drops | missing / too many | CPU cores: leader + standby, sender | machine busy | load before |\n")
-	b.WriteString("|---|---|---|---|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("| load | offered /s | for | committed on both /s | last commit after last arrival | age of newest event, median / max | kernel drops | missing / too many | CPU cores: leader + standby, sender | machine busy | load before |\n")
+	b.WriteString("|---|---|---|---|---|---|---|---|---|---|---|\n")
 	for _, r := range s.Results {
 		lead, stand, drops := 0.0, 0.0, int64(0)
 		for _, m := range r.Members {
@@ -73,8 +73,8 @@ func renderTraps(b *bytes.Buffer, o *options) error {
 		if !r.Audited {
 			audit = "not audited"
 		}
-		fmt.Fprintf(b, "| %s | %s | %.0f | %.0f s | %.0f | %.2f s | %.2f / %.2f s | %d | %s | %.2f + %.2f, %.2f | %.0f %% | %.1f |\n",
-			r.Name, r.Goal, r.Offered, r.Seconds, r.Committed, r.Drain, r.LagMedian, r.LagMax, drops, audit, lead, stand, r.Sender, 100*r.Busy, r.Load)
+		fmt.Fprintf(b, "| %s | %.0f | %.0f s | %.0f | %.2f s | %.2f / %.2f s | %d | %s | %.2f + %.2f, %.2f | %.0f %% | %.1f |\n",
+			r.Name, r.Offered, r.Seconds, r.Committed, r.Drain, r.LagMedian, r.LagMax, drops, audit, lead, stand, r.Sender, 100*r.Busy, r.Load)
 	}
 	b.WriteString("\n| load | peak memory of a manager: own / mapped files, MiB (leader; standby) | of the witness | bytes written per trap and manager |\n|---|---|---|---|\n")
 	for _, r := range s.Results {
@@ -102,9 +102,9 @@ func renderWrites(b *bytes.Buffer, o *options) error {
 		return err
 	}
 	b.WriteString(s.Heading("Single replicated changes"))
-	b.WriteString("| change | clients | goal | writes /s | p50 ms | p99 ms | max ms | failed | load before |\n|---|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("| change | clients | writes /s | p50 ms | p99 ms | max ms | failed | load before |\n|---|---|---|---|---|---|---|---|\n")
 	for _, r := range s.Results {
-		fmt.Fprintf(b, "| %s | %d | %s | %.0f | %.2f | %.2f | %.1f | %d | %.1f |\n", r.Name, r.Clients, r.Goal, r.Rate, r.P50, r.P99, r.Max, r.Failed, r.Load)
+		fmt.Fprintf(b, "| %s | %d | %.0f | %.2f | %.2f | %.1f | %d | %.1f |\n", r.Name, r.Clients, r.Rate, r.P50, r.P99, r.Max, r.Failed, r.Load)
 	}
 	b.WriteString("\n")
 	return nil
@@ -134,7 +134,7 @@ func renderHistory(b *bytes.Buffer, o *options) error {
 	row("leader killed and started, until it has caught up", func(r *historyResult) string { return ms(r.LeaderBack) })
 	row("peak memory: own / mapped files, MiB", func(r *historyResult) string { return mib(r.Memory.Anonymous) + " / " + mib(r.Memory.File) })
 	row("load average before", func(r *historyResult) string { return fmt.Sprintf("%.1f", r.Load) })
-	b.WriteString("\nA page of 100 events by the REST API: the first request, then the median and the maximum of 15 (goal: under 100 ms).\n\n| page |")
+	b.WriteString("\nA page of 100 events by the REST API: the first request, then the median and the maximum of 15.\n\n| page |")
 	for _, r := range s.Results {
 		fmt.Fprintf(b, " %d events |", r.Events)
 	}

@@ -120,7 +120,7 @@ func percentiles(t report.Times) string {
 func serviceTable(rows []row) string {
 	var b strings.Builder
 	address := slices.ContainsFunc(rows, func(r row) bool { return r.times(func(x round) *float64 { return x.Floating }).N > 0 })
-	b.WriteString("| fault | goal | rounds | no acknowledged write for: p50 ms | p90 | p99 | max | no trap on the affected host: p50 / max ms | traps lost | load before |")
+	b.WriteString("| fault | profile's target | rounds | no acknowledged write for: p50 ms | p90 | p99 | max | no trap on the affected host: p50 / max ms | traps lost | load before |")
 	if address {
 		b.WriteString(" the same at the floating address: p50 ms | p90 | p99 | max |")
 	}
