@@ -142,7 +142,7 @@ func BenchmarkConsolePages(b *testing.B) {
 		/nodes /nodes?scope=rack7 /nodes?search=host0999 /nodes/host00007 /nodes/host09999 /nodes/host00007/graphs /agents
 		/reports /reports?on=rack7 /reports/jobs /part/availability?monitor=cpu /explore/top?metric=disk_used_percent
 		/sessions /%[2]s /jobs /jobs/u1 /schedule /schedule?days=31 /calendars /groups /lb /guests /cluster /part/cluster /audit
-		/explore /reports /reports/jobs /part/availability?monitor=cpu /add/host
+		/explore /add/host
 		/config /api/v1/nodes?limit=200`, *consoleEvents/3, session)) {
 		b.Run(strings.Replace(path, session, "sessions/ID", 1), func(b *testing.B) {
 			var slowest time.Duration
