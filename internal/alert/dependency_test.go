@@ -42,8 +42,13 @@ func TestRouteSince(t *testing.T) {
 		words string
 		sent  bool
 	}{
-		{"a=critical b=warning gw=critical", false}, {"2h a=critical", false}, {"a=ok", false},
-		{"b=critical", true}, {"b=ok", true}, {"gw=again", true}, {"gw2=critical", true},
+		{"a=critical b=warning gw=critical", false},
+		{"2h a=critical", false},
+		{"a=ok", false},
+		{"b=critical", true},
+		{"b=ok", true},
+		{"gw=again", true},
+		{"gw2=critical", true},
 	} {
 		if got := w.step(s.words); (got != "") != s.sent {
 			t.Errorf("%s: sent %q", s.words, got)
