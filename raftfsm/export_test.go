@@ -74,3 +74,6 @@ func (n *Node) CloseIdle() {
 
 // RefusedVoteForTest reacts to a refused vote, and returns once Raft has any resulting order.
 func (n *Node) RefusedVoteForTest(q *raft.RequestVoteRequest) { n.standInstead(q) }
+
+// FailForTest reports a failure, as the state machine does after a failed write.
+func (n *Node) FailForTest(err error) { n.fail(err) }

@@ -99,6 +99,7 @@ type Node struct {
 	closing bool           // nothing more is handed to the library
 	closed  chan struct{}
 	failure chan error // the first one; capacity 1
+	failed  atomic.Bool
 	stop    context.CancelFunc
 	tasks   sync.WaitGroup
 }
@@ -287,6 +288,7 @@ func (n *Node) checkLog() error {
 
 // fail reports the first failure, on which this member stops.
 func (n *Node) fail(err error) {
+	n.failed.Store(true)
 	select {
 	case n.failure <- err:
 		n.log.Error("this member is stopping", "err", err)
@@ -322,7 +324,14 @@ func (n *Node) Close() error {
 	n.acting.Store(false)
 	if n.raft != nil && n.raft.State() == raft.Leader && len(n.failure) == 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), n.timing.Heartbeat)
-		if err := n.handOver(ctx); err != nil {
+		var err error
+		if n.failed.Load() { // a transfer raises the term, and the library panics if it cannot store that
+			err = n.Touch(ctx)
+		}
+		if err == nil {
+			err = n.handOver(ctx)
+		}
+		if err != nil {
 			n.log.Info("could not transfer leadership before stopping", "err", err)
 		}
 		cancel()
