@@ -528,6 +528,9 @@ components:
             - system
             - prometheus
           type: string
+        stale:
+          description: Its monitor has had no result since the node's parents were down.
+          type: boolean
         unit:
           description: The job unit that the alert is about.
           type: string
@@ -720,6 +723,9 @@ components:
       type: object
     AlertOccurrence:
       properties:
+        at:
+          format: date-time
+          type: string
         detail:
           type: string
         held:
@@ -4062,6 +4068,8 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
+        unless_stopped:
+          type: boolean
         values:
           type: string
         variable:

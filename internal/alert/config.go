@@ -68,6 +68,11 @@ func (r *Route) tooOld(a *Alert) bool {
 
 func (r *Route) steps() []Step { return append([]Step{{Channels: r.Channels}}, r.Escalate...) }
 
+// names reports whether the route or one of its escalation steps has a channel.
+func (r *Route) names(channel string) bool {
+	return slices.Contains(r.Channels, channel) || slices.ContainsFunc(r.Escalate, func(s Step) bool { return slices.Contains(s.Channels, channel) })
+}
+
 func (r *Route) check() error {
 	switch {
 	case r.wait() < 0 || r.wait() > maxWindow:

@@ -45,23 +45,37 @@ func (s *State) withheld(p *policy, a *Alert) (_ Hold, reason string) {
 	if !a.Open() && a.Withheld != "" && a.Hold != holdParentCheck && !p.postponed(a, a.Hold) {
 		return a.Hold, a.Withheld // it ended while it was withheld
 	}
-	if reason := p.silence(a); reason != "" {
-		return holdSilence, reason
-	}
 	b := p.dependency(a, s.critical)
 	if blocked := b.hold != ""; blocked != a.Blocked {
 		a.Blocked, a.HoldUntil = blocked, p.now.Add(b.wait)
+		a.Stale = a.Source == FromMonitor && s.v3()
 		s.touch(a)
 	}
+	if reason := p.silence(a); reason != "" {
+		return holdSilence, reason
+	}
 	switch {
-	case a.Blocked || b.wait == 0:
+	case a.Blocked:
 		return b.hold, b.reason
+	case a.Stale:
+		return holdParentRecovery, "the node's parents have recovered; waiting for the next check"
+	case b.wait == 0:
 	case !passed(p.now, a.HoldUntil, b.wait):
 		return holdParentRecovery, "the node's parents have just recovered"
 	case !passed(p.now, a.Since.Add(b.wait), b.wait):
 		return holdParentCheck, awaitingParents
 	}
 	return "", ""
+}
+
+// AwaitsCheck reports whether the alert is withheld until its monitor sends [Signal.Confirm].
+func (a *Alert) AwaitsCheck() bool { return a.Stale && !a.Blocked }
+
+func (s *State) confirm(a *Alert) {
+	if a.AwaitsCheck() && !a.Quiet() {
+		a.Stale = false
+		s.touch(a)
+	}
 }
 
 // Silenced reports whether a silence withholds the alert. Below version 3 only the reason is stored.

@@ -46,6 +46,7 @@ type instance struct {
 	refreshed time.Time // when the messages of its alerts were last replaced
 	ports     []string  // as stored in usedPorts
 	doubted   time.Time // the end of the relay's outage during which the check failed
+	demand    *demand   // for a fresh result, if any
 	stopped   bool
 }
 
