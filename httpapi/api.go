@@ -25,6 +25,8 @@ const (
 
 // API answers for one manager. Its methods are safe for concurrent use.
 type API struct {
+	roleStreams roleStreams
+
 	o       Options
 	log     *slog.Logger
 	auth    *authenticator

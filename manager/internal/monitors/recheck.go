@@ -11,7 +11,7 @@ import (
 
 const (
 	// A check with an interval above shortInterval is repeated when a fresh result is needed.
-	shortInterval = 30 * time.Second
+	shortInterval = 15 * time.Second
 	maxRechecks   = 200 // for each sweep
 )
 
@@ -33,11 +33,13 @@ func (in *instance) inheritDemand(old *instance) {
 }
 
 // demandResults notes the alerts that await a check, and repeats slow checks. The caller holds mu.
-func (e *Engine) demandResults(c *config, stale map[*instance][]alert.Subject) {
+func (e *Engine) demandResults(c *config, stale map[*instance][]alert.Subject, waiting map[*instance]bool) {
 	now, left := time.Now(), maxRechecks
 	for _, in := range c.instances {
 		alerts := stale[in]
-		if alerts != nil && (in.demand == nil || in.demand.alerts == nil) {
+		// The parents' checks may miss a short outage, which must not be notified as if it lasted.
+		aging := waiting[in] && in.demand == nil && now.Sub(in.awaited) > shortInterval
+		if aging || alerts != nil && (in.demand == nil || in.demand.alerts == nil) {
 			in.demand = &demand{since: now}
 		}
 		if d := in.demand; d != nil {

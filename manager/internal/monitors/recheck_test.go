@@ -67,3 +67,22 @@ func TestSimRelayedCheckIsRepeated(t *testing.T) {
 		}
 	})
 }
+
+func TestSimOutageThatTheParentMisses(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		var checks atomic.Int64
+		s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
+			if checks.Add(1) > 1 {
+				return monitoring.Result{{}}
+			}
+			return monitoring.Result{{Outcome: monitoring.Failed, Message: "cannot connect"}}
+		})
+		ops := s.RouteAll()
+		s.AddNodes("n1", "gw")
+		s.Set(alert.Dependencies, `{"name":"d","on":["n1"],"parents":["gw"],"wait":"25s"}`)
+		s.Set(monitoring.Monitors, `{"name":"size","on":"n1","every":"24h","http":{"url":"http://db.test/"}}`)
+		if n := ops.Await("size", alert.Critical); n.EndedAt.IsZero() {
+			s.Errorf("it is notified as a lasting problem: %+v", n)
+		}
+	})
+}

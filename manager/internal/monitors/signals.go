@@ -233,11 +233,13 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	}
 	e.committing.Lock()
 	defer e.committing.Unlock()
-	stale := map[*instance][]alert.Subject{}
+	stale, waiting := map[*instance][]alert.Subject{}, map[*instance]bool{}
 	if err := eachProblem(ctx, r, func(t target, a *alert.Alert) {
 		if open[a.Subject] = true; a.AwaitsCheck() {
 			in := c.owner(t)
 			stale[in] = append(stale[in], a.Subject)
+		} else if a.AwaitsParents() {
+			waiting[c.owner(t)] = true
 		}
 	}); err != nil {
 		return err
@@ -250,7 +252,7 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 			open[s.Subject] = true
 		}
 	}
-	e.demandResults(c, stale)
+	e.demandResults(c, stale, waiting)
 	e.items, e.problems = 0, len(open)
 	for _, in := range c.instances {
 		e.items += in.state.Len()
