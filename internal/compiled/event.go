@@ -1,7 +1,7 @@
 package compiled
 
 import (
-	"hash/maphash"
+	"hash/crc32"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +18,8 @@ const (
 	maxSlow  = 2 * time.Second
 	minSlow  = 100 * time.Millisecond
 	sharing  = 25
+	// Up to maxStretch times its estimate, a search's delay is put down to the host's load.
+	maxStretch = 4
 	// untimedWork is what an event may do before its searches are ordered and timed.
 	untimedWork = 3_000_000
 	// A search's time is estimated from sampleParts of its text.
@@ -35,7 +37,7 @@ type event struct {
 
 	known    map[searchKey]*result      // nil in the first round
 	samples  map[*Pattern]time.Duration // the forms of an event share one
-	seed     maphash.Seed
+	buffer   []byte
 	deadline time.Time
 	slow     time.Duration
 	// A round runs the searches with estimates up to level. The least of the others is next.
@@ -56,7 +58,9 @@ type outcome struct {
 type searchKey struct {
 	name    string
 	pattern *Pattern
-	text    uint64
+	// These tell apart the forms of an event, without keeping each rule's own text.
+	length int
+	sum    uint32
 }
 
 type result struct {
@@ -75,7 +79,7 @@ func (a *Allowance) Event(match func()) {
 		if e.deadline = now.Add(eventTime); now.Before(e.strainedUntil) {
 			e.deadline = now.Add(strainedTime)
 		}
-		e.known, e.samples, e.seed = map[searchKey]*result{}, map[*Pattern]time.Duration{}, maphash.MakeSeed()
+		e.known, e.samples = map[searchKey]*result{}, map[*Pattern]time.Duration{}
 		for _, o := range e.first {
 			*e.resultOf(o.name, o.pattern, o.text) = o.result
 		}
@@ -89,7 +93,8 @@ func (a *Allowance) Event(match func()) {
 }
 
 func (e *event) resultOf(name string, p *Pattern, text string) *result {
-	key := searchKey{name, p, maphash.String(e.seed, text)}
+	e.buffer = append(e.buffer[:0], text...)
+	key := searchKey{name, p, len(text), crc32.ChecksumIEEE(e.buffer)}
 	if e.known[key] == nil {
 		lacks := e.lacksLiteral(p, text)
 		// A sample is too short to show the cost of a large pattern, so the work sets a minimum.
@@ -159,8 +164,13 @@ func (a *Allowance) attempt(r *result, name string, p *Pattern, text string) {
 	default:
 		r.found, r.complete = a.search(name, p, text)
 		end := a.Now()
+		took := end.Sub(start)
+		if r.estimate <= 2*free { // a busy host delays ordinary searches, which must not get them skipped
+			waited := min(max(0, took-r.estimate), maxStretch*r.estimate)
+			took, e.deadline = min(took, r.estimate), e.deadline.Add(waited)
+		}
 		if r.done = true; r.estimate > free {
-			excess := max(0, end.Sub(start)-free)
+			excess := max(0, took-free)
 			e.slow, e.slowDebt = e.slow+excess, debt{min(e.slowDebt.left(end)+excess/sharing, 2*maxSlow/sharing), end}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 func TestEventTotalGoesToTheQuickestFirst(t *testing.T) {
 	// Each reading of the clock takes a tick, so the tick sets the cost of the current object.
-	for _, costly := range []time.Duration{2 * time.Millisecond, 0} {
+	for _, costly := range []time.Duration{5 * time.Millisecond, 0} {
 		now, tick := time.Unix(1, 0), time.Duration(0)
 		a := Allowance{Now: func() time.Time { now = now.Add(tick); return now }}
 		small, larger := mustCompile(t, `\pL{11}[x0][x1]`), mustCompile(t, `(?i)\w{11}XX \d{1,9}`)
@@ -56,5 +56,29 @@ func TestLiteralsExcludeNoMatch(t *testing.T) {
 		if new(event).lacksLiteral(mustCompile(t, pattern), text+strings.Repeat(" ", longText)) {
 			t.Errorf("%s is not tried on %q", pattern, text)
 		}
+	}
+}
+
+func TestBusyHostSkipsNoOrdinarySearch(t *testing.T) {
+	now, p, text := time.Unix(1, 0), mustCompile(t, `\w+ \w`), strings.Repeat("a ", 30_000)
+	var a Allowance
+	readings := 0
+	a.Now = func() time.Time {
+		// The sample gives 18 ms for a search, and each takes 50 ms up to the last reading of its Find.
+		if readings++; a.event.samples[p] == 0 {
+			now = now.Add(75 * time.Microsecond)
+		} else if readings == 2 && a.event.level > 18*time.Millisecond {
+			now = now.Add(50 * time.Millisecond)
+		}
+		return now
+	}
+	a.Event(func() {
+		for i := range 300 {
+			readings = 0
+			a.Find(fmt.Sprint(i), p, text)
+		}
+	})
+	if took, skipped := now.Sub(time.Unix(1, 0)), a.TakeSkipped(); took < eventTime || len(skipped) > 0 {
+		t.Errorf("%d were skipped in %s", len(skipped), took)
 	}
 }
