@@ -173,8 +173,13 @@ var referredSettings = strings.Fields(`normalEndValue* warnEndValue* abnormalEnd
 // reportOverridden names those that a reference has switched on.
 func (u *unit) reportOverridden(e *element) {
 	for _, s := range [][2]string{
-		{"startDelay", "start deadline"}, {"endDelay", "end deadline"}, {"suspend", "hold"}, {"skip", "skip"},
-		{"calendar", "calendar"}, {"jobRetryFlg", "repetition"}, {"queueFlg", "queue"},
+		{"startDelay", "start deadline"},
+		{"endDelay", "end deadline"},
+		{"suspend", "hold"},
+		{"skip", "skip"},
+		{"calendar", "calendar"},
+		{"jobRetryFlg", "repetition"},
+		{"queueFlg", "queue"},
 	} {
 		if e.flag(s[0]) {
 			u.leaveOut("its own %s, because a reference has the settings of the job that it refers to", s[1])

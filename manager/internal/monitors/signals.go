@@ -252,7 +252,7 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 			open[s.Subject] = true
 		}
 	}
-	e.demandResults(c, stale, waiting)
+	e.demandResults(c, stale, waiting) //nolint:contextcheck // a repeated check outlives the sweep
 	e.items, e.problems = 0, len(open)
 	for _, in := range c.instances {
 		e.items += in.state.Len()
