@@ -17,6 +17,10 @@ import (
 type inside struct {
 	stop context.CancelFunc
 	done chan struct{}
+	// gone is closed by bury. A killed manager needs time to close its files, and its
+	// controller must not take that silence for a hang.
+	gone chan struct{}
+	bury func()
 
 	mu  sync.Mutex // guards what follows
 	m   *manager.Manager
@@ -33,8 +37,10 @@ func startInside(end *os.File, o manager.Options) (*inside, error) {
 		return nil, err
 	}
 	ctx, stop := context.WithCancel(context.Background())
-	p := &inside{stop: stop, done: make(chan struct{})}
+	p := &inside{stop: stop, done: make(chan struct{}), gone: make(chan struct{})}
+	p.bury = sync.OnceFunc(func() { close(p.gone) })
 	go func() {
+		defer p.bury()
 		defer close(p.done)
 		m, err := manager.New(ctx, o)
 		p.mu.Lock()
@@ -52,7 +58,7 @@ func startInside(end *os.File, o manager.Options) (*inside, error) {
 }
 
 func (p *inside) PID() int              { return os.Getpid() }
-func (p *inside) Gone() <-chan struct{} { return p.done }
+func (p *inside) Gone() <-chan struct{} { return p.gone }
 func (p *inside) Done() <-chan struct{} { return p.done }
 func (p *inside) Kill() error           { p.stop(); return nil }
 func (p *inside) Freeze() error         { return errors.New("a goroutine cannot be frozen") }
@@ -75,4 +81,10 @@ func (p *inside) Exit() supervise.Exit {
 		e.Status, e.LastLine = 1, err.Error()
 	}
 	return e
+}
+
+// die ends the manager as a signal from outside would.
+func (p *inside) die() {
+	p.bury()
+	p.stop()
 }

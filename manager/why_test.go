@@ -18,7 +18,7 @@ func TestWhy_LeadsAfterItsStart(t *testing.T) {
 	s.mustStop(l.Peer())
 	s.awaitWord(l, futago.RedundancyNoSpare)
 	first := s.newest(l)
-	s.must(s.running[l].in.Load().Kill())
+	s.running[l].in.Load().die()
 	s.leadsFor(l, first.Term, futago.Switch{From: l, Cause: futago.CauseDied})
 	self, err := s.self(l)
 	s.must(err)
