@@ -126,6 +126,7 @@ func (a *API) operations(api huma.API) {
 	a.guestOperations(api)
 	a.winrmOperations(api)
 	a.purgeOperation(api)
+	a.fenceOperations(api)
 	a.safeguardOperations(api)
 	a.alertOperations(api)
 	a.calendarOperations(api)

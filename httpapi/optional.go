@@ -17,6 +17,7 @@ type completeBackend interface {
 	defineBackend
 	deviceBackend
 	directoryBackend
+	fenceBackend
 	forwardBackend
 	fullBackend
 	guestBackend

@@ -15,6 +15,7 @@ declare -A need=(
 	[snmpd]=snmpd [dnsmasq]=dnsmasq-base [logrotate]=logrotate [mariadbd]=mariadb-server-core [mariadb]=mariadb-client-core
 	[nginx]=nginx-light [prometheus-blackbox-exporter]=prometheus-blackbox-exporter [openssl]=openssl
 	[mmdebstrap]=mmdebstrap [rpm]=rpm [groff]=groff-base [vagrant]=vagrant
+	[fence_ipmilan]=fence-agents [ipmitool]=ipmitool [ipmi_sim]=openipmi
 	[gcc]=gcc [clang]=clang [libvirtd]=libvirt-daemon [virsh]=libvirt-clients
 )
 missing=()

@@ -95,7 +95,7 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 		timers := m.cfg.Timing.Timers()
 		l.groups = coordinator.New(m.taskEnv(), coordinator.Options{
 			Keys: m.dir.Keys(), Term: term, TermEnded: ctx.Done(), Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading, Balancer: l.balancer,
-			Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths },
+			Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths }, Fencer: m.fence.Fencer,
 		})
 	}
 	m.leadership.Store(l)
@@ -112,6 +112,7 @@ func (m *Manager) revokeLeadership() {
 	if l := m.leadership.Swap(nil); l != nil {
 		l.cancel()
 	}
+	m.fence.leadershipLost()
 	m.agents.End()
 }
 
@@ -119,6 +120,7 @@ func (m *Manager) revokeLeadership() {
 func (m *Manager) taskEnv() task.Env {
 	return task.Env{
 		Member: m.node.Member, Log: m.log, Now: m.now, Clock: m.clock, Guard: m.guard, ProposeTimeout: proposeTimeout,
+		FenceAdvice: func() string { return m.fence.Status().Waiting },
 		Replica: func() (*task.Replica, error) {
 			s, err := m.session()
 			if err != nil {

@@ -52,6 +52,7 @@ settings/intake {$INTAKE,"snmp_users":[{"name":"u","auth":"SHA","auth_pass":"$S"
 directories/d {"name":"d","urls":["ldaps://$ECHO"],"bind_dn":"cn=a","bind_password":"$S","base_dn":"dc=a","groups":[{"dn":"cn=o","role":"viewer"}]}
 !directories/e {"name":"e","urls":["ldaps://u:$S@$ECHO"],"bind_dn":"cn=a","bind_password":"p","base_dn":"dc=a","groups":[{"dn":"cn=o","role":"viewer"}]}
 certificates/c {"name":"c","chain":"$CERT","key":"$KEY"}
+fence-devices/f {"name":"f","host":"b","agent":"fence_absent","password":"$S","secrets":{"secret_key":"$S"}}
 backup-schedules/b {"name":"b","directory":"$DIR","passphrase":"$S"}
 monitors/http {"name":"http","on":"p1","every":"1s","http":{"url":"http://$ECHO/{{s}}?api_key=$S","headers":{"Authorization":"Bearer $S","Cookie":"a=$S","X-Api-Key":"$S"},"body":"user=u&password=$S","user":"u","password":"$S","secrets":{"s":"$S"},"client_cert":"$CERT","client_key":"$KEY"}}
 monitors/steps {"name":"steps","on":"p1","every":"1s","http":{"steps":[{"url":"http://$ECHO/?token=$S","headers":{"X-Auth-Token":"$S"},"body":"{\"password\":\"$S\"}"}],"proxy":"http://$ECHO/?key=$S","proxy_user":"u","proxy_password":"$S"}}

@@ -242,10 +242,12 @@ func TestAppliance(t *testing.T) {
 	}
 }
 
+const libvirtDirs = "/etc/libvirt /var/lib/libvirt /var/log/libvirt /var/cache/libvirt /run"
+
 // privateLibvirt starts a libvirtd whose files exist only in this mount namespace.
 const privateLibvirt = `
-	mount -t sysfs sysfs /sys
-	for dir in /etc/libvirt /var/lib/libvirt /var/log/libvirt /var/cache/libvirt /run; do
+	mount -t tmpfs tmpfs /sys && mount -t sysfs sysfs /sys
+	for dir in ` + libvirtDirs + `; do
 		mkdir -p "$dir" "$DIR$dir" && mount --bind "$DIR$dir" "$dir"
 	done
 	mkdir /var/lib/libvirt/images
@@ -253,7 +255,6 @@ const privateLibvirt = `
 		'cgroup_controllers = []' 'remember_owner = 0' 'stdio_handler = "file"' >/etc/libvirt/qemu.conf
 	printf '%s\n' 'auth_unix_rw = "none"' 'auth_unix_ro = "none"' >/etc/libvirt/libvirtd.conf
 	libvirtd --daemon
-	packaging/box.sh "$IMAGE" "$FUTAGO_BOX"
 `
 
 // TestVagrantUp runs the two-machine lab from our own box.
@@ -267,7 +268,7 @@ func TestVagrantUp(t *testing.T) {
 		t.Logf("after %v:\n%s", time.Since(start).Round(time.Second), out)
 		return out
 	}
-	step(privateLibvirt)
+	step(privateLibvirt + `packaging/box.sh "$IMAGE" "$FUTAGO_BOX"`)
 	out := step("vagrant up")
 	password := regexp.MustCompile(`Sign in at https://` + floating + `:7700/ as lab, password (\w+)`).FindStringSubmatch(out)
 	if password == nil || !strings.Contains(out, "a witness on this host") {

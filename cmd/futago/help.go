@@ -25,7 +25,7 @@ var helpGroups = [][2]string{
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},
 	{"Fail over", "group lb sambamon nfsmon"},
 	{"Access", "user token role directory certificate key audit"},
-	{"Operate", "status why what-if switch maintenance drill purge clock"},
+	{"Operate", "status why what-if switch maintenance drill fence fence-device purge clock"},
 	{"Back up", "backup backup-schedule restore retention"},
 	{"Repair", "diag references safe-mode recover verify seize replay"},
 	{"Other", "login logout completion version help"},

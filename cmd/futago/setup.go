@@ -49,6 +49,7 @@ type setupCmd struct {
 	Witness           string `help:"create: the third vote is this witness or share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote"`
 	Third             bool   `help:"create: the third vote is a third member. Waits until another member has joined." xor:"vote"`
 	Isolation         bool   `help:"create: use only two hosts. NOT SAFE if the network between them fails." xor:"vote"`
+	Fence             bool   `help:"create: use only two hosts, each of which can power the other off." xor:"vote"`
 	Admin             string `help:"create: name of the first admin." default:"admin"`
 	AdminPasswordFile string `help:"create: file with the admin's password; - reads standard input." placeholder:"FILE"`
 	registerFlags
@@ -114,7 +115,7 @@ func (c *setupCmd) check(ctx context.Context) error {
 	missing := func(flags string) error {
 		return futago.Errorf(futago.CodeInvalid, "futago setup %s needs %s", c.Mode, flags)
 	}
-	vote := c.Witness != "" || c.Third || c.Isolation
+	vote := c.Witness != "" || c.Third || c.Isolation || c.Fence
 	switch {
 	case c.Mode != modeCreate && (vote || c.password != ""), c.Mode != modeJoin && c.Token != "":
 		return futago.Errorf(futago.CodeInvalid, "a flag does not apply to futago setup %s", c.Mode).WithAction("see futago setup --help")
@@ -125,7 +126,7 @@ func (c *setupCmd) check(ctx context.Context) error {
 	case c.Mode != modeCreate:
 		return nil
 	case !vote:
-		return missing("--witness, --third or --isolation")
+		return missing("--witness, --third, --fence or --isolation")
 	case c.password == "":
 		return missing("--admin-password-file")
 	}
@@ -193,7 +194,7 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 	at := placement{Config: defaultConfig, Cluster: net.JoinHostPort(address.String(), port)}
 	quiet := &env{ctx: e.ctx, out: io.Discard, err: e.err, global: e.global} // their next steps are done here
 	if c.Mode == modeCreate {
-		err = (&initCmd{at, c.registerFlags, c.Name, c.Witness, c.Third, c.Isolation}).Run(quiet)
+		err = (&initCmd{at, c.registerFlags, c.Name, c.Witness, c.Third, c.Isolation, c.Fence}).Run(quiet)
 	} else {
 		err = (&joinCmd{at, c.Token}).Run(quiet)
 	}
@@ -205,6 +206,9 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 	}
 	if err != nil {
 		return err
+	}
+	if c.Fence {
+		fmt.Fprintln(e.out, "Add a fence device for each host, in the console under Settings or with futago fence-device set.")
 	}
 	return announce(e, cfg, address)
 }

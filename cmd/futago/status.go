@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/controller/local"
+	"github.com/futago/futago/internal/fence/rule"
 )
 
 type statusCmd struct {
@@ -80,10 +81,14 @@ func (c *statusCmd) thirdVote(v futago.ThirdVoteStatus) string {
 	if v.Address != "" {
 		s += " at " + v.Address
 	}
-	if !v.Reachable {
-		return s + ": NO ANSWER, " + v.Problem
+	good, bad := ": answers", ": NO ANSWER, "+v.Problem
+	if v.Kind == rule.Kind { // its problem is a finding
+		good, bad = ": ready", ": NOT READY"
 	}
-	if s += ": answers"; c.Verbose && v.Holders != "" {
+	if !v.Reachable {
+		return s + bad
+	}
+	if s += good; c.Verbose && v.Holders != "" {
 		s += fmt.Sprintf("; record %d, term %d, holders %s", v.Version, v.Term, v.Holders)
 	}
 	if v.Solo {

@@ -90,7 +90,13 @@ func render(t *testing.T) {
 	if peer != nil {
 		text += peer.Heading("A floating address after a fault") + addressTable(append(all, peer.Results...))
 	}
-	must(t, report.Replace(*doc, "make bench-failover", text))
+	if text != "" {
+		must(t, report.Replace(*doc, "make bench-failover", text))
+	}
+	fenced, err := report.Read[[]row](*out, "failover-fence")
+	if must(t, err); fenced != nil {
+		must(t, report.Replace(*doc, "make bench-failover: fencing", fenced.Heading("Fencing")+fenceTable(fenced.Results)))
+	}
 }
 
 // goal is what the timers' profile promises for a fault.

@@ -10,6 +10,7 @@ description: |-
   Operations management appliance with two replicated managers
   Contains the manager, witness, agent and command line.
 depends: [systemd]
+suggests: [fence-agents]
 conflicts: [futago-agent] # both contain /usr/bin/futago
 contents:
   - {src: root/usr/bin/futago, dst: /usr/bin/futago}
