@@ -147,7 +147,6 @@ func TestFence_Group(t *testing.T) {
 	file := s.Scratch("group.yaml")
 	s.must(os.WriteFile(file, []byte("name: g\nhosts: [b, a]\nstop_within: 2s\nresources: [{name: p, exec: {start: 'exec sleep 600', async: true}}]\n"), 0o600))
 	s.prints("a", "<nil>", "group set "+file)
-	s.prints("a", "<nil>", "group start g")
 	runs := func(host string) bool { return len(s.Lab.Host(host).Processes("sleep")) > 0 }
 	await := func(host string) {
 		s.Await(time.Minute, "the group on "+host, func() error {

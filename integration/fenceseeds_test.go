@@ -82,6 +82,9 @@ func (s *fencedSite) harm(rng *rand.Rand) (cut [2]time.Time) {
 		if step == 0 && fault != "power off" {
 			cut[0] = time.Now()
 		}
+		if step == 0 && rng.IntN(3) > 0 { // mostly, fencing gets far before the next fault
+			time.Sleep(4 * time.Second)
+		}
 		time.Sleep(time.Duration(500+rng.IntN(4500)) * time.Millisecond)
 	}
 	if !cut[0].IsZero() {

@@ -84,7 +84,7 @@ func render(t *testing.T) {
 	var text string
 	var all []row
 	if own != nil {
-		text = own.Heading("Service after a fault") + serviceTable(own.Results)
+		text = own.Heading("Service after a fault: "+own.Results[0].Pair) + serviceTable(own.Results)
 		all = own.Results
 	}
 	if peer != nil {
