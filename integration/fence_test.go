@@ -3,6 +3,7 @@ package integration_test
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -141,7 +142,6 @@ func TestFence_Faults(t *testing.T) {
 func TestFence_Group(t *testing.T) {
 	t.Parallel()
 	s := newFencedSite(t, func(d *fence.Device) { d.StayOff = true })
-	s.StartGroups("a")
 	s.StartGroups("b")
 	s.lead("a")
 	file := s.Scratch("group.yaml")
@@ -157,9 +157,10 @@ func TestFence_Group(t *testing.T) {
 		})
 	}
 	await("b")
+	s.StartGroups("a")
 	s.bmc["b"].Hang(true)
-	for _, pid := range s.Lab.Host("b").Processes("futago") {
-		s.must(syscall.Kill(pid, syscall.SIGSTOP))
+	for _, pid := range s.Lab.Host("b").Processes(filepath.Base(rig.Binary(t))) { // also the groups' process and its guard
+		_ = syscall.Kill(pid, syscall.SIGSTOP) // it may have exited
 	}
 	s.prints("a", "cannot be fenced", "fence")
 	if s.prints("a", "must be fenced first", "group show g"); runs("a") || !runs("b") {
