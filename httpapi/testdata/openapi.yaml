@@ -753,6 +753,7 @@ components:
             - comment
             - resolve
             - silence
+            - unsilence
           type: string
         comment:
           type: string
@@ -7669,6 +7670,9 @@ components:
         from:
           format: date-time
           type: string
+        left_out:
+          $ref: "#/components/schemas/ReportLeftOut"
+          description: Today's nodes and checks that had no result yet at the end of the period.
         outages:
           description: The 100 longest.
           items:
@@ -7719,13 +7723,33 @@ components:
         - from
         - to
       type: object
+    ReportLeftOut:
+      properties:
+        checks:
+          format: int64
+          type: integer
+        nodes:
+          format: int64
+          type: integer
+      required:
+        - nodes
+        - checks
+      type: object
     ReportOutage:
       properties:
+        down_seconds:
+          description: Without maintenance.
+          format: double
+          type: number
         from:
           format: date-time
           type: string
-        monitor:
-          type: string
+        monitors:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         node:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
@@ -7737,14 +7761,15 @@ components:
           type: string
       required:
         - node
-        - monitor
+        - monitors
+        - down_seconds
         - from
         - to
       type: object
     ReportRow:
       properties:
         available_percent:
-          description: Up, of the period without maintenance. Time without data counts against it. Absent if nothing was measured.
+          description: Up, of the monitored time without maintenance. Time without data counts against it. Absent if nothing was measured.
           format: double
           type: number
         down_seconds:
@@ -7766,6 +7791,10 @@ components:
         nodes:
           format: int64
           type: integer
+        not_monitored_seconds:
+          description: Before the first result, and after removal. It does not count.
+          format: double
+          type: number
         outages:
           description: The sum over its nodes.
           format: int64
@@ -7776,7 +7805,7 @@ components:
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         timeline:
-          description: Equal parts of the period. A dip was down for less than 1% of its measured time; partial lacks data for more than 1%.
+          description: Equal parts of the period. A dip was down for less than 1% of its measured time; partial lacks data for more than 1%; absent was not monitored.
           items:
             enum:
               - up
@@ -7785,6 +7814,7 @@ components:
               - maintenance
               - partial
               - none
+              - absent
             type: string
           type:
             - array
@@ -7807,6 +7837,7 @@ components:
         - down_seconds
         - maintenance_seconds
         - no_data_seconds
+        - not_monitored_seconds
         - outages
         - timeline
       type: object

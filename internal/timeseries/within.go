@@ -30,6 +30,9 @@ func (s Source) CheckFacility(on futago.FacilityID) error {
 func (s Source) Select(ctx context.Context, f samples.Filter) (list []samples.Series, err error) {
 	err = s.DB.Series(ctx, f, func(series samples.Series) error {
 		if s.sees(series.Node) {
+			if len(list) == cap(list) { // append grows a long list in small steps
+				list = slices.Grow(list, len(list))
+			}
 			list = append(list, series)
 		}
 		if len(list) > maxQuerySeries {

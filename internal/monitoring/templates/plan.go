@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/credential"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
@@ -173,7 +174,9 @@ func (p *planner) add(name string) error {
 			WithAction("name that scope to change all its nodes, add overrides to its monitors, or take the node out of it first")
 	case on != "":
 	case p.own:
-		on = n.ID
+		if on = n.ID; p.installed[p.shared()] != nil {
+			p.warnf("node %s has its own settings, so it is not in scope %s; name it in the routes, silences and reports of that scope", n.ID, p.Name)
+		}
 	case p.Replace:
 		return futago.Errorf(futago.CodeNotFound, "node %s is not monitored as %s, so there is nothing to replace", n.ID, p.Name)
 	default:
@@ -301,6 +304,8 @@ func (p *planner) prepare(n futago.Node) error {
 		case value == n.Variables[name]:
 		case name == "url" && !plainURL(value):
 			return invalidf("url: must be an http:// or https:// URL without credentials")
+		case len(credential.In("url", "", value)) > 0:
+			return invalidf("%s: contains a credential, which a node's variable would show in clear", name).WithAction("use an http monitor, which encrypts it")
 		default:
 			variables := map[string]string{}
 			maps.Copy(variables, n.Variables)

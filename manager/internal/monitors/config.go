@@ -170,6 +170,11 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 			e.retire(in)
 		}
 	}
+	for _, in := range added {
+		if first && in.assignment != nil { // its last result went to another leader
+			in.demand = &demand{since: time.Now()}
+		}
+	}
 	if first || c.omitted != old.omitted {
 		e.signals = append(e.signals, c.limitSignal())
 	}

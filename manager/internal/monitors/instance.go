@@ -167,7 +167,7 @@ func (e *Engine) networkChecker(c *monitoring.Check, n *futago.Node) monitoring.
 
 func (e *Engine) agentChecker(node futago.FacilityID) monitoring.Checker {
 	seen := false
-	return func(context.Context) monitoring.Result {
+	return func(ctx context.Context) monitoring.Result {
 		p := e.o.Agents.Presence(node)
 		seen = seen || p.Connected
 		switch fault := e.relayFault(node, p); {
@@ -177,6 +177,8 @@ func (e *Engine) agentChecker(node futago.FacilityID) monitoring.Checker {
 			return monitoring.Unknown("the agent is too old to run monitors; upgrade it")
 		case p.Connected:
 			return monitoring.Result{monitoring.Item{Message: "the agent is connected"}.With("connected", 1)}
+		case !seen && e.installing(ctx, node):
+			return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for the agent to be installed"}}
 		case p.Expected && !seen:
 			return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for the agent to connect to this leader"}}
 		}

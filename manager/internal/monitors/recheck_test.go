@@ -54,6 +54,7 @@ func TestSimRelayedCheckIsRepeated(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		b, ops := newBranch(s, "r1"), s.RouteAll()
 		s.Set(alert.Dependencies, `{"name":"d","on":["h03"],"parents":["h03"],"alerts":["ping"],"wait":"1s"}`)
+		b.run(1) // a leader repeats the checks that it starts with
 		b.down["h03"] = true
 		for _, description := range []string{"new", "edited"} {
 			s.Set(monitoring.Monitors, `{"name":"rare","description":%q,"on":"h03","every":"24h","timeout":"1s","tcp":{"port":1}}`, description)
@@ -84,5 +85,16 @@ func TestSimOutageThatTheParentMisses(t *testing.T) {
 		if n := ops.Await("size", alert.Critical); n.EndedAt.IsZero() {
 			s.Errorf("it is notified as a lasting problem: %+v", n)
 		}
+	})
+}
+
+func TestSimNewLeaderRepeatsSlowChecksOfAgents(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		b := newBranch(s, "r1")
+		s.Set(monitoring.Monitors, `{"name":"ping","on":"OSAKA","every":"24h","ping":{}}`)
+		b.run(10)
+		s.Transfer()
+		b.run(10)
+		b.expect("", "", "r1 ok")
 	})
 }
