@@ -116,7 +116,11 @@ func (b *builder) read(ctx context.Context) (err error) {
 		return err
 	}
 	within := b.source.Within(b.On)
-	series, err := within.Select(ctx, samples.Filter{Name: monitoring.UpType + "_" + monitoring.UpMetric, Monitor: b.Monitor, Own: true})
+	filter := samples.Filter{Name: monitoring.UpType + "_" + monitoring.UpMetric, Monitor: b.Monitor, Own: true}
+	if _, single := within.Nodes.Node(b.On); single {
+		filter.Node = b.On
+	}
+	series, err := within.Select(ctx, filter)
 	if err != nil {
 		return err
 	}
@@ -177,10 +181,10 @@ type check struct {
 
 // configured returns what should have results, so that a check that fell silent shows as no data.
 func (b *builder) configured(within timeseries.Source) map[futago.FacilityID]checks {
-	nodes := map[futago.FacilityID]checks{}
+	nodes := make(map[futago.FacilityID]checks, len(within.Nodes.Nodes(cmp.Or(b.On, futago.ScopeAll))))
 	for _, n := range within.Nodes.Members(futago.ScopeAll) {
 		if b.Monitor == "" && within.Visible(n.ID) {
-			nodes[n.ID] = checks{}
+			nodes[n.ID] = make(checks, 0, min(len(b.past.monitors), 4))
 		}
 	}
 	for i := range b.past.monitors {

@@ -44,6 +44,8 @@ type DB struct {
 	head   Head
 	blocks []samples.Block
 	step   uint64 // of the sequence, when blocks was read
+
+	selections selections
 }
 
 // NewDB returns a reader that loads recent samples into memory when they are first needed.

@@ -184,6 +184,26 @@ func TestAvailabilityCountsOnlyWhileACheckExists(t *testing.T) {
 	r.expectMinutes(without, report.Query{On: "b"}, "b 3600/0/0/60")
 }
 
+func TestRepeatedAvailabilityFindsNewSeries(t *testing.T) {
+	r := newRig(t)
+	var list []monitoring.Sample
+	for _, want := range []int{600, 600, 601} {
+		for len(list) < want {
+			list = append(list, checked(futago.FacilityID(fmt.Sprint("n", len(list))), "m", epoch, true))
+		}
+		r.add(list...)
+		for _, c := range []struct {
+			on    futago.FacilityID
+			nodes int
+		}{{"n7", 1}, {"", want}} {
+			a, err := report.Available(t.Context(), r.site(), report.Period{From: epoch, To: epoch.Add(time.Minute)}, report.Query{On: c.on})
+			if err != nil || a.Total.Nodes != c.nodes {
+				t.Errorf("%+v: got %d nodes, %v", c, a.Total.Nodes, err)
+			}
+		}
+	}
+}
+
 func TestAvailabilityOutlastsItsSamples(t *testing.T) {
 	r := newRig(t)
 	r.monitor("m", "a", 2*time.Hour)
