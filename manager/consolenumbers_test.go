@@ -24,7 +24,7 @@ func (c *consoleSite) checkNumbers() {
 		},
 		"/nodes/tok-db01": {
 			{".checks .meter", `all(".checks tr:has(.meter) .readings").map(e => of(e.closest("tr").id.slice(6)).find(s => s.node === "tok-db01")
-				.items.find(i => i.key === e.querySelector("b")?.textContent).values[0].value)`},
+				.items.find(i => i.key === (e.querySelector("b")?.textContent ?? "")).values[0].value)`},
 			{"#check-disk .readings span:has(.sub)", `(of("disk")[0].items.find(i => i.key === "/").values[1].value / 2 ** 30).toFixed(1).split(".")`},
 		},
 		"/monitors?sort=name": {
