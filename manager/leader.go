@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring/signin"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/balancer"
@@ -68,6 +69,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 // leadership is one leadership term. A task needs a field here only if requests call it.
 type leadership struct {
 	cancel   context.CancelFunc
+	signIns  *signin.Gate
 	alerts   *alerting.Engine
 	monitors *monitors.Engine
 	guests   *guests.Registry
@@ -81,8 +83,9 @@ type leadership struct {
 // establishLeadership starts the leader tasks. Raft calls it and revokeLeadership
 // alternately from one goroutine, so neither may block.
 func (m *Manager) establishLeadership(term raftfsm.Reign) {
-	ctx, cancel := context.WithCancel(context.Background())
-	l := &leadership{cancel: cancel, triggers: triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)}
+	signIns := &signin.Gate{Alerts: true}
+	ctx, cancel := context.WithCancel(signIns.With(context.Background(), signin.Routine))
+	l := &leadership{cancel: cancel, signIns: signIns, triggers: triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)}
 	l.alerts = alerting.New(m.taskEnv(), m.courier())
 	l.triggers.Alerts = l.alerts
 	l.guests = guests.New(ctx, m.taskEnv(), l.alerts)

@@ -76,6 +76,7 @@ type Manager struct {
 	secrets       catalog.Secrets
 	contact       atomic.Pointer[time.Time] // when a leader was last known
 	registrations registrations
+	platforms     registrations
 	leadership    atomic.Pointer[leadership] // nil while this manager does not lead
 
 	agentCA *cluster.AgentCA

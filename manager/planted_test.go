@@ -68,7 +68,7 @@ jobs/u {"id":"u","variables":[{"name":"V","type":"secret","value":"$S"}],"jobs":
 jobs/asks {"id":"asks","variables":[{"name":"V","type":"secret","ask":"?"}],"jobs":[{"id":"a","on":"n1","run":{"command":"echo {{V}}"}}]}
 triggers/t {"name":"t","start":{"unit":"asks","variables":{"V":"$S"}},"schedule":{"cron":"0 0 1 1 *"}}
 !templates/t {"name":"t","monitors":[{"name":"m","http":{"url":"http://$ECHO/?api_key=$S","user":"u","password":"$S"}}]}
-credentials/k {"name":"k","snmp":{"community":"$S"},"sql":{"user":"u","password":"$S"}}
+credentials/k {"name":"k","snmp":{"community":"$S"},"sql":{"user":"u","password":"$S"},"winrm":{"user":"u","password":"$S"},"ssh":{"user":"u","password":"$S","private_key":"$S","passphrase":"$S"}}
 credentials/v3 {"name":"v3","snmp":{"user":{"name":"u","auth":"SHA","auth_pass":"$S","priv":"AES","priv_pass":"$S"}}}
 channels/hook {"name":"hook","webhook":{"url":"http://$ECHO/$S","headers":{"A":"$S"},"body":"{\"token\":\"$S\"}"}}
 channels/pager {"name":"pager","webhook":{"url":"http://$ECHO/","preset":"pagerduty","routing_key":"$S"}}

@@ -12,6 +12,7 @@ var BuiltIn = []string{
 	"channel-failing",
 	"clock-skew",
 	"clock-unconfirmed",
+	"credentials-rejected",
 	"destination-failed",
 	"destination-gap",
 	"discovery-failed",

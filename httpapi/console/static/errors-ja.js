@@ -8,7 +8,7 @@ window.translateError = (() => {
     "a channel needs exactly one of mail, webhook, alertmanager, syslog, command, job and heartbeat": "チャネルの種類を 1 つだけ指定してください",
     "a check of type {} always runs on the leader": "$1 の監視は常にリーダーが実行します",
     "a check of type {} measures the host that it runs on, so it needs the node's own agent": "$1 の監視にはノード自身のエージェントが必要です",
-    "a credential needs snmp or sql": "SNMP または SQL を設定してください",
+    "a credential needs snmp, sql, winrm or ssh": "SNMP、SQL、WinRM、SSH のいずれかを設定してください",
     "a destination needs exactly one of remote_write, clickhouse and syslog": "転送先の種類を 1 つだけ指定してください",
     "a directory user changes it in the directory": "ディレクトリ側で変更してください",
     "a monitor needs exactly one check, such as ping": "監視の種類を 1 つだけ指定してください。例 ping",

@@ -111,7 +111,7 @@ Object.assign(window.translations, {
   "operate": "操作",
   "write": "変更",
   "CPU, memory, file systems and network interfaces, from the agent.": "CPU、メモリ、ファイルシステム、ネットワーク（エージェント経由）。",
-  "CPU, memory and disks, over WinRM.": "CPU、メモリ、ディスク（WinRM 経由）。",
+  "CPU, memory and disks, with an agent or over WinRM.": "CPU、メモリ、ディスク（エージェントまたは WinRM 経由）。",
   "Ping, and the state, traffic and errors of ports.": "ping と、ポートの状態、トラフィック、エラー。",
   "The state, traffic and errors of ports, without ping.": "ポートの状態、トラフィック、エラー（ping なし）。",
   "A server's file systems, by SNMP.": "サーバーのファイルシステム（SNMP 経由）。",

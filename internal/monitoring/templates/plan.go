@@ -222,14 +222,23 @@ func (p *planner) addScope(id futago.FacilityID) error {
 			p.warnOf(members, fmt.Sprintf("are also monitored as %s through %s, and alert twice", p.Name, on), func(n futago.Node) bool { return slices.Contains(others, n.ID) })
 		}
 	}
-	p.warnOf(members, needAgent, p.lacksAgent)
+	p.warnOf(members, "have "+p.lack(), p.lacksAgent)
 	return p.install(Use{ID: id, Scope: true, On: id})
 }
 
-const needAgent = "have no agent, which this template needs"
+// lack describes a node for which lacksAgent is true.
+func (p *planner) lack() string {
+	if slices.ContainsFunc(p.Template.Monitors, func(m Member) bool { return m.Type().OnAgent }) {
+		return "no agent, which this template needs"
+	}
+	return "neither an agent nor WinRM credentials, and this template needs one of them"
+}
 
 func (p *planner) lacksAgent(n futago.Node) bool {
-	return slices.ContainsFunc(p.Template.Monitors, func(m Member) bool { return m.Type().OnAgent }) &&
+	needs := func(m Member) bool {
+		return m.Type().OnAgent || m.OnWindowsAgent() && !monitoring.HasWinRM(&n) && len(monitoring.CredentialsOf(p.Index, &n)) == 0
+	}
+	return slices.ContainsFunc(p.Template.Monitors, needs) &&
 		!slices.ContainsFunc(p.Agents, func(a futago.AgentStatus) bool {
 			return slices.Contains(a.Serves, n.ID) || slices.Contains(a.Facilities, n.ID)
 		})
@@ -261,7 +270,7 @@ func (p *planner) node(name string) (futago.Node, error) {
 	id := futago.FacilityID(name)
 	if n, found := p.Index.Node(id); found {
 		if !n.Unmanaged && p.lacksAgent(n) {
-			p.warnf("node %s has no agent, which this template needs; see futago token agent --help", id)
+			p.warnf("node %s has %s; see futago token agent --help", id, p.lack())
 		}
 		return n, nil
 	}

@@ -52,7 +52,7 @@ type instance struct {
 
 func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance {
 	in := &instance{target: target{d.Name, n.ID}, definition: d, policy: p, host: n, awaited: time.Now()}
-	if d.Kind.OnAgent && d.err == nil {
+	if in.onOwnAgent() && d.err == nil {
 		if check, err := d.For(n); err == nil { // otherwise the leader reports the error
 			in.assignment = &monitoring.Assignment{
 				Monitor: d.Name, Node: n.ID, Every: futago.Duration(d.Interval()), Timeout: futago.Duration(d.TimeLimit()),
@@ -67,6 +67,21 @@ func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance 
 		}
 	}
 	return in
+}
+
+// onOwnAgent reports whether the node's own agent checks, unless the monitor names a relay. That of
+// a Windows node stands in for WinRM if the node has no credentials.
+func (in *instance) onOwnAgent() bool {
+	d := in.definition
+	return d.Kind.OnAgent || d.OnWindowsAgent() && in.host.Platform == futago.PlatformWindows && !monitoring.HasWinRM(in.host)
+}
+
+// relay returns the via of an instance whose node inherits one.
+func (in *instance) relay(inherited futago.FacilityID) futago.FacilityID {
+	if in.onOwnAgent() && !in.definition.Kind.OnAgent {
+		return ""
+	}
+	return in.policy.Relay(inherited)
 }
 
 // patience is how long a result may take before it is overdue.
