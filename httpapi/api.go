@@ -153,6 +153,7 @@ func (a *API) operations(api huma.API) {
 	a.groupOperations(api)
 	a.balancerOperations(api)
 	a.agentOperations(api)
+	a.fleetOperations(api)
 	allowViaLeader(api.OpenAPI().Components.Schemas)
 }
 

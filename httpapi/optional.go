@@ -18,6 +18,7 @@ type completeBackend interface {
 	deviceBackend
 	directoryBackend
 	fenceBackend
+	fleetBackend
 	forwardBackend
 	fullBackend
 	guestBackend

@@ -89,14 +89,18 @@ func (n *NewRuns) batch(who Actor, now time.Time) (b futago.RunBatch, err error)
 		keep = futago.MaxKeptOutput
 	}
 	return futago.RunBatch{
-		// Of the proposal's id, so that a repeated request is the same batch.
-		Name:        strings.ToLower(base32.StdEncoding.EncodeToString(who.Proposal[:5])),
+		Name:        batchName(who),
 		StartBefore: now.Add(within),
 		Order: futago.RunOrder{
 			Command: n.Command, Script: n.Script, User: n.User, Login: n.Login, Directory: n.Directory, Env: n.Env,
 			KeepOutput: keep, OutputFile: n.OutputFile, AppendFile: n.AppendFile, StopCommand: n.StopCommand, Grace: n.Grace,
 		},
 	}, nil
+}
+
+// batchName derives from the proposal's ID, so that a repeated request is the same batch.
+func batchName(who Actor) string {
+	return strings.ToLower(base32.StdEncoding.EncodeToString(who.Proposal[:5]))
 }
 
 func (a *API) runOperations(api huma.API) {

@@ -70,6 +70,7 @@ func TestConsoleAdd(t *testing.T) {
 		c.admin.stores("silences/install-app9", "agent-connection")
 		c.admin.await("monitor-status?on=app9", "waiting for the agent to be installed")
 		c.admin.s.runAgent(strings.Fields(c.Eval("document.getElementById('enrol').textContent"))[4])
+		c.admin.s.runAgent(c.Eval(`document.getElementById('enrol').textContent.match(/fga1\.[\w-]+/)[0]`))
 		c.See("#connection", "Connected")
 		c.See("#values", "linux-memory")
 		c.Inspect("add-agent")

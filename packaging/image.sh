@@ -60,7 +60,7 @@ tar --extract --numeric-owner --xattrs --xattrs-include='*' --file "$base" -C "$
 rm "$root/etc/apt/apt.conf.d/99mmdebstrap"
 
 if [ -z "${DEB:-}" ]; then
-	TARGETS=amd64 PACKAGES=futago FUTAGO_BIN=${BINARY:-bin/futago} packaging/dist.sh "$work/dist" >/dev/null
+	SERVED=${SERVED-amd64 arm64 windows} TARGETS=amd64 PACKAGES=futago FUTAGO_BIN=${BINARY:-bin/futago} packaging/dist.sh "$work/dist" >/dev/null
 	DEB=$(echo "$work"/dist/*.deb)
 fi
 for dir in dev proc sys; do mount --rbind "/$dir" "$root/$dir"; done

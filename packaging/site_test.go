@@ -17,8 +17,9 @@ import (
 // site is a cluster with further hosts, on which scripts run.
 type site struct {
 	*rig.Rig
-	t   *testing.T
-	env []string
+	t      *testing.T
+	source string
+	env    []string
 }
 
 // prelude precedes each script. m is the command line of a manager.
@@ -27,6 +28,13 @@ const prelude = `
 	not() { if "$@"; then exit 1; fi; }
 	says() { local out; out=$("${@:2}" 2>&1) || true; grep -Eq -- "$1" <<<"$out" || { echo "$out"; return 1; }; }
 	await() { local end=$((SECONDS + 120)); until (set +x; "$@") >/dev/null 2>&1; do [ $SECONDS -lt $end ] || { "$@"; return; }; sleep 0.3; done; }
+	serve() { for data in "$DATA_A" "$DATA_B"; do install -D -m 644 "$1" "$data/agents/$2"; done; }
+	# Linux's PowerShell starts the Windows programs through functions that are named like them.
+	powershell() {
+		local name code=
+		for name in futago futago-new; do code+="function $C/Futago/$name.exe { wine C:/Futago/$name.exe @args }; "; done
+		ProgramFiles=$C POWERSHELL_TELEMETRY_OPTOUT=1 "$FUTAGO_TEST_PWSH" -NoProfile -Command "$code $1"
+	}
 	set -x
 `
 
@@ -39,7 +47,7 @@ func newSite(t *testing.T, hosts ...string) *site {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &site{r, t, []string{"MANAGER=" + binary, "DATA_A=" + r.Path("a"), "DATA_B=" + r.Path("b"), "SOURCE=" + source}}
+	return &site{r, t, source, []string{"MANAGER=" + binary, "DATA_A=" + r.Path("a"), "DATA_B=" + r.Path("b"), "SOURCE=" + source}}
 }
 
 // on runs a script in the lab's directory, with a host's name and network.

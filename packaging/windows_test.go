@@ -4,10 +4,9 @@ import "testing"
 
 const windowsInstall = `
 	m node set win1 --host win1 --address $ADDRESS
-	mkdir "$C/Program Files/Futago" && cp new.exe "$C/Program Files/Futago/futago.exe"
-	futago() { wine 'C:\Program Files\Futago\futago.exe' "$@"; }
-	futago agent enrol "$(m token agent)"
-	futago agent install
+	echo none >notices && "$SOURCE/packaging/msi.sh" new.exe notices 0.3.0 agent.msi
+	not wine msiexec /i agent.msi /qn TOKEN=fga1.wrong
+	wine msiexec /i agent.msi /qn "TOKEN=$(m token agent)"
 	await says win1 m nodes windows
 `
 
@@ -16,7 +15,7 @@ const windowsSession = `
 	check() { m monitor test - <<<"{name: t, on: win1, $1}"; }
 
 	: jobs
-	m jobs set - <<<'{id: u, variables: {F: May report.txt}, jobs: [{id: j, on: win1, run: {command: "echo {{F}} >>C:\\out.txt"}}]}'
+	m jobs set - <<<'{id: u, variables: [{name: F, value: May report.txt}], jobs: [{id: j, on: win1, run: {command: "echo {{F}} >>C:\\out.txt"}}]}'
 	m jobs run u --wait
 	grep 'May report.txt' "$C/out.txt"
 	m run win1 --user "$(id -un)" -- echo
@@ -56,9 +55,12 @@ const windowsSession = `
 	says kept wine reg query "$key"
 	await says 'Disk 7: second' m events
 	test "$(m events | grep -c 'Disk 7')" = 2
+
+	wine msiexec /x agent.msi /qn
+	await not wine reg query "$key"
 `
 
-// TestWindowsAgent runs the agent as a service under Wine.
+// TestWindowsAgent installs the MSI, and runs the agent as a service under Wine.
 func TestWindowsAgent(t *testing.T) {
 	s := newSite(t, "win1")
 	s.startWine("win1")

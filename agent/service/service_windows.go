@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
+	"github.com/shirou/gopsutil/v4/process"
 	"golang.org/x/sys/windows"
 	"golang.org/x/sys/windows/svc"
 	"golang.org/x/sys/windows/svc/eventlog"
@@ -21,11 +23,21 @@ import (
 // Run runs the service's work, and lets the service manager end it when that has started
 // this process.
 func Run(ctx context.Context, work func(context.Context) error) error {
-	if is, err := svc.IsWindowsService(); err != nil || !is {
+	if is, err := isService(); err != nil || !is {
 		return errors.Join(err, work(ctx))
 	}
 	h := &handler{ctx: ctx, work: work}
 	return errors.Join(svc.Run(Name, h), h.err)
+}
+
+// isService also recognises Wine's service manager, which is not in session 0.
+func isService() (bool, error) {
+	is, err := svc.IsWindowsService()
+	if err == nil && !is {
+		parent, _ := (&process.Process{Pid: int32(os.Getppid())}).Name() // it may have exited
+		is = strings.EqualFold(parent, "services.exe")
+	}
+	return is, err
 }
 
 type handler struct {
@@ -64,7 +76,7 @@ func (h *handler) Execute(_ []string, requests <-chan svc.ChangeRequest, changes
 
 // Log is where a service writes its log: the system's, for it has no other output.
 func Log() io.Writer {
-	if is, err := svc.IsWindowsService(); err == nil && is {
+	if is, err := isService(); err == nil && is {
 		if l, err := eventlog.Open(Name); err == nil {
 			return events{l}
 		}

@@ -3,6 +3,8 @@ package shim
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"os"
 	"runtime"
 	"strings"
 
@@ -42,4 +44,13 @@ func nativeLine(o *futago.RunOrder) (string, error) {
 		return "", errors.New("the command's variables were quoted for cmd.exe, because the node's platform is windows; run futago node set NODE --platform linux")
 	}
 	return o.Command, nil
+}
+
+// ownProgram returns the path by which an upgrade's script runs this version.
+func ownProgram() string {
+	if runtime.GOOS == "windows" {
+		path, _ := os.Executable() // without it, the script uses the new program
+		return path
+	}
+	return fmt.Sprint("/proc/", os.Getpid(), "/exe")
 }

@@ -18,6 +18,8 @@ contents:
   - {src: futago, dst: /usr/bin/clp_nfsmon, type: symlink}
   - {src: root/usr/lib, dst: /usr/lib}
   - {dst: /usr/share/doc/futago, type: dir} # so that rpm removes it
+  - {dst: /usr/share/futago, type: dir}
+  - {dst: /usr/share/futago/agents, type: dir}
   - {src: root/usr/share, dst: /usr/share}
 scripts:
   preinstall: preinstall

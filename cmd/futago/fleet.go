@@ -1,0 +1,63 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/fleet"
+	"github.com/futago/futago/internal/private"
+)
+
+type agentPackagesCmd struct{}
+
+// Run lists the served files.
+func (*agentPackagesCmd) Run(e *env) error {
+	return call(e, func(c *client.Client, out *[]fleet.AgentPackage) error {
+		return c.Do(e.ctx, http.MethodGet, fleet.PackagesPath, "", nil, out)
+	}, func(t *tabwriter.Writer, all []fleet.AgentPackage) {
+		row(t, "NAME", "SIZE", "SHA-256", "SOURCE")
+		for _, p := range all {
+			row(t, printable(p.Name), fmt.Sprintf("%.1f MB", float64(p.Size)/1e6), fmt.Sprintf("%.16s", p.SHA256), printable(p.Source))
+		}
+	})
+}
+
+type agentTokensCmd struct {
+	List   agentTokensListCmd   `cmd:"" default:"1" help:"List the enrolment tokens that have not expired."`
+	Revoke agentTokensRevokeCmd `cmd:"" help:"Revoke an enrolment token; its agents stay."`
+}
+
+type agentTokensListCmd struct{}
+
+// Run lists the tokens.
+func (*agentTokensListCmd) Run(e *env) error {
+	return call(e, func(c *client.Client, out *[]fleet.EnrolmentToken) error {
+		return c.Do(e.ctx, http.MethodGet, fleet.TokensPath, "", nil, out)
+	}, func(t *tabwriter.Writer, all []fleet.EnrolmentToken) {
+		row(t, "ID", "USED", "NODES", "BY", zoned("EXPIRES"))
+		for _, k := range all {
+			row(t, k.ID, fmt.Sprint(k.Used, " of ", k.Agents), dash(nodes(k.Facilities)), printable(k.CreatedBy), k.ExpiresAt.Local().Format(time.DateTime))
+		}
+	})
+}
+
+type agentTokensRevokeCmd struct {
+	ID string `arg:"" help:"ID from futago agent tokens, or the token itself."`
+}
+
+// Run revokes the token.
+func (c *agentTokensRevokeCmd) Run(e *env) error {
+	if t, err := enrol.Parse(c.ID); err == nil {
+		c.ID = t.Claims(private.Key{}).ID
+	}
+	return call(e, func(cl *client.Client, _ *struct{}) error {
+		return cl.Do(e.ctx, http.MethodDelete, fleet.TokensPath+"/"+url.PathEscape(c.ID), newKey(), nil, nil)
+	}, func(t *tabwriter.Writer, _ struct{}) {
+		row(t, "Token "+c.ID+" revoked. The agents that it has enrolled stay.")
+	})
+}
