@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	floating      = "192.168.56.100"
+	floating      = "192.168.56.20"
 	adminPassword = "a long password"
 	// bootTimeout allows for software emulation on a busy host.
 	bootTimeout = 10 * time.Minute
@@ -166,7 +166,7 @@ const applianceHost = `
 ssh_authorized_keys: ["$(cat key.pub)"]
 write_files: [{path: /run/admin, permissions: "0600", content: "$PASSWORD"}]
 runcmd:
-  - futago setup create --static 192.168.56.10/24 --name plant1 --witness $invitation --floating 192.168.56.100/24 --admin-password-file /run/admin
+  - futago setup create --static 192.168.56.10/24 --name plant1 --witness $invitation --floating 192.168.56.20/24 --admin-password-file /run/admin
 E
 	genisoimage -quiet -output seed.iso -volid cidata -joliet -rock user-data meta-data
 `

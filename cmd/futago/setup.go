@@ -27,6 +27,8 @@ import (
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
+	floatingaddress "github.com/futago/futago/controller/address"
+	"github.com/futago/futago/internal/private"
 )
 
 const (
@@ -55,6 +57,8 @@ type setupCmd struct {
 	registerFlags
 
 	Token string `help:"join: token from futago token join." placeholder:"fgj1.…"`
+
+	pairing
 
 	password string
 }
@@ -96,13 +100,13 @@ func (c *setupCmd) Run(e *env) error {
 		line, _, _ := strings.Cut(string(text), "\n")
 		c.password = strings.TrimSuffix(line, "\r")
 	}
-	if err := cmp.Or(c.check(e.ctx), c.configure(&cfg)); err != nil {
+	if err := cmp.Or(c.check(e.ctx), c.loadSecret(), c.configure(&cfg)); err != nil {
 		return err
 	}
 	if err := c.apply(e.ctx); err != nil {
 		return err
 	}
-	return c.start(e, cfg)
+	return c.startPaired(e, cfg)
 }
 
 func hasStarted(cfg config.Config) bool {
@@ -119,8 +123,8 @@ func (c *setupCmd) check(ctx context.Context) error {
 	switch {
 	case c.Mode != modeCreate && (vote || c.password != ""), c.Mode != modeJoin && c.Token != "":
 		return futago.Errorf(futago.CodeInvalid, "a flag does not apply to futago setup %s", c.Mode).WithAction("see futago setup --help")
-	case c.Mode == modeJoin && c.Token == "":
-		return missing("--token")
+	case c.Mode == modeJoin && c.Token == "" && c.PairWith == "":
+		return missing("--token or --pair-with")
 	case c.Mode != modeJoin && c.Name == "":
 		return missing("--name")
 	case c.Mode != modeCreate:
@@ -186,6 +190,11 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 		if f.Addr() == address {
 			return futago.Errorf(futago.CodeInvalid, "the floating address %s is this host's own", address).WithAction("choose an unused address")
 		}
+		if c.Mode == modeCreate { // on a join, the first manager has it
+			if err := floatingaddress.Taken(private.Key{}, f, cfg.Floating.Interface); err != nil {
+				return err
+			}
+		}
 	}
 	if err := saveConfig(cfg); err != nil {
 		return err
@@ -203,6 +212,8 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 	}
 	if err == nil && c.Mode == modeCreate {
 		err = c.addAdmin(e)
+	} else if err == nil {
+		err = awaitManager(e, cfg)
 	}
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package alert
 // BuiltIn names the alerts that Futago raises without a monitor or rule. A route that names
 // any other alert gets a warning. docs/alerts.md describes each.
 var BuiltIn = []string{
+	"address-taken",
 	"agent-clock",
 	"agent-conflict",
 	"agent-connection",

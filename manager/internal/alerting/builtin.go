@@ -107,6 +107,7 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 			st := b.Status(ctx)
 			w.cluster(st, checked)
 			w.clocks(st, checked)
+			w.addresses(st)
 			if err := errors.Join(w.groups(ctx, st), w.certificates(ctx), w.agentClocks(ctx)); err != nil {
 				return err
 			}
