@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/fleet"
+	agentfleet "github.com/futago/futago/internal/fleet"
 )
 
 type agentsCmd struct {
@@ -109,7 +109,7 @@ func (*tokenAgentCmd) Help() string {
 func (c *tokenAgentCmd) Run(e *env) error {
 	in := httpapi.NewAgentToken{Agents: c.Agents, Facilities: c.Facility, Valid: futago.Duration(c.Valid)}
 	return call(e, func(cl *client.Client, out *httpapi.JoinToken) error {
-		err := cl.Do(e.ctx, http.MethodPost, fleet.TokensPath, newKey(), in, out)
+		err := cl.Do(e.ctx, http.MethodPost, agentfleet.TokensPath, newKey(), in, out)
 		if err == nil && c.Install != "" && out.InstallSh == "" {
 			return futago.Errorf(futago.CodeIncompatible, "this manager serves no agents").WithAction("upgrade it")
 		}

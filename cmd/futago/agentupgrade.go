@@ -15,7 +15,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/fleet"
+	agentfleet "github.com/futago/futago/internal/fleet"
 	"github.com/futago/futago/repository"
 )
 
@@ -46,20 +46,20 @@ func (c *agentUpgradeCmd) Run(e *env) error {
 	for _, h := range hosts {
 		width = max(width, len(h.Agent))
 	}
-	u := fleet.Upgrade{Cluster: upgradeRuns{cl}, Wave: c.Wave, Timeout: c.Timeout, Done: func(h *fleet.Host) {
+	u := agentfleet.Upgrade{Cluster: upgradeRuns{cl}, Wave: c.Wave, Timeout: c.Timeout, Done: func(h *agentfleet.Host) {
 		if e.global.Output != "json" {
 			fmt.Fprintln(e.out, printable(strings.TrimSpace(fmt.Sprintf("%-*s  %-11s  %s  %s", width, h.Agent, h.Outcome, dash(h.Version), h.Detail))))
 		}
 	}}
-	if err := cmp.Or(err, cl.Do(e.ctx, http.MethodGet, fleet.PackagesPath, "", nil, &u.Packages)); err != nil {
+	if err := cmp.Or(err, cl.Do(e.ctx, http.MethodGet, agentfleet.PackagesPath, "", nil, &u.Packages)); err != nil {
 		return err
 	}
 	if u.Inspect(e.ctx, hosts); !c.DryRun {
 		u.Replace(e.ctx, hosts)
 	}
-	count := map[fleet.Outcome]int{}
+	count := map[agentfleet.Outcome]int{}
 	for _, h := range hosts {
-		if count[h.Outcome]++; h.Outcome == fleet.Outdated && c.DryRun {
+		if count[h.Outcome]++; h.Outcome == agentfleet.Outdated && c.DryRun {
 			u.Done(h)
 		}
 	}
@@ -70,15 +70,15 @@ func (c *agentUpgradeCmd) Run(e *env) error {
 	switch err := e.print(hosts, func(t *tabwriter.Writer) { row(t, "Agents: "+strings.Join(totals, ", ")+".") }); {
 	case err != nil || e.ctx.Err() != nil:
 		return cmp.Or(err, e.ctx.Err())
-	case count[fleet.Failed] > 0:
+	case count[agentfleet.Failed] > 0:
 		return errors.New("the upgrade stopped at a failure; fix its cause, and repeat the command")
-	case count[fleet.Unreachable] > 0:
+	case count[agentfleet.Unreachable] > 0:
 		return futago.Errorf(futago.CodeUnavailable, "some agents were not reached").WithAction("see futago agents, and repeat the command")
 	}
 	return nil
 }
 
-func (c *agentUpgradeCmd) hosts(ctx context.Context, cl *client.Client) ([]*fleet.Host, error) {
+func (c *agentUpgradeCmd) hosts(ctx context.Context, cl *client.Client) ([]*agentfleet.Host, error) {
 	var r futago.Repository
 	agents, err := cl.Agents(ctx)
 	if err := cmp.Or(err, cl.Do(ctx, http.MethodGet, "/api/v1/repository", "", nil, &r)); err != nil {
@@ -94,14 +94,14 @@ func (c *agentUpgradeCmd) hosts(ctx context.Context, cl *client.Client) ([]*flee
 			wanted = append(wanted, *n)
 		}
 	}
-	hosts := fleet.Hosts(agents, wanted)
+	hosts := agentfleet.Hosts(agents, wanted)
 	if len(hosts) == 0 {
 		return nil, futago.Errorf(futago.CodeNotFound, "no managed node of %s has an agent", nodes(c.Nodes)).WithAction("see futago agents")
 	}
 	return hosts, nil
 }
 
-// upgradeRuns is the [fleet.Cluster] of the REST API.
+// upgradeRuns is the [agentfleet.Cluster] of the REST API.
 type upgradeRuns struct{ client *client.Client }
 
 func (u upgradeRuns) Script(ctx context.Context, node futago.FacilityID, script string, env map[string]string) (string, error) {
@@ -112,9 +112,9 @@ func (u upgradeRuns) Script(ctx context.Context, node futago.FacilityID, script 
 	return u.await(ctx, o.Batch+":"+string(node))
 }
 
-func (u upgradeRuns) Deliver(ctx context.Context, d fleet.AgentDelivery) error {
+func (u upgradeRuns) Deliver(ctx context.Context, d agentfleet.AgentDelivery) error {
 	var o httpapi.OrderedRuns
-	err := order(ctx, u.client, fleet.DeliveriesPath, d, &o)
+	err := order(ctx, u.client, agentfleet.DeliveriesPath, d, &o)
 	if err == nil {
 		_, err = u.await(ctx, o.Batch+":"+string(d.Node))
 	}

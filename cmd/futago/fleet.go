@@ -9,7 +9,7 @@ import (
 
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster/enrol"
-	"github.com/futago/futago/internal/fleet"
+	agentfleet "github.com/futago/futago/internal/fleet"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -17,9 +17,9 @@ type agentPackagesCmd struct{}
 
 // Run lists the served files.
 func (*agentPackagesCmd) Run(e *env) error {
-	return call(e, func(c *client.Client, out *[]fleet.AgentPackage) error {
-		return c.Do(e.ctx, http.MethodGet, fleet.PackagesPath, "", nil, out)
-	}, func(t *tabwriter.Writer, all []fleet.AgentPackage) {
+	return call(e, func(c *client.Client, out *[]agentfleet.AgentPackage) error {
+		return c.Do(e.ctx, http.MethodGet, agentfleet.PackagesPath, "", nil, out)
+	}, func(t *tabwriter.Writer, all []agentfleet.AgentPackage) {
 		row(t, "NAME", "SIZE", "SHA-256", "SOURCE")
 		for _, p := range all {
 			row(t, printable(p.Name), fmt.Sprintf("%.1f MB", float64(p.Size)/1e6), fmt.Sprintf("%.16s", p.SHA256), printable(p.Source))
@@ -36,9 +36,9 @@ type agentTokensListCmd struct{}
 
 // Run lists the tokens.
 func (*agentTokensListCmd) Run(e *env) error {
-	return call(e, func(c *client.Client, out *[]fleet.EnrolmentToken) error {
-		return c.Do(e.ctx, http.MethodGet, fleet.TokensPath, "", nil, out)
-	}, func(t *tabwriter.Writer, all []fleet.EnrolmentToken) {
+	return call(e, func(c *client.Client, out *[]agentfleet.EnrolmentToken) error {
+		return c.Do(e.ctx, http.MethodGet, agentfleet.TokensPath, "", nil, out)
+	}, func(t *tabwriter.Writer, all []agentfleet.EnrolmentToken) {
 		row(t, "ID", "USED", "NODES", "BY", zoned("EXPIRES"))
 		for _, k := range all {
 			row(t, k.ID, fmt.Sprint(k.Used, " of ", k.Agents), dash(nodes(k.Facilities)), printable(k.CreatedBy), k.ExpiresAt.Local().Format(time.DateTime))
@@ -56,7 +56,7 @@ func (c *agentTokensRevokeCmd) Run(e *env) error {
 		c.ID = t.Claims(private.Key{}).ID
 	}
 	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodDelete, fleet.TokensPath+"/"+url.PathEscape(c.ID), newKey(), nil, nil)
+		return cl.Do(e.ctx, http.MethodDelete, agentfleet.TokensPath+"/"+url.PathEscape(c.ID), newKey(), nil, nil)
 	}, func(t *tabwriter.Writer, _ struct{}) {
 		row(t, "Token "+c.ID+" revoked. The agents that it has enrolled stay.")
 	})

@@ -3001,6 +3001,80 @@ components:
         - field
         - message
       type: object
+    FleetAgentDelivery:
+      additionalProperties: false
+      properties:
+        directory:
+          maxLength: 4096
+          type: string
+        name:
+          pattern: ^futago[A-Za-z0-9._+-]{1,150}$
+          type: string
+        node:
+          description: Id of a node or a scope.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        sha256:
+          description: The delivery fails if the leader's file differs.
+          pattern: ^[0-9a-f]{64}$
+          type: string
+      required:
+        - node
+        - name
+        - sha256
+        - directory
+      type: object
+    FleetAgentPackage:
+      properties:
+        name:
+          type: string
+        sha256:
+          type: string
+        size:
+          format: int64
+          type: integer
+        source:
+          description: Its path on the manager's host.
+          type: string
+      required:
+        - name
+        - size
+        - sha256
+        - source
+      type: object
+    FleetEnrolmentToken:
+      properties:
+        agents:
+          format: int64
+          type: integer
+        created_by:
+          type: string
+        expires_at:
+          format: date-time
+          type: string
+        facilities:
+          items:
+            description: Id of a node or a scope.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        id:
+          type: string
+        used:
+          description: Number of agents that have enrolled with it.
+          format: int64
+          type: integer
+      required:
+        - used
+        - id
+        - agents
+        - created_by
+        - expires_at
+      type: object
     Forecast:
       properties:
         action:
@@ -4695,6 +4769,12 @@ components:
         expires_at:
           format: date-time
           type: string
+        install_powershell:
+          description: The same for Windows.
+          type: string
+        install_sh:
+          description: "For an enrolment token: the command that installs and enrols an agent on Linux."
+          type: string
         token:
           type: string
       required:
@@ -5352,6 +5432,12 @@ components:
         sql:
           $ref: "#/components/schemas/MonitoringSQLCredential"
           description: For SQL checks that name no user.
+        ssh:
+          $ref: "#/components/schemas/MonitoringSSHCredential"
+          description: For nodes that have no user of their own.
+        winrm:
+          $ref: "#/components/schemas/MonitoringWinRMCredential"
+          description: For nodes that have no user of their own.
       required:
         - name
       type: object
@@ -5653,6 +5739,8 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
+        windows_counter:
+          $ref: "#/components/schemas/MonitoringWindowsCounter"
         windows_resource:
           $ref: "#/components/schemas/MonitoringWindowsResource"
         windows_service:
@@ -5963,6 +6051,30 @@ components:
       required:
         - user
       type: object
+    MonitoringSSHCredential:
+      additionalProperties: false
+      properties:
+        passphrase:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        port:
+          format: int32
+          minimum: 0
+          type: integer
+        private_key:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        user:
+          type: string
+      required:
+        - user
+      type: object
     MonitoringSamba:
       additionalProperties: false
       properties:
@@ -6238,6 +6350,39 @@ components:
       required:
         - query
       type: object
+    MonitoringWinRMCredential:
+      additionalProperties: false
+      properties:
+        auth:
+          type: string
+        ca:
+          type: string
+        kdc:
+          type: string
+        password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        port:
+          format: int32
+          minimum: 0
+          type: integer
+        tls:
+          type: boolean
+        user:
+          type: string
+      required:
+        - user
+      type: object
+    MonitoringWindowsCounter:
+      additionalProperties: false
+      properties:
+        path:
+          description: The English path. With the instance (*), each instance is an item.
+          type: string
+      required:
+        - path
+      type: object
     MonitoringWindowsResource:
       additionalProperties: false
       properties:
@@ -6275,7 +6420,7 @@ components:
             - array
             - "null"
         valid:
-          description: "Validity period of the token: 1m to 168h; the default is 1h."
+          description: "Validity period of the token: 1m to 43800h; the default is 1h."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -9382,6 +9527,8 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
+        windows_counter:
+          $ref: "#/components/schemas/MonitoringWindowsCounter"
         windows_resource:
           $ref: "#/components/schemas/MonitoringWindowsResource"
         windows_service:
@@ -10052,9 +10199,157 @@ info:
   version: "1"
 openapi: 3.1.0
 paths:
-  /api/v1/agent-tokens:
+  /api/v1/agent-deliveries:
     post:
-      description: A token for futago agent enrol, valid at both managers. It cannot be revoked. Requires the role operator.
+      description: Orders a run that receives the file. It is a step of futago agent upgrade. Requires the role operator.
+      operationId: deliver-agent-package
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/FleetAgentDelivery"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/OrderedRuns"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Copy an agent package to a node
+      tags:
+        - agents
+      x-futago-role: operator
+  /api/v1/agent-packages:
+    get:
+      description: The files that this manager serves below /agent/v1/install. Requires the role operator.
+      operationId: list-agent-packages
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/FleetAgentPackage"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List the agent packages
+      tags:
+        - agents
+      x-futago-role: operator
+  /api/v1/agent-tokens:
+    get:
+      description: Those that have not expired, without their secrets. Requires the role operator.
+      operationId: list-agent-tokens
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/FleetEnrolmentToken"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List the enrolment tokens
+      tags:
+        - agents
+      x-futago-role: operator
+    post:
+      description: A token for futago agent enrol, valid at both managers. Requires the role operator.
       operationId: create-agent-token
       requestBody:
         content:
@@ -10093,6 +10388,53 @@ paths:
       tags:
         - agents
       x-futago-permission: agents:write
+      x-futago-role: operator
+  /api/v1/agent-tokens/{id}:
+    delete:
+      description: The agents that it has enrolled stay. Requires the role operator.
+      operationId: delete-agent-token
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: id
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Revoke an enrolment token
+      tags:
+        - agents
       x-futago-role: operator
   /api/v1/agents:
     get:
@@ -12635,7 +12977,7 @@ paths:
       x-futago-permission: credentials:read
       x-futago-role: viewer
     put:
-      description: A credential is a sealed SNMP community, SNMP user or database user that nodes, scopes and discoveries name. Requires the role operator.
+      description: A credential is a sealed SNMP community, or a user for SNMP, SQL, WinRM or SSH, that nodes, scopes and discoveries name. Requires the role operator.
       operationId: put-credential
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.

@@ -77,7 +77,8 @@ func TestKerberosWithMIT(t *testing.T) {
 		return cmd
 	}
 	must(t, command("/usr/sbin/kdb5_util", "create", "-s", "-P", "master").Run())
-	for _, query := range []string{"addprinc +requires_preauth -pw secret admin", "addprinc -randkey HTTP/win1.lab.test", "ktadd HTTP/win1.lab.test",
+	for _, query := range []string{
+		"addprinc +requires_preauth -pw secret admin", "addprinc -randkey HTTP/win1.lab.test", "ktadd HTTP/win1.lab.test",
 		"addprinc -randkey HTTP/iis.lab.test", "addprinc -randkey WSMAN/iis.lab.test", "ktadd WSMAN/iis.lab.test", "addprinc -allow_tix -pw secret locked",
 	} {
 		must(t, command(strings.Fields("/usr/sbin/kadmin.local "+query)...).Run())

@@ -62,6 +62,12 @@ type host struct {
 	rejections   int
 	alerted      bool
 	until, asked time.Time
+	interval     time.Duration // the longest between two sign-ins
+}
+
+// abandoned reports whether the sign-ins have stopped, as after a return to an earlier password.
+func (h *host) abandoned(now time.Time) bool {
+	return now.Sub(h.asked) > min(2*h.interval, 10*time.Minute)
 }
 
 // Gate is safe for concurrent use. Its zero value is that of a relay.
@@ -158,7 +164,8 @@ func (a *Attempt) enter(overtake bool) (wait <-chan struct{}, _ error) {
 	defer g.mu.Unlock()
 	g.prune(now)
 	p := cmp.Or(g.passwords[a.id], &password{hosts: map[string]*host{}})
-	h := cmp.Or(p.hosts[a.name], &host{})
+	h := cmp.Or(p.hosts[a.name], &host{asked: now})
+	h.interval = max(h.interval, now.Sub(h.asked))
 	g.passwords[a.id], p.hosts[a.name], a.password, a.host, h.asked = p, h, p, h, now
 	until := h.until
 	if (!h.accepted || p.reversals >= maxReversals) && p.until.After(until) {
@@ -205,16 +212,19 @@ func (a *Attempt) End(err error, rejected bool) error {
 
 func (a *Attempt) accept(now time.Time) {
 	p := a.password
-	if !a.host.accepted || a.purpose == Retry {
-		for id, old := range a.gate.passwords { // the password was corrected
-			if h := old.hosts[a.name]; id.account == a.id.account && old != p && h != nil && h.alerted {
-				old.clearAlert()
-			}
+	for id, old := range a.gate.passwords {
+		if old == p || old.cause == "" || id.account != a.id.account {
+			continue
+		}
+		if h := old.hosts[a.name]; h != nil && h.alerted && (!a.host.accepted || h.abandoned(now)) { // the password was corrected
+			old.clearAlert()
 		}
 	}
-	if recovered := p.rounds > 0 && a.host.rejections > 0; recovered || a.purpose == Retry {
+	if p.rounds > 0 || a.purpose == Retry {
 		for _, h := range p.hosts {
-			h.until = time.Time{}
+			if h.alerted = h.alerted && h.rejections > 0; a.host.rejections > 0 || a.purpose == Retry { // the account was fixed
+				h.until = time.Time{}
+			}
 		}
 	}
 	*a.host = host{accepted: true, asked: now}

@@ -98,3 +98,17 @@ func TestRetryEndsTheRest(t *testing.T) {
 		}
 	})
 }
+
+func TestReturnToAnEarlierPassword(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g, d := &Gate{}, &domain{password: "current"}
+		for _, password := range []string{"current", "mistyped", "current", "mistyped", "current"} {
+			for range 12 {
+				d.round(g.With(t.Context(), Routine), password)
+			}
+			if healthy := g.Accounts()[account] == ""; healthy != (password == "current") {
+				t.Fatalf("with %s: %v", password, g.Accounts())
+			}
+		}
+	})
+}

@@ -18,7 +18,7 @@ func (w *watch) rejectedAccounts(gate *signin.Gate, watched time.Duration) {
 	unused := maps.Clone(w.open)
 	for account, problem := range gate.Accounts() {
 		s := system(credentialsRejected, account, alert.Critical, problem+"; checks and jobs that need this password are suspended until it is changed or accepted")
-		if s.Subject = s.Subject.Clipped(); problem == "" {
+		if s.Subject = s.Clipped(); problem == "" {
 			s.Priority, s.Message = alert.OK, "the account signs in again"
 		}
 		if delete(unused, s.Subject); w.open[s.Subject] != s.Priority {

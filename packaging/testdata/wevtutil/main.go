@@ -17,7 +17,7 @@ func main() {
 	first := len(records)
 	_, _ = fmt.Sscanf(os.Args[len(os.Args)-1], "/q:*[System[EventRecordID>=%d", &first)
 	for i := max(first, 1); i <= len(records); i++ {
-		fmt.Printf("<Event><System><Provider Name='Disk'/><EventID>7</EventID><Level>2</Level><EventRecordID>%d</EventRecordID></System>"+
+		fmt.Fprintf(os.Stdout, "<Event><System><Provider Name='Disk'/><EventID>7</EventID><Level>2</Level><EventRecordID>%d</EventRecordID></System>"+
 			"<RenderingInfo><Message>%s</Message></RenderingInfo></Event>", i, records[i-1])
 	}
 }
