@@ -62,23 +62,15 @@ func (a *API) fleetOperations(api huma.API) {
 	operation := func(id, method, path, summary, description string) huma.Operation {
 		return huma.Operation{OperationID: id, Method: method, Path: path, Tags: []string{"agents"}, Summary: summary, Description: description}
 	}
-	read(a, api, operation("list-agent-packages", http.MethodGet, fleet.PackagesPath, "List the agent packages", "The files that this manager serves below "+fleet.InstallPath+"."), futago.RoleOperator,
-		func(ctx context.Context, in *struct{ Consistent }) (*body[[]fleet.AgentPackage], error) {
+	read(a, api, operation("get-agent-setup", http.MethodGet, fleet.SetupPath, "List the agent packages and enrolment tokens", "The packages are those that this manager serves below "+fleet.InstallPath+"."), futago.RoleOperator,
+		func(ctx context.Context, in *struct{ Consistent }) (*body[fleet.AgentSetup], error) {
 			b, err := optional[fleetBackend](a)
 			if err = cmp.Or(a.verify(ctx, in.Consistent), err); err != nil {
 				return nil, err
 			}
-			list, err := b.AgentPackages().List()
-			return &body[[]fleet.AgentPackage]{list}, err
-		})
-	read(a, api, operation("list-agent-tokens", http.MethodGet, fleet.TokensPath, "List the enrolment tokens", "Those that have not expired, without their secrets."), futago.RoleOperator,
-		func(ctx context.Context, in *struct{ Consistent }) (*body[[]fleet.EnrolmentToken], error) {
-			b, err := optional[fleetBackend](a)
-			if err = cmp.Or(a.verify(ctx, in.Consistent), err); err != nil {
-				return nil, err
-			}
-			list, err := b.EnrolmentTokens(ctx)
-			return &body[[]fleet.EnrolmentToken]{list}, err
+			packages, unread := b.AgentPackages().List()
+			tokens, err := b.EnrolmentTokens(ctx)
+			return &body[fleet.AgentSetup]{fleet.AgentSetup{Packages: packages, Tokens: tokens}}, cmp.Or(unread, err)
 		})
 	change(a, api, operation("delete-agent-token", http.MethodDelete, fleet.TokensPath+"/{id}", "Revoke an enrolment token", "The agents that it has enrolled stay."), futago.RoleOperator,
 		func(ctx context.Context, who Actor, in *struct {
@@ -91,17 +83,4 @@ func (a *API) fleetOperations(api huma.API) {
 			}
 			return nil, b.RevokeEnrolmentToken(ctx, who, in.ID)
 		})
-	change(a, api, operation("deliver-agent-package", http.MethodPost, fleet.DeliveriesPath, "Copy an agent package to a node", "Orders a run that receives the file. It is a step of futago agent upgrade."),
-		futago.RoleOperator, a.deliverPackage)
-}
-
-func (a *API) deliverPackage(ctx context.Context, who Actor, in *body[fleet.AgentDelivery]) (*body[OrderedRuns], error) {
-	task, err := in.Body.Task()
-	if err != nil {
-		return nil, err
-	}
-	b := futago.RunBatch{Name: batchName(who), StartBefore: a.o.Now().Add(startWithin), Order: futago.RunOrder{Task: task, KeepOutput: futago.DefaultKeptOutput}}
-	o, err := a.o.Backend.OrderRuns(ctx, who, b, []futago.FacilityID{in.Body.Node})
-	o.Batch = b.Name
-	return &body[OrderedRuns]{o}, err
 }

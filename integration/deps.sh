@@ -16,7 +16,6 @@ declare -A need=(
 	[nginx]=nginx-light [prometheus-blackbox-exporter]=prometheus-blackbox-exporter [openssl]=openssl
 	[mmdebstrap]=mmdebstrap [rpm]=rpm [groff]=groff-base [vagrant]=vagrant
 	[fence_ipmilan]=fence-agents [ipmitool]=ipmitool [ipmi_sim]=openipmi
-	[wine]=wine [x86_64-w64-mingw32-ld]=binutils-mingw-w64-x86-64
 	[ansible-playbook]=ansible-core [wixl]=wixl [msibuild]=msitools [wine]=wine [x86_64-w64-mingw32-ld]=binutils-mingw-w64-x86-64
 	[gcc]=gcc [clang]=clang [libvirtd]=libvirt-daemon [virsh]=libvirt-clients
 )

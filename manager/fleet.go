@@ -53,10 +53,10 @@ func (s fleetService) storeToken(ctx context.Context, t futago.AgentToken) (stri
 	})
 }
 
-// hasToken answers no only from an up-to-date replica.
+// hasToken answers only on the leader, whose replica is up to date.
 func (s fleetService) hasToken(ctx context.Context, id string) (bool, error) {
 	c, err := s.base.catalog()
-	if err == nil {
+	if err = cmp.Or(s.base.leads(), err); err == nil {
 		err = s.base.VerifyRead(ctx)
 	}
 	if err != nil {

@@ -42,18 +42,19 @@ func (c *agentUpgradeCmd) Run(e *env) error {
 	}
 	defer cl.Close()
 	hosts, err := c.hosts(e.ctx, cl)
+	setup, unread := agentSetup(e.ctx, cl)
+	if err := cmp.Or(err, unread); err != nil {
+		return err
+	}
 	width := 0
 	for _, h := range hosts {
 		width = max(width, len(h.Agent))
 	}
-	u := agentfleet.Upgrade{Cluster: upgradeRuns{cl}, Wave: c.Wave, Timeout: c.Timeout, Done: func(h *agentfleet.Host) {
+	u := agentfleet.Upgrade{Cluster: upgradeRuns{cl}, Packages: setup.Packages, Wave: c.Wave, Timeout: c.Timeout, Done: func(h *agentfleet.Host) {
 		if e.global.Output != "json" {
 			fmt.Fprintln(e.out, printable(strings.TrimSpace(fmt.Sprintf("%-*s  %-11s  %s  %s", width, h.Agent, h.Outcome, dash(h.Version), h.Detail))))
 		}
 	}}
-	if err := cmp.Or(err, cl.Do(e.ctx, http.MethodGet, agentfleet.PackagesPath, "", nil, &u.Packages)); err != nil {
-		return err
-	}
 	if u.Inspect(e.ctx, hosts); !c.DryRun {
 		u.Replace(e.ctx, hosts)
 	}
@@ -112,9 +113,9 @@ func (u upgradeRuns) Script(ctx context.Context, node futago.FacilityID, script 
 	return u.await(ctx, o.Batch+":"+string(node))
 }
 
-func (u upgradeRuns) Deliver(ctx context.Context, d agentfleet.AgentDelivery) error {
+func (u upgradeRuns) Deliver(ctx context.Context, d agentfleet.Delivery) error {
 	var o httpapi.OrderedRuns
-	err := order(ctx, u.client, agentfleet.DeliveriesPath, d, &o)
+	err := order(ctx, u.client, client.RunsPath, httpapi.NewRuns{Nodes: []futago.FacilityID{d.Node}, Package: d.Name + "@" + d.SHA256, Directory: d.Directory}, &o)
 	if err == nil {
 		_, err = u.await(ctx, o.Batch+":"+string(d.Node))
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -13,12 +14,19 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
+func agentSetup(ctx context.Context, c *client.Client) (s agentfleet.AgentSetup, err error) {
+	err = c.Do(ctx, http.MethodGet, agentfleet.SetupPath, "", nil, &s)
+	return s, err
+}
+
 type agentPackagesCmd struct{}
 
 // Run lists the served files.
 func (*agentPackagesCmd) Run(e *env) error {
 	return call(e, func(c *client.Client, out *[]agentfleet.AgentPackage) error {
-		return c.Do(e.ctx, http.MethodGet, agentfleet.PackagesPath, "", nil, out)
+		s, err := agentSetup(e.ctx, c)
+		*out = s.Packages
+		return err
 	}, func(t *tabwriter.Writer, all []agentfleet.AgentPackage) {
 		row(t, "NAME", "SIZE", "SHA-256", "SOURCE")
 		for _, p := range all {
@@ -37,7 +45,9 @@ type agentTokensListCmd struct{}
 // Run lists the tokens.
 func (*agentTokensListCmd) Run(e *env) error {
 	return call(e, func(c *client.Client, out *[]agentfleet.EnrolmentToken) error {
-		return c.Do(e.ctx, http.MethodGet, agentfleet.TokensPath, "", nil, out)
+		s, err := agentSetup(e.ctx, c)
+		*out = s.Tokens
+		return err
 	}, func(t *tabwriter.Writer, all []agentfleet.EnrolmentToken) {
 		row(t, "ID", "USED", "NODES", "BY", zoned("EXPIRES"))
 		for _, k := range all {

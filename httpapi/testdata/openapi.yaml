@@ -3001,30 +3001,6 @@ components:
         - field
         - message
       type: object
-    FleetAgentDelivery:
-      additionalProperties: false
-      properties:
-        directory:
-          maxLength: 4096
-          type: string
-        name:
-          pattern: ^futago[A-Za-z0-9._+-]{1,150}$
-          type: string
-        node:
-          description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
-          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
-          type: string
-        sha256:
-          description: The delivery fails if the leader's file differs.
-          pattern: ^[0-9a-f]{64}$
-          type: string
-      required:
-        - node
-        - name
-        - sha256
-        - directory
-      type: object
     FleetAgentPackage:
       properties:
         name:
@@ -3042,6 +3018,25 @@ components:
         - size
         - sha256
         - source
+      type: object
+    FleetAgentSetup:
+      properties:
+        packages:
+          items:
+            $ref: "#/components/schemas/FleetAgentPackage"
+          type:
+            - array
+            - "null"
+        tokens:
+          description: Those that have not expired, without their secrets.
+          items:
+            $ref: "#/components/schemas/FleetEnrolmentToken"
+          type:
+            - array
+            - "null"
+      required:
+        - packages
+        - tokens
       type: object
     FleetEnrolmentToken:
       properties:
@@ -6515,6 +6510,10 @@ components:
         output_file:
           description: A file on the node that receives all output.
           maxLength: 4096
+          type: string
+        package:
+          description: "Instead of a command: NAME@SHA256 of a served agent package, which the nodes receive in the directory."
+          pattern: ^futago[A-Za-z0-9._+-]{1,150}@[0-9a-f]{64}$
           type: string
         script:
           description: A script to copy to the nodes.
@@ -10199,69 +10198,10 @@ info:
   version: "1"
 openapi: 3.1.0
 paths:
-  /api/v1/agent-deliveries:
-    post:
-      description: Orders a run that receives the file. It is a step of futago agent upgrade. Requires the role operator.
-      operationId: deliver-agent-package
-      parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-      requestBody:
-        content:
-          application/json:
-            schema:
-              $ref: "#/components/schemas/FleetAgentDelivery"
-        required: true
-      responses:
-        "200":
-          content:
-            application/json:
-              schema:
-                $ref: "#/components/schemas/OrderedRuns"
-          description: OK
-        "400":
-          $ref: "#/components/responses/Problem"
-        "401":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Problem"
-        "404":
-          $ref: "#/components/responses/Problem"
-        "408":
-          $ref: "#/components/responses/Problem"
-        "409":
-          $ref: "#/components/responses/Problem"
-        "413":
-          $ref: "#/components/responses/Problem"
-        "415":
-          $ref: "#/components/responses/Problem"
-        "421":
-          $ref: "#/components/responses/Problem"
-        "422":
-          $ref: "#/components/responses/Problem"
-        "429":
-          $ref: "#/components/responses/Problem"
-        "500":
-          $ref: "#/components/responses/Problem"
-        "503":
-          $ref: "#/components/responses/Problem"
-        "504":
-          $ref: "#/components/responses/Problem"
-        "507":
-          $ref: "#/components/responses/Problem"
-      summary: Copy an agent package to a node
-      tags:
-        - agents
-      x-futago-role: operator
-  /api/v1/agent-packages:
+  /api/v1/agent-setup:
     get:
-      description: The files that this manager serves below /agent/v1/install. Requires the role operator.
-      operationId: list-agent-packages
+      description: The packages are those that this manager serves below /agent/v1/install. Requires the role operator.
+      operationId: get-agent-setup
       parameters:
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
@@ -10279,11 +10219,7 @@ paths:
           content:
             application/json:
               schema:
-                items:
-                  $ref: "#/components/schemas/FleetAgentPackage"
-                type:
-                  - array
-                  - "null"
+                $ref: "#/components/schemas/FleetAgentSetup"
           description: OK
         "401":
           $ref: "#/components/responses/Problem"
@@ -10299,55 +10235,11 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: List the agent packages
+      summary: List the agent packages and enrolment tokens
       tags:
         - agents
       x-futago-role: operator
   /api/v1/agent-tokens:
-    get:
-      description: Those that have not expired, without their secrets. Requires the role operator.
-      operationId: list-agent-tokens
-      parameters:
-        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
-          explode: false
-          in: query
-          name: consistency
-          schema:
-            default: local
-            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
-            enum:
-              - local
-              - strong
-            type: string
-      responses:
-        "200":
-          content:
-            application/json:
-              schema:
-                items:
-                  $ref: "#/components/schemas/FleetEnrolmentToken"
-                type:
-                  - array
-                  - "null"
-          description: OK
-        "401":
-          $ref: "#/components/responses/Problem"
-        "403":
-          $ref: "#/components/responses/Problem"
-        "421":
-          $ref: "#/components/responses/Problem"
-        "422":
-          $ref: "#/components/responses/Problem"
-        "429":
-          $ref: "#/components/responses/Problem"
-        "500":
-          $ref: "#/components/responses/Problem"
-        "503":
-          $ref: "#/components/responses/Problem"
-      summary: List the enrolment tokens
-      tags:
-        - agents
-      x-futago-role: operator
     post:
       description: A token for futago agent enrol, valid at both managers. Requires the role operator.
       operationId: create-agent-token

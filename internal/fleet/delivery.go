@@ -10,32 +10,30 @@ import (
 	"github.com/futago/futago"
 )
 
-// AgentDelivery sends a served program to a node. It is a transfer, which every released agent can receive.
-type AgentDelivery struct {
-	Node      futago.FacilityID `json:"node"`
-	Name      string            `json:"name" pattern:"^futago[A-Za-z0-9._+-]{1,150}$"`
-	SHA256    string            `json:"sha256" pattern:"^[0-9a-f]{64}$" doc:"The delivery fails if the leader's file differs."`
-	Directory string            `json:"directory" maxLength:"4096"`
+// Delivery sends a served program to a node. It is a transfer, which every released agent can receive.
+type Delivery struct {
+	Node                    futago.FacilityID
+	Name, SHA256, Directory string
 }
 
 // senderFormat stands for the run that sent the files. No run's name has a space.
 const senderFormat = "served %s %s"
 
 // Task returns the task of the run.
-func (d AgentDelivery) Task() (json.RawMessage, error) {
+func (d Delivery) Task() (json.RawMessage, error) {
 	return json.Marshal(futago.JobTask{Transfer: &futago.JobTransfer{
 		Path: d.Name, Directory: d.Directory, Mode: "0700", Step: futago.JobReceive, Sender: fmt.Sprintf(senderFormat, d.Name, d.SHA256),
 	}})
 }
 
 // DeliveryOf reports whether a transfer is a delivery.
-func DeliveryOf(t *futago.JobTransfer) (d AgentDelivery, ok bool) {
+func DeliveryOf(t *futago.JobTransfer) (d Delivery, ok bool) {
 	_, err := fmt.Sscanf(t.Sender, senderFormat, &d.Name, &d.SHA256)
 	return d, err == nil
 }
 
 // Part opens the list of a delivery, or a part that it names by its offset.
-func (dirs Files) Part(d AgentDelivery, part string) (io.ReadCloser, int64, error) {
+func (dirs Files) Part(d Delivery, part string) (io.ReadCloser, int64, error) {
 	if part == "list" {
 		doc, err := dirs.partList(d)
 		return io.NopCloser(bytes.NewReader(doc)), int64(len(doc)), err
@@ -57,7 +55,7 @@ func (dirs Files) Part(d AgentDelivery, part string) (io.ReadCloser, int64, erro
 	}{io.NewSectionReader(f, offset, size), f}, size, nil
 }
 
-func (dirs Files) partList(d AgentDelivery) ([]byte, error) {
+func (dirs Files) partList(d Delivery) ([]byte, error) {
 	p, err := dirs.describe(d.Name)
 	if err != nil {
 		return nil, err

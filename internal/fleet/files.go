@@ -20,11 +20,16 @@ import (
 
 // Paths of the API. Those below InstallPath need no authentication.
 const (
-	InstallPath    = "/agent/v1/install"
-	PackagesPath   = "/api/v1/agent-packages"
-	DeliveriesPath = "/api/v1/agent-deliveries"
-	TokensPath     = "/api/v1/agent-tokens" //nolint:gosec // a path
+	InstallPath = "/agent/v1/install"
+	SetupPath   = "/api/v1/agent-setup"
+	TokensPath  = "/api/v1/agent-tokens" //nolint:gosec // a path
 )
+
+// AgentSetup is what hosts can install and enrol with.
+type AgentSetup struct {
+	Packages []AgentPackage   `json:"packages"`
+	Tokens   []EnrolmentToken `json:"tokens" doc:"Those that have not expired, without their secrets."`
+}
 
 // AgentPackage is a file that a manager serves.
 type AgentPackage struct {

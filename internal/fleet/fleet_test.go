@@ -16,7 +16,7 @@ import (
 // script answers for each node what its replacement prints.
 type script map[futago.FacilityID]string
 
-func (script) Deliver(context.Context, AgentDelivery) error { return nil }
+func (script) Deliver(context.Context, Delivery) error { return nil }
 
 func (s script) Script(_ context.Context, node futago.FacilityID, text string, _ map[string]string) (string, error) {
 	if text == inspectLinux {
@@ -63,7 +63,7 @@ func TestOnlyPackagesAreServed(t *testing.T) {
 			t.Errorf("%q: %v", name, err)
 		}
 	}
-	if _, _, err := files.Part(AgentDelivery{Name: "futago-agent.msi", SHA256: "other"}, "list"); futago.CodeOf(err) != futago.CodeConflict {
+	if _, _, err := files.Part(Delivery{Name: "futago-agent.msi", SHA256: "other"}, "list"); futago.CodeOf(err) != futago.CodeConflict {
 		t.Error(err)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"slices"
 	"strings"
 	"time"
 
@@ -50,9 +49,9 @@ type EnrolmentToken struct {
 	Used int `json:"used" doc:"Number of agents that have enrolled with it."`
 }
 
-// ListTokens returns those that have not expired, in the order in which they will.
+// ListTokens returns those that have not expired.
 func ListTokens(ctx context.Context, r record.Reader, now time.Time) ([]EnrolmentToken, error) {
-	const uses record.Class[struct{ Agents int }] = "agent token" // apply writes them
+	const uses record.Class[futago.AgentToken] = "agent token" // apply counts them in Agents
 	all, err := Tokens.Scan(ctx, r, record.Range{})
 	list := []EnrolmentToken{}
 	for _, t := range all {
@@ -60,6 +59,5 @@ func ListTokens(ctx context.Context, r record.Reader, now time.Time) ([]Enrolmen
 			list, err = append(list, EnrolmentToken{t, use.Agents}), cmp.Or(err, failed)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b EnrolmentToken) int { return a.ExpiresAt.Compare(b.ExpiresAt) })
 	return list, err
 }

@@ -80,7 +80,7 @@ func Hosts(agents []futago.AgentStatus, nodes []futago.Node) (hosts []*Host) {
 // Cluster performs runs. Each method waits for the run's end, and fails unless it exits with 0.
 type Cluster interface {
 	Script(ctx context.Context, node futago.FacilityID, script string, env map[string]string) (stdout string, _ error)
-	Deliver(ctx context.Context, d AgentDelivery) error
+	Deliver(ctx context.Context, d Delivery) error
 }
 
 // Upgrade replaces agents with the served programs. It consists of runs, which outlive their
@@ -228,7 +228,7 @@ func (u *Upgrade) inspect(ctx context.Context, h *Host) error {
 func (u *Upgrade) replace(ctx context.Context, h *Host) error {
 	delivery, cancel := context.WithTimeout(ctx, deliveryTimeout)
 	defer cancel()
-	if err := u.Cluster.Deliver(delivery, AgentDelivery{h.Node, h.program.Name, h.program.SHA256, h.directory}); err != nil {
+	if err := u.Cluster.Deliver(delivery, Delivery{h.Node, h.program.Name, h.program.SHA256, h.directory}); err != nil {
 		return fmt.Errorf("the program was not delivered: %w", err)
 	}
 	facts, err := u.ask(ctx, h, 2*u.Timeout+runTimeout, replaceLinux, replaceWindows)

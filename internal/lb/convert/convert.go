@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"regexp"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 
@@ -134,7 +135,7 @@ func (c *converter) addService(line int, v futago.GroupVirtualService, servers [
 
 // failover keeps the heaviest server, and makes the next one the fallback, so that only one gets connections.
 func (c *converter) failover(line int, v *futago.GroupVirtualService, servers []realServer) []realServer {
-	slices.SortStableFunc(servers, func(a, b realServer) int { return *b.Weight - *a.Weight })
+	sort.SliceStable(servers, func(a, b int) bool { return *servers[a].Weight > *servers[b].Weight })
 	if v.Scheduler = ""; len(servers) < 2 {
 		return servers
 	}
