@@ -42,7 +42,7 @@ func newSite(t *testing.T, hosts ...string) *site {
 	t.Helper()
 	tier.Lab(t)
 	binary := rig.Binary(t)
-	r := rig.New(t, rig.Options{Binary: binary, Heartbeat: 1500 * time.Millisecond, Lab: lab.Config{Hosts: append([]string{"a", "b", "w"}, hosts...)}})
+	r := rig.New(t, rig.Options{Binary: binary, Settings: rig.Settings(nil), Heartbeat: 1500 * time.Millisecond, Lab: lab.Config{Hosts: append([]string{"a", "b", "w"}, hosts...)}})
 	source, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
@@ -85,5 +85,10 @@ func (s *site) startWine(host string) {
 		printf 'LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n' >random.def
 		x86_64-w64-mingw32-as -o empty.o </dev/null
 		x86_64-w64-mingw32-ld --shared -e 0 -o "$C/windows/system32/bcryptprimitives.dll" empty.o random.def
+		# A busy machine needs more than Wine's 10 s to start a service. Services work from the second boot.
+		wine reg add 'HKLM\System\CurrentControlSet\Control' /v ServicesPipeTimeout /d 60000 /f
+		wineserver -k && wineserver -w
+		setsid wineserver -p
+		setsid -w wineboot >>wine.log 2>&1
 	`)
 }
