@@ -25,8 +25,6 @@ const (
 
 // API answers for one manager. Its methods are safe for concurrent use.
 type API struct {
-	roleStreams roleStreams
-
 	o       Options
 	log     *slog.Logger
 	auth    *authenticator
@@ -126,7 +124,6 @@ func (a *API) operations(api huma.API) {
 	a.guestOperations(api)
 	a.winrmOperations(api)
 	a.purgeOperation(api)
-	a.fenceOperations(api)
 	a.safeguardOperations(api)
 	a.alertOperations(api)
 	a.calendarOperations(api)
@@ -153,7 +150,6 @@ func (a *API) operations(api huma.API) {
 	a.groupOperations(api)
 	a.balancerOperations(api)
 	a.agentOperations(api)
-	a.fleetOperations(api)
 	allowViaLeader(api.OpenAPI().Components.Schemas)
 }
 

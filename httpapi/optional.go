@@ -17,8 +17,6 @@ type completeBackend interface {
 	defineBackend
 	deviceBackend
 	directoryBackend
-	fenceBackend
-	fleetBackend
 	forwardBackend
 	fullBackend
 	guestBackend

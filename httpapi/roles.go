@@ -113,11 +113,7 @@ func (a *API) newRoleView(b fullBackend, roles []*access.Role) *roleView {
 			unions[p] = view(access.Union(roles, cmp.Or(p.kind, "alerts"), p.level))
 		}
 	}
-	start := unions[permission{"", access.Read}]
-	for i := range roles {
-		start.each = append(start.each, a.newRoleView(b, roles[i:i+1]))
-	}
-	return start
+	return unions[permission{"", access.Read}]
 }
 
 // backend returns the Backend within the limits of the caller's role.

@@ -158,11 +158,10 @@ func checkAccess(n *futago.Node) error {
 			}
 		}
 	}
-	// Settings without a user complete a shared credential.
-	if s := n.SSH; s != nil && s.User == "" && (s.HostKey == "" || s.Password+s.PrivateKey != "") {
+	if n.SSH != nil && n.SSH.User == "" {
 		return invalid("ssh.user is missing")
 	}
-	if w := n.WinRM; w != nil && w.User == "" && (w.Password != "" || w.Auth != "" || *w == futago.WinRMAccess{}) {
+	if n.WinRM != nil && n.WinRM.User == "" {
 		return invalid("winrm.user is missing")
 	}
 	return checkRemote(n)

@@ -9,8 +9,6 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
-
-	"github.com/futago/futago/agent/internal/filename"
 )
 
 // Pattern is a path whose last element may have * and ?.
@@ -34,7 +32,7 @@ func (p Pattern) matches(name string) bool {
 	if strings.HasPrefix(name, ".") && !strings.HasPrefix(p.Name, ".") {
 		return false
 	}
-	ok, err := path.Match(literally.Replace(filename.Fold(p.Name)), filename.Fold(name))
+	ok, err := path.Match(literally.Replace(p.Name), name)
 	return ok && err == nil
 }
 

@@ -25,7 +25,7 @@ func (h *holder) script() string {
 func (h *holder) line() (string, error) {
 	o := &h.run.Run
 	if o.Script == "" {
-		return nativeLine(o)
+		return o.Command, nil
 	}
 	path := h.script()
 	text, command := nativeScript(o)

@@ -113,7 +113,6 @@ type cli struct {
 
 	retentionCmds
 	safeguardCmds
-	fenceCmds
 	accessCmds
 
 	Edit   editCmd   `cmd:"" help:"Change one object in your editor."`

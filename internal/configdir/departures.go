@@ -1,6 +1,7 @@
 package configdir
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -8,7 +9,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 )
@@ -16,11 +16,10 @@ import (
 // maxDepartures is for how many scopes that lose nodes a plan looks up the users.
 const maxDepartures = 100
 
-func changeOf(x *repository.Index, r futago.Repository) futago.RepositoryChange {
+func changeOf(r futago.Repository) futago.RepositoryChange {
 	c := futago.RepositoryChange{Nodes: slices.Clone(r.Nodes), Scopes: r.Scopes}
 	for i := range c.Nodes {
-		old, _ := x.Node(c.Nodes[i].ID)
-		c.Nodes[i].Platform = repository.PlatformOf(private.Key{}, &c.Nodes[i], &old)
+		c.Nodes[i].Platform = cmp.Or(c.Nodes[i].Platform, futago.PlatformOther)
 	}
 	return c
 }
@@ -45,7 +44,7 @@ func holdDepartures(x *repository.Index, changed futago.Repository) (first, last
 	for i, s := range first.Scopes {
 		place[s.ID] = i
 	}
-	for _, d := range kinds.Departures(x, changeOf(x, changed)) {
+	for _, d := range kinds.Departures(x, changeOf(changed)) {
 		if repository.BuiltIn(d.Scope) {
 			continue
 		}

@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/internal/applyfault"
-	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/internal/finding"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/recovery"
@@ -242,7 +241,7 @@ func (h *host) lookAtVote(ctx context.Context, f *recovery.Facts) {
 		fail(err)
 		return
 	}
-	v.Address, v.Isolation = choice.Address(), choice.Kind() == registers.KindIsolation || choice.Kind() == rule.Kind
+	v.Address, v.Isolation = choice.Address(), choice.Kind() == registers.KindIsolation
 	if v.Isolation { // only the managers can tell
 		if f.Status != nil && f.Status.ThirdVote.Reachable {
 			v.State, v.Holders = recovery.VoteFine, f.Status.ThirdVote.Holders

@@ -13,8 +13,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-
-	"github.com/futago/futago/agent/internal/filename"
 )
 
 // maxFiles includes rotated files.
@@ -69,7 +67,7 @@ var (
 
 func roleOf(pattern, name string, names []string) role {
 	matches := func(name string) bool {
-		ok, _ := filepath.Match(strings.ReplaceAll(filename.Fold(pattern), "[", "[[]"), filename.Fold(name))
+		ok, _ := filepath.Match(strings.ReplaceAll(pattern, "[", "[[]"), name)
 		return ok
 	}
 	for i := rotationSuffix.FindStringIndex(name)[0]; i < len(name); i++ {

@@ -17,7 +17,6 @@ import (
 	"github.com/futago/futago/agent/internal/policy"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/signin"
 )
 
 const (
@@ -84,7 +83,6 @@ func (m *Monitors) Take(o futago.AgentOrders) bool {
 
 // Run works until ctx is done. Its failures are logged and never stop the agent's jobs.
 func (m *Monitors) Run(ctx context.Context) {
-	ctx = new(signin.Gate).With(ctx, signin.Routine)
 	if m.stored() {
 		if err := m.open(ctx); err != nil {
 			m.warn("cannot open the monitoring outbox", err)

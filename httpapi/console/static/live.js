@@ -4,7 +4,6 @@
 
   // Each part names the messages that renew it, and where it comes from.
   const parts = [...document.querySelectorAll("[data-renew]")], title = document.title;
-  const wall = document.querySelector(".wall"); // it is unattended, so nothing may hold up its updates
   let paused = false, newest = 0, busy = {}, again = {};
 
   function marks() {
@@ -78,12 +77,12 @@
   // A part is not replaced while text in it is selected: somebody is copying.
   const selecting = (part) => {
     const s = getSelection();
-    return !wall && s && !s.isCollapsed && part.contains(s.anchorNode);
+    return s && !s.isCollapsed && part.contains(s.anchorNode);
   };
 
   // Nor while the pointer is down: a button would be gone before it is clicked.
   let pressed = false;
-  addEventListener("pointerdown", () => { pressed = !wall; });
+  addEventListener("pointerdown", () => { pressed = true; });
   for (const up of ["pointerup", "pointercancel"]) addEventListener(up, () => setTimeout(() => { pressed = false; }));
 
   // Nor while an input method composes text in it, which would be lost.
@@ -99,7 +98,7 @@
 
   // A part that cannot be renewed says so, and is tried again.
   function failed(part) {
-    if (!gone && !part.dataset.old) part.dataset.old = ui.formatSecond(new Date());
+    if (!gone && !part.dataset.old) part.dataset.old = new Date().toLocaleTimeString();
     clearTimeout(part.retry);
     part.retry = setTimeout(renew, 5000, part);
   }
@@ -141,7 +140,7 @@
   function lost() {
     if (gone) return;
     gone = Date.now();
-    $("gone-since").textContent = ui.formatSecond(new Date(heard));
+    $("gone-since").textContent = new Date(heard).toLocaleTimeString();
     $("gone").hidden = false;
   }
   function connect() {
@@ -152,8 +151,7 @@
     for (const what of ["events", "jobs", "status"]) source.addEventListener(what, () => { alive(); renewAll(what); });
     source.addEventListener("sign-in", () => location.reload());
     source.addEventListener("bye", () => lost());
-    // The stream does not say why it failed. A part's reply shows whether the sign-in has ended.
-    source.onerror = () => { lost(); if ($("alarm")) renew($("alarm")); source.close(); setTimeout(connect, 2000); };
+    source.onerror = () => { lost(); source.close(); setTimeout(connect, 2000); };
   }
   addEventListener("pagehide", () => source?.close());
   // The stream says something every two seconds; a cut cable says nothing.

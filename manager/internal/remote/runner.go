@@ -147,10 +147,7 @@ func (d *dispatcher) scan(ctx context.Context) error {
 		if delete(d.pending, id); !d.replica.Machine.HasOpenRuns(id) {
 			continue
 		}
-		n, err := monitoring.RemoteNode(ctx, d.replica.Records(), nodes, id)
-		if err != nil {
-			return err
-		}
+		n, _ := nodes.Node(id)
 		if agentless, err := d.agents.lack(ctx, d.replica, &n); err != nil {
 			return err
 		} else if !agentless {

@@ -119,11 +119,10 @@ func (r *Runner) evaluate(ctx context.Context, replica *task.Replica) (next time
 	if err != nil {
 		return next, err
 	}
-	unreported, err := r.reportSkips(ctx)
-	if more || unreported {
+	if more {
 		next = r.env.Now()
 	}
-	return next, err
+	return next, r.reportSkips(ctx)
 }
 
 // invalidateOn forces a reload after an error, because the failed transition or a competing

@@ -1,5 +1,4 @@
-// Package eventlog follows a Windows event log for the leader, a relay or the host's own agent.
-package eventlog
+package checks
 
 import (
 	"context"
@@ -20,8 +19,8 @@ type Bookmark struct {
 	Log string `json:"log"`
 }
 
-// Cursor keeps the bookmark of one monitor on one node.
-type Cursor interface {
+// EventCursor keeps the bookmark of one monitor on one node.
+type EventCursor interface {
 	// With calls read with the stored bookmark, unless the check must only test its access.
 	With(ctx context.Context, read func(Bookmark) error) error
 	// Commit stores a bookmark together with the records before it.
@@ -30,40 +29,36 @@ type Cursor interface {
 
 type eventLog struct {
 	*monitoring.EventLog
-	cursor Cursor
+	cursor EventCursor
 	until  time.Time // when no further page is begun
 	count  int
 }
 
-// Remote returns the checker of an event log that is read over WinRM.
-func Remote(c *monitoring.EventLog, n *futago.Node, keys resource.Keys, timeout time.Duration, cursor Cursor) monitoring.Checker {
+// EventLog returns the checker of an event log. It uses up to half of the timeout, and leaves
+// any backlog to the next check.
+func EventLog(c *monitoring.EventLog, n *futago.Node, keys resource.Keys, timeout time.Duration, cursor EventCursor) monitoring.Checker {
 	client, err := winrm.New(n, keys.Open)
 	if err != nil {
 		return monitoring.Constant(err)
 	}
-	return func(ctx context.Context) (r monitoring.Result) {
+	return func(ctx context.Context) monitoring.Result {
 		defer client.Close()
-		if err := client.WithShell(ctx, func(s winrm.Shell) (err error) {
-			r, err = Check(ctx, c, s.EventLogs(), timeout, cursor)
-			return err
+		l := eventLog{EventLog: c, cursor: cursor}
+		if err := client.WithShell(ctx, func(s winrm.Shell) error {
+			l.until = time.Now().Add(timeout / 2)
+			end, err := s.LastEvent(ctx, c.Name)
+			if err != nil {
+				return err
+			}
+			return cursor.With(ctx, func(at Bookmark) error { return l.read(ctx, s, at, end) })
 		}); err != nil {
 			return monitoring.Failure(err)
 		}
-		return r
+		return monitoring.Result{monitoring.Item{}.With("events", float64(l.count))}
 	}
 }
 
-// Check commits the new records. It uses up to half of the timeout, and leaves any backlog to the next check.
-func Check(ctx context.Context, c *monitoring.EventLog, logs winrm.EventLogs, timeout time.Duration, cursor Cursor) (monitoring.Result, error) {
-	l := eventLog{EventLog: c, cursor: cursor, until: time.Now().Add(timeout / 2)}
-	end, err := logs.LastEvent(ctx, c.Name)
-	if err == nil {
-		err = cursor.With(ctx, func(at Bookmark) error { return l.read(ctx, logs, at, end) })
-	}
-	return monitoring.Result{monitoring.Item{}.With("events", float64(l.count))}, err
-}
-
-func (l *eventLog) read(ctx context.Context, s winrm.EventLogs, at Bookmark, end winrm.Bookmark) (err error) {
+func (l *eventLog) read(ctx context.Context, s winrm.Shell, at Bookmark, end winrm.Bookmark) (err error) {
 	if !strings.EqualFold(at.Log, l.Name) {
 		if at = (Bookmark{end, l.Name}); l.FromStart {
 			at.Bookmark = winrm.Bookmark{}
