@@ -45,13 +45,14 @@ dist: ## build/dist: deb and rpm for amd64 and arm64, the Windows agent, checksu
 bin/nfpm:
 	env -u GOOS -u GOARCH GOBIN=$(CURDIR)/bin $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.0
 
-image: $(BIN)/futago ## build/futago.qcow2 and .ova, a virtual machine with Debian and Futago; see docs/image.md
+image: $(BIN)/futago ## build/futago.qcow2, .ova and .vhdx, a virtual machine with Debian and Futago; see docs/image.md
 	packaging/image.sh
 	packaging/ova.sh build/futago.qcow2 build/futago.ova
+	qemu-img convert -f qcow2 -O vhdx -o subformat=dynamic,block_size=1M build/futago.qcow2 build/futago.vhdx
 
-box: $(BIN)/futago ## build/futago.box, which the Vagrantfile then uses with libvirt
+box: $(BIN)/futago ## boxes for libvirt and VirtualBox in build, which the Vagrantfile then uses
 	packaging/image.sh
-	packaging/box.sh build/futago.qcow2 build/futago.box
+	packaging/box.sh build/futago.qcow2 build/futago.box build/futago-virtualbox.box
 
 test-appliance: deps build ## clusters of two images under QEMU and Vagrant, as root: RUN=TestAppliance or TestVagrantUp
 	packaging/image.sh

@@ -3,7 +3,16 @@
 require "shellwords"
 
 network = "192.168.56" # VirtualBox allows this one by default
-own_box = ENV.fetch("FUTAGO_BOX", File.join(__dir__, "build", "futago.box"))
+# FUTAGO_BOX is a file, a URL or a name. Without it, a box from `make box` precedes Debian's.
+choose_box = lambda do |config, built|
+  box = ENV.fetch("FUTAGO_BOX", File.join(__dir__, "build", built))
+  if File.file?(box)
+    config.vm.box = "futago-#{File.mtime(box).to_i}" # Vagrant caches boxes by name
+    config.vm.box_url = "file://#{File.expand_path(box)}"
+  elsif ENV.key?("FUTAGO_BOX")
+    config.vm.box = box
+  end
+end
 machines = { "a" => 10, "b" => 11 }
 if ENV["FUTAGO_LAB_WITNESS"] == "vm" || Dir.glob(".vagrant/machines/witness/*/id", base: __dir__).any?
   machines = { "witness" => 5 }.merge(machines)
@@ -17,7 +26,8 @@ Vagrant.configure("2") do |config|
   config.vm.boot_timeout = 900
   config.vm.synced_folder ".", "/vagrant", disabled: true
 
-  config.vm.provider "virtualbox" do |machine|
+  config.vm.provider "virtualbox" do |machine, override|
+    choose_box.call(override, "futago-virtualbox.box")
     machine.cpus = 1
     machine.memory = 1024
   end
@@ -35,10 +45,7 @@ Vagrant.configure("2") do |config|
     end
     # Otherwise vagrant-libvirt answers `halt --force` with an orderly shutdown, not a power cut.
     override.vm.graceful_halt_timeout = 0 if (ARGV & %w[-f --force]).any?
-    if File.exist?(own_box)
-      override.vm.box = "futago-#{File.mtime(own_box).to_i}" # Vagrant caches boxes by name
-      override.vm.box_url = "file://#{own_box}"
-    end
+    choose_box.call(override, "futago.box")
   end
 
   machines.each do |name, last|

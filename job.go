@@ -144,6 +144,9 @@ type JobCondition struct {
 	Variable string  `json:"variable,omitempty"`
 	Is       *string `json:"is,omitempty"`
 	Not      *string `json:"not,omitempty"`
+
+	// UnlessStopped keeps the condition open while the job that it refers to is stopped.
+	UnlessStopped bool `json:"unless_stopped,omitzero" since:"3"`
 }
 
 // JobRepeat runs a job again after it has ended, on those nodes where it was not good enough.

@@ -326,6 +326,8 @@ func (c *jobCheck) condition(w *JobCondition, id JobID, siblings []Job, depth in
 		return Errorf(CodeInvalid, "a group of conditions is empty")
 	case !ofJob && w.Ended != nil, !ofJob && w.Variable == "" && w.Values != "", w.Unit == "" && w.Within != 0:
 		return Errorf(CodeInvalid, "a condition has ended, values or within, but nothing that they apply to")
+	case w.UnlessStopped && !ofJob && w.Variable == "":
+		return Errorf(CodeInvalid, "unless_stopped needs job, unit or variable in the same condition")
 	case w.Variable != "" && texts != 1, w.Variable == "" && texts != 0:
 		return Errorf(CodeInvalid, "a condition has %d comparisons for a variable", texts).WithAction("give a variable and one of is, not and values")
 	case w.Unit == "" && w.Job == id:

@@ -68,6 +68,7 @@ func Run(ctx context.Context, o Options) error {
 	}
 	defer a.up.Close()
 	a.status = newStatus(rand.Text(), a.id.Name())
+	a.status.DenyUpgrade = o.Config.Runs.DenyUpgrade
 	if a.awake, err = listenAwake(o.Config); err != nil {
 		// Orders only come later without it.
 		a.log.Warn("cannot listen for wake-up datagrams; orders wait for the next poll", "err", err)

@@ -37,6 +37,7 @@ type Status struct {
 	ClockOffset futago.Duration `json:"clock_offset"`
 	AwakePort   uint16          `json:"awake_port,omitempty"`
 	Awakes      uint64          `json:"awakes"`
+	DenyUpgrade bool            `json:"deny_upgrade,omitempty"`
 	runs.Counts
 	Files watch.Counts `json:"files"`
 }

@@ -52,6 +52,8 @@ type AgentRuns struct {
 	DenyRoot bool `toml:"deny_root,omitempty"`
 	// DenyRelay refuses to check other nodes.
 	DenyRelay bool `toml:"deny_relay,omitempty"`
+	// DenyUpgrade refuses futago agent upgrade.
+	DenyUpgrade bool `toml:"deny_upgrade,omitempty"`
 }
 
 // AgentDir is where an agent's configuration is.

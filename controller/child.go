@@ -342,6 +342,7 @@ func (c *Controller) buried(ctx context.Context, e supervise.Exit) {
 	if other := c.peer.Load(); other != nil {
 		o := peer.Obituary{
 			Member: c.node.Member, Term: end.last.Term, Led: end.last.Leader == c.node.Member, Cause: end.cause, Detail: end.how, Ago: control.Now().Sub(e.At),
+			Instance: end.last.Instance,
 		}
 		if err := other.Tell(ctx, o); err != nil {
 			c.log.Warn("cannot report this manager's failure to the other host, which will detect it by timeout", "err", err)

@@ -80,6 +80,9 @@ func (d *demo) discover(ctx context.Context, c *client.Client) error {
 	} else if err != nil {
 		return err
 	}
+	if err := d.quickenRates(ctx); err != nil {
+		return err
+	}
 	// A broken fan is to show at once.
 	for _, name := range []string{"snmp-health", "snmp-switch"} {
 		var dependency alert.Dependency

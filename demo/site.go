@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/monitoring"
 )
 
 // sampleService is the monitor with the long history. It is created last.
@@ -49,6 +50,8 @@ func (d *demo) sampleSite() (site futago.Repository, monitored []futago.Facility
 
 // sampleObjects are REST paths with their documents.
 var sampleObjects = [][2]string{
+	// The managers refuse samples that are older than they keep them.
+	{"retention-policies/default", `{"name":"default","metrics":{"days":70}}`},
 	{"monitors/server-cpu", `{"name":"server-cpu","description":"Sample data","on":"SAMPLE-HOSTS","every":"5m","cpu":{},
 		"thresholds":{"used_percent":{"warning":85,"critical":97,"recover":70}}}`},
 	{"monitors/server-memory", `{"name":"server-memory","description":"Sample data","on":"SAMPLE-HOSTS","every":"5m","memory":{},
@@ -107,6 +110,28 @@ func (d *demo) fillSite(ctx context.Context, simulated *sampleHosts) error {
 		}
 	}
 	return simulated.reportHistory(ctx)
+}
+
+// quickenRates shortens the intervals of the monitors that are unknown until their second check.
+func (d *demo) quickenRates(ctx context.Context) error {
+	const every = 5 * time.Second
+	if !d.hasSite() {
+		return nil
+	}
+	var all []monitoring.Monitor
+	err := retry(ctx, func() error {
+		return d.ask(func(c *client.Client) error {
+			return c.Do(ctx, http.MethodGet, monitoring.Monitors.Path()+"?consistency=strong", "", nil, &all)
+		})
+	})
+	for _, m := range all {
+		if err == nil && m.On != sampleScope && m.Interval() > every && (m.CPU != nil || m.Network != nil || m.SNMP != nil && m.SNMP.Table == "interfaces") {
+			// A problem must last as long as before.
+			m.Every, m.Confirm = futago.Duration(every), m.Confirm*int(m.Interval()/every)
+			err = change(ctx, d, http.MethodPut, "monitors/"+m.Name, m)
+		}
+	}
+	return err
 }
 
 func change[T any](ctx context.Context, d *demo, method, path string, body T) error {

@@ -177,9 +177,20 @@ func (p *planner) grant(g *futago.Group, s futago.GroupState, h futago.MemberID,
 func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 	from, silent := s.Host, !p.well(s.Host, p.now)
 	how := fmt.Sprintf("%s has stopped it", from)
-	if !p.stopped(&s) {
+	switch {
+	case p.stopped(&s):
+	case p.off(from):
+		how = fmt.Sprintf("%s is confirmed to be powered off", from)
+	case p.mustFence(from, p.now):
+		p.again(p.now.Add(fencePoll))
+		p.problem(g, "host %s is silent, and must be fenced first: see futago fence", from)
+		return
+	default:
 		gone := p.goneFrom(from, s.Within.D())
 		if p.now.Before(gone) {
+			if p.canFence {
+				p.again(p.now.Add(fencePoll))
+			}
 			if p.again(gone); silent {
 				p.problem(g, "host %s is silent, and is certain to have stopped it at %s", from, gone.Format(time.TimeOnly))
 			} else if s.Wanted {

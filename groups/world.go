@@ -22,14 +22,16 @@ type World struct {
 	States []futago.GroupState
 	Hosts  []futago.GroupHostState
 
-	// Answers tells whether hosts answer otherwise, of those of which that is known. It is for
-	// people alone: nothing is decided by it.
+	// Answers tells whether hosts answer otherwise, of those of which that is known. It only
+	// decides whether a silent host is fenced.
 	Answers map[futago.MemberID]bool
 
 	heard map[futago.MemberID]Heard
 	// absent are the grants under which hosts did not have a group when this leader first
 	// heard the present process of theirs.
 	absent map[string]uint64
+
+	canFence, peerOff bool // see SetFencing
 }
 
 // Heard is what a leader knows of a host.
@@ -77,7 +79,12 @@ func (w *World) last(h futago.MemberID) time.Time {
 }
 
 // silentFrom is when the host has to begin to stop its groups unless it is heard again.
-func (w *World) silentFrom(h futago.MemberID) time.Time { return w.last(h).Add(w.Lease) }
+func (w *World) silentFrom(h futago.MemberID) time.Time {
+	if w.off(h) {
+		return w.last(h)
+	}
+	return w.last(h).Add(w.Lease)
+}
 
 // goneFrom is when a host that is not heard again is certain to have stopped a group, or to
 // have been reset, if it has so long for the stop. Clocks differ by less than a thousandth.

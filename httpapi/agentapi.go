@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/enrol"
 	"github.com/futago/futago/internal/cpuqueue"
+	"github.com/futago/futago/internal/fleet"
 )
 
 // Bounds of the agents' requests. None of them is believed: a host may have been taken over.
@@ -29,6 +30,8 @@ const (
 // managers are of one product, and its types are in the root package.
 func (a *API) agentRoutes(r chi.Router) {
 	r.Post(enrol.Path, a.enrol)
+	r.Get(fleet.InstallPath+"/{name}", a.serveInstall)
+	r.Post("/agent/v1/self", a.leading(func(w http.ResponseWriter, r *http.Request, who futago.Agent) { a.reply(w, r, who, nil) }))
 	r.Post("/agent/v1/poll", a.known(a.poll))
 	r.Post("/agent/v1/runs/start", agentCall(a, maxAgentResult, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in futago.RunStart) {
 		a.inTurn(w, r, func() (any, error) { return a.o.Backend.StartAgentRun(r.Context(), who, in) })

@@ -12,6 +12,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fleet"
 )
 
 // AgentBackend is what the API needs of the manager for agents and for those who look
@@ -56,7 +57,7 @@ const agentsPath = "/api/v1/agents"
 type NewAgentToken struct {
 	Agents     int                 `json:"agents,omitempty" minimum:"0" maximum:"100000" doc:"Number of agents that may enrol with it; the default is 1."`
 	Facilities []futago.FacilityID `json:"facilities,omitempty" maxItems:"100" doc:"Restricts the agents to these nodes. If empty, they may serve the nodes whose names and addresses match their hosts."`
-	Valid      futago.Duration     `json:"valid,omitempty" doc:"Validity period of the token: 1m to 168h; the default is 1h."`
+	Valid      futago.Duration     `json:"valid,omitempty" doc:"Validity period of the token: 1m to 43800h; the default is 1h."`
 }
 
 func (a *API) agentOperations(api huma.API) {
@@ -82,7 +83,7 @@ func (a *API) agentOperations(api huma.API) {
 	})
 	register(a, api, huma.Operation{
 		OperationID: "create-agent-token", Method: http.MethodPost, Path: "/api/v1/agent-tokens", Tags: tags, Summary: "Create an agent enrolment token",
-		Description: "A token for futago agent enrol, valid at both managers. It cannot be revoked.", DefaultStatus: http.StatusCreated,
+		Description: "A token for futago agent enrol, valid at both managers.", DefaultStatus: http.StatusCreated,
 	}, futago.RoleOperator, a.createAgentToken)
 }
 
@@ -90,7 +91,7 @@ func (a *API) agentOperations(api huma.API) {
 var facility = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$`)
 
 func (a *API) createAgentToken(ctx context.Context, in *struct{ Body NewAgentToken }) (*body[JoinToken], error) {
-	valid, err := tokenLife(in.Body.Valid)
+	valid, err := tokenLife(in.Body.Valid, fleet.MaxTokenLife)
 	if err != nil {
 		return nil, err
 	}
@@ -104,5 +105,9 @@ func (a *API) createAgentToken(ctx context.Context, in *struct{ Body NewAgentTok
 		CreatedBy: callerOf(ctx).name, ExpiresAt: a.o.Now().Add(valid).UTC().Truncate(time.Second),
 	}
 	token, err := a.o.Backend.IssueAgentToken(ctx, t)
-	return &body[JoinToken]{JoinToken{Token: token, ExpiresAt: t.ExpiresAt}}, err
+	issued := JoinToken{Token: token, ExpiresAt: t.ExpiresAt}
+	if b, ok := a.o.Backend.(fleetBackend); ok && err == nil {
+		issued.InstallSh, issued.InstallPowerShell, err = fleet.Commands(token, b.ClusterCA())
+	}
+	return &body[JoinToken]{issued}, err
 }

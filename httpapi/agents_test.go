@@ -193,7 +193,7 @@ func TestAgentToken(t *testing.T) {
 	if d := cmp.Diff(want, issued(`{"agents":12,"facilities":["A","b-1"],"valid":"24h"}`)); d != "" {
 		t.Error(d)
 	}
-	for _, body := range []string{`{"valid":"1s"}`, `{"valid":"1000h"}`, `{"agents":-1}`, `{"agents":1000000}`, `{"facilities":["a b"]}`, `{"facilities":[""]}`} {
+	for _, body := range []string{`{"valid":"1s"}`, `{"valid":"43801h"}`, `{"agents":-1}`, `{"agents":1000000}`, `{"facilities":["a b"]}`, `{"facilities":[""]}`} {
 		wantProblem(t, post(body), http.StatusUnprocessableEntity, futago.CodeInvalid)
 	}
 }

@@ -25,6 +25,8 @@ const (
 
 // API answers for one manager. Its methods are safe for concurrent use.
 type API struct {
+	roleStreams roleStreams
+
 	o       Options
 	log     *slog.Logger
 	auth    *authenticator
@@ -124,6 +126,7 @@ func (a *API) operations(api huma.API) {
 	a.guestOperations(api)
 	a.winrmOperations(api)
 	a.purgeOperation(api)
+	a.fenceOperations(api)
 	a.safeguardOperations(api)
 	a.alertOperations(api)
 	a.calendarOperations(api)
@@ -150,6 +153,7 @@ func (a *API) operations(api huma.API) {
 	a.groupOperations(api)
 	a.balancerOperations(api)
 	a.agentOperations(api)
+	a.fleetOperations(api)
 	allowViaLeader(api.OpenAPI().Components.Schemas)
 }
 

@@ -96,7 +96,7 @@ func arguments(body reflect.Value) string {
 	var doc []byte // it was decoded from JSON, so it encodes
 	switch v := body.Interface().(type) {
 	case NewRuns:
-		doc, _ = json.Marshal(NewRuns{Nodes: v.Nodes, Command: v.Command, User: v.User})
+		doc, _ = json.Marshal(NewRuns{Nodes: v.Nodes, Command: v.Command, Package: v.Package, User: v.User})
 	case NewSession:
 		doc, _ = json.Marshal(NewSession{Unit: v.Unit, Job: v.Job})
 	case Operation, StopRuns, NewToken, NewJoinToken, NewAgentToken, alert.Operation, eventnote.Operation, futago.GroupWord, futago.GroupHostWord:

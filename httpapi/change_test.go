@@ -216,7 +216,7 @@ func TestStrongReads(t *testing.T) {
 		for _, p := range o.Parameters {
 			has = has || p.Name == "consistency"
 		}
-		if exempt := o.changes() || slices.Contains([]string{"status", "what-if", "whoami", "follow-events", "follow-run", "diary", "diag", "get-secret-key"}, o.ID); has == exempt {
+		if exempt := o.changes() || slices.Contains([]string{"status", "what-if", "whoami", "follow-events", "follow-run", "diary", "diag", "get-secret-key", "get-fence"}, o.ID); has == exempt {
 			t.Errorf("%s: strong reads %v", o.ID, has)
 		}
 	}

@@ -60,6 +60,7 @@ func (a *API) mountPages(r chi.Router, b Backend) {
 		v, _ := r.Context().Value(visitorKey{}).(visitor)
 		return v.caller, v.err
 	}
+	view, _ := b.(*roleView)
 	o := console.Options{
 		Backend: b, SignIn: a.auth.signIn, SignOut: a.auth.signOut,
 		Caller: func(r *http.Request) (console.Caller, error) {
@@ -82,7 +83,7 @@ func (a *API) mountPages(r chi.Router, b Backend) {
 			}
 			return a.formOf(r, c, key)
 		},
-		Stream: a.openStream, Closing: a.closing,
+		Stream: func() (func(), error) { return a.openStreamFor(view) }, Closing: a.closing,
 		Logger: a.o.Logger, Version: a.o.Version, Now: a.o.Now,
 	}
 	console.Mount(r.With(withPageSlot), o)

@@ -17,6 +17,8 @@ type completeBackend interface {
 	defineBackend
 	deviceBackend
 	directoryBackend
+	fenceBackend
+	fleetBackend
 	forwardBackend
 	fullBackend
 	guestBackend

@@ -113,7 +113,11 @@ func (a *API) newRoleView(b fullBackend, roles []*access.Role) *roleView {
 			unions[p] = view(access.Union(roles, cmp.Or(p.kind, "alerts"), p.level))
 		}
 	}
-	return unions[permission{"", access.Read}]
+	start := unions[permission{"", access.Read}]
+	for i := range roles {
+		start.each = append(start.each, a.newRoleView(b, roles[i:i+1]))
+	}
+	return start
 }
 
 // backend returns the Backend within the limits of the caller's role.

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/console"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/repository"
@@ -32,11 +33,21 @@ type roleView struct {
 	role *access.Role
 	// unions are the views of an account with several roles, by what a route needs.
 	unions map[permission]*roleView
+	// each has a view for each of several roles.
+	each []console.Backend
 	// console has its own caches, which must not be shared between roles.
 	console func() http.Handler
 
 	mu             sync.Mutex
 	whole, visible *repository.Index
+}
+
+// EachRole returns a view for each of the account's roles.
+func (v *roleView) EachRole() []console.Backend {
+	if v.each == nil {
+		return []console.Backend{v}
+	}
+	return v.each
 }
 
 // RoleName is shown by the console.

@@ -79,6 +79,7 @@ func (v *roleView) Alerts(ctx context.Context, q alert.Query) (page alert.Page, 
 		return p.Alerts, p.Next, err
 	}, func(a alert.Alert) bool { return seesAlert(r, a) })
 	for i := range list {
+		list[i].HideParents(r.Covers)
 		list[i] = v.withoutOutput(list[i])
 	}
 	page.Alerts, page.Next = list, q.Cursor
@@ -94,6 +95,7 @@ func (v *roleView) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 	if err == nil && !seesAlert(r, a) {
 		return alert.Alert{}, r.Deny("access alert %d", id)
 	}
+	a.HideParents(r.Covers)
 	return v.withoutOutput(a), err
 }
 

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"context"
 	"encoding/base32"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fleet"
 )
 
 // RunBackend is what the API needs of the manager for commands on nodes.
@@ -49,6 +51,7 @@ type NewRuns struct {
 	StopCommand string              `json:"stop_command,omitempty" maxLength:"32768" doc:"Command that stops the run. Without one its process group gets SIGTERM, and SIGKILL after grace."`
 	Grace       futago.Duration     `json:"grace,omitempty"`
 	StartWithin futago.Duration     `json:"start_within,omitempty" doc:"Nodes whose agents have not fetched the command by then are skipped: 1s to 168h; the default is 5m."`
+	Package     string              `json:"package,omitempty" pattern:"^futago[A-Za-z0-9._+-]{1,150}@[0-9a-f]{64}$" doc:"Instead of a command: NAME@SHA256 of a served agent package, which the nodes receive in the directory."`
 }
 
 // OrderedRuns answers a [NewRuns].
@@ -66,7 +69,10 @@ type StopRuns struct {
 
 // batch checks what the schema cannot say.
 func (n *NewRuns) batch(who Actor, now time.Time) (b futago.RunBatch, err error) {
-	if n.Command == "" && n.Script == "" {
+	if n.Package != "" && n.Command+n.Script+n.User != "" {
+		return b, futago.Errorf(futago.CodeInvalid, "body.package: excludes command, script and user")
+	}
+	if n.Command == "" && n.Script == "" && n.Package == "" {
 		return b, futago.Errorf(futago.CodeInvalid, "body: a command or a script is required").WithAction("send one")
 	}
 	if err := futago.CheckEnv(n.Env); err != nil {
@@ -88,15 +94,19 @@ func (n *NewRuns) batch(who Actor, now time.Time) (b futago.RunBatch, err error)
 	if keep == 0 {
 		keep = futago.MaxKeptOutput
 	}
+	var task json.RawMessage
+	if name, sum, delivers := strings.Cut(n.Package, "@"); delivers {
+		task, err = fleet.Delivery{Name: name, SHA256: sum, Directory: n.Directory}.Task()
+	}
 	return futago.RunBatch{
 		// Of the proposal's id, so that a repeated request is the same batch.
 		Name:        strings.ToLower(base32.StdEncoding.EncodeToString(who.Proposal[:5])),
 		StartBefore: now.Add(within),
 		Order: futago.RunOrder{
-			Command: n.Command, Script: n.Script, User: n.User, Login: n.Login, Directory: n.Directory, Env: n.Env,
+			Command: n.Command, Script: n.Script, Task: task, User: n.User, Login: n.Login, Directory: n.Directory, Env: n.Env,
 			KeepOutput: keep, OutputFile: n.OutputFile, AppendFile: n.AppendFile, StopCommand: n.StopCommand, Grace: n.Grace,
 		},
-	}, nil
+	}, err
 }
 
 func (a *API) runOperations(api huma.API) {

@@ -87,7 +87,7 @@ func (a *API) streamOperation(api huma.API) {
 			return nil, err
 		}
 		q.Before, q.Limit, q.Ascending = 0, streamPage, true
-		release, err := a.openStream()
+		release, err := a.openStreamFor(callerOf(ctx).custom)
 		if err != nil {
 			return nil, err
 		}

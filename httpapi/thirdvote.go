@@ -11,7 +11,7 @@ import (
 
 // RegisterRequest names the register that takes the place of the present one.
 type RegisterRequest struct {
-	Register string `json:"register,omitempty" maxLength:"8192" doc:"The invitation that futago witness invite printed, or smb://user@host/share/directory; or isolation:, which is not safe when the network between the managers is cut. If omitted, the current register's record is recreated, for one that was lost or rolled back."`
+	Register string `json:"register,omitempty" maxLength:"8192" doc:"The invitation that futago witness invite printed, or smb://user@host/share/directory; fence:, for two hosts with fence devices; or isolation:, which is not safe when the network between the managers is cut. If omitted, the current register's record is recreated, for one that was lost or rolled back."`
 	Password string `json:"password,omitempty" maxLength:"256" doc:"Password of the share's user."`
 }
 

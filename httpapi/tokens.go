@@ -51,8 +51,10 @@ type NewJoinToken struct {
 
 // JoinToken is a token that lets a member or agents in.
 type JoinToken struct {
-	Token     string    `json:"token"`
-	ExpiresAt time.Time `json:"expires_at"`
+	Token             string    `json:"token"`
+	ExpiresAt         time.Time `json:"expires_at"`
+	InstallSh         string    `json:"install_sh,omitempty" doc:"For an enrolment token: the command that installs and enrols an agent on Linux."`
+	InstallPowerShell string    `json:"install_powershell,omitempty" doc:"The same for Windows."`
 }
 
 // Bounds of the life of tokens that let somebody in.
@@ -146,7 +148,7 @@ func (a *API) deriveToken(who Actor) (id, token, hash string) {
 }
 
 func (a *API) createJoinToken(ctx context.Context, in *struct{ Body NewJoinToken }) (*body[JoinToken], error) {
-	valid, err := tokenLife(in.Body.Valid)
+	valid, err := tokenLife(in.Body.Valid, joinMax)
 	if err != nil {
 		return nil, err
 	}
@@ -155,10 +157,10 @@ func (a *API) createJoinToken(ctx context.Context, in *struct{ Body NewJoinToken
 }
 
 // tokenLife checks how long a token that lets somebody in is to be good for.
-func tokenLife(d futago.Duration) (time.Duration, error) {
+func tokenLife(d futago.Duration, longest time.Duration) (time.Duration, error) {
 	valid := cmp.Or(d.D(), joinDefault)
-	if valid < joinMin || valid > joinMax {
-		return 0, futago.Errorf(futago.CodeInvalid, "body.valid: %s is out of range", valid).WithAction("use %s to %s", joinMin, joinMax)
+	if valid < joinMin || valid > longest {
+		return 0, futago.Errorf(futago.CodeInvalid, "body.valid: %s is out of range", valid).WithAction("use %s to %s", joinMin, longest)
 	}
 	return valid, nil
 }

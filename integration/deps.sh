@@ -15,6 +15,8 @@ declare -A need=(
 	[snmpd]=snmpd [dnsmasq]=dnsmasq-base [logrotate]=logrotate [mariadbd]=mariadb-server-core [mariadb]=mariadb-client-core
 	[nginx]=nginx-light [prometheus-blackbox-exporter]=prometheus-blackbox-exporter [openssl]=openssl
 	[mmdebstrap]=mmdebstrap [rpm]=rpm [groff]=groff-base [vagrant]=vagrant
+	[fence_ipmilan]=fence-agents [ipmitool]=ipmitool [ipmi_sim]=openipmi
+	[ansible-playbook]=ansible-core [wixl]=wixl [msibuild]=msitools [wine]=wine [x86_64-w64-mingw32-ld]=binutils-mingw-w64-x86-64
 	[gcc]=gcc [clang]=clang [libvirtd]=libvirt-daemon [virsh]=libvirt-clients
 )
 missing=()
@@ -22,6 +24,7 @@ for tool in "${!need[@]}"; do
 	command -v "$tool" >/dev/null 2>&1 || [ -x "/usr/sbin/$tool" ] || [ -x "/sbin/$tool" ] || missing+=("${need[$tool]}")
 done
 compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
+[ -x /usr/lib/wine/wine64 ] || missing+=(wine64)
 [ -e /usr/include/stdlib.h ] || missing+=(libc6-dev) # the race detector needs cgo
 [ -x /usr/lib/nagios/plugins/check_dummy ] || missing+=(monitoring-plugins-basic)
 [ -d /usr/lib/python3/dist-packages/winrm ] || missing+=(python3-winrm)
@@ -99,4 +102,10 @@ if [ ! -e build/debian.tar ]; then
 	apt-config dump --format '%F "%v";%n' Acquire >build/apt.conf # this host's proxy, if any
 	$sudo mmdebstrap --quiet --variant=essential --aptopt=build/apt.conf --include=systemd,make,iproute2 bookworm build/debian.new.tar &&
 		mv build/debian.new.tar build/debian.tar || echo "$0: no clean Debian system; the test of the packages will say so" >&2
+fi
+
+# Debian has no PowerShell.
+if [ -z "${FUTAGO_TEST_PWSH:-}" ] && [ ! -x build/pwsh/bin/pwsh ]; then
+	micromamba create -q -y -p "$PWD/build/pwsh" -c conda-forge powershell >/dev/null ||
+		echo "$0: no PowerShell; install micromamba or set FUTAGO_TEST_PWSH, or its tests will skip" >&2
 fi

@@ -14,6 +14,7 @@ tier=$1
 shift
 logs=build/test/$tier quick=build/test/quick report=build/test/testreport
 [ "$tier" = quick ] || export PATH=$PATH:/usr/sbin:/sbin
+[ "$tier" = quick ] || [ ! -x build/pwsh/bin/pwsh ] || export FUTAGO_TEST_PWSH=${FUTAGO_TEST_PWSH:-$PWD/build/pwsh/bin/pwsh}
 # Slow packages start first, so that none runs alone at the end. Those with few dependencies
 # lead, so that their waiting overlaps the build of the others.
 [ $# -gt 0 ] || set -- ./raftfsm/thirdvote/model ./groups/template ./groups/host ./raftfsm/thirdvote ./httpapi ./...

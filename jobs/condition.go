@@ -50,12 +50,12 @@ func (s *session) judge(i int, w *futago.JobCondition, links *int) verdict {
 		return decided(slices.Contains(s.jobs[i].Met, *links-1), open)
 	case w.Job != "":
 		k, ok := s.index[w.Job]
-		if ok && s.jobs[k].State != futago.JobEnded {
+		if ok && !decides(w, &s.jobs[k].SessionJob) {
 			return open
 		}
 		return decided(ok && fits(w, &s.jobs[k].SessionJob), never)
 	case w.Variable != "":
-		if k := s.source(w.Variable); k >= 0 && s.jobs[k].State != futago.JobEnded {
+		if k := s.source(w.Variable); k >= 0 && !decides(w, &s.jobs[k].SessionJob) {
 			return open
 		}
 		return decided(s.compare(i, w), never)
@@ -71,6 +71,11 @@ func decided(yes bool, no verdict) verdict {
 		return met
 	}
 	return no
+}
+
+// decides reports whether a job has an end that counts for a condition.
+func decides(w *futago.JobCondition, j *futago.SessionJob) bool {
+	return j.State == futago.JobEnded && (!w.UnlessStopped || j.Reason != futago.JobStopped)
 }
 
 // fits reports whether an end is what a condition asks for.
@@ -153,7 +158,7 @@ func (l *link) job() futago.JobID {
 
 // link notes an end in another session, if it is what the condition asks for.
 func (s *session) link(l link, ended *futago.SessionJob) {
-	if j := &s.jobs[l.i]; ended.Session != s.ID && !slices.Contains(j.Met, l.n) && fits(l.when, ended) {
+	if j := &s.jobs[l.i]; ended.Session != s.ID && !slices.Contains(j.Met, l.n) && decides(l.when, ended) && fits(l.when, ended) {
 		j.Met = append(slices.Clip(j.Met), l.n)
 		s.changed(l.i)
 		s.mark(l.i)

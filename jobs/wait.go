@@ -53,6 +53,9 @@ func (s *session) waits(now time.Time, i int) []futago.JobWait {
 			if at := s.origin().Add(w.Elapsed.D()); w.Elapsed != 0 && now.Before(at) {
 				list = append(list, one("time", at, "")...)
 			}
+			if k := s.stoppedSource(w); k >= 0 {
+				list = append(list, one("person", time.Time{}, fmt.Sprintf("job %s was stopped; resume or end it", s.jobs[k].def.ID))...)
+			}
 			if w.Unit != "" {
 				l := link{when: w}
 				list = append(list, one("session", time.Time{}, fmt.Sprintf("job %s of unit %s", l.job(), w.Unit))...)
@@ -61,6 +64,18 @@ func (s *session) waits(now time.Time, i int) []futago.JobWait {
 		return list
 	}
 	return s.runWaits(i)
+}
+
+// stoppedSource returns the stopped job of this session that keeps a condition open, or -1.
+func (s *session) stoppedSource(w *futago.JobCondition) int {
+	k, known := s.index[w.Job]
+	if !known {
+		k = s.source(w.Variable)
+	}
+	if k < 0 || w.Unit != "" || s.jobs[k].State != futago.JobEnded || decides(w, &s.jobs[k].SessionJob) {
+		return -1
+	}
+	return k
 }
 
 // runWaits says what the runs of a job wait for.

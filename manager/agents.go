@@ -124,6 +124,7 @@ func (s service) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, 
 			return func(bool) {}
 		}
 	}
+	classifyNodes(s, a, p)
 	return s.m.agents.Poll(a, p, from, func(o futago.AgentOrders, err error) {
 		if err == nil {
 			_, err = s.enrolled(a.ID)

@@ -2,15 +2,12 @@ package manager
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -64,19 +61,16 @@ func (s service) OperateAlerts(ctx context.Context, a httpapi.Actor, op alert.Op
 	if err != nil || len(targets) == 0 {
 		return err
 	}
-	if op.Action == alert.ActionSilence {
-		var change resource.Change
-		for _, t := range targets {
-			v := alert.Silence{Name: fmt.Sprint("alert-", t.ID), Comment: op.Comment, Subject: &t.Subject, Until: req.At.Add(op.For.D())}
-			doc, err := json.Marshal(v)
-			if err != nil {
-				return err
-			}
-			change.Set = append(change.Set, doc)
+	switch op.Action {
+	case alert.ActionSilence:
+		err = silenceAlerts(ctx, s, a, &req, targets)
+	case alert.ActionUnsilence:
+		if err = checkOwnSilences(targets); err == nil {
+			err = endAlertSilences(ctx, s, a, records, targets)
 		}
-		if _, err := s.ChangeObjects(ctx, a, alert.Silences, change); err != nil {
-			return err
-		}
+	}
+	if err != nil {
+		return err
 	}
 	err = s.writeRecords(ctx, a, "alert requests", func(b *record.Batch) error { return alert.Requests.Put(b, req.DocName(), req) })
 	if err != nil {
@@ -85,10 +79,13 @@ func (s service) OperateAlerts(ctx context.Context, a httpapi.Actor, op alert.Op
 	if l := s.m.leadership.Load(); l != nil {
 		l.alerts.Wake()
 	}
-	ctx, cancel := context.WithTimeout(ctx, awaitPatience)
+	wait, cancel := context.WithTimeout(ctx, awaitPatience)
 	defer cancel()
-	for pending := true; pending && ctx.Err() == nil; _, pending, _ = alert.Requests.Get(ctx, records, req.DocName()) {
-		task.Sleep(ctx, task.MinWait)
+	for pending := true; pending && wait.Err() == nil; _, pending, _ = alert.Requests.Get(wait, records, req.DocName()) {
+		task.Sleep(wait, task.MinWait)
+	}
+	if op.Action == alert.ActionResolve { // only now, or the alerts would be notified first
+		return endAlertSilences(ctx, s, a, records, targets)
 	}
 	return nil
 }

@@ -32,7 +32,7 @@ type remote struct {
 func (s *site) withToken(at futago.MemberID, role string) remote {
 	s.t.Helper()
 	var created struct{ Token string }
-	reply, _ := s.rest(at, 201, "POST", "/tokens", fmt.Sprintf(`{"name":%q,"role":%[1]q}`, role))
+	reply, _ := s.rest(at, 201, "POST", "/tokens", fmt.Sprintf(`{"name":%q,"role":%q}`, strings.ReplaceAll(role, ",", "-"), role))
 	s.must(json.Unmarshal([]byte(reply), &created))
 	return remote{s, at, "Bearer " + created.Token}
 }

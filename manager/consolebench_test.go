@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -122,6 +123,16 @@ func (r remote) fillSite() (session string) {
 	return session
 }
 
+// processCPU includes the manager's background work, but depends little on the host's load.
+func processCPU(b *testing.B) time.Duration {
+	b.Helper()
+	var u syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+		b.Fatal(err)
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
+
 // BenchmarkConsolePages loads each page from a real manager over HTTPS. The slowest request
 // is usually the first, which finds no cached answer.
 func BenchmarkConsolePages(b *testing.B) {
@@ -146,6 +157,7 @@ func BenchmarkConsolePages(b *testing.B) {
 		/config /api/v1/nodes?limit=200`, *consoleEvents/3, session)) {
 		b.Run(strings.Replace(path, session, "sessions/ID", 1), func(b *testing.B) {
 			var slowest time.Duration
+			before := processCPU(b)
 			for b.Loop() {
 				start := time.Now()
 				if page, _ := admin.do(200, "GET", path, ""); strings.Contains(page, "timed out") {
@@ -153,6 +165,7 @@ func BenchmarkConsolePages(b *testing.B) {
 				}
 				slowest = max(slowest, time.Since(start))
 			}
+			b.ReportMetric((processCPU(b)-before).Seconds()*1000/float64(b.N), "cpu-ms")
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(b.Elapsed().Seconds()*1000/float64(b.N), "mean-ms")
 			b.ReportMetric(slowest.Seconds()*1000, "max-ms")

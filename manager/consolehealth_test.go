@@ -144,4 +144,31 @@ func TestHealthPages(t *testing.T) {
 	admin.awaitAlerts("priority=critical", 209, isAcknowledged)
 	admin.await("audit", "209+of+209")
 	standby.await("/alerts?name=disk", "1–1 of 1<")
+
+	// A role that may silence alerts can undo that. Resolving an alert ends its silence too.
+	duty := admin.withRole("duty", `"permissions":{"alerts":"operate"}`)
+	operate := func(status int, verb string, except uint64) {
+		form := fmt.Sprintf("key=01234567890123456789&verb=%s&for=1h&all=1&next=%%2Falerts%%3Fshow%%3Dall%%26on%%3DOSAKA-DB&newest=9999&except=%d", verb, except)
+		duty.do(status, "POST", "/alerts", form, "Content-Type", "application/x-www-form-urlencoded")
+	}
+	own := admin.awaitAlerts("on=OSAKA-DB", 10, (*alert.Alert).Open)
+	operate(303, "silence", own[0].ID)
+	admin.awaitAlerts("on=OSAKA-DB", 9, (*alert.Alert).Silenced)
+	operate(303, "unsilence", own[1].ID)
+	admin.awaitAlerts("on=OSAKA-DB", 1, (*alert.Alert).Silenced)
+	operate(303, "resolve", own[0].ID)
+	if list, _ := admin.do(200, "GET", "/silences?format=csv&search=alert-", ""); strings.Contains(list, "in effect") {
+		t.Errorf("a silence remains: %s", list)
+	}
+	admin.do(200, "PUT", "silences/wide", `{"name":"wide","on":["OSAKA-DB"],"until":"2099-01-01T00:00:00Z"}`)
+	admin.awaitAlerts("on=OSAKA-DB", 1, (*alert.Alert).Silenced)
+	operate(409, "unsilence", 0)
+
+	admin.withRole("osaka", `"permissions":{"nodes":"read"},"scopes":["OSAKA"]`)
+	admin.withRole("quiet", `"permissions":{"silences":"read"}`)
+	both := admin.s.withToken(admin.at, "tokyo,osaka")
+	admin.s.withToken(admin.at, "tokyo,quiet").await("/part/names?kinds=silences", `"wide"`)
+	if names := both.await("/part/names?kinds=nodes&q=db01", "osa-db01"); !strings.Contains(names, "tok-db01") || strings.Contains(names, "nag-") {
+		t.Errorf("the names of two roles: %s", names)
+	}
 }

@@ -20,7 +20,7 @@ func TestConsoleReportTasks(t *testing.T) {
 		c.Click("a", "Last month")
 		a := replyOf[report.Availability](c.admin, "reports/availability?period=last-month&time_zone=Asia/Tokyo")
 		c.seeExactly("h1 time", a.From.Format("2006-01-02 15:04"), a.To.Format("2006-01-02 15:04"))
-		c.See(".note", fmt.Sprint(a.Total.Unmeasured, " of 302 nodes have no results"))
+		c.See(".note", fmt.Sprint("nodes ", a.LeftOut.Nodes, ", checks ", a.LeftOut.Checks))
 	})
 	c.rankAndSave()
 	for name, path := range map[string]string{"availability": "/reports?" + period, "explore": "/explore", "dashboards": "/dashboards", "dashboard": "/dashboards/capacity"} {
@@ -40,10 +40,11 @@ func (c *consoleSite) compareAvailability() (period string) {
 	c.admin.await("reports/availability?on=tok-db01", `"when_measured_percent":100`)
 	c.admin.s.must(service.Close())
 	c.admin.await("reports/availability?on=tok-db01", `"outages":[{`)
+	c.admin.await("reports/availability?on=TOKYO-DB", `"total":{"nodes":10,`)
 	c.admin.do(204, "DELETE", "silences/work", "")
 	c.admin.do(204, "DELETE", "monitors/db", "")
 	period = url.Values{"on": {"TOKYO-DB"}, "from": {from.Format(time.RFC3339Nano)}, "to": {time.Now().Format(time.RFC3339Nano)}}.Encode()
-	if total := replyOf[report.Availability](c.admin, "reports/availability?"+period).Total; total.Nodes != 10 || min(total.Up, total.Down, total.Maintenance, total.NoData) <= 0 {
+	if total := replyOf[report.Availability](c.admin, "reports/availability?"+period).Total; total.Nodes != 10 || min(total.Up, total.Down, total.Maintenance, total.NotMonitored) <= 0 {
 		c.t.Errorf("a state is missing in %+v", total)
 	}
 	for _, by := range []string{"scope", "node", "monitor", "check"} {
@@ -53,8 +54,11 @@ func (c *consoleSite) compareAvailability() (period string) {
 			for _, r := range append([]report.Row{a.Total}, a.Rows...) {
 				want = append(want, shownPercent(r.Available), shownPercent(r.WhenMeasured), shownSeconds(r.Down), shownSeconds(r.Maintenance), shownSeconds(r.NoData), strconv.Itoa(r.Outages))
 			}
+			for _, o := range a.Outages {
+				want = append(want, shownSeconds(o.Down))
+			}
 			c.Open(c.base + "/reports?by=" + by + "&" + period)
-			got := c.Eval("[...document.querySelectorAll('#total b, #availability td.n')].map(e => e.textContent.replace('–', '')).join()")
+			got := c.Eval("[...document.querySelectorAll('#total b, main td.n')].map(e => e.textContent.replace('–', '')).join()")
 			if len(a.Rows) == 0 || got != strconv.Quote(strings.Join(want, ",")) {
 				return fmt.Errorf("got %s, want %q", got, want)
 			}
@@ -78,7 +82,7 @@ func shownSeconds(s float64) string {
 	case s == 0:
 		return "0"
 	case s < 1:
-		return fmt.Sprintf("%.0f ms", s*1000)
+		return "< 1 s"
 	case s < 60:
 		return fmt.Sprintf("%.1f s", time.Duration(s*1e9).Round(time.Millisecond).Seconds())
 	}
@@ -102,6 +106,7 @@ func (c *consoleSite) rankAndSave() {
 	c.Type("[name=top]", "2")
 	c.Click("#explore button", "Show")
 	c.seeExactly("#result td a", "tok-db01", "tok-app02")
+	c.seeExactly("#result td.wide-only", "91", "91", "91", "55", "55", "55")
 	c.See("#result th", "2 of 3 series")
 	save := func(title string) {
 		c.Click("#pin", "")
@@ -126,6 +131,9 @@ func (c *consoleSite) rankAndSave() {
 	save("Lowest in Tokyo")
 	c.Click("#panels [title='Move up']", "")
 	c.seeExactly("#panels .current", "255", "12", "55")
+
+	c.Type("#find", "capac")
+	c.See("#suggestions", "capacity")
 
 	osaka := c.admin.withRole("osaka", `"scopes":["OSAKA"],"permissions":{"monitors":"read"}`)
 	if got := osaka.await("/explore/top?metric=promql_value", `"total":1,`); strings.Contains(got, "tok-") {

@@ -102,7 +102,9 @@ func TestConsoleMonitoring(t *testing.T) {
 	})
 	c.checkOverview()
 	c.Until(`document.querySelectorAll('.cells .handled[href*="-sw"]').length === 12`)
+	c.checkNumbers()
 	c.checkLists()
+	c.checkEdits()
 	disk := c.admin.awaitAlerts("name=disk", 1, (*alert.Alert).Silenced)[0]
 	for name, path := range map[string]string{
 		"overview": "/", "wall": "/wall", "alerts": "/alerts?show=all&group=name", "alert": fmt.Sprint("/alerts/", disk.ID), "silences": "/silences?on=OSAKA",
@@ -113,6 +115,7 @@ func TestConsoleMonitoring(t *testing.T) {
 	c.Resize(390, 844)
 	c.Open(c.base + "/")
 	c.Until("document.querySelector('#alerts tbody tr').getBoundingClientRect().bottom < innerHeight")
+	c.checkWall()
 }
 
 // checkLists uses the filter and the actions on a selection.
@@ -123,11 +126,19 @@ func (c *consoleSite) checkLists() {
 	c.Click("[name=all]", "")
 	c.Eval("scrollTo(0, 500); document.querySelector('main').addEventListener('renewed', () => window.renewed = true)")
 	c.Until("window.renewed && scrollY === 500 && document.activeElement.value === '-web' && document.querySelectorAll('td :checked').length === 100")
+	c.Click("td.tick input:not(#pick-osa-web35)", "")
+	c.See("output.selected", "104 selected")
 	c.Click("#node-form button", "Add to scope")
 	c.Type("#to-scope [name=scope]", "FRONT")
+	c.admin.do(200, "PUT", "scopes/FRONT", `{"id":"FRONT"}`)
+	c.Eval(`{ const api = ui.api; ui.api = async (...a) => { // another edit comes between the read and the write
+		if (a[0] === "PUT") await (ui.api = api)("PUT", a[1], {id: "FRONT", name: "kept"});
+		return api(...a) } }`)
 	c.Click("#to-scope [name=save]", "")
-	c.See("#toasts", "Nodes added to FRONT: 105")
-	c.admin.await("scopes/FRONT", "osa-web35")
+	c.See("#to-scope", "changed meanwhile")
+	c.Click("#to-scope [name=save]", "")
+	c.See("#toasts", "Nodes added to FRONT: 104")
+	c.admin.stores("scopes/FRONT", "osa-web35", "kept")
 
 	c.Click(".head button", "Import")
 	c.Eval(`{ const d = new DataTransfer(); d.items.add(new File(["\ufeffid;platform\r\nnew1;linux\r\n"], "nodes.csv"));

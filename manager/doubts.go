@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/remote"
 	"github.com/futago/futago/repository"
 )
 
@@ -29,19 +30,23 @@ func (s service) doubts(ctx context.Context, u *futago.JobUnit) (list []string) 
 	}
 	var places []futago.FacilityID
 	jobs := map[futago.FacilityID][]string{}
-	needsAgent := map[futago.FacilityID]bool{}
+	needsAgent, onlyAgent := map[futago.FacilityID]bool{}, map[futago.FacilityID]bool{}
 	eachPlace(&u.Job, func(job *futago.Job, at futago.FacilityID) {
 		needsAgent[at] = needsAgent[at] || job.Monitor == nil && job.Balancer.IsZero()
+		onlyAgent[at] = onlyAgent[at] || job.File != nil || job.HTTP != nil || job.Transfer != nil && job.Transfer.From == at
 		if jobs[at] == nil {
 			places = append(places, at)
 		}
 		jobs[at] = append(jobs[at], string(job.ID))
 	})
+	agentless := remote.Serves(ctx, s.m.taskEnv(), x)
 	for _, at := range places {
 		if slices.Contains(resource.RequestOf(ctx).Assumed, resource.Target{Class: resource.ClassFacility, Name: string(at)}) {
 			continue
 		}
-		if doubt := doubtOf(x, at, func(node futago.FacilityID) bool { return served[node] || err != nil || !needsAgent[at] }); doubt != "" {
+		if doubt := doubtOf(x, at, func(node futago.FacilityID) bool {
+			return served[node] || err != nil || !needsAgent[at] || !onlyAgent[at] && agentless(node)
+		}); doubt != "" {
 			list = append(list, fmt.Sprintf("%s: %s", strings.Join(jobs[at], ", "), doubt))
 		}
 	}

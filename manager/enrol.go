@@ -2,7 +2,8 @@ package manager
 
 import (
 	"context"
-	"crypto/rand"
+	"crypto/sha256"
+	"fmt"
 	"net"
 	"slices"
 	"strings"
@@ -43,13 +44,15 @@ func (m *Manager) apiAddresses() (out []string) {
 	return out
 }
 
-func (s service) IssueAgentToken(_ context.Context, t futago.AgentToken) (string, error) {
-	t.ID = rand.Text()
+func (s service) IssueAgentToken(ctx context.Context, t futago.AgentToken) (_ string, err error) {
+	if t.ID, err = (fleetService{s}).storeToken(ctx, t); err != nil {
+		return "", err
+	}
 	grant, err := s.m.agentCA.Grant(t)
 	if err != nil {
 		return "", err
 	}
-	return enrol.Token{Managers: s.m.apiAddresses(), Pin: s.m.dir.Keys().Pin(), Grant: grant}.Encode()
+	return enrol.Token{Managers: s.m.apiAddresses(), Pin: s.m.dir.Keys().Pin(), Grant: grant, CASum: fmt.Sprintf("%x", sha256.Sum256(s.m.dir.Keys().CACertPEM()))}.Encode()
 }
 
 func (s service) EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enrolled, error) {
@@ -73,6 +76,9 @@ func (s service) EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enr
 		if name == "" || len(name) > maxAgentName || strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) }) {
 			return futago.Enrolled{}, futago.Errorf(futago.CodeInvalid, "name: is required; agent and host names must be at most %d printable bytes", maxAgentName)
 		}
+	}
+	if err := (fleetService{s}).checkRevocation(ctx, token); err != nil {
+		return futago.Enrolled{}, err
 	}
 	return s.certify(ctx, key, &token, futago.Agent{
 		ID: key.AgentID(token.ID), Name: e.Name, Facilities: token.Facilities, KnownAs: e.HostNames, EnrolledAt: now.UTC(), EnrolledBy: token.CreatedBy,

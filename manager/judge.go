@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/internal/finding"
 	"github.com/futago/futago/manager/forecast"
 )
@@ -110,6 +111,8 @@ func (j *judgement) vote() bool {
 	v := j.st.ThirdVote
 	switch {
 	case v.Reachable:
+	case v.Kind == rule.Kind:
+		j.find("%s", v.Problem)
 	case v.Kind == futago.ThirdVoteIsolation:
 		j.find("the managers' own record of the third vote does not count: %s", v.Problem)
 	case v.Kind == string(cluster.ThirdVoteRegister):

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring/signin"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/balancer"
@@ -68,6 +69,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 // leadership is one leadership term. A task needs a field here only if requests call it.
 type leadership struct {
 	cancel   context.CancelFunc
+	signIns  *signin.Gate
 	alerts   *alerting.Engine
 	monitors *monitors.Engine
 	guests   *guests.Registry
@@ -81,8 +83,9 @@ type leadership struct {
 // establishLeadership starts the leader tasks. Raft calls it and revokeLeadership
 // alternately from one goroutine, so neither may block.
 func (m *Manager) establishLeadership(term raftfsm.Reign) {
-	ctx, cancel := context.WithCancel(context.Background())
-	l := &leadership{cancel: cancel, triggers: triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)}
+	signIns := &signin.Gate{Alerts: true}
+	ctx, cancel := context.WithCancel(signIns.With(context.Background(), signin.Routine))
+	l := &leadership{cancel: cancel, signIns: signIns, triggers: triggerrunner.New(m.taskEnv(), m.jobScheduler(), m.agents.News)}
 	l.alerts = alerting.New(m.taskEnv(), m.courier())
 	l.triggers.Alerts = l.alerts
 	l.guests = guests.New(ctx, m.taskEnv(), l.alerts)
@@ -95,7 +98,7 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 		timers := m.cfg.Timing.Timers()
 		l.groups = coordinator.New(m.taskEnv(), coordinator.Options{
 			Keys: m.dir.Keys(), Term: term, TermEnded: ctx.Done(), Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading, Balancer: l.balancer,
-			Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths },
+			Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths }, Fencer: m.fence.Fencer,
 		})
 	}
 	m.leadership.Store(l)
@@ -112,6 +115,7 @@ func (m *Manager) revokeLeadership() {
 	if l := m.leadership.Swap(nil); l != nil {
 		l.cancel()
 	}
+	m.fence.leadershipLost()
 	m.agents.End()
 }
 
@@ -119,6 +123,7 @@ func (m *Manager) revokeLeadership() {
 func (m *Manager) taskEnv() task.Env {
 	return task.Env{
 		Member: m.node.Member, Log: m.log, Now: m.now, Clock: m.clock, Guard: m.guard, ProposeTimeout: proposeTimeout,
+		FenceAdvice: func() string { return m.fence.Status().Waiting },
 		Replica: func() (*task.Replica, error) {
 			s, err := m.session()
 			if err != nil {

@@ -76,6 +76,7 @@ type Manager struct {
 	secrets       catalog.Secrets
 	contact       atomic.Pointer[time.Time] // when a leader was last known
 	registrations registrations
+	platforms     registrations
 	leadership    atomic.Pointer[leadership] // nil while this manager does not lead
 
 	agentCA *cluster.AgentCA
@@ -88,6 +89,7 @@ type Manager struct {
 	api   *apiServer   // nil on the third vote
 	diary *diary.Diary // nil when none can be kept
 	own   *ownRegister // nil where the third vote is a manager
+	fence *fenceHost
 
 	settings atomic.Pointer[futago.IntakeSettings] // the last ones seen
 	mu       sync.Mutex                            // guards what follows
@@ -153,6 +155,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	m.link.SetFurther(m.node.Member.Peer(), m.cfg.Controller.PeerHosts())
 	m.handlePeers()
 	m.openOwnRegister() //nolint:contextcheck // it lives as long as the process
+	m.fence = newFenceHost(m)
 	m.admission = cluster.NewAdmission(m.dir, m.now, func(id futago.MemberID, a cluster.Addresses) {
 		m.link.SetAddress(id, a.Cluster)
 		m.log.Info("member joined", "joined", string(id), "cluster_address", a.Cluster)
@@ -232,10 +235,12 @@ func (m *Manager) Run(ctx context.Context) error {
 		inner.Go(func() { m.tellAgents(membership) })
 		inner.Go(func() { m.transfers.Run(membership) })
 		inner.Go(func() { alerting.WatchQuorum(membership, m.taskEnv(), m.courier(), m.dir.Path(alerting.AlarmFile)) })
+		inner.Go(func() { m.fence.Run(ctx) })
 		g.Go(func() error { return m.api.run(ctx) })
 	}
 	err := g.Wait()
 	m.flushAudit(membership, auditPatience)
+	m.fence.leave(membership)
 	leave()
 	inner.Wait()
 	if err != nil {

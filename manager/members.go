@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/applyfault"
+	"github.com/futago/futago/internal/fence"
 	"github.com/futago/futago/raftfsm"
 )
 
@@ -40,6 +41,8 @@ type local struct {
 	Keyring string `json:"keyring,omitempty"`
 	// HostTime is its host's clock, which it may have rejected.
 	HostTime time.Time `json:"host_time,omitzero"`
+	// Fence is how it can fence its peer.
+	Fence fence.HostFencing `json:"fence,omitzero"`
 }
 
 // answer is a member's Hello, taken apart.

@@ -52,6 +52,7 @@ settings/intake {$INTAKE,"snmp_users":[{"name":"u","auth":"SHA","auth_pass":"$S"
 directories/d {"name":"d","urls":["ldaps://$ECHO"],"bind_dn":"cn=a","bind_password":"$S","base_dn":"dc=a","groups":[{"dn":"cn=o","role":"viewer"}]}
 !directories/e {"name":"e","urls":["ldaps://u:$S@$ECHO"],"bind_dn":"cn=a","bind_password":"p","base_dn":"dc=a","groups":[{"dn":"cn=o","role":"viewer"}]}
 certificates/c {"name":"c","chain":"$CERT","key":"$KEY"}
+fence-devices/f {"name":"f","host":"b","agent":"fence_absent","password":"$S","secrets":{"secret_key":"$S"}}
 backup-schedules/b {"name":"b","directory":"$DIR","passphrase":"$S"}
 monitors/http {"name":"http","on":"p1","every":"1s","http":{"url":"http://$ECHO/{{s}}?api_key=$S","headers":{"Authorization":"Bearer $S","Cookie":"a=$S","X-Api-Key":"$S"},"body":"user=u&password=$S","user":"u","password":"$S","secrets":{"s":"$S"},"client_cert":"$CERT","client_key":"$KEY"}}
 monitors/steps {"name":"steps","on":"p1","every":"1s","http":{"steps":[{"url":"http://$ECHO/?token=$S","headers":{"X-Auth-Token":"$S"},"body":"{\"password\":\"$S\"}"}],"proxy":"http://$ECHO/?key=$S","proxy_user":"u","proxy_password":"$S"}}
@@ -67,7 +68,7 @@ jobs/u {"id":"u","variables":[{"name":"V","type":"secret","value":"$S"}],"jobs":
 jobs/asks {"id":"asks","variables":[{"name":"V","type":"secret","ask":"?"}],"jobs":[{"id":"a","on":"n1","run":{"command":"echo {{V}}"}}]}
 triggers/t {"name":"t","start":{"unit":"asks","variables":{"V":"$S"}},"schedule":{"cron":"0 0 1 1 *"}}
 !templates/t {"name":"t","monitors":[{"name":"m","http":{"url":"http://$ECHO/?api_key=$S","user":"u","password":"$S"}}]}
-credentials/k {"name":"k","snmp":{"community":"$S"},"sql":{"user":"u","password":"$S"}}
+credentials/k {"name":"k","snmp":{"community":"$S"},"sql":{"user":"u","password":"$S"},"winrm":{"user":"u","password":"$S"},"ssh":{"user":"u","password":"$S","private_key":"$S","passphrase":"$S"}}
 credentials/v3 {"name":"v3","snmp":{"user":{"name":"u","auth":"SHA","auth_pass":"$S","priv":"AES","priv_pass":"$S"}}}
 channels/hook {"name":"hook","webhook":{"url":"http://$ECHO/$S","headers":{"A":"$S"},"body":"{\"token\":\"$S\"}"}}
 channels/pager {"name":"pager","webhook":{"url":"http://$ECHO/","preset":"pagerduty","routing_key":"$S"}}

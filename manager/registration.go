@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/repository"
 )
 
@@ -27,7 +28,32 @@ func (s service) registerHost(ctx context.Context, p futago.AgentPoll) error {
 	if id, err := x.Edit().Registrar(rules.Rules).Add(&p); err != nil || id == "" {
 		return nil //nolint:nilerr // the agent's problem, not this manager's: repository.Index.Agent tells it
 	}
-	return s.m.registrations.add(ctx, s, rules.Rules, &p)
+	return s.m.registrations.add(ctx, &p, func(polls []*futago.AgentPoll) error {
+		return s.register(context.WithoutCancel(ctx), rules.Rules, polls)
+	})
+}
+
+// classifyNodes gives an agent's platform to its nodes that have none. After a failure, the next poll repeats it.
+func classifyNodes(s service, a futago.Agent, p futago.AgentPoll) {
+	nodes := s.m.agents.Unclassified(private.Key{}, a, p)
+	if len(nodes) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), proposeTimeout)
+	defer cancel()
+	if err := s.m.platforms.add(ctx, &futago.AgentPoll{Platform: p.Platform, Facilities: nodes}, func(polls []*futago.AgentPoll) error {
+		_, err := s.ChangeRepository(ctx, httpapi.Actor{Name: "registration", Proposal: newProposalID()}, func(e *repository.Edit) error {
+			for _, p := range polls {
+				for _, id := range p.Facilities {
+					e.Classify(private.Key{}, id, p.Platform)
+				}
+			}
+			return nil
+		})
+		return err
+	}); err != nil {
+		s.m.log.Warn("cannot store the platform that an agent reports", "agent", a.Name, "err", err)
+	}
 }
 
 // registrations gathers the hosts that are to become nodes while others are being
@@ -47,7 +73,7 @@ type registrationRound struct {
 
 // add returns when the host of a poll was registered with others. The first of them does
 // it for all.
-func (r *registrations) add(ctx context.Context, s service, rules []futago.RegistrationRule, p *futago.AgentPoll) error {
+func (r *registrations) add(ctx context.Context, p *futago.AgentPoll, commit func([]*futago.AgentPoll) error) error {
 	r.mu.Lock()
 	round := r.next
 	first := round == nil
@@ -62,7 +88,7 @@ func (r *registrations) add(ctx context.Context, s service, rules []futago.Regis
 		r.mu.Lock()
 		r.next = nil // who comes now begins the next round
 		r.mu.Unlock()
-		round.err = s.register(context.WithoutCancel(ctx), rules, round.polls)
+		round.err = commit(round.polls)
 		r.one.Unlock()
 		close(round.done)
 	}

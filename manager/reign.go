@@ -185,7 +185,7 @@ func (m *Manager) acts(r raftfsm.Reign) {
 			Term: r.Term, From: r.From, To: m.node.Member, At: m.now().Add(-time.Since(r.Acting)).UTC(), Cause: futago.CauseSilent,
 			Detect: futago.Duration(detect), Elect: futago.Duration(elect), Barrier: futago.Duration(barrier),
 		}
-		if !m.knowsWhy(&s, r) {
+		if !m.fence.explain(&s, r) && !m.knowsWhy(&s, r) {
 			m.recordSwitch(s) // at once, for the answer may be late and this reign short
 			m.askWhy(&s, r)
 		}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/signin"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/internal/wincmd"
@@ -90,6 +92,16 @@ func (s service) CallWinRM(ctx context.Context, a httpapi.Actor, call winrm.Call
 		return r, futago.Errorf(futago.CodeNotFound, "node %q does not exist", call.Node).WithAction("see futago nodes")
 	case node.Unmanaged && call.Changes():
 		return r, futago.Errorf(futago.CodeInvalid, "node %s is unmanaged", call.Node)
+	}
+	replica, err := s.m.taskEnv().Replica()
+	if err == nil {
+		node, err = monitoring.RemoteNode(ctx, replica.Records(), nodes, call.Node)
+	}
+	if err != nil {
+		return r, err
+	}
+	if l := s.m.leadership.Load(); l != nil {
+		ctx = l.signIns.With(ctx, signin.Retry)
 	}
 	client, err := winrm.New(&node, s.m.dir.Keys().Open)
 	if err == nil && call.Changes() {

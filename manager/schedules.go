@@ -56,7 +56,7 @@ func cronWarnings(cron string) (list []string) {
 		list = append(list, "it is due every minute of those hours; write 0 as the minute for once")
 	}
 	if !strings.ContainsAny(f[2][:1]+f[4][:1], "*?") {
-		list = append(list, fmt.Sprintf("it is due on day %s and also on every %s; for the second Tuesday, write ? and tue#2", f[2], f[4]))
+		list = append(list, fmt.Sprintf("it is due on day %s and also on every %s; to use only one of the two fields, write ? in the other", f[2], weekdayNames(f[4])))
 	}
 	if day, _ := strconv.Atoi(f[2]); day > 28 && f[3] == "*" {
 		list = append(list, fmt.Sprintf("months without day %d are skipped; L is the last day", day))
@@ -114,4 +114,16 @@ func (w *surroundings) warnings(st futago.TriggerStatus, now time.Time) []string
 		}
 	}
 	return list
+}
+
+// weekdayNames spells out the numbers in a list or range of weekdays.
+func weekdayNames(field string) string {
+	if strings.ContainsAny(field, "#/L") {
+		return field
+	}
+	var pairs []string
+	for n := range 8 {
+		pairs = append(pairs, strconv.Itoa(n), time.Weekday(n%7).String())
+	}
+	return strings.NewReplacer(pairs...).Replace(field)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/raftfsm/command"
@@ -369,6 +370,11 @@ func (s service) MoveRegister(ctx context.Context, a httpapi.Actor, register, pa
 	ses, err := s.m.session()
 	if err != nil {
 		return err
+	}
+	if choice.Kind() == rule.Kind && register != "" {
+		if err := s.m.fence.mayBecomeVote(ctx); err != nil {
+			return err
+		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/applyfault"
+	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/alerting"
@@ -112,10 +113,19 @@ func (p places) Open(address string) (thirdvote.Opened, error) {
 	if err != nil {
 		return nil, err
 	}
+	if c.Kind() == rule.Kind {
+		return p.m.own, p.m.own.err
+	}
 	return c.Open(registers.Options{Timeout: p.m.timing().RPCTimeout(), Isolation: p.m.useOwnRegister})
 }
 
-func (p places) Keep(at thirdvote.Place) error { return p.m.dir.SetRegister(at.Address, at.Generation) }
+func (p places) Keep(at thirdvote.Place) error {
+	err := p.m.dir.SetRegister(at.Address, at.Generation)
+	if err == nil {
+		p.m.fence.vote.Store(at.Address == rule.Address)
+	}
+	return err
+}
 
 // voteEvent records as events what an operator must be able to look up later:
 // who went on alone, and when both held everything again. The voter logs the rest.

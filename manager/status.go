@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/memlimit"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
@@ -53,6 +54,7 @@ func (m *Manager) localStatus() local {
 		vote, _ := s.raft.VoteStatus()
 		l.Outdated = vote.Outdated
 	}
+	l.Fence = m.fence.Status()
 	l.HostTime = m.clock.Host()
 	return l
 }
@@ -113,6 +115,7 @@ func (m *Manager) members(ctx context.Context) futago.ClusterStatus {
 	}
 	st.ThirdVote = m.thirdVote(&st, answers)
 	st.Findings = placementFindings(answers)
+	fenceViewOf(answers).describe(&st)
 	st.Maintenance = m.maintenance(ctx)
 	if p, ok := m.cfg.Timing.Promise(); ok {
 		st.Promise = &p
@@ -245,6 +248,8 @@ func (m *Manager) registerPlace() (kind, address string) {
 	switch {
 	case err != nil:
 		return kind, ""
+	case c.Kind() == rule.Kind:
+		return rule.Kind, ""
 	case c.Kind() == registers.KindIsolation:
 		return futago.ThirdVoteIsolation, ""
 	default:

@@ -87,7 +87,10 @@ func (t *tether) take(ctx context.Context, msg control.Message) {
 		r := msg.Report
 		t.m.reports.queueAt(r.At, r.Topic, r.Severity, r.Message)
 	case msg.Campaign != nil:
-		t.m.tasks.Go(func() { t.m.campaign(*msg.Campaign) })
+		t.m.tasks.Go(func() {
+			t.m.fence.peerDied(ctx, msg.Campaign.Instance)
+			t.m.campaign(*msg.Campaign)
+		})
 	case msg.HandOver != nil:
 		t.m.tasks.Go(func() {
 			if err := t.m.handOver(ctx, msg.HandOver.Cause, msg.HandOver.Detail); err != nil {
@@ -105,8 +108,10 @@ func (t *tether) beat(ctx context.Context) error {
 	defer every.Stop()
 	var lives chan struct{} // closed at the end of a hang of the controller; nil while it lives
 	for {
+		pulse := t.m.pulse()
+		pulse.Instance = t.m.fence.pulsed(pulse.Leader)
 		// A controller that does not read is frozen; the next pulse says all again.
-		if err := t.conn.Send(control.Message{Pulse: t.m.pulse()}); err != nil && !errors.Is(err, control.ErrFull) {
+		if err := t.conn.Send(control.Message{Pulse: pulse}); err != nil && !errors.Is(err, control.ErrFull) {
 			if ctx.Err() != nil {
 				return nil //nolint:nilerr // the link ends with the manager
 			}

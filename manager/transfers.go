@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fleet"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/files"
 	"github.com/futago/futago/manager/internal/transfer"
@@ -80,6 +81,9 @@ func (s service) AgentFile(ctx context.Context, a futago.Agent, run, part string
 	ses, t, err := s.granted(ctx, a, run, futago.JobReceive)
 	if err != nil {
 		return nil, 0, err
+	}
+	if d, served := fleet.DeliveryOf(t); served {
+		return fleet.FilesOf(s.m.cfg.DataDir).Part(d, part)
 	}
 	f, err := s.m.transfers.Open(t.Sender, part)
 	if futago.CodeOf(err) == futago.CodeNotFound {

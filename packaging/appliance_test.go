@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	floating      = "192.168.56.100"
+	floating      = "192.168.56.20"
 	adminPassword = "a long password"
 	// bootTimeout allows for software emulation on a busy host.
 	bootTimeout = 10 * time.Minute
@@ -166,7 +166,7 @@ const applianceHost = `
 ssh_authorized_keys: ["$(cat key.pub)"]
 write_files: [{path: /run/admin, permissions: "0600", content: "$PASSWORD"}]
 runcmd:
-  - futago setup create --static 192.168.56.10/24 --name plant1 --witness $invitation --floating 192.168.56.100/24 --admin-password-file /run/admin
+  - futago setup create --static 192.168.56.10/24 --name plant1 --witness $invitation --floating 192.168.56.20/24 --admin-password-file /run/admin
 E
 	genisoimage -quiet -output seed.iso -volid cidata -joliet -rock user-data meta-data
 `
@@ -242,10 +242,12 @@ func TestAppliance(t *testing.T) {
 	}
 }
 
+const libvirtDirs = "/etc/libvirt /var/lib/libvirt /var/log/libvirt /var/cache/libvirt /run"
+
 // privateLibvirt starts a libvirtd whose files exist only in this mount namespace.
 const privateLibvirt = `
-	mount -t sysfs sysfs /sys
-	for dir in /etc/libvirt /var/lib/libvirt /var/log/libvirt /var/cache/libvirt /run; do
+	mount -t tmpfs tmpfs /sys && mount -t sysfs sysfs /sys
+	for dir in ` + libvirtDirs + `; do
 		mkdir -p "$dir" "$DIR$dir" && mount --bind "$DIR$dir" "$dir"
 	done
 	mkdir /var/lib/libvirt/images
@@ -253,7 +255,6 @@ const privateLibvirt = `
 		'cgroup_controllers = []' 'remember_owner = 0' 'stdio_handler = "file"' >/etc/libvirt/qemu.conf
 	printf '%s\n' 'auth_unix_rw = "none"' 'auth_unix_ro = "none"' >/etc/libvirt/libvirtd.conf
 	libvirtd --daemon
-	packaging/box.sh "$IMAGE" "$FUTAGO_BOX"
 `
 
 // TestVagrantUp runs the two-machine lab from our own box.
@@ -267,7 +268,7 @@ func TestVagrantUp(t *testing.T) {
 		t.Logf("after %v:\n%s", time.Since(start).Round(time.Second), out)
 		return out
 	}
-	step(privateLibvirt)
+	step(privateLibvirt + `packaging/box.sh "$IMAGE" "$FUTAGO_BOX"`)
 	out := step("vagrant up")
 	password := regexp.MustCompile(`Sign in at https://` + floating + `:7700/ as lab, password (\w+)`).FindStringSubmatch(out)
 	if password == nil || !strings.Contains(out, "a witness on this host") {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds a Vagrant box for libvirt from the disk image. Needs root:
-#   packaging/box.sh IMAGE.qcow2 FILE.box
+# Builds Vagrant boxes from the disk image. Needs root:
+#   packaging/box.sh IMAGE.qcow2 LIBVIRT.box [VIRTUALBOX.box]
 # The box adds the user vagrant, with sudo and an SSH key that is created for this box.
 set -euo pipefail
 if [ "$(id -u)" -ne 0 ]; then
@@ -30,3 +30,13 @@ echo 'Vagrant.configure("2") { |config| config.ssh.private_key_path = File.expan
 tar --create --use-compress-program 'gzip -1' --file "$work/box" -C "$work" metadata.json Vagrantfile key box.img
 mv "$work/box" "$2"
 ls -sh "$2"
+[ -n "${3:-}" ] || exit 0
+
+"$(dirname "$0")/ova.sh" "$work/box.img" "$work/box.ova" >/dev/null
+tar --extract --file "$work/box.ova" -C "$work"
+sed s/Bridged/NAT/ "$work/futago.ovf" >"$work/box.ovf"
+echo '{"provider": "virtualbox"}' >"$work/metadata.json"
+echo 'Vagrant.configure("2") { |config| config.vm.provider("virtualbox") { |machine| machine.check_guest_additions = false } }' >>"$work/Vagrantfile"
+tar --create --file "$work/box" -C "$work" metadata.json Vagrantfile key box.ovf futago.vmdk
+mv "$work/box" "$3"
+ls -sh "$3"

@@ -3,7 +3,7 @@
 #   packaging/dist.sh [DIR]
 # DIR defaults to build/dist. TARGETS selects from "amd64 arm64 windows", and PACKAGES from
 # "futago futago-agent futago-guest". FUTAGO_BIN, FUTAGO_AGENT_BIN and FUTAGO_GUEST_BIN replace the
-# builds for this host's architecture.
+# builds for this host's architecture. SERVED selects the agents inside the package futago; the default is TARGETS.
 set -euo pipefail
 umask 022
 cd "$(dirname "$0")/.."
@@ -41,23 +41,51 @@ notices() { ${GO:-go} run ./packaging/internal/notices -os "$2" -arch "$3" "./cm
 
 make -s bin/nfpm
 futago=$(binary futago "$host")
-for target in ${TARGETS:-amd64 arm64 windows}; do
+targets=${TARGETS:-amd64 arm64 windows}
+
+# installer FILE NOTICES builds the MSI, if its tools are there.
+installer() {
+	if ! command -v wixl >/dev/null || ! command -v msibuild >/dev/null; then
+		echo "$0: the MSI is left out; install wixl and msitools" >&2
+		return
+	fi
+	[ -e "$work/agent.msi" ] || packaging/msi.sh bin/futago-windows-amd64.exe "$2" "$number" "$work/agent.msi"
+	cp "$work/agent.msi" "$1"
+}
+
+served=$work/agents
+mkdir "$served"
+for target in ${SERVED-$targets}; do
+	if [ "$target" = windows ]; then
+		make -s bin/futago-windows-amd64.exe
+		cp bin/futago-windows-amd64.exe "$served"
+		notices futago-agent windows amd64 >"$served/futago-notices-windows.txt"
+		installer "$served/futago-windows-amd64.msi" "$served/futago-notices-windows.txt"
+	else
+		cp "$(binary futago-agent "$target")" "$served/futago-linux-$target"
+		notices futago-agent linux "$target" >"$served/futago-notices-linux.txt"
+	fi
+done
+
+for target in $targets; do
 	if [ "$target" = windows ]; then
 		make -s bin/futago-windows-amd64.exe
 		cp bin/futago-windows-amd64.exe "$work/out/futago-agent_${PACKAGE_VERSION}_windows_amd64.exe"
 		notices futago-agent windows amd64 >"$work/out/futago-notices_agent_windows_amd64.txt"
+		installer "$work/out/futago-agent_${PACKAGE_VERSION}_windows_amd64.msi" "$work/out/futago-notices_agent_windows_amd64.txt"
 		continue
 	fi
 	for package in ${PACKAGES:-futago futago-agent futago-guest}; do
 		stage=$work/$package-$target
 		program=$(binary "$package" "$target")
-		if [ "$package" = futago-guest ]; then # a plain program, because a guest may run any Linux
+		if [ "$package" = futago-guest ]; then # also a plain program, because a guest may run any Linux
 			install -m 755 "$program" "$work/out/futago-guest_${PACKAGE_VERSION}_linux_$target"
 			install -m 644 packaging/futago-guest.service "$work/out"
 			notices "$package" linux "$target" >"$work/out/futago-notices_guest_linux_$target.txt"
-			continue
+			install -D -m 755 "$program" "$stage/root/usr/bin/futago-guest"
+			put lib/systemd/system/futago-guest.service <packaging/futago-guest.service
 		elif [ "$package" = futago ]; then
-			DESTDIR=$stage/root PREFIX=/usr BINARY=$program packaging/install.sh install
+			DESTDIR=$stage/root PREFIX=/usr BINARY=$program SERVED_DIR=$served packaging/install.sh install
 			"$futago" help --man | gzip -9n | put share/man/man1/futago.1.gz
 			"$futago" completion bash | put share/bash-completion/completions/futago
 			"$futago" completion fish | put share/fish/vendor_completions.d/futago.fish
@@ -65,7 +93,7 @@ for target in ${TARGETS:-amd64 arm64 windows}; do
 			install -D -m 755 "$program" "$stage/root/usr/bin/futago"
 			put lib/systemd/system/futago-agent.service <packaging/futago-agent.service
 			# The commands that manage a cluster's agents are only in the full program.
-			"$futago" help --man agent | awk '/^\.S[HS]/ { skip = /futago agent (list|show|remove)/ } !skip' | gzip -9n | put share/man/man1/futago.1.gz
+			"$futago" help --man agent | awk '/^\.S[HS]/ { skip = /futago agent (list|show|remove|upgrade|packages|tokens)/ } !skip' | gzip -9n | put share/man/man1/futago.1.gz
 		fi
 		notices "$package" linux "$target" | put "share/doc/$package/THIRD-PARTY-NOTICES"
 		for step in preinstall postinstall preremove postremove; do
@@ -79,6 +107,6 @@ for target in ${TARGETS:-amd64 arm64 windows}; do
 done
 (cd "$work/out" && sha256sum -- futago* >SHA256SUMS)
 mkdir -p "$out"
-rm -f "$out"/futago[-_]*.{deb,rpm,exe,txt} "$out"/futago-guest_*_linux_*
+rm -f "$out"/futago[-_]*.{deb,rpm,exe,msi,txt} "$out"/futago-guest_*_linux_*
 mv "$work"/out/* "$out"
 ls -1sh "$out"

@@ -40,12 +40,12 @@ const buildPackages = `
 	[ -d "$old" ] || old=$ROOT/old
 	CGO_ENABLED=0 go build -C "$old" -buildvcs=false -pgo=off -o "$ROOT/old/bin/futago" ./cmd/futago
 	cd "$ROOT/dist"
-	sha256sum --check SHA256SUMS | grep -c '^futago-guest' | grep -x 2
+	sha256sum --check SHA256SUMS | grep -c '^futago-guest' | grep -x 4
 	./futago-guest_*_linux_* --version
 	grep -c '^==== github.com/cilium/ebpf@' futago-notices_guest_linux_*.txt
 	for package in futago futago-agent; do
 		files() { sed -n 's|^\.\?\(/usr/.*[^/]\)$|\1|p' | sort; }
-		diff <(dpkg-deb --fsys-tarfile ${package}_*.deb | tar -t | files) <(rpm -qlp $package-[0-9]*.rpm | grep -vx /usr/share/doc/$package | files)
+		diff <(dpkg-deb --fsys-tarfile ${package}_*.deb | tar -t | files) <(rpm -qlp $package-[0-9]*.rpm | grep -Evx "/usr/share/(doc/$package|futago|futago/agents)" | files)
 		dpkg-deb --fsys-tarfile ${package}_*.deb | tar -xO ./usr/share/doc/$package/THIRD-PARTY-NOTICES | grep -c '^==== Go go'
 		# The packages of both earlier releases are 0.1.0 and a time.
 		dpkg --compare-versions "$(dpkg-deb -f ${package}_*.deb Version)" gt 0.1.0+99991231235959
@@ -103,6 +103,7 @@ systemctl restart futago futago-witness futago-groups
 for unit in futago futago-witness futago-groups futago-agent; do await runs $unit /usr/bin/futago; done
 await futago node show web1
 /usr/local/bin/futago version
+futago agent packages | grep /usr/share/futago/agents/futago-linux
 
 : removal keeps the data
 futago agent install --remove
@@ -116,7 +117,9 @@ hash -r
 dpkg -i /dist/futago-agent_*.deb
 systemctl enable --now futago-agent
 await runs futago-agent /usr/bin/futago
-dpkg --purge futago-agent
+dpkg -i /dist/futago-guest_*.deb
+futago-guest --version
+dpkg --purge futago-agent futago-guest
 not systemctl is-active futago-agent
 test -z "$(leftovers)"
 echo passed
@@ -130,7 +133,7 @@ const rpmSession = `
 	manage() { unshare --mount-proc="$SYSTEM/proc" rpm --root "$SYSTEM" --dbpath /var/lib/rpm "$@"; }
 	leftovers() { find "$SYSTEM"/{usr,etc/systemd} -name '*futago*' -o -name 'clp_*'; }
 	mkdir "$SYSTEM" && tar -x -f build/debian.tar -C "$SYSTEM"
-	TARGETS=$(go env GOHOSTARCH) PACKAGES=futago PACKAGE_VERSION=999 packaging/dist.sh "$SYSTEM.new"
+	SERVED= TARGETS=$(go env GOHOSTARCH) PACKAGES=futago PACKAGE_VERSION=999 packaging/dist.sh "$SYSTEM.new"
 
 	manage --install --nodeps "$DIST"/futago-[0-9]*.rpm
 	manage --verify --nodeps futago
@@ -149,7 +152,10 @@ const rpmSession = `
 	test -z "$(leftovers)" -a -e "$SYSTEM/var/lib/futago/state.db"
 	manage --install --nodeps "$DIST"/futago-agent-*.rpm
 	chroot "$SYSTEM" futago agent enrol --help
-	manage --erase futago-agent
+	manage --install --nodeps "$DIST"/futago-guest-*.rpm
+	chroot "$SYSTEM" futago-guest --version
+	chroot "$SYSTEM" systemctl enable futago-guest
+	manage --erase futago-agent futago-guest
 	test -z "$(leftovers)"
 `
 
@@ -230,5 +236,5 @@ func TestVagrantfile(t *testing.T) {
 
 func TestScripts(t *testing.T) {
 	tier.Lab(t)
-	shell(t, "shellcheck --severity=warning packaging/*.sh packaging/*/*.sh")
+	shell(t, "shellcheck --severity=warning packaging/*.sh packaging/*/*.sh internal/fleet/*.sh")
 }

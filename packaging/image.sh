@@ -52,7 +52,7 @@ apt-config dump --format '%F "%v";%n' Acquire >"$work/apt.conf" # this host's wa
 base=${BASE:-$work/base.tar}
 if [ ! -e "$base" ]; then
 	INITRD=No mmdebstrap --quiet --variant=apt --aptopt="$work/apt.conf" "${exclude[@]}" \
-		--include=linux-image-amd64,grub-cloud-amd64,systemd-sysv,systemd-resolved,systemd-timesyncd,dbus,libpam-systemd,openssh-server,ca-certificates,e2fsprogs,iproute2,iputils-ping,less,nano,zstd,sudo,cloud-init,bash-completion \
+		--include=linux-image-amd64,grub-cloud-amd64,systemd-sysv,systemd-resolved,systemd-timesyncd,dbus,libpam-systemd,openssh-server,ca-certificates,e2fsprogs,iproute2,iputils-ping,less,nano,zstd,sudo,cloud-init,bash-completion,fence-agents,ipmitool \
 		bookworm "$work/new.tar" ${MIRROR:+"$MIRROR"}
 	mv "$work/new.tar" "$base"
 fi
@@ -60,7 +60,7 @@ tar --extract --numeric-owner --xattrs --xattrs-include='*' --file "$base" -C "$
 rm "$root/etc/apt/apt.conf.d/99mmdebstrap"
 
 if [ -z "${DEB:-}" ]; then
-	TARGETS=amd64 PACKAGES=futago FUTAGO_BIN=${BINARY:-bin/futago} packaging/dist.sh "$work/dist" >/dev/null
+	SERVED=${SERVED-amd64 arm64 windows} TARGETS=amd64 PACKAGES=futago FUTAGO_BIN=${BINARY:-bin/futago} packaging/dist.sh "$work/dist" >/dev/null
 	DEB=$(echo "$work"/dist/*.deb)
 fi
 for dir in dev proc sys; do mount --rbind "/$dir" "$root/$dir"; done

@@ -33,6 +33,12 @@ install)
 		install -m "$mode" "$source" "$root/$place.new"
 		mv -f "$root/$place.new" "$root/$place"
 	done <<<"$files"
+	# The agents that the manager serves: those of make agent, unless the program comes from elsewhere.
+	rm -rf "$root/share/futago/agents"
+	[ -n "${BINARY:-}" ] || SERVED_DIR=${SERVED_DIR:-bin}
+	for file in "${SERVED_DIR:-/nonexistent}"/futago-{linux,windows,notices}-*; do
+		[ ! -f "$file" ] || install -D -m 644 -t "$root/share/futago/agents" "$file"
+	done
 	for name in $names; do ln -sfn futago "$root/bin/$name"; done
 	if here; then
 		systemd-sysusers "$root/lib/sysusers.d/futago.conf"
@@ -46,6 +52,7 @@ uninstall)
 		systemctl disable --now futago-groups.service futago.service futago-witness.service futago-agent.service 2>/dev/null || true
 	fi
 	while read -r _ place _; do rm -f "$root/$place"; done <<<"$files"
+	rm -rf "$root/share/futago"
 	for name in $names; do rm -f "$root/bin/$name"; done
 	if here; then systemctl daemon-reload; fi
 	;;

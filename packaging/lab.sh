@@ -8,7 +8,7 @@ machines=${VAGRANT_DOTFILE_PATH:-$source/.vagrant}
 state=$machines/futago
 network=${1:-192.168.56}
 vote=${2:-vm}
-floating=$network.100
+floating=$network.20 # VirtualBox's DHCP server has .100, and leases those above
 cd "$source"
 
 witness_runs() { [ -s "$state/pid" ] && grep -qaF -- "$state/witness" "/proc/$(cat "$state/pid")/cmdline" 2>/dev/null; }
@@ -119,6 +119,12 @@ join() { # HOST, and the manager that admits it
 
 a=$(prepare a)
 b=$(prepare b)
+for host in a b; do # an existing cluster keeps its address
+	[ "${!host}" = member ] || continue
+	kept=$(on $host "sed -n '/^.floating/,/^addresses/s|^addresses = ..\([0-9.]*\)/.*|\1|p' /etc/futago/futago.toml")
+	floating=${kept:-$floating}
+	break
+done
 if [ "$a $b" = "new new" ]; then
 	create
 	a=member
@@ -138,6 +144,18 @@ await futago monitor add linux-host "$(uname -n)" >/dev/null
 sync' # Vagrant's network settings must survive an immediate power cut
 on a "$agent" >/dev/null
 on b "$agent"
+
+answers() {
+	if command -v curl >/dev/null; then
+		curl --silent --show-error --fail --insecure --noproxy '*' --max-time 3 "https://$floating:7700/healthz"
+	else
+		(: <"/dev/tcp/$floating/7700")
+	fi
+}
+if ! await answers >/dev/null; then
+	echo "The cluster runs, but this host cannot reach https://$floating:7700/. Try https://$network.10:7700/ as lab, with the password in $state/password." >&2
+	exit 1
+fi
 
 if isolated; then
 	echo "Third vote: isolation, without a witness. A network partition can cause split brain."

@@ -112,7 +112,7 @@ func TestLab(t *testing.T) {
 				return string(out)
 			}
 			defer run("--clean")
-			password := regexp.MustCompile(`https://192.168.56.100:7700/ as lab, password [0-9a-f]{16}`)
+			password := regexp.MustCompile(`https://192.168.56.20:7700/ as lab, password [0-9a-f]{16}`)
 			var first string
 			for range 2 {
 				out := run("192.168.56", c.vote)

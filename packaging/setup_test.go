@@ -1,9 +1,13 @@
 package packaging
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
+
+	"github.com/futago/futago/internal/tier"
 )
 
 // TestSetupDialogue forms a cluster by dialogue, with wrong answers on the way.
@@ -47,4 +51,41 @@ func TestSetupDialogue(t *testing.T) {
 		return err == nil
 	})
 	run("b", "futago setup", "", false, "already a member")
+}
+
+// TestSetupPair declares both managers in advance, and then lets a third host take their address.
+func TestSetupPair(t *testing.T) {
+	tier.Lab(t)
+	_, bin := bootHosts(t, map[string][]int{"a": {10}, "b": {11}, "other": {1}})
+	const (
+		flags  = " --pair-file /pair --profile vm --targets 192.168.56.1 --floating 192.168.56."
+		create = "futago setup create --name p --isolation --accept-split-brain --admin-password-file - --address 192.168.56.10" + flags
+		join   = "futago setup join --pair-with 192.168.56.10 --address 192.168.56.11" + flags + "20/24"
+	)
+	run := func(host string, secret int, script, want string) {
+		out, err := inHost(t, bin, host, fmt.Sprintf("printf %%064d %d >/pair; %s; echo exit $?", secret, script), "a long password\n")
+		if !regexp.MustCompile("(?s)" + want).MatchString(out) {
+			t.Errorf("%s: %v\n%s", script, err, out)
+		}
+	}
+	run("a", 1, create+"1/24", "another host has 192.168.56.1:.*exit [1-9]")
+	var second sync.WaitGroup
+	second.Go(func() {
+		run("b", 2, join, "has another secret.*exit [1-9]")
+		run("b", 1, join+" && futago status", "member b.*exit 0")
+	})
+	run("a", 1, create+"20/24", "member a.*exit 0")
+	second.Wait()
+
+	for _, host := range []string{"b", "a"} {
+		await(t.Context(), t, "the cluster is FULL", func() bool {
+			out, _ := inHost(t, bin, host, "futago status", "")
+			return strings.Contains(out, "FULL")
+		})
+		run(host, 1, "sed -i s/56.20/56.1/ /etc/futago/futago.toml && systemctl restart futago", "exit 0")
+	}
+	await(t.Context(), t, "the taken address is reported", func() bool {
+		_, err := inHost(t, bin, "a", "futago alerts | grep address-taken && futago status --check 2>&1 >/dev/null | grep 'another host has'", "")
+		return err == nil
+	})
 }

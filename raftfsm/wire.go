@@ -86,7 +86,11 @@ func (d *dials) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, er
 	d.mu.Lock()
 	d.made[to]++
 	d.mu.Unlock()
-	return d.StreamLayer.Dial(to, timeout)
+	c, err := d.StreamLayer.Dial(to, timeout)
+	if err != nil {
+		return nil, err
+	}
+	return &scaledConn{Conn: c, timeout: timeout}, nil
 }
 
 func (d *dials) to(m raft.ServerAddress) uint64 {

@@ -45,3 +45,6 @@ func checkRemote(n *futago.Node) error {
 
 // CheckSNMP validates SNMP settings as those of a node are.
 func CheckSNMP(_ private.Key, a futago.SNMPAccess) error { return checkAccess(&futago.Node{SNMP: &a}) }
+
+// CheckRemote validates the WinRM and SSH settings of a node.
+func CheckRemote(_ private.Key, n *futago.Node) error { return checkRemote(n) }

@@ -158,10 +158,11 @@ func checkAccess(n *futago.Node) error {
 			}
 		}
 	}
-	if n.SSH != nil && n.SSH.User == "" {
+	// Settings without a user complete a shared credential.
+	if s := n.SSH; s != nil && s.User == "" && (s.HostKey == "" || s.Password+s.PrivateKey != "") {
 		return invalid("ssh.user is missing")
 	}
-	if n.WinRM != nil && n.WinRM.User == "" {
+	if w := n.WinRM; w != nil && w.User == "" && (w.Password != "" || w.Auth != "" || *w == futago.WinRMAccess{}) {
 		return invalid("winrm.user is missing")
 	}
 	return checkRemote(n)

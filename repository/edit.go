@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/private"
 )
 
 // Edit is a change in the making. Its methods fail with CodeInvalid, or with CodeNotFound
@@ -72,7 +73,7 @@ func (e *Edit) putNode(n futago.Node) error {
 	if e.scope(n.ID) != nil {
 		return invalid("a scope with this ID exists").WithAction("choose another; nodes and scopes share one namespace")
 	}
-	n.Platform = cmp.Or(n.Platform, futago.PlatformOther)
+	n.Platform = PlatformOf(private.Key{}, &n, e.node(n.ID))
 	n.Addresses = slices.Clone(n.Addresses)
 	for i, a := range n.Addresses {
 		n.Addresses[i] = a.Unmap()
@@ -92,6 +93,27 @@ func (e *Edit) putNode(n futago.Node) error {
 	}
 	e.nodes[n.ID] = &n
 	return nil
+}
+
+// PlatformOf returns the platform with which n replaces old, which may be nil. Without one, it
+// keeps what an agent may have reported.
+func PlatformOf(_ private.Key, n, old *futago.Node) futago.Platform {
+	p := n.Platform
+	if p == "" && old != nil && old.Platform != futago.PlatformNetwork {
+		p = old.Platform
+	}
+	if p = cmp.Or(p, futago.PlatformOther); p == futago.PlatformOther && n.Platform == "" && n.WinRM != nil {
+		return futago.PlatformWindows
+	}
+	return p
+}
+
+// Classify gives a node the platform that its agent reports, unless it has a specific one.
+func (e *Edit) Classify(_ private.Key, id futago.FacilityID, p futago.Platform) {
+	if old := e.node(id); old != nil && old.Platform == futago.PlatformOther {
+		e.nodes[id] = new(*old)
+		e.nodes[id].Platform = p
+	}
 }
 
 // keepSecrets fills in masked secrets from the present node, which may be nil.

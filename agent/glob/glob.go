@@ -9,6 +9,8 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+
+	"github.com/futago/futago/agent/internal/filename"
 )
 
 // Pattern is a path whose last element may have * and ?.
@@ -32,7 +34,7 @@ func (p Pattern) matches(name string) bool {
 	if strings.HasPrefix(name, ".") && !strings.HasPrefix(p.Name, ".") {
 		return false
 	}
-	ok, err := path.Match(literally.Replace(p.Name), name)
+	ok, err := path.Match(literally.Replace(filename.Fold(p.Name)), filename.Fold(name))
 	return ok && err == nil
 }
 

@@ -2,12 +2,16 @@ package service
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
+	"github.com/shirou/gopsutil/v4/process"
 	"golang.org/x/sys/windows"
 	"golang.org/x/sys/windows/svc"
 	"golang.org/x/sys/windows/svc/eventlog"
@@ -19,11 +23,21 @@ import (
 // Run runs the service's work, and lets the service manager end it when that has started
 // this process.
 func Run(ctx context.Context, work func(context.Context) error) error {
-	if is, err := svc.IsWindowsService(); err != nil || !is {
+	if is, err := isService(); err != nil || !is {
 		return errors.Join(err, work(ctx))
 	}
 	h := &handler{ctx: ctx, work: work}
 	return errors.Join(svc.Run(Name, h), h.err)
+}
+
+// isService also recognises Wine's service manager, which is not in session 0.
+func isService() (bool, error) {
+	is, err := svc.IsWindowsService()
+	if err == nil && !is {
+		parent, _ := (&process.Process{Pid: int32(os.Getppid())}).Name() // it may have exited
+		is = strings.EqualFold(parent, "services.exe")
+	}
+	return is, err
 }
 
 type handler struct {
@@ -62,7 +76,7 @@ func (h *handler) Execute(_ []string, requests <-chan svc.ChangeRequest, changes
 
 // Log is where a service writes its log: the system's, for it has no other output.
 func Log() io.Writer {
-	if is, err := svc.IsWindowsService(); err == nil && is {
+	if is, err := isService(); err == nil && is {
 		if l, err := eventlog.Open(Name); err == nil {
 			return events{l}
 		}
@@ -84,31 +98,58 @@ func (e events) Write(line []byte) (int, error) {
 	return len(line), write(1, string(line))
 }
 
-// Install makes the service and starts it, now and with the host. One that is there is made
-// anew, which its jobs do not notice.
+// Install creates or updates the service and starts it, now and with the host. An existing one
+// keeps its account, and its jobs do not notice the restart.
 func Install(ctx context.Context, o Options) error {
-	if err := Remove(ctx); err != nil && !errors.Is(err, windows.ERROR_SERVICE_DOES_NOT_EXIST) {
-		return err
-	}
 	m, err := connect()
 	if err != nil {
 		return err
 	}
 	defer func() { _ = m.Disconnect() }()
-	s, err := m.CreateService(Name, o.Program, mgr.Config{
-		DisplayName: "Futago agent", Description: "Runs jobs and monitors for the Futago managers.", StartType: mgr.StartAutomatic,
-	}, "agent", "run", "--config", o.Config)
+	args := []string{o.Program, "agent", "run", "--config", o.Config}
+	s, err := m.OpenService(Name)
+	if errors.Is(err, windows.ERROR_SERVICE_DOES_NOT_EXIST) {
+		s, err = m.CreateService(Name, o.Program, mgr.Config{
+			DisplayName: "Futago agent", Description: "Runs jobs and monitors for the Futago managers.", StartType: mgr.StartAutomatic,
+		}, args[1:]...)
+	}
 	if err != nil {
-		return err
+		return step("create", err)
 	}
 	defer s.Close()
+	line, err := windows.UTF16PtrFromString(windows.ComposeCommandLine(args))
+	if err == nil {
+		err = windows.ChangeServiceConfig(s.Handle, windows.SERVICE_NO_CHANGE, mgr.StartAutomatic, windows.SERVICE_NO_CHANGE, line, nil, nil, nil, nil, nil, nil)
+	}
+	if err != nil {
+		return step("configure", err)
+	}
 	again := []mgr.RecoveryAction{{Type: mgr.ServiceRestart, Delay: time.Second}}
-	if err := errors.Join(s.SetRecoveryActions(again, 0), s.SetRecoveryActionsOnNonCrashFailures(true)); err != nil {
-		return err
+	// Wine lacks the second setting.
+	if err := cmp.Or(s.SetRecoveryActions(again, 0), s.SetRecoveryActionsOnNonCrashFailures(true)); err != nil && !errors.Is(err, windows.ERROR_INVALID_LEVEL) {
+		return step("set the recovery actions of", err)
 	}
 	// It fails when the source is there from before.
 	_ = eventlog.InstallAsEventCreate(Name, eventlog.Info|eventlog.Warning|eventlog.Error)
-	return s.Start()
+	stop(ctx, s)
+	return step("start", s.Start())
+}
+
+// step names what failed, because the system's own text does not.
+func step(verb string, err error) error {
+	if err != nil {
+		return fmt.Errorf("cannot %s the service %s: %w", verb, Name, err)
+	}
+	return nil
+}
+
+// stop does nothing if the service is not running.
+func stop(ctx context.Context, s *mgr.Service) {
+	if _, err := s.Control(svc.Stop); err == nil {
+		for st, err := s.Query(); err == nil && st.State != svc.Stopped && ctx.Err() == nil; st, err = s.Query() {
+			time.Sleep(100 * time.Millisecond)
+		}
+	}
 }
 
 // Remove stops the service and removes it. Configuration and data stay.
@@ -120,15 +161,11 @@ func Remove(ctx context.Context) error {
 	defer func() { _ = m.Disconnect() }()
 	s, err := m.OpenService(Name)
 	if err != nil {
-		return err
+		return step("open", err)
 	}
 	defer s.Close()
-	if _, err := s.Control(svc.Stop); err == nil {
-		for st, err := s.Query(); err == nil && st.State != svc.Stopped && ctx.Err() == nil; st, err = s.Query() {
-			time.Sleep(100 * time.Millisecond)
-		}
-	}
-	return s.Delete()
+	stop(ctx, s)
+	return step("delete", s.Delete())
 }
 
 func connect() (*mgr.Mgr, error) {

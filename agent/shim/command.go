@@ -25,7 +25,7 @@ func (h *holder) script() string {
 func (h *holder) line() (string, error) {
 	o := &h.run.Run
 	if o.Script == "" {
-		return o.Command, nil
+		return nativeLine(o)
 	}
 	path := h.script()
 	text, command := nativeScript(o)

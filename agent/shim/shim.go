@@ -221,6 +221,9 @@ func (h *holder) env() []string {
 	if o.Script != "" {
 		env = append(env, scriptVariable+"="+h.script())
 	}
+	if o.Env["FUTAGO_UPGRADE"] != "" {
+		env = append(env, "FUTAGO_PROGRAM="+ownProgram())
+	}
 	for k, v := range o.Env {
 		env = append(env, k+"="+v)
 	}

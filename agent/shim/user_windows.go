@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"strings"
 
+	"golang.org/x/sys/windows"
+
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/internal/wincmd"
@@ -16,11 +18,17 @@ import (
 type user struct{}
 
 func findUser(name string) (*user, error) {
-	if name != "" {
+	if name != "" && !isOwnAccount(name) {
 		return nil, futago.Errorf(futago.CodeInvalid, "on Windows, commands run as the user of the agent's service").
 			WithAction("leave the user out of the job, or let the service run as %s", name)
 	}
 	return &user{}, nil
+}
+
+func isOwnAccount(name string) bool {
+	wanted, _, _, err := windows.LookupSID("", strings.TrimPrefix(name, `.\`))
+	own, failed := windows.GetCurrentProcessToken().GetTokenUser()
+	return err == nil && failed == nil && own.User.Sid.Equals(wanted)
 }
 
 // environment is what the user finds, whatever he runs.

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 )
 
 // Path is where managers answer a [futago.Enrolment], on their API port.
@@ -31,12 +32,22 @@ type Token struct {
 	Pin string `json:"pin"`
 	// Grant is what the managers go by; it means nothing to others.
 	Grant string `json:"grant"`
+	// CASum is the SHA-256 of the served ca.pem, in hexadecimal, for installers.
+	CASum string `json:"ca_sha256,omitempty"`
 }
 
 // Encode writes the token as one word to be copied.
 func (t Token) Encode() (string, error) {
 	b, err := json.Marshal(t)
 	return tokenPrefix + base64.RawURLEncoding.EncodeToString(b), err
+}
+
+// Claims returns what the token says that it allows, unverified. A damaged one claims nothing.
+func (t Token) Claims(private.Key) (claims futago.AgentToken) {
+	text, _, _ := strings.Cut(t.Grant, ".")
+	doc, _ := base64.RawURLEncoding.DecodeString(text)
+	_ = json.Unmarshal(doc, &claims)
+	return claims
 }
 
 // Parse is the inverse of [Token.Encode]. Errors are CodeInvalid.

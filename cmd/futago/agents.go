@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	agentfleet "github.com/futago/futago/internal/fleet"
 )
 
 type agentsCmd struct {
@@ -94,18 +96,25 @@ type tokenAgentCmd struct {
 	Agents   int                 `help:"Number of agents that may enrol with it." default:"1"`
 	Valid    time.Duration       `help:"Validity period of the token." default:"1h"`
 	Facility []futago.FacilityID `aliases:"on" help:"Restrict the agents to these nodes. Also --on." placeholder:"ID"`
+	Install  string              `help:"Print a command for sh or powershell that installs and enrols the agent." enum:"sh,powershell," default:"" placeholder:"SHELL"`
 }
 
 // Help tells the uses.
 func (*tokenAgentCmd) Help() string {
 	return "The host that uses it becomes an agent. Without --facility, it serves the nodes that have one of its names and one of its addresses.\n\n" +
-		examples("futago token agent", "futago token agent --agents 200 --valid 24h    for an image shared by many hosts", "futago token agent --facility DB1")
+		examples("futago token agent", "futago token agent --install sh", "futago token agent --agents 200 --valid 8760h    for an image shared by many hosts", "futago token agent --facility DB1")
 }
 
 // Run prints the token alone, so that it can be piped.
 func (c *tokenAgentCmd) Run(e *env) error {
 	in := httpapi.NewAgentToken{Agents: c.Agents, Facilities: c.Facility, Valid: futago.Duration(c.Valid)}
 	return call(e, func(cl *client.Client, out *httpapi.JoinToken) error {
-		return cl.Do(e.ctx, http.MethodPost, "/api/v1/agent-tokens", newKey(), in, out)
-	}, func(t *tabwriter.Writer, k httpapi.JoinToken) { row(t, k.Token) })
+		err := cl.Do(e.ctx, http.MethodPost, agentfleet.TokensPath, newKey(), in, out)
+		if err == nil && c.Install != "" && out.InstallSh == "" {
+			return futago.Errorf(futago.CodeIncompatible, "this manager serves no agents").WithAction("upgrade it")
+		}
+		return err
+	}, func(t *tabwriter.Writer, k httpapi.JoinToken) {
+		row(t, cmp.Or(map[string]string{"sh": k.InstallSh, "powershell": k.InstallPowerShell}[c.Install], k.Token))
+	})
 }

@@ -53,6 +53,7 @@ type alertCmd struct {
 	Unacknowledge alertOperateCmd `cmd:"" aliases:"unack" help:"Remove an acknowledgement."`
 	Comment       alertOperateCmd `cmd:"" help:"Add a comment."`
 	Silence       alertOperateCmd `cmd:"" help:"Withhold notifications for a time, also if the problem recurs."`
+	Unsilence     alertOperateCmd `cmd:"" help:"End the silences that alert silence created."`
 	Resolve       alertOperateCmd `cmd:"" help:"Resolve an alert that no event will clear."`
 }
 

@@ -113,6 +113,7 @@ type cli struct {
 
 	retentionCmds
 	safeguardCmds
+	fenceCmds
 	accessCmds
 
 	Edit   editCmd   `cmd:"" help:"Change one object in your editor."`

@@ -15,9 +15,10 @@ import (
 )
 
 type drillCmd struct {
-	Kind  string `arg:"" optional:"" enum:"planned,process,freeze" default:"planned" help:"Fault to inject: a switchover (planned), a killed manager (process) or a frozen manager (freeze)."`
-	Back  bool   `help:"Transfer leadership back afterwards."`
-	Force bool   `help:"Run even if redundancy is not FULL; the service may stop."`
+	Kind   string `arg:"" optional:"" enum:"planned,process,freeze,fence" default:"planned" help:"Fault to inject: a switchover (planned), a killed manager (process), a frozen manager (freeze), or a power cycle of the standby's host (fence)."`
+	Back   bool   `help:"Transfer leadership back afterwards."`
+	Force  bool   `help:"Run even if redundancy is not FULL; the service may stop."`
+	Device string `help:"fence: the device to test. Default: the standby's first."`
 }
 
 // Help shows how.
@@ -33,6 +34,12 @@ func (*drillCmd) Help() string {
 
 // Run practises, and prints the report.
 func (c *drillCmd) Run(e *env) error {
+	if c.Kind == "fence" {
+		return c.fenceDrill(e)
+	}
+	if c.Device != "" {
+		return futago.Errorf(futago.CodeInvalid, "--device applies only to futago drill fence")
+	}
 	api, done, err := c.credentials(e)
 	if err != nil {
 		return err

@@ -23,7 +23,7 @@ var helpGroups = [][2]string{
 	{"Devices", "discover discovery credential profile snmp mib"},
 	{"Notify", "alert route channel silence dependency"},
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},
-	{"Fail over", "group lb sambamon nfsmon"},
+	{"Fail over", "group lb fence fence-device sambamon nfsmon"},
 	{"Access", "user token role directory certificate key audit"},
 	{"Operate", "status why what-if switch maintenance drill purge clock"},
 	{"Back up", "backup backup-schedule restore retention"},

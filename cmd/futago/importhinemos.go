@@ -31,6 +31,7 @@ type importHinemosCmd struct {
 	Out             string `help:"Write files for futago apply to this directory instead. Secrets are masked." placeholder:"DIR" xor:"mode"`
 	WithSecrets     bool   `help:"Write secrets to the files of --out, or replace the stored ones of unchanged nodes and jobs."`
 	DisableTriggers bool   `help:"Let no schedule, file or alert start a job, because Hinemos still does."`
+	Since           string `help:"When Hinemos stopped notifying: a time, or 15m for 15 minutes ago. Alerts start jobs from then on. Default: now, for new routes." placeholder:"TIME"`
 	TimeZone        string `help:"The Hinemos manager's zone. Default: the export's, or else this host's." placeholder:"ZONE"`
 	MailServer      string `help:"The SMTP server. Default: the export's." placeholder:"HOST:PORT"`
 	MailFrom        string `help:"The sender of mail. Default: the export's." placeholder:"ADDRESS"`
@@ -49,11 +50,15 @@ func (c *importHinemosCmd) Run(e *env) error {
 	}
 	var site futago.Repository
 	var routes []alert.Route
+	var status futago.ClusterStatus
 	cl, err := e.client()
 	if err == nil {
 		defer cl.Close()
 		if err = cl.Get(e.ctx, repositoryPath, nil, &site); err == nil {
 			err = cl.Get(e.ctx, alert.Routes.Path(), nil, &routes)
+		}
+		if err == nil {
+			status, err = cl.Status(e.ctx)
 		}
 	}
 	if err != nil && c.Out == "" {
@@ -61,12 +66,22 @@ func (c *importHinemosCmd) Run(e *env) error {
 	} else if err != nil {
 		fmt.Fprintf(e.err, "The cluster's nodes are unknown, so the files may replace some of them: %v\n", err)
 	}
+	since, kept := cmp.Or(status.Now, time.Now()), routes
+	if c.Since != "" {
+		now := since
+		if since, err = parseTime(c.Since, now); err != nil {
+			return err
+		} else if since.After(now) {
+			return futago.Errorf(futago.CodeInvalid, "--since is later than the cluster's time, %s", now.Local().Format(time.RFC3339))
+		}
+		kept = nil
+	}
 	link, _ := os.Readlink("/etc/localtime")
 	_, hostZone, _ := strings.Cut(link, "zoneinfo/")
 	result, err := hinemos.Convert(export, hinemos.Options{
 		Nodes: repository.Of(site), TimeZone: c.TimeZone, HostZone: cmp.Or(os.Getenv("TZ"), hostZone),
 		MailServer: c.MailServer, MailFrom: c.MailFrom, DisableTriggers: c.DisableTriggers,
-		Now: time.Now().UTC().Truncate(time.Millisecond), StoredRoutes: routes,
+		Now: since.UTC().Truncate(time.Millisecond), StoredRoutes: kept,
 	})
 	if err != nil {
 		return err
@@ -80,7 +95,7 @@ func (c *importHinemosCmd) Run(e *env) error {
 	case c.Out != "":
 		err = errors.Join(c.print(e, report), c.write(e, draft))
 	default:
-		err = c.apply(e, cl, draft, result, report)
+		err = c.apply(e, cl, draft, result, routes, report)
 	}
 	if err == nil && slices.ContainsFunc(result.Triggers, func(t futago.Trigger) bool { return !t.Disabled }) {
 		fmt.Fprintln(e.err, "Warning: the triggers are enabled, so each job runs twice while Hinemos still runs. Use --disable-triggers until the cut-over.")
@@ -135,7 +150,7 @@ func (c *importHinemosCmd) write(e *env, d *configdir.Draft) error {
 	return nil
 }
 
-func (c *importHinemosCmd) apply(e *env, cl *client.Client, d *configdir.Draft, result hinemos.Result, report importReport) (err error) {
+func (c *importHinemosCmd) apply(e *env, cl *client.Client, d *configdir.Draft, result hinemos.Result, routes []alert.Route, report importReport) (err error) {
 	var plan *configdir.Plan
 	if c.WithSecrets {
 		plan, err = configdir.PlanFiles(e.ctx, cl, d.Files, false)
@@ -146,8 +161,7 @@ func (c *importHinemosCmd) apply(e *env, cl *client.Client, d *configdir.Draft, 
 		return err
 	}
 	var rules []eventrule.Rule
-	var routes []alert.Route
-	if err := errors.Join(cl.Get(e.ctx, eventrule.Rules.Path(), nil, &rules), cl.Get(e.ctx, alert.Routes.Path(), nil, &routes)); err != nil {
+	if err := cl.Get(e.ctx, eventrule.Rules.Path(), nil, &rules); err != nil {
 		return err
 	}
 	report.Changes, report.Notes = plan.Changes, append(report.Notes, result.Leftovers(rules, routes)...)

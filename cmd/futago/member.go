@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/repair"
 	"github.com/futago/futago/memlimit"
@@ -123,6 +124,7 @@ type initCmd struct {
 	Witness   string `help:"The third vote is a register: the invitation that futago witness invite printed, or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote" required:""`
 	Third     bool   `help:"The third vote is a third manager, which joins later with futago join." xor:"vote" required:""`
 	Isolation bool   `help:"Use only two hosts. NOT SAFE if the network between them fails: both continue." xor:"vote" required:""`
+	Fence     bool   `help:"Use only two hosts, each of which can power the other off. Add their devices with futago fence-device set." xor:"vote" required:""`
 }
 
 // Help shows examples.
@@ -147,6 +149,9 @@ func (c *initCmd) Run(e *env) error {
 	var register string
 	if c.Isolation {
 		c.Witness = registers.Isolation
+	}
+	if c.Fence {
+		c.Witness = rule.Address
 	}
 	if c.Witness != "" {
 		kind = cluster.ThirdVoteRegister
@@ -177,6 +182,9 @@ Next:
   futago user add NAME --role admin%s    the first user, from this host
   futago token join --member b%s         the token for futago join on the other host
 `, c.Name, cfg.DataDir, c.Config, c.flag(), dir, dir)
+	if register == rule.Address {
+		fmt.Fprintf(e.out, "  futago fence-device set FILE%s         a fence device for each host (docs/fencing.md)\n", dir)
+	}
 	if kind == cluster.ThirdVoteManager {
 		fmt.Fprintf(e.out, "  futago token join --member w%s         the token for the third host; nothing is written before b or w has joined\n", dir)
 	}

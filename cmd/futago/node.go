@@ -106,10 +106,10 @@ func (c *nodeShowCmd) Run(e *env) error {
 			row(t, "SNMP", "version "+cmp.Or(n.SNMP.Version, "2c"))
 		}
 		if n.SSH != nil {
-			row(t, "SSH", "as "+printable(n.SSH.User))
+			row(t, "SSH", "as "+cmp.Or(printable(n.SSH.User), "its credential's user"))
 		}
 		if n.WinRM != nil {
-			row(t, "WinRM", "as "+printable(n.WinRM.User))
+			row(t, "WinRM", "as "+cmp.Or(printable(n.WinRM.User), "its credential's user"))
 		}
 		for _, name := range slices.Sorted(maps.Keys(n.Variables)) {
 			row(t, "Variable "+name, printable(n.Variables[name]))
@@ -125,7 +125,7 @@ type nodeSetCmd struct {
 	ID          string             `arg:"" help:"Id of the node."`
 	Name        *string            `help:"Display name."`
 	Description *string            `help:"Description."`
-	Platform    string             `help:"${enum}; a new node defaults to other." enum:"linux,windows,network,other," default:"" placeholder:"PLATFORM"`
+	Platform    string             `help:"${enum}; a new node is other until its agent reports one." enum:"linux,windows,network,other," default:"" placeholder:"PLATFORM"`
 	Host        []string           `help:"Host names, the primary one first; replaces the list." placeholder:"NAME"`
 	Address     []string           `help:"Addresses; replaces the list."`
 	Scope       []string           `help:"Scopes that contain it; replaces the list, and \"\" clears it."`

@@ -33,9 +33,12 @@ type (
 		Show eventCmd  `cmd:"" default:"withargs" help:"Show one event with its receipts."`
 	}
 	agentNoun struct {
-		List   agentsListCmd   `cmd:"" help:"List the cluster's agents, their nodes and their problems."`
-		Show   agentShowCmd    `cmd:"" help:"Show one agent as the managers see it."`
-		Remove agentsRemoveCmd `cmd:"" help:"Revoke an agent's access immediately."`
+		List     agentsListCmd    `cmd:"" help:"List the cluster's agents, their nodes and their problems."`
+		Show     agentShowCmd     `cmd:"" help:"Show one agent as the managers see it."`
+		Remove   agentsRemoveCmd  `cmd:"" help:"Revoke an agent's access immediately."`
+		Upgrade  agentUpgradeCmd  `cmd:"" help:"Replace agents with the programs that the managers serve, in waves."`
+		Packages agentPackagesCmd `cmd:"" help:"List the agent packages that this manager serves."`
+		Tokens   agentTokensCmd   `cmd:"" help:"List and revoke enrolment tokens."`
 		agentcmd.Agent
 	}
 )

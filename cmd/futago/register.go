@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/internal/textfile"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )
@@ -78,7 +79,7 @@ Name of the cluster, to continue anyway: `)
 
 type witnessMoveCmd struct {
 	registerFlags
-	To string `help:"Invitation that futago witness invite printed, or a directory on a share; isolation: for two hosts and nothing else." required:"" placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR|isolation:"`
+	To string `help:"Invitation that futago witness invite printed, or a directory on a share; fence: or isolation: for two hosts and nothing else." required:"" placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR|fence:|isolation:"`
 }
 
 // Help says when.
@@ -105,6 +106,10 @@ func (c *witnessMoveCmd) Run(e *env) error {
 		in := httpapi.RegisterRequest{Register: c.To, Password: password}
 		return cl.Do(e.ctx, http.MethodPut, "/api/v1/third-vote", newKey(), in, nil)
 	}, func(t *tabwriter.Writer, _ struct{}) {
+		if choice.Kind() == rule.Kind {
+			row(t, "A manager now continues alone only after fencing the other. The old register can be removed.")
+			return
+		}
 		if choice.Kind() == registers.KindIsolation {
 			row(t, "Both managers keep the record of the third vote themselves now. The old register can be removed.")
 			return

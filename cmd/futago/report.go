@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"net/url"
 	"strings"
 	"text/tabwriter"
@@ -68,6 +69,12 @@ func (c *availabilityReportCmd) Run(e *env) error {
 		}
 		if a.Total.NoData > 0 {
 			row(t, "Time without data counts against AVAILABLE. WHEN MEASURED leaves it out.")
+		}
+		if a.Total.NotMonitored > 0 {
+			row(t, "Time before a check's first result or after its removal does not count.")
+		}
+		if a.LeftOut != (report.LeftOut{}) {
+			row(t, fmt.Sprintf("Left out, with no result by the end of the period: nodes %d, checks %d.", a.LeftOut.Nodes, a.LeftOut.Checks))
 		}
 		if a.Estimated {
 			row(t, "Some samples have expired; those hours are estimated from hourly summaries.")

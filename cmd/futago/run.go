@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -22,6 +23,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/bytetext"
+	"github.com/futago/futago/internal/wincmd"
 )
 
 type runCmd struct {
@@ -86,6 +88,9 @@ func (c *runCmd) Run(e *env) error {
 			return futago.Errorf(futago.CodeInvalid, "the script cannot be read").Wrap(err)
 		}
 		n.Script = bytetext.Script(string(b))
+		if n.Command == "" && strings.EqualFold(filepath.Ext(c.Script), ".ps1") && !strings.HasPrefix(n.Script, "#!") {
+			n.Command = wincmd.PowerShell
+		}
 	}
 	cl, err := e.client()
 	if err != nil {

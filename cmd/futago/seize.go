@@ -14,7 +14,7 @@ import (
 type seizeCmd struct {
 	registerFlags
 	Follow  bool   `help:"Accept the record that the other manager has seized."`
-	Witness string `help:"Replace the register with an invitation, a directory on a share, or isolation:." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
+	Witness string `help:"Replace the register with an invitation, a directory on a share, fence: or isolation:." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
 	Yes     bool   `help:"Do not ask for confirmation."`
 }
 

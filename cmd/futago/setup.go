@@ -27,6 +27,8 @@ import (
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
+	floatingaddress "github.com/futago/futago/controller/address"
+	"github.com/futago/futago/internal/private"
 )
 
 const (
@@ -49,11 +51,14 @@ type setupCmd struct {
 	Witness           string `help:"create: the third vote is this witness or share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote"`
 	Third             bool   `help:"create: the third vote is a third member. Waits until another member has joined." xor:"vote"`
 	Isolation         bool   `help:"create: use only two hosts. NOT SAFE if the network between them fails." xor:"vote"`
+	Fence             bool   `help:"create: use only two hosts, each of which can power the other off." xor:"vote"`
 	Admin             string `help:"create: name of the first admin." default:"admin"`
 	AdminPasswordFile string `help:"create: file with the admin's password; - reads standard input." placeholder:"FILE"`
 	registerFlags
 
 	Token string `help:"join: token from futago token join." placeholder:"fgj1.…"`
+
+	pairing
 
 	password string
 }
@@ -95,13 +100,13 @@ func (c *setupCmd) Run(e *env) error {
 		line, _, _ := strings.Cut(string(text), "\n")
 		c.password = strings.TrimSuffix(line, "\r")
 	}
-	if err := cmp.Or(c.check(e.ctx), c.configure(&cfg)); err != nil {
+	if err := cmp.Or(c.check(e.ctx), c.loadSecret(), c.configure(&cfg)); err != nil {
 		return err
 	}
 	if err := c.apply(e.ctx); err != nil {
 		return err
 	}
-	return c.start(e, cfg)
+	return c.startPaired(e, cfg)
 }
 
 func hasStarted(cfg config.Config) bool {
@@ -114,18 +119,18 @@ func (c *setupCmd) check(ctx context.Context) error {
 	missing := func(flags string) error {
 		return futago.Errorf(futago.CodeInvalid, "futago setup %s needs %s", c.Mode, flags)
 	}
-	vote := c.Witness != "" || c.Third || c.Isolation
+	vote := c.Witness != "" || c.Third || c.Isolation || c.Fence
 	switch {
 	case c.Mode != modeCreate && (vote || c.password != ""), c.Mode != modeJoin && c.Token != "":
 		return futago.Errorf(futago.CodeInvalid, "a flag does not apply to futago setup %s", c.Mode).WithAction("see futago setup --help")
-	case c.Mode == modeJoin && c.Token == "":
-		return missing("--token")
+	case c.Mode == modeJoin && c.Token == "" && c.PairWith == "":
+		return missing("--token or --pair-with")
 	case c.Mode != modeJoin && c.Name == "":
 		return missing("--name")
 	case c.Mode != modeCreate:
 		return nil
 	case !vote:
-		return missing("--witness, --third or --isolation")
+		return missing("--witness, --third, --fence or --isolation")
 	case c.password == "":
 		return missing("--admin-password-file")
 	}
@@ -185,6 +190,11 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 		if f.Addr() == address {
 			return futago.Errorf(futago.CodeInvalid, "the floating address %s is this host's own", address).WithAction("choose an unused address")
 		}
+		if c.Mode == modeCreate { // on a join, the first manager has it
+			if err := floatingaddress.Taken(private.Key{}, f, cfg.Floating.Interface); err != nil {
+				return err
+			}
+		}
 	}
 	if err := saveConfig(cfg); err != nil {
 		return err
@@ -193,7 +203,7 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 	at := placement{Config: defaultConfig, Cluster: net.JoinHostPort(address.String(), port)}
 	quiet := &env{ctx: e.ctx, out: io.Discard, err: e.err, global: e.global} // their next steps are done here
 	if c.Mode == modeCreate {
-		err = (&initCmd{at, c.registerFlags, c.Name, c.Witness, c.Third, c.Isolation}).Run(quiet)
+		err = (&initCmd{at, c.registerFlags, c.Name, c.Witness, c.Third, c.Isolation, c.Fence}).Run(quiet)
 	} else {
 		err = (&joinCmd{at, c.Token}).Run(quiet)
 	}
@@ -202,9 +212,14 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 	}
 	if err == nil && c.Mode == modeCreate {
 		err = c.addAdmin(e)
+	} else if err == nil {
+		err = awaitManager(e, cfg)
 	}
 	if err != nil {
 		return err
+	}
+	if c.Fence {
+		fmt.Fprintln(e.out, "Add a fence device for each host, in the console under Settings or with futago fence-device set.")
 	}
 	return announce(e, cfg, address)
 }

@@ -221,10 +221,11 @@ func (c *setupCmd) askThirdVote(p *prompter) {
   witness    a small service on a third host
   share      a directory on an SMB file server
   member     a third host like this one
+  fence      no third host; a BMC, hypervisor or cloud API powers a lost host off
   isolation  no third host; a network partition can cause split brain
 `)
-	vote := p.choose("Third vote", "witness", "witness", "share", "member", "isolation")
-	c.Witness, c.Third, c.Isolation = "", vote == "member", vote == "isolation"
+	vote := p.choose("Third vote", "witness", "witness", "share", "member", "fence", "isolation")
+	c.Witness, c.Third, c.Isolation, c.Fence = "", vote == "member", vote == "isolation", vote == "fence"
 	if question := map[string]string{"witness": "The witness's invitation (fgw1...)", "share": "Directory (smb://USER@HOST/SHARE/DIR)"}[vote]; question != "" {
 		p.ask(question, "", func(s string) error {
 			c.Witness = s

@@ -15,7 +15,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/config"
 )
 
 const (
@@ -81,6 +83,21 @@ func (c *setupCmd) askJoin(p *prompter) error {
 	err = manager.do(p.e.ctx, http.MethodPost, joinTokensPath, body, &issued)
 	c.Token = issued.Token
 	return err
+}
+
+// awaitManager returns once futago status works on a host that has joined as a manager.
+func awaitManager(e *env, cfg config.Config) error {
+	if d, err := cluster.OpenShared(cfg.DataDir); err != nil || d.Node().Member == futago.MemberW {
+		return err
+	}
+	return retry(e.ctx, startTimeout, func() error {
+		cl, err := e.client()
+		if err == nil {
+			defer cl.Close()
+			_, err = cl.Status(e.ctx)
+		}
+		return err
+	})
 }
 
 func memberOf(st futago.ClusterStatus, id futago.MemberID) futago.MemberStatus {

@@ -11,10 +11,11 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/controller/local"
+	"github.com/futago/futago/internal/fence/rule"
 )
 
 type statusCmd struct {
-	Check   bool `help:"Exit with 1 unless the redundancy is FULL, or only a manager in maintenance is missing, the databases are equal, all secrets can be opened and nothing is in safe mode; for monitoring."`
+	Check   bool `help:"Exit with 1 unless the redundancy is FULL, or only a manager in maintenance is missing, the databases are equal, all secrets can be opened, no other host has a floating address, and nothing is in safe mode; for monitoring."`
 	Verbose bool `short:"v" help:"Add the Raft term, the log position, the third vote's record and the phases of the last failover."`
 }
 
@@ -47,6 +48,11 @@ func (c *statusCmd) Run(e *env) error {
 	if n := len(st.UnreadableSecrets); n > 0 {
 		return futago.Errorf(futago.CodeInternal, "objects whose secrets cannot be opened: %d", n)
 	}
+	for _, a := range memberOf(st, st.Leader).Local.Host.Addresses {
+		if a.Contested {
+			return futago.Errorf(futago.CodeInternal, "%s", a.Problem)
+		}
+	}
 	if len(st.Suspended) > 0 {
 		return futago.Errorf(futago.CodeInternal, "safe mode: the leader runs without %s", strings.Join(st.Suspended, ", "))
 	}
@@ -61,6 +67,9 @@ func (*statusCmd) hostAlone(e *env, err error) error {
 		return err
 	}
 	perr := e.print(a, func(t *tabwriter.Writer) { showHost(t, a) })
+	if p := a.Host.Process; p.Restarts == 0 && p.LastExit == "" && (p.State == "" || p.State == futago.ProcessRunning) && time.Since(a.Host.StartedAt) < 30*time.Second {
+		return errors.Join(perr, futago.Errorf(futago.CodeUnavailable, "the manager on this host is starting").WithAction("try again in a few seconds"))
+	}
 	return errors.Join(perr, futago.Errorf(futago.CodeUnavailable, "the manager process on this host is not responding").
 		WithAction("see the cause above; run futago recover here, or futago status on the other manager"))
 }
@@ -80,10 +89,14 @@ func (c *statusCmd) thirdVote(v futago.ThirdVoteStatus) string {
 	if v.Address != "" {
 		s += " at " + v.Address
 	}
-	if !v.Reachable {
-		return s + ": NO ANSWER, " + v.Problem
+	good, bad := ": answers", ": NO ANSWER, "+v.Problem
+	if v.Kind == rule.Kind { // its problem is a finding
+		good, bad = ": ready", ": NOT READY"
 	}
-	if s += ": answers"; c.Verbose && v.Holders != "" {
+	if !v.Reachable {
+		return s + bad
+	}
+	if s += good; c.Verbose && v.Holders != "" {
 		s += fmt.Sprintf("; record %d, term %d, holders %s", v.Version, v.Term, v.Holders)
 	}
 	if v.Solo {

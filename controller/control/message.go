@@ -85,6 +85,9 @@ type Pulse struct {
 	// database, began that have not ended yet.
 	Writing  Instant `json:"writing,omitempty"`
 	Applying Instant `json:"applying,omitempty"`
+
+	// Instance is the name by which the other manager knows this process.
+	Instance uint64 `json:"instance,omitempty"`
 }
 
 // Switched is a change of leadership that this host has learned of.
@@ -104,6 +107,8 @@ type Campaign struct {
 	Detail string          `json:"detail,omitempty"`
 	// Died is when, on this host's clock, as far as the controllers can tell.
 	Died Instant `json:"died"`
+	// Instance is that of the dead process's last pulse.
+	Instance uint64 `json:"instance,omitempty"`
 }
 
 // HandOver asks the leading manager to give leadership to the other one.

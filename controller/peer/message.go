@@ -37,6 +37,8 @@ type Obituary struct {
 	Detail string       `json:"detail,omitempty"`
 	// Ago is how long before the sending the fault was.
 	Ago time.Duration `json:"ago"`
+	// Instance is that of its last pulse. With the third vote "fence" it replaces fencing.
+	Instance uint64 `json:"instance,omitempty"`
 }
 
 // Claim says that the sender's manager was elected in Term, and asks the other host

@@ -147,7 +147,7 @@ func (c *console) alertsPage(w http.ResponseWriter, r *http.Request, who Caller)
 	return c.show(w, r, "alerts", p)
 }
 
-// selectedAlerts returns the ticked alerts or, with all, those of the form's page that are not newer than the selection.
+// selectedAlerts returns the ticked alerts or, with all, those of the form's page that are neither unticked nor newer than the selection.
 func (c *console) selectedAlerts(r *http.Request, from *url.URL) (ids []uint64, _ error) {
 	if r.PostForm.Get("all") == "" {
 		for _, text := range r.PostForm["alert"] {
@@ -163,9 +163,16 @@ func (c *console) selectedAlerts(r *http.Request, from *url.URL) (ids []uint64, 
 	if err != nil || from.Path != "/alerts" {
 		return nil, errNoAction()
 	}
+	ticked, unticked := map[string]bool{}, map[string]bool{}
+	for _, id := range r.PostForm["alert"] {
+		ticked[id] = true
+	}
+	for _, id := range r.PostForm["except"] {
+		unticked[id] = true
+	}
 	b, err := c.alertsAt(r, from)
 	for _, a := range b.Table.Matching {
-		if a.ID <= newest {
+		if id := fmt.Sprint(a.ID); ticked[id] || a.ID <= newest && !unticked[id] {
 			ids = append(ids, a.ID)
 		}
 	}

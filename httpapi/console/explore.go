@@ -63,7 +63,7 @@ func (c *console) topSeries(w http.ResponseWriter, r *http.Request, _ Caller) er
 	}
 	shown := make([]samples.Series, min(len(ranked), top))
 	for i := range shown {
-		shown[i] = ranked[i].Series
+		shown[i] = *ranked[i].Series
 	}
 	summaries, _, err := source.Graph(ctx, shown, from, to)
 	if err != nil {

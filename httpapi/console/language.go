@@ -1,14 +1,18 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"html/template"
 	"net/http"
 	"regexp"
 	"strings"
 	"sync"
+	"time"
 
 	"golang.org/x/text/language"
+
+	"github.com/futago/futago/internal/monitoring"
 )
 
 // japaneseText has lines of an English text, a tab, and its translation. A text with a tag
@@ -103,6 +107,15 @@ func (tr *translator) state(state any) string {
 	return strings.Join(parts, "、")
 }
 
+// duration translates the units in a text such as "1 min 42 s".
+func (tr *translator) duration(text string) string {
+	words := strings.Split(text, " ")
+	for i, word := range words {
+		words[i] = cmp.Or(tr.words["unit of time "+word], word)
+	}
+	return strings.Join(words, " ")
+}
+
 // formatter is fmt.Sprintf in the reader's language.
 type formatter func(format string, args ...any) string
 
@@ -129,5 +142,11 @@ func (tr *translator) source(text string) string {
 // templates returns the translation of a set of templates.
 func (tr *translator) templates(english *template.Template) *template.Template {
 	read := func(file string) string { return tr.source(source(file)) }
-	return tr.pages.get(strings.TrimPrefix(english.Name(), pagePrefix), read, template.FuncMap{"t": tr.message, "state": tr.state})
+	return tr.pages.get(strings.TrimPrefix(english.Name(), pagePrefix), read, template.FuncMap{
+		"t": tr.message, "state": tr.state, "duration": tr.duration,
+		"took":     func(from, to time.Time) string { return tr.duration(took(from, to)) },
+		"quantity": func(metric string, v float64) string { return tr.duration(quantity(metric, v)) },
+		"limit":    func(metric string, v float64) string { return tr.duration(limitText(metric, v)) },
+		"reading":  func(v monitoring.Value) string { return tr.duration(reading(v)) },
+	})
 }

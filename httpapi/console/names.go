@@ -38,7 +38,7 @@ func (c *console) namesPart(w http.ResponseWriter, r *http.Request, who Caller) 
 	text := strings.ToLower(typed(v.Get("q")))
 	words := searchWords(text)
 	for _, kind := range slices.Compact(slices.Sorted(strings.SplitSeq(v.Get("kinds"), ","))) {
-		list, err := c.namesOf(r.Context(), who, kind, formatterOf(w))
+		list, err := c.namesOfRoles(r.Context(), who, kind, formatterOf(w))
 		if err != nil {
 			return err
 		}
@@ -61,6 +61,23 @@ func (c *console) namesPart(w http.ResponseWriter, r *http.Request, who Caller) 
 	}
 	slices.SortStableFunc(found, func(a, b suggestion) int { return cmp.Compare(a.rank, b.rank) })
 	return writeJSON(w, found[:min(len(found), maxSuggestions)])
+}
+
+// namesOfRoles joins what each of the caller's roles may read.
+func (c *console) namesOfRoles(ctx context.Context, who Caller, kind string, tr formatter) (all []suggestion, _ error) {
+	account, custom := c.o.Backend.(customRole)
+	if !custom || kind == "pages" {
+		return c.namesOf(ctx, who, kind, tr)
+	}
+	for _, role := range account.EachRole() {
+		list, err := (&console{o: Options{Backend: role}}).namesOf(ctx, who, kind, tr)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, list...)
+	}
+	slices.SortFunc(all, func(a, b suggestion) int { return cmp.Compare(a.Name, b.Name) })
+	return slices.CompactFunc(all, func(a, b suggestion) bool { return a.Name == b.Name }), nil
 }
 
 // namesOf returns nothing for a kind that is unknown or that the caller may not read.
@@ -135,7 +152,7 @@ func (c *console) objectNames(ctx context.Context, plural string) (list []sugges
 }
 
 func objectSuggestion(plural, name string) suggestion {
-	if plural == "monitors" || plural == "calendars" {
+	if plural == "monitors" || plural == "calendars" || plural == "dashboards" {
 		return suggestion{Name: name, URL: "/" + plural + "/" + url.PathEscape(name)}
 	}
 	return suggestion{Name: name, URL: link("/config", url.Values{"kind": {plural}, "name": {name}})}

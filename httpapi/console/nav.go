@@ -40,6 +40,7 @@ type customRole interface {
 	RoleName() futago.Role
 	Shows(path string) bool
 	Reads(kind string) bool
+	EachRole() []Backend
 	Writes(kind string) bool
 }
 

@@ -48,10 +48,24 @@ func quantity(metric string, v float64) string {
 	return rounded(v)
 }
 
+// limitText formats a threshold. A size that is round only in decimal units keeps them.
+func limitText(metric string, v float64) string {
+	for i, unit := range []string{"KB", "MB", "GB", "TB"} {
+		size := math.Pow(1000, float64(i+1))
+		if strings.HasSuffix(metric, "_bytes") && v >= size && v < 1000*size && math.Mod(v, size/10) == 0 {
+			return strconv.FormatFloat(v/size, 'f', -1, 64) + " " + unit
+		}
+	}
+	return quantity(metric, v)
+}
+
 // rounded keeps three significant digits, or all those before the decimal point.
 func rounded(v float64) string {
 	if a := math.Abs(v); a >= 100 && a < 1e15 {
 		return strconv.FormatFloat(v, 'f', 0, 64)
+	}
+	if a := math.Abs(v); a >= 1 && a < 10 { // as in the message of an alert
+		v = math.Round(v*100) / 100
 	}
 	return strconv.FormatFloat(v, 'g', 3, 64)
 }

@@ -115,6 +115,8 @@ func (reportForm) Time(seconds float64) string {
 	switch hours := int(d.Hours()); {
 	case d == 0:
 		return "0"
+	case d < time.Second:
+		return "< 1 s"
 	case hours >= 48:
 		return fmt.Sprintf("%d d %d h", hours/24, hours%24)
 	}
@@ -162,17 +164,6 @@ func (b availabilityBody) Groupings() (list []reportOption) {
 		list = append(list, reportOption{by[1], b.With("by", by[0]), b.Report.By == by[0]})
 	}
 	return list
-}
-
-// MeasuredTime is the time that has data.
-func (b availabilityBody) MeasuredTime() string {
-	return quantity("seconds", b.Report.Total.Up+b.Report.Total.Down)
-}
-
-// Measured is the percentage of the period, without maintenance, that has data.
-func (b availabilityBody) Measured() int {
-	t := b.Report.Total
-	return int(100 * (t.Up + t.Down) / max(t.Up+t.Down+t.NoData, 1))
 }
 
 func (c *console) availability(r *http.Request, by string) (b availabilityBody, err error) {

@@ -18,6 +18,7 @@ var settings = []setting{
 	{"Access", "roles", "Roles", "Custom permissions, within scopes and job units.", ""},
 	{"Access", "directories", "Directories", "Sign-in through LDAP or Active Directory.", ""},
 	{"Access", "certificates", "Certificates", "Further DNS names and certificates of the console and the API.", ""},
+	{"System", "fence-devices", "Fence devices", "BMCs, hypervisors and cloud APIs that can power off a manager's host.", ""},
 	{"System", "backup-schedules", "Backup schedules", "Regular backups to a directory of the leader's host.", ""},
 	{"System", "retention-policies", "Retention", "The age and size limits of the history.", ""},
 	{"System", "destinations", "Destinations", "External stores that receive all samples or events.", ""},

@@ -45,7 +45,7 @@ func silenceRowOf(s *alert.Silence, now time.Time) *silenceRow {
 		row.Is = State{Word: "recurring", Look: "dim"}
 	}
 	if s.Subject != nil {
-		row.Alerts = []string{s.Subject.Title()}
+		row.Alerts = []string{strings.TrimSpace(s.Subject.Name + " " + s.Subject.Key)}
 	}
 	return row
 }
@@ -95,8 +95,8 @@ func (c *console) silencesPage(w http.ResponseWriter, r *http.Request, who Calle
 	}
 	b := &silencesBody{Adding: v.Has("on") || v.Has("name"), On: typed(v.Get("on")), Name: typed(v.Get("name")), Priority: typed(v.Get("priority"))}
 	b.Table = newTable(r, rows, "-until", []column[*silenceRow]{
-		{Key: "state", Title: "State", Text: func(s *silenceRow) string { return s.Is.Word }},
 		{Key: "name", Title: "Name", Text: func(s *silenceRow) string { return s.Name }},
+		{Key: "state", Title: "State", Text: func(s *silenceRow) string { return s.Is.Word }},
 		{Key: "on", Title: "Node or scope", Text: func(s *silenceRow) string { return strings.Trim(fmt.Sprint(s.On), "[]") }},
 		{Key: "alerts", Title: "Alerts", Text: func(s *silenceRow) string { return strings.Join(s.Alerts, " ") }},
 		silenceTime("from", "Begins", now.Location(), func(s *silenceRow) time.Time { return s.From }),
@@ -105,14 +105,18 @@ func (c *console) silencesPage(w http.ResponseWriter, r *http.Request, who Calle
 		{Key: "comment", Title: "Comment", Text: func(s *silenceRow) string { return s.Comment }},
 		{Title: "Actions", Class: "n"},
 	}...)
-	if wantsCSV(r) {
-		return b.Table.writeCSV(w, "silences")
+	if wantsExport(r) {
+		return b.Table.export(w, r, "silences")
 	}
 	if b.On+b.Name != "" && r.Header.Get(partHeader) != "silences" && c.reads("alerts") && c.reads("nodes") {
 		preview, err := c.previewSilence(r.Context(), b)
 		b.Preview, preview.Problem = &preview, shownError(err)
 	}
-	return c.show(w, r, "silences", page{Title: "Silences", Nav: "/silences", Caller: who, Body: b})
+	p := page{Title: "Silences", Nav: "/silences", Caller: who, Body: b, console: c}
+	if p.Writes("silences") {
+		b.Table.Form = "end-form"
+	}
+	return c.show(w, r, "silences", p)
 }
 
 // maxSilenced is how many nodes and scopes one silence can name.

@@ -21,6 +21,10 @@ var funcs = template.FuncMap{
 	"tagged":  func(t futago.Trap) string { return trapview.Line(&t) },
 	"refused": func(t futago.Trap) bool { return trapview.Refused(&t) },
 	"plain":   plain,
+	"prose":   prose,
+	"gist":    gist,
+	"limit":   limitText,
+	"oneLine": oneLine,
 	"raw":     raw,
 	"more":    func(b []byte) int { return max(0, len(b)-maxRaw) },
 	"iso":     func(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) },
@@ -45,6 +49,7 @@ var funcs = template.FuncMap{
 
 	"t":            func(text string) string { return text }, // see japaneseText
 	"state":        func(s any) string { return fmt.Sprint(s) },
+	"duration":     func(text string) string { return text },
 	"dict":         dict,
 	"plus":         func(a, b int) int { return a + b },
 	"less":         func(a, b int) int { return a - b },

@@ -528,6 +528,9 @@ components:
             - system
             - prometheus
           type: string
+        stale:
+          description: Its monitor has had no result since the node's parents were down.
+          type: boolean
         unit:
           description: The job unit that the alert is about.
           type: string
@@ -720,6 +723,9 @@ components:
       type: object
     AlertOccurrence:
       properties:
+        at:
+          format: date-time
+          type: string
         detail:
           type: string
         held:
@@ -747,6 +753,7 @@ components:
             - comment
             - resolve
             - silence
+            - unsilence
           type: string
         comment:
           type: string
@@ -2786,6 +2793,188 @@ components:
       required:
         - part
       type: object
+    FenceConfirmation:
+      additionalProperties: false
+      properties:
+        host:
+          description: The host that is powered off.
+          enum:
+            - a
+            - b
+          type: string
+      required:
+        - host
+      type: object
+    FenceDevice:
+      additionalProperties: false
+      properties:
+        address:
+          description: Of the BMC, hypervisor or power switch, without a port.
+          type: string
+        agent:
+          description: The fence agent, such as fence_ipmilan. It must be installed on the other manager's host.
+          type: string
+        delay:
+          description: How much longer a standby waits before it powers off a running leader. Default 5s.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        host:
+          description: The manager whose host this device powers off.
+          enum:
+            - a
+            - b
+          type: string
+        name:
+          type: string
+        order:
+          description: A host's devices are tried by ascending order, then by name.
+          format: int64
+          type: integer
+        params:
+          additionalProperties:
+            type: string
+          description: Further parameters from the agent's manual page.
+          type: object
+        password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        plug:
+          description: The virtual machine, instance or outlet.
+          type: string
+        secrets:
+          additionalProperties:
+            description: Shown as ********; if sent back masked, it stays unchanged.
+            format: password
+            type: string
+          description: Further parameters that are credentials.
+          type: object
+        stay_off:
+          description: Do not power the host on again after fencing it.
+          type: boolean
+        timeout:
+          description: For one call of the agent. Default 1m.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        user:
+          type: string
+      required:
+        - name
+        - host
+        - agent
+      type: object
+    FenceDeviceHealth:
+      properties:
+        checked_at:
+          format: date-time
+          type: string
+        name:
+          type: string
+        power:
+          description: Of the host, as the device reported it.
+          enum:
+            - "on"
+            - "off"
+          type: string
+        problem:
+          type: string
+        state:
+          enum:
+            - healthy
+            - failing
+            - unchecked
+          type: string
+        took:
+          description: "A duration: 500ms, 30s, 1h30m."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+      required:
+        - name
+        - state
+      type: object
+    FenceDrillRequest:
+      additionalProperties: false
+      properties:
+        device:
+          description: "A device of the standby's host. Default: the first."
+          maxLength: 64
+          type: string
+        force:
+          description: Run even if redundancy is not FULL, or a group runs on that host.
+          type: boolean
+      type: object
+    FenceDrillResult:
+      properties:
+        done:
+          type: boolean
+        problem:
+          description: Why the drill failed.
+          type: string
+        started_at:
+          format: date-time
+          type: string
+        steps:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - started_at
+        - done
+      type: object
+    FenceHostFencing:
+      properties:
+        devices:
+          items:
+            $ref: "#/components/schemas/FenceDeviceHealth"
+          type:
+            - array
+            - "null"
+        drill:
+          $ref: "#/components/schemas/FenceDrillResult"
+        host:
+          description: The host that the devices power off.
+          enum:
+            - a
+            - b
+            - w
+          type: string
+        last:
+          description: The last confirmed fencing since the other manager started.
+          type: string
+        last_at:
+          format: date-time
+          type: string
+        problem:
+          description: Why the other manager, which checks these devices, did not report.
+          type: string
+        waiting:
+          description: Why the host must be fenced and is not yet.
+          type: string
+      required:
+        - host
+      type: object
+    FenceStatus:
+      properties:
+        hosts:
+          items:
+            $ref: "#/components/schemas/FenceHostFencing"
+          type:
+            - array
+            - "null"
+      required:
+        - hosts
+      type: object
     FieldDifference:
       properties:
         field:
@@ -2811,6 +3000,75 @@ components:
       required:
         - field
         - message
+      type: object
+    FleetAgentPackage:
+      properties:
+        name:
+          type: string
+        sha256:
+          type: string
+        size:
+          format: int64
+          type: integer
+        source:
+          description: Its path on the manager's host.
+          type: string
+      required:
+        - name
+        - size
+        - sha256
+        - source
+      type: object
+    FleetAgentSetup:
+      properties:
+        packages:
+          items:
+            $ref: "#/components/schemas/FleetAgentPackage"
+          type:
+            - array
+            - "null"
+        tokens:
+          description: Those that have not expired, without their secrets.
+          items:
+            $ref: "#/components/schemas/FleetEnrolmentToken"
+          type:
+            - array
+            - "null"
+      required:
+        - packages
+        - tokens
+      type: object
+    FleetEnrolmentToken:
+      properties:
+        agents:
+          format: int64
+          type: integer
+        created_by:
+          type: string
+        expires_at:
+          format: date-time
+          type: string
+        facilities:
+          items:
+            description: Id of a node or a scope.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        id:
+          type: string
+        used:
+          description: Number of agents that have enrolled with it.
+          format: int64
+          type: integer
+      required:
+        - used
+        - id
+        - agents
+        - created_by
+        - expires_at
       type: object
     Forecast:
       properties:
@@ -4062,6 +4320,8 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
+        unless_stopped:
+          type: boolean
         values:
           type: string
         variable:
@@ -4503,6 +4763,12 @@ components:
       properties:
         expires_at:
           format: date-time
+          type: string
+        install_powershell:
+          description: The same for Windows.
+          type: string
+        install_sh:
+          description: "For an enrolment token: the command that installs and enrols an agent on Linux."
           type: string
         token:
           type: string
@@ -5161,6 +5427,12 @@ components:
         sql:
           $ref: "#/components/schemas/MonitoringSQLCredential"
           description: For SQL checks that name no user.
+        ssh:
+          $ref: "#/components/schemas/MonitoringSSHCredential"
+          description: For nodes that have no user of their own.
+        winrm:
+          $ref: "#/components/schemas/MonitoringWinRMCredential"
+          description: For nodes that have no user of their own.
       required:
         - name
       type: object
@@ -5462,6 +5734,8 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
+        windows_counter:
+          $ref: "#/components/schemas/MonitoringWindowsCounter"
         windows_resource:
           $ref: "#/components/schemas/MonitoringWindowsResource"
         windows_service:
@@ -5772,6 +6046,30 @@ components:
       required:
         - user
       type: object
+    MonitoringSSHCredential:
+      additionalProperties: false
+      properties:
+        passphrase:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        port:
+          format: int32
+          minimum: 0
+          type: integer
+        private_key:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        user:
+          type: string
+      required:
+        - user
+      type: object
     MonitoringSamba:
       additionalProperties: false
       properties:
@@ -6047,6 +6345,39 @@ components:
       required:
         - query
       type: object
+    MonitoringWinRMCredential:
+      additionalProperties: false
+      properties:
+        auth:
+          type: string
+        ca:
+          type: string
+        kdc:
+          type: string
+        password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        port:
+          format: int32
+          minimum: 0
+          type: integer
+        tls:
+          type: boolean
+        user:
+          type: string
+      required:
+        - user
+      type: object
+    MonitoringWindowsCounter:
+      additionalProperties: false
+      properties:
+        path:
+          description: The English path. With the instance (*), each instance is an item.
+          type: string
+      required:
+        - path
+      type: object
     MonitoringWindowsResource:
       additionalProperties: false
       properties:
@@ -6084,7 +6415,7 @@ components:
             - array
             - "null"
         valid:
-          description: "Validity period of the token: 1m to 168h; the default is 1h."
+          description: "Validity period of the token: 1m to 43800h; the default is 1h."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -6179,6 +6510,10 @@ components:
         output_file:
           description: A file on the node that receives all output.
           maxLength: 4096
+          type: string
+        package:
+          description: "Instead of a command: NAME@SHA256 of a served agent package, which the nodes receive in the directory."
+          pattern: ^futago[A-Za-z0-9._+-]{1,150}@[0-9a-f]{64}$
           type: string
         script:
           description: A script to copy to the nodes.
@@ -7261,7 +7596,7 @@ components:
           maxLength: 256
           type: string
         register:
-          description: The invitation that futago witness invite printed, or smb://user@host/share/directory; or isolation:, which is not safe when the network between the managers is cut. If omitted, the current register's record is recreated, for one that was lost or rolled back.
+          description: The invitation that futago witness invite printed, or smb://user@host/share/directory; fence:, for two hosts with fence devices; or isolation:, which is not safe when the network between the managers is cut. If omitted, the current register's record is recreated, for one that was lost or rolled back.
           maxLength: 8192
           type: string
       type: object
@@ -7479,6 +7814,9 @@ components:
         from:
           format: date-time
           type: string
+        left_out:
+          $ref: "#/components/schemas/ReportLeftOut"
+          description: Today's nodes and checks that had no result yet at the end of the period.
         outages:
           description: The 100 longest.
           items:
@@ -7529,13 +7867,33 @@ components:
         - from
         - to
       type: object
+    ReportLeftOut:
+      properties:
+        checks:
+          format: int64
+          type: integer
+        nodes:
+          format: int64
+          type: integer
+      required:
+        - nodes
+        - checks
+      type: object
     ReportOutage:
       properties:
+        down_seconds:
+          description: Without maintenance.
+          format: double
+          type: number
         from:
           format: date-time
           type: string
-        monitor:
-          type: string
+        monitors:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         node:
           description: Id of a node or a scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
@@ -7547,14 +7905,15 @@ components:
           type: string
       required:
         - node
-        - monitor
+        - monitors
+        - down_seconds
         - from
         - to
       type: object
     ReportRow:
       properties:
         available_percent:
-          description: Up, of the period without maintenance. Time without data counts against it. Absent if nothing was measured.
+          description: Up, of the monitored time without maintenance. Time without data counts against it. Absent if nothing was measured.
           format: double
           type: number
         down_seconds:
@@ -7576,6 +7935,10 @@ components:
         nodes:
           format: int64
           type: integer
+        not_monitored_seconds:
+          description: Before the first result, and after removal. It does not count.
+          format: double
+          type: number
         outages:
           description: The sum over its nodes.
           format: int64
@@ -7586,7 +7949,7 @@ components:
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         timeline:
-          description: Equal parts of the period. A dip was down for less than 1% of its measured time; partial lacks data for more than 1%.
+          description: Equal parts of the period. A dip was down for less than 1% of its measured time; partial lacks data for more than 1%; absent was not monitored.
           items:
             enum:
               - up
@@ -7595,6 +7958,7 @@ components:
               - maintenance
               - partial
               - none
+              - absent
             type: string
           type:
             - array
@@ -7617,6 +7981,7 @@ components:
         - down_seconds
         - maintenance_seconds
         - no_data_seconds
+        - not_monitored_seconds
         - outages
         - timeline
       type: object
@@ -9161,6 +9526,8 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
+        windows_counter:
+          $ref: "#/components/schemas/MonitoringWindowsCounter"
         windows_resource:
           $ref: "#/components/schemas/MonitoringWindowsResource"
         windows_service:
@@ -9831,9 +10198,50 @@ info:
   version: "1"
 openapi: 3.1.0
 paths:
+  /api/v1/agent-setup:
+    get:
+      description: The packages are those that this manager serves below /agent/v1/install. Requires the role operator.
+      operationId: get-agent-setup
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FleetAgentSetup"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List the agent packages and enrolment tokens
+      tags:
+        - agents
+      x-futago-role: operator
   /api/v1/agent-tokens:
     post:
-      description: A token for futago agent enrol, valid at both managers. It cannot be revoked. Requires the role operator.
+      description: A token for futago agent enrol, valid at both managers. Requires the role operator.
       operationId: create-agent-token
       requestBody:
         content:
@@ -9872,6 +10280,53 @@ paths:
       tags:
         - agents
       x-futago-permission: agents:write
+      x-futago-role: operator
+  /api/v1/agent-tokens/{id}:
+    delete:
+      description: The agents that it has enrolled stay. Requires the role operator.
+      operationId: delete-agent-token
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - in: path
+          name: id
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Revoke an enrolment token
+      tags:
+        - agents
       x-futago-role: operator
   /api/v1/agents:
     get:
@@ -12414,7 +12869,7 @@ paths:
       x-futago-permission: credentials:read
       x-futago-role: viewer
     put:
-      description: A credential is a sealed SNMP community, SNMP user or database user that nodes, scopes and discoveries name. Requires the role operator.
+      description: A credential is a sealed SNMP community, or a user for SNMP, SQL, WinRM or SSH, that nodes, scopes and discoveries name. Requires the role operator.
       operationId: put-credential
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -15054,6 +15509,516 @@ paths:
         - events
       x-futago-permission: events:read
       x-futago-role: viewer
+  /api/v1/fence:
+    get:
+      description: The last check of each fence device, and what waits for a host to be powered off. Requires the role viewer.
+      operationId: get-fence
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FenceStatus"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get the state of fencing
+      tags:
+        - cluster
+      x-futago-role: viewer
+  /api/v1/fence-devices:
+    get:
+      description: Sorted by name. Requires the role viewer.
+      operationId: list-fence-devices
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name.
+            maxLength: 64
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/FenceDevice"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List fence-devices
+      tags:
+        - settings
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Requires the role admin.
+      operationId: set-fence-devices
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/FenceDevice"
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace several fence-devices
+      tags:
+        - settings
+      x-futago-role: admin
+  /api/v1/fence-devices/{name}:
+    delete:
+      description: Refused while another object refers to it, unless it is forced. Requires the role admin.
+      operationId: delete-fence-device
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Remove only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Remove only this revision.
+            type: string
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one fence-device
+      tags:
+        - settings
+      x-futago-role: admin
+    get:
+      description: As it was set, with secrets masked. Requires the role viewer.
+      operationId: get-fence-device
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FenceDevice"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one fence-device
+      tags:
+        - settings
+      x-futago-role: viewer
+    put:
+      description: A fence device lets a manager power off the other manager's host. Requires the role admin.
+      operationId: put-fence-device
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Replace only this revision.
+          in: header
+          name: If-Match
+          schema:
+            description: Replace only this revision.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/FenceDevice"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FenceDevice"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create or replace one fence-device
+      tags:
+        - settings
+      x-futago-role: admin
+  /api/v1/fence/confirm:
+    post:
+      description: Send it to the surviving manager when fencing fails. It needs no leader. A wrong confirmation can cause split brain. Requires the role admin.
+      operationId: confirm-fence
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/FenceConfirmation"
+        required: true
+      responses:
+        "204":
+          description: No Content
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Confirm that a host is powered off
+      tags:
+        - cluster
+      x-futago-role: admin
+  /api/v1/fence/drill:
+    post:
+      description: The drill continues after the response. GET /api/v1/fence shows its progress. Requires the role admin.
+      operationId: drill-fence
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/FenceDrillRequest"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FenceDrillResult"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Power the standby's host off and on
+      tags:
+        - cluster
+      x-futago-role: admin
   /api/v1/group-hosts:
     get:
       description: Both managers' hosts, with whether they are barred. Requires the role viewer.

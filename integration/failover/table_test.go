@@ -84,13 +84,19 @@ func render(t *testing.T) {
 	var text string
 	var all []row
 	if own != nil {
-		text = own.Heading("Service after a fault") + serviceTable(own.Results)
+		text = own.Heading("Service after a fault: "+own.Results[0].Pair) + serviceTable(own.Results)
 		all = own.Results
 	}
 	if peer != nil {
 		text += peer.Heading("A floating address after a fault") + addressTable(append(all, peer.Results...))
 	}
-	must(t, report.Replace(*doc, "make bench-failover", text))
+	if text != "" {
+		must(t, report.Replace(*doc, "make bench-failover", text))
+	}
+	fenced, err := report.Read[[]row](*out, "failover-fence")
+	if must(t, err); fenced != nil {
+		must(t, report.Replace(*doc, "make bench-failover: fencing", fenced.Heading("Fencing")+fenceTable(fenced.Results)))
+	}
 }
 
 // goal is what the timers' profile promises for a fault.

@@ -111,6 +111,8 @@ type Signal struct {
 	Exceeded []string
 	// Refresh only replaces the message of an open alert. It is not a new occurrence.
 	Refresh bool
+	// Confirm only says that the subject was checked after its alert began to await that; see [Alert.AwaitsCheck].
+	Confirm bool
 	// Again says that this is a further occurrence, which is notified although the alert is
 	// open and its priority unchanged.
 	Again bool
@@ -185,6 +187,7 @@ type Alert struct {
 	// Blocked says that the node's parents are down; HoldUntil is the end of the wait after that.
 	Blocked   bool      `json:"blocked,omitempty"`
 	HoldUntil time.Time `json:"hold_until,omitzero"`
+	Stale     bool      `json:"stale,omitzero" since:"3" doc:"Its monitor has had no result since the node's parents were down."`
 	Delayed   string    `json:"delayed,omitzero" since:"3" doc:"Why a notification that is due waits, such as a route's limit."`
 	Clocks    []Clock   `json:"clocks,omitzero" since:"3" doc:"The time that counts for each route's escalation."`
 	// Outcomes is never stored; see [List] and [Explain].
@@ -211,7 +214,8 @@ type Occurrence struct {
 	// Repeats is the alert's at that time.
 	Repeats uint64 `json:"repeats"`
 	// Held says that the alert was withheld when the next occurrence came.
-	Held bool `json:"held,omitempty"`
+	Held bool      `json:"held,omitempty"`
+	At   time.Time `json:"at,omitzero"`
 }
 
 // Ack is an acknowledgement. It stops reminders and escalation until it expires or the
@@ -317,15 +321,6 @@ func (a *Alert) LastProblem() Problem {
 		return *a.Problem
 	}
 	return Problem{a.Priority, a.Message}
-}
-
-// occurrence returns the oldest occurrence that is kept from a number on, or else the latest.
-// A job is not started for each of those that were withheld.
-func (a *Alert) occurrence(from uint64, job bool) Occurrence {
-	if i := slices.IndexFunc(a.Earlier, func(o Occurrence) bool { return o.Repeats >= from && (!job || !o.Held) }); i >= 0 {
-		return a.Earlier[i]
-	}
-	return Occurrence{Problem: a.LastProblem(), Detail: a.Detail, Repeats: a.Repeats}
 }
 
 // Message is one notification, and the default body of a webhook.

@@ -3,6 +3,7 @@ package alert
 // BuiltIn names the alerts that Futago raises without a monitor or rule. A route that names
 // any other alert gets a warning. docs/alerts.md describes each.
 var BuiltIn = []string{
+	"address-taken",
 	"agent-clock",
 	"agent-conflict",
 	"agent-connection",
@@ -12,6 +13,7 @@ var BuiltIn = []string{
 	"channel-failing",
 	"clock-skew",
 	"clock-unconfirmed",
+	"credentials-rejected",
 	"destination-failed",
 	"destination-gap",
 	"discovery-failed",

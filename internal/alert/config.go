@@ -68,6 +68,11 @@ func (r *Route) tooOld(a *Alert) bool {
 
 func (r *Route) steps() []Step { return append([]Step{{Channels: r.Channels}}, r.Escalate...) }
 
+// names reports whether the route or one of its escalation steps has a channel.
+func (r *Route) names(channel string) bool {
+	return slices.Contains(r.Channels, channel) || slices.ContainsFunc(r.Escalate, func(s Step) bool { return slices.Contains(s.Channels, channel) })
+}
+
 func (r *Route) check() error {
 	switch {
 	case r.wait() < 0 || r.wait() > maxWindow:
@@ -114,7 +119,9 @@ var Routes = &resource.Declaration[Route]{
 	},
 	Columns: []string{"on", "alerts", "priorities", "channels", "group wait"},
 	Row: func(r *Route) []string {
-		return []string{cell(r.On), cell(r.Alerts), cell(r.Priorities), cell(r.Channels), r.wait().String()}
+		rest := r.Selector
+		rest.Priorities = nil // they have a column
+		return []string{cell(r.On), rest.narrowed(cell(r.Alerts)), cell(r.Priorities), cell(r.Channels), r.wait().String()}
 	},
 }
 
@@ -148,14 +155,17 @@ var Silences = &resource.Declaration[Silence]{
 	Estimate:   func(s *Silence) resource.Cost { return resource.Cost{AlertSteps: s.comparisons()} },
 	Ended:      func(s *Silence, now time.Time) bool { return !s.Until.IsZero() && !now.Before(s.Until) },
 	References: func(s *Silence) []resource.Ref { return s.references(resource.Remove) },
-	Columns:    []string{"on", "alerts", "until", "calendar", "comment"},
+	Columns:    []string{"on", "alerts", "from", "until", "calendar", "comment"},
 	Row: func(s *Silence) []string {
-		row := []string{cell(s.On), cell(s.Alerts), "", s.Calendar, s.Comment}
+		row := []string{cell(s.On), cell(s.Alerts), "", "", s.Calendar, s.Comment}
 		if s.Subject != nil {
 			row[0], row[1] = s.Subject.Node, s.Subject.Title()
 		}
+		if row[1] = s.narrowed(row[1]); !s.From.IsZero() {
+			row[2] = s.From.Local().Format(time.DateTime)
+		}
 		if !s.Until.IsZero() {
-			row[2] = s.Until.Local().Format(time.DateTime)
+			row[3] = s.Until.Local().Format(time.DateTime)
 		}
 		return row
 	},

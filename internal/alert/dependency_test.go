@@ -1,10 +1,12 @@
 package alert_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 )
 
@@ -52,6 +54,28 @@ func TestRouteSince(t *testing.T) {
 	} {
 		if got := w.step(s.words); (got != "") != s.sent {
 			t.Errorf("%s: sent %q", s.words, got)
+		}
+	}
+}
+
+func TestMeasuredAlertLosesItsData(t *testing.T) {
+	w := newWorld(t, atOnce+"dependencies: [{name: d, on: a, parents: a, alerts: ping, only: size}]")
+	s := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "size", Node: "a"}, Priority: alert.Warning, Exceeded: []string{"bytes"}}
+	for _, s.NoData = range []bool{false, true, false} {
+		w.Accept(w.now, alert.Input{Signals: []alert.Signal{s}})
+		if w.step("a=critical"); must(alert.Get(t.Context(), &w.log, 1)).Blocked != s.NoData {
+			t.Errorf("no data is %t, but blocked is not", s.NoData)
+		}
+	}
+}
+
+func TestHideParents(t *testing.T) {
+	w := newWorld(t, atOnce+"dependencies: [{name: behind-gw, on: a, parents: gw}]")
+	w.step("a=critical gw=critical")
+	for _, sees := range []futago.FacilityID{"gw", "a"} {
+		a := must(alert.Get(t.Context(), &w.log, 1))
+		if a.HideParents(func(id futago.FacilityID) bool { return id == sees }); a.Withheld == "" || strings.Contains(fmt.Sprint(a), "gw") != (sees == "gw") {
+			t.Errorf("with %s: %+v", sees, a)
 		}
 	}
 }

@@ -17,11 +17,13 @@ const (
 	ActionComment = "comment"
 	ActionResolve = "resolve"
 	ActionSilence = "silence"
+	// ActionUnsilence ends the silences that ActionSilence created.
+	ActionUnsilence = "unsilence"
 )
 
 // Operation is an operator's action on open alerts.
 type Operation struct {
-	Action  string          `json:"action" enum:"acknowledge,unacknowledge,comment,resolve,silence"`
+	Action  string          `json:"action" enum:"acknowledge,unacknowledge,comment,resolve,silence,unsilence"`
 	IDs     []uint64        `json:"ids" minItems:"1" maxItems:"200"`
 	Owner   string          `json:"owner,omitempty" doc:"Who takes care of it. Default: the caller."`
 	Comment string          `json:"comment,omitempty"`
@@ -31,7 +33,7 @@ type Operation struct {
 // Validate names what is wrong with the operation.
 func (o *Operation) Validate() error {
 	switch {
-	case !slices.Contains([]string{ActionAck, ActionUnack, ActionComment, ActionResolve, ActionSilence}, o.Action):
+	case !slices.Contains([]string{ActionAck, ActionUnack, ActionComment, ActionResolve, ActionSilence, ActionUnsilence}, o.Action):
 		return invalidf("action: %q is not a valid action", o.Action)
 	case len(o.IDs) == 0 || len(o.IDs) > MaxSignals:
 		return invalidf("select 1 to %d alerts", MaxSignals)
@@ -103,6 +105,8 @@ func (s *State) Operate(now time.Time, r Request) {
 			a.Ack, text = nil, "acknowledgement removed by "+r.By
 		case ActionSilence:
 			text = "silenced for " + r.For.D().String() + " by " + r.By
+		case ActionUnsilence:
+			text = "silence ended by " + r.By
 		case ActionResolve:
 			text = "closed by " + r.By
 			s.close(a, now, Closed, byHandText)

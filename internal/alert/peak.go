@@ -33,6 +33,7 @@ func (s *State) peakNotices(p *policy, a *Alert, hold Hold) (list []due) {
 		return nil
 	}
 	then := *a
+	then.ChangedAt = a.Peak.Since
 	if then.Problem = &a.Peak.Problem; p.silence(&then) != "" {
 		return nil
 	}

@@ -156,6 +156,7 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 	routes, closed := p.routesOf(a)
 	if a.Open() {
 		s.count(p, a, routes, withheld != "" || a.Ack != nil)
+		s.explainSince(p, a)
 	}
 	for _, n := range a.Notified {
 		list = append(list, s.followUps(p, a, n, routes, withheld != "")...)
@@ -196,7 +197,11 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 	case n.Priority != a.Priority && a.Open():
 		reason = "changed"
 	}
-	for _, r := range p.routesTo(a, n, routes, reason != "") {
+	routes = p.routesTo(a, n, routes, reason != "")
+	if traits.Job && reason != "" && len(routes) == 0 && p.operates(last.Calendar) {
+		s.passOver(p, a, n)
+	}
+	for _, r := range routes {
 		if reason != "" {
 			list = append(list, due{alert: a, route: r, channel: n.Channel, reason: reason, at: a.ChangedAt.Add(r.wait())})
 		} else if a.Open() && !withheld && a.Ack == nil && r.Repeat > 0 && p.now.Sub(n.At).Abs() >= r.Repeat.D() && !traits.Job && !s.owes(n.Channel, a.Subject) {
@@ -211,16 +216,18 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 }
 
 // routesTo returns those of an alert's routes that lead to a channel which it has notified. Without
-// any, news goes by the route of the last notification, although that no longer selects the alert.
+// any, news goes by the route of the last notification, although that no longer selects the alert,
+// as long as it names the channel. A job starts only for what a route selects.
 func (p *policy) routesTo(a *Alert, n Notified, routes []*Route, news bool) []*Route {
 	last := p.route(n.Route)
 	routes = slices.DeleteFunc(slices.Clone(routes), func(r *Route) bool {
-		return r != last && !slices.ContainsFunc(p.reached(a, r), func(s Step) bool { return slices.Contains(s.Channels, n.Channel) })
+		return !r.names(n.Channel) || r != last && !slices.ContainsFunc(p.reached(a, r), func(s Step) bool { return slices.Contains(s.Channels, n.Channel) })
 	})
-	if news && len(routes) == 0 && p.operates(last.Calendar) {
-		return []*Route{last}
+	if !news || len(routes) > 0 || !p.operates(last.Calendar) || !last.names(n.Channel) || last.tooOld(a) ||
+		p.Traits[n.Channel].Job && p.occurrence(a, n.Repeats+1, last, n.Channel).Repeats == a.Repeats {
+		return routes
 	}
-	return routes
+	return []*Route{last}
 }
 
 // routesOf returns the routes that select an alert now, and names one that its calendar excludes.
@@ -268,7 +275,7 @@ func (p *policy) firstNotices(a *Alert, routes []*Route, withheld string) (list 
 		}
 	}
 	if len(list)+len(a.Notified)+len(a.Closed) == 0 {
-		return nil, cmp.Or(withheld, "no route matches")
+		return nil, cmp.Or(withheld, p.beforeSince(a), "no route matches")
 	}
 	slices.SortStableFunc(list, func(x, y due) int { return x.at.Compare(y.at) }) // a channel takes its fastest route
 	return list, ""

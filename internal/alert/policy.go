@@ -122,7 +122,7 @@ func (p *policy) candidates(x byPlace, node string, more []int) []int {
 type finding[T any] struct {
 	priority, problem Priority
 	unit              string
-	measured          bool
+	measured, noData  bool
 	value             T
 }
 
@@ -131,8 +131,8 @@ type findings[T any] map[uint64]finding[T]
 
 func (m findings[T]) of(a *Alert, find func() T) T {
 	f, known := m[a.ID]
-	if problem, measured := a.LastProblem().Priority, len(a.Exceeded) > 0; !known || f.priority != a.Priority || f.problem != problem || f.unit != a.Unit || f.measured != measured {
-		f = finding[T]{a.Priority, problem, a.Unit, measured, find()}
+	if problem, measured := a.LastProblem().Priority, len(a.Exceeded) > 0; !known || f.priority != a.Priority || f.problem != problem || f.unit != a.Unit || f.measured != measured || f.noData != a.NoData {
+		f = finding[T]{a.Priority, problem, a.Unit, measured, a.NoData, find()}
 		m[a.ID] = f
 	}
 	return f.value

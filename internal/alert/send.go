@@ -195,7 +195,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		case d.ends():
 			a.Closed = append(a.Closed, m.Channel)
 		default:
-			o := a.occurrence(next, job)
+			o := s.policy.occurrence(a, next, d.route, m.Channel)
 			if d.peak {
 				o.Problem, n.NoData = a.Peak.Problem, false
 			}

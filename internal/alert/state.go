@@ -166,7 +166,10 @@ func (s *State) signal(now time.Time, sig Signal) {
 	case sig.Priority == Info:
 		s.inform(now, sig)
 		return
-	case (sig.Priority.Closes() || sig.Refresh) && a == nil:
+	case (sig.Priority.Closes() || sig.Refresh || sig.Confirm) && a == nil:
+		return
+	case sig.Confirm:
+		s.confirm(a)
 		return
 	case sig.Refresh:
 		a.Message = sig.Message
@@ -194,7 +197,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 	case a == nil:
 		a, sig.Again = s.raise(now, sig.Subject), false
 	case sig.Again:
-		a.Earlier = append(a.Earlier[max(0, len(a.Earlier)+1-maxEarlier):], Occurrence{a.LastProblem(), clipStart(a.Detail, MaxText), a.Repeats, a.Hold != ""})
+		a.Earlier = append(a.Earlier[max(0, len(a.Earlier)+1-maxEarlier):], Occurrence{a.LastProblem(), clipStart(a.Detail, MaxText), a.Repeats, a.Hold != "", a.ChangedAt})
 		a.Repeats++
 	}
 	worse := sig.Priority.Rank() > a.Priority.Rank()

@@ -88,7 +88,7 @@ func (w *world) settle() {
 func (w *world) step(words string) string {
 	for word := range strings.FieldsSeq(words) {
 		if node, p, ok := strings.Cut(word, "="); ok {
-			s := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "ping", Node: node}, Priority: alert.Priority(p), NoData: p == "nodata"}
+			s := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "ping", Node: node}, Priority: alert.Priority(p), NoData: p == "nodata", Confirm: p == "confirm"}
 			if p == "again" {
 				s.Priority, s.Again = alert.Critical, true
 			}
@@ -230,7 +230,15 @@ func TestNotifications(t *testing.T) {
 		},
 		"dead router": {
 			atOnce + "dependencies: [{name: d, on: ALL, parents: gw}]",
-			"a=critical b=critical; 30s gw=critical > ops:gw=critical; 1h; gw=ok > ops:gw=ok; 30s a=ok; 30s > ops:b=critical",
+			"a=critical b=critical; 30s gw=critical > ops:gw=critical; 1h; gw=ok > ops:gw=ok; 30s a=ok b=confirm; 30s > ops:b=critical",
+		},
+		"slow check behind a parent": {
+			atOnce + "dependencies: [{name: d, on: ALL, parents: gw, wait: 0s}]",
+			"a=critical b=critical gw=critical > ops:gw=critical; b=confirm; gw=ok > ops:gw=ok; 1h; a=ok a=confirm; b=confirm > ops:b=critical",
+		},
+		"parent down in a silence": {
+			atOnce + "dependencies: [{name: d, on: a, parents: gw}]\nsilences: [{name: s, calendar: nine}]",
+			"1h a=critical gw=critical; gw=ok; 1h; a=confirm > ops:a=critical",
 		},
 		"redundant parents": {
 			atOnce + "dependencies: [{name: d, on: a, parents: [gw, gw2]}]",

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// cheapSteps is the largest pattern that is never skipped.
+	// cheapSteps is the largest pattern that is never barred.
 	cheapSteps = 16
 	// byteTime is what a search may take for each byte. An object owes what it takes beyond that.
 	byteTime = 500 * time.Nanosecond
@@ -18,9 +18,6 @@ const (
 	repayment = 100
 	// barTime is how long an object that has exceeded its debt gets only short searches.
 	barTime = time.Minute
-	// All objects together may owe maxTotal, and repay as fast as sharing single ones.
-	maxTotal = 2 * time.Second
-	sharing  = 25
 )
 
 // Allowance keeps one rule or trigger from using the time of the others, which see the same
@@ -33,10 +30,7 @@ type Allowance struct {
 	pruned  time.Time
 	skipped []string
 
-	total debt // divided by sharing
-	// Patterns of largeSteps or more are barred until largeUntil, for every object.
-	largeSteps int64
-	largeUntil time.Time
+	event event
 
 	costliest string
 	most      int64
@@ -56,11 +50,27 @@ func (a *Allowance) Find(name string, p *Pattern, text string) (found []int, com
 	if work > a.most {
 		a.most, a.costliest = work, name
 	}
-	if work <= freeWork || p.steps <= cheapSteps || a.Now == nil || p.excludes(text) {
+	if a.event.open {
+		found, complete = a.schedule(name, p, text)
+	} else {
+		found, complete = a.search(name, p, text)
+	}
+	if !complete {
+		a.Skip(name)
+	}
+	return found, complete
+}
+
+// Skip notes that a search of the named object was not completed.
+func (a *Allowance) Skip(name string) { a.skipped = append(a.skipped, name) }
+
+// search applies the object's own limit.
+func (a *Allowance) search(name string, p *Pattern, text string) (found []int, complete bool) {
+	if p.work(text) <= freeWork || p.steps <= cheapSteps || a.Now == nil || p.excludes(text) {
 		return p.FindStringSubmatchIndex(text), true
 	}
 	start := a.Now()
-	if a.prune(start); !start.Before(a.barred[name]) && (!start.Before(a.largeUntil) || p.steps < a.largeSteps) {
+	if a.prune(start); !start.Before(a.barred[name]) {
 		owed, free := a.debts[name].left(start), time.Duration(len(text))*byteTime
 		limit := max(maxDebt/time.Duration(len(a.barred)+1), minDebt)
 		found, complete = p.find(text, func() bool { return a.Now().Sub(start) < free+max(limit-owed, 0) })
@@ -69,13 +79,6 @@ func (a *Allowance) Find(name string, p *Pattern, text string) (found []int, com
 		if a.debts[name] = (debt{owed + excess, end}); !complete || excess > 0 && owed+excess >= limit {
 			a.barred[name] = end.Add(barTime)
 		}
-		a.total = debt{a.total.left(end) + min(excess, limit)/sharing, end}
-		if a.total.amount > maxTotal/sharing && excess > time.Millisecond {
-			a.largeSteps, a.largeUntil = p.steps/2, end.Add(barTime)
-		}
-	}
-	if !complete && !slices.Contains(a.skipped, name) {
-		a.skipped = append(a.skipped, name)
 	}
 	return found, complete
 }
@@ -94,7 +97,8 @@ func (a *Allowance) prune(now time.Time) {
 // TakeSkipped returns the objects with an incomplete search since the last call.
 func (a *Allowance) TakeSkipped() (names []string) {
 	names, a.skipped = a.skipped, nil
-	return names
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // TakeCostliest returns the object with the largest search since the last call, or "".

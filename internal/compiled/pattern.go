@@ -6,6 +6,7 @@ import (
 	"regexp/syntax"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // Limits of one pattern.
@@ -158,7 +159,7 @@ func Regexp(pattern string) (*Pattern, error) {
 			expression = noOnePass + pattern
 		}
 		re, err := regexp.Compile(expression)
-		return &Pattern{Regexp: re, steps: max(1, c.Worst)}, err
+		return &Pattern{Regexp: re, steps: max(1, c.Worst), literals: sync.OnceValue(func() []string { return requiredLiterals(pattern) })}, err
 	})
 }
 

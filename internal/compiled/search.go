@@ -23,8 +23,9 @@ const (
 // [Allowance], because the methods of Regexp cannot be interrupted.
 type Pattern struct {
 	*regexp.Regexp
-	steps int64        // in the worst case
-	took  atomic.Int64 // nanoseconds that a recent search has run, which give its rank in the queue
+	steps    int64           // in the worst case
+	literals func() []string // folded; every match contains them
+	took     atomic.Int64    // nanoseconds that a recent search has run, which give its rank in the queue
 }
 
 func (p *Pattern) work(text string) int64 { return p.steps * int64(len(text)+1) }

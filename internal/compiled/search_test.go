@@ -97,22 +97,3 @@ func TestAllowanceBarsOnlyTheSlowObject(t *testing.T) {
 	now = now.Add(10 * time.Minute)
 	try("slow", slowPattern, strings.Repeat(" ", 6000), 0, true)
 }
-
-func TestAllowanceBoundsManySlowObjects(t *testing.T) {
-	start := time.Unix(1, 0)
-	now, text, slow := start, strings.Repeat("a", 1000)+" x", mustCompile(t, `[a-z]{1,300}\d`)
-	a := Allowance{Now: func() time.Time { now = now.Add(50 * time.Millisecond); return now }}
-	for i := range 650 {
-		a.Find(string(rune('A'+i)), slow, text)
-	}
-	if tried := 650 - len(a.TakeSkipped()); tried < 40 || tried > 100 {
-		t.Errorf("%d searches of 50 ms ran", tried)
-	}
-	if _, complete := a.Find("smaller", mustCompile(t, `[a-z]{1,100}\d`), text); !complete {
-		t.Error("a much smaller pattern was skipped too")
-	}
-	now = now.Add(barTime)
-	if _, complete := a.Find("A", slow, text); !complete {
-		t.Error("the pattern stays barred")
-	}
-}

@@ -1,7 +1,6 @@
 package configdir
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 )
@@ -16,10 +16,11 @@ import (
 // maxDepartures is for how many scopes that lose nodes a plan looks up the users.
 const maxDepartures = 100
 
-func changeOf(r futago.Repository) futago.RepositoryChange {
+func changeOf(x *repository.Index, r futago.Repository) futago.RepositoryChange {
 	c := futago.RepositoryChange{Nodes: slices.Clone(r.Nodes), Scopes: r.Scopes}
 	for i := range c.Nodes {
-		c.Nodes[i].Platform = cmp.Or(c.Nodes[i].Platform, futago.PlatformOther)
+		old, _ := x.Node(c.Nodes[i].ID)
+		c.Nodes[i].Platform = repository.PlatformOf(private.Key{}, &c.Nodes[i], &old)
 	}
 	return c
 }
@@ -44,7 +45,7 @@ func holdDepartures(x *repository.Index, changed futago.Repository) (first, last
 	for i, s := range first.Scopes {
 		place[s.ID] = i
 	}
-	for _, d := range kinds.Departures(x, changeOf(changed)) {
+	for _, d := range kinds.Departures(x, changeOf(x, changed)) {
 		if repository.BuiltIn(d.Scope) {
 			continue
 		}

@@ -54,7 +54,7 @@ func (p *Plan) addRepository(ctx context.Context, text []byte) error {
 			return err
 		}
 	}
-	whole := changeOf(changed)
+	whole := changeOf(x, changed)
 	for t := range p.pruned { // only nodes and scopes so far
 		whole.Remove = append(whole.Remove, futago.FacilityID(t.Name))
 	}

@@ -11,7 +11,7 @@ import (
 // Settle reports each rule that an event was not compared with.
 func (s *State) Settle(event uint64, a *compiled.Allowance) {
 	for _, name := range a.TakeSkipped() {
-		s.Overloaded("rule "+name, fmt.Sprintf("rule %s was not tried on event %d, because its pattern takes too long; simplify it", name, event))
+		s.Overloaded("rule "+name, fmt.Sprintf("rule %s was not tried on event %d, because its pattern takes too long; simplify it, or search less text with fewer rules", name, event))
 	}
 }
 

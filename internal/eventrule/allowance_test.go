@@ -101,3 +101,14 @@ func TestMergedMatchesAreCounted(t *testing.T) {
 		t.Errorf("%+v", s.signals)
 	}
 }
+
+func TestAliasesCannotMultiplyABinding(t *testing.T) {
+	trap := &futago.Trap{SNMP: &futago.SNMPFields{Varbinds: []futago.Varbind{{OID: "1.3.6.1.4.1.9.1", Value: strings.Repeat("a", 60_000)}}}}
+	for text, want := range map[string]bool{"${#1}": true, "${#1}${1.3.6.1.4.1.9.1}${1.3.6.1.4.1.9}${1.3.6.1.4.1}${1.3.6.1.4}": false} {
+		a := &compiled.Allowance{}
+		_, got := must(newMatcher(Match{Pattern: "a", Text: text})).match(a, "r", newView(trap, mib.NewTable(nil)))
+		if skipped := a.TakeSkipped(); got != want || (len(skipped) == 0) != want {
+			t.Errorf("%s: matched %t, skipped %v", text, got, skipped)
+		}
+	}
+}

@@ -171,7 +171,11 @@ func refused(t *futago.Trap) bool {
 // find searches each form of the event for a rule, or only the text of a template.
 func (v view) find(a *compiled.Allowance, rule, template string, p *compiled.Pattern) (groups []string, complete bool) {
 	if template != "" {
-		text := v.searched(template)
+		text, fits := v.searched(template)
+		if !fits {
+			a.Skip(rule)
+			return nil, false
+		}
 		found, complete := a.Find(rule, p, text)
 		return compiled.Groups(text, found), complete
 	}

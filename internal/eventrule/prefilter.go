@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"regexp/syntax"
 	"slices"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/coregx/ahocorasick"
+
+	"github.com/futago/futago/internal/compiled"
 )
 
 // These bound the size of the automaton.
@@ -23,24 +23,8 @@ func (c clause) shortest() int {
 	return len(slices.MinFunc(c, func(a, b string) int { return len(a) - len(b) }))
 }
 
-// appendFolded maps each rune to the smallest one that (?i) treats as equal.
-func appendFolded(b []byte, s string) []byte {
-	for _, r := range s {
-		if 'a' <= r && r <= 'z' {
-			r -= 'a' - 'A'
-		} else if r >= utf8.RuneSelf {
-			for unicode.SimpleFold(r) > r {
-				r = unicode.SimpleFold(r)
-			}
-			r = unicode.SimpleFold(r)
-		}
-		b = utf8.AppendRune(b, r)
-	}
-	return b
-}
-
 func literalClauses(s string) (all []clause) {
-	b := appendFolded(nil, s)
+	b := compiled.AppendFolded(nil, s)
 	for i := 0; i < len(b); i += maxLiteral / 2 {
 		end := min(i+maxLiteral, len(b))
 		if all = append(all, clause{string(b[max(end-maxLiteral, 0):end])}); end == len(b) {
@@ -154,9 +138,9 @@ func mostSelective(clauses []clause, uses map[string]int) clause {
 
 // candidates returns sorted positions, valid until the next call.
 func (p *prefilter) candidates(v view) []int {
-	p.found, p.text = append(p.found[:0], p.always...), appendFolded(appendFolded(p.text[:0], v.text), v.line)
+	p.found, p.text = append(p.found[:0], p.always...), compiled.AppendFolded(compiled.AppendFolded(p.text[:0], v.text), v.line)
 	if v.SNMP != nil { // the only text that does not contain the message
-		p.found, p.text = append(p.found, p.byTrap[v.SNMP.TrapOID]...), appendFolded(p.text, v.Message)
+		p.found, p.text = append(p.found, p.byTrap[v.SNMP.TrapOID]...), compiled.AppendFolded(p.text, v.Message)
 	}
 	if p.automaton != nil {
 		matches := p.automaton.FindAllOverlapping(p.text)

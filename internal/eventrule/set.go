@@ -134,7 +134,7 @@ func (h Hit) wins() bool { return !h.clears && h.rule.Absent == 0 }
 // events and the events that absence rules wait for count regardless of the order.
 func (s *Set) Match(o Occurrence) (hits []Hit) { return s.MatchWithin(o, &compiled.Allowance{}) }
 
-// MatchWithin is Match with a limit on the time of each rule.
+// MatchWithin is Match with a limit on the time of each rule, and of all together.
 func (s *Set) MatchWithin(o Occurrence, a *compiled.Allowance) (hits []Hit) {
 	if refused(o.Trap) {
 		return nil
@@ -148,6 +148,11 @@ func (s *Set) MatchWithin(o Occurrence, a *compiled.Allowance) (hits []Hit) {
 	if len(nodes) == 0 {
 		nodes = []futago.FacilityID{""}
 	}
+	a.Event(func() { hits = s.hits(o, v, nodes, candidates, a) })
+	return hits
+}
+
+func (s *Set) hits(o Occurrence, v view, nodes []futago.FacilityID, candidates []int, a *compiled.Allowance) (hits []Hit) {
 	for _, node := range nodes {
 		set, won := "", false
 		for _, i := range candidates {

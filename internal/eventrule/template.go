@@ -127,6 +127,8 @@ func bindingAt(t *futago.SNMPFields, n int) string {
 const (
 	// maxSearched bounds the variables in the text of a condition.
 	maxSearched = 32
+	// maxSearchedBytes bounds their values together, unless the message itself is very long.
+	maxSearchedBytes = 256 << 10
 	// maxExpanded bounds the values in a key or message, in bytes. An alert keeps less than that.
 	maxExpanded = 4 * alert.MaxText
 )
@@ -147,10 +149,17 @@ func checkSearched(template string) error {
 	return nil
 }
 
-// searched expands the text of a condition.
-func (v view) searched(template string) string {
-	values := variables{view: v, matcher: &matcher{}}
-	return variable.ReplaceAllStringFunc(template, func(ref string) string { return values.get(strings.Trim(ref, "${}")) })
+// searched expands the text of a condition. That can be too long, because a binding has many names.
+func (v view) searched(template string) (text string, fits bool) {
+	values, left := variables{view: v, matcher: &matcher{}}, max(maxSearchedBytes, 3*len(v.Message))
+	text = variable.ReplaceAllStringFunc(template, func(ref string) (s string) {
+		if left >= 0 {
+			s = values.get(strings.Trim(ref, "${}"))
+		}
+		left -= len(s)
+		return s
+	})
+	return text, left >= 0
 }
 
 func (v variables) expand(template string) string {

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/dashboard"
 	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/discovery"
+	"github.com/futago/futago/internal/fence"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
@@ -55,6 +56,7 @@ func TestExamples(t *testing.T) {
 	examples(t, alert.Dependencies)
 	examples(t, kinds.Guests)
 	examples(t, retention.BackupSchedules)
+	examples(t, fence.Devices)
 	examples(t, device.Profiles)
 	examples(t, templates.Templates)
 	examples(t, monitoring.Credentials)

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/discovery"
 	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/fence"
 	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
@@ -33,6 +34,7 @@ var All = []resource.Kind{
 	tzdata.Releases,
 	retention.Policies,
 	retention.BackupSchedules,
+	fence.Devices,
 	Calendars,
 	monitoring.Monitors,
 	templates.Templates,

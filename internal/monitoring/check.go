@@ -36,6 +36,8 @@ type Check struct {
 	Systemd *Systemd   `json:"systemd,omitempty"`
 	Log     *Log       `json:"log,omitempty"`
 	Command *Command   `json:"command,omitempty"`
+
+	WindowsCounter *WindowsCounter `json:"windows_counter,omitzero" since:"3"`
 }
 
 // NoOptions is a check that needs no settings.
@@ -97,6 +99,7 @@ func (c *Check) types() (list []Type) {
 	add(c.Systemd != nil, "systemd", "active restarts")
 	add(c.Log != nil, "log", "files")
 	add(c.Command != nil, "command", "")
+	add(c.WindowsCounter != nil, "windows_counter", "value")
 	return list
 }
 
@@ -129,6 +132,8 @@ func (c *Check) validate() error {
 		return require(windowsMetrics[c.WindowsResource.Type] != "", "type: must be cpu, memory or disk")
 	case c.WQL != nil:
 		return c.WQL.validate()
+	case c.WindowsCounter != nil:
+		return c.WindowsCounter.validate()
 	case c.EventLog != nil:
 		return c.EventLog.validate()
 	case c.Disk != nil && c.Disk.Path != "":

@@ -15,10 +15,12 @@ import (
 
 // Credential is a secret that nodes share. It only goes to a node's own address.
 type Credential struct {
-	Name        string          `json:"name"`
-	Description string          `json:"description,omitempty"`
-	SNMP        *SNMPCredential `json:"snmp,omitempty" doc:"For nodes that have no community or user of their own."`
-	SQL         *SQLCredential  `json:"sql,omitempty" doc:"For SQL checks that name no user."`
+	Name        string           `json:"name"`
+	Description string           `json:"description,omitempty"`
+	SNMP        *SNMPCredential  `json:"snmp,omitempty" doc:"For nodes that have no community or user of their own."`
+	SQL         *SQLCredential   `json:"sql,omitempty" doc:"For SQL checks that name no user."`
+	WinRM       *WinRMCredential `json:"winrm,omitempty" doc:"For nodes that have no user of their own."`
+	SSH         *SSHCredential   `json:"ssh,omitempty" doc:"For nodes that have no user of their own."`
 }
 
 // SNMPCredential is spelled like a node's SNMP settings.
@@ -51,7 +53,7 @@ type SQLCredential struct {
 var Credentials = &resource.Declaration[Credential]{
 	Info: resource.Info{
 		Name: "credential", Plural: "credentials", Class: "credential", Write: futago.RoleOperator, Limit: 1000, Since: clusterversion.V3,
-		Doc:     "A credential is a sealed SNMP community, SNMP user or database user that nodes, scopes and discoveries name.",
+		Doc:     "A credential is a sealed SNMP community, or a user for SNMP, SQL, WinRM or SSH, that nodes, scopes and discoveries name.",
 		Example: "name: campus\nsnmp: {community: s3cret}",
 	},
 	Validate: (*Credential).validate,
@@ -64,12 +66,21 @@ var Credentials = &resource.Declaration[Credential]{
 		if c.SQL != nil {
 			uses = append(uses, cmp.Or(c.SQL.Driver, "SQL")+" as "+c.SQL.User)
 		}
+		if c.WinRM != nil {
+			uses = append(uses, "WinRM as "+c.WinRM.User)
+		}
+		if c.SSH != nil {
+			uses = append(uses, "SSH as "+c.SSH.User)
+		}
 		return []string{strings.Join(uses, ", "), c.Description}
 	},
 }
 
 func (c *Credential) validate() error {
 	const maxBytes = 255
+	if err := c.validateRemote(); err != nil {
+		return err
+	}
 	if s := c.SNMP; s != nil {
 		if err := cmp.Or(require((s.Community == "") != (s.User == nil), "snmp: needs either community or user"),
 			require(len(s.Community) <= maxBytes, "snmp.community: is longer than 255 bytes"), repository.CheckSNMP(private.Key{}, s.Access())); err != nil {
@@ -80,7 +91,7 @@ func (c *Credential) validate() error {
 		return cmp.Or(require(s.User != "", "sql.user: is required"), oneOf("sql.driver", s.Driver, "postgres", "mysql", "sqlserver"),
 			require(max(len(s.User), len(s.Password)) <= maxBytes, "sql: user or password is longer than 255 bytes"))
 	}
-	return require(c.SNMP != nil, "a credential needs snmp or sql")
+	return require(c.SNMP != nil || c.WinRM != nil || c.SSH != nil, "a credential needs snmp, sql, winrm or ssh")
 }
 
 // Access returns the settings with their secrets as they are, sealed or not.
@@ -127,7 +138,7 @@ func CredentialsOf(nodes *repository.Index, n *futago.Node) []string {
 
 // UsesCredential reports whether the check can take a node's credential.
 func (c *Check) UsesCredential() bool {
-	return c.SNMP != nil || c.SQL != nil && c.SQL.User == "" && c.SQL.Host == ""
+	return c.SNMP != nil || c.UsesWinRM() || c.SQL != nil && c.SQL.User == "" && c.SQL.Host == ""
 }
 
 // HasOwnSNMP reports whether a node has a community or user, which precedes any credential.
@@ -140,14 +151,14 @@ type CredentialSet map[string]*Credential
 
 // For returns the first of a node's [CredentialsOf] that fits a check, or nil if the check needs none.
 func (set CredentialSet) For(c *Check, n *futago.Node, names []string) (found *Credential, _ error) {
-	if !c.UsesCredential() || c.SNMP != nil && HasOwnSNMP(n) {
+	if !c.UsesCredential() || c.SNMP != nil && HasOwnSNMP(n) || c.UsesWinRM() && HasWinRM(n) {
 		return found, nil
 	}
 	for _, name := range names {
 		switch k := set[name]; {
 		case k == nil:
 			return nil, invalidf("credential %q of node %s does not exist; see futago credential set --help", name, n.ID)
-		case c.SNMP != nil && k.SNMP != nil, c.SQL != nil && k.SQL != nil && cmp.Or(k.SQL.Driver, c.SQL.Driver) == c.SQL.Driver:
+		case c.SNMP != nil && k.SNMP != nil, c.UsesWinRM() && k.suitsWinRM(n), c.SQL != nil && k.SQL != nil && cmp.Or(k.SQL.Driver, c.SQL.Driver) == c.SQL.Driver:
 			return k, nil
 		}
 	}
@@ -157,9 +168,13 @@ func (set CredentialSet) For(c *Check, n *futago.Node, names []string) (found *C
 	return found, nil
 }
 
-// OnNode returns the node with the credential's SNMP settings. The node's port, timeout and
+// OnNode returns the node with the credential's WinRM and SNMP settings. The node's port, timeout and
 // retries prevail, and so does its version for a community. A nil credential changes nothing.
 func (c *Credential) OnNode(n *futago.Node) *futago.Node {
+	if c != nil && c.suitsWinRM(n) {
+		n = new(*n)
+		c.fillWinRM(n)
+	}
 	if c == nil || c.SNMP == nil {
 		return n
 	}

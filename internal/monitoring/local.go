@@ -41,6 +41,7 @@ type Log struct {
 func (l *Log) validate() error {
 	dir := l.Path[:strings.LastIndexAny(l.Path, `/\`)+1]
 	return cmp.Or(validatePath("path", l.Path), require(!strings.ContainsAny(dir, "*?"), "path: only the file name may contain wildcards"),
+		require(!strings.HasPrefix(strings.ToLower(l.Encoding), "utf-16"), "encoding: leave it out, because UTF-16 is recognised automatically"),
 		oneOf("encoding", l.Encoding, "utf-8", "shift_jis", "euc-jp", "iso-8859-1"),
 		l.Start.validate("start"), l.Match.validate("match"), l.Ignore.validate("ignore"))
 }

@@ -2,6 +2,7 @@ package monitoring
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/compiled"
+	"github.com/futago/futago/internal/monitoring/signin"
 )
 
 // Limits of one result.
@@ -79,7 +81,8 @@ const (
 	Failed   Outcome = "failed"   // has the monitor's failure priority
 	Degraded Outcome = "degraded" // a warning
 	NoData   Outcome = "no-data"  // the check could not find out
-	// Pending changes no alert: a rate needs a second sample, or an agent may still reconnect.
+	// Pending changes no alert: a rate needs a second sample, an agent may still reconnect, or the
+	// rejected account has an alert of its own.
 	Pending Outcome = "pending"
 	// Absent is a count of zero. It is a failure unless the monitor says what zero means.
 	Absent Outcome = "absent"
@@ -116,6 +119,11 @@ type Result []Item
 
 // Failure returns the result of a probe's error: a failure, unless the probe could not run.
 func Failure(err error) Result {
+	if e, ok := errors.AsType[*signin.Error](err); ok && e.Alerted {
+		return Result{{Outcome: Pending, Message: err.Error()}}
+	} else if ok && e.Skipped {
+		return Unknown(err.Error())
+	}
 	if code := futago.CodeOf(err); code == futago.CodeInvalid || code == futago.CodeForbidden {
 		return Unknown(err.Error())
 	}

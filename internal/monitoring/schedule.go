@@ -59,6 +59,18 @@ func (s *Schedule) fire() {
 	}
 }
 
+// Advance has the next call come now. It reports false while one is in progress.
+func (s *Schedule) Advance() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.timer.Stop() {
+		return false
+	}
+	s.due = time.Now()
+	s.timer.Reset(0)
+	return true
+}
+
 // Stop cancels future calls. It does not wait for one in progress.
 func (s *Schedule) Stop() {
 	s.mu.Lock()

@@ -4,20 +4,35 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 	"unicode/utf8"
 )
 
-// WindowsService checks over WinRM that a service is running.
+// WindowsService checks that a service is running.
 type WindowsService struct {
 	Name string `json:"name,omitempty" vars:"text" doc:"The service name, not its display name. Default: all automatic services."`
 }
 
-// WindowsResource measures a host over WinRM.
+// WindowsResource measures a Windows host.
 type WindowsResource struct {
 	Type string `json:"type" doc:"cpu, memory or disk."`
 }
 
 var windowsMetrics = map[string]string{"cpu": "used_percent", "memory": "used_percent available_bytes", "disk": "used_percent free_bytes"}
+
+// OnWindowsAgent reports whether a Windows agent can perform the check in place of WinRM.
+func (c *Check) OnWindowsAgent() bool { return c.UsesWinRM() && c.WQL == nil }
+
+// WindowsCounter reads a performance counter on the node's agent.
+type WindowsCounter struct {
+	Path string `json:"path" vars:"text" doc:"The English path. With the instance (*), each instance is an item."`
+}
+
+func (c *WindowsCounter) validate() error {
+	last := strings.LastIndexByte(c.Path, '\\')
+	return require(last > 1 && last < len(c.Path)-1 && len(c.Path) <= 1024 && c.Path[0] == '\\' && c.Path[1] != '\\' && !strings.Contains(c.Path[last:], "*"),
+		`path: must name one counter of the host, such as \Processor(*)\% Processor Time`)
+}
 
 // WQL queries WMI over WinRM. Numeric properties become metrics.
 type WQL struct {

@@ -27,7 +27,7 @@ var languages = map[string]language{
 {{if not .EndedAt.IsZero}}Ended: {{time .EndedAt}}, after {{duration .Lasted}}
 {{end}}{{with .Description}}About: {{.}}
 {{end}}{{with .Runbook}}Runbook: {{.}}
-{{end}}{{with .ID}}Alert {{.}}, {{end}}{{.Reason}}{{with .Link}}: {{.}}{{end}}
+{{end}}{{if .ID}}Alert {{.ID}}, {{.Reason}}{{else if .Link}}Console{{end}}{{with .Link}}: {{.}}{{end}}
 
 {{end}}`,
 		units: [4]string{"d ", "h ", "m ", "s "},
@@ -42,7 +42,7 @@ var languages = map[string]language{
 {{if not .EndedAt.IsZero}}終了: {{time .EndedAt}}（継続時間 {{duration .Lasted}}）
 {{end}}{{with .Description}}説明: {{.}}
 {{end}}{{with .Runbook}}対応手順: {{.}}
-{{end}}{{with .ID}}アラート {{.}}、{{end}}{{word .Reason}}{{with .Link}}: {{.}}{{end}}
+{{end}}{{if .ID}}アラート {{.ID}}、{{word .Reason}}{{else if .Link}}コンソール{{end}}{{with .Link}}: {{.}}{{end}}
 
 {{end}}`,
 		words: map[string]string{

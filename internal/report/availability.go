@@ -43,14 +43,22 @@ type Availability struct {
 	Total     Row      `json:"total" doc:"The mean of all nodes."`
 	Rows      []Row    `json:"rows" doc:"The longest downtime first."`
 	Outages   []Outage `json:"outages" doc:"The 100 longest."`
+	LeftOut   LeftOut  `json:"left_out,omitzero" doc:"Today's nodes and checks that had no result yet at the end of the period."`
 	Estimated bool     `json:"estimated,omitempty" doc:"Some samples have expired. Hourly summaries say how many checks failed, but not when within the hour."`
 }
 
-// Outage is a time outside maintenance in which a monitor failed on a node.
+// LeftOut counts what is in no figure of a report.
+type LeftOut struct {
+	Nodes  int `json:"nodes"`
+	Checks int `json:"checks"`
+}
+
+// Outage is a time in which a node's checks failed, at least partly outside maintenance.
 type Outage struct {
-	Node    futago.FacilityID `json:"node"`
-	Monitor string            `json:"monitor"`
+	Node     futago.FacilityID `json:"node"`
+	Monitors []string          `json:"monitors"`
 	Period
+	Down float64 `json:"down_seconds" doc:"Without maintenance."`
 }
 
 // builder reads one node after another.
@@ -60,6 +68,8 @@ type builder struct {
 	past   *past
 	parts  []span
 	sums   map[rowKey]*sum
+	keys   []rowKey      // of sums, by node, which leaves little to sort
+	paced  []pacedStates // reused for each node
 	total  sum
 	out    Availability
 }
@@ -78,9 +88,10 @@ func Available(ctx context.Context, source timeseries.Source, p Period, q Query)
 	if err := b.read(ctx); err != nil {
 		return Availability{}, explainTimeout(ctx, err)
 	}
-	b.out.Total = b.total.row(rowKey{})
-	for key, s := range b.sums {
-		b.out.Rows = append(b.out.Rows, s.row(key))
+	b.out.Total = b.total.row(rowKey{}, b.parts[0])
+	b.out.Rows = slices.Grow(b.out.Rows, len(b.sums))
+	for _, key := range b.keys {
+		b.out.Rows = append(b.out.Rows, b.sums[key].row(key, b.parts[0]))
 	}
 	slices.SortFunc(b.out.Rows, func(x, y Row) int {
 		return cmp.Or(cmp.Compare(y.Down, x.Down), cmp.Compare(min(y.Up, 1), min(x.Up, 1)), cmp.Compare(x.Scope, y.Scope), cmp.Compare(x.Node, y.Node), cmp.Compare(x.Monitor, y.Monitor))
@@ -105,16 +116,26 @@ func (b *builder) read(ctx context.Context) (err error) {
 		return err
 	}
 	within := b.source.Within(b.On)
-	series, err := within.Select(ctx, samples.Filter{Name: monitoring.UpType + "_" + monitoring.UpMetric, Monitor: b.Monitor, Own: true, Since: period.from/timeseries.Day - 2})
+	filter := samples.Filter{Name: monitoring.UpType + "_" + monitoring.UpMetric, Monitor: b.Monitor, Own: true}
+	if _, single := within.Nodes.Node(b.On); single {
+		filter.Node = b.On
+	}
+	series, err := within.Select(ctx, filter)
 	if err != nil {
 		return err
 	}
 	nodes, reach := b.configured(within), time.Duration(0)
 	for _, s := range series {
-		if nodes[s.Node] == nil {
-			nodes[s.Node] = checks{}
+		if s.Day < period.from/timeseries.Day-2 && !nodes[s.Node].has(s.Monitor) {
+			if _, known := b.past.removal(b.source.Nodes, s.Node, s.Monitor); !known {
+				continue // it ended before the period
+			}
 		}
-		nodes[s.Node][s.Monitor] = check{s.ID, nodes[s.Node][s.Monitor].configured}
+		if all := nodes[s.Node]; all.has(s.Monitor) {
+			all[all.index(s.Monitor)].series = s.ID
+		} else {
+			nodes[s.Node] = append(all, check{monitor: s.Monitor, series: s.ID})
+		}
 		reach = max(reach, b.past.paces[s.Monitor].reach())
 	}
 	if len(nodes) == 0 {
@@ -143,20 +164,27 @@ func (b *builder) checkNames() error {
 	return futago.Errorf(futago.CodeNotFound, "no monitor %q checks these nodes", b.Monitor)
 }
 
-// checks are those of one node, by monitor.
-type checks map[string]check
+// checks are those of one node.
+type checks []check
+
+func (list checks) index(monitor string) int {
+	return slices.IndexFunc(list, func(c check) bool { return c.monitor == monitor })
+}
+
+func (list checks) has(monitor string) bool { return list.index(monitor) >= 0 }
 
 type check struct {
+	monitor    string
 	series     uint32 // 0 if it has no samples
 	configured bool
 }
 
-// configured returns what should have results, so that a check without any shows as no data.
+// configured returns what should have results, so that a check that fell silent shows as no data.
 func (b *builder) configured(within timeseries.Source) map[futago.FacilityID]checks {
-	nodes := map[futago.FacilityID]checks{}
+	nodes := make(map[futago.FacilityID]checks, len(within.Nodes.Nodes(cmp.Or(b.On, futago.ScopeAll))))
 	for _, n := range within.Nodes.Members(futago.ScopeAll) {
 		if b.Monitor == "" && within.Visible(n.ID) {
-			nodes[n.ID] = checks{}
+			nodes[n.ID] = make(checks, 0, min(len(b.past.monitors), 4))
 		}
 	}
 	for i := range b.past.monitors {
@@ -169,48 +197,69 @@ func (b *builder) configured(within timeseries.Source) map[futago.FacilityID]che
 			if _, enabled := policy.ForNode(within.Nodes, n.ID); !enabled || n.Unmanaged || !within.Visible(n.ID) {
 				continue
 			}
-			if nodes[n.ID] == nil {
-				nodes[n.ID] = checks{}
-			}
-			nodes[n.ID][m.Name] = check{configured: true}
+			nodes[n.ID] = append(nodes[n.ID], check{monitor: m.Name, configured: true})
 		}
 	}
 	return nodes
 }
 
-func (b *builder) addNode(ctx context.Context, from history, node futago.FacilityID, all checks) error {
-	var paced []pacedStates
-	_, counts := b.source.Nodes.Node(node)
-	counts = counts && b.Monitor == ""
-	for _, monitor := range slices.Sorted(maps.Keys(all)) {
-		c, e := all[monitor], evidence{period: b.parts[0], paces: b.past.paces[monitor]}
-		if c.series != 0 {
-			if err := e.read(ctx, from, c.series); err != nil {
-				return err
-			}
-		}
-		if !c.configured && len(e.up)+len(e.down) == 0 {
-			continue
-		}
-		windows := b.past.maintenance(b.source.Nodes, node, monitor)
-		s := states{e.up.without(windows), e.down.without(windows), windows}
-		if c.configured && c.series != 0 {
-			e.active.to = e.period.to
-		}
-		every, _ := e.paces.at(e.period.to - 1)
-		paced, counts, b.out.Estimated = append(paced, pacedStates{s, every, e.active}), true, b.out.Estimated || e.estimated
-		b.add(ByMonitor, rowKey{monitor: monitor}, s)
-		b.add(ByCheck, rowKey{node: node, monitor: monitor}, s)
-		b.addOutages(node, monitor, s.down)
+// readCheck returns no monitored time for a check that did not exist in the period.
+func (b *builder) readCheck(ctx context.Context, from history, node futago.FacilityID, c check) (s pacedStates, _ error) {
+	if c.series == 0 {
+		return s, nil
 	}
-	if !counts {
+	e := evidence{period: b.parts[0], paces: b.past.paces[c.monitor]}
+	if err := e.read(ctx, from, c.series); err != nil {
+		return s, err
+	}
+	end := e.period.to
+	if c.configured {
+		e.active.to = end
+	} else if removed, known := b.past.removal(b.source.Nodes, node, c.monitor); known {
+		end = removed
+	} else if len(e.up)+len(e.down) == 0 {
+		return s, nil
+	}
+	s.monitored = s.monitored.add(span{e.active.from, end}.within(e.period))
+	outside := spans{e.period}.without(s.monitored)
+	s.maintenance = b.past.maintenance(b.source.Nodes, node, c.monitor).without(outside)
+	failed := e.down.without(outside)
+	s.up, s.down = e.up.without(outside).without(s.maintenance), failed.without(s.maintenance)
+	s.outages = slices.DeleteFunc(slices.Clone(failed), func(o span) bool { return s.down.length(o) == 0 })
+	s.every, _ = e.paces.at(e.period.to - 1)
+	s.monitor, s.active, b.out.Estimated = c.monitor, e.active, b.out.Estimated || e.estimated
+	return s, nil
+}
+
+func (b *builder) addNode(ctx context.Context, from history, node futago.FacilityID, all checks) error {
+	paced := b.paced[:0]
+	for _, c := range all {
+		switch s, err := b.readCheck(ctx, from, node, c); {
+		case err != nil:
+			return err
+		case len(s.monitored) > 0:
+			paced = append(paced, s)
+			b.add(ByMonitor, rowKey{monitor: c.monitor}, s.states)
+			b.add(ByCheck, rowKey{node: node, monitor: c.monitor}, s.states)
+		case c.configured:
+			b.out.LeftOut.Checks++
+		}
+	}
+	if b.paced = paced; len(paced) == 0 {
+		if _, exists := b.source.Nodes.Node(node); exists {
+			b.out.LeftOut.Nodes++
+		}
 		return nil
 	}
 	whole := nodeStates(paced)
+	b.addOutages(node, whole, paced)
 	b.total.add(whole, b.parts)
 	b.add(ByNode, rowKey{node: node}, whole)
+	if b.By != ByScope {
+		return nil
+	}
 	for _, scope := range b.source.Nodes.ScopesOf(node) {
-		if b.By == ByScope && b.listed(scope) {
+		if b.listed(scope) {
 			b.add(ByScope, rowKey{scope: scope}, whole)
 		}
 	}
@@ -237,18 +286,24 @@ func (b *builder) add(by string, key rowKey, s states) {
 		return
 	}
 	if b.sums[key] == nil {
-		b.sums[key] = &sum{}
+		b.sums[key], b.keys = &sum{}, append(b.keys, key)
 	}
 	b.sums[key].add(s, b.parts)
 }
 
-func (b *builder) addOutages(node futago.FacilityID, monitor string, down spans) {
+func (b *builder) addOutages(node futago.FacilityID, whole states, checks []pacedStates) {
 	list, zone := b.out.Outages, b.out.From.Location()
-	for _, s := range down {
-		o, i := Outage{node, monitor, Period{time.UnixMilli(s.from).In(zone), time.UnixMilli(s.to).In(zone)}}, len(list)
-		for i > 0 && list[i-1].To.Sub(list[i-1].From) < o.To.Sub(o.From) {
+	for _, s := range whole.outages {
+		o, i := Outage{Node: node, Period: Period{time.UnixMilli(s.from).In(zone), time.UnixMilli(s.to).In(zone)}, Down: float64(whole.down.length(s)) / 1e3}, len(list)
+		for i > 0 && list[i-1].Down < o.Down {
 			i--
 		}
+		for _, c := range checks {
+			if c.down.length(s) > 0 {
+				o.Monitors = append(o.Monitors, c.monitor)
+			}
+		}
+		slices.Sort(o.Monitors)
 		list = slices.Insert(list, i, o)[:min(len(list)+1, maxOutages)]
 	}
 	b.out.Outages = list

@@ -16,10 +16,10 @@ func (a Availability) CSV() []byte {
 	for i, r := range a.Rows {
 		rows[i] = []string{
 			textfile.Protect(string(r.Scope)), textfile.Protect(string(r.Node)), textfile.Protect(r.Monitor), strconv.Itoa(r.Nodes), Decimal(r.Available), Decimal(r.WhenMeasured),
-			Decimal(&r.Up), Decimal(&r.Down), Decimal(&r.Maintenance), Decimal(&r.NoData), strconv.Itoa(r.Outages), strconv.FormatBool(a.Estimated),
+			Decimal(&r.Up), Decimal(&r.Down), Decimal(&r.Maintenance), Decimal(&r.NoData), Decimal(&r.NotMonitored), strconv.Itoa(r.Outages), strconv.FormatBool(a.Estimated),
 		}
 	}
-	return a.file("scope,node,monitor,nodes,available_percent,when_measured_percent,up_seconds,down_seconds,maintenance_seconds,no_data_seconds,outages,estimated", rows)
+	return a.file("scope,node,monitor,nodes,available_percent,when_measured_percent,up_seconds,down_seconds,maintenance_seconds,no_data_seconds,not_monitored_seconds,outages,estimated", rows)
 }
 
 // CSV returns the rows as a file.

@@ -15,6 +15,7 @@ const hour = timeseries.Hour
 type history interface {
 	Hours(ctx context.Context, series uint32) ([]timeseries.Summary, error)
 	Points(ctx context.Context, series uint32, hours []int64) ([]timeseries.Point, error)
+	Earlier(ctx context.Context, series uint32) (bool, error)
 }
 
 // evidence turns the results of one monitor on one node into the times when it was up or down.
@@ -101,7 +102,14 @@ func (e *evidence) read(ctx context.Context, from history, series uint32) error 
 		}
 	}
 	e.add(result{span: span{from: math.MaxInt64}})
-	return nil
+	if e.active.from <= e.period.from {
+		return nil
+	}
+	earlier, err := from.Earlier(ctx, series)
+	if earlier { // the period begins with a gap
+		e.active.from = e.period.from
+	}
+	return err
 }
 
 func (e *evidence) addPoints(points []timeseries.Point) {

@@ -20,6 +20,8 @@ type replaced struct {
 	// Silences has nil for one that did not exist or was no maintenance window.
 	Silences map[string]*alert.Silence `json:"silences,omitempty"`
 	Monitors map[string]pace           `json:"monitors,omitempty"`
+	// Nodes were removed.
+	Nodes []futago.FacilityID `json:"nodes,omitempty"`
 }
 
 // pace is how often a monitor checks, and how long a check may take.
@@ -39,9 +41,9 @@ func paceOf(m *monitoring.Monitor) pace {
 // journal is named by the steps of the configuration, whose order no clock can disturb.
 const journal record.Class[replaced] = "report journal"
 
-// Journal adds to a batch of the configuration what it replaces, unless the batch is full.
-func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Time) error {
-	entry := replaced{now.UTC(), map[string]*alert.Silence{}, map[string]pace{}}
+// Journal adds to a batch of the configuration what it replaces and the nodes that it removes, unless the batch is full.
+func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Time, removed ...futago.FacilityID) error {
+	entry := replaced{now.UTC(), map[string]*alert.Silence{}, map[string]pace{}, removed}
 	for _, w := range b.Writes {
 		switch w.Class {
 		case alert.Silences.Class:
@@ -62,7 +64,7 @@ func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Tim
 			}
 		}
 	}
-	if len(entry.Silences)+len(entry.Monitors) == 0 {
+	if len(entry.Silences)+len(entry.Monitors)+len(entry.Nodes) == 0 {
 		return nil
 	}
 	extended := *b

@@ -22,6 +22,7 @@ type past struct {
 	monitors  []monitoring.Monitor // of today
 	paces     map[string]paces
 	calendars map[string]*calendar.Calendar
+	removed   map[futago.FacilityID]int64 // when each node was last removed
 	// windows are listed under each node or scope that they name, or else under all nodes.
 	windows map[futago.FacilityID][]window
 }
@@ -66,7 +67,7 @@ func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) 
 	if err = cmp.Or(errMonitors, errSilences, errCalendars, err); err != nil {
 		return nil, err
 	}
-	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID][]window{}}
+	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID]int64{}, map[futago.FacilityID][]window{}}
 	for i := range monitors {
 		p.paces[monitors[i].Name] = paces{{paceOf(&monitors[i]), math.MaxInt64}}
 	}
@@ -82,6 +83,9 @@ func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) 
 	}
 	err = walkJournal(ctx, r, func(e replaced) bool {
 		at := e.At.UnixMilli()
+		for _, id := range e.Nodes {
+			p.removed[id] = max(p.removed[id], at)
+		}
 		for name, old := range e.Monitors {
 			p.paces[name] = append(p.paces[name], paceUntil{old, at})
 		}
@@ -101,6 +105,19 @@ func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) 
 		}
 	}
 	return p, err
+}
+
+// removal is when a check ended with its node or monitor. It is not known if both still
+// exist, or if one was gone before the journal that was read.
+func (p *past) removal(nodes *repository.Index, node futago.FacilityID, monitor string) (at int64, known bool) {
+	if len(p.paces[monitor]) == 0 {
+		return 0, false
+	}
+	at = p.paces[monitor][0].until
+	if _, exists := nodes.Node(node); !exists {
+		at = min(at, p.removed[node])
+	}
+	return at, at != 0 && at != math.MaxInt64
 }
 
 func (p *past) addWindow(s *alert.Silence, existed span) {
@@ -128,6 +145,9 @@ func (p *past) addWindow(s *alert.Silence, existed span) {
 }
 
 func (p *past) maintenance(nodes *repository.Index, node futago.FacilityID, monitor string) spans {
+	if len(p.windows) == 0 {
+		return nil
+	}
 	var all []spans
 	for _, place := range slices.Concat([]futago.FacilityID{node, futago.ScopeAll}, nodes.ScopesOf(node)) {
 		for _, w := range p.windows[place] {

@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago"
 )
 
-// Row is the availability of a scope, a node, a monitor, or a monitor on a node. Its four
+// Row is the availability of a scope, a node, a monitor, or a monitor on a node. Its five
 // times add up to the period. For several nodes they are the mean.
 type Row struct {
 	Scope      futago.FacilityID `json:"scope,omitempty"`
@@ -17,14 +17,15 @@ type Row struct {
 	Nodes      int               `json:"nodes"`
 	Unmeasured int               `json:"unmeasured_nodes" doc:"Those that have no data for the whole period."`
 
-	Available    *float64 `json:"available_percent,omitempty" doc:"Up, of the period without maintenance. Time without data counts against it. Absent if nothing was measured."`
+	Available    *float64 `json:"available_percent,omitempty" doc:"Up, of the monitored time without maintenance. Time without data counts against it. Absent if nothing was measured."`
 	WhenMeasured *float64 `json:"when_measured_percent,omitempty" doc:"Up, of the time that was up or down. Absent if nothing was measured."`
 	Up           float64  `json:"up_seconds"`
 	Down         float64  `json:"down_seconds"`
 	Maintenance  float64  `json:"maintenance_seconds"`
 	NoData       float64  `json:"no_data_seconds"`
+	NotMonitored float64  `json:"not_monitored_seconds" doc:"Before the first result, and after removal. It does not count."`
 	Outages      int      `json:"outages" doc:"The sum over its nodes."`
-	Timeline     []string `json:"timeline" enum:"up,dip,down,maintenance,partial,none" doc:"Equal parts of the period. A dip was down for less than 1% of its measured time; partial lacks data for more than 1%."`
+	Timeline     []string `json:"timeline" enum:"up,dip,down,maintenance,partial,none,absent" doc:"Equal parts of the period. A dip was down for less than 1% of its measured time; partial lacks data for more than 1%; absent was not monitored."`
 }
 
 // Decimal formats a figure of a report, or returns "" if there is none.
@@ -43,13 +44,20 @@ func share(part, whole int64) *float64 {
 	return new(min(math.Floor(1e5*float64(part)/float64(whole)), 99_999) / 1e3)
 }
 
-// states are disjoint. The remaining time has no data.
-type states struct{ up, down, maintenance spans }
+// states divide the time in which a check or node was monitored.
+type states struct {
+	monitored spans
+	// These are disjoint. The remaining time has no data.
+	up, down, maintenance spans
+	// outages include their parts in maintenance.
+	outages spans
+}
 
 // pacedStates are those of a check, with its interval in milliseconds.
 type pacedStates struct {
 	states
-	every int64
+	monitor string
+	every   int64
 	// active is from its first result to its last, or to the end if the monitor still applies.
 	active span
 }
@@ -57,7 +65,10 @@ type pacedStates struct {
 // nodeStates combines checks: down comes before up, and up before maintenance. Only the most
 // frequent active ones show that the node is up, or a daily check would cover every gap in the others.
 func nodeStates(checks []pacedStates) states {
-	var up, down, maintenance spans
+	if len(checks) == 1 {
+		return checks[0].states
+	}
+	var monitored, up, down, maintenance, outages spans
 	for _, c := range checks {
 		var outpaced spans
 		for _, other := range checks {
@@ -66,9 +77,11 @@ func nodeStates(checks []pacedStates) states {
 			}
 		}
 		outpaced = union(outpaced)
-		up, down, maintenance = union(up, c.up.without(outpaced)), union(down, c.down), union(maintenance, c.maintenance.without(outpaced))
+		up, down, maintenance = append(up, c.up.without(outpaced)...), append(down, c.down...), append(maintenance, c.maintenance.without(outpaced)...)
+		monitored, outages = append(monitored, c.monitored...), append(outages, c.outages...)
 	}
-	return states{up.without(down), down, maintenance.without(union(up, down))}
+	up, down = union(up), union(down)
+	return states{union(monitored), up.without(down), down, union(maintenance).without(up).without(down), union(outages)}
 }
 
 // times are milliseconds.
@@ -78,6 +91,8 @@ func (t times) noData() int64 { return t.all - t.up - t.down - t.maintenance }
 
 func (t times) state() string {
 	switch {
+	case t.all == 0:
+		return "absent"
 	case t.down > 0 && t.down*100 < t.up+t.down:
 		return "dip"
 	case t.down > 0:
@@ -102,13 +117,16 @@ func (s *sum) add(node states, parts []span) {
 	if s.parts == nil {
 		s.parts = make([]times, len(parts))
 	}
-	s.nodes, s.outages = s.nodes+1, s.outages+len(node.down)
+	s.nodes, s.outages = s.nodes+1, s.outages+len(node.outages)
 	if len(node.up)+len(node.down)+len(node.maintenance) == 0 {
 		s.unmeasured++
 	}
 	for i, part := range parts {
-		t := s.parts[i]
-		s.parts[i] = times{t.all + part.to - part.from, t.up + node.up.length(part), t.down + node.down.length(part), t.maintenance + node.maintenance.length(part)}
+		t, all := s.parts[i], node.monitored.length(part)
+		if all == 0 {
+			continue
+		}
+		s.parts[i] = times{t.all + all, t.up + node.up.length(part), t.down + node.down.length(part), t.maintenance + node.maintenance.length(part)}
 	}
 }
 
@@ -118,7 +136,7 @@ type rowKey struct {
 	monitor     string
 }
 
-func (s *sum) row(key rowKey) Row {
+func (s *sum) row(key rowKey, period span) Row {
 	r := Row{Scope: key.scope, Node: key.node, Monitor: key.monitor, Nodes: s.nodes, Unmeasured: s.unmeasured, Outages: s.outages, Timeline: make([]string, 0, len(s.parts))}
 	if s.nodes == 0 {
 		return r
@@ -126,6 +144,7 @@ func (s *sum) row(key rowKey) Row {
 	t := s.parts[0]
 	mean := func(ms int64) float64 { return math.Round(float64(ms)/float64(s.nodes)) / 1e3 }
 	r.Up, r.Down, r.Maintenance, r.NoData = mean(t.up), mean(t.down), mean(t.maintenance), mean(t.noData())
+	r.NotMonitored = mean(int64(s.nodes)*(period.to-period.from) - t.all)
 	if t.up+t.down > 0 {
 		r.Available, r.WhenMeasured = share(t.up, t.all-t.maintenance), share(t.up, t.up+t.down)
 	}

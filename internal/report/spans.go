@@ -28,6 +28,7 @@ func (list spans) add(s span) spans {
 
 func union(lists ...spans) (out spans) {
 	all := slices.Concat(lists...)
+	out = all[:0]
 	slices.SortFunc(all, func(a, b span) int { return cmp.Compare(a.from, b.from) })
 	for _, s := range all {
 		out = out.add(s)
@@ -41,6 +42,9 @@ func (list spans) overlapping(s span) spans {
 }
 
 func (list spans) without(holes spans) (out spans) {
+	if len(holes) == 0 {
+		return list
+	}
 	for _, s := range list {
 		for _, hole := range holes.overlapping(s) {
 			out, s.from = out.add(span{s.from, hole.from}), hole.to
@@ -51,9 +55,12 @@ func (list spans) without(holes spans) (out spans) {
 }
 
 func (list spans) length(limit span) (ms int64) {
-	for _, s := range list.overlapping(limit) {
+	if len(list) > 1 {
+		list = list.overlapping(limit)
+	}
+	for _, s := range list {
 		s = s.within(limit)
-		ms += s.to - s.from
+		ms += max(s.to-s.from, 0)
 	}
 	return ms
 }

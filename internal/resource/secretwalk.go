@@ -155,7 +155,7 @@ func (w *secretWalk) note(v reflect.Value, at position) {
 		if t.value = credential.Origin(v.String()); t.value == "" && at.name != "proxy" {
 			return
 		}
-	case at.name == "run":
+	case at.name == "run", at.name == "params":
 		t.value = at.path + "=" + v.String()
 	case slices.Contains(targetFields, at.name), at.name == "on" && !at.inList:
 		t.value = fmt.Sprint(v)

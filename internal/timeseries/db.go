@@ -44,6 +44,8 @@ type DB struct {
 	head   Head
 	blocks []samples.Block
 	step   uint64 // of the sequence, when blocks was read
+
+	selections selections
 }
 
 // NewDB returns a reader that loads recent samples into memory when they are first needed.
@@ -186,6 +188,9 @@ func (db *DB) Points(ctx context.Context, blocks []uint32, series uint32, limit 
 }
 
 func (v *view) read(ctx context.Context, blocks []uint32, series uint32) ([]Point, error) {
+	if len(blocks) == 0 {
+		return v.head.Points(series), nil
+	}
 	points, err := v.db.Points(ctx, blocks, series, maxPoints)
 	return normalise(decodeRun(points, v.head.runs[series])), err
 }
@@ -201,10 +206,11 @@ func (v *view) hours(ctx context.Context, series uint32) ([]Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	list := Summarise(points, Hour)
+	recent := Summarise(points, Hour)
+	list := make([]Summary, 0, 26*len(v.summaries)+len(recent))
 	err = v.db.Chunks(ctx, v.summaries, series, func(data []byte) (err error) {
 		list, err = decodeSummaries(list, data)
 		return err
 	})
-	return slices.DeleteFunc(regroup(list, Hour), func(s Summary) bool { return s.T < v.from || s.T > v.to }), err
+	return slices.DeleteFunc(regroup(append(list, recent...), Hour), func(s Summary) bool { return s.T < v.from || s.T > v.to }), err
 }

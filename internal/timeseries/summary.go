@@ -47,7 +47,9 @@ func Summarise(points []Point, period int64) (list []Summary) {
 
 // regroup sorts summaries and merges those of one period, in place.
 func regroup(all []Summary, period int64) []Summary {
-	slices.SortStableFunc(all, func(a, b Summary) int { return cmp.Compare(a.T, b.T) })
+	if byTime := func(a, b Summary) int { return cmp.Compare(a.T, b.T) }; !slices.IsSortedFunc(all, byTime) {
+		slices.SortStableFunc(all, byTime)
+	}
 	list := all[:0]
 	for _, s := range all {
 		list = merge(list, s, period)
@@ -76,8 +78,9 @@ func EncodeSummaries(points []Point) (b []byte) {
 
 func decodeSummaries(list []Summary, data []byte) ([]Summary, error) {
 	d, first := decoder{rest: data}, len(list)
+	buffer := make([]Point, 0, 32) // a summary has about a day
 	for field := range 4 {
-		column, err := decodeChunk(nil, d.take(d.varint()))
+		column, err := decodeChunk(buffer, d.take(d.varint()))
 		if field == 0 {
 			list = append(list, make([]Summary, len(column))...)
 		}

@@ -28,9 +28,9 @@ func (s Source) CheckFacility(on futago.FacilityID) error {
 
 // Select returns the visible series that pass a filter, in no particular order.
 func (s Source) Select(ctx context.Context, f samples.Filter) (list []samples.Series, err error) {
-	err = s.DB.Series(ctx, f, func(series samples.Series) error {
+	err = s.DB.cachedSeries(ctx, f, func(series samples.Series) error {
 		if s.sees(series.Node) {
-			list = append(list, series)
+			list = appendDoubling(list, series)
 		}
 		if len(list) > maxQuerySeries {
 			return errTooManySeries

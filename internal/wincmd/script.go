@@ -13,8 +13,36 @@ import (
 // maxLine is cmd.exe's limit of 8,191 characters, less its own path and options.
 const maxLine = 8150
 
-// CheckLine refuses a line that cmd.exe would cut off or reject.
+// PowerShell is the interpreter of a .ps1 file for which none is named.
+const PowerShell = "powershell -NoProfile -NonInteractive -ExecutionPolicy Bypass"
+
+// program returns the first word of a line.
+func program(line string) string {
+	line, end := strings.TrimLeft(line, " \t@"), " "
+	if rest, quoted := strings.CutPrefix(line, `"`); quoted {
+		line, end = rest, `"`
+	}
+	word, _, _ := strings.Cut(line, end)
+	return word
+}
+
+// WithPowerShell has PowerShell run a line that starts with a .ps1 file, which cmd.exe would open in an editor.
+func WithPowerShell(line string, env map[string]string) string {
+	name := program(line)
+	for variable, value := range env {
+		name = strings.ReplaceAll(name, "%"+variable+"%", value)
+	}
+	if strings.HasSuffix(strings.ToLower(strings.TrimSuffix(name, `"`)), ".ps1") {
+		return PowerShell + " -File " + strings.TrimLeft(line, " \t@")
+	}
+	return line
+}
+
+// CheckLine refuses a line that cmd.exe would cut off, reject or misread.
 func CheckLine(line string, env map[string]string) error {
+	if strings.Contains(line, "${FUTAGO_VAR_") {
+		return errors.New("the command's variables were quoted for sh, because the node's platform was not windows; run futago node set NODE --platform windows, and repeat it")
+	}
 	if strings.ContainsAny(strings.TrimSpace(line), "\r\n") {
 		return errors.New("cmd.exe runs only the first line of a command; use a script")
 	}

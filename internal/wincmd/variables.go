@@ -80,7 +80,7 @@ func (b *binder) insert(run string) error {
 	case escaped:
 		return errors.New("it follows ^")
 	case isCode && !redirected(command):
-		b.insertCode(code, b.export(value))
+		return b.insertCode(code, b.export(value))
 	case strings.ContainsFunc(value, func(r rune) bool { return r < ' ' && r != '\t' }):
 		return errors.New("cmd.exe cannot pass a line break or control character")
 	case b.twice && strings.ContainsAny(value, "%^"):
@@ -163,18 +163,55 @@ var (
 )
 
 // insertCode lets PowerShell read the value from the environment, so no parser sees it.
-func (b *binder) insertCode(code, name string) {
+func (b *binder) insertCode(code, name string) error {
 	variable, open := "${env:"+name+"}", ""
+	expandable := "" // an unfinished double-quoted string
 	for _, m := range openString.FindAllStringSubmatch(code, -1) {
-		open = m[1]
+		if open, expandable = m[1], ""; strings.HasPrefix(m[0], `\"`) && !strings.HasSuffix(m[0][2:], `\"`) {
+			expandable = m[0]
+		}
+	}
+	switch i := strings.LastIndex(expandable, "$("); {
+	case i >= 0 && strings.Count(expandable[i:], "(") > strings.Count(expandable[i:], ")"):
+		return errors.New("it is inside $( ) in a string")
+	case open != "" && !beginsWord(strings.TrimSuffix(code, open)):
+		return errors.New("its quotes begin inside a word, so put them around the whole word")
+	case open+expandable == "" && beginsStatement(code):
+		return errors.New("PowerShell would print it instead of running it, so write & before it or use -File")
 	}
 	if open != "" {
 		end := stringRest.FindString(b.rest)
 		b.done = strings.TrimSuffix(b.done, open) + "(" + open + "'+" + variable + "+'"
 		b.rest = end + ")" + b.rest[len(end):]
-		return
+		return nil
 	}
 	if b.done += variable; strings.HasPrefix(b.rest, ".") || strings.HasPrefix(b.rest, "[") {
 		b.done += "`" // not a member or an index
 	}
+	return nil
+}
+
+// beginsWord reports whether a parenthesis may replace a string after this code. In the middle
+// of an argument, it would begin another one.
+func beginsWord(code string) bool {
+	code = strings.ReplaceAll(code, `"`, "")
+	word := code[strings.LastIndexAny(code, " \t(,;|&[")+1:]
+	switch {
+	case word == "", word == "=", word == "+", strings.HasSuffix(word, "{"), word[0] == '-' && strings.HasSuffix(word, ":") && !strings.HasPrefix(word, "--"):
+		return true
+	case strings.HasSuffix(word, "+"):
+		return strings.ContainsAny(word, "$')")
+	}
+	return strings.HasSuffix(word, "=") && (strings.HasPrefix(strings.TrimPrefix(word, "{"), "$") || strings.Contains(code, "@{") && word[0] != '-')
+}
+
+func beginsStatement(code string) bool {
+	code = strings.ReplaceAll(code, `"`, "")
+	option := commandOption.FindString(code)
+	rest := strings.TrimSpace(code[len(option):])
+	if words := strings.Fields(strings.ToLower(rest)); option == "" && len(words) > 0 && onlyOptions.MatchString(code) {
+		last := len(words) - 1 // in -NoProfile echo, the last word is no option's value
+		return strings.HasPrefix(words[last], "-no") || last > 0 && (strings.HasPrefix(words[last-1], "-e") || strings.HasPrefix(words[last-1], "-w"))
+	}
+	return rest == "" || strings.HasSuffix(rest, "&&") || strings.ContainsAny(rest[len(rest)-1:], ";|{")
 }

@@ -52,8 +52,8 @@ type Client struct {
 
 // New returns the client of a node, without connecting. open decrypts the node's password.
 func New(n *futago.Node, open func(futago.Secret) (string, error)) (*Client, error) {
-	if n.WinRM == nil {
-		return nil, futago.Errorf(futago.CodeInvalid, "node %s has no WinRM credentials", n.ID).WithAction("set winrm.user and winrm.password with futago repository import")
+	if n.WinRM == nil || n.WinRM.User == "" {
+		return nil, futago.Errorf(futago.CodeInvalid, "node %s has no WinRM credentials", n.ID).WithAction("give it a credential with winrm (futago credential set --help), or set its own winrm.user and winrm.password")
 	}
 	c := &Client{access: *n.WinRM}
 	if c.access.Password.Sealed() {
@@ -159,7 +159,7 @@ func (c *Client) send(ctx context.Context, envelope []byte) (_ *element, err err
 	if err == nil {
 		err = c.statusError(r)
 	}
-	if err != nil {
+	if err, conn.attempt = endAttempt(conn.attempt, err), nil; err != nil {
 		conn.close()
 		return nil, err
 	}

@@ -10,12 +10,14 @@ import (
 	"net/http/httptest"
 	"net/netip"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring/signin"
 	"github.com/futago/futago/internal/winrm/winrmtest"
 )
 
@@ -208,4 +210,39 @@ func FuzzReply(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestUploadToBusyHost(t *testing.T) {
+	var sends atomic.Int32
+	host := &winrmtest.Server{Busy: func(action string) bool { return action == "Send" && sends.Add(1) == 1 }}
+	must(t, clientOf(t, host.Start(t)).WithShell(t.Context(), func(s Shell) error { return s.UploadText(t.Context(), "a.cmd", "echo") }))
+	if got := string(host.Files()["a.cmd"]); got != "echo" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestNamedTimeAndOperationQuota(t *testing.T) {
+	root, err := parse([]byte(`<X><Boot><Datetime>2026</Datetime></Boot></X><Fault><Detail><WSManFault Code="2150859174"/></Detail></Fault>`))
+	must(t, err)
+	if got, _ := flatten(root.find("X"), "").Get("Boot"); got != "2026" {
+		t.Errorf("got %q", got)
+	}
+	wantError(t, faultError(root.find("Fault")), "MaxConcurrentOperationsPerUser")
+}
+
+func TestOneWrongPasswordForManyHosts(t *testing.T) {
+	for _, auth := range []string{"ntlm", "basic"} {
+		ctx, rejections := new(signin.Gate).With(t.Context(), signin.Routine), 0
+		for range 20 {
+			host := &winrmtest.Server{Settings: map[string]string{"service/auth/Basic": "true"}}
+			n := host.Start(t)
+			n.WinRM.Password, n.WinRM.Auth = "outdated", auth
+			_, err := clientOf(t, n).Identify(ctx)
+			wantError(t, err, "rejected user admin")
+			rejections += host.Count("Rejection")
+		}
+		if rejections != 3 {
+			t.Errorf("%s: %d rejections", auth, rejections)
+		}
+	}
 }

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/compiled"
+	"github.com/futago/futago/internal/monitoring/signin"
 )
 
 const (
@@ -32,8 +33,9 @@ type connection struct {
 	host    string
 	budget  io.LimitedReader
 	reader  *bufio.Reader
-	basic   string // the Authorization header of every request
-	sealer  sealer // nil with Basic or TLS
+	basic   string          // the Authorization header of every request
+	sealer  sealer          // nil with Basic or TLS
+	attempt *signin.Attempt // until Basic has its first reply
 	used    time.Time
 	closing bool
 }
@@ -66,15 +68,18 @@ func (c *Client) connect(ctx context.Context) (*connection, error) {
 	if err != nil {
 		return nil, err
 	}
-	switch c.access.Auth {
-	case "basic":
-		conn.basic = authorization("Basic", []byte(c.access.User+":"+c.access.Password.Reveal()))
-	case "kerberos":
+	attempt, err := signin.Begin(ctx, signin.Login{Protocol: "WinRM", User: c.access.User, Password: c.access.Password.Reveal(), Host: c.address + " (" + c.access.Auth + ")"})
+	switch {
+	case err != nil:
+	case c.access.Auth == "basic": // the first request signs in
+		conn.basic, conn.attempt = authorization("Basic", []byte(c.access.User+":"+c.access.Password.Reveal())), attempt
+		return conn, nil
+	case c.access.Auth == "kerberos":
 		conn.sealer, err = c.kerberos(ctx, conn)
 	default:
 		conn.sealer, err = c.ntlm(ctx, conn)
 	}
-	if err != nil {
+	if err = endAttempt(attempt, err); err != nil {
 		conn.close()
 		return nil, err
 	}
@@ -82,6 +87,10 @@ func (c *Client) connect(ctx context.Context) (*connection, error) {
 		conn.sealer = nil
 	}
 	return conn, nil
+}
+
+func endAttempt(a *signin.Attempt, err error) error {
+	return a.End(err, faultOf(err).step == stepCredentials)
 }
 
 func (c *Client) dial(ctx context.Context) (*connection, error) {

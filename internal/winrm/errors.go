@@ -43,6 +43,7 @@ const (
 // failure names the step that failed and how to fix it.
 type failure struct {
 	step, problem, fix string
+	otherPrincipal     bool // another service principal may work
 	// Of a SOAP fault.
 	subcode string
 	code    uint32
@@ -89,7 +90,11 @@ func faultError(fault *element) error {
 	switch {
 	case f.subcode == "AccessDenied" || code == codeAccessDenied:
 		f.step, f.fix = stepAccess, fixTokenFilter
-	case f.subcode == "QuotaLimit" || code >= codeFirstQuota && code <= codeLastQuota:
+	case code == codeFirstQuota+1:
+		f.step, f.fix = stepQuota, `raise that quota, for example: Set-Item WSMan:\localhost\Service\MaxConcurrentOperationsPerUser 3000`
+	case code == codeFirstQuota+2 || code == codeLastQuota:
+		f.step, f.fix = stepQuota, "the host limits the rate of requests; run fewer checks and jobs there at once"
+	case f.subcode == "QuotaLimit" || code == codeFirstQuota:
 		f.step, f.fix = stepQuota, `raise that quota, for example: Set-Item WSMan:\localhost\Shell\MaxShellsPerUser 100`
 	}
 	return f
@@ -122,5 +127,5 @@ func (c *Client) rejection(r reply) error {
 	if offered := strings.Join(r.challenges, ", "); offered != "" && !strings.Contains(offered, scheme) {
 		return &failure{step: stepScheme, problem: fmt.Sprintf("%s authentication is disabled; the host offers %.100s", scheme, offered), fix: `run: Set-Item WSMan:\localhost\Service\Auth\` + scheme + " $true"}
 	}
-	return &failure{step: stepCredentials, problem: "the host rejected user " + c.access.User, fix: "check winrm.user and winrm.password, and the account with: net user NAME"}
+	return &failure{step: stepCredentials, problem: "the host rejected user " + c.access.User, fix: "check winrm.user and winrm.password, and whether the account is locked with: net user NAME"}
 }

@@ -25,18 +25,26 @@ type Event struct {
 	Source, Message string
 }
 
+// EventLogs reads a host's event logs. It runs a line of wevtutil there, and returns the raw output.
+type EventLogs func(ctx context.Context, line string) ([]byte, error)
+
+// EventLogs returns those of the shell's host.
+func (s Shell) EventLogs() EventLogs {
+	return func(ctx context.Context, line string) ([]byte, error) { return s.Output(ctx, line, nil) }
+}
+
 // LastEvent returns the end of an event log.
-func (s Shell) LastEvent(ctx context.Context, log string) (Bookmark, error) {
+func (s EventLogs) LastEvent(ctx context.Context, log string) (Bookmark, error) {
 	events, err := s.events(ctx, log, "/c:1 /rd:true")
 	return append(events, Event{})[0].Bookmark, err
 }
 
 // EventsAfter returns the next page of records. If the bookmark's record is gone, the log was
 // cleared or overwritten: the page then starts at the oldest record, and gap is true.
-func (s Shell) EventsAfter(ctx context.Context, log string, b Bookmark) (events []Event, gap bool, err error) {
+func (s EventLogs) EventsAfter(ctx context.Context, log string, b Bookmark) (events []Event, gap bool, err error) {
 	for count := eventPage; ; count /= 2 {
 		events, err = s.events(ctx, log, fmt.Sprintf(`/c:%d "/q:*[System[EventRecordID>=%d]]"`, count, b.Record))
-		if !errors.Is(err, errTooMuchOutput) || count < 4 {
+		if !errors.Is(err, ErrTooMuchOutput) || count < 4 {
 			break
 		}
 	}
@@ -51,11 +59,11 @@ func (s Shell) EventsAfter(ctx context.Context, log string, b Bookmark) (events 
 }
 
 // events uses wevtutil, because WMI offers only the classic logs and no order.
-func (s Shell) events(ctx context.Context, log, options string) (events []Event, _ error) {
+func (s EventLogs) events(ctx context.Context, log, options string) (events []Event, _ error) {
 	if strings.ContainsAny(log, "\"%!\\\r\n") {
 		return nil, fmt.Errorf("%q is not a valid event log name", log)
 	}
-	out, err := s.Output(ctx, `wevtutil qe "`+log+`" /f:RenderedXml /uni:true `+options, nil)
+	out, err := s(ctx, `wevtutil qe "`+log+`" /f:RenderedXml /uni:true `+options)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read event log %s: %w", log, err)
 	}

@@ -33,8 +33,28 @@ const (
 	wrapRotation = wrapHeaderSize + 12
 )
 
+// kerberos tries WSMAN/HOST if the host cannot read the ticket for HTTP/HOST, as when that name
+// belongs to an IIS application pool.
 func (c *Client) kerberos(ctx context.Context, conn *connection) (sealer, error) {
-	t, err := c.ticket(ctx)
+	s, err := c.presentTicket(ctx, conn, "HTTP/")
+	if !faultOf(err).otherPrincipal {
+		return s, err
+	}
+	conn.close()
+	again, failed := c.dial(ctx)
+	if failed != nil {
+		return nil, failed
+	}
+	conn.conn, conn.budget.R, conn.closing = again.conn, again.conn, false
+	conn.reader.Reset(&conn.budget)
+	if s, failed = c.presentTicket(ctx, conn, "WSMAN/"); faultOf(failed).otherPrincipal {
+		return nil, err
+	}
+	return s, failed
+}
+
+func (c *Client) presentTicket(ctx context.Context, conn *connection, service string) (sealer, error) {
+	t, err := c.ticket(ctx, service+c.name)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +77,10 @@ func (c *Client) kerberos(ctx context.Context, conn *connection) (sealer, error)
 	}
 	r, err := conn.post(ctx, authorization("Kerberos", asn1tools.AddASNAppTag(append([]byte(apRequestPrefix), encoded...), 0)), soapType, nil)
 	if err != nil || r.status == http.StatusUnauthorized {
-		return nil, cmp.Or(err, c.rejection(r))
+		if err = cmp.Or(err, c.rejection(r)); faultOf(err).step == stepCredentials { // the KDC has accepted the password
+			err = &failure{step: stepKerberos, otherPrincipal: true, problem: "the host rejected the ticket for " + service + c.name, fix: "check its clock, and the name's owner with: setspn -Q " + service + c.name}
+		}
+		return nil, err
 	}
 	s := &kerberosSealer{key: t.key, flags: wrapSealed, sent: uint64(proof.SeqNumber)}
 	if err := s.verifyHost(r.token("Kerberos"), &proof); err != nil {

@@ -43,7 +43,8 @@ func flatten(e *element, prefix string) Object {
 		case child.attribute("nil") == "true":
 		case len(child.children) == 0:
 			o = append(o, Property{name, child.value()})
-		case child.children[0].Name.Space == "http://schemas.dmtf.org/wbem/wscim/1/common": // a time or an interval
+		case child.children[0].Name.Space == "http://schemas.dmtf.org/wbem/wscim/1/common", // a time or an interval
+			len(child.children) == 1 && slices.Contains([]string{"Datetime", "Interval"}, child.children[0].Name.Local): // the same in a named column
 			o = append(o, Property{name, child.children[0].value()})
 		default:
 			o = append(o, flatten(child, name+".")...)

@@ -77,7 +77,10 @@ func TestKerberosWithMIT(t *testing.T) {
 		return cmd
 	}
 	must(t, command("/usr/sbin/kdb5_util", "create", "-s", "-P", "master").Run())
-	for _, query := range []string{"addprinc +requires_preauth -pw secret admin", "addprinc -randkey HTTP/win1.lab.test", "ktadd HTTP/win1.lab.test"} {
+	for _, query := range []string{
+		"addprinc +requires_preauth -pw secret admin", "addprinc -randkey HTTP/win1.lab.test", "ktadd HTTP/win1.lab.test",
+		"addprinc -randkey HTTP/iis.lab.test", "addprinc -randkey WSMAN/iis.lab.test", "ktadd WSMAN/iis.lab.test", "addprinc -allow_tix -pw secret locked",
+	} {
 		must(t, command(strings.Fields("/usr/sbin/kadmin.local "+query)...).Run())
 	}
 	must(t, command("/usr/sbin/krb5kdc", "-n").Start())
@@ -92,7 +95,12 @@ func TestKerberosWithMIT(t *testing.T) {
 		}
 	}
 	a := acceptor{in, json.NewDecoder(out)}
-	n := (&winrmtest.Server{Run: slowEcho, Kerberos: func(token []byte) ([]byte, winrmtest.Security) { return a.call("accept", token)[0], a }}).Start(t)
+	n := (&winrmtest.Server{Run: slowEcho, Kerberos: func(token []byte) ([]byte, winrmtest.Security) {
+		if bytes.Contains(token, []byte("HTTP\x1b\x0ciis.lab.test")) { // the host lacks that key
+			return nil, nil
+		}
+		return a.call("accept", token)[0], a
+	}}).Start(t)
 	n.HostNames, n.WinRM.Auth, n.WinRM.User, n.WinRM.KDC = []string{"other.lab.test"}, "kerberos", "admin@lab.test", kdc
 	run := func() error {
 		return clientOf(t, n).WithShell(t.Context(), func(s Shell) error {
@@ -110,6 +118,12 @@ func TestKerberosWithMIT(t *testing.T) {
 	n.HostNames[0] = "win1.lab.test"
 	wantError(t, run(), "exit code 3221225477: oops")
 	wantError(t, run(), "exit code 3221225477: oops") // with the cached ticket
+	n.HostNames[0] = "iis.lab.test"
+	wantError(t, run(), "exit code 3221225477: oops")
+	n.WinRM.User = "locked@lab.test"
+	wantError(t, run(), "is locked")
+	n.WinRM.User = "admin@example.test"
+	wantError(t, run(), "the domain's DNS name")
 }
 
 func TestUploadWithPowerShell(t *testing.T) {

@@ -61,9 +61,9 @@ func TestRealWindows(t *testing.T) {
 			t.Errorf("%s: %q, %v", line, out, err)
 		}
 	}
-	end, err := s.LastEvent(ctx, "System")
+	end, err := s.EventLogs().LastEvent(ctx, "System")
 	must(t, err)
-	if _, gap, err := s.EventsAfter(ctx, "System", end); err != nil || gap || end.Record == 0 {
+	if _, gap, err := s.EventLogs().EventsAfter(ctx, "System", end); err != nil || gap || end.Record == 0 {
 		t.Errorf("event log at %v: gap %t, %v", end, gap, err)
 	}
 

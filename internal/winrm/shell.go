@@ -18,9 +18,11 @@ import (
 // IdleTimeout is how long a host keeps a shell that receives no requests.
 const IdleTimeout = 30 * time.Minute
 
+// MaxOutput bounds [Shell.Output].
+const MaxOutput = 8 << 20
+
 const (
 	maxID          = 128
-	maxOutput      = 8 << 20 // of [Shell.Output]
 	cleanupTimeout = 5 * time.Second
 	// minPoll paces a host that answers Receive at once without output.
 	minPoll = 50 * time.Millisecond
@@ -163,7 +165,8 @@ func (c *Command) signal(ctx context.Context, name string) error {
 	return err
 }
 
-var errTooMuchOutput = fmt.Errorf("the output exceeds %d MiB", maxOutput>>20)
+// ErrTooMuchOutput says that a program printed more than [MaxOutput] bytes.
+var ErrTooMuchOutput = fmt.Errorf("the output exceeds %d MiB", MaxOutput>>20)
 
 // Output runs a line and returns its raw standard output. An exit code other than 0 is an
 // error. stdin may be nil.
@@ -177,7 +180,7 @@ func (s Shell) Output(ctx context.Context, line string, stdin io.Reader) ([]byte
 	if stdin != nil {
 		// A fault usually means that the command has exited, and its error says more.
 		if unsent = c.Send(ctx, stdin); unsent != nil {
-			if faultOf(unsent).step != stepRequest {
+			if faultOf(unsent).step != stepRequest || timedOut(unsent) {
 				return nil, unsent
 			}
 			var cancel context.CancelFunc
@@ -186,7 +189,7 @@ func (s Shell) Output(ctx context.Context, line string, stdin io.Reader) ([]byte
 		}
 	}
 	var stdout, stderr bytes.Buffer
-	for stdout.Len()+stderr.Len() <= maxOutput {
+	for stdout.Len()+stderr.Len() <= MaxOutput {
 		switch code, done, err := c.Receive(ctx, &stdout, &stderr); {
 		case err != nil:
 			return nil, errors.Join(unsent, err)
@@ -196,5 +199,5 @@ func (s Shell) Output(ctx context.Context, line string, stdin io.Reader) ([]byte
 			return stdout.Bytes(), unsent
 		}
 	}
-	return nil, errTooMuchOutput
+	return nil, ErrTooMuchOutput
 }

@@ -59,6 +59,16 @@ func (s Shell) Upload(ctx context.Context, path string, content io.Reader) error
 	return nil
 }
 
+// UploadText is Upload, repeated if a busy host leaves the outcome open. The checksum makes that safe.
+func (s Shell) UploadText(ctx context.Context, path, text string) (err error) {
+	for range 3 {
+		if err = s.Upload(ctx, path, strings.NewReader(text)); !Uncertain(err) || ctx.Err() != nil {
+			break
+		}
+	}
+	return err
+}
+
 func encodeFile(w io.Writer, path string, content io.Reader) (sum string, err error) {
 	hash := sha256.New()
 	for line := []byte(path); len(line) > 0; hash.Write(line) {

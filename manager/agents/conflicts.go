@@ -3,6 +3,7 @@ package agents
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
@@ -50,6 +51,13 @@ func (l *List) Conflicts(private.Key) (nodes map[futago.FacilityID]string, compl
 		}
 		slices.Sort(names)
 		nodes[n] = fmt.Sprintf("agents %s all serve node %s, and whichever polls first runs its jobs; give each host's node its own names and addresses", some(names), n)
+	}
+	for id, until := range l.clones {
+		if s := l.all[id]; s != nil && s.twin.IsValid() && time.Now().Before(until) {
+			for _, n := range s.serves {
+				nodes[n] = fmt.Sprintf("agent %s of node %s runs twice with one certificate, at %s and %s; on the clone, run futago agent enrol --force", s.agent.Name, n, s.from, s.twin)
+			}
+		}
 	}
 	return nodes, l.leads && l.counted
 }

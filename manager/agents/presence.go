@@ -210,7 +210,7 @@ func (l *List) status(a futago.Agent) futago.AgentStatus {
 		}
 		return st
 	}
-	problems := []string{s.problem}
+	problems := []string{s.problem, l.wrongPlatform(s)}
 	for _, n := range s.serves {
 		for _, o := range l.serving[n] {
 			if o != s && l.doubled[n] {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 )
 
@@ -51,6 +52,9 @@ func Of(st *futago.ClusterStatus, o Options) futago.Forecast {
 	if to := now.settle(); to[0].leader == 0 {
 		f.Action = revival(to)
 	}
+	if now.fence && st.Leader == "" && st.ThirdVote.Problem != "" {
+		f.Action = st.ThirdVote.Problem
+	}
 	f.Outcomes = o.next([]world{now}, 2)
 	for i := range f.Outcomes {
 		f.Outcomes[i].Groups = o.groups(&f.Outcomes[i], now.isolation)
@@ -62,7 +66,7 @@ func Of(st *futago.ClusterStatus, o Options) futago.Forecast {
 func worldOf(st *futago.ClusterStatus) world {
 	tv := st.ThirdVote
 	w := world{register: tv.Kind != "manager", isolation: tv.Kind == futago.ThirdVoteIsolation, alone: tv.Solo && st.Leader != "", up: link}
-	if tv.Reachable {
+	if w.fence = tv.Kind == rule.Kind; tv.Reachable {
 		w.up |= thirdVote
 	}
 	if !w.register {
@@ -208,6 +212,9 @@ func repair(f futago.Fault, w world) string {
 	case futago.PartDisk:
 		return "a new disk, then futago token join --member " + string(f.Member)
 	case futago.PartLink:
+		if w.fence {
+			return "fix the network between them; the standby's host is powered off meanwhile"
+		}
 		return "fix the network between them"
 	default:
 		return "bring back " + w.names(thirdVote)
@@ -219,6 +226,9 @@ func (w world) names(p parts) string {
 	third := "the third member"
 	if w.register {
 		third = "the third vote"
+	}
+	if w.fence {
+		third = "the fence devices"
 	}
 	called := map[parts]string{managerA: "manager a", managerB: "manager b", thirdVote: third, link: "the link"}
 	var list []string
@@ -255,6 +265,8 @@ func revival(stopped []world) string {
 		}
 	}
 	switch {
+	case stopped[0].fence && missing.has(thirdVote) && revives(stopped, thirdVote):
+		return "make sure that one host is off, and run futago fence confirm on the other"
 	case ways != nil:
 		return "bring back " + strings.Join(ways, ", or ")
 	case intact == 0:

@@ -2,6 +2,7 @@ package forecast
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -23,6 +24,8 @@ func (o Options) pauses(f futago.Fault, steps []step) (writes, address futago.Pa
 	switch {
 	case stays && !asks:
 		return writes, address
+	case steps[0].from.fence && f.Part != futago.PartProcess:
+		return o.fenced(stays)
 	case stays:
 		return futago.Pause{About: futago.Duration(o.Heartbeat / 2), Most: futago.Duration(o.Heartbeat)}, address
 	}
@@ -56,4 +59,21 @@ func (o Options) last(cause futago.Cause, took func(futago.Switch) futago.Durati
 	}
 	slices.Sort(list)
 	return list[len(list)/2]
+}
+
+// usualFencing is assumed for a fence device until a failover has measured it.
+const usualFencing = 3 * time.Second
+
+// fenced estimates a pause that includes fencing. It has no upper bound.
+func (o Options) fenced(stays bool) (writes, address futago.Pause) {
+	cause := futago.CauseSilent
+	if stays {
+		cause = futago.CauseStepped
+	}
+	o.Switches = slices.DeleteFunc(slices.Clone(o.Switches), func(s futago.Switch) bool { return !strings.Contains(s.Detail, "fence device") })
+	writes.About = o.last(cause, futago.Switch.Writes, 2*o.Heartbeat+usualFencing, 0)
+	if o.Floating {
+		address.About = writes.About + futago.Duration(o.Lease/2)
+	}
+	return writes, address
 }

@@ -47,6 +47,9 @@ type world struct {
 	register bool
 	// isolation: the managers keep the register themselves.
 	isolation bool
+	// fence: the third vote stands for the fence devices. They are not needed after a
+	// process has ended, because its controller reports that.
+	fence, reported bool
 	// up works and is reached by the others.
 	up parts
 	// intact are the members whose data directory is there, running or not.
@@ -66,6 +69,7 @@ func (w world) strike(f futago.Fault) (world, bool) {
 	if w.isolation && p == thirdVote && f.Part != futago.PartLink {
 		return w, false // it is no part of its own
 	}
+	w.reported = f.Part == futago.PartProcess
 	switch f.Part {
 	case futago.PartLink:
 		if !w.up.has(together) {
@@ -121,6 +125,8 @@ func (w world) keeps() bool {
 	switch {
 	case w.up.has(together), w.alone:
 		return true
+	case w.fence:
+		return w.elects(w.leader) // it fences first
 	case w.register:
 		// It has to ask the register, and the other one may be the first to.
 		return w.up.has(thirdVote) && w.up&w.holders&managers&^w.leader == 0
@@ -138,6 +144,8 @@ func (w world) elects(m parts) bool {
 		return w.up.has(thirdVote) || w.up.has(together)
 	case w.up.has(together):
 		return w.holders.has(m)
+	case w.fence && (w.reported || w.holders == m):
+		return w.holders.has(m)
 	default:
 		return w.up.has(thirdVote) && (w.holders.has(m) || w.leader == m)
 	}
@@ -154,7 +162,7 @@ func (w world) ledBy(m parts) world {
 		}
 	case !w.up.has(together):
 		w.holders, w.alone = m, true
-	case w.up.has(thirdVote):
+	case w.up.has(thirdVote), w.fence:
 		w.holders, w.alone = managers, false
 	}
 	return w

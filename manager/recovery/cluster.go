@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/internal/finding"
 	"github.com/futago/futago/manager/forecast"
 )
@@ -43,6 +44,8 @@ func (f *Facts) cluster() Plan {
 		return f.unlessPasses(f.elsewhere(other))
 	case !st.ThirdVote.Reachable:
 		return f.unlessPasses(f.vote())
+	case f.reported("fence device ") != "":
+		return f.unlessPasses(brokenFence(f.reported("fence device ")))
 	default:
 		return f.behind()
 	}
@@ -112,6 +115,8 @@ func (f *Facts) stopped(other futago.MemberStatus) Plan {
 		p.Pattern = NotAHolder
 		p.Found = fmt.Sprintf("Manager %s has run alone, and %s. Only its disk has all the data, so this manager cannot continue without it.", id, absence(other))
 		p.Person = fmt.Sprintf("Bring the host of manager %s back, and run futago recover there. Only if its disk is permanently lost, run futago recover --lost here.", id)
+	case f.Status.ThirdVote.Kind == rule.Kind:
+		p.Found, p.Person = "There is no leader, so writes are refused; traps wait in the spool.", sentence(f.Status.ThirdVote.Problem)
 	case v.Isolation:
 		p.Person = fmt.Sprintf("Bring back the host of manager %s, or fix the network of this one, which sees none of its health.targets. Only if that host is permanently lost, run futago recover --lost here.", id)
 	default:
@@ -154,6 +159,8 @@ func (f *Facts) vote() Plan {
 	}
 	move := []Step{{MoveVote, "move both managers to the new register, without downtime"}}
 	switch {
+	case f.Status.ThirdVote.Kind == rule.Kind && !f.Register:
+		return brokenFence(f.Status.ThirdVote.Problem)
 	case v.Isolation && !f.Register:
 		return Plan{
 			Pattern: VoteUnheard, Found: fmt.Sprintf("The managers' own record of the third vote does not count (%s).", f.Status.ThirdVote.Problem),
@@ -179,6 +186,10 @@ func (f *Facts) vote() Plan {
 			Person: "Bring its host back. If that is lost: " + newRegister(""),
 		}
 	}
+}
+
+func brokenFence(problem string) Plan {
+	return Plan{Pattern: VoteUnheard, Found: sentence(problem), Person: "Repair the device, or correct it with futago fence-device set. It is checked every minute: see futago fence."}
 }
 
 func newRegister(flags string) string {

@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/internal/applyfault"
+	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/internal/finding"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/recovery"
@@ -241,7 +242,7 @@ func (h *host) lookAtVote(ctx context.Context, f *recovery.Facts) {
 		fail(err)
 		return
 	}
-	v.Address, v.Isolation = choice.Address(), choice.Kind() == registers.KindIsolation
+	v.Address, v.Isolation = choice.Address(), choice.Kind() == registers.KindIsolation || choice.Kind() == rule.Kind
 	if v.Isolation { // only the managers can tell
 		if f.Status != nil && f.Status.ThirdVote.Reachable {
 			v.State, v.Holders = recovery.VoteFine, f.Status.ThirdVote.Holders

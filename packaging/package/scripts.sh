@@ -1,11 +1,11 @@
 #!/bin/sh
-# The maintainer scripts of both packages, for dpkg and rpm. They never change data or
+# The maintainer scripts of all packages, for dpkg and rpm. They never change data or
 # configuration. They never restart a manager either: managers are upgraded one at a time.
 set -eu
 package=@PACKAGE@
 step=@STEP@
 units="futago-groups.service futago.service futago-witness.service futago-agent.service"
-[ "$package" = futago ] || units=futago-agent.service
+[ "$package" = futago ] || units=$package.service
 names="futago clp_sambamon clp_nfsmon"
 
 booted() { [ -d /run/systemd/system ]; }
@@ -26,6 +26,12 @@ replace_unpackaged() {
 	ln -sfn /usr/bin/futago /usr/local/bin/futago.new
 	mv -f /usr/local/bin/futago.new /usr/local/bin/futago
 }
+
+if [ "$package" = futago-guest ] && [ "$step" != preremove ]; then # it shares no file with the others
+	if booted && [ "$step" != preinstall ]; then systemctl daemon-reload; fi
+	if booted && [ "$step" = postinstall ]; then systemctl try-restart futago-guest.service; fi
+	exit 0
+fi
 
 case $step in
 preinstall)

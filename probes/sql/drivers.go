@@ -9,10 +9,12 @@ import (
 	"io"
 	"net"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 	"github.com/jackc/pgx/v5/stdlib"
 	mssql "github.com/microsoft/go-mssqldb"
@@ -54,6 +56,19 @@ func (p Probe) connector(ctx context.Context) (driver.Connector, error) {
 		return connector, err
 	}
 	return nil, errors.ErrUnsupported
+}
+
+// rejected reports whether a server refused the password or the account.
+func rejected(err error) bool {
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok { // LDAP and PAM use the code of a missing rule in pg_hba.conf
+		return e.Code == "28P01" || e.Code == "28000" && e.Routine == "auth_failed"
+	}
+	if e, ok := errors.AsType[*mysql.MySQLError](err); ok { // denied, then the ways of being locked
+		return slices.Contains([]uint16{1045, 1698, 3118, 3955, 4150, 4151}, e.Number)
+	}
+	e, _ := errors.AsType[mssql.Error](err) // untrusted domain, failed, locked, expired
+	const noDatabase = 4060
+	return slices.Contains([]int32{18452, 18456, 18486, 18487}, e.Number) && !slices.ContainsFunc(e.All, func(e mssql.Error) bool { return e.Number == noDatabase })
 }
 
 type dialer func(ctx context.Context, network, address string) (net.Conn, error)

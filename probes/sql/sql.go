@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 )
 
 const (
@@ -41,16 +42,22 @@ func (p Probe) Look(ctx context.Context) error {
 
 // Rows is Look, and returns the result. NULL is an empty string.
 func (p Probe) Rows(ctx context.Context) (columns []string, rows [][]string, _ error) {
+	return p.RowsNoting(ctx, private.Key{}, func(err error, _ bool) error { return err })
+}
+
+// RowsNoting is Rows that gives the outcome of the sign-in to note, which may replace its error.
+func (p Probe) RowsNoting(ctx context.Context, _ private.Key, note func(err error, rejected bool) error) (columns []string, rows [][]string, _ error) {
 	connector, err := p.connector(ctx)
 	if err != nil {
-		return nil, nil, futago.Errorf(futago.CodeInvalid, "the connection settings for %s at %s are not valid", p.Driver, p.Host)
+		return nil, nil, note(futago.Errorf(futago.CodeInvalid, "the connection settings for %s at %s are not valid", p.Driver, p.Host), false)
 	}
 	db := sql.OpenDB(connector)
 	defer db.Close()
 	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: p.Driver != "sqlserver"})
 	if err != nil {
-		return nil, nil, futago.Errorf(futago.CodeUnavailable, "cannot connect to %s at %s", p.Driver, p.Host).Wrap(cmp.Or(ctx.Err(), err))
+		return nil, nil, note(futago.Errorf(futago.CodeUnavailable, "cannot connect to %s at %s", p.Driver, p.Host).Wrap(cmp.Or(ctx.Err(), err)), rejected(err))
 	}
+	_ = note(nil, false)
 	defer func() { _ = tx.Rollback() }()
 	if p.Driver == "mysql" {
 		limitMySQL(ctx, tx)

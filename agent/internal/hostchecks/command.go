@@ -44,6 +44,9 @@ func (b *limitedBuffer) text(setting string) string {
 	if end := bytes.LastIndexAny(data, " \n"); b.truncated && end > 0 {
 		data = data[:end] // half a number is a wrong one
 	}
+	if setting == "" {
+		data = fromConsole(data)
+	}
 	text, _ := charset.Decode(data, setting)
 	return text
 }
@@ -71,7 +74,8 @@ func withGrace(ctx context.Context) (context.Context, context.CancelFunc) {
 
 func execute(ctx context.Context, c *monitoring.Command, setting string) (output, error) {
 	var stdout, stderr limitedBuffer
-	cmd := exec.CommandContext(ctx, c.Run[0], c.Run[1:]...)
+	run := withInterpreter(c.Run)
+	cmd := exec.CommandContext(ctx, run[0], run[1:]...)
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &stdout, &stderr, 500*time.Millisecond
 	if err := confine(cmd, c.User); err != nil { //nolint:contextcheck // the user lookup has its own timeout
 		return output{}, err

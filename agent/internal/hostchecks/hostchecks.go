@@ -34,6 +34,12 @@ func NewWithCharset(c *monitoring.Check, charset string) monitoring.Checker {
 		m = unit(c.Systemd.Unit)
 	case c.Command != nil:
 		m = command(c.Command, charset)
+	case c.WindowsService != nil:
+		m = services(c.WindowsService)
+	case c.WindowsCounter != nil:
+		m = counter(c.WindowsCounter.Path)
+	case c.WindowsResource != nil:
+		m = windowsResource(c)
 	default:
 		return monitoring.Constant(errors.New("the agent does not know this check; upgrade it"))
 	}

@@ -55,6 +55,19 @@ func memory(ctx context.Context) (monitoring.Result, error) {
 	return monitoring.Result{item.With("swap_percent", percent(m.SwapTotal-m.SwapFree, m.SwapTotal))}, nil
 }
 
+// windowsResource reports the same metrics as the check does over WinRM.
+func windowsResource(c *monitoring.Check) measurement {
+	measure := map[string]measurement{"cpu": processors(), "memory": memory, "disk": fileSystems(&monitoring.Disk{})}[c.WindowsResource.Type]
+	metrics := c.Type().Metrics
+	return func(ctx context.Context) (monitoring.Result, error) {
+		r, err := measure(ctx)
+		for i := range r {
+			r[i].Values = slices.DeleteFunc(r[i].Values, func(v monitoring.Value) bool { return !slices.Contains(metrics, v.Metric) })
+		}
+		return r, err
+	}
+}
+
 // localTypes leaves out images, which are always full, and remote file systems, which may hang.
 var localTypes = []string{
 	"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "jfs", "bcachefs", "reiserfs", "nilfs2", "ubifs", "vxfs", "vfat", "exfat", "ntfs3", "fuseblk",
@@ -72,7 +85,7 @@ func fileSystems(c *monitoring.Disk) measurement {
 		}
 		seen := map[string]bool{}
 		for _, m := range mounts {
-			if (m.Mountpoint == "/" || slices.Contains(localTypes, m.Fstype)) && !seen[m.Device] && !seen[m.Mountpoint] {
+			if (m.Mountpoint == "/" || slices.Contains(localTypes, m.Fstype)) && fixedDrive(m.Mountpoint) && !seen[m.Device] && !seen[m.Mountpoint] {
 				r, seen[m.Device], seen[m.Mountpoint] = append(r, usage(ctx, m.Mountpoint)), true, true
 			}
 		}
@@ -146,8 +159,8 @@ func processes(c *monitoring.Process) measurement {
 		count, search := 0, compiled.NewSearch(ctx)
 		for _, pid := range pids {
 			p := &process.Process{Pid: pid}
-			if c.Name != "" && get(p.NameWithContext) != c.Name || pattern != nil && !search.Match(pattern, get(p.CmdlineWithContext)) ||
-				c.User != "" && get(p.UsernameWithContext) != c.User {
+			if c.Name != "" && !sameProgram(get(p.NameWithContext), c.Name) || pattern != nil && !search.Match(pattern, get(p.CmdlineWithContext)) ||
+				c.User != "" && !sameUser(get(p.UsernameWithContext), c.User) {
 				continue
 			}
 			if status, _ := p.StatusWithContext(ctx); !slices.Contains(status, process.Zombie) {

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/futago/futago/agent/internal/filename"
 )
 
 // maxFiles includes rotated files.
@@ -67,7 +69,7 @@ var (
 
 func roleOf(pattern, name string, names []string) role {
 	matches := func(name string) bool {
-		ok, _ := filepath.Match(strings.ReplaceAll(pattern, "[", "[[]"), name)
+		ok, _ := filepath.Match(strings.ReplaceAll(filename.Fold(pattern), "[", "[[]"), filename.Fold(name))
 		return ok
 	}
 	for i := rotationSuffix.FindStringIndex(name)[0]; i < len(name); i++ {

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/agent/internal/policy"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/signin"
 )
 
 const (
@@ -83,6 +84,7 @@ func (m *Monitors) Take(o futago.AgentOrders) bool {
 
 // Run works until ctx is done. Its failures are logged and never stop the agent's jobs.
 func (m *Monitors) Run(ctx context.Context) {
+	ctx = new(signin.Gate).With(ctx, signin.Routine)
 	if m.stored() {
 		if err := m.open(ctx); err != nil {
 			m.warn("cannot open the monitoring outbox", err)

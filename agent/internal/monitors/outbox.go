@@ -102,7 +102,7 @@ func put[T any](b *bolt.Bucket, key []byte, v T) error {
 // offsetsKey keeps a monitor's offsets through any change but that of its path.
 func offsetsKey(a *monitoring.Assignment) string { return nameOf(a) + "/" + a.Check.Log.Path }
 
-// bookmarkSuffix ends the key of a relayed event log's position. No path has it.
+// bookmarkSuffix ends the key of an event log's position. No path has it.
 const bookmarkSuffix = "/\x00"
 
 // savePlan also forgets the offsets of monitors that are gone. It keeps those of nodes that
@@ -121,7 +121,7 @@ func (o *outbox) savePlan(plan monitoring.Plan) error {
 				delete(unused, offsetsKey(&a))
 			}
 		}
-		for _, a := range plan.Relayed {
+		for _, a := range slices.Concat(plan.Assignments, plan.Relayed) {
 			delete(unused, nameOf(&a)+bookmarkSuffix)
 		}
 		for k := range unused {

@@ -6,9 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"sync"
-	"time"
-
-	bolt "go.etcd.io/bbolt"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/device"
@@ -16,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/discovery/sweep"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
+	"github.com/futago/futago/internal/monitoring/eventlog"
 )
 
 // relay performs the network checks of other nodes.
@@ -65,46 +63,11 @@ func (r *relay) checker(a *monitoring.Assignment, o *outbox) monitoring.Checker 
 	if s := a.Check.SNMP; s != nil && s.Profiled() {
 		check = checks.Device(s.Table, n, opened{}, r.currentProfiles)
 	} else if a.Check.EventLog != nil {
-		check = checks.EventLog(a.Check.EventLog, n, opened{}, a.Timeout.D(), eventCursor{a, o})
+		check = eventlog.Remote(a.Check.EventLog, n, opened{}, a.Timeout.D(), eventCursor{a, o})
 	} else {
 		check = checks.New(&a.Check, n, opened{})
 	}
 	return check.Selecting(a.Selection).Masked(monitoring.NewMask(&a.Check, secrets...))
-}
-
-// eventCursor keeps the position in an event log in the outbox.
-type eventCursor struct {
-	a      *monitoring.Assignment
-	outbox *outbox
-}
-
-func (k eventCursor) With(_ context.Context, read func(checks.Bookmark) error) error {
-	if k.a.Request != "" {
-		return nil
-	}
-	var at checks.Bookmark
-	if err := k.outbox.db.View(func(tx *bolt.Tx) error { return get(tx.Bucket(offsetsBucket), []byte(nameOf(k.a)+bookmarkSuffix), &at) }); err != nil {
-		return err
-	}
-	return read(at)
-}
-
-func (k eventCursor) Commit(at checks.Bookmark, records []monitoring.Line) error {
-	if k.outbox.size.Load() >= maxBacklog {
-		return futago.Errorf(futago.CodeInvalid, "reading is paused until the relay's outbox has been delivered") // no data, not a failure
-	}
-	now, entries := time.Now().UTC(), []monitoring.Entry{}
-	for i := range records {
-		entries = append(entries, monitoring.Entry{At: now, Line: &records[i]})
-	}
-	doc, err := json.Marshal(at)
-	if err == nil {
-		err = k.outbox.add(k.a, nil, append(entries, monitoring.Entry{At: now, Bookmark: doc})...)
-	}
-	if err != nil {
-		return futago.Errorf(futago.CodeInvalid, "the relay cannot store the records").Wrap(err)
-	}
-	return nil
 }
 
 // sweep probes addresses for discovery.

@@ -47,6 +47,9 @@ func (m *Monitors) checker(a *monitoring.Assignment) monitoring.Checker {
 	if a.Target != nil {
 		return m.relayedChecker(a)
 	}
+	if a.Check.EventLog != nil {
+		return m.ownEventLog(a)
+	}
 	return m.hostChecker(a)
 }
 

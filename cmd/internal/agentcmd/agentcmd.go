@@ -29,6 +29,7 @@ import (
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/memlimit"
 )
 
@@ -48,6 +49,7 @@ type Agent struct {
 	Status  statusCmd  `cmd:"" help:"Show the nodes and runs of the agent on this host."`
 	Check   checkCmd   `cmd:"" help:"Check this agent's enrolment and its connection to each manager."`
 	Exec    execCmd    `cmd:"" hidden:"" help:"Supervise one command; started by the agent."`
+	Replace replaceCmd `cmd:"" hidden:"" help:"Replace the agent's program; started by an upgrade."`
 }
 
 // DefaultConfig is where a host's configuration is.
@@ -62,6 +64,7 @@ type enrolCmd struct {
 	configFlag
 	Token string `arg:"" help:"The line that futago token agent printed on a manager's host; - reads it from standard input, where no other user of this host sees it."`
 	Name  string `help:"Display name; the default is host_name in the configuration, or the host name."`
+	Force bool   `help:"Enrol as a new agent even if this host is enrolled, as on a clone."`
 }
 
 // Help shows the whole way.
@@ -97,7 +100,17 @@ func (c *enrolCmd) Run(e *Env) error {
 	if err != nil {
 		return err
 	}
-	id, err := identity.Enrol(e.Ctx, identity.Enrolment{Dir: cfg.DataDir, Token: c.Token, Name: c.Name, HostNames: agent.HostNames(cfg), Proxy: proxy})
+	enrolment := identity.Enrolment{Dir: cfg.DataDir, Token: c.Token, Name: c.Name, HostNames: agent.HostNames(cfg), Proxy: proxy}
+	former, _ := identity.Load(cfg.DataDir) // a damaged one is replaced
+	if former != nil && !c.Force {
+		if same, err := former.Covers(e.Ctx, private.Key{}, enrolment); err != nil {
+			return err
+		} else if same {
+			fmt.Fprintf(e.Out, "This host is already agent %s; nothing was changed. On a clone, use futago agent enrol --force.\n", former.Name())
+			return nil
+		}
+	}
+	id, err := identity.Enrol(e.Ctx, enrolment)
 	if err != nil {
 		return err
 	}
@@ -106,6 +119,9 @@ func (c *enrolCmd) Run(e *Env) error {
 		where = " --config " + c.Config
 	}
 	fmt.Fprintf(e.Out, "This host is agent %s of the managers at %v.\nStart it with: futago agent install%s\n", id.Name(), id.Managers(), where)
+	if former != nil {
+		fmt.Fprintf(e.Out, "It was agent %s before. If that is still listed and no other host uses it, run futago agent remove at a manager.\n", former.Name())
+	}
 	return nil
 }
 

@@ -30,7 +30,7 @@
     page.form = buildForm({ fields: [
       { key: "url", type: "string", label: "URL", required: true, example: "https://www.example.com/" },
       { key: "name", type: "string", label: t("Name"), required: true, help: t("The site is listed under this name among the nodes.") },
-      { key: "contains", type: "string", label: t("Must contain"), help: t("Text that the page must contain.") },
+      { key: "contains", type: "string", label: t("Must contain"), help: t("Text that the page must contain. With this or an advanced setting, the site gets its own monitor and is not in the scope web-site.") },
       { key: "every", type: "duration", label: t("Interval"), example: "30s", advanced: true },
       { key: "slow_ms", type: "integer", label: t("Warn if slower than"), unit: "ms", example: "3000", advanced: true },
       { key: "insecure", type: "boolean", label: t("Skip certificate check"), help: t("For a self-signed certificate."), advanced: true },
@@ -42,7 +42,10 @@
       if (url.username || url.password) throw page.fieldError("url", "For a page that needs a password, use “Other check”, which stores it encrypted.");
       page.checkName("name", name);
       if (name !== started && await page.find("nodes", name)) throw page.fieldError("name", "{} exists already. Choose another name.", name);
-      return { name, url: url.href, planned: await plan("web-site", [name], { ...values, url: url.href }) };
+      const planned = await plan("web-site", [name], { ...values, url: url.href }).catch((e) => {
+        throw e.message.includes("contains a credential") ? page.fieldError("url", "For an address with a token or key, use “Other check”, which stores it encrypted.") : e;
+      });
+      return { name, url: url.href, planned };
     }
     // The monitors that the site would get run once, without its node.
     async function test() {
@@ -88,7 +91,7 @@
       for (const id of node.scopes ?? []) {
         page.checkName("scopes", id);
         if (await page.find("scopes", id)) continue;
-        if (!confirm(t("Create the scope {}?", id))) return page.report();
+        if (!await ui.confirm(t("Create the scope {}?", id))) return page.report();
         await page.create("scopes", "id", { id });
       }
       await (created === node.id ? call("PUT", page.pathOf("nodes", node.id), node) : page.create("nodes", "id", node));

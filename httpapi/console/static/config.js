@@ -109,7 +109,7 @@
     async function save() {
       const value = await read();
       const everything = plural === "silences" && !name && !["on", "alerts", "priorities", "keys", "units", "variables", "subject"].some((k) => value[k]);
-      if (everything && !confirm(t("Silence every alert of every node?"))) return page.report();
+      if (everything && !await ui.confirm(t("Silence every alert of every node?"))) return page.report();
       if (plural === "nodes") value.scopes ??= []; // otherwise they would stay
       if (plural === "users") await call(name ? "PUT" : "POST", name ? pathOf(name) : plural, { name: name ? undefined : value.name, role: value.role.join(), password: value.password }, unchanged);
       else await (name ? call("PUT", pathOf(name), value, unchanged) : page.create(plural, key, value));
@@ -118,7 +118,7 @@
     }
     async function remove() {
       await call("DELETE", `${pathOf(name)}?dry_run=true`, null, unchanged);
-      if (!confirm([t("Remove {}?", name), ...page.warnings.map(page.message)].join("\n"))) return page.report();
+      if (!await ui.confirm(t("Remove {}?", name), page.warnings.map((w) => page.message(w).replace(/^this/, "This")))) return page.report();
       await call("DELETE", pathOf(name), null, unchanged);
       page.warnings.length = 0;
       page.done(t("Removed {}.", name), data.home || list);

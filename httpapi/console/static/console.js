@@ -44,6 +44,14 @@ const ui = (() => {
   }
   const flash = (text) => sessionStorage.setItem("flash", text);
 
+  // confirm asks a question, with a list of consequences. It resolves to the answer.
+  const confirm = (question, details = []) => new Promise((resolve) => {
+    const dialog = h("dialog", { id: "confirm", ariaLabel: question, onclose: () => { dialog.remove(); resolve(dialog.returnValue === "yes"); } },
+      h("form", { method: "dialog", className: "stack" }, h("h2", {}, question), details.length > 0 && h("ul", {}, ...details.map((text) => h("li", {}, text))),
+        h("div", { className: "buttons" }, h("button", { value: "yes" }, t("Yes")), h("button", { className: "quiet", autofocus: true }, t("Cancel")))));
+    document.body.appendChild(dialog).showModal();
+  });
+
   // submits runs work for a form, once at a time, and shows its error in the form's alert or a toast.
   function submits(form, work) {
     form?.addEventListener("submit", async (e) => {
@@ -68,21 +76,32 @@ const ui = (() => {
     const rounded = (n) => String(Math.abs(n) >= 100 && Math.abs(n) < 1e15 ? Math.round(n) : Number(n.toPrecision(3)));
     const scaled = (step, ...units) => {
       for (; Math.abs(v) >= step && units.length > 1; units.shift()) v /= step;
-      return `${rounded(v)} ${units[0]}`;
+      return step === 60 ? t(`{} ${units[0]}`, rounded(v)) : `${rounded(v)} ${units[0]}`;
     };
     switch (metric.split("_").at(-1)) {
       case "percent": return `${rounded(v)}%`;
       case "bytes": return scaled(1024, "B", "KiB", "MiB", "GiB", "TiB", "PiB");
       case "bps": return scaled(1000, "bit/s", "kbit/s", "Mbit/s", "Gbit/s", "Tbit/s");
       case "ms": return scaled(1000, "ms", "s");
-      case "seconds": return Math.abs(v) >= 86400 ? `${rounded(v / 86400)} d` : scaled(60, "s", "min", "h");
-      case "days": return `${rounded(v)} d`;
+      case "seconds": return Math.abs(v) >= 86400 ? t("{} d", rounded(v / 86400)) : scaled(60, "s", "min", "h");
+      case "days": return t("{} d", rounded(v));
       case "celsius": return `${rounded(v)} °C`;
       default: return Math.abs(v) >= 1e6 ? scaled(1000, "", "k", "M", "G", "T", "P", "E") : rounded(v);
     }
   }
 
+  // exactQuantity returns a size or bit rate in the unit that it was probably typed in, or nothing if all would round it.
+  function exactQuantity(metric, v) {
+    const steps = (unit, step) => [..."KMGT"].map((prefix, i) => [prefix + unit, step ** (i + 1)]);
+    const units = /(^|_)bytes$/.test(metric) ? [...steps("B", 1000), ...steps("iB", 1024)] : /_bps$/.test(metric) ? steps("bps", 1000).slice(1, 3) : [];
+    const [unit, size] = units.sort((a, b) => b[1] - a[1]).find(([, n]) => v >= n && v / n < 1e4 && (v / n).toFixed(1) * n === v) ?? [];
+    return unit && `${v / size} ${unit}`;
+  }
+  // byteSteps are the distances of an axis's ticks that are round in KiB, MiB and so on.
+  const byteSteps = (metric) => metric.includes("_bytes") ? Array.from({ length: 60 }, (_, i) => 2 ** i) : undefined;
+
   const formatTime = (d) => `${d.getFullYear()}-${pad(d.getMonth() + 1)}-${pad(d.getDate())} ${pad(d.getHours())}:${pad(d.getMinutes())}`;
+  const formatSecond = (d) => `${formatTime(d)}:${pad(d.getSeconds())}`;
   function parseTime(text) {
     const m = /^(\d{4})[-/](\d\d?)[-/](\d\d?)(?:[T ]+(\d\d?):(\d\d)(:\d\d(?:\.\d+)?)? ?(Z|[+-]\d\d:\d\d)?)?$/i.exec(text.normalize("NFKC").trim());
     if (!m || new Date(m[1], m[2] - 1, m[3]).getDate() !== Number(m[3])) return null;
@@ -102,7 +121,7 @@ const ui = (() => {
     for (const e of root.querySelectorAll(selector)) {
       const d = new Date(e.dateTime), form = e.dataset.form, past = now() - d;
       if (isNaN(d)) continue;
-      let text = e.title = `${formatTime(d)}:${pad(d.getSeconds())}`;
+      let text = e.title = formatSecond(d);
       if (form === "title") { e.title += `.${pad(d.getMilliseconds(), 3)}`; continue; }
       if (form === "age") text = age(Math.max(past, 0));
       else if (form === "ago") text = t(past > -1000 ? "{} ago" : "in {}", age(Math.abs(past)));
@@ -154,5 +173,5 @@ const ui = (() => {
   if (sessionStorage.getItem("flash")) toast(sessionStorage.getItem("flash"));
   sessionStorage.removeItem("flash");
 
-  return { h, icon, colour, api, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits };
+  return { h, icon, colour, api, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, confirm, exactQuantity, formatSecond, byteSteps };
 })();

@@ -20,12 +20,12 @@
       return h("section", { className: "panel" }, h("header", {}, h("h2", {}, h("a", { href: `/explore?${new URLSearchParams(p)}` }, title)),
         button("Edit", ui.icon("pencil"), () => location.assign(`/explore?${new URLSearchParams({ ...p, dashboard: name, panel: i, revision: etag })}`)),
         i > 0 && button("Move up", "↑", () => save(panels.toSpliced(i - 1, 2, p, panels[i - 1]))),
-        button("Remove", ui.icon("x"), () => confirm(t("Remove {}?", title)) && save(panels.toSpliced(i, 1)))), body);
+        button("Remove", ui.icon("x"), async () => await ui.confirm(t("Remove {}?", title)) && save(panels.toSpliced(i, 1)))), body);
     }));
     if (!panels.length) root.append(h("p", { className: "empty" }, t("This dashboard has no panels.")));
     range.current();
     show();
   }
-  if (writes) document.getElementById("remove-dashboard").onclick = () => confirm(t("Remove {}?", name)) && ui.api("DELETE", path).then(() => location.assign("/dashboards"), fail);
+  if (writes) document.getElementById("remove-dashboard").onclick = async () => await ui.confirm(t("Remove {}?", name)) && ui.api("DELETE", path).then(() => location.assign("/dashboards"), fail);
   ui.api("GET", path).then(arrange, (e) => root.replaceChildren(h("p", { className: "note bad" }, errorText(e.message))));
 })();

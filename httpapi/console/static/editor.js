@@ -182,7 +182,7 @@
     changed();
   };
   $("review").onclick = review;
-  if (editing) $("remove-unit").onclick = () => confirm(t("Remove {}?", editing)) && ui.api("DELETE", path(editing), null, precondition)
+  if (editing) $("remove-unit").onclick = async () => await ui.confirm(t("Remove {}?", editing)) && ui.api("DELETE", path(editing), null, precondition)
     .then(() => leave(t("Removed {}.", editing), "/jobs"), (e) => ui.toast(explain(e), "bad"));
   $("editor").hidden = $("review").disabled = false;
   showForm(find(query.get("job")) ?? unit, !editing && "id");

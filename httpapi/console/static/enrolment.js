@@ -9,10 +9,10 @@ const enrolment = (() => {
     name: silenceOf(id), on: [id], alerts: ["agent-connection"], until: new Date(now() + 36e5), comment: t("Its agent is being installed."),
   }).catch((e) => page.warnings.push(t("The missing agent will be notified until it is installed."), e.message));
 
-  // Tokens cannot be revoked, so a reload shows the same one.
+  // A reload shows the same token.
   async function token(id) {
     let issued = JSON.parse(sessionStorage.getItem(`token ${id}`));
-    if (!issued || new Date(issued.expires_at) - now() < 6e5) issued = (await call("POST", "agent-tokens", { facilities: [id] })).reply;
+    if (!issued?.install_sh || new Date(issued.expires_at) - now() < 6e5) issued = (await call("POST", "agent-tokens", { facilities: [id] })).reply;
     sessionStorage.setItem(`token ${id}`, JSON.stringify(issued));
     return issued;
   }
@@ -39,12 +39,11 @@ const enrolment = (() => {
   async function show(id) {
     if (!id) return chooseNode();
     const node = await get(page.pathOf("nodes", id)), issued = await token(id), windows = node.platform === "windows";
-    const state = h("p", { id: "connection", role: "status" }), values = h("div", { id: "values" }), exe = '& "$env:ProgramFiles\\Futago\\futago.exe"';
+    const state = h("p", { id: "connection", role: "status" }), values = h("div", { id: "values" });
     const step = (title, ...content) => h("li", {}, h("h2", {}, title), ...content), hint = (...text) => h("p", { className: "sub" }, t(...text));
     page.show([windows && page.note("", t("Monitoring over WinRM needs no agent. Install one to run jobs and read log files on this host.")), h("ol", { className: "steps" },
-      step(t("Put the agent on {}", id), hint(windows ? "Copy futago-agent_*_windows_amd64.exe from the release to C:\\Program Files\\Futago\\futago.exe." : "Install the futago-agent package (.deb or .rpm) from the release, or copy the futago binary to /usr/bin.")),
-      step(t(windows ? "Run this there, in PowerShell as an administrator" : "Run this there"),
-        commands("enrol", windows ? `${exe} agent enrol ${issued.token}\nif ($?) { ${exe} agent install }` : `sudo futago agent enrol ${issued.token} && sudo futago agent install`),
+      step(t(windows ? "Run this on {}, in PowerShell as an administrator" : "Run this on {}", id),
+        commands("enrol", windows ? issued.install_powershell : issued.install_sh),
         hint("The token enrols one host, until {}. The host needs no open port.", ui.formatTime(new Date(issued.expires_at)))),
       step(t("Keep this page open until it connects"), state, values)),
     ], null, () => {}, Object.assign(link(`/nodes/${encodeURIComponent(id)}`, t("Open the node"), "button"), { id: "open" }));

@@ -47,8 +47,9 @@ const buildForm = (() => {
       default: return f.pick || f.key === "id" ? text : /^(name|url|host|address|from)$/.test(f.key) ? raw.trim() : raw;
     }
   }
-  function display(f, value) {
+  function display(f, value, metric) {
     if (value == null) return "";
+    if (f.type === "number") return ui.exactQuantity(metric ?? "", value) ?? value;
     if (f.type === "duration") return value.replace(/(?<=m)0s$/, "").replace(/(?<=h)0m$/, "");
     return f.type === "time" ? ui.formatTime(new Date(value)) : f.type === "list" ? value.join(", ") : value;
   }
@@ -64,22 +65,24 @@ const buildForm = (() => {
     return element;
   }
 
-  function scalar(f, value) {
+  function scalar(f, value, context) {
     let input, edited = false;
     if (f.type === "boolean") input = h("input", { type: "checkbox", checked: value === true });
     else if (f.choices) input = select(f.choices, value, f.required ? t("Choose…") : "–");
     else if (f.multiline || String(value).includes("\n")) input = h("textarea", { rows: 3, value: value ?? "" });
-    else input = h("input", { type: { secret: "password", date: "date" }[f.type] ?? "text", value: display(f, value), readOnly: !!f.fixed });
+    else input = h("input", { type: { secret: "password", date: "date" }[f.type] ?? "text", value: display(f, value, context.metric), readOnly: !!f.fixed });
     Object.assign(input, { spellcheck: false, autocapitalize: "off", autocomplete: f.autocomplete ?? (f.type === "secret" ? "new-password" : "off"), oninput: () => { edited = true; } });
     if (f.type === "secret" && value) input.onfocus = () => edited || input.select(); // typing replaces the mask
     if (f.example) input.placeholder = t("such as {}", f.example);
     if (f.pick) Object.assign(input.dataset, { pick: f.pick }, (f.type === "list" || f.pick === "roles") && { many: "" });
     const control = h("div", { className: "control" }, f.type === "time" ? ui.timeInput(input) : input, h("span", { className: "unit" }, f.unit));
+    const shown = input.value, crlf = /\r\n/.test(value) && !/(?<!\r)\n/.test(value); // a textarea has only LF
     function read(_, around) {
       if (input.validity.badInput) refuse("Complete the date.");
       if (!edited) return value;
       if (f.type === "boolean") return input.checked;
-      return input.value.trim() ? parse(f, input.value, around) : undefined;
+      if (input.value === shown) return value;
+      return input.value.trim() ? parse(f, crlf ? input.value.replaceAll("\n", "\r\n") : input.value, around) : undefined;
     }
     return { element: row(f, control, input), input, read };
   }
@@ -95,10 +98,10 @@ const buildForm = (() => {
   // metricKey offers the metrics of the chosen check, and shows the unit of the one that is typed.
   function metricKey(input, entry, context) {
     const list = entry.appendChild(h("datalist", { id: `metrics-${++ids}` }));
-    const showUnit = () => { for (const e of entry.querySelectorAll("[data-type=number] .unit")) e.textContent = unitsOf(input.value)[0]?.[0] ?? ""; };
+    const showUnit = () => { for (const e of entry.querySelectorAll("[data-type=number] .unit")) e.textContent = /[a-z%]$/i.test(e.previousSibling.value) ? "" : unitsOf(input.value)[0]?.[0] ?? ""; };
     input.setAttribute("list", list.id);
     input.onfocus = () => list.replaceChildren(...context.metrics().map((m) => h("option", {}, m)));
-    input.addEventListener("input", showUnit);
+    entry.addEventListener("input", showUnit);
     showUnit();
   }
 
@@ -107,7 +110,7 @@ const buildForm = (() => {
     const map = f.type === "map", limits = f.key === "thresholds", nested = f.item.type === "object", entries = new Set(), list = h("div");
     function add(name, stored) {
       const key = map && field({ type: "string", key: "key", label: t(limits ? "Metric" : "Name"), required: true }, name, context);
-      const entry = { key, item: field({ ...f.item, key: f.key, label: map ? t("Value") : f.label, bare: true }, stored, context) };
+      const entry = { key, item: field({ ...f.item, key: f.key, label: map ? t("Value") : f.label, bare: true }, stored, limits ? { ...context, metric: name } : context) };
       const onclick = () => { entries.delete(entry); element.remove(); more.focus(); };
       const element = h("div", { className: `entry ${limits ? "limits" : nested ? "nested" : map ? "pair" : "single"}` }, h("div", {}, key?.element, entry.item.element),
         h("button", { type: "button", className: "bare small", ariaLabel: t("Remove this entry of {}", f.label), onclick }, ui.icon("x")));

@@ -6,7 +6,7 @@ const formPage = (() => {
 
   page.call = async (method, path, body, headers) => {
     const result = await ui.api(method, `/api/v1/${path}`, body, headers);
-    if (result.warning) warnings.push(result.warning);
+    if (result.warning) warnings.push(...result.warning.split(/, (?=this |and \d+ more$)/)); // fetch joins the headers
     return result;
   };
   page.get = async (path) => (await page.call("GET", path)).reply;

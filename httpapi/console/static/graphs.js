@@ -48,23 +48,26 @@
     ctx.setLineDash([6 * devicePixelRatio, 4 * devicePixelRatio]);
     ctx.lineWidth = devicePixelRatio;
     ctx.font = `${11 * devicePixelRatio}px ${getComputedStyle(root).fontFamily}`;
-    for (const [name, value, key] of limits) {
-      const y = u.valToPos(value, "y", true), left = !key;
-      const under = limits.some((other) => other[1] > value) && y < bbox.top + bbox.height * 0.85; // so that close limits stay legible
-      ctx.textBaseline = under ? "top" : "bottom";
+    ctx.textAlign = "left";
+    ctx.textBaseline = "bottom";
+    const labels = [], line = 14 * devicePixelRatio;
+    for (const [name, value, key] of limits.toSorted((a, b) => b[1] - a[1])) {
+      const y = u.valToPos(value, "y", true);
       if (y < bbox.top || y > bbox.top + bbox.height) continue;
       ctx.strokeStyle = ctx.fillStyle = colours[name];
       ctx.beginPath();
       ctx.moveTo(bbox.left, y);
       ctx.lineTo(bbox.left + bbox.width, y);
       ctx.stroke();
-      ctx.textAlign = left ? "left" : "right";
-      ctx.fillText(`${t(name)} ${format(metric, value)}${key}`, left ? bbox.left + 4 : bbox.left + bbox.width - 4, under ? y + 3 : y - 2);
+      // The labels of close limits stand side by side, above the highest of them.
+      const text = `${t(name)} ${ui.exactQuantity(metric, value) ?? format(metric, value)}${key}`, near = labels.findLast((l) => y - l.y < line);
+      const x = near?.end ?? bbox.left + 4, top = near?.y ?? y;
+      ctx.fillText(text, x, top - 2);
+      labels.push({ y: top, end: x + ctx.measureText(text).width + line });
     }
     ctx.restore();
   }
 
-  const powersOfTwo = Array.from({ length: 60 }, (_, i) => 2 ** i);
   const alertsOf = (g, c) => g.alerts.filter((a) => a.monitor === c.monitor && (!a.key || c.lines.some((l) => l.key === a.key)));
 
   // A monitor's row shows the highest line of its first graph.
@@ -83,7 +86,7 @@
     const value = (u, v, s, i) => format(c.metric, i == null ? u.data?.[s]?.findLast((y) => y != null) : v), single = c.lines.length === 1;
     const tables = c.lines.map((l) => table(l.points, 1, gap));
     const series = c.lines.map((l, i) => ({
-      label: l.key || t("value"), stroke: palette[i % palette.length], dash: i < palette.length ? undefined : [5, 3], width: 1.5, value,
+      label: l.key || c.label, stroke: palette[i % palette.length], dash: i < palette.length ? undefined : [5, 3], width: 1.5, value,
       fill: single ? `${palette[0]}18` : undefined,
       // A point between two gaps has no line.
       points: { show: l.points.length < 30, size: 4, filter: (u, s, all) => all ? null : u.data[s].flatMap((v, j, y) => v != null && !(j && y[j - 1] !== null) && !(j + 1 < y.length && y[j + 1] !== null) ? [j] : []) },
@@ -106,7 +109,7 @@
       bands: banded ? [{ series: [3, 2], fill: palette[0] + "30" }] : [],
       axes: [
         { ...axis, size: 28, space: 70, values: (_u, ticks, _i, _space, step) => ticks.map((t) => tick(t, step)) },
-        { ...axis, size: /_(bytes|bps)/.test(c.metric) ? 68 : 52, space: 24, incrs: c.metric.includes("_bytes") ? powersOfTwo : undefined, values: (_, ticks) => ticks.map((v) => format(c.metric, v)) },
+        { ...axis, size: /_(bytes|bps)/.test(c.metric) ? 68 : 52, space: 24, incrs: ui.byteSteps(c.metric), values: (_, ticks) => ticks.map((v) => format(c.metric, v)) },
       ],
       scales: {
         x: { range: [g.from, g.to] },

@@ -15,6 +15,6 @@ window.translations = {
   "Remove this entry of {}": "{} のこの項目を削除", "Add to {}": "{} に追加", "time": "時刻", "value": "値", "min": "最小", "max": "最大", "the time range is not valid": "期間が正しくありません",
   "critical": "危険", "warning": "警告", "unknown": "不明", "ok": "正常", "removed": "削除済み",
   "calendar": "カレンダー", "certificate": "証明書", "channel": "通知チャネル", "dependency": "依存関係", "destination": "転送先", "directory": "ディレクトリ",
-  "backup-schedule": "バックアップスケジュール", "guest": "ゲスト", "monitor": "監視", "node": "ノード", "retention": "保持ポリシー", "role": "ロール", "route": "通知ルート", "rule": "ルール",
+  "fence-device": "フェンスデバイス", "backup-schedule": "バックアップスケジュール", "guest": "ゲスト", "monitor": "監視", "node": "ノード", "retention": "保持ポリシー", "role": "ロール", "route": "通知ルート", "rule": "ルール",
   "scope": "スコープ", "silence": "通知抑止", "trigger": "トリガー", "user": "ユーザー",
 };

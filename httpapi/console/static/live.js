@@ -4,6 +4,7 @@
 
   // Each part names the messages that renew it, and where it comes from.
   const parts = [...document.querySelectorAll("[data-renew]")], title = document.title;
+  const wall = document.querySelector(".wall"); // it is unattended, so nothing may hold up its updates
   let paused = false, newest = 0, busy = {}, again = {};
 
   function marks() {
@@ -77,12 +78,12 @@
   // A part is not replaced while text in it is selected: somebody is copying.
   const selecting = (part) => {
     const s = getSelection();
-    return s && !s.isCollapsed && part.contains(s.anchorNode);
+    return !wall && s && !s.isCollapsed && part.contains(s.anchorNode);
   };
 
   // Nor while the pointer is down: a button would be gone before it is clicked.
   let pressed = false;
-  addEventListener("pointerdown", () => { pressed = true; });
+  addEventListener("pointerdown", () => { pressed = !wall; });
   for (const up of ["pointerup", "pointercancel"]) addEventListener(up, () => setTimeout(() => { pressed = false; }));
 
   // Nor while an input method composes text in it, which would be lost.
@@ -98,7 +99,7 @@
 
   // A part that cannot be renewed says so, and is tried again.
   function failed(part) {
-    if (!gone && !part.dataset.old) part.dataset.old = new Date().toLocaleTimeString();
+    if (!gone && !part.dataset.old) part.dataset.old = ui.formatSecond(new Date());
     clearTimeout(part.retry);
     part.retry = setTimeout(renew, 5000, part);
   }
@@ -140,7 +141,7 @@
   function lost() {
     if (gone) return;
     gone = Date.now();
-    $("gone-since").textContent = new Date(heard).toLocaleTimeString();
+    $("gone-since").textContent = ui.formatSecond(new Date(heard));
     $("gone").hidden = false;
   }
   function connect() {
@@ -151,7 +152,8 @@
     for (const what of ["events", "jobs", "status"]) source.addEventListener(what, () => { alive(); renewAll(what); });
     source.addEventListener("sign-in", () => location.reload());
     source.addEventListener("bye", () => lost());
-    source.onerror = () => { lost(); source.close(); setTimeout(connect, 2000); };
+    // The stream does not say why it failed. A part's reply shows whether the sign-in has ended.
+    source.onerror = () => { lost(); if ($("alarm")) renew($("alarm")); source.close(); setTimeout(connect, 2000); };
   }
   addEventListener("pagehide", () => source?.close());
   // The stream says something every two seconds; a cut cable says nothing.

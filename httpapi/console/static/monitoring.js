@@ -54,8 +54,8 @@
 
   // moment reads a local time, the next occurrence of a time of day, or a duration after a start.
   function moment(input, start) {
-    const text = input.value.normalize("NFKC").trim(), minutes = { m: 1, h: 60, d: 1440 };
-    if (/^(\d{1,5}(\.\d+)? ?(min|m|h|d) ?)+$/.test(text)) return new Date([...text.matchAll(/([\d.]+) ?([mhd])/g)].reduce((at, m) => at + m[1] * minutes[m[2]] * 60e3, +start));
+    const text = input.value.normalize("NFKC").trim(), minutes = { s: 1 / 60, m: 1, h: 60, d: 1440, w: 10080 };
+    if (/^(\d{1,5}(\.\d+)? ?(min|[smhdw]) ?)+$/.test(text)) return new Date([...text.matchAll(/([\d.]+) ?([smhdw])/g)].reduce((at, m) => at + m[1] * minutes[m[2]] * 60e3, +start));
     const daily = /^\d\d?:\d\d$/.test(text), at = ui.parseTime(daily ? `${ui.formatTime(start).slice(0, 10)} ${text}` : text);
     if (!at) throw new Error(t("Write a time such as {}, 23:00, or a duration such as 2h.", ui.formatTime(start)));
     if (daily && at <= start) at.setDate(at.getDate() + 1);
@@ -91,7 +91,8 @@
     if (!form.elements.all.checked) return new FormData(form).getAll("id");
     const url = new URL(location);
     url.searchParams.set("format", "ids");
-    return (await ui.api("GET", url, null, { "Futago-Part": "ids" })).reply;
+    const unticked = new FormData(form).getAll("except");
+    return (await ui.api("GET", url, null, { "Futago-Part": "ids" })).reply.filter((id) => !unticked.includes(id));
   }
   const done = (text) => { ui.flash(text); location.reload(); };
 
@@ -108,18 +109,30 @@
     done(t("Monitors updated: {}", names.length));
   });
 
+  ui.submits($("#end-form"), async () => {
+    const names = await selected($("#end-form"));
+    if (!await ui.confirm(t("Remove the selected silences ({})?", names.length))) return;
+    for (const [i, name] of names.entries()) {
+      await ui.api("DELETE", objectPath("silences", name)).catch((e) => {
+        if (e.status !== 404) throw new Error(`${t("Silences removed: {}", i)} / ${names.length}. ${name}: ${e.message}`);
+      });
+    }
+    done(t("Silences removed: {}", names.length));
+  });
+
   const nodes = $("#node-form");
   ui.submits(nodes, async (f, verb) => {
-    const query = new URLSearchParams(location.search), wholeScope = f.all.checked && !query.get("search") && !query.get("state");
+    const query = new URLSearchParams(location.search), wholeScope = f.all.checked && !f.except && !query.get("search") && !query.get("state");
     const ids = wholeScope ? [nodes.dataset.scope] : await selected(nodes);
     if (ids.length > maxNamed) throw new Error(t("For more than {} nodes, add them to a scope first.", maxNamed));
     location.assign(verb === "silence" ? `/silences?on=${ids}` : `/add/template?${new URLSearchParams(ids.map((id) => ["on", id]))}`);
   });
   ui.submits($("#to-scope form"), async (f) => {
     const id = f.scope.value.trim(), ids = await selected(nodes);
-    const { reply: scope } = await ui.api("GET", objectPath("scopes", id)).catch((e) => e.status === 404 ? { reply: { id } } : Promise.reject(e));
+    const { reply: scope, etag } = await ui.api("GET", objectPath("scopes", id)).catch((e) => e.status === 404 ? { reply: { id } } : Promise.reject(e));
     const before = scope.nodes ?? [], after = [...new Set([...before, ...ids])];
-    await ui.api("PUT", objectPath("scopes", id), { ...scope, nodes: after });
+    await ui.api("PUT", objectPath("scopes", id), { ...scope, nodes: after }, etag ? { "If-Match": etag } : { "If-None-Match": "*" })
+      .catch((e) => { throw e.status === 412 ? new Error(t("The scope was changed meanwhile, so nothing was added. Try again.")) : e; });
     done(t("Nodes added to {}: {}", id, after.length - before.length));
   });
 

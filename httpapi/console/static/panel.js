@@ -44,7 +44,7 @@ const metricPanel = (() => {
     return new uPlot({
       width: element.clientWidth, height, legend: { show: false }, focus: { alpha: 0.25 }, cursor: { y: false, drag: { setScale: false } },
       scales: { x: { range: [from, to] }, y: { range: (_, min, max) => uPlot.rangeNum(Math.min(0, min), max || 1, 0.1, true) } },
-      axes: [{ ...axis, size: 28, space: 70, values: (_, ticks, _axis, _space, step) => ticks.map((at) => tick(at, step)) }, { ...axis, size: 68, values: (_, ticks) => ticks.map((v) => ui.quantity(unit, v)) }],
+      axes: [{ ...axis, size: 28, space: 70, values: (_, ticks, _axis, _space, step) => ticks.map((at) => tick(at, step)) }, { ...axis, size: 68, incrs: ui.byteSteps(unit), values: (_, ticks) => ticks.map((v) => ui.quantity(unit, v)) }],
       series: [{}, ...series.map((s, i) => ({ stroke: colours[i % colours.length], width: 1.5, points: { show: s.points.length < 20, size: 4 } }))],
       hooks: {
         setCursor: [(u) => onCursor(u.cursor.left >= 0 && u.posToVal(u.cursor.left, "x"))],

@@ -1,7 +1,7 @@
 // Suggests names below an input with data-pick. With data-follow, choosing one opens its page.
 (() => {
   const list = ui.h("div", { id: "suggestions", role: "listbox", popover: "manual", tabIndex: -1, ariaLabel: t("Suggestions") });
-  const nouns = { pages: "page", nodes: "node", scopes: "scope", monitors: "monitor", jobs: "job unit" };
+  const nouns = { dashboards: "dashboard", pages: "page", nodes: "node", scopes: "scope", monitors: "monitor", jobs: "job unit" };
   let input, found = [], active = -1, request = 0, choosing = false, pending;
 
   const follows = () => "follow" in input.dataset;

@@ -2,11 +2,17 @@
 (() => {
   const boxes = (form) => [...form.elements].filter((e) => e.matches("td.tick input"));
   const forms = () => document.querySelectorAll("form.selection");
+  // The rows that were unticked after all were selected.
+  const exceptions = (form) => [...form.querySelectorAll("[name=except]")];
+  function except(box) {
+    exceptions(box.form).find((e) => e.value === box.value)?.remove();
+    if (!box.checked) box.form.append(ui.h("input", { type: "hidden", name: "except", value: box.value }));
+  }
 
   function count(form) {
     const all = form.elements.all, ticked = boxes(form).filter((b) => b.checked).length, label = form.querySelector(".selected");
-    if (all) all.indeterminate = !all.checked && ticked > 0;
-    if (label) label.textContent = t("{} selected", all?.checked ? form.total ?? all.dataset.total : ticked);
+    if (all) all.indeterminate = all.checked ? exceptions(form).length > 0 : ticked > 0;
+    if (label) label.textContent = t("{} selected", all?.checked ? (form.total ?? all.dataset.total) - exceptions(form).length : ticked);
   }
 
   let anchor;
@@ -15,13 +21,17 @@
     const { form, checked } = target, { all, newest } = form.elements, list = boxes(form);
     if (target === all) {
       for (const b of list) b.checked = checked;
+      for (const e of exceptions(form)) e.remove();
       // Rows that arrive later are not part of the selection.
       form.total = all.dataset.total;
       if (newest) newest.value = all.closest("table").dataset.newest;
     } else {
       const ends = [list.indexOf(anchor), list.indexOf(target)].sort((a, b) => a - b);
-      if (shiftKey && ends[0] >= 0) for (const b of list.slice(ends[0], ends[1] + 1)) b.checked = checked;
-      if (all) all.checked = false;
+      if (all && form.total <= list.length) all.checked = false; // there is no other page
+      for (const b of shiftKey && ends[0] >= 0 ? list.slice(ends[0], ends[1] + 1) : [target]) {
+        b.checked = checked;
+        if (all?.checked) except(b);
+      }
       anchor = target;
     }
     count(form);

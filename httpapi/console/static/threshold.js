@@ -17,7 +17,7 @@
     return number * (unit ? units[chart.metric.replace(/_per_second$/, "").split("_").at(-1)]?.[unit] : 1);
   }
   // A limit is shown with its unit only if that does not round it.
-  const show = (v) => v == null ? "" : parse(ui.quantity(chart.metric, v)) === v ? ui.quantity(chart.metric, v) : String(v);
+  const show = (v) => v == null ? "" : parse(ui.quantity(chart.metric, v)) === v ? ui.quantity(chart.metric, v) : ui.exactQuantity(chart.metric, v) ?? String(v);
 
   function current() {
     if (f.reach.value === "all") return stored.reply.thresholds?.[chart.metric] ?? {};

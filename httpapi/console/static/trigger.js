@@ -82,7 +82,7 @@
     f.save.disabled = true;
     save().catch((e) => { fail(e); f.save.disabled = false; });
   };
-  if (name) f.discard.onclick = () => confirm(t("Remove {}?", name)) && ui.api("DELETE", path(name), null, { "If-Match": etag }).then(() => leave(t("Removed {}.", name), stored.start.unit), fail);
+  if (name) f.discard.onclick = async () => await ui.confirm(t("Remove {}?", name)) && ui.api("DELETE", path(name), null, { "If-Match": etag }).then(() => leave(t("Removed {}.", name), stored.start.unit), fail);
   await showUnit();
   f.save.disabled = false;
   preview();

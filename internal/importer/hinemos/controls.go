@@ -1,6 +1,7 @@
 package hinemos
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/futago/futago"
@@ -15,7 +16,7 @@ func (u *unit) controls(j *job) {
 	}
 	for _, must := range []string{"start", "end"} {
 		var list []futago.JobDeadline
-		if u.guard(j, e, func() { list = u.deadlines(e, must) }) {
+		if u.guard(j, e, func() { list = u.deadlines(j, e, must) }) {
 			j.out.Deadlines = append(j.out.Deadlines, list...)
 		}
 	}
@@ -98,7 +99,7 @@ func (u *unit) queue(j *job, e *element) {
 	}
 }
 
-func (u *unit) deadlines(e *element, must string) (list []futago.JobDeadline) {
+func (u *unit) deadlines(j *job, e *element, must string) (list []futago.JobDeadline) {
 	p := must + "Delay"
 	if !e.flag(p, p+"*") {
 		return nil
@@ -118,7 +119,10 @@ func (u *unit) deadlines(e *element, must string) (list []futago.JobDeadline) {
 	}
 	var verb futago.JobVerb
 	if e.flag(p+"Operation", p+"Operation*") {
-		verb = u.delayOperation(e, p)
+		if j.stopNotes == nil {
+			j.stopNotes = map[string]string{}
+		}
+		verb, j.stopNotes[must] = u.delayOperation(e, p)
 	}
 	if !e.flag(p+"ConditionType") && (len(list) > 1 || relative) {
 		verb = ""
@@ -130,20 +134,20 @@ func (u *unit) deadlines(e *element, must string) (list []futago.JobDeadline) {
 	return list
 }
 
-func (u *unit) delayOperation(e *element, prefix string) futago.JobVerb {
+func (u *unit) delayOperation(e *element, prefix string) (_ futago.JobVerb, note string) {
 	switch operation, ending := e.number(prefix+"OperationType", 0), endOf(e, prefix+"Operation"); {
 	case operation == 2, operation == 6:
-		return futago.JobVerbHold
+		return futago.JobVerbHold, ""
 	case operation == operationSkip && prefix == "startDelay":
-		return futago.JobVerbSkip
+		return futago.JobVerbSkip, ""
 	case operation == 0:
-		u.approximate("when its deadline stops it, it ends with -1 instead of waiting for an operator")
+		note = "when its deadline stops it, it ends with -1 instead of waiting for an operator"
 	case operation != 10 && operation != 13:
 		u.fail("%sOperationType %d is unknown", prefix, operation)
 	case ending != end{status: abnormal, value: -1}:
-		u.approximate("when its deadline stops it, it ends with -1, not as %s with %d", statuses[ending.status], ending.value)
+		note = fmt.Sprintf("when its deadline stops it, it ends with -1, not as %s with %d", statuses[ending.status], ending.value)
 	}
-	return futago.JobVerbStop
+	return futago.JobVerbStop, note
 }
 
 // subscribe routes the starts, ends and delays of the jobs in a converted net.

@@ -134,9 +134,6 @@ func (n *notification) convert() {
 	}
 	routes := n.routes(names)
 	job := n.item.number("notifyType", 0) == byJob
-	if job && routes != nil {
-		n.approximate("an open alert that recurs also starts its job for the previous occurrence; resolve those that Hinemos has handled before the cut-over")
-	}
 	for i := 0; job && i < len(routes); i++ { // Hinemos has handled the alerts that are open
 		routes[i].Since = n.Now
 		if k := slices.IndexFunc(n.StoredRoutes, func(r alert.Route) bool { return r.Name == routes[i].Name }); k >= 0 {

@@ -62,7 +62,11 @@ type job struct {
 	blocked bool
 	// standIn says that an approval has taken its place.
 	standIn bool
-	out     futago.Job
+	// behind says that it may wait for a blocked job, and awaited that a condition refers to it or to a net around it.
+	behind, awaited bool
+	// stopNotes say how the stop by its start or end deadline differs from Hinemos's.
+	stopNotes map[string]string
+	out       futago.Job
 }
 
 func jobID(id string) futago.JobID {
@@ -126,6 +130,7 @@ func (u *unit) convert() {
 		}
 	}
 	u.releaseVariables()
+	u.protect()
 	u.out.Job, u.out.TimeZone = u.assemble(root), u.TimeZone
 	_, err := jobtext.Check(&u.out)
 	if u.ok(cmp.Or(u.out.Validate(), err)) {
@@ -147,6 +152,7 @@ func (u *unit) place(e *element, parent *job, prefix string, depth int) *job {
 	if j.kind == typeReference || j.kind == typeNetReference {
 		if target := u.sources[e.word("referJobId")]; target != nil && cmp.Or(e.word("referJobunitId"), u.id) == u.id {
 			j.definition, j.kind, prefix = target, target.number("type", -1), id+"_"
+			u.attempt(e, func() { u.reportOverridden(e) })
 			e.ignore(referredSettings...)
 		}
 	}
@@ -163,6 +169,23 @@ func (u *unit) place(e *element, parent *job, prefix string, depth int) *job {
 // referredSettings have no effect on a reference, because those of its target apply.
 var referredSettings = strings.Fields(`normalEndValue* warnEndValue* abnormalEndValue* beginPriority normalPriority warnPriority abnormalPriority
 	suspend skip* calendar* startDelay* endDelay* multiplicity* jobRetry* queue*`)
+
+// reportOverridden names those that a reference has switched on.
+func (u *unit) reportOverridden(e *element) {
+	for _, s := range [][2]string{
+		{"startDelay", "start deadline"},
+		{"endDelay", "end deadline"},
+		{"suspend", "hold"},
+		{"skip", "skip"},
+		{"calendar", "calendar"},
+		{"jobRetryFlg", "repetition"},
+		{"queueFlg", "queue"},
+	} {
+		if e.flag(s[0]) {
+			u.leaveOut("its own %s, because a reference has the settings of the job that it refers to", s[1])
+		}
+	}
+}
 
 // guard holds a job if a part of its settings cannot be converted.
 func (u *unit) guard(j *job, e *element, convert func()) bool {
@@ -182,16 +205,9 @@ func marker(id futago.JobID, what string, value int) futago.Job {
 func (u *unit) assemble(j *job) futago.Job {
 	for _, child := range j.children {
 		j.out.Jobs = append(j.out.Jobs, u.assemble(child))
-		j.blocked = j.blocked || child.blocked && !child.out.Skip
 	}
 	if j.children != nil {
-		u.attempt(j.source, func() { u.decide(j) })
-	}
-	for i := 0; j.blocked && i < len(j.out.Deadlines); i++ {
-		if d := &j.out.Deadlines[i]; d.Else != "" {
-			d.Else = ""
-			u.attempt(j.source, func() { u.leaveOut("the action of its deadline, which would pass over work that is not imported") })
-		}
+		u.attempt(j.source, func() { u.decide(j); u.keepOpen(j) })
 	}
 	if j.standIn { // a denial must not start the successors that wait for a failure
 		j.out.Repeat = &futago.JobRepeat{Times: maxRounds, Until: []futago.JobStatus{futago.JobNormal}}

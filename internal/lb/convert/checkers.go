@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/unixscript"
 )
 
 var checkTypes = map[string]string{
 	"TCP_CHECK": "tcp", "HTTP_GET": "http", "SSL_GET": "https", "DNS_CHECK": "dns", "PING_CHECK": "ping", "MISC_CHECK": "command",
+	"SMTP_CHECK": "tcp",
 }
 
 // inheritable returns the settings of a virtual server that its checkers inherit.
@@ -46,6 +48,12 @@ func (c *converter) check(v *futago.GroupVirtualService, defaults, server *state
 	if check.Port = integer(s.last("connect_port"), port); check.Port == port && (port == v.Port || v.Forwarding == futago.ForwardNAT) {
 		check.Port = 0
 	}
+	if target := s.last("connect_ip"); target != nil {
+		target.used = target.arg(0) == server.arg(0)
+	}
+	if s.name == "SMTP_CHECK" {
+		c.note(s.line, "SMTP_CHECK becomes a tcp check, which does not read the greeting")
+	}
 	retries := 1
 	switch check.Type {
 	case "http", "https":
@@ -54,17 +62,16 @@ func (c *converter) check(v *futago.GroupVirtualService, defaults, server *state
 	case "dns":
 		retries, check.Host = 3, s.last("name").arg(0)
 		if strings.Trim(check.Host, ".") == "" || s.last("type").arg(0) != "A" {
-			c.note(s.line, "this DNS_CHECK is left out: a dns check queries the A record of a name")
-			v.Check = futago.GroupVirtualService{}.Check
-			return
+			c.note(s.line, "this DNS_CHECK becomes a tcp check, because a dns check queries the A record of a name")
+			check.Type, check.Host = "tcp", ""
 		}
 	case "command":
 		retries, check.Port = 0, 0
-		if path := s.last("misc_path"); path != nil {
-			check.Command = strings.Join(path.args, " ")
+		check.Command = forAnyServer(commandLine(s.last("misc_path")), server.arg(0))
+		if user := cmp.Or(s.last("user").arg(0), c.scriptUser, "root"); user != "root" && check.Command != "" {
+			check.Command = "/sbin/runuser -u " + unixscript.Quote(user) + " -- " + check.Command
 		}
 		check.Timeout = seconds(s.last("misc_timeout"), min(check.Interval.D(), time.Hour))
-		c.note(s.line, "the command runs as root for every real server; use $FUTAGO_SERVER for the server's address")
 	}
 	check.Retries = integer(inherited("retry", "nb_get_retry"), retries)
 }

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"regexp"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 
@@ -39,7 +40,8 @@ func (n Note) String() string {
 
 type converter struct {
 	Result
-	noted map[Note]bool
+	noted      map[Note]bool
+	scriptUser string
 }
 
 var ipvsadmRule = regexp.MustCompile(`(?m)^\s*(ipvsadm\s+)?(-A|--add-service)\s`)
@@ -54,15 +56,15 @@ func Convert(file []byte, group string) (Result, error) {
 	if len(lines) > maxLines {
 		return Result{}, futago.Errorf(futago.CodeInvalid, "the file has more than %d lines", maxLines).WithAction("split it")
 	}
-	c := &converter{Result{futago.Group{Name: group}, []Note{}}, map[Note]bool{}}
+	c := &converter{Result: Result{futago.Group{Name: group}, []Note{}}, noted: map[Note]bool{}}
 	if ipvsadmRule.MatchString(text) {
 		c.ipvsadm(lines)
 	} else if err := c.keepalived(lines); err != nil {
 		return Result{}, err
 	}
 	slices.SortStableFunc(c.Notes, func(a, b Note) int { return cmp.Compare(a.Line, b.Line) })
-	if !slices.ContainsFunc(c.Group.Resources, func(r futago.GroupResource) bool { return r.VirtualService != nil }) {
-		return c.Result, futago.Errorf(futago.CodeInvalid, "no virtual service could be converted").WithAction("pass the output of ipvsadm-save -n, or a keepalived.conf")
+	if len(c.Group.Resources) == 0 {
+		return c.Result, futago.Errorf(futago.CodeInvalid, "no virtual service could be converted, and no address").WithAction("pass the output of ipvsadm-save -n, or a keepalived.conf")
 	}
 	c.noteGaps()
 	return c.Result, c.Group.Validate()
@@ -95,10 +97,21 @@ type realServer struct {
 	futago.RealServer
 	line       int
 	forwarding futago.VirtualForwarding
+	command    string // of its check
 }
 
 // addService completes a service with its real servers. The first one sets the forwarding method.
 func (c *converter) addService(line int, v futago.GroupVirtualService, servers []realServer) {
+	switch v.Scheduler {
+	case "fo":
+		servers = c.failover(line, &v, servers)
+	case "mh":
+		c.note(line, "scheduler mh is not supported; using sh, which also keeps a client on one server")
+		v.Scheduler = "sh"
+	}
+	if v.Port == 0 && v.FirewallMark == 0 {
+		c.allPorts(line, &v)
+	}
 	if v.Scheduler != "" && !slices.Contains(futago.VirtualSchedulers[:], v.Scheduler) {
 		c.note(line, "scheduler %s is not supported; using %s", v.Scheduler, futago.VirtualSchedulers[0])
 		v.Scheduler = ""
@@ -116,7 +129,59 @@ func (c *converter) addService(line int, v futago.GroupVirtualService, servers [
 	if v.FirewallMark != 0 {
 		v.Protocol = ""
 	}
+	c.dropInvalid(line, &v)
 	c.add(line, futago.GroupResource{Name: lb.Selector(new(v.Defaults())), VirtualService: &v})
+}
+
+// failover keeps the heaviest server, and makes the next one the fallback, so that only one gets connections.
+func (c *converter) failover(line int, v *futago.GroupVirtualService, servers []realServer) []realServer {
+	sort.SliceStable(servers, func(a, b int) bool { return *servers[a].Weight > *servers[b].Weight })
+	if v.Scheduler = ""; len(servers) < 2 {
+		return servers
+	}
+	for i, s := range servers[1:] {
+		if i > 0 || *s.Weight == 0 || s.forwarding != servers[0].forwarding {
+			c.note(s.line, "left out: real server %s, because scheduler fo becomes one server and its fallback", s.Address)
+			continue
+		}
+		if v.Fallback != nil {
+			c.note(line, "left out: sorry server %s, because a service has one fallback", v.Fallback.Address)
+		}
+		v.Fallback = &futago.RealServer{Address: s.Address, Port: s.Port}
+		c.note(line, "scheduler fo: %s gets all connections, and %s is its fallback, which is not checked", servers[0].Address, s.Address)
+	}
+	return servers[:1]
+}
+
+// allPorts selects the packets of a service without a port by a firewall mark.
+func (c *converter) allPorts(line int, v *futago.GroupVirtualService) {
+	const firstMark = 1001
+	tool := "iptables"
+	if v.FirewallMark = uint32(firstMark + len(c.Group.Resources)); v.Address.Is6() {
+		tool = "ip6tables"
+	}
+	c.note(line, "a service for all ports needs a firewall mark: %s -t mangle -A PREROUTING -d %s -p %s -j MARK --set-mark %d", tool, v.Address, v.Defaults().Protocol, v.FirewallMark)
+}
+
+// dropInvalid keeps a service of which only optional settings are invalid.
+func (c *converter) dropInvalid(line int, v *futago.GroupVirtualService) {
+	validate := func() error {
+		return (&futago.Group{Name: "import", Resources: []futago.GroupResource{{Name: "service", VirtualService: v}}}).Validate()
+	}
+	whole := *v
+	if v.Fallback, v.PersistenceTimeout, v.Check = nil, 0, (futago.GroupVirtualService{}).Check; validate() != nil {
+		return
+	}
+	restore := func(name string, set func()) {
+		without := *v
+		if set(); validate() != nil {
+			c.note(line, "the %s is left out: %v", name, validate())
+			*v = without
+		}
+	}
+	restore("sorry server", func() { v.Fallback = whole.Fallback })
+	restore("persistence", func() { v.PersistenceTimeout = whole.PersistenceTimeout })
+	restore("health check", func() { v.Check = whole.Check })
 }
 
 // normalise drops default values, and the ports that the kernel ignores without NAT.
@@ -139,7 +204,8 @@ func (c *converter) noteGaps() {
 		}
 		if v.FirewallMark != 0 {
 			c.note(0, "%s: both hosts need the firewall rule that sets the mark", r.Name)
-		} else if !slices.ContainsFunc(c.Group.Resources, func(a futago.GroupResource) bool { return a.Address != nil && a.Address.Address.Addr() == v.Address }) {
+		}
+		if !v.Address.IsUnspecified() && !slices.ContainsFunc(c.Group.Resources, func(a futago.GroupResource) bool { return a.Address != nil && a.Address.Address.Addr() == v.Address }) {
 			c.note(0, "%s is not a floating address yet; add an address resource", v.Address)
 		}
 		if v.Check.Type == "" {

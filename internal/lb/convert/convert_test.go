@@ -2,6 +2,7 @@ package convert
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -91,7 +92,7 @@ func TestConvert(t *testing.T) {
 		{saved, `
 - {name: tcp-192.0.2.20-80, virtual_service: {address: 192.0.2.20, port: 80, protocol: tcp, scheduler: wrr, forwarding: dr, persistence_timeout: 5m,
     real_servers: [{address: 192.0.2.31, weight: 2}, {address: 192.0.2.32, weight: 0}]}}
-- {name: udp-2001-db8--20-53, virtual_service: {address: "2001:db8::20", port: 53, protocol: udp, forwarding: nat, real_servers: [{address: "2001:db8::31", port: 5353}]}}
+- {name: udp-2001-db8--20-53, virtual_service: {address: "2001:db8::20", port: 53, protocol: udp, scheduler: sh, forwarding: nat, real_servers: [{address: "2001:db8::31", port: 5353}]}}
 - {name: fwmark-7-IPv6, virtual_service: {address: "::", firewall_mark: 7, scheduler: sh, forwarding: tun, real_servers: [{address: "2001:db8::31"}]}}
 `, []string{
 			"line 1: option -M 255.255.255.0", "line 3: option -x 100", "line 4: left out", "line 5: scheduler mh", "line 9: left out", "line 10: left out",
@@ -129,6 +130,34 @@ func TestConvert(t *testing.T) {
 			if len(got.Notes) == 0 {
 				t.Error("there are no notes")
 			}
+		}
+	}
+}
+
+func TestConvert_KeepsTheMeaning(t *testing.T) {
+	const (
+		service = "virtual_server 192.0.2.20 80 {; lb_kind DR; "
+		address = "vrrp_instance V {; virtual_ipaddress { 192.0.2.20/24 }; "
+	)
+	scripts := func(first, second string) string {
+		return service + fmt.Sprintf("real_server 192.0.2.3 { MISC_CHECK { misc_path %s } }; real_server 192.0.2.4 { MISC_CHECK { misc_path %s } } }", first, second)
+	}
+	for _, c := range []struct{ file, want, note string }{
+		{`vrrp_script s { script "killall -0 haproxy"; interval 2; fall 3 }; ` + address + "track_script { s } }", `"command":{"command":"killall -0 haproxy"},"always":true,"interval":"2s","retries":2`, ""},
+		{"vrrp_script s { script 'pidof nginx'; weight -20 }; " + address + "track_script { s } }", `"command":{"command":"pidof nginx"},"interval":"1s"}`, "whatever its weight"},
+		{"vrrp_track_process p { process nginx }; vrrp_sync_group G { group { V }; track_process { p } }; " + address + "}", `"process":{"name":"nginx"}`, ""},
+		{address + "track_interface { eth1 }; track_script { s } }", `"interface":{"name":"eth1"}`, "s is not defined"},
+		{scripts(`"c 192.0.2.3 192.0.2.30"; user nobody`, `"c 192.0.2.4 192.0.2.30"; user nobody`), `"/sbin/runuser -u 'nobody' -- c $FUTAGO_SERVER 192.0.2.30"`, ""},
+		{scripts(`"c 'h=192.0.2.3:80'"`, `"c 'h=192.0.2.4:80'"`), `"c 'h='$FUTAGO_SERVER':80'"`, ""},
+		{scripts("c db1", "c db2"), "in 192.0.2.3/*) c db1;; 192.0.2.4/*) c db2;;", ""},
+		{service + "real_server 192.0.2.3 80 { SMTP_CHECK {} } }", `"type":"tcp"`, "greeting"},
+		{service + "sorry_server 192.0.2.3 80; real_server 192.0.2.3 80 { TCP_CHECK {} } }", `"type":"tcp"`, "sorry server is left out"},
+		{"virtual_server 192.0.2.20 0 { lb_kind DR; persistence_timeout 600; real_server 192.0.2.3 0 { TCP_CHECK { connect_port 21 } } }", `"firewall_mark":1001,"check":{"type":"tcp","port":21`, "-d 192.0.2.20 -p tcp -j MARK --set-mark 1001"},
+		{service + "lb_algo fo; real_server 192.0.2.3 { weight 1 }; real_server 192.0.2.4 { weight 9 } }", `[{"address":"192.0.2.4","weight":9}],"fallback":{"address":"192.0.2.3"}`, "is its fallback"},
+	} {
+		r, err := Convert([]byte(strings.ReplaceAll(c.file, ";", "\n")), "web")
+		if got, _ := json.Marshal(r.Group); err != nil || !strings.Contains(string(got), c.want) || !strings.Contains(fmt.Sprint(r.Notes), c.note) {
+			t.Errorf("%s: %v\n%s\n%v", c.file, err, got, r.Notes)
 		}
 	}
 }

@@ -18,6 +18,10 @@ func (c *converter) keepalived(lines []string) error {
 	if err != nil {
 		return err
 	}
+	for _, global := range file.find("global_defs") {
+		global.find("enable_script_security")
+		c.scriptUser = cmp.Or(global.last("script_user").arg(0), c.scriptUser)
+	}
 	// More could not fit a group, and each costs a pass over its block.
 	budget := 4 * futago.MaxGroupResources
 	for _, s := range file.find("virtual_server") {
@@ -39,6 +43,7 @@ func (c *converter) keepalived(lines []string) error {
 	}
 	c.syncDaemon(file)
 	c.floatingAddresses(file)
+	c.tracking(file)
 	c.noteUnused(file)
 	return nil
 }
@@ -128,16 +133,25 @@ func (c *converter) virtualServer(s, selector *statement) bool {
 			continue
 		}
 		at.Weight = new(integer(r.last("weight"), 1))
-		servers = append(servers, realServer{at, r.line, forwarding(r, method)})
+		servers = append(servers, realServer{RealServer: at, line: r.line, forwarding: forwarding(r, method)})
 		own := v
 		own.Forwarding = servers[len(servers)-1].forwarding
 		c.check(&own, defaults, r, at.Port)
+		servers[len(servers)-1].command, own.Check.Command = own.Check.Command, ""
 		if len(servers) == 1 || v.Check.Type == "" && own.Check.Type != "" {
 			if v.Check = own.Check; len(servers) > 1 {
 				c.note(r.line, "a service has one health check: this one also applies to the real servers before it")
 			}
 		} else if !reflect.DeepEqual(own.Check, v.Check) {
 			c.note(r.line, "a service has one health check: real server %s gets the first one", at.Address)
+		}
+	}
+	if v.Check.Type == "command" {
+		v.Check.Command = commandOfAll(servers, v.Port)
+		for _, r := range servers {
+			if r.command == "" {
+				c.note(r.line, "the command does not check real server %s; add that", r.Address)
+			}
 		}
 	}
 	c.addService(selector.line, v, servers)
@@ -179,7 +193,7 @@ func (c *converter) floatingAddresses(file *statement) {
 			c.note(instance.line, "the addresses of %s join the same group, so they move with the others", instance)
 		}
 		// The managers decide which host runs a group.
-		instance.find("state", "priority", "virtual_router_id", "advert_int", "nopreempt")
+		instance.find("state", "priority", "virtual_router_id", "advert_int", "nopreempt", "unicast_src_ip", "mcast_src_ip")
 		device := instance.last("interface").arg(0)
 		for _, block := range instance.find("virtual_ipaddress", "virtual_ipaddress_excluded") {
 			for _, s := range block.block {

@@ -36,7 +36,7 @@ func New(c *monitoring.Check, n *futago.Node, keys resource.Keys) monitoring.Che
 	case c.SQL != nil:
 		return newSQL(c.SQL, n)
 	case c.WindowsService != nil:
-		return windowsService(c.WindowsService.Name).on(n, keys)
+		return windowsService(c.WindowsService).on(n, keys)
 	case c.WindowsResource != nil:
 		return windowsResource(c.WindowsResource.Type).on(n, keys)
 	case c.WQL != nil:

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/compiled"
@@ -40,27 +41,19 @@ func property(o winrm.Object, name string) string {
 	return v
 }
 
-func windowsService(name string) wmiCheck {
-	// Many automatic services exit by design, so those count only once they were seen running.
-	where, stopped := "StartMode = 'Auto'", monitoring.Down
-	if name != "" {
-		where, stopped = "Name = '"+winrm.EscapeWQL(name)+"'", monitoring.Absent
+func windowsService(c *monitoring.WindowsService) wmiCheck {
+	where := "StartMode = 'Auto'"
+	if c.Name != "" {
+		where = "Name = '" + winrm.EscapeWQL(c.Name) + "'"
 	}
-	return wmiCheck{query: "SELECT Name, State FROM Win32_Service WHERE " + where, evaluate: func(services []winrm.Object) (r monitoring.Result) {
-		if name != "" && len(services) == 0 {
-			return monitoring.Result{monitoring.Item{Outcome: stopped, Message: "service " + name + " does not exist"}.With("running", 0)}
+	// Older hosts refuse a query that names DelayedAutoStart.
+	return wmiCheck{query: "SELECT * FROM Win32_Service WHERE " + where, evaluate: func(objects []winrm.Object) monitoring.Result {
+		services := make([]monitoring.Service, len(objects))
+		for i, o := range objects {
+			code, _ := strconv.Atoi(property(o, "ExitCode"))
+			services[i] = monitoring.Service{Name: property(o, "Name"), State: property(o, "State"), ExitCode: code, OnDemand: property(o, "DelayedAutoStart") == "true"}
 		}
-		for _, s := range services {
-			item := monitoring.Item{}.With("running", 1)
-			if state := property(s, "State"); state != "Running" {
-				item = monitoring.Item{Outcome: stopped, Message: "service " + property(s, "Name") + " is " + state}.With("running", 0)
-			}
-			if name == "" {
-				item.Key = property(s, "Name")
-			}
-			r = append(r, item)
-		}
-		return r
+		return c.Result(services)
 	}}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/credential"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
@@ -173,7 +174,9 @@ func (p *planner) add(name string) error {
 			WithAction("name that scope to change all its nodes, add overrides to its monitors, or take the node out of it first")
 	case on != "":
 	case p.own:
-		on = n.ID
+		if on = n.ID; p.installed[p.shared()] != nil {
+			p.warnf("node %s has its own settings, so it is not in scope %s; name it in the routes, silences and reports of that scope", n.ID, p.Name)
+		}
 	case p.Replace:
 		return futago.Errorf(futago.CodeNotFound, "node %s is not monitored as %s, so there is nothing to replace", n.ID, p.Name)
 	default:
@@ -219,14 +222,23 @@ func (p *planner) addScope(id futago.FacilityID) error {
 			p.warnOf(members, fmt.Sprintf("are also monitored as %s through %s, and alert twice", p.Name, on), func(n futago.Node) bool { return slices.Contains(others, n.ID) })
 		}
 	}
-	p.warnOf(members, needAgent, p.lacksAgent)
+	p.warnOf(members, "have "+p.lack(), p.lacksAgent)
 	return p.install(Use{ID: id, Scope: true, On: id})
 }
 
-const needAgent = "have no agent, which this template needs"
+// lack describes a node for which lacksAgent is true.
+func (p *planner) lack() string {
+	if slices.ContainsFunc(p.Template.Monitors, func(m Member) bool { return m.Type().OnAgent }) {
+		return "no agent, which this template needs"
+	}
+	return "neither an agent nor WinRM credentials, and this template needs one of them"
+}
 
 func (p *planner) lacksAgent(n futago.Node) bool {
-	return slices.ContainsFunc(p.Template.Monitors, func(m Member) bool { return m.Type().OnAgent }) &&
+	needs := func(m Member) bool {
+		return m.Type().OnAgent || m.OnWindowsAgent() && !monitoring.HasWinRM(&n) && len(monitoring.CredentialsOf(p.Index, &n)) == 0
+	}
+	return slices.ContainsFunc(p.Template.Monitors, needs) &&
 		!slices.ContainsFunc(p.Agents, func(a futago.AgentStatus) bool {
 			return slices.Contains(a.Serves, n.ID) || slices.Contains(a.Facilities, n.ID)
 		})
@@ -258,7 +270,7 @@ func (p *planner) node(name string) (futago.Node, error) {
 	id := futago.FacilityID(name)
 	if n, found := p.Index.Node(id); found {
 		if !n.Unmanaged && p.lacksAgent(n) {
-			p.warnf("node %s has no agent, which this template needs; see futago token agent --help", id)
+			p.warnf("node %s has %s; see futago token agent --help", id, p.lack())
 		}
 		return n, nil
 	}
@@ -301,6 +313,8 @@ func (p *planner) prepare(n futago.Node) error {
 		case value == n.Variables[name]:
 		case name == "url" && !plainURL(value):
 			return invalidf("url: must be an http:// or https:// URL without credentials")
+		case len(credential.In("url", "", value)) > 0:
+			return invalidf("%s: contains a credential, which a node's variable would show in clear", name).WithAction("use an http monitor, which encrypts it")
 		default:
 			variables := map[string]string{}
 			maps.Copy(variables, n.Variables)

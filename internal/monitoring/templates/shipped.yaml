@@ -33,7 +33,7 @@ monitors:
     errors_per_second: {warning: 2}
 ---
 name: windows-host
-description: CPU, memory and disks, over WinRM.
+description: CPU, memory and disks, with an agent or over WinRM.
 down: windows-connection
 parameters:
 - {name: cpu_warning, description: Percent., sets: [windows-cpu.thresholds.used_percent.warning]}

@@ -159,7 +159,7 @@ func TestPlan(t *testing.T) {
 		{Request{Names: []string{"c", "osaka"}}, ""},
 		{Request{Names: []string{"c"}, Values: ports("^Gi")}, "node c is monitored as snmp-switch through scope osaka; name that scope to change all its nodes, add overrides to its monitors, or take the node out of it first"},
 		{Request{Names: []string{"b"}, Replace: true}, "node b is not monitored as snmp-switch, so there is nothing to replace"},
-		{Request{Names: []string{"b"}, Values: ports("^Gi")}, "switch-ping-b@b; switch-ports-b@b; dependency snmp-switch-b [switch-ping-b]"},
+		{Request{Names: []string{"b"}, Values: ports("^Gi")}, "switch-ping-b@b; switch-ports-b@b; dependency snmp-switch-b [switch-ping-b]; node b has its own settings, so it is not in scope snmp-switch; name it in the routes, silences and reports of that scope"},
 		{Request{Names: []string{"b"}, Values: ports("^Gi")}, ""},
 		{Request{Names: []string{"b"}}, ""},
 		{Request{Names: []string{"b"}, Values: ports("^Te")}, "b is already monitored as snmp-switch, with other settings; pass --replace to rewrite its monitors"},
@@ -204,6 +204,8 @@ func TestPlan_VariablesAndAgents(t *testing.T) {
 	}{
 		{"web-site", Request{Names: []string{"a"}}, "node a has no variable url"},
 		{"web-site", Request{Names: []string{"shop"}, Values: url("https://u:p@shop/")}, "without credentials"},
+		{"web-site", Request{Names: []string{"shop"}, Values: url("https://shop/?a=1&token=TOKSECRET")}, "contains a credential"},
+		{"web-site", Request{Names: []string{"shop"}, Values: url("https://shop/#access_token=TOKSECRET")}, "contains a credential"},
 		{"web-site", Request{Names: []string{"shop"}, Values: url("https://shop/")}, "node shop map[url:https://shop/]; scope web-site [shop]; web-page@web-site"},
 		{"web-site", Request{Names: []string{"osaka"}}, "these nodes have no variable url: c"},
 		{"web-site", Request{Names: []string{"osaka"}, Values: url("https://shop/")}, "osaka is a scope"},

@@ -47,6 +47,8 @@ type Server struct {
 	Kerberos func(token []byte) (reply []byte, s Security)
 	// Drop is asked after each action, and closes the connection instead of replying.
 	Drop func(action string) bool
+	// Busy is asked before each action, and answers it with a timeout.
+	Busy func(action string) bool
 	// Settings replace defaults, by paths such as service/auth/Basic.
 	Settings map[string]string
 	// Filtered makes UAC deny access. OwnIDs ignores the command IDs that clients propose.
@@ -97,7 +99,7 @@ func (s *Server) Start(tb testing.TB) futago.Node {
 	}
 }
 
-// Count returns how often an action, such as Command, was requested.
+// Count returns how often an action, such as Command, was requested, or a Rejection was sent.
 func (s *Server) Count(action string) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -144,6 +146,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	sealed := sealedPattern.FindSubmatch(body)
 	if !s.authenticate(w, r, p) || len(body) > 0 && sealed == nil && !s.TLS && !s.enabled("service/AllowUnencrypted") {
 		if w.Header().Get("WWW-Authenticate") == "" {
+			s.mu.Lock()
+			s.counts["Rejection"]++
+			s.mu.Unlock()
 			for _, scheme := range []string{"Negotiate", "Kerberos", "Basic"} {
 				if s.enabled("service/auth/" + scheme) {
 					w.Header().Add("WWW-Authenticate", scheme)

@@ -53,7 +53,10 @@ func (s *Server) soap(ctx context.Context, doc []byte) (status int, reply []byte
 	if xml.Unmarshal(doc, &r) != nil {
 		return http.StatusBadRequest, nil
 	}
-	status, body := s.act(ctx, &r, len(doc))
+	body := fault("TimedOut", 0x80338029, "The operation timed out.")
+	if s.Busy == nil || !s.Busy(path.Base(r.Header.Action)) {
+		status, body = s.act(ctx, &r, len(doc))
+	}
 	if s.Drop != nil && s.Drop(path.Base(r.Header.Action)) {
 		panic(http.ErrAbortHandler)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring/signin"
 	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -87,7 +88,7 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 		}
 	}
 	stored, checked, read := w.cursor.Event, time.Now(), time.Now()
-	for {
+	for began := time.Now(); ; {
 		select {
 		case <-time.After(builtinInterval):
 		case <-replica.Closed:
@@ -106,11 +107,13 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 			st := b.Status(ctx)
 			w.cluster(st, checked)
 			w.clocks(st, checked)
+			w.addresses(st)
 			if err := errors.Join(w.groups(ctx, st), w.certificates(ctx), w.agentClocks(ctx)); err != nil {
 				return err
 			}
 		}
 		w.agentConflicts()
+		w.rejectedAccounts(signin.GateOf(ctx), time.Since(began))
 		w.safeMode()
 		if err := w.jobAlerts(ctx); err != nil {
 			return err

@@ -297,7 +297,7 @@ func TestSimCostlyTriggerIsReportedAndDelaysNoOther(t *testing.T) {
 		setTrigger(s, `{name: costly, start: {unit: pay}, event: {pattern: '\w{1,1000}\w{1,1000}=1;'}}`)
 		setTrigger(s, "{name: plain, start: {unit: pay}, event: {pattern: CANARY}}")
 		time.Sleep(2 * time.Second)
-		s.Syslog(strings.Repeat("a", 60_000) + " CANARY")
+		s.Syslog(strings.Repeat("a", 60_000) + "=1; CANARY")
 		wantNotices(s, ops, "job-not-started", "critical")
 		page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{})
 		if n := ops.Notices("job-not-started")[0]; n.Key != "costly" || err != nil || len(page.Sessions) != 1 || page.Sessions[0].Trigger.By != "plain" {

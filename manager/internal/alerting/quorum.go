@@ -102,7 +102,11 @@ func (a *alarm) observe(ctx context.Context) {
 	case a.lost.IsZero():
 		a.lost = time.Now()
 	case open == 0 && time.Since(a.lost) >= quorumGrace:
-		s.Priority, s.Message = alert.Critical, fmt.Sprintf("manager %s has no quorum and cannot monitor, alert or run jobs; see futago status", a.env.Member)
+		advice := "see futago status"
+		if a.env.FenceAdvice != nil {
+			advice = cmp.Or(a.env.FenceAdvice(), advice)
+		}
+		s.Priority, s.Message = alert.Critical, fmt.Sprintf("manager %s has no quorum and cannot monitor, alert or run jobs; %s", a.env.Member, advice)
 		a.state.Accept(now.Add(-time.Since(a.lost)), alert.Input{Signals: []alert.Signal{s}})
 	}
 	a.state.Sweep(now)

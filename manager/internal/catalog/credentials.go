@@ -45,7 +45,8 @@ func checkCredentialTargets(ctx context.Context, x *repository.Index, c futago.R
 		return nil
 	}
 	place := func(in *repository.Index, n *futago.Node) string {
-		return fmt.Sprintln(monitoring.Address(n), cmp.Or(n.SNMP, &futago.SNMPAccess{}).Port, monitoring.ViaOf(in, n))
+		w, s := cmp.Or(n.WinRM, &futago.WinRMAccess{}), cmp.Or(n.SSH, &futago.SSHAccess{})
+		return fmt.Sprintln(monitoring.Address(n), cmp.Or(n.SNMP, &futago.SNMPAccess{}).Port, monitoring.ViaOf(in, n), w.Port, w.TLS, w.CA, w.Fingerprint, s.Port, s.HostKey)
 	}
 	next := x.Updated(private.Key{}, c, 0, time.Time{})
 	for _, s := range c.Scopes { // registration and discovery add nodes later

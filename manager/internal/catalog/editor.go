@@ -137,7 +137,7 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 			return err
 		}
 		p.batch.Step, p.dryRun = before.step, p.dryRun || request.DryRun
-		if err := e.complete(ctx, &p.batch); err != nil {
+		if err := e.complete(ctx, &p.batch, p.repository); err != nil {
 			return err
 		}
 		if err = e.Budget.spend(ctx, e.Replica, p, func() error { return e.commit(ctx, p, try) }); err == nil {
@@ -154,12 +154,16 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 }
 
 // complete adds the documents that record when a change took effect.
-func (e Editor) complete(ctx context.Context, b *record.Batch) error {
+func (e Editor) complete(ctx context.Context, b *record.Batch, nodes *command.ChangeRepository) error {
 	start := eventrule.Start{Event: e.Replica.Machine.Applied().NextEvent, Changed: e.Now().UTC()}
 	if err := eventrule.Complete(ctx, e.Replica.Records(), b, start); err != nil {
 		return err
 	}
-	return report.Journal(ctx, e.Replica.Records(), b, start.Changed)
+	var removed []futago.FacilityID
+	if nodes != nil && e.Replica.Machine.Version(private.Key{}) >= clusterversion.V3 {
+		removed = nodes.Change.Remove
+	}
+	return report.Journal(ctx, e.Replica.Records(), b, start.Changed, removed...)
 }
 
 // Rewrite commits documents of one kind without validating them again, and advances b for

@@ -10,9 +10,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/runoutput"
 	"github.com/futago/futago/manager/internal/balancer"
+	"github.com/futago/futago/manager/internal/fencing"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/command"
@@ -34,6 +36,8 @@ type Options struct {
 	NotLeader func() error
 	// Balancer receives the tables in reports, and supplies the pools in orders.
 	Balancer *balancer.Balancer
+	// Fencer powers off the peer's host, if that has a fence device.
+	Fencer *fencing.Fencer
 }
 
 // Coordinator serves one leadership term, so no in-memory state carries over to the next.
@@ -62,6 +66,7 @@ func (c *Coordinator) Run(ctx context.Context) { c.env.Loop(ctx, "group coordina
 
 // follow plans after each change, report and deadline.
 func (c *Coordinator) follow(ctx context.Context, replica *task.Replica) error {
+	defer c.opts.Fencer.GroupsWait(false)
 	for {
 		changed := replica.Machine.GroupsChanged() // before reading, so that no change is missed
 		if err := c.load(ctx, replica); err != nil {
@@ -69,9 +74,14 @@ func (c *Coordinator) follow(ctx context.Context, replica *task.Replica) error {
 		}
 		now := time.Now()
 		reachable := c.reachableHosts(now)
+		canFence := c.opts.Fencer.Refresh(ctx)
 		c.mu.Lock()
 		c.world.Answers = reachable
+		c.world.SetFencing(private.Key{}, canFence, c.opts.Fencer.Off())
 		steps, next := groups.Plan(&c.world, now)
+		if len(steps) == 0 {
+			c.opts.Fencer.GroupsWait(c.world.AwaitsFence(private.Key{}, now))
+		}
 		c.mu.Unlock()
 		if len(steps) > 0 {
 			if err := c.commit(ctx, replica, steps); err != nil {
@@ -190,6 +200,9 @@ func (c *Coordinator) Report(ctx context.Context, replica *task.Replica, r futag
 	}
 	c.mu.Lock()
 	maskReport(c.masker, &r)
+	if r.Host != c.env.Member {
+		c.opts.Fencer.Contact()
+	}
 	c.world.Hear(r, at)
 	c.mu.Unlock()
 	select {

@@ -74,14 +74,14 @@ func TestAvailabilityOfNodesScopesAndMonitors(t *testing.T) {
 		}
 		return list
 	})
-	r.expectMinutes(r.site(), report.Query{By: "check"}, "a-web 95/25/0/0, a-ping 110/10/0/0, b-ping 60/0/0/60, b-web 0/0/0/120")
+	r.expectMinutes(r.site(), report.Query{By: "check"}, "a-web 95/25/0/0, a-ping 110/10/0/0, b-ping 60/0/0/60")
 	r.expectMinutes(r.site(), report.Query{By: "scope"}, "WEB 75/15/0/30")
 	r.expectMinutes(r.site(), report.Query{By: "monitor", Monitor: "-ping"}, "-ping 85/5/0/30")
-	a := r.expectMinutes(r.site(), report.Query{}, "a 90/30/0/0, b 60/0/0/60, idle 0/0/0/120")
-	if b, idle := a.Rows[1], a.Rows[2]; *b.Available != 50 || *b.WhenMeasured != 100 || idle.Available != nil || b.Timeline[11] != "up" || b.Timeline[12] != "none" {
-		t.Errorf("time without data: %+v, %+v", b, idle)
+	a := r.expectMinutes(r.site(), report.Query{}, "a 90/30/0/0, b 60/0/0/60")
+	if b := a.Rows[1]; *b.Available != 50 || *b.WhenMeasured != 100 || a.LeftOut != (report.LeftOut{Nodes: 1, Checks: 1}) || b.Timeline[11] != "up" || b.Timeline[12] != "none" {
+		t.Errorf("time without data: %+v, %+v", b, a.LeftOut)
 	}
-	if len(a.Outages) != 2 || !a.Outages[0].From.Equal(epoch.Add(5*time.Minute)) || a.Total.Outages != 1 {
+	if len(a.Outages) != 1 || len(a.Outages[0].Monitors) != 2 || a.Outages[0].Down != 1800 || a.Total.Outages != 1 {
 		t.Errorf("outages: %+v", a.Outages)
 	}
 	limited := r.site()
@@ -113,8 +113,9 @@ func TestRecurringMaintenanceInAvailability(t *testing.T) {
 	r.monitor("m", "a", time.Minute)
 	configure(r, kinds.Calendars, "patch", &futago.Calendar{Name: "patch", TimeZone: "Asia/Tokyo", Rules: []futago.CalendarRule{{Hours: []string{"10:00-10:30"}}}})
 	configure(r, alert.Silences, "patch", &alert.Silence{Name: "patch", Selector: alert.Selector{Calendar: "patch"}})
+	r.add(checked("a", "m", epoch, true))
 	r.Clock = epoch.Add(26 * time.Hour)
-	r.expectMinutes(r.site(), report.Query{On: "a"}, "a 0/0/60/1500")
+	r.expectMinutes(r.site(), report.Query{On: "a"}, "a 1/0/60/1499")
 }
 
 func TestLaterChangesDoNotRewriteAvailability(t *testing.T) {
@@ -145,6 +146,9 @@ func TestLaterChangesDoNotRewriteAvailability(t *testing.T) {
 	})
 	const want = "a 10/60/60/50"
 	r.expectMinutes(r.site(), report.Query{On: "a"}, want)
+	if o := r.expectMinutes(r.site(), report.Query{On: "a"}, want).Outages; len(o) != 1 || o[0].Down != 3600 || !o[0].To.Equal(epoch.Add(2*time.Hour)) {
+		t.Errorf("maintenance does not end an outage: %+v", o)
+	}
 	r.monitor("m", "a", time.Hour)
 	r.expectMinutes(r.site(), report.Query{On: "a"}, want)
 	configure(r, monitoring.Monitors, "m", nil)
@@ -154,6 +158,64 @@ func TestLaterChangesDoNotRewriteAvailability(t *testing.T) {
 			return report.ExpireJournal(t.Context(), r.Records(), b, epoch.Add(time.Minute+time.Duration(2*i)*time.Hour))
 		})
 		r.expectMinutes(r.site(), report.Query{On: "a"}, want)
+	}
+}
+
+func TestAvailabilityCountsOnlyWhileACheckExists(t *testing.T) {
+	r := newRig(t)
+	r.monitor("m", "WEB", time.Minute)
+	r.add(checked("a", "m", epoch, true))
+	r.Clock = epoch.Add(100 * time.Hour)
+	closed := report.Period{From: r.Clock.Add(-time.Hour), To: r.Clock}
+	for range 2 { // with the first result in the head, and then in a summary
+		a, err := report.Available(t.Context(), r.site(), closed, report.Query{})
+		if err != nil || len(a.Rows) != 1 || a.Total.Nodes != 1 || a.Total.NoData != 3600 {
+			t.Errorf("only a counts, as a gap: %+v, %v", a, err)
+		}
+		r.run(30, func(at time.Time, _ int) []monitoring.Sample { return []monitoring.Sample{checked("b", "m", at, true)} })
+	}
+	if b := r.expectMinutes(r.site(), report.Query{On: "b"}, "b 3600/0/0/0").Total; *b.Available != 100 || b.NotMonitored != 100*3600 || b.Timeline[0] != "absent" {
+		t.Errorf("a new node: %+v", b)
+	}
+	r.Clock = r.Clock.Add(time.Hour)
+	r.Write(record.Configuration, func(b *record.Batch) error { return report.Journal(t.Context(), r.Records(), b, r.Clock, "b") })
+	r.Clock = r.Clock.Add(time.Hour)
+	without := timeseries.Source{DB: r.log.DB, Nodes: repository.New(nil, nil)}
+	r.expectMinutes(without, report.Query{On: "b"}, "b 3600/0/0/60")
+}
+
+func TestRepeatedAvailabilityFindsNewSeries(t *testing.T) {
+	r := newRig(t)
+	var list []monitoring.Sample
+	for _, want := range []int{600, 600, 601} {
+		for len(list) < want {
+			list = append(list, checked(futago.FacilityID(fmt.Sprint("n", len(list))), "m", epoch, true))
+		}
+		r.add(list...)
+		for _, c := range []struct {
+			on    futago.FacilityID
+			nodes int
+		}{{"n7", 1}, {"", want}} {
+			a, err := report.Available(t.Context(), r.site(), report.Period{From: epoch, To: epoch.Add(time.Minute)}, report.Query{On: c.on})
+			if err != nil || a.Total.Nodes != c.nodes {
+				t.Errorf("%+v: got %d nodes, %v", c, a.Total.Nodes, err)
+			}
+		}
+	}
+}
+
+func TestAvailabilityOutlastsItsSamples(t *testing.T) {
+	r := newRig(t)
+	r.monitor("m", "a", 2*time.Hour)
+	r.setLimits(retention.MetricLimits{Days: 1})
+	r.run(96, func(at time.Time, n int) []monitoring.Sample {
+		if n%120 != 0 {
+			return nil
+		}
+		return []monitoring.Sample{checked("a", "m", at, n != 120)}
+	})
+	if a := r.expectMinutes(r.site(), report.Query{}, "a 5640/120/0/0"); !a.Estimated {
+		t.Error("no sample has expired")
 	}
 }
 

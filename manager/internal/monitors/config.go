@@ -164,9 +164,15 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 		in.stop()
 		if next := c.find(in.target); next != nil {
 			next.state, next.at, next.ports = in.state, in.at, in.ports
+			next.inheritDemand(in)
 			e.succeed(in, next)
 		} else {
 			e.retire(in)
+		}
+	}
+	for _, in := range added {
+		if first && in.assignment != nil { // its last result went to another leader
+			in.demand = &demand{since: time.Now()}
 		}
 	}
 	if first || c.omitted != old.omitted {

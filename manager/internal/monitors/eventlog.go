@@ -9,18 +9,18 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/checks"
+	"github.com/futago/futago/internal/monitoring/eventlog"
 	"github.com/futago/futago/internal/record"
 )
 
 // bookmarks has the position in a Windows event log, by target. It commits with the events
 // before it, so a failover neither loses nor repeats one.
-const bookmarks record.Class[checks.Bookmark] = "monitor bookmark"
+const bookmarks record.Class[eventlog.Bookmark] = "monitor bookmark"
 
 var eventSeverities = map[int]futago.Severity{1: futago.SeverityCritical, 2: futago.SeverityError, 3: futago.SeverityWarning, 5: futago.SeverityDebug}
 
 func (e *Engine) eventLogChecker(in *instance) monitoring.Checker {
-	return checks.EventLog(in.definition.EventLog, in.host, e.o.Keys, in.policy.TimeLimit(), eventCursor{e, in})
+	return eventlog.Remote(in.definition.EventLog, in.host, e.o.Keys, in.policy.TimeLimit(), eventCursor{e, in})
 }
 
 // eventCursor is that of an event log which the leader reads.
@@ -29,7 +29,7 @@ type eventCursor struct {
 	in *instance
 }
 
-func (k eventCursor) With(ctx context.Context, read func(checks.Bookmark) error) error {
+func (k eventCursor) With(ctx context.Context, read func(eventlog.Bookmark) error) error {
 	c := k.e.config.Load()
 	if c.find(k.in.target) != k.in { // a test or job
 		return nil
@@ -45,7 +45,7 @@ func (k eventCursor) With(ctx context.Context, read func(checks.Bookmark) error)
 	return read(at)
 }
 
-func (k eventCursor) Commit(at checks.Bookmark, records []monitoring.Line) error {
+func (k eventCursor) Commit(at eventlog.Bookmark, records []monitoring.Line) error {
 	var b record.Batch
 	if err := bookmarks.Put(&b, k.in.String(), at); err != nil || k.e.config.Load().find(k.in.target) == nil {
 		return err
@@ -56,11 +56,11 @@ func (k eventCursor) Commit(at checks.Bookmark, records []monitoring.Line) error
 	return k.e.o.Alerts.Submit(k.e.term, alert.Input{Writes: b.Writes, Events: b.Events})
 }
 
-// addBookmarks lets a relay continue where the previous reader of each event log stopped.
+// addBookmarks lets an agent continue where the previous reader of each event log stopped.
 func (c *config) addBookmarks(ctx context.Context, plan *monitoring.Plan) (err error) {
 	plan.Bookmarks = map[string]json.RawMessage{}
-	for i := 0; err == nil && i < len(plan.Relayed); i++ {
-		if a := &plan.Relayed[i]; a.Check.EventLog != nil {
+	for _, a := range slices.Concat(plan.Assignments, plan.Relayed) {
+		if a.Check.EventLog != nil && err == nil {
 			name := target{a.Monitor, a.Node}.String()
 			plan.Bookmarks[name], err = c.records.Get(ctx, string(bookmarks), name)
 		}
@@ -68,10 +68,10 @@ func (c *config) addBookmarks(ctx context.Context, plan *monitoring.Plan) (err e
 	return err
 }
 
-// takeRecord adds a record or bookmark of a relayed event log to a batch. Those of a replaced
+// takeRecord adds a record or bookmark of an event log to a batch. Those of a replaced
 // member are dropped, because its successor reads them again.
 func (d delivery) takeRecord(b *record.Batch, in *instance, entry *monitoring.Entry) error {
-	if in.definition.EventLog == nil || d.member(in) != d.e.relay.current()[in.via].node {
+	if in.definition.EventLog == nil || in.via != "" && d.member(in) != d.e.relay.current()[in.via].node {
 		return nil
 	}
 	if entry.Line != nil {
@@ -79,7 +79,7 @@ func (d delivery) takeRecord(b *record.Batch, in *instance, entry *monitoring.En
 		return nil
 	}
 	const maxBookmark = 2 << 10
-	var at checks.Bookmark
+	var at eventlog.Bookmark
 	if len(entry.Bookmark) > maxBookmark || json.Unmarshal(entry.Bookmark, &at) != nil {
 		return futago.Errorf(futago.CodeInvalid, "the report has an invalid bookmark")
 	}

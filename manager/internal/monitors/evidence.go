@@ -13,7 +13,7 @@ func (e *Engine) Evidence(ctx context.Context) (alert.Evidence, error) {
 	if err != nil {
 		return nil, err
 	}
-	evidence := alert.Evidence{}
+	evidence := make(alert.Evidence, len(c.plans))
 	for _, in := range c.instances {
 		if in.monitor == monitoring.AgentConnection || evidence[in.node] == alert.Unknown {
 			continue

@@ -43,7 +43,7 @@ func (c *config) expand(monitors []*definition, old *config, limit int) {
 				default:
 					if in = instanceOf(d, n, in); in != nil {
 						c.instances = append(c.instances, in)
-						needsAgent[n], hasAgentMonitor[n] = needsAgent[n] || d.Kind.OnAgent && in.via == "", hasAgentMonitor[n] || d.Agent != nil
+						needsAgent[n], hasAgentMonitor[n] = needsAgent[n] || in.onOwnAgent() && in.via == "" && in.err == nil, hasAgentMonitor[n] || d.Agent != nil
 					}
 				}
 			}

@@ -46,12 +46,13 @@ type instance struct {
 	refreshed time.Time // when the messages of its alerts were last replaced
 	ports     []string  // as stored in usedPorts
 	doubted   time.Time // the end of the relay's outage during which the check failed
+	demand    *demand   // for a fresh result, if any
 	stopped   bool
 }
 
 func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance {
 	in := &instance{target: target{d.Name, n.ID}, definition: d, policy: p, host: n, awaited: time.Now()}
-	if d.Kind.OnAgent && d.err == nil {
+	if in.onOwnAgent() && d.err == nil {
 		if check, err := d.For(n); err == nil { // otherwise the leader reports the error
 			in.assignment = &monitoring.Assignment{
 				Monitor: d.Name, Node: n.ID, Every: futago.Duration(d.Interval()), Timeout: futago.Duration(d.TimeLimit()),
@@ -66,6 +67,21 @@ func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance 
 		}
 	}
 	return in
+}
+
+// onOwnAgent reports whether the node's own agent checks, unless the monitor names a relay. That of
+// a Windows node stands in for WinRM if the node has no credentials.
+func (in *instance) onOwnAgent() bool {
+	d := in.definition
+	return d.Kind.OnAgent || d.OnWindowsAgent() && in.host.Platform == futago.PlatformWindows && !monitoring.HasWinRM(in.host)
+}
+
+// relay returns the via of an instance whose node inherits one.
+func (in *instance) relay(inherited futago.FacilityID) futago.FacilityID {
+	if in.onOwnAgent() && !in.definition.Kind.OnAgent {
+		return ""
+	}
+	return in.policy.Relay(inherited)
 }
 
 // patience is how long a result may take before it is overdue.
@@ -166,7 +182,7 @@ func (e *Engine) networkChecker(c *monitoring.Check, n *futago.Node) monitoring.
 
 func (e *Engine) agentChecker(node futago.FacilityID) monitoring.Checker {
 	seen := false
-	return func(context.Context) monitoring.Result {
+	return func(ctx context.Context) monitoring.Result {
 		p := e.o.Agents.Presence(node)
 		seen = seen || p.Connected
 		switch fault := e.relayFault(node, p); {
@@ -176,6 +192,8 @@ func (e *Engine) agentChecker(node futago.FacilityID) monitoring.Checker {
 			return monitoring.Unknown("the agent is too old to run monitors; upgrade it")
 		case p.Connected:
 			return monitoring.Result{monitoring.Item{Message: "the agent is connected"}.With("connected", 1)}
+		case !seen && e.installing(ctx, node):
+			return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for the agent to be installed"}}
 		case p.Expected && !seen:
 			return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for the agent to connect to this leader"}}
 		}

@@ -269,15 +269,6 @@ func unreachable(r monitoring.Result) bool {
 	return len(r) == 1 && r[0].Key == "" && (r[0].Outcome == monitoring.Failed || r[0].Outcome == monitoring.NoData && !r[0].Empty)
 }
 
-// recheck spares a monitor with a long interval the wait for its next check.
-func (e *Engine) recheck(c *config, in *instance) {
-	ctx, cancel := context.WithTimeout(e.term, 2*in.policy.TimeLimit()+agentDelay)
-	defer cancel()
-	if entry, err := e.askRelay(ctx, c, in.via, *in.assignment); err == nil {
-		e.observe(in, e.env.Now(), entry.Result)
-	}
-}
-
 // askRelay has a relay perform an assignment once.
 func (e *Engine) askRelay(ctx context.Context, c *config, via futago.FacilityID, a monitoring.Assignment) (monitoring.Entry, error) {
 	node, err := e.awaitRelay(ctx, c, via)

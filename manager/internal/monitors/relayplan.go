@@ -85,7 +85,7 @@ func (c *config) inheritedVias(old *config) map[futago.FacilityID]futago.Facilit
 
 // sameRelay reports whether an instance of an unchanged monitor and node is still relayed as it was.
 func (c *config) sameRelay(in *instance) bool {
-	if in.via != in.policy.Relay(c.vias[in.node]) {
+	if in.via != in.relay(c.vias[in.node]) {
 		return false
 	}
 	if in.via == "" || !needsDeviceData(&in.policy.Check) {
@@ -97,10 +97,12 @@ func (c *config) sameRelay(in *instance) bool {
 
 // newInstance returns a monitor's instance on a node, with its relay if it has one.
 func (c *config) newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance {
-	in := newInstance(d, p, n)
-	in.credential, in.err = c.credentialFor(&d.Check, n.ID)
-	in.host = in.credential.OnNode(n)
-	if in.via = p.Relay(c.vias[n.ID]); in.via != "" && in.err == nil {
+	credential, err := c.credentialFor(&d.Check, n.ID)
+	in := newInstance(d, p, credential.OnNode(n))
+	if in.credential, in.err = credential, err; err != nil {
+		in.assignment = nil // the leader reports it
+	}
+	if in.via = in.relay(c.vias[n.ID]); in.via != "" && in.err == nil {
 		in.assignment, in.err = c.relayed(in)
 	}
 	return in

@@ -57,7 +57,7 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 			cursor = entry.Position
 		}
 		switch in, serves := c.find(target{entry.Monitor, entry.Node}), slices.Contains(nodes, entry.Node); {
-		case (entry.Line != nil || entry.Bookmark != nil) && relay.member(in) != "":
+		case (entry.Line != nil || entry.Bookmark != nil) && relay.member(in) != "", entry.Bookmark != nil && serves && in != nil && in.onOwnAgent():
 			if err := relay.takeRecord(&b, in, &entry); err != nil {
 				return err
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/signin"
 )
 
 const (
@@ -134,6 +135,11 @@ func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.
 	if len(nodes) == 0 || len(nodes) > maxTestNodes {
 		return nil, futago.Errorf(futago.CodeInvalid, "on: %s has %d nodes; a test needs 1 to %d", m.On, len(nodes), maxTestNodes).WithAction("name a node with --on")
 	}
+	purpose := signin.Test
+	if len(nodes) == 1 && m.SQL != nil { // for WinRM, futago winrm check does that
+		purpose = signin.Retry
+	}
+	ctx = signin.GateOf(e.term).With(ctx, purpose) //nolint:contextcheck // only the gate is the term's
 	m.Timeout = futago.Duration(min(m.TimeLimit(), testCheckLimit))
 	d, list := &definition{Policy: monitoring.NewPolicy(m)}, make([]monitoring.Status, len(nodes))
 	var running sync.WaitGroup

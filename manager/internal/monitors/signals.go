@@ -66,6 +66,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: message, Exceeded: v.Exceeded})
 		e.notify()
 	}
+	e.satisfy(in, at, r)
 	e.refresh(in)
 	e.noteInventory(in, r)
 	if s, w := in.policy.SNMP, in.policy.WindowsService; s != nil && (s.Table == "interfaces" || s.Table == device.Sensors) || w != nil && w.Name == "" {
@@ -232,17 +233,26 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	}
 	e.committing.Lock()
 	defer e.committing.Unlock()
-	if err := eachProblem(ctx, r, func(_ target, a *alert.Alert) { open[a.Subject] = true }); err != nil {
+	stale, waiting := map[*instance][]alert.Subject{}, map[*instance]bool{}
+	if err := eachProblem(ctx, r, func(t target, a *alert.Alert) {
+		if open[a.Subject] = true; a.AwaitsCheck() {
+			in := c.owner(t)
+			stale[in] = append(stale[in], a.Subject)
+		} else if a.AwaitsParents() {
+			waiting[c.owner(t)] = true
+		}
+	}); err != nil {
 		return err
 	}
 	var overdue []*instance
 	now, prod, relayed := time.Now(), map[futago.FacilityID]bool{}, map[futago.FacilityID]int{}
 	e.mu.Lock()
 	for _, s := range e.signals {
-		if !s.Refresh {
+		if !s.Refresh && !s.Confirm {
 			open[s.Subject] = true
 		}
 	}
+	e.demandResults(c, stale, waiting) //nolint:contextcheck // a repeated check outlives the sweep
 	e.items, e.problems = 0, len(open)
 	for _, in := range c.instances {
 		e.items += in.state.Len()

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/repository"
 )
 
 // enrolled caches what the agents are enrolled for. Presence does not count: a job must not
@@ -54,4 +56,18 @@ func (e *enrolled) lack(ctx context.Context, replica *task.Replica, n *futago.No
 		label, domain := splitHost(name)
 		return slices.ContainsFunc(e.hosts[label], func(d string) bool { return d == domain || d == "" || domain == "" })
 	}), nil
+}
+
+// Serves returns a function that reports whether the leader runs a node's commands, as far as that can be read.
+func Serves(ctx context.Context, env task.Env, nodes *repository.Index) func(futago.FacilityID) bool {
+	var agents enrolled
+	return func(id futago.FacilityID) bool {
+		replica, err := env.Replica()
+		if err != nil {
+			return false
+		}
+		n, err := monitoring.RemoteNode(ctx, replica.Records(), nodes, id)
+		agentless, _ := agents.lack(ctx, replica, &n)
+		return err == nil && agentless
+	}
 }

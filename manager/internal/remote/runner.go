@@ -147,7 +147,10 @@ func (d *dispatcher) scan(ctx context.Context) error {
 		if delete(d.pending, id); !d.replica.Machine.HasOpenRuns(id) {
 			continue
 		}
-		n, _ := nodes.Node(id)
+		n, err := monitoring.RemoteNode(ctx, d.replica.Records(), nodes, id)
+		if err != nil {
+			return err
+		}
 		if agentless, err := d.agents.lack(ctx, d.replica, &n); err != nil {
 			return err
 		} else if !agentless {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/signin"
 )
 
 const (
@@ -42,13 +43,15 @@ func dialSSH(ctx context.Context, n *futago.Node) (client *ssh.Client, err error
 		}
 		return nil
 	}}
-	if config.Auth, err = sshAuth(n.SSH); err != nil {
+	address := net.JoinHostPort(monitoring.Address(n), strconv.Itoa(int(cmp.Or(n.SSH.Port, 22))))
+	password := sshPassword{login: signin.Login{Protocol: protocolSSH, User: n.SSH.User, Password: n.SSH.Password.Reveal(), Host: address}}
+	if config.Auth, err = sshAuth(n.SSH, func() (string, error) { return password.reveal(ctx) }); err != nil {
 		return nil, fmt.Errorf("ssh.private_key cannot be used: %w", err)
 	}
 	for _, config.HostKeyAlgorithms = range hostKeyTypes {
-		client, err = handshake(ctx, net.JoinHostPort(monitoring.Address(n), strconv.Itoa(int(cmp.Or(n.SSH.Port, 22)))), &config)
+		client, err = handshake(ctx, address, &config)
 		if _, absent := errors.AsType[*ssh.AlgorithmNegotiationError](err); !absent && !errors.Is(err, errHostKey) {
-			return client, err
+			return client, password.end(err)
 		}
 	}
 	if len(offered) > 0 {
@@ -57,7 +60,34 @@ func dialSSH(ctx context.Context, n *futago.Node) (client *ssh.Client, err error
 	return nil, err
 }
 
-func sshAuth(a *futago.SSHAccess) (methods []ssh.AuthMethod, _ error) {
+// sshPassword is sent once on a connection, because the host counts each try.
+type sshPassword struct {
+	login   signin.Login
+	attempt *signin.Attempt
+	spent   error // why it is not sent again
+}
+
+var errPassword = errors.New("unable to authenticate: the host rejected the password")
+
+func (p *sshPassword) reveal(ctx context.Context) (string, error) {
+	if p.spent == nil {
+		if p.attempt, p.spent = signin.Begin(ctx, p.login); p.spent == nil {
+			p.spent = errPassword
+			return p.login.Password, nil
+		}
+	}
+	return "", p.spent
+}
+
+func (p *sshPassword) end(err error) error {
+	if err != nil && p.spent != nil && !errors.Is(p.spent, errPassword) {
+		return p.spent
+	}
+	// The library has no type for a rejection.
+	return p.attempt.End(err, err != nil && (strings.Contains(err.Error(), "unable to authenticate") || strings.Contains(err.Error(), "ssh: disconnect")))
+}
+
+func sshAuth(a *futago.SSHAccess, reveal func() (string, error)) (methods []ssh.AuthMethod, _ error) {
 	if key := []byte(a.PrivateKey.Reveal()); len(key) > 0 {
 		signer, err := ssh.ParsePrivateKey(key)
 		if err != nil && a.Passphrase != "" {
@@ -68,9 +98,13 @@ func sshAuth(a *futago.SSHAccess) (methods []ssh.AuthMethod, _ error) {
 		}
 		methods = append(methods, ssh.PublicKeys(signer))
 	}
-	if password := a.Password.Reveal(); password != "" {
-		methods = append(methods, ssh.Password(password), ssh.KeyboardInteractive(func(_, _ string, questions []string, _ []bool) ([]string, error) {
-			return slices.Repeat([]string{password}, len(questions)), nil
+	if a.Password != "" {
+		methods = append(methods, ssh.PasswordCallback(reveal), ssh.KeyboardInteractive(func(_, _ string, questions []string, _ []bool) ([]string, error) {
+			if len(questions) == 0 {
+				return nil, nil
+			}
+			password, err := reveal()
+			return slices.Repeat([]string{password}, len(questions)), err
 		}))
 	}
 	return methods, nil

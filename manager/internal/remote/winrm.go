@@ -45,7 +45,7 @@ func (h *winrmHost) command() *winrm.Command {
 func (h *winrmHost) scriptPath() string { return `"%TEMP%\` + h.session.Script + `"` }
 
 func (h *winrmHost) open(ctx context.Context, o *futago.RunOrder) error {
-	if h.line, h.session.Command = o.Command, winrm.NewID(); o.Script != "" {
+	if h.line, h.session.Command = wincmd.WithPowerShell(o.Command, o.Env), winrm.NewID(); o.Script != "" {
 		suffix, script := wincmd.Script(o.Command, o.Script, h.client.CodePage())
 		h.session.Script = "futago-" + h.session.Command + suffix
 		h.line, h.script = wincmd.Interpreter(o.Command)+" "+h.scriptPath(), script
@@ -61,7 +61,7 @@ func (h *winrmHost) open(ctx context.Context, o *futago.RunOrder) error {
 
 func (h *winrmHost) start(ctx context.Context, _ *futago.RunOrder) error {
 	if h.session.Script != "" {
-		if err := h.shell().Upload(ctx, h.session.Script, strings.NewReader(h.script)); err != nil {
+		if err := h.shell().UploadText(ctx, h.session.Script, h.script); err != nil {
 			return err
 		}
 	}

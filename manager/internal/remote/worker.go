@@ -51,7 +51,10 @@ func (w *worker) work(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	node, _ := nodes.Node(w.node)
+	node, err := monitoring.RemoteNode(ctx, w.replica.Records(), nodes, w.node)
+	if err != nil {
+		return err
+	}
 	var unusable error
 	if w.host, unusable = newHost(node, w.o.Keys, &w.session); unusable == nil {
 		defer w.host.close()

@@ -116,3 +116,21 @@ func TestFloodIsBatched(t *testing.T) {
 		}
 	}
 }
+
+func TestManyHitsEndAPage(t *testing.T) {
+	const sets, events = 50, pageHits/50 + 20
+	r := newRig(t)
+	for i := range sets {
+		r.Set(eventrule.Rules, `{"name":"r%d","set":"s%[1]d","event":{"pattern":"fail"},"count":{"events":%d,"within":"1h"}}`, i, events)
+	}
+	var flood []string
+	for i := range events {
+		flood = append(flood, fmt.Sprint("fail ", i))
+	}
+	r.send(flood...)
+	r.want(0)
+	for r.run.cursor.Event+1 < r.Replica().Machine.Applied().NextEvent {
+		r.step(true)
+	}
+	r.want(sets)
+}

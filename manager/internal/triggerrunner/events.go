@@ -113,17 +113,21 @@ func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last ui
 		if row.Reason == futago.ReasonReplayed {
 			return nil // replayed events are history
 		}
-		for _, a := range listening {
-			if row.ID <= a.state.Event || !a.hears(t) {
-				continue
-			}
-			if values := a.MatchWithin(private.Key{}, &r.allowance, row.ID, arrived, t); values != nil {
-				if nodes := x.Trap(t); len(nodes) > 0 {
-					values["node"] = string(nodes[0])
+		earlier := len(found)
+		r.allowance.Event(func() {
+			found = found[:earlier]
+			for _, a := range listening {
+				if row.ID <= a.state.Event || !a.hears(t) {
+					continue
 				}
-				found = append(found, matched{a, row.ID, arrived, values})
+				if values := a.MatchWithin(private.Key{}, &r.allowance, row.ID, arrived, t); values != nil {
+					if nodes := x.Trap(t); len(nodes) > 0 {
+						values["node"] = string(nodes[0])
+					}
+					found = append(found, matched{a, row.ID, arrived, values})
+				}
 			}
-		}
+		})
 		r.countSkips(row.ID)
 		return nil
 	})

@@ -15,6 +15,7 @@ import (
 const (
 	// reportInterval is the least time between reports of lag, or of one trigger's skips.
 	reportInterval = 10 * time.Second
+	maxReports     = 20 // in one round
 	maxLag         = 30 * time.Second
 )
 
@@ -50,9 +51,12 @@ func (r *Runner) countSkips(event uint64) {
 	}
 }
 
-// reportSkips reports a trigger's first skip at once, and later ones together.
-func (r *Runner) reportSkips(ctx context.Context) error {
-	for _, name := range slices.Sorted(maps.Keys(r.skips)) {
+// reportSkips reports a trigger's first skip at once, and later ones together. Each report is a
+// commit, so it leaves the rest for later when events and schedules are due their turn.
+func (r *Runner) reportSkips(ctx context.Context) (more bool, _ error) {
+	names, left := slices.Sorted(maps.Keys(r.skips)), maxReports
+	slices.SortStableFunc(names, func(a, b string) int { return r.skips[a].reported.Compare(r.skips[b].reported) })
+	for _, name := range names {
 		s, a := r.skips[name], r.active[name]
 		if time.Since(s.reported) < reportInterval {
 			continue
@@ -61,16 +65,19 @@ func (r *Runner) reportSkips(ctx context.Context) error {
 			delete(r.skips, name)
 			continue
 		}
+		if left--; left < 0 {
+			return true, nil
+		}
 		step := triggers.Step{State: a.state, Reports: []string{
 			fmt.Sprintf("trigger %s could not start a session: its pattern takes too long, so it was not tried on %s; simplify it", name, s),
 		}}
 		step.State.Event = max(step.State.Event, s.last)
 		if err := r.commit(ctx, a, step, nil); err != nil {
-			return err
+			return false, err
 		}
 		s.count, s.reported = 0, time.Now()
 	}
-	return nil
+	return false, nil
 }
 
 // reportLag is called when a page has run out of time and events remain.

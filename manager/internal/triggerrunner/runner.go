@@ -119,10 +119,11 @@ func (r *Runner) evaluate(ctx context.Context, replica *task.Replica) (next time
 	if err != nil {
 		return next, err
 	}
-	if more {
+	unreported, err := r.reportSkips(ctx)
+	if more || unreported {
 		next = r.env.Now()
 	}
-	return next, r.reportSkips(ctx)
+	return next, err
 }
 
 // invalidateOn forces a reload after an error, because the failed transition or a competing

@@ -13,6 +13,8 @@
 // they meet, and one history is given up by name ([Register.Apart]). Until copies have
 // met, managers must exchange neither votes nor entries.
 //
+// The third vote "fence" keeps the same copies, and is safe: see fenced.go.
+//
 // # Time
 //
 // The rules need one thing of time: a manager that was cut off must have noticed

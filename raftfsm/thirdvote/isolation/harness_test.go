@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
@@ -44,6 +45,8 @@ type host struct {
 	done func()                               // ends its steward
 	off  bool                                 // the host does not answer either
 	cut  bool                                 // cut off from everything
+
+	hooks rule.Hooks
 }
 
 // newSite makes two hosts without copies; their managers run.
@@ -95,6 +98,7 @@ func (h *host) start() {
 	if err != nil {
 		h.s.t.Fatal(err)
 	}
+	r.hooks = h.hooks
 	ctx, cancel := context.WithCancel(context.Background())
 	var steward sync.WaitGroup
 	steward.Go(func() { // which reads at least so often

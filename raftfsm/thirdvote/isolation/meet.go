@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 
@@ -48,6 +49,7 @@ func (r *Register) meet(ctx context.Context, seeks bool) (rules.Copy, error) {
 		case own.IsAlone() && !seeks:
 			return own, nil
 		}
+		instance := r.Instance(private.Key{})
 		a, left, err := r.ask(ctx, own)
 		if err != nil || left {
 			return r.cell.peek(), err
@@ -55,11 +57,11 @@ func (r *Register) meet(ctx context.Context, seeks bool) (rules.Copy, error) {
 		m := rules.Meet(r.o.switches, r.side(own), rules.Side{Copy: a.Copy, Met: a.Met})
 		switch m.Step {
 		case rules.StepNone:
-			r.compare(own, a.Copy)
+			r.compare(instance, own, a.Copy)
 			return own, nil
 		case rules.StepOwn:
 			if own, err = r.cell.swap(ctx, own, m.Copy, nil); err == nil {
-				r.compare(own, a.Copy)
+				r.compare(instance, own, a.Copy)
 			}
 		case rules.StepPeer:
 			_, err = r.exchange(ctx, Request{Old: &a.Copy, Next: &m.Copy})
@@ -87,26 +89,34 @@ func (r *Register) side(own rules.Copy) rules.Side {
 }
 
 // compare takes note of two copies that are one record.
-func (r *Register) compare(own, peer rules.Copy) {
+func (r *Register) compare(instance uint64, own, peer rules.Copy) {
 	if own != peer || own.Standing != rules.Together {
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.met, r.agreed = true, rules.MarkOf(own.Record)
+	if instance == r.fencing.instance { // otherwise it has told its peer since that it stays out
+		r.met, r.agreed = true, rules.MarkOf(own.Record)
+	}
 }
 
 // exchange asks the other manager.
 func (r *Register) exchange(ctx context.Context, q Request) (Answer, error) {
 	own := r.side(r.cell.peek())
 	q.From, q.Mine, q.Met = r.o.Self, own.Copy, own.Met
+	before := r.fencingNow()
+	if q.Instance = before.instance; before.left {
+		return Answer{}, errLeft
+	}
 	start := r.now()
 	a, err := r.o.Peer.Exchange(ctx, q)
 	if err != nil {
 		return a, err
 	}
+	r.contact()
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.fencing.answered(before, a)
 	r.heard, r.refused = r.now(), nil
 	r.prove(start)
 	if r.out = a.Out || a.Copy.Standing == rules.GivenUp; r.out {
@@ -120,7 +130,7 @@ func (r *Register) exchange(ctx context.Context, q Request) (Answer, error) {
 // prove takes note that this manager was not cut off from everything at a time. If it
 // may have been before, the other one may have gone on alone. The caller holds mu.
 func (r *Register) prove(at time.Time) {
-	if at.Sub(r.proof) > r.o.Heartbeat*3/2 {
+	if at.Sub(r.proof) > r.o.Heartbeat*3/2 && !r.fenced() {
 		r.met = false
 	}
 	if at.After(r.proof) {
@@ -131,6 +141,9 @@ func (r *Register) prove(at time.Time) {
 // ask gets the other manager's copy. If there is no answer soon it looks around
 // meanwhile, and goes on alone if it may: then left is true.
 func (r *Register) ask(ctx context.Context, own rules.Copy) (a Answer, left bool, err error) {
+	if r.fenced() {
+		return r.askFenced(ctx)
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type result struct {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 
@@ -16,6 +17,9 @@ type Request struct {
 	// Next, if set, is to be written over Old.
 	Old  *rules.Copy `json:"old,omitempty"`
 	Next *rules.Copy `json:"next,omitempty"`
+	// Instance identifies the sender's process. With Leaving, that has ended.
+	Instance uint64 `json:"instance,omitempty"`
+	Leaving  bool   `json:"leaving,omitempty"`
 }
 
 // Answer is the other manager's copy, after the request was dealt with.
@@ -25,6 +29,8 @@ type Answer struct {
 	// Out: its disk takes no copy now. It has forgotten that it has met the sender, and
 	// so will not go on alone.
 	Out bool `json:"out,omitempty"`
+	// Instance identifies the process that answers.
+	Instance uint64 `json:"instance,omitempty"`
 }
 
 // Peer asks the other manager, whose [Register.Serve] answers. Nothing may cache or
@@ -38,10 +44,20 @@ func (r *Register) Serve(ctx context.Context, q Request) (Answer, error) {
 	if q.From != r.o.Self.Peer() {
 		return Answer{}, futago.Errorf(futago.CodeInvalid, "question from %q", q.From)
 	}
+	if q.Leaving {
+		r.PeerEnded(ctx, private.Key{}, q.Instance)
+		return Answer{}, nil
+	}
+	r.contact()
 	r.mu.Lock()
 	r.contacts++ // before the copy is looked at, see leave
 	r.heard = r.now()
+	r.fencing.heard(q.Instance)
+	instance, left := r.fencing.instance, r.fencing.left
 	r.mu.Unlock()
+	if left {
+		return Answer{}, errLeft
+	}
 	// The other manager waits for the answer, and for no more than half a heartbeat.
 	patient, cancel := context.WithTimeout(ctx, r.cell.patience(r.o.Heartbeat/3))
 	defer cancel()
@@ -55,7 +71,7 @@ func (r *Register) Serve(ctx context.Context, q Request) (Answer, error) {
 			return Answer{}, err
 		}
 		r.o.Logger.Warn("the copy of the third vote cannot be written: this manager will not continue alone", "error", err)
-		return Answer{Out: true}, nil
+		return Answer{Out: true, Instance: instance}, nil
 	}
 	theirs := rules.Side{Copy: q.Mine, Met: q.Met}
 	if rules.Meet(r.o.switches, r.side(own), theirs).Step == rules.StepGiveUp {
@@ -66,9 +82,9 @@ func (r *Register) Serve(ctx context.Context, q Request) (Answer, error) {
 	if was.IsAlone() {
 		// It is not any more, and goes on knowing what it knew. Nothing else is learned
 		// from a question: who asked may have had no answer, and think itself alone.
-		r.compare(own, q.Mine)
+		r.compare(instance, own, q.Mine)
 	}
-	return Answer{Copy: own, Met: r.side(own).Met}, nil
+	return Answer{Copy: own, Met: r.side(own).Met, Instance: instance}, nil
 }
 
 // stayOut has this manager forget that it has met the other one, and reports whether
@@ -76,6 +92,6 @@ func (r *Register) Serve(ctx context.Context, q Request) (Answer, error) {
 func (r *Register) stayOut() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.met = false
+	r.met, r.fencing.instance = false, newInstance()
 	return r.cell.together()
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
@@ -59,6 +60,8 @@ type Register struct {
 	cell *cell
 	now  func() time.Time
 
+	hooks rule.Hooks
+
 	ctx    context.Context //nolint:containedctx // the life of what runs on without a caller
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
@@ -82,6 +85,7 @@ type Register struct {
 	// contacts is outSince.
 	out      bool
 	outSince uint64
+	fencing  fencing
 }
 
 var _ register.Register = (*Register)(nil)
@@ -100,7 +104,7 @@ func New(o Options) (*Register, error) {
 		return nil, err
 	}
 	r := &Register{o: o, cell: c, now: time.Now}
-	r.heard = r.now()
+	r.heard, r.fencing.instance = r.now(), newInstance()
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	return r, nil
 }
@@ -214,6 +218,12 @@ func (r *Register) writeFirst(ctx context.Context, own rules.Copy, record regist
 
 // writeAlone writes a record over the copy of a manager that is alone.
 func (r *Register) writeAlone(ctx context.Context, own rules.Copy, record register.Record) error {
+	if r.fenced() {
+		if _, err := r.cell.swap(ctx, own, rules.Copy{Record: record, Standing: rules.Wrote}, nil); err != nil {
+			return fmt.Errorf("%w: %w", register.ErrAmbiguous, err)
+		}
+		return nil
+	}
 	for {
 		l := r.lookAround(r.o.Heartbeat * 3 / 2) //nolint:contextcheck // it goes on without the caller
 		select {

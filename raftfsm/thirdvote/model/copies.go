@@ -167,7 +167,7 @@ func (x *stepper) putCopy(t *state, i int, c rules.Copy) {
 
 // leave has a node go on alone whose peer does not answer.
 func (x *stepper) leave(i int) {
-	if x.s.copies.standing[i] != rules.Together || x.s.copyOf(i).Empty() || x.s.sees() {
+	if x.s.copies.standing[i] != rules.Together || x.s.copyOf(i).Empty() || x.s.sees() || x.m.fenced {
 		return
 	}
 	if x.s.cutOff(i) && x.s.n[i].met {
@@ -195,7 +195,7 @@ func (x *stepper) leave(i int) {
 func (x *stepper) writeCopies(t *state, i int, w write, sent func(t *state)) {
 	text := x.text
 	if t.copyOf(i).IsAlone() {
-		if _, ok := rules.MayWriteAlone(x.m.Switches, t.side(i), t.sight(i)); !ok {
+		if _, ok := rules.MayWriteAlone(x.m.Switches, t.side(i), t.sight(i)); !ok && !x.m.fenced {
 			return
 		}
 		w.state = refused

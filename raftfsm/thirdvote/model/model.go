@@ -54,6 +54,8 @@ type Model struct {
 	// noticed lets a loss pass that the managers notice: both copies were written
 	// alone. From then on their histories must not mix.
 	noticed bool
+	// fenced leaves it to the caller when a node goes alone, as the third vote "fence" does.
+	fenced bool
 	// visit is called with each new state of a search; for tests.
 	visit func(s *state)
 }

@@ -4,6 +4,7 @@
 //	fgw1.…                         a witness, by the invitation that it printed
 //	smb://user@host/share/dir      a directory on an SMB share
 //	isolation:                     none: the managers keep the record themselves
+//	fence:                         the same, but one continues alone only after fencing the other
 package registers
 
 import (
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/httpregister"
 	"github.com/futago/futago/raftfsm/thirdvote/smbregister"
@@ -51,6 +53,8 @@ func Parse(text string) (Choice, error) {
 	case strings.HasPrefix(text, sharePrefix):
 		a, err := smbregister.ParseAddress(text)
 		return Choice{kind: KindShare, share: a}, err
+	case text == rule.Address, text == rule.Kind:
+		return Choice{kind: rule.Kind}, nil
 	case text == Isolation:
 		return Choice{kind: KindIsolation}, nil
 	case strings.HasPrefix(text, Isolation):
@@ -61,7 +65,7 @@ func Parse(text string) (Choice, error) {
 		return Choice{kind: KindWitness, invitation: inv}, err
 	default:
 		return Choice{}, futago.Errorf(futago.CodeInvalid, "the register is neither a witness's invitation nor a directory on a share").
-			WithAction("pass the whole line that futago witness invite printed (fgw1.…), or smb://user@host/share/directory; or isolation: for two hosts and nothing else")
+			WithAction("pass the whole line that futago witness invite printed (fgw1.…), or smb://user@host/share/directory; or fence: or isolation: for two hosts and nothing else")
 	}
 }
 
@@ -87,6 +91,8 @@ func (c Choice) Encode() string {
 		return c.invitation.Encode()
 	case KindIsolation:
 		return Isolation
+	case rule.Kind:
+		return rule.Address
 	default:
 		u, err := url.Parse(c.share.String())
 		if err != nil {
@@ -107,6 +113,8 @@ func (c Choice) Address() string {
 		return c.invitation.URL
 	case KindIsolation:
 		return Isolation
+	case rule.Kind:
+		return rule.Address
 	default:
 		return c.share.String()
 	}
@@ -138,7 +146,7 @@ func (c Choice) Open(o Options) (thirdvote.Opened, error) {
 	switch c.kind {
 	case KindWitness:
 		return httpregister.New(httpregister.Options{Invitation: c.invitation, Timeout: o.Timeout})
-	case KindIsolation:
+	case KindIsolation, rule.Kind:
 		return o.Isolation()
 	default:
 		return smbregister.New(smbregister.Options{Address: c.share, Password: c.password, Timeout: o.Timeout})

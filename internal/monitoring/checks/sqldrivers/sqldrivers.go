@@ -5,8 +5,13 @@ package sqldrivers
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"net"
+	"strings"
 
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/signin"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/sql"
 )
 
@@ -19,5 +24,14 @@ func Query(ctx context.Context, c *monitoring.SQL, host string) (columns []strin
 	if c.TLS {
 		p.TLS = c.Config(host)
 	}
-	return p.Rows(ctx)
+	listener := host
+	if c.Port != 0 {
+		listener = net.JoinHostPort(host, fmt.Sprint(c.Port))
+	}
+	attempt, err := signin.Begin(ctx, signin.Login{Protocol: c.Driver, User: c.User, Password: p.Password, Host: strings.TrimSuffix(listener+"/"+c.Database, "/")})
+	if err != nil {
+		return nil, nil, err
+	}
+	defer func() { _ = attempt.End(context.Canceled, false) }() // a driver's panic must not keep the turn
+	return p.RowsNoting(ctx, private.Key{}, attempt.End)
 }

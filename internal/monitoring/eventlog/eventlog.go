@@ -1,4 +1,5 @@
-package checks
+// Package eventlog follows a Windows event log for the leader, a relay or the host's own agent.
+package eventlog
 
 import (
 	"context"
@@ -19,8 +20,8 @@ type Bookmark struct {
 	Log string `json:"log"`
 }
 
-// EventCursor keeps the bookmark of one monitor on one node.
-type EventCursor interface {
+// Cursor keeps the bookmark of one monitor on one node.
+type Cursor interface {
 	// With calls read with the stored bookmark, unless the check must only test its access.
 	With(ctx context.Context, read func(Bookmark) error) error
 	// Commit stores a bookmark together with the records before it.
@@ -29,36 +30,40 @@ type EventCursor interface {
 
 type eventLog struct {
 	*monitoring.EventLog
-	cursor EventCursor
+	cursor Cursor
 	until  time.Time // when no further page is begun
 	count  int
 }
 
-// EventLog returns the checker of an event log. It uses up to half of the timeout, and leaves
-// any backlog to the next check.
-func EventLog(c *monitoring.EventLog, n *futago.Node, keys resource.Keys, timeout time.Duration, cursor EventCursor) monitoring.Checker {
+// Remote returns the checker of an event log that is read over WinRM.
+func Remote(c *monitoring.EventLog, n *futago.Node, keys resource.Keys, timeout time.Duration, cursor Cursor) monitoring.Checker {
 	client, err := winrm.New(n, keys.Open)
 	if err != nil {
 		return monitoring.Constant(err)
 	}
-	return func(ctx context.Context) monitoring.Result {
+	return func(ctx context.Context) (r monitoring.Result) {
 		defer client.Close()
-		l := eventLog{EventLog: c, cursor: cursor}
-		if err := client.WithShell(ctx, func(s winrm.Shell) error {
-			l.until = time.Now().Add(timeout / 2)
-			end, err := s.LastEvent(ctx, c.Name)
-			if err != nil {
-				return err
-			}
-			return cursor.With(ctx, func(at Bookmark) error { return l.read(ctx, s, at, end) })
+		if err := client.WithShell(ctx, func(s winrm.Shell) (err error) {
+			r, err = Check(ctx, c, s.EventLogs(), timeout, cursor)
+			return err
 		}); err != nil {
 			return monitoring.Failure(err)
 		}
-		return monitoring.Result{monitoring.Item{}.With("events", float64(l.count))}
+		return r
 	}
 }
 
-func (l *eventLog) read(ctx context.Context, s winrm.Shell, at Bookmark, end winrm.Bookmark) (err error) {
+// Check commits the new records. It uses up to half of the timeout, and leaves any backlog to the next check.
+func Check(ctx context.Context, c *monitoring.EventLog, logs winrm.EventLogs, timeout time.Duration, cursor Cursor) (monitoring.Result, error) {
+	l := eventLog{EventLog: c, cursor: cursor, until: time.Now().Add(timeout / 2)}
+	end, err := logs.LastEvent(ctx, c.Name)
+	if err == nil {
+		err = cursor.With(ctx, func(at Bookmark) error { return l.read(ctx, logs, at, end) })
+	}
+	return monitoring.Result{monitoring.Item{}.With("events", float64(l.count))}, err
+}
+
+func (l *eventLog) read(ctx context.Context, s winrm.EventLogs, at Bookmark, end winrm.Bookmark) (err error) {
 	if !strings.EqualFold(at.Log, l.Name) {
 		if at = (Bookmark{end, l.Name}); l.FromStart {
 			at.Bookmark = winrm.Bookmark{}

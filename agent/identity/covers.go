@@ -1,0 +1,37 @@
+package identity
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/agent/uplink"
+	"github.com/futago/futago/cluster/enrol"
+	"github.com/futago/futago/internal/private"
+)
+
+// Covers reports whether an enrolment would only duplicate this identity: the token's cluster
+// still knows it, by the same names and for the same nodes. The token may be used up or expired.
+func (id *Identity) Covers(ctx context.Context, _ private.Key, e Enrolment) (bool, error) {
+	t, err := enrol.Parse(e.Token)
+	if err != nil || t.Pin != id.pin || e.Name != id.name {
+		return false, err
+	}
+	up := uplink.New(uplink.Options{Managers: t.Managers, TLS: id.tls, Proxy: e.Proxy})
+	defer up.Close()
+	var known futago.Agent
+	for n := range tries {
+		if err = up.Try(ctx, "/agent/v1/self", struct{}{}, &known, 0); !uplink.Passing(err) || ctx.Err() != nil {
+			break
+		}
+		time.Sleep(up.Pause(n))
+	}
+	if uplink.Passing(err) {
+		return false, err
+	}
+	grant := t.Claims(private.Key{})
+	return err == nil && slices.EqualFunc(known.KnownAs, e.HostNames, strings.EqualFold) &&
+		slices.Equal(slices.Sorted(slices.Values(grant.Facilities)), slices.Sorted(slices.Values(known.Facilities))), nil
+}

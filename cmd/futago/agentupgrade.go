@@ -1,0 +1,140 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/httpapi"
+	agentfleet "github.com/futago/futago/internal/fleet"
+	"github.com/futago/futago/repository"
+)
+
+type agentUpgradeCmd struct {
+	Nodes   []futago.FacilityID `arg:"" help:"Nodes and scopes."`
+	Wave    int                 `default:"25" help:"Number of agents that are upgraded at once, after one of each platform."`
+	Timeout time.Duration       `default:"1m" help:"Roll back an agent that has not reconnected after this long."`
+	DryRun  bool                `help:"Only show which agents are outdated."`
+}
+
+// Help shows examples.
+func (*agentUpgradeCmd) Help() string {
+	return "Running jobs continue. The upgrade stops at the first failure; repeat it to continue.\n\n" + examples("futago agent upgrade ALL --dry-run", "futago agent upgrade WEB --wave 50")
+}
+
+// Run upgrades the agents, and prints each outcome as it comes.
+func (c *agentUpgradeCmd) Run(e *env) error {
+	if c.Wave < 1 || c.Wave > 200 || c.Timeout < 5*time.Second || c.Timeout > time.Hour {
+		return futago.Errorf(futago.CodeInvalid, "--wave must be 1 to 200, and --timeout 5s to 1h")
+	}
+	cl, err := e.client()
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	hosts, err := c.hosts(e.ctx, cl)
+	setup, unread := agentSetup(e.ctx, cl)
+	if err := cmp.Or(err, unread); err != nil {
+		return err
+	}
+	width := 0
+	for _, h := range hosts {
+		width = max(width, len(h.Agent))
+	}
+	u := agentfleet.Upgrade{Cluster: upgradeRuns{cl}, Packages: setup.Packages, Wave: c.Wave, Timeout: c.Timeout, Done: func(h *agentfleet.Host) {
+		if e.global.Output != "json" {
+			fmt.Fprintln(e.out, printable(strings.TrimSpace(fmt.Sprintf("%-*s  %-11s  %s  %s", width, h.Agent, h.Outcome, dash(h.Version), h.Detail))))
+		}
+	}}
+	if u.Inspect(e.ctx, hosts); !c.DryRun {
+		u.Replace(e.ctx, hosts)
+	}
+	count := map[agentfleet.Outcome]int{}
+	for _, h := range hosts {
+		if count[h.Outcome]++; h.Outcome == agentfleet.Outdated && c.DryRun {
+			u.Done(h)
+		}
+	}
+	var totals []string
+	for _, o := range slices.Sorted(maps.Keys(count)) {
+		totals = append(totals, fmt.Sprintf("%d %s", count[o], o))
+	}
+	switch err := e.print(hosts, func(t *tabwriter.Writer) { row(t, "Agents: "+strings.Join(totals, ", ")+".") }); {
+	case err != nil || e.ctx.Err() != nil:
+		return cmp.Or(err, e.ctx.Err())
+	case count[agentfleet.Failed] > 0:
+		return errors.New("the upgrade stopped at a failure; fix its cause, and repeat the command")
+	case count[agentfleet.Unreachable] > 0:
+		return futago.Errorf(futago.CodeUnavailable, "some agents were not reached").WithAction("see futago agents, and repeat the command")
+	}
+	return nil
+}
+
+func (c *agentUpgradeCmd) hosts(ctx context.Context, cl *client.Client) ([]*agentfleet.Host, error) {
+	var r futago.Repository
+	agents, err := cl.Agents(ctx)
+	if err := cmp.Or(err, cl.Do(ctx, http.MethodGet, "/api/v1/repository", "", nil, &r)); err != nil {
+		return nil, err
+	}
+	var wanted []futago.Node
+	x := repository.New(r.Nodes, r.Scopes)
+	for _, id := range c.Nodes {
+		if _, scope := x.Scope(id); !scope && len(x.Members(id)) == 0 {
+			return nil, futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", id).WithAction("see futago nodes and futago scopes")
+		}
+		for _, n := range x.Members(id) {
+			wanted = append(wanted, *n)
+		}
+	}
+	hosts := agentfleet.Hosts(agents, wanted)
+	if len(hosts) == 0 {
+		return nil, futago.Errorf(futago.CodeNotFound, "no managed node of %s has an agent", nodes(c.Nodes)).WithAction("see futago agents")
+	}
+	return hosts, nil
+}
+
+// upgradeRuns is the [agentfleet.Cluster] of the REST API.
+type upgradeRuns struct{ client *client.Client }
+
+func (u upgradeRuns) Script(ctx context.Context, node futago.FacilityID, script string, env map[string]string) (string, error) {
+	var o httpapi.OrderedRuns
+	if err := order(ctx, u.client, client.RunsPath, httpapi.NewRuns{Nodes: []futago.FacilityID{node}, Script: script, Env: env, StartWithin: futago.Duration(time.Minute)}, &o); err != nil {
+		return "", err
+	}
+	return u.await(ctx, o.Batch+":"+string(node))
+}
+
+func (u upgradeRuns) Deliver(ctx context.Context, d agentfleet.Delivery) error {
+	var o httpapi.OrderedRuns
+	err := order(ctx, u.client, client.RunsPath, httpapi.NewRuns{Nodes: []futago.FacilityID{d.Node}, Package: d.Name + "@" + d.SHA256, Directory: d.Directory}, &o)
+	if err == nil {
+		_, err = u.await(ctx, o.Batch+":"+string(d.Node))
+	}
+	return err
+}
+
+// await outlasts a failover.
+func (u upgradeRuns) await(ctx context.Context, name string) (stdout string, _ error) {
+	for pause := runPause; ctx.Err() == nil; pause = min(pause*3/2, runPauseMax) {
+		time.Sleep(pause)
+		switch r, err := u.client.Run(ctx, name); {
+		case err != nil || !r.State.Over():
+		case summary([]futago.Run{r}) == nil:
+			return string(r.Result.Stdout.Tail), nil
+		case r.State == futago.RunStateEnded && len(r.Result.Stderr.Tail) > 0:
+			return "", fmt.Errorf("%.500s", strings.TrimPrefix(strings.Join(strings.Fields(string(r.Result.Stderr.Tail)), " "), "futago: "))
+		default:
+			return "", futago.Errorf(futago.CodeOf(summary([]futago.Run{r})), "run %s: %s", name, outcome(r))
+		}
+	}
+	return "", fmt.Errorf("its outcome is not known yet; see futago runs show %s", name)
+}

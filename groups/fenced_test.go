@@ -1,0 +1,28 @@
+package groups
+
+import (
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+)
+
+func TestSilentHostWithFenceDevice(t *testing.T) {
+	for name, c := range map[string]struct {
+		off, answers bool
+		after        time.Duration
+		host         futago.MemberID
+	}{
+		"may be paused":          {after: time.Hour, host: "b"},
+		"is off":                 {off: true, after: time.Second, host: "a"},
+		"enforces its own lease": {answers: true, after: time.Minute, host: "a"},
+	} {
+		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
+		s.silent["b"], s.Answers = true, map[futago.MemberID]bool{"b": c.answers}
+		s.SetFencing(private.Key{}, true, c.off)
+		if got := s.pass(c.after).States[0].Host; got != c.host || s.AwaitsFence(private.Key{}, s.now) != (got == "b") {
+			t.Errorf("%s: the group is on %s", name, got)
+		}
+	}
+}

@@ -1,0 +1,53 @@
+package httpapi
+
+import (
+	"sync"
+
+	"github.com/futago/futago"
+)
+
+// The shares of maxStreams for one custom role, and for all of them.
+const (
+	maxRoleStreams   = maxStreams / 4
+	maxCustomStreams = maxStreams - maxRoleStreams
+)
+
+// roleStreams counts the live streams of custom roles.
+type roleStreams struct {
+	mu     sync.Mutex
+	byRole map[string]int
+	total  int
+}
+
+// add changes a role's count, unless that exceeds a share.
+func (s *roleStreams) add(role string, n int) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.byRole[role]+n > maxRoleStreams || s.total+n > maxCustomStreams {
+		return false
+	}
+	if s.total += n; s.byRole == nil {
+		s.byRole = map[string]int{}
+	}
+	if s.byRole[role] += n; s.byRole[role] == 0 {
+		delete(s.byRole, role)
+	}
+	return true
+}
+
+// openStreamFor is openStream within the share of a custom role. The view of a built-in role is nil.
+func (a *API) openStreamFor(v *roleView) (func(), error) {
+	release, err := a.openStream()
+	if err != nil || v == nil {
+		return release, err
+	}
+	if !a.roleStreams.add(v.role.Name, 1) {
+		release()
+		return nil, futago.Errorf(futago.CodeUnavailable, "a custom role may have %d live streams, and all of them together %d", maxRoleStreams, maxCustomStreams).
+			WithAction("follow the other manager, or close unused streams")
+	}
+	return func() {
+		a.roleStreams.add(v.role.Name, -1)
+		release()
+	}, nil
+}

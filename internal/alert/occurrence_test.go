@@ -1,0 +1,41 @@
+package alert_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago/internal/alert"
+)
+
+func TestOnlySelectedOccurrencesStartJobs(t *testing.T) {
+	const route = "routes: [{name: r, channels: fix, group_wait: 0s, %s}]"
+	for setting, script := range map[string]string{
+		`since: "2027-01-04T09:00:00Z"`: "a=again b=again; a=again; 2h; a=again > fix:a=critical; b=again b=again > fix:b=critical fix:b=critical",
+		"priorities: critical":          "a=warning; a=again > fix:a=critical; a=warning; a=critical > fix:a=critical",
+	} {
+		w := newWorld(t, fmt.Sprintf(route, setting))
+		w.config.Traits = map[string]alert.Traits{"fix": {Job: true}}
+		w.play(script, true)
+	}
+	for _, edited := range []string{"routes: []", "routes: [{name: r, channels: other}]", fmt.Sprintf(route, "on: b")} {
+		w := newWorld(t, fmt.Sprintf(route, "on: a"))
+		w.config.Traits = map[string]alert.Traits{"fix": {Job: true}}
+		w.play("a=warning > fix:a=warning", true)
+		routes := w.config.Routes
+		w.config.Routes = newWorld(t, edited).config.Routes
+		w.play("a=critical; a=again; a=again", true)
+		w.config.Routes = routes
+		w.play("1s; a=again > fix:a=critical", true)
+	}
+}
+
+func TestHistoryNamesSince(t *testing.T) {
+	w := newWorld(t, `routes: [{name: q, channels: ops, on: a, group_wait: 0s}, {name: r, channels: fix, since: "2027-01-04T09:00:00Z"}]`)
+	w.play("a=critical b=critical > ops:a=critical; 1h; 1h", true)
+	for id := range uint64(2) {
+		if h := fmt.Sprint(must(alert.Get(t.Context(), &w.log, id+1)).History); strings.Count(h, "too old for route r (since: 2027-01-04 09:00:00 UTC)") != 1 {
+			t.Error(h)
+		}
+	}
+}

@@ -1,0 +1,194 @@
+package compiled
+
+import (
+	"hash/crc32"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	// eventTime is the total for the searches of one event. After an event has exceeded it,
+	// the total is strainedTime for barTime.
+	eventTime    = 8 * time.Second
+	strainedTime = time.Second
+	// What searches take beyond slowByte for each byte adds up across objects and events. Above
+	// maxSlow, an event has only minSlow for that. It is repaid as fast as sharing single debts.
+	slowByte = 250 * time.Nanosecond
+	maxSlow  = 2 * time.Second
+	minSlow  = 100 * time.Millisecond
+	sharing  = 25
+	// Up to maxStretch times its estimate, a search's delay is put down to the host's load.
+	maxStretch = 4
+	// untimedWork is what an event may do before its searches are ordered and timed.
+	untimedWork = 3_000_000
+	// A search's time is estimated from sampleParts of its text.
+	sampleParts, partBytes = 8, 32
+	// Up to maxFolded texts of an event that are longer than longText are scanned for literals first.
+	maxFolded, longText = 8, 512
+)
+
+// event is the state of [Allowance.Event].
+type event struct {
+	open   bool
+	work   int64     // of the first round
+	first  []outcome // of the first round, which is usually the only one
+	folded map[string]string
+
+	known    map[searchKey]*result      // nil in the first round
+	samples  map[*Pattern]time.Duration // the forms of an event share one
+	buffer   []byte
+	deadline time.Time
+	slow     time.Duration
+	// A round runs the searches with estimates up to level. The least of the others is next.
+	level, next time.Duration
+
+	// These outlast the event.
+	slowDebt      debt // divided by sharing
+	strainedUntil time.Time
+}
+
+type outcome struct {
+	name    string
+	pattern *Pattern
+	text    string
+	result
+}
+
+type searchKey struct {
+	name    string
+	pattern *Pattern
+	// These tell apart the forms of an event, without keeping each rule's own text.
+	length int
+	sum    uint32
+}
+
+type result struct {
+	found                   []int
+	done, complete, sampled bool
+	estimate                time.Duration
+}
+
+// Event limits the total time of the searches that match makes with Find, and spends it on the
+// quickest first. For that it may call match several times, and only the last call's results count.
+func (a *Allowance) Event(match func()) {
+	e, skipped := &a.event, len(a.skipped)
+	e.open = a.Now != nil
+	if match(); e.next > 0 {
+		now := a.Now()
+		if e.deadline = now.Add(eventTime); now.Before(e.strainedUntil) {
+			e.deadline = now.Add(strainedTime)
+		}
+		e.known, e.samples = map[searchKey]*result{}, map[*Pattern]time.Duration{}
+		for _, o := range e.first {
+			*e.resultOf(o.name, o.pattern, o.text) = o.result
+		}
+	}
+	for e.next > 0 {
+		e.level, e.next, a.skipped = 2*e.next, 0, a.skipped[:skipped]
+		match()
+	}
+	clear(e.first)
+	*e = event{first: e.first[:0], slowDebt: e.slowDebt, strainedUntil: e.strainedUntil}
+}
+
+func (e *event) resultOf(name string, p *Pattern, text string) *result {
+	e.buffer = append(e.buffer[:0], text...)
+	key := searchKey{name, p, len(text), crc32.ChecksumIEEE(e.buffer)}
+	if e.known[key] == nil {
+		lacks := e.lacksLiteral(p, text)
+		// A sample is too short to show the cost of a large pattern, so the work sets a minimum.
+		e.known[key] = &result{done: lacks, complete: lacks, estimate: time.Duration(p.work(text) / 2)}
+	}
+	return e.known[key]
+}
+
+func (e *event) lacksLiteral(p *Pattern, text string) bool {
+	if len(text) <= longText || len(p.literals()) == 0 {
+		return false
+	}
+	folded, known := e.folded[text]
+	if !known {
+		if len(e.folded) == maxFolded {
+			return false
+		} else if e.folded == nil {
+			e.folded = map[string]string{}
+		}
+		folded = string(AppendFolded(make([]byte, 0, len(text)), text))
+		e.folded[text] = folded
+	}
+	return slices.ContainsFunc(p.literals(), func(s string) bool { return !strings.Contains(folded, s) })
+}
+
+// schedule runs a search, recalls it, or leaves it for a later round.
+func (a *Allowance) schedule(name string, p *Pattern, text string) (found []int, complete bool) {
+	e := &a.event
+	switch {
+	case e.known != nil:
+		r := e.resultOf(name, p, text)
+		if !r.done {
+			a.attempt(r, name, p, text)
+		}
+		return r.found, r.complete
+	case e.work+p.work(text) > untimedWork:
+		e.next = 50 * time.Microsecond
+		return nil, false
+	}
+	e.work += p.work(text)
+	if complete = e.lacksLiteral(p, text); !complete {
+		found, complete = a.search(name, p, text)
+	}
+	e.first = append(e.first, outcome{name, p, text, result{found: found, done: true, complete: complete}})
+	return found, complete
+}
+
+// attempt runs a search if it is its turn, and there is time left.
+func (a *Allowance) attempt(r *result, name string, p *Pattern, text string) {
+	e, start, free := &a.event, a.Now(), time.Duration(len(text))*slowByte
+	if start.After(e.deadline) {
+		e.strainedUntil = start.Add(barTime)
+		return
+	}
+	noSlow := e.slow > minSlow && e.slowDebt.left(start) > maxSlow/sharing
+	if !r.sampled && r.estimate <= e.level && len(text) > longText && (!noSlow || r.estimate <= free) {
+		r.estimate, r.sampled = max(r.estimate, a.sample(p, text)), true
+		start = a.Now()
+	}
+	switch {
+	case noSlow && r.estimate > free:
+		r.done = true
+	case r.estimate > e.level:
+		if e.next == 0 || r.estimate < e.next {
+			e.next = r.estimate
+		}
+	default:
+		r.found, r.complete = a.search(name, p, text)
+		end := a.Now()
+		took := end.Sub(start)
+		if r.estimate <= 2*free { // a busy host delays ordinary searches, which must not get them skipped
+			waited := min(max(0, took-r.estimate), maxStretch*r.estimate)
+			took, e.deadline = min(took, r.estimate), e.deadline.Add(waited)
+		}
+		if r.done = true; r.estimate > free {
+			excess := max(0, took-free)
+			e.slow, e.slowDebt = e.slow+excess, debt{min(e.slowDebt.left(end)+excess/sharing, 2*maxSlow/sharing), end}
+		}
+	}
+}
+
+// sample estimates the time of a search. It takes the better of two tries, because one may be preempted.
+func (a *Allowance) sample(p *Pattern, text string) time.Duration {
+	parts := make([]byte, 0, sampleParts*partBytes)
+	for i := range sampleParts {
+		parts = append(parts, text[i*len(text)/sampleParts:][:partBytes]...)
+	}
+	try := func() time.Duration {
+		start := a.Now()
+		p.FindReaderSubmatchIndex(strings.NewReader(string(parts))) // as for a long text, without backtracking
+		return a.Now().Sub(start)
+	}
+	if a.event.samples[p] == 0 {
+		a.event.samples[p] = min(try(), try())
+	}
+	return a.event.samples[p] * time.Duration(len(text)) / time.Duration(len(parts))
+}

@@ -1,0 +1,69 @@
+package convert
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/unixscript"
+)
+
+// commandLine returns the command of script or misc_path for a shell.
+func commandLine(s *statement) string {
+	if s == nil {
+		return ""
+	}
+	words := slices.Clone(s.args)
+	for i, word := range words {
+		if i > 0 && strings.ContainsAny(word, " \t") {
+			words[i] = unixscript.Quote(word)
+		}
+	}
+	line := strings.Join(words, " ")
+	if strings.Count(line, "'") == 2 && line[0] == '\'' && line[len(line)-1] == '\'' {
+		return line[1 : len(line)-1]
+	}
+	return line
+}
+
+// forAnyServer replaces a real server's address in its command, but not as a part of a longer one.
+func forAnyServer(command, address string) string {
+	var b strings.Builder
+	continues := func(c byte) bool {
+		return c == '.' || c == '_' || c == ':' && strings.Contains(address, ":") || '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z'
+	}
+	for quoted := false; ; {
+		before, after, found := strings.Cut(command, address)
+		if b.WriteString(before); !found {
+			return b.String()
+		}
+		quoted, command = quoted != (strings.Count(before, "'")%2 == 1), after
+		switch {
+		case before != "" && continues(before[len(before)-1]), after != "" && continues(after[0]):
+			b.WriteString(address)
+		case quoted:
+			b.WriteString(`'$FUTAGO_SERVER'`)
+		default:
+			b.WriteString("$FUTAGO_SERVER")
+		}
+	}
+}
+
+// commandOfAll returns one command that checks each server with its own. A server without one is healthy.
+func commandOfAll(servers []realServer, port int) string {
+	if !slices.ContainsFunc(servers, func(s realServer) bool { return s.command != servers[0].command }) {
+		return servers[0].command
+	}
+	line := []byte("case $FUTAGO_SERVER/$FUTAGO_SERVER_PORT in")
+	for _, s := range servers {
+		at := "*"
+		if s.forwarding == futago.ForwardNAT {
+			at = strconv.Itoa(cmp.Or(s.Port, port))
+		}
+		line = fmt.Appendf(line, " %s/%s) %s;;", s.Address, at, cmp.Or(s.command, "true"))
+	}
+	return string(line) + " *) echo the command has no case for this server; false;; esac"
+}

@@ -1,0 +1,80 @@
+package convert
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+)
+
+// maxTracked bounds the passes over the file.
+const maxTracked = 256
+
+// tracking converts what the VRRP instances and their groups track into monitors.
+func (c *converter) tracking(file *statement) {
+	budget := maxTracked
+	for _, group := range file.find("vrrp_sync_group") {
+		for _, members := range group.find("group") { // all addresses move together anyway
+			members.block = nil
+		}
+	}
+	for _, owner := range file.find("vrrp_instance", "vrrp_sync_group") {
+		for _, list := range owner.find("track_script", "track_process", "track_interface") {
+			for _, s := range list.block {
+				if budget--; budget >= 0 {
+					c.track(file, list.name, s)
+				}
+			}
+		}
+	}
+}
+
+func (c *converter) track(file *statement, kind string, s *statement) {
+	const mostMoves = 100 // keepalived has no limit
+	m, definition := futago.GroupMonitor{Name: s.name, Moves: new(mostMoves)}, &statement{}
+	for _, d := range file.block {
+		if d.name == map[string]string{"track_script": "vrrp_script", "track_process": "vrrp_track_process"}[kind] && d.arg(0) == s.name {
+			definition, d.used = d, true
+		}
+	}
+	weight := cmp.Or(definition.last("weight"), &statement{}).args
+	if s.used = true; s.arg(0) == "weight" {
+		weight = s.args[1:]
+	}
+	switch {
+	case slices.Contains(weight, "reverse"):
+		c.note(s.line, "left out: %s is reversed; write a command monitor that negates it", s.name)
+		return
+	case kind == "track_interface":
+		m.Interface = &futago.MonitorInterface{Name: s.name}
+	case !definition.used:
+		c.note(s.line, "left out: %s is not defined in this file", s.name)
+		return
+	case kind == "track_process":
+		m.Process = &futago.MonitorProcess{Name: definition.last("process").arg(0)}
+	default:
+		m.Command = &futago.MonitorCommand{Command: commandLine(definition.last("script")), User: cmp.Or(definition.last("user").arg(0), c.scriptUser)}
+		m.Interval, m.Timeout = seconds(definition.last("interval"), time.Second), seconds(definition.last("timeout"), 0)
+		m.Retries = max(integer(definition.last("fall"), 1)-1, 0)
+	}
+	// With a weight, a host keeps the addresses if both fail. A monitor of both hosts would keep them off.
+	if m.Always = len(weight) == 0 || weight[0] == "0"; !m.Always {
+		c.note(s.line, "a failure of %s moves the group once, whatever its weight; always: true would also check the other host", s.name)
+		m.Moves = nil
+	}
+	c.addMonitor(s.line, m)
+}
+
+func (c *converter) addMonitor(line int, m futago.GroupMonitor) {
+	if slices.ContainsFunc(c.Group.Monitors, func(have futago.GroupMonitor) bool { return reflect.DeepEqual(have, m) }) {
+		return // several instances track it
+	}
+	with := futago.Group{Name: "import", Resources: c.Group.Resources, Monitors: append(slices.Clip(c.Group.Monitors), m)}
+	if err := with.Validate(); err != nil {
+		c.note(line, "left out: %v", err)
+		return
+	}
+	c.Group.Monitors = with.Monitors
+}

@@ -1,0 +1,111 @@
+package manager
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fence"
+	"github.com/futago/futago/internal/fence/rule"
+	"github.com/futago/futago/raftfsm"
+)
+
+// fenceView is how each host can be fenced, as its peer reports it.
+type fenceView []fence.HostFencing
+
+func fenceViewOf(answers map[futago.MemberID]answer) (v fenceView) {
+	for _, host := range []futago.MemberID{futago.MemberA, futago.MemberB} {
+		a := answers[host.Peer()]
+		if a.local.Fence.Host = host; a.err != nil {
+			a.local.Fence.Problem = fmt.Sprintf("manager %s, which checks the devices of host %s, does not answer", host.Peer(), host)
+		}
+		v = append(v, a.local.Fence)
+	}
+	return v
+}
+
+// assess returns what keeps a host from being fenced, and the lesser problems.
+func (v fenceView) assess(required bool) (fatal, lesser []string) {
+	for _, h := range v {
+		switch works, problems := h.Assess(); {
+		case h.Waiting != "":
+			fatal = append(fatal, h.Waiting)
+		case works:
+			lesser = append(lesser, problems...)
+		case len(h.Devices) > 0:
+			fatal = append(fatal, problems...)
+		case required && h.Problem == "":
+			fatal = append(fatal, fmt.Sprintf("host %s has no fence device: add one with futago fence-device set", h.Host))
+		}
+	}
+	return fatal, lesser
+}
+
+// describe adds to a status whose findings lower its redundancy.
+func (v fenceView) describe(st *futago.ClusterStatus) {
+	vote := st.ThirdVote.Kind == rule.Kind
+	fatal, lesser := v.assess(vote)
+	if vote && fatal != nil {
+		st.ThirdVote.Reachable, st.ThirdVote.Problem, fatal = false, strings.Join(fatal, "; "), nil
+	}
+	st.Findings = append(append(st.Findings, fatal...), lesser...)
+}
+
+// mayBecomeVote refuses a move to fencing that would leave the cluster without a spare.
+func (h *fenceHost) mayBecomeVote(ctx context.Context) error {
+	if fatal, _ := fenceViewOf(h.m.askAll(ctx, h.replica())).assess(true); fatal != nil {
+		return futago.Errorf(futago.CodeConflict, "%s", strings.Join(fatal, "; ")).WithAction("futago fence must show a healthy device for each host")
+	}
+	return nil
+}
+
+// explain gives the cause of an election that had to wait for fencing.
+func (h *fenceHost) explain(s *futago.Switch, r raftfsm.Reign) bool {
+	st := h.Status()
+	if !h.vote.Load() || r.From == "" || !st.LastAt.After(r.Heard) || !h.Off() {
+		return false
+	}
+	if s.Cause, s.Detail = futago.CauseSilent, st.Last; r.From == s.To {
+		s.Cause, s.Detail = futago.CauseStepped, fmt.Sprintf("it lost contact with manager %s; %s", st.Host, st.Last)
+	}
+	if fencing := futago.Duration(st.LastAt.Sub(r.Campaign)); fencing > 0 && fencing < s.Elect {
+		s.Detect, s.Elect = s.Detect+fencing, s.Elect-fencing
+	}
+	return true
+}
+
+// fenceService is the API's view of fencing.
+type fenceService struct{ m *Manager }
+
+// Fencing returns the fence operations.
+func (s service) Fencing() fence.Service { return fenceService(s) }
+
+// Status implements [fence.Service].
+func (s fenceService) Status(ctx context.Context) []fence.HostFencing {
+	return fenceViewOf(s.m.askAll(ctx, s.m.fence.replica()))
+}
+
+// Confirm implements [fence.Service].
+func (s fenceService) Confirm(ctx context.Context, by string, host futago.MemberID) error {
+	if host == s.m.node.Member {
+		return futago.Errorf(futago.CodeConflict, "this is host %s, so it is not off", host).WithAction("run the command on the surviving host, and name the other one")
+	}
+	return s.m.fence.Confirm(ctx, by)
+}
+
+// Drill implements [fence.Service].
+func (s fenceService) Drill(ctx context.Context, by, device string, force bool) (r fence.DrillResult, _ error) {
+	if !s.m.acting() {
+		return r, s.m.notLeading()
+	}
+	if err := service(s).mayDrill(ctx, force); err != nil {
+		return r, err
+	}
+	for _, g := range s.m.status(ctx).Groups {
+		if g.Host == s.m.node.Member.Peer() && !force {
+			return r, futago.Errorf(futago.CodeConflict, "group %s runs on host %s, which the drill powers off", g.Group, g.Host).WithAction("move it first, or override this (--force)")
+		}
+	}
+	return s.m.fence.Drill(ctx, device, by)
+}

@@ -1,0 +1,175 @@
+package manager
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync/atomic"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fence"
+	"github.com/futago/futago/internal/fence/rule"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/fencing"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/thirdvote/isolation"
+)
+
+// fenceHost connects the fencer with the replica, the controller and the managers' own register.
+type fenceHost struct {
+	*fencing.Fencer
+	m        *Manager
+	register *isolation.Register // nil with a third member
+	devices  *task.View[[]fence.Device]
+
+	vote    atomic.Bool // the third vote is "fence"
+	led     atomic.Bool
+	current atomic.Bool
+}
+
+func newFenceHost(m *Manager) *fenceHost {
+	h := &fenceHost{m: m, devices: task.WatchAll(fence.Devices.Records())}
+	h.Fencer = fencing.New(h, m.node.Member, m.timing().Heartbeat)
+	h.led.Store(m.node.Member == futago.MemberA) // until a leader is known
+	if m.own != nil && m.own.err == nil {
+		kind, _ := m.registerPlace()
+		h.vote.Store(kind == rule.Kind)
+		h.register = m.own.Register
+		h.register.UseFencing(private.Key{}, rule.Hooks{Active: h.vote.Load, Current: h.caughtUp, Silent: h.Wake, Contact: h.Contact, Directory: m.node.Identity()})
+	}
+	return h
+}
+
+// replica returns nil while Raft does not run.
+func (h *fenceHost) replica() *session {
+	s, _ := h.m.session()
+	return s.replicating()
+}
+
+func (h *fenceHost) caughtUp() bool {
+	if s := h.replica(); s != nil && !h.current.Load() && s.raft.CaughtUp(private.Key{}) {
+		h.current.Store(true)
+	}
+	return h.current.Load()
+}
+
+// pulsed notes who leads, and returns the name under which the controller reports this process's death.
+func (h *fenceHost) pulsed(leader futago.MemberID) (instance uint64) {
+	if leader != "" {
+		h.led.Store(leader == h.m.node.Member)
+	}
+	if h.register == nil {
+		return 0
+	}
+	return h.register.Instance(private.Key{})
+}
+
+// peerDied takes the report of the peer's controller, which makes fencing unnecessary.
+func (h *fenceHost) peerDied(ctx context.Context, instance uint64) {
+	if h.register != nil && instance != 0 {
+		h.register.PeerEnded(ctx, private.Key{}, instance)
+	}
+}
+
+// leave lets the peer continue without fencing this host. It comes before the replica
+// closes, which can take longer than the peer waits.
+func (h *fenceHost) leave(ctx context.Context) {
+	if !h.vote.Load() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*h.m.timing().BatchTimeout())
+	defer cancel()
+	if s := h.replica(); s != nil && s.raft.Acting() && h.register.Apart() == nil {
+		if err := s.raft.Switch(ctx); err != nil {
+			h.m.log.Info("could not transfer leadership before stopping", "err", err)
+		}
+	}
+	if err := h.register.Leave(ctx, private.Key{}); err != nil {
+		h.m.log.Warn("cannot tell the other manager that this one stops", "err", err)
+	}
+}
+
+// leadershipLost ends the groups' demand. With a third vote elsewhere, the peer may now lead
+// and run groups unnoticed, so an earlier fencing proves nothing any more.
+func (h *fenceHost) leadershipLost() {
+	if h.GroupsWait(false); !h.vote.Load() {
+		h.Contact()
+	}
+}
+
+// Devices implements [fencing.Cluster].
+func (h *fenceHost) Devices(ctx context.Context) []fence.Device {
+	if s := h.replica(); s != nil {
+		_, _ = h.devices.Get(ctx, s.replica) // after an error, the last ones stay in use
+	}
+	return fence.Of(h.devices.Last(), h.m.node.Member.Peer())
+}
+
+// Call implements [fencing.Cluster].
+func (h *fenceHost) Call(ctx context.Context, d fence.Device, a fence.Action) (fence.Result, error) {
+	d.Secrets = maps.Clone(d.Secrets)
+	if err := resource.Open(&d, h.m.dir.Keys()); err != nil {
+		return fence.Result{}, err
+	}
+	if a != fence.Query {
+		h.m.log.Warn("calling the fence agent", "device", d.Name, "host", d.Host, "action", string(a))
+	}
+	return fence.Call(ctx, d, a)
+}
+
+// Situation implements [fencing.Cluster].
+func (h *fenceHost) Situation() fencing.Situation {
+	host := h.m.tether.host().Host
+	return fencing.Situation{
+		Led:               h.led.Load(),
+		Unhealthy:         slices.ContainsFunc(host.Checks, func(c futago.CheckStatus) bool { return c.Switch && c.State == futago.CheckFailing }),
+		ControllerAnswers: slices.ContainsFunc(host.Paths, func(p futago.PathStatus) bool { return p.Up }),
+	}
+}
+
+// PeerAnswers implements [fencing.Cluster].
+func (h *fenceHost) PeerAnswers(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	return h.m.ask(ctx, h.replica(), h.m.node.Member.Peer()).err == nil
+}
+
+// VoteNeed implements [fencing.Cluster]. A manager without a replica could not take over.
+func (h *fenceHost) VoteNeed() rule.Need {
+	if !h.vote.Load() || h.replica() == nil {
+		return rule.Need{}
+	}
+	return h.register.FenceNeed(private.Key{})
+}
+
+// VerifyLeader implements [fencing.Cluster].
+func (h *fenceHost) VerifyLeader(ctx context.Context) error {
+	s, err := h.m.session()
+	if err != nil {
+		return err
+	}
+	return s.raft.VerifyRead(ctx)
+}
+
+// Begin implements [fencing.Cluster].
+func (h *fenceHost) Begin() func(context.Context) {
+	if !h.vote.Load() {
+		return func(context.Context) {}
+	}
+	instances := h.register.PeerInstances(private.Key{})
+	return func(ctx context.Context) {
+		h.register.PeerEnded(ctx, private.Key{}, instances...)
+		if s := h.replica(); s != nil && h.register.Apart() != nil {
+			if err := s.raft.PeerFenced(private.Key{}); err != nil {
+				h.m.log.Info("the election waits for its timeout", "err", err)
+			}
+		}
+	}
+}
+
+// Report implements [fencing.Cluster].
+func (h *fenceHost) Report(s futago.Severity, message string) {
+	h.m.log.Warn("fencing", "what", message)
+	h.m.reports.report("fence", s, message)
+}

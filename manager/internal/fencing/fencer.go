@@ -1,0 +1,192 @@
+// Package fencing runs on both managers. It checks the devices that can power off the peer's
+// host, and uses them when the third vote or a failover group needs that host to be off.
+package fencing
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fence"
+	"github.com/futago/futago/internal/fence/rule"
+)
+
+// Situation is what decides how long a manager waits before it fences.
+type Situation struct {
+	// Led: this manager was the last known leader.
+	Led bool
+	// Unhealthy: a health check of this host fails.
+	Unhealthy bool
+	// ControllerAnswers: the peer's controller does.
+	ControllerAnswers bool
+}
+
+// Cluster is the manager around a [Fencer].
+type Cluster interface {
+	// Devices returns those of the peer's host, in order, with sealed secrets.
+	Devices(ctx context.Context) []fence.Device
+	Call(ctx context.Context, d fence.Device, a fence.Action) (fence.Result, error)
+	Situation() Situation
+	// PeerAnswers asks the peer's manager.
+	PeerAnswers(ctx context.Context) bool
+	VoteNeed() rule.Need
+	// VerifyLeader returns nil if this manager leads now.
+	VerifyLeader(ctx context.Context) error
+	// Begin is called before an operation, and its result if that proves the host off.
+	Begin() (proven func(context.Context))
+	Report(s futago.Severity, message string)
+}
+
+// Fencer fences one manager's peer. Its methods are safe for concurrent use.
+type Fencer struct {
+	cluster   Cluster
+	peer      futago.MemberID
+	heartbeat time.Duration
+	wake      chan struct{}
+	drills    chan drillOrder
+	// owed is the device that must power the host on again; see [attempt.restore].
+	owed   *fence.Device
+	owedAt time.Time
+
+	mu       sync.Mutex // guards the fields below
+	devices  []*device
+	groups   time.Time // since when a group waits for fencing
+	contacts uint64
+	off      bool // confirmed, without contact since
+	failure  string
+	last     string
+	lastAt   time.Time
+	drill    *fence.DrillResult
+}
+
+// New creates the fencer of manager self.
+func New(c Cluster, self futago.MemberID, heartbeat time.Duration) *Fencer {
+	return &Fencer{cluster: c, peer: self.Peer(), heartbeat: heartbeat, wake: make(chan struct{}, 1), drills: make(chan drillOrder)}
+}
+
+// Run works until ctx is done.
+func (f *Fencer) Run(ctx context.Context) {
+	var checks sync.WaitGroup
+	defer checks.Wait()
+	checks.Go(func() { f.watchDevices(ctx) })
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case order := <-f.drills:
+			f.runDrill(ctx, order)
+		case <-f.wake:
+			f.serve(ctx)
+		}
+	}
+}
+
+// Wake makes the fencer look at what is needed.
+func (f *Fencer) Wake() {
+	select {
+	case f.wake <- struct{}{}:
+	default:
+	}
+}
+
+// Contact notes that the peer's host may run again.
+func (f *Fencer) Contact() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.contacts++
+	f.off, f.groups = false, time.Time{}
+}
+
+// Off reports whether the peer's host was confirmed off after the last contact.
+func (f *Fencer) Off() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.off
+}
+
+// GroupsWait says whether a failover group waits for the peer's host to be off.
+func (f *Fencer) GroupsWait(wait bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	switch {
+	case !wait || f.off:
+		f.groups = time.Time{}
+	case f.groups.IsZero():
+		f.groups = time.Now()
+		f.Wake()
+	}
+}
+
+// demand is one period in which the peer's host must be fenced. The zero value is none.
+type demand struct {
+	since time.Time
+	vote  bool // otherwise for groups
+}
+
+func (f *Fencer) demand() demand {
+	if n := f.cluster.VoteNeed(); !n.Since.IsZero() && n.Refusal == nil {
+		return demand{n.Since, true}
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return demand{since: f.groups}
+}
+
+// begin returns what records that the host was off at some time after this call.
+func (f *Fencer) begin() func(ctx context.Context, how string) {
+	f.mu.Lock()
+	contacts := f.contacts
+	f.mu.Unlock()
+	proven := f.cluster.Begin()
+	return func(ctx context.Context, how string) {
+		f.mu.Lock()
+		f.off, f.groups, f.last, f.lastAt = f.contacts == contacts, time.Time{}, how, time.Now()
+		f.mu.Unlock()
+		proven(ctx)
+		f.cluster.Report(futago.SeverityWarning, how)
+	}
+}
+
+// Confirm takes an operator's word that the peer's host is off.
+func (f *Fencer) Confirm(ctx context.Context, by string) error {
+	confirmed := f.begin()
+	if f.cluster.PeerAnswers(ctx) || f.cluster.Situation().ControllerAnswers {
+		return futago.Errorf(futago.CodeConflict, "host %s answers, so it is not off", f.peer).WithAction("see futago status")
+	}
+	if err := f.cluster.VoteNeed().Refusal; err != nil {
+		return err
+	}
+	if f.demand().since.IsZero() {
+		return futago.Errorf(futago.CodeConflict, "nothing waits for host %s to be fenced", f.peer).WithAction("see futago status")
+	}
+	confirmed(ctx, fmt.Sprintf("%s confirmed that host %s is off", by, f.peer))
+	return nil
+}
+
+// Status describes the devices and what is being done with them.
+func (f *Fencer) Status() fence.HostFencing {
+	refusal, waits := f.cluster.VoteNeed().Refusal, !f.demand().since.IsZero()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	s := fence.HostFencing{Host: f.peer, Last: f.last, LastAt: f.lastAt}
+	for _, d := range f.devices {
+		s.Devices = append(s.Devices, d.health)
+	}
+	if f.drill != nil {
+		s.Drill = new(*f.drill)
+		s.Drill.Steps = slices.Clone(f.drill.Steps)
+	}
+	confirm := fmt.Sprintf("make sure that it is powered off, then run futago fence confirm %s on host %s", f.peer, f.peer.Peer())
+	switch {
+	case refusal != nil:
+		s.Waiting = refusal.Error()
+	case waits && f.failure != "":
+		s.Waiting = fmt.Sprintf("host %s does not answer and cannot be fenced (%s): %s", f.peer, f.failure, confirm)
+	case waits:
+		s.Waiting = fmt.Sprintf("host %s does not answer and is being fenced; if that does not finish, %s", f.peer, confirm)
+	}
+	return s
+}

@@ -1,0 +1,3 @@
+futago_agent_claims: "{{ ((futago_agent_token | trim)[5:] | replace('-', '+') | replace('_', '/') ~ '==') | b64decode | from_json }}"
+futago_agent_program: "{{ futago_agent_host.stdout_lines[1] | default('/usr/local/bin/futago') }}"
+futago_agent_architectures: {x86_64: amd64, aarch64: arm64}

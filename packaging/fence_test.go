@@ -1,0 +1,70 @@
+package packaging
+
+import (
+	"context"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// fencedPair defines two libvirt machines, and an SSH server through which they control each other.
+const fencedPair = `
+	ip link add br1 type bridge && ip address add 192.168.56.1/24 dev br1 && ip link set br1 up
+	cd "$DIR"
+	ssh-keygen -q -t ed25519 -N '' -f key
+	mkdir -p /run/sshd
+	/usr/sbin/sshd -f /dev/null -h "$DIR/key" -o ListenAddress=192.168.56.1 -o AuthorizedKeysFile="$DIR/key.pub" -o StrictModes=no -o UsePAM=yes -o PidFile="$DIR/sshd.pid"
+	n=10
+	for host in a b; do
+		printf 'instance-id: %s\nlocal-hostname: %s\n' $host $host >meta-data
+		printf '#cloud-config\nssh_authorized_keys: ["%s"]\n' "$(cat key.pub)" >user-data
+		printf 'version: 1\nconfig: [{type: physical, name: eth0, subnets: [{type: static, address: 192.168.56.%d/24}]}]\n' $((n++)) >network-config
+		genisoimage -quiet -output $host.iso -volid cidata -joliet -rock user-data meta-data network-config
+		qemu-img create -q -f qcow2 -F qcow2 -b "$IMAGE" $host.qcow2
+		cat >$host.xml <<X
+<domain type='qemu'><name>futago-$host</name><memory unit='GiB'>1</memory><os><type>hvm</type></os><features><acpi/></features><devices>
+<disk type='file'><driver type='qcow2'/><source file='$DIR/$host.qcow2'/><target dev='vda'/></disk>
+<disk type='file' device='cdrom'><source file='$DIR/$host.iso'/><target dev='hdc'/></disk>
+<interface type='bridge'><source bridge='br1'/><target dev='fence-$host'/><model type='virtio'/></interface>
+<serial type='file'><source path='$DIR/$host.log'/></serial><video><model type='vga'/></video></devices></domain>
+X
+		virsh define $host.xml && virsh start futago-$host
+		echo "- {name: vm-$host, host: $host, agent: fence_virsh, address: 192.168.56.1, user: root, plug: futago-$host, delay: 60s, timeout: 3m,
+  params: {identity_file: /etc/futago/fence.key, login_timeout: '60', shell_timeout: '60'}}" >>devices.yaml
+	done
+`
+
+// TestApplianceFence partitions two machines without a witness. The leader fences through fence_virsh.
+func TestApplianceFence(t *testing.T) {
+	image, dir := applianceImage(t), t.TempDir()
+	const admin = "admin:" + adminPassword
+	ssh := "ssh -i " + dir + "/key -o ConnectTimeout=30 -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=" + dir + "/hosts -o LogLevel=ERROR root@192.168.56."
+	on := map[string]string{"a": ssh + "10 ", "b": ssh + "11 "}
+	t.Cleanup(func() {
+		out, _ := exec.CommandContext(context.Background(), "sh", "-c", on["a"]+`futago fence; virsh destroy futago-a; virsh destroy futago-b
+			kill $(cat "$0"/*.pid) $(cat /run/libvirtd.pid); ip link delete br1; umount --lazy `+libvirtDirs, dir).CombinedOutput() // the namespaces end anyway
+		t.Logf("%s", out)
+	})
+	shell(t, privateLibvirt+fencedPair, "IMAGE="+image, "DIR="+dir)
+	for host, run := range on {
+		eventually(t, "the boot of "+host, run+"install -o futago -m 600 /dev/stdin /etc/futago/fence.key <"+dir+"/key")
+	}
+	shell(t, on["a"]+"futago setup create --name plant1 --fence --floating "+floating+"/24 --admin-password-file - <<<'"+adminPassword+"'")
+	shell(t, on["b"]+"futago setup join --floating "+floating+"/24 --token $("+on["a"]+"futago token join --member b)")
+	eventually(t, "the missing devices", api(admin, "status")+" | grep 'host a has no fence device'")
+	eventually(t, "the devices", on["a"]+"futago fence-device set - <"+dir+"/devices.yaml")
+	leader := awaitStatus(t, admin, "FULL", "[ab]")
+	standby := map[string]string{"a": "b", "b": "a"}[leader]
+	shell(t, on[standby]+"sync")
+	before := shell(t, "virsh domid futago-"+leader)
+
+	shell(t, "bridge link set dev fence-a isolated on && bridge link set dev fence-b isolated on")
+	awaitStatus(t, admin, "NO-SPARE", leader)
+	why := eventually(t, "the explanation", on[leader]+"futago why | grep 'powered host "+standby+" off'")
+	t.Log(strings.TrimSpace(why))
+	awaitStatus(t, admin, "FULL", leader) // the restarted machine has a new port, which is not isolated
+	eventually(t, "equal databases", on[standby]+"futago status --check")
+	if shell(t, "virsh domid futago-"+leader) != before {
+		t.Error("the leader's machine was restarted")
+	}
+}

@@ -1,0 +1,120 @@
+package isolation
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"os"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/futago/futago/internal/fence/rule"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/raftfsm/thirdvote/register"
+	"github.com/futago/futago/raftfsm/thirdvote/rules"
+)
+
+var key private.Key
+
+func fencedSite(t *testing.T) (s *site, a, b *host, rec register.Record) {
+	s, a, b, rec = found(t, rules.Switches{})
+	for _, h := range s.hosts {
+		h.stop()
+		h.hooks = rule.Hooks{Active: func() bool { return true }, Current: func() bool { return true }, Silent: func() {}, Contact: func() {}, Directory: rec.Identity(h.id)}
+		h.sync.Store(new(func(*os.File) error { return nil }))
+	}
+	a.start()
+	b.start()
+	a.reads(rec)
+	b.reads(rec)
+	return s, a, b, rec
+}
+
+func TestFenced_NeedsProof(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		s, a, b, rec := fencedSite(t)
+		old := a.reg.PeerInstances(key)
+		b.stop()
+		b.start()
+		b.reads(rec)
+		s.change(func() { s.cut = true })
+		a.reg.PeerEnded(t.Context(), key, old...) // late, and of an earlier process
+		a.refuses(rec, "not confirmed to be off")
+		if n := a.reg.FenceNeed(key); n.Since.IsZero() || n.Refusal != nil {
+			t.Errorf("a does not fence: %+v", n)
+		}
+		b.stop()
+		a.reg.PeerEnded(t.Context(), key, a.reg.PeerInstances(key)...)
+		rec, _ = a.writes(rec)
+		b.start()
+		if b.refuses(rec, "no contact"); b.reg.FenceNeed(key).Refusal == nil {
+			t.Error("b would fence after its restart")
+		}
+		s.change(func() { s.cut = false })
+		b.reads(rec)
+		if err := a.reg.Leave(t.Context(), key); err != nil {
+			t.Fatal(err)
+		}
+		b.writes(rec)
+		if a.reg.PeerEnded(t.Context(), key, b.reg.Instance(key)); a.standing() != rules.Together {
+			t.Error("a continued alone after it had left")
+		}
+	})
+}
+
+// Whatever is late, at most one copy stands alone, and both meet again without an operator.
+func TestFenced_Random(t *testing.T) {
+	alone := 0
+	for seed := range uint64(40) {
+		bubble(t, func(t *testing.T) {
+			rng := rand.New(rand.NewPCG(seed, 0))
+			s, a, b, rec := fencedSite(t)
+			var late sync.WaitGroup
+			for range 60 {
+				h := []*host{a, b}[rng.IntN(2)]
+				r, other, delay := h.reg, s.hosts[h.id.Peer()], time.Duration(rng.Int64N(int64(3*heartbeat)))
+				switch step := rng.IntN(7); {
+				case r == nil:
+					h.start()
+				case step == 0:
+					s.change(func() { s.cut, s.delay = rng.IntN(3) == 0, delay/15 })
+				case step == 1:
+					instances := r.PeerInstances(key)
+					other.stop()
+					late.Go(func() {
+						if time.Sleep(delay); h.now() == r {
+							r.PeerEnded(t.Context(), key, instances...)
+						}
+					})
+				case step == 2:
+					ctx, cancel := context.WithTimeout(t.Context(), heartbeat)
+					_ = r.Leave(ctx, key) // it may be cut off
+					cancel()
+					h.stop()
+				case step == 3:
+					good := h.sync.Swap(new(func(*os.File) error { return errors.New("disk") }))
+					time.Sleep(delay)
+					h.sync.Store(good)
+				}
+				time.Sleep(time.Duration(rng.Int64N(int64(heartbeat))))
+				synctest.Wait()
+				if alone += int(a.standing()); a.standing() != rules.Together && b.standing() != rules.Together {
+					t.Fatalf("seed %d: both are alone", seed)
+				}
+			}
+			late.Wait()
+			s.change(func() { s.cut, s.delay = false, 0 })
+			for _, h := range s.hosts {
+				h.stop()
+				h.start()
+			}
+			a.reads(rec)
+			b.reads(rec)
+		})
+	}
+	if alone == 0 {
+		t.Error("no manager ever continued alone")
+	}
+}
