@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
+	"net/http/httptest"
 	"net/url"
 	"regexp"
 	"slices"
@@ -195,6 +196,9 @@ func TestLimitedRole(t *testing.T) {
 		s.recorded(admin.at, "from "+team)
 	}
 	admin.do(200, "PUT", "rules/r", `{"name":"r","priority":"critical","event":{"pattern":"from"}}`)
+	target := httptest.NewServer(nil) // a report lists only checks that have a result
+	defer target.Close()
+	_, port, _ := strings.Cut(target.Listener.Addr().String(), ":")
 	sessions := map[string]string{}
 	for _, team := range []string{"mine", "foreign"} {
 		put := func(want int, path, body string) {
@@ -204,7 +208,7 @@ func TestLimitedRole(t *testing.T) {
 		put(200, "scopes/mine", `{"id":"mine","nodes":["mine1"]}`)
 		put(200, "jobs/mine", unit("mine", ownJob))
 		put(204, "triggers/mine", `{"name":"mine","start":{"unit":"mine"},"schedule":{"cron":"0 0 1 1 *"}}`)
-		put(200, "monitors/mine", `{"name":"mine","on":"mine","cpu":{}}`)
+		put(200, "monitors/mine", `{"name":"mine","on":"mine","every":"1s","tcp":{"host":"127.0.0.1","port":`+port+`}}`)
 		sessions[team] = admin.start(team)
 		trap(team)
 	}
