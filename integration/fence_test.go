@@ -89,6 +89,7 @@ func TestFence_Faults(t *testing.T) {
 	}
 	l := s.leads()
 	s.prints(l, "fence: ready", "status")
+	s.prints(l, "UNTESTED fence devices", "status")
 
 	t.Log("a partition keeps the leader, and the restarted standby waits")
 	value := s.survives(l, 1, func(string) { s.must(s.Lab.Cut("a", "b")) })

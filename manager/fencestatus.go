@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fence"
 	"github.com/futago/futago/internal/fence/rule"
+	"github.com/futago/futago/internal/finding"
 	"github.com/futago/futago/raftfsm"
 )
 
@@ -42,7 +43,7 @@ func (v fenceView) assess(required bool) (fatal, lesser []string) {
 	return fatal, lesser
 }
 
-// describe adds to a status whose findings lower its redundancy.
+// describe adds its findings to a status.
 func (v fenceView) describe(st *futago.ClusterStatus) {
 	vote := st.ThirdVote.Kind == rule.Kind
 	fatal, lesser := v.assess(vote)
@@ -50,7 +51,18 @@ func (v fenceView) describe(st *futago.ClusterStatus) {
 		st.ThirdVote.Reachable, st.ThirdVote.Problem, fatal = false, strings.Join(fatal, "; "), nil
 	}
 	st.Findings = append(append(st.Findings, fatal...), lesser...)
+	for _, h := range v {
+		for _, d := range h.Devices {
+			if d.State == fence.Healthy && d.DrilledAt.IsZero() {
+				st.Findings = append(st.Findings, fmt.Sprintf("%s %s, and causes split brain if it controls a machine other than host %s: run futago drill fence --device %[1]s while manager %[4]s leads",
+					d.Name, finding.FenceUndrilled, h.Host, h.Host.Peer()))
+			}
+		}
+	}
 }
+
+// lowersRedundancy is false for a missing drill, which itself needs full redundancy.
+func lowersRedundancy(text string) bool { return !strings.Contains(text, finding.FenceUndrilled) }
 
 // mayBecomeVote refuses a move to fencing that would leave the cluster without a spare.
 func (h *fenceHost) mayBecomeVote(ctx context.Context) error {

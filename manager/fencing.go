@@ -30,7 +30,7 @@ type fenceHost struct {
 
 func newFenceHost(m *Manager) *fenceHost {
 	h := &fenceHost{m: m, devices: task.WatchAll(fence.Devices.Records())}
-	h.Fencer = fencing.New(h, m.node.Member, m.timing().Heartbeat)
+	h.Fencer = fencing.New(h, m.node.Member, m.timing().Heartbeat, m.dir.Path(fencing.VerdictFile))
 	h.led.Store(m.node.Member == futago.MemberA) // until a leader is known
 	if m.own != nil && m.own.err == nil {
 		kind, _ := m.registerPlace()

@@ -75,7 +75,7 @@ func (m *Manager) status(ctx context.Context) futago.ClusterStatus {
 		st.Suspended = append(st.Suspended, s.Object.String())
 	}
 	m.advise(ctx, &st)
-	if st.Findings = append(st.Findings, placement...); len(placement) > 0 && st.Redundancy == futago.RedundancyFull {
+	if st.Findings = append(st.Findings, placement...); slices.ContainsFunc(placement, lowersRedundancy) && st.Redundancy == futago.RedundancyFull {
 		st.Redundancy = futago.RedundancySurvivesOne
 	}
 	return st

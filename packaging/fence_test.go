@@ -50,7 +50,8 @@ func TestApplianceFence(t *testing.T) {
 		eventually(t, "the boot of "+host, run+"install -o futago -m 600 /dev/stdin /etc/futago/fence.key <"+dir+"/key")
 	}
 	shell(t, on["a"]+"futago setup create --name plant1 --fence --floating "+floating+"/24 --admin-password-file - <<<'"+adminPassword+"'")
-	shell(t, on["b"]+"futago setup join --floating "+floating+"/24 --token $("+on["a"]+"futago token join --member b)")
+	token := eventually(t, "the token", on["a"]+"futago token join --member b 2>/dev/null")
+	shell(t, on["b"]+"futago setup join --floating "+floating+"/24 --token "+token)
 	eventually(t, "the missing devices", api(admin, "status")+" | grep 'host a has no fence device'")
 	eventually(t, "the devices", on["a"]+"futago fence-device set - <"+dir+"/devices.yaml")
 	leader := awaitStatus(t, admin, "FULL", "[ab]")

@@ -43,17 +43,20 @@ func (*fenceStatusCmd) Help() string { return examples("futago fence") }
 func (*fenceStatusCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *fenceReply) error { return cl.Get(e.ctx, fencePath, nil, out) }, func(t *tabwriter.Writer, r fenceReply) {
 		var notes []string
-		row(t, "HOST", "DEVICE", "STATE", "POWER", "CHECKED", "PROBLEM")
+		row(t, "HOST", "DEVICE", "STATE", "POWER", "CHECKED", "DRILLED", "PROBLEM")
 		for _, h := range r.Hosts {
 			for _, d := range h.Devices {
-				checked := "-"
+				checked, drilled := "-", "no"
+				if !d.DrilledAt.IsZero() {
+					drilled = d.DrilledAt.Local().Format(time.DateOnly)
+				}
 				if !d.CheckedAt.IsZero() {
 					checked = max(time.Since(d.CheckedAt), 0).Round(time.Second).String() + " ago"
 				}
-				row(t, h.Host, d.Name, d.State, cmp.Or(d.Power, "-"), checked, printable(d.Problem))
+				row(t, h.Host, d.Name, d.State, cmp.Or(d.Power, "-"), checked, drilled, printable(d.Problem))
 			}
 			if h.Devices == nil {
-				row(t, h.Host, "-", "-", "-", "-", cmp.Or(h.Problem, "no fence device"))
+				row(t, h.Host, "-", "-", "-", "-", "-", cmp.Or(h.Problem, "no fence device"))
 			}
 			if h.Last != "" {
 				notes = append(notes, h.LastAt.Local().Format(time.DateTime+" MST")+": "+h.Last)

@@ -15,7 +15,7 @@ import (
 // survives says what each redundancy word means.
 var survives = map[futago.Redundancy]string{
 	futago.RedundancyFull:        "any one part may fail",
-	futago.RedundancySurvivesOne: "only the manager that is catching up may fail",
+	futago.RedundancySurvivesOne: "the service is running, but a part needs attention or is catching up",
 	futago.RedundancyNoSpare:     "the service is running, and the next failure stops it",
 	futago.RedundancyStoppedSafe: "writes are suspended until a member returns; traps are spooled",
 }
@@ -29,6 +29,9 @@ func awaitsJoin(findings []string) bool {
 // cluster is, what is wrong and what to do, who leads and why, and each host.
 func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 	meaning := survives[s.Redundancy]
+	if s.Redundancy == futago.RedundancyFull && strings.Contains(strings.Join(s.Findings, "\n"), finding.FenceUndrilled) {
+		meaning += ", if the UNTESTED fence devices work"
+	}
 	if len(s.UnreadableSecrets) > 0 {
 		meaning += ", but SECRETS ARE LOST"
 	}

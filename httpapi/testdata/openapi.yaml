@@ -2874,6 +2874,10 @@ components:
         checked_at:
           format: date-time
           type: string
+        drilled_at:
+          description: When it last passed a drill.
+          format: date-time
+          type: string
         name:
           type: string
         power:

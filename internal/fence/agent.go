@@ -58,7 +58,8 @@ func Call(ctx context.Context, d Device, action Action) (Result, error) {
 	cmd.Dir, cmd.WaitDelay = "/", time.Second
 	err = runConfined(cmd)
 	text := runoutput.NewMasker(resource.Secrets(&d)).Cut(string(out))
-	r := Result{Off: action == PowerOff}
+	// The package's agents print this after they have read the power state.
+	r := Result{Off: action == PowerOff && strings.Contains(text, "Success: Powered OFF")}
 	for line := range strings.Lines(text) {
 		if _, warning, found := strings.Cut(line, "Parse error: "); found {
 			r.Warning = brief(warning)

@@ -47,7 +47,8 @@ func TestCall(t *testing.T) {
 		want   Result
 		err    string
 	}{
-		{`test $# = 0 && test "$(cat)" = "$(printf 'ip=bmc\npassword="hunter22 "\naction=off')"`, PowerOff, Result{Off: true}, ""},
+		{`test $# = 0 && test "$(cat)" = "$(printf 'ip=bmc\npassword="hunter22 "\naction=off')"`, PowerOff, Result{}, ""},
+		{"echo Success: Powered OFF", PowerOff, Result{Off: true}, ""},
 		{"echo Status: ON", Query, Result{}, ""},
 		{"echo Status: OFF; exit 2", Query, Result{Off: true}, ""},
 		{"echo bad arguments; exit 2", Query, Result{}, "bad arguments"},

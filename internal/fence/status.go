@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/finding"
 )
 
 // The states of a device.
@@ -22,6 +23,7 @@ type DeviceHealth struct {
 	Power     string          `json:"power,omitempty" enum:"on,off" doc:"Of the host, as the device reported it."`
 	Problem   string          `json:"problem,omitempty"`
 	CheckedAt time.Time       `json:"checked_at,omitzero"`
+	DrilledAt time.Time       `json:"drilled_at,omitzero" doc:"When it last passed a drill."`
 	Took      futago.Duration `json:"took,omitempty"`
 }
 
@@ -51,7 +53,7 @@ func (h *HostFencing) Assess() (works bool, problems []string) {
 		case Healthy:
 			works = true
 		case Unchecked:
-			problems = append(problems, fmt.Sprintf("fence device %s of host %s has not been checked yet", d.Name, h.Host))
+			problems = append(problems, fmt.Sprintf("fence device %s of host %s %s", d.Name, h.Host, finding.FenceUnchecked))
 		default:
 			problems = append(problems, fmt.Sprintf("fence device %s of host %s is failing: %s", d.Name, h.Host, d.Problem))
 		}

@@ -11,3 +11,9 @@ const (
 	TwoHistories = "the leader contradicts entry"
 	Unreachable  = "cannot be reached at its published address"
 )
+
+// These follow the name of a fence device.
+const (
+	FenceUnchecked = "has not been checked yet"
+	FenceUndrilled = "has not passed a drill"
+)

@@ -26,3 +26,13 @@ func TestFence(t *testing.T) {
 		}
 	}
 }
+
+func TestFence_OneHostsDeviceFails(t *testing.T) {
+	st := healthy("fence")
+	st.ThirdVote.Reachable, st.ThirdVote.Problem = false, "fence device bmc of host b is failing: timeout"
+	for f, want := range map[futago.Fault]futago.MemberID{fault(futago.PartHost, "a"): "b", fault(futago.PartHost, "b"): "", fault(futago.PartLink, ""): "b"} {
+		if o := after(t, Of(st, standard).Outcomes, f); o.Leader != want {
+			t.Errorf("%v: leader %q, want %q", f, o.Leader, want)
+		}
+	}
+}

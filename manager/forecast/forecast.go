@@ -88,6 +88,12 @@ func worldOf(st *futago.ClusterStatus) world {
 	if st.Leader.Peer() != "" {
 		w.leader = partOf(st.Leader) & w.up
 	}
+	// Each problem of a fence device names its host.
+	if a, b := strings.Contains(tv.Problem, "host a "), strings.Contains(tv.Problem, "host b "); w.fence && a != b && w.up.has(managers) && w.leader != 0 {
+		if w.fences = managerB; a {
+			w.fences = managerA
+		}
+	}
 	w.holders = inStep | w.leader
 	var recorded register.Holders
 	if w.register && recorded.UnmarshalText([]byte(tv.Holders)) == nil {
@@ -213,7 +219,7 @@ func repair(f futago.Fault, w world) string {
 		return "a new disk, then futago token join --member " + string(f.Member)
 	case futago.PartLink:
 		if w.fence {
-			return "fix the network between them; the standby's host is powered off meanwhile"
+			return "fix the network between them; one host is powered off meanwhile"
 		}
 		return "fix the network between them"
 	default:
@@ -266,7 +272,7 @@ func revival(stopped []world) string {
 	}
 	switch {
 	case stopped[0].fence && missing.has(thirdVote) && revives(stopped, thirdVote):
-		return "make sure that one host is off, and run futago fence confirm on the other"
+		return "make sure that one host is off, and run futago fence confirm on the other before it restarts"
 	case ways != nil:
 		return "bring back " + strings.Join(ways, ", or ")
 	case intact == 0:

@@ -50,6 +50,8 @@ type world struct {
 	// fence: the third vote stands for the fence devices. They are not needed after a
 	// process has ended, because its controller reports that.
 	fence, reported bool
+	// fences is the manager that can still fence its peer although the other's devices fail.
+	fences parts
 	// up works and is reached by the others.
 	up parts
 	// intact are the members whose data directory is there, running or not.
@@ -147,7 +149,7 @@ func (w world) elects(m parts) bool {
 	case w.fence && (w.reported || w.holders == m):
 		return w.holders.has(m)
 	default:
-		return w.up.has(thirdVote) && (w.holders.has(m) || w.leader == m)
+		return (w.up.has(thirdVote) || w.fences == m) && (w.holders.has(m) || w.leader == m)
 	}
 }
 

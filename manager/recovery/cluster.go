@@ -189,6 +189,9 @@ func (f *Facts) vote() Plan {
 }
 
 func brokenFence(problem string) Plan {
+	if strings.Contains(problem, finding.FenceUnchecked) {
+		return Plan{Pattern: VoteUnheard, Found: sentence(problem), Passes: true}
+	}
 	return Plan{Pattern: VoteUnheard, Found: sentence(problem), Person: "Repair the device, or correct it with futago fence-device set. It is checked every minute: see futago fence."}
 }
 

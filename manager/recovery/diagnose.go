@@ -177,7 +177,7 @@ func (f *Facts) rejoin(p Plan, aside bool) Plan {
 		p.Loss = fmt.Sprintf("nothing: manager %s leads, and has all %d entries", o.Member, o.Applied)
 	}
 	if aside {
-		p.Loss += "; what only this host has recorded is kept, and futago replay imports it"
+		p.Loss += "; if this host ran apart from it, futago replay imports its events, but its changes of settings are lost"
 	}
 	if f.Spooled > 0 {
 		p.Loss += fmt.Sprintf("; the traps that wait on this host (%d) are recorded afterwards", f.Spooled)

@@ -48,7 +48,7 @@ func (f *Facts) twoHistories() Plan {
 		p.Steps, p.Loss, p.Person = nil, "", fmt.Sprintf("Manager %s still answers, so --lost changes nothing.", peer)
 	}
 	if p.Steps != nil {
-		p.Loss = fmt.Sprintf("the changes that only this manager has: manager %s leads, and has all %d entries of the other history; this one is kept, and futago replay imports it", peer, f.Other.Applied)
+		p.Loss = fmt.Sprintf("the changes that only this manager has: manager %s leads, and has all %d entries of the other history; this one is kept, and futago replay imports its events", peer, f.Other.Applied)
 		if f.Spooled > 0 {
 			p.Loss += fmt.Sprintf("; the traps that wait on this host (%d) are recorded afterwards", f.Spooled)
 		}

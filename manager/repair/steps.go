@@ -15,6 +15,8 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/applyfault"
 	"github.com/futago/futago/manager"
+	"github.com/futago/futago/manager/internal/alerting"
+	"github.com/futago/futago/manager/internal/fencing"
 	"github.com/futago/futago/manager/recovery"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )
@@ -38,7 +40,7 @@ func (h *host) do(ctx context.Context, a recovery.Action) error {
 		if err := h.askToken(ctx); err != nil {
 			return err
 		}
-		_, err := cluster.SetAside(dir, time.Now(), append([]string{control.SettingsFile, "diary"}, local.Files...)...)
+		_, err := cluster.SetAside(dir, time.Now(), append([]string{control.SettingsFile, "diary", alerting.AlarmFile, fencing.VerdictFile}, local.Files...)...)
 		return err
 	case recovery.Join:
 		return h.join(ctx)

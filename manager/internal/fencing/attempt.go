@@ -1,6 +1,7 @@
 package fencing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,6 +24,8 @@ const (
 	controllerGrace = 30
 	powerOnTries    = 3
 )
+
+var errStillOn = errors.New("it still reports the host as on")
 
 // attempt fences for one demand.
 type attempt struct {
@@ -130,7 +133,7 @@ func (a *attempt) try(ctx context.Context, d device) (how string, _ error) {
 	if d.misdirected {
 		return "", errMisdirected
 	}
-	state, err := a.cluster.Call(ctx, d.Device, fence.Query)
+	state, err := a.query(ctx, d.Device)
 	switch {
 	case err != nil:
 		return "", err
@@ -146,10 +149,34 @@ func (a *attempt) try(ctx context.Context, d device) (how string, _ error) {
 	}
 	start := time.Now()
 	a.struck = &d.Device
-	if _, err := a.cluster.Call(ctx, d.Device, fence.PowerOff); err != nil {
+	if err := a.powerOff(ctx, d.Device); err != nil {
 		return "", err
 	}
 	return fmt.Sprintf("fence device %s powered host %s off in %s", d.Name, a.peer, time.Since(start).Round(100*time.Millisecond)), a.staysSilent(ctx)
+}
+
+// powerOff succeeds only if the device reports the host as off. One that answers but leaves
+// the host on would pass every check, so that becomes its verdict.
+func (f *Fencer) powerOff(ctx context.Context, d fence.Device) error {
+	r, err := f.cluster.Call(ctx, d, fence.PowerOff)
+	if !r.Off {
+		var unknown error
+		if r, unknown = f.query(ctx, d); unknown != nil {
+			return cmp.Or(err, unknown)
+		}
+	}
+	v := f.verdicts.of(d)
+	if !r.Off {
+		err = cmp.Or(err, errStillOn)
+		v.Problem = "it did not power the host off: " + err.Error()
+		f.record(v)
+		return err
+	}
+	if v.Problem != "" {
+		v.Problem = ""
+		f.record(v)
+	}
+	return nil
 }
 
 // staysSilent catches a device that controls another machine. The controller's view of its

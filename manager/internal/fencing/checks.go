@@ -29,8 +29,6 @@ type device struct {
 	usual time.Duration
 	// misdirected devices prove nothing, and are not used.
 	misdirected bool
-	// disproved: it has failed a drill, which a check cannot undo.
-	disproved bool
 	// blind: the peer did not answer during the last check, so its return makes another one due.
 	blind    bool
 	due      time.Time
@@ -61,13 +59,26 @@ func (f *Fencer) usable(ctx context.Context) []device {
 	defer f.mu.Unlock()
 	var good, failing []device
 	for _, d := range f.devices {
-		if d.health.State == fence.Failing {
-			failing = append(failing, *d)
+		if d := f.judged(*d); d.health.State == fence.Failing {
+			failing = append(failing, d)
 		} else {
-			good = append(good, *d)
+			good = append(good, d)
 		}
 	}
 	return append(good, failing...)
+}
+
+// query asks for the power state during an attempt. Checks pause then, so a failure counts as one.
+func (f *Fencer) query(ctx context.Context, def fence.Device) (fence.Result, error) {
+	r, err := f.cluster.Call(ctx, def, fence.Query)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, d := range f.devices {
+		if d.Name == def.Name && err != nil && ctx.Err() == nil {
+			d.health, d.due = fence.DeviceHealth{Name: d.Name, State: fence.Failing, Problem: err.Error(), CheckedAt: time.Now()}, time.Time{}
+		}
+	}
+	return r, err
 }
 
 func (f *Fencer) recheck() {
@@ -90,7 +101,7 @@ func (f *Fencer) watchDevices(ctx context.Context) {
 		back := slices.ContainsFunc(f.usable(ctx), func(d device) bool { return d.blind }) && f.cluster.PeerAnswers(ctx)
 		f.mu.Lock()
 		for _, d := range f.devices {
-			if !d.checking && !d.disproved && (d.blind && back || !time.Now().Before(d.due)) {
+			if !d.checking && (d.blind && back || !time.Now().Before(d.due)) {
 				d.checking = true
 				checks.Go(func() { f.check(ctx, d) })
 			}
@@ -108,9 +119,7 @@ func (f *Fencer) check(ctx context.Context, d *device) {
 	contradicted := r.Off && ran && f.cluster.PeerAnswers(ctx)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if d.checking = false; d.disproved {
-		return
-	}
+	d.checking = false
 	if err == nil {
 		h.Power, d.usual = "on", h.Took.D()
 		if d.misdirected = r.Off && (contradicted || d.misdirected); r.Off {

@@ -47,38 +47,39 @@ func (f *Fencer) runDrill(ctx context.Context, o drillOrder) {
 	}
 	update(func() { f.drill = o.result })
 	err := f.powerCycle(ctx, o, func(step string) { update(func() { o.result.Steps = append(o.result.Steps, step) }) })
-	if err != nil {
+	if v := f.verdicts.of(o.device); err == nil {
+		f.record(verdict{Target: v.Target, DrilledAt: time.Now().UTC()})
+	} else if ctx.Err() == nil {
+		f.record(verdict{Target: v.Target, Problem: "its last drill failed: " + err.Error(), Misdirected: v.Misdirected || errors.Is(err, errMisdirected)})
 		f.cluster.Report(futago.SeverityError, "the fence drill failed: "+err.Error())
 	}
 	update(func() {
 		if o.result.Done = true; err != nil {
 			o.result.Problem = err.Error()
 		}
-		for _, d := range f.devices {
-			if d.Name != o.device.Name {
-				continue
-			}
-			if d.disproved = err != nil; d.disproved {
-				d.misdirected = d.misdirected || errors.Is(err, errMisdirected)
-				d.health.State, d.health.Problem = fence.Failing, "its last drill failed: "+err.Error()
-			}
-		}
 	})
 }
 
 func (f *Fencer) powerCycle(ctx context.Context, o drillOrder, step func(string)) error {
-	d, start := o.device, time.Now()
+	d := o.device
+	// This is what a restart finds if the device cuts this host's own power.
+	suspect := verdict{Target: f.verdicts.of(d).Target, Misdirected: true, Problem: fmt.Sprintf("manager %s stopped during its drill, so it may control that host instead", f.peer.Peer())}
+	if err := f.verdicts.with(suspect).save(f.path); err != nil {
+		return err
+	}
+	start := time.Now()
 	if _, err := f.cluster.Call(ctx, d, fence.PowerOff); err != nil {
 		return fmt.Errorf("fence device %s: %w", d.Name, err)
 	}
-	how := fmt.Sprintf("fence device %s powered host %s off in %s", d.Name, f.peer, time.Since(start).Round(100*time.Millisecond))
+	took := time.Since(start).Round(100 * time.Millisecond)
+	how := fmt.Sprintf("fence device %s powered host %s off in %s", d.Name, f.peer, took)
 	// The peer answered until it lost power, so the proof needs a query that begins now.
 	confirmed := f.begin()
 	state, err := f.cluster.Call(ctx, d, fence.Query)
 	switch {
 	case err != nil:
 	case !state.Off:
-		err = errors.New("it still reports the host as on")
+		err = errStillOn
 	case f.staysSilent(ctx) != nil || f.cluster.PeerAnswers(ctx):
 		err = errMisdirected
 	}
@@ -87,6 +88,9 @@ func (f *Fencer) powerCycle(ctx context.Context, o drillOrder, step func(string)
 	}
 	confirmed(ctx, "drill by "+o.by+": "+how)
 	step(how + ", and the host stopped answering")
+	if took >= d.StandbyDelay() {
+		step(fmt.Sprintf("warning: that exceeds its delay of %s; raise the delay of both hosts' devices, or a partition can power off both", d.StandbyDelay()))
+	}
 	if err := f.powerOn(ctx, d); err != nil {
 		return err
 	}

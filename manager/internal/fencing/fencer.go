@@ -45,6 +45,7 @@ type Fencer struct {
 	cluster   Cluster
 	peer      futago.MemberID
 	heartbeat time.Duration
+	path      string
 	wake      chan struct{}
 	drills    chan drillOrder
 	// owed is the device that must power the host on again; see [attempt.restore].
@@ -53,6 +54,7 @@ type Fencer struct {
 
 	mu       sync.Mutex // guards the fields below
 	devices  []*device
+	verdicts verdicts
 	groups   time.Time // since when a group waits for fencing
 	contacts uint64
 	off      bool // confirmed, without contact since
@@ -62,13 +64,14 @@ type Fencer struct {
 	drill    *fence.DrillResult
 }
 
-// New creates the fencer of manager self.
-func New(c Cluster, self futago.MemberID, heartbeat time.Duration) *Fencer {
-	return &Fencer{cluster: c, peer: self.Peer(), heartbeat: heartbeat, wake: make(chan struct{}, 1), drills: make(chan drillOrder)}
+// New creates the fencer of manager self, with its [VerdictFile] at path.
+func New(c Cluster, self futago.MemberID, heartbeat time.Duration, path string) *Fencer {
+	return &Fencer{cluster: c, peer: self.Peer(), heartbeat: heartbeat, path: path, wake: make(chan struct{}, 1), drills: make(chan drillOrder)}
 }
 
 // Run works until ctx is done.
 func (f *Fencer) Run(ctx context.Context) {
+	f.loadVerdicts()
 	var checks sync.WaitGroup
 	defer checks.Wait()
 	checks.Go(func() { f.watchDevices(ctx) })
@@ -173,13 +176,13 @@ func (f *Fencer) Status() fence.HostFencing {
 	defer f.mu.Unlock()
 	s := fence.HostFencing{Host: f.peer, Last: f.last, LastAt: f.lastAt}
 	for _, d := range f.devices {
-		s.Devices = append(s.Devices, d.health)
+		s.Devices = append(s.Devices, f.judged(*d).health)
 	}
 	if f.drill != nil {
 		s.Drill = new(*f.drill)
 		s.Drill.Steps = slices.Clone(f.drill.Steps)
 	}
-	confirm := fmt.Sprintf("make sure that it is powered off, then run futago fence confirm %s on host %s", f.peer, f.peer.Peer())
+	confirm := fmt.Sprintf("make sure that it is powered off, then run futago fence confirm %s on host %s, which must not restart before that", f.peer, f.peer.Peer())
 	switch {
 	case refusal != nil:
 		s.Waiting = refusal.Error()

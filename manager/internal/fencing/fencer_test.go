@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -19,13 +20,14 @@ import (
 type site struct {
 	*Fencer
 	sync.Mutex
-	names     string
-	situation Situation
-	need      rule.Need
-	silent    bool
-	hostOff   bool
-	start     time.Time
-	story     []string
+	names                string
+	situation            Situation
+	need                 rule.Need
+	silent               bool
+	hostOff              bool
+	neighbourOff, broken bool
+	start                time.Time
+	story                []string
 }
 
 func (s *site) note(what string) {
@@ -40,7 +42,7 @@ func (s *site) with(f func()) {
 
 func (s *site) Devices(context.Context) (list []fence.Device) {
 	for name := range strings.FieldsSeq(s.names) {
-		list = append(list, fence.Device{Name: name, StayOff: name == "stays"})
+		list = append(list, fence.Device{Name: name, Plug: name, StayOff: name == "stays"})
 	}
 	return list
 }
@@ -58,13 +60,20 @@ func (s *site) Call(ctx context.Context, d fence.Device, a fence.Action) (r fenc
 	s.with(func() {
 		switch {
 		case err != nil:
+		case s.broken:
+			err = errors.New("no route")
 		case d.Name == "other":
 			r.Off = true
+		case d.Name == "neighbour":
+			s.neighbourOff = a == fence.PowerOff || a == fence.Query && s.neighbourOff
+			r.Off = s.neighbourOff
 		case a == fence.Query:
 			r.Off = s.hostOff
 		case d.Name == "readonly":
 			err = errors.New("denied")
+		case d.Name == "idle":
 		default:
+			r.Off = a == fence.PowerOff && d.Name != "terse"
 			s.hostOff, s.situation.ControllerAnswers = a == fence.PowerOff, false
 			s.note(string(a))
 		}
@@ -124,7 +133,13 @@ func TestSimFencer(t *testing.T) {
 			time.Sleep(6 * time.Second)
 			s.with(func() { s.need = rule.Need{} })
 		}, "", ""},
-		"the next device":          {"readonly stays", leader, cut, "off@8s proof@8s", "device stays"},
+		"the next device":         {"readonly stays", leader, cut, "off@9s proof@9s", "did not power the host off: denied"},
+		"success without effect":  {"idle", leader, cut, "", "State:failing"},
+		"success without a state": {"terse", leader, cut, "off@3s proof@4s on@5s", "State:healthy"},
+		"the device fails too": {"bmc", leader, func(_ *testing.T, s *site) {
+			s.with(func() { s.broken = true })
+			s.cut()
+		}, "", "State:failing"},
 		"a failing device is last": {"hangs stays", leader, cut, "off@3s proof@3s", "timeout"},
 		"another machine":          {"other", leader, cut, "", "controls another machine"},
 		"no device":                {"", leader, cut, "", "no fence device): make sure that it is powered off, then run futago fence confirm b on host a"},
@@ -155,7 +170,7 @@ func TestSimFencer(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := &site{names: c.devices, situation: c.situation}
-				s.Fencer = New(s, futago.MemberA, 500*time.Millisecond)
+				s.Fencer = New(s, futago.MemberA, 500*time.Millisecond, filepath.Join(t.TempDir(), VerdictFile))
 				go s.Run(t.Context())
 				time.Sleep(90 * time.Second)
 				s.with(func() { s.start = time.Now() })
@@ -167,6 +182,44 @@ func TestSimFencer(t *testing.T) {
 						t.Errorf("got %q, want %q; status %s", got, c.story, status)
 					}
 				})
+			})
+		})
+	}
+}
+
+func TestSimFencer_DrillOutlastsRestart(t *testing.T) {
+	for name, c := range map[string]struct {
+		device  string
+		runs    time.Duration
+		problem string
+	}{
+		"passed":          {"bmc", time.Minute, ""},
+		"another machine": {"neighbour", time.Minute, "controls another machine"},
+		"its own host":    {"bmc", time.Second / 2, "stopped during its drill"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				path := filepath.Join(t.TempDir(), VerdictFile)
+				start := func(ctx context.Context) *site {
+					s := &site{names: c.device}
+					s.Fencer = New(s, futago.MemberA, 500*time.Millisecond, path)
+					go s.Run(ctx)
+					time.Sleep(time.Minute)
+					return s
+				}
+				ctx, stop := context.WithTimeout(t.Context(), time.Minute+c.runs)
+				defer stop()
+				if _, err := start(ctx).Drill(ctx, "", "eve"); err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(2 * time.Minute)
+				s := start(t.Context())
+				s.cut()
+				time.Sleep(time.Minute)
+				h, good := s.Status().Devices[0], c.problem == ""
+				if s.Off() != good || h.DrilledAt.IsZero() == good || (h.State == fence.Healthy) != good || !strings.Contains(h.Problem, c.problem) {
+					t.Errorf("fenced: %t, %+v", s.Off(), h)
+				}
 			})
 		})
 	}
