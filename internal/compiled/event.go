@@ -26,6 +26,8 @@ const (
 	sampleParts, partBytes = 8, 32
 	// Up to maxFolded texts of an event that are longer than longText are scanned for literals first.
 	maxFolded, longText = 8, 512
+	// maxPaces bounds the remembered paces, which include those of removed objects.
+	maxPaces = 20_000
 )
 
 // event is the state of [Allowance.Event].
@@ -46,6 +48,37 @@ type event struct {
 	// These outlast the event.
 	slowDebt      debt // divided by sharing
 	strainedUntil time.Time
+	// paces holds the time for each byte of the last two searches of short texts, where a sample
+	// would cost as much as the search. The better one counts, because one may be preempted.
+	paces map[paceKey][2]time.Duration
+}
+
+// paceKey tells apart the patterns of an object without keeping them in memory.
+type paceKey struct {
+	name  string
+	steps int64
+}
+
+func (e *event) recordPace(name string, p *Pattern, text string, took time.Duration) {
+	if len(text) > longText || p.steps <= cheapSteps {
+		return
+	}
+	if e.paces == nil || len(e.paces) > maxPaces {
+		e.paces = map[paceKey][2]time.Duration{}
+	}
+	key := paceKey{name, p.steps}
+	e.paces[key] = [2]time.Duration{took / time.Duration(len(text)+1), e.paces[key][0]}
+}
+
+// estimate returns the time of a search before its text is sampled.
+func (e *event) estimate(name string, p *Pattern, text string) time.Duration {
+	// A sample is too short to show the cost of a large pattern, so the work sets a minimum.
+	least := time.Duration(p.work(text) / 2)
+	if len(text) > longText {
+		return least
+	}
+	last := e.paces[paceKey{name, p.steps}]
+	return max(least, min(last[0], last[1])*time.Duration(len(text)))
 }
 
 type outcome struct {
@@ -89,7 +122,7 @@ func (a *Allowance) Event(match func()) {
 		match()
 	}
 	clear(e.first)
-	*e = event{first: e.first[:0], slowDebt: e.slowDebt, strainedUntil: e.strainedUntil}
+	*e = event{first: e.first[:0], slowDebt: e.slowDebt, strainedUntil: e.strainedUntil, paces: e.paces}
 }
 
 func (e *event) resultOf(name string, p *Pattern, text string) *result {
@@ -97,8 +130,7 @@ func (e *event) resultOf(name string, p *Pattern, text string) *result {
 	key := searchKey{name, p, len(text), crc32.ChecksumIEEE(e.buffer)}
 	if e.known[key] == nil {
 		lacks := e.lacksLiteral(p, text)
-		// A sample is too short to show the cost of a large pattern, so the work sets a minimum.
-		e.known[key] = &result{done: lacks, complete: lacks, estimate: time.Duration(p.work(text) / 2)}
+		e.known[key] = &result{done: lacks, complete: lacks, estimate: e.estimate(name, p, text)}
 	}
 	return e.known[key]
 }
@@ -165,6 +197,7 @@ func (a *Allowance) attempt(r *result, name string, p *Pattern, text string) {
 		r.found, r.complete = a.search(name, p, text)
 		end := a.Now()
 		took := end.Sub(start)
+		e.recordPace(name, p, text, took)
 		if r.estimate <= 2*free { // a busy host delays ordinary searches, which must not get them skipped
 			waited := min(max(0, took-r.estimate), maxStretch*r.estimate)
 			took, e.deadline = min(took, r.estimate), e.deadline.Add(waited)

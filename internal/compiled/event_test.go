@@ -82,3 +82,37 @@ func TestBusyHostSkipsNoOrdinarySearch(t *testing.T) {
 		t.Errorf("%d were skipped in %s", len(skipped), took)
 	}
 }
+
+func TestSlowSearchesOfShortTextsAddUp(t *testing.T) {
+	costly, quick, text := mustCompile(t, `[\w ]{1,200}`), mustCompile(t, `\w{1,150}`), strings.Repeat("a ", 100)
+	for slowEvents, wantSkips := range map[int]bool{1: false, 8: true} { // one slow event stands for a busy host
+		now, tick := time.Unix(1, 0), time.Duration(0)
+		a := Allowance{Now: func() time.Time { return now }}
+		for event := range 8 {
+			var found []int
+			a.Event(func() {
+				if event < slowEvents {
+					tick = 4 * time.Millisecond
+				}
+				for i := range 200 {
+					readings := 0
+					a.Now = func() time.Time { // the second reading ends a search
+						if readings++; readings == 2 {
+							now = now.Add(tick)
+						}
+						return now
+					}
+					a.Find(fmt.Sprint(i), costly, text)
+				}
+				tick = 0
+				found, _ = a.Find("quick", quick, text)
+			})
+			if found == nil {
+				t.Errorf("the quick search of event %d was skipped", event)
+			}
+		}
+		if skipped := len(a.TakeSkipped()); (skipped > 0) != wantSkips {
+			t.Errorf("%d slow events: %d objects were skipped", slowEvents, skipped)
+		}
+	}
+}
