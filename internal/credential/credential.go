@@ -75,7 +75,7 @@ func In(field, key, text string) []Span {
 		return whole
 	case field == "headers" && strings.EqualFold(key, "Cookie"):
 		return pairs(cookiePair, text, anyName)
-	case field == "env" && Named(key) && literal(text) && len(text) >= MinLength:
+	case field == "env" && (Named(key) || isWebhook(key, text)) && literal(text) && len(text) >= MinLength:
 		return whole
 	case field == "headers" && strings.Contains(text, "://"):
 		return inURL(text)
@@ -87,6 +87,13 @@ func In(field, key, text string) []Span {
 		return pairs(optionPair, text, func(name string) bool { return Named(name) || name == "pass" })
 	}
 	return nil
+}
+
+// isWebhook reports whether a variable such as SLACK_WEBHOOK_URL holds a URL, whose path is its credential.
+// It also accepts the sealed and masked forms of that URL.
+func isWebhook(name, text string) bool {
+	plain := strings.HasPrefix(text, "http") && !strings.Contains(text, futago.Masked) // a masked part keeps its stored value
+	return strings.Contains(strings.ToLower(name), "webhook") && (plain || IsSealed(text) || text == futago.Masked)
 }
 
 // inConnection finds the passwords in a URL or a database's connection string.

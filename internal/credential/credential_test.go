@@ -27,6 +27,15 @@ func TestConnectionStringsInEnv(t *testing.T) {
 	}
 }
 
+func TestWebhookInEnv(t *testing.T) {
+	for text, want := range map[string]bool{"https://h/services/S3CRET": true, "********": true, "true": false, "https://h/?token=********": false, "https://h/{{PATH}}": false} {
+		spans := In("env", "SLACK_WEBHOOK_URL", text)
+		if got := len(spans) == 1 && spans[0].End-spans[0].Start == len(text); got != want {
+			t.Errorf("%s: %v", text, spans)
+		}
+	}
+}
+
 func TestNames(t *testing.T) {
 	for name := range strings.FieldsSeq(`DB_PASSWORD_PROD SSHPASS PGPASS PGPASSWORD DBPASS MYSQL_PWD SECRET_KEY_BASE REDISCLI_AUTH VAULT_SECRET_ID
 		password_confirmation user%5Bpassword%5D user[password] clientSecret X-Api-Key AWS_SECRET_ACCESS_KEY token2`) {
