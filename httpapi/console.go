@@ -38,6 +38,12 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 					return
 				}
 			}
+			if err == nil && r.URL.Path == consoleLive {
+				var release func()
+				if release, err = a.takeViewerShare(c); err == nil {
+					defer release()
+				}
+			}
 			if c.custom != nil {
 				pages, ctx = c.custom.console(), context.WithValue(ctx, chi.RouteCtxKey, nil)
 			}

@@ -6,13 +6,13 @@ import (
 	"github.com/futago/futago"
 )
 
-// The shares of maxStreams for one custom role, and for all of them.
+// The shares of maxStreams for one custom role or viewer, and for all of them.
 const (
 	maxRoleStreams   = maxStreams / 4
 	maxCustomStreams = maxStreams - maxRoleStreams
 )
 
-// roleStreams counts the live streams of custom roles.
+// roleStreams counts the live streams of custom roles and viewers.
 type roleStreams struct {
 	mu     sync.Mutex
 	byRole map[string]int
@@ -43,11 +43,41 @@ func (a *API) openStreamFor(v *roleView) (func(), error) {
 	}
 	if !a.roleStreams.add(v.role.Name, 1) {
 		release()
-		return nil, futago.Errorf(futago.CodeUnavailable, "a custom role may have %d live streams, and all of them together %d", maxRoleStreams, maxCustomStreams).
+		return nil, futago.Errorf(futago.CodeUnavailable, "a custom role may have %d live streams, and all custom roles and viewers together %d", maxRoleStreams, maxCustomStreams).
 			WithAction("follow the other manager, or close unused streams")
 	}
 	return func() {
 		a.roleStreams.add(v.role.Name, -1)
+		release()
+	}, nil
+}
+
+// takeViewerShare counts a stream of a user or token with the role viewer. Others have no such share.
+func (a *API) takeViewerShare(c caller) (release func(), err error) {
+	if c.custom != nil || c.role != futago.RoleViewer {
+		return func() {}, nil
+	}
+	key := "viewer " + c.name // a role's name has no space
+	if !a.roleStreams.add(key, 1) {
+		return nil, futago.Errorf(futago.CodeUnavailable, "a viewer may have %d live streams, and all custom roles and viewers together %d", maxRoleStreams, maxCustomStreams).
+			WithAction("follow the other manager, or close unused streams")
+	}
+	return func() { a.roleStreams.add(key, -1) }, nil
+}
+
+// openStreamAs is openStream within the caller's share.
+func (a *API) openStreamAs(c caller) (func(), error) {
+	release, err := a.openStreamFor(c.custom)
+	if err != nil {
+		return nil, err
+	}
+	releaseShare, err := a.takeViewerShare(c)
+	if err != nil {
+		release()
+		return nil, err
+	}
+	return func() {
+		releaseShare()
 		release()
 	}, nil
 }

@@ -87,7 +87,7 @@ func (a *API) streamOperation(api huma.API) {
 			return nil, err
 		}
 		q.Before, q.Limit, q.Ascending = 0, streamPage, true
-		release, err := a.openStreamFor(callerOf(ctx).custom)
+		release, err := a.openStreamAs(callerOf(ctx))
 		if err != nil {
 			return nil, err
 		}

@@ -221,9 +221,18 @@ func TestHeadOfAStream(t *testing.T) {
 func TestTooManyStreams(t *testing.T) {
 	s := newServer(t)
 	var readers []*reader
-	for range 256 {
+	for range 64 {
 		readers = append(readers, s.follow(t, "", nil))
 	}
+	if p := wantProblem(t, s.get(t, streamURL), 503, futago.CodeUnavailable); !strings.Contains(p.Detail, "a viewer may have 64") {
+		t.Errorf("got %q", p.Detail)
+	}
+	viewer := s.tokens["viewer"]
+	s.tokens["viewer"] = s.tokens["operator"] // follow uses this entry
+	for range 192 {
+		readers = append(readers, s.follow(t, "", nil))
+	}
+	s.tokens["viewer"] = viewer
 	if p := wantProblem(t, s.get(t, streamURL), 503, futago.CodeUnavailable); !strings.Contains(p.Detail, "256") {
 		t.Errorf("got %q", p.Detail)
 	}
