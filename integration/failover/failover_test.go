@@ -49,7 +49,7 @@ func measure(t *testing.T, s subject, faults []fault) (rows []row) {
 	t.Helper()
 	for _, f := range faults {
 		t.Run(f.name, func(t *testing.T) {
-			r := row{Pair: s.name(), Fault: f.name}
+			r := row{Pair: s.name(), Fault: f.name, Target: goal(f.name)}
 			for range *rounds {
 				r.Rounds = append(r.Rounds, run(t, s, f))
 				t.Log(r.Rounds[len(r.Rounds)-1])
@@ -67,7 +67,7 @@ func TestFutago(t *testing.T) {
 		prefix = netip.MustParsePrefix(*floating)
 	}
 	p := newPair(t, timing(), prefix)
-	save(t, "failover", measure(t, p, p.faults()))
+	save(t, "failover-"+*profile, measure(t, p, p.faults()))
 }
 
 // TestKeepalived is the comparison. It shows as well that two hosts with one

@@ -8,11 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/report"
 )
 
 // row is one fault done to one pair, again and again.
 type row struct {
+	Target string  `json:"target,omitempty"`
 	Pair   string  `json:"pair"`
 	Fault  string  `json:"fault"`
 	Rounds []round `json:"rounds"`
@@ -77,15 +79,16 @@ func save(t *testing.T, name string, rows []row) {
 // render writes the tables of all results that are there into the document.
 func render(t *testing.T) {
 	t.Helper()
-	own, err := report.Read[[]row](*out, "failover")
-	must(t, err)
 	peer, err := report.Read[[]row](*out, "failover-keepalived")
 	must(t, err)
 	var text string
 	var all []row
-	if own != nil {
-		text = own.Heading("Service after a fault: "+own.Results[0].Pair) + serviceTable(own.Results)
-		all = own.Results
+	for _, p := range []config.Profile{"standard", "fast", "vm"} {
+		own, err := report.Read[[]row](*out, "failover-"+string(p))
+		if must(t, err); own != nil {
+			text += own.Heading("Service after a fault: "+own.Results[0].Pair) + serviceTable(own.Results)
+			all = append(all, own.Results...)
+		}
 	}
 	if peer != nil {
 		text += peer.Heading("A floating address after a fault") + addressTable(append(all, peer.Results...))
@@ -137,7 +140,7 @@ func serviceTable(rows []row) string {
 		for _, x := range r.Rounds {
 			lost, sent, load = lost+x.Lost, sent+x.Traps, load+x.Load/float64(len(r.Rounds))
 		}
-		fmt.Fprintf(&b, "| %s | %s | %d | %s | %.0f / %.0f | %d of %d | %.1f |", r.Fault, goal(r.Fault), len(r.Rounds),
+		fmt.Fprintf(&b, "| %s | %s | %d | %s | %.0f / %.0f | %d of %d | %.1f |", r.Fault, r.Target, len(r.Rounds),
 			percentiles(r.times(func(x round) *float64 { return x.Writes })), deaf.P50, deaf.Max, lost, sent, load)
 		if address {
 			fmt.Fprintf(&b, " %s |", percentiles(r.times(func(x round) *float64 { return x.Floating })))
@@ -183,9 +186,9 @@ func addressTable(rows []row) string {
 func TestTables(t *testing.T) {
 	ms := func(v float64) *float64 { return &v }
 	rows := []row{
-		{"x", plannedSwitch, []round{{Writes: ms(1), Floating: ms(2), Taken: ms(3), Silent: ms(4), Deaf: ms(5)}}},
-		{"y", "nothing", []round{{Writes: ms(1), Silent: ms(4)}, {Overlap: 3}}},
-		{"z", powerOff, []round{{Silent: ms(1), Overlap: 7}}},
+		{"", "x", plannedSwitch, []round{{Writes: ms(1), Floating: ms(2), Taken: ms(3), Silent: ms(4), Deaf: ms(5)}}},
+		{"", "y", "nothing", []round{{Writes: ms(1), Silent: ms(4)}, {Overlap: 3}}},
+		{"", "z", powerOff, []round{{Silent: ms(1), Overlap: 7}}},
 	}
 	for _, table := range []string{serviceTable(rows), serviceTable(rows[1:]), addressTable(rows)} {
 		lines := strings.Split(strings.TrimSpace(table), "\n")
