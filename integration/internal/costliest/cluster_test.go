@@ -75,10 +75,11 @@ func start(t *testing.T) *cluster {
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	writeConfig(t, dir, "a", "127.0.0.11")
 	writeConfig(t, dir, "b", "127.0.0.12")
+	must(t, os.Symlink("/bin/true", filepath.Join(dir, "fence_true"))) // a failing device would lower the redundancy
 	out, err := os.Create(filepath.Join(dir, "out"))
 	must(t, err)
 	defer out.Close()
-	demo := exec.CommandContext(context.Background(), "sh", "-c", `ip link set lo up && ulimit -d 1048576 && unset GOGC && exec "$0" demo --rate 0 --data "$1"`, bin, dir)
+	demo := exec.CommandContext(context.Background(), "sh", "-c", `ip link set lo up && ulimit -d 1048576 && unset GOGC && PATH=$1:$PATH exec "$0" demo --rate 0 --data "$1"`, bin, dir)
 	demo.Stdout, demo.Stderr, demo.SysProcAttr = out, out, &unix.SysProcAttr{Cloneflags: unix.CLONE_NEWNET}
 	must(t, demo.Start())
 	t.Cleanup(func() {

@@ -31,7 +31,7 @@ var seeds = map[string][]string{
 		`{"name":"x","on":"fleet","command":{"run":["true","{{node.id}}"]}}`,
 		`{"name":"x","on":"n1","promql":{"query":"count(last_over_time(count_values('v', vector(time()))[200000s:1s]))"}}`,
 	},
-	"fence-devices":    {`{"name":"x","host":"a","agent":"fence_absent"}`},
+	"fence-devices":    {`{"name":"x","host":"a","agent":"fence_true"}`},
 	"backup-schedules": {`{"name":"x","directory":DIRECTORY,"passphrase":"at least twelve characters"}`},
 	"job-queues":       {`{"places":1}`},
 	"groups":           {`{"name":"x","manual":true,"resources":[{"name":"r","exec":{"start":"true"}}]}`},
