@@ -163,6 +163,23 @@ func TestOnlyAnsweredSourcesAreReadAgain(t *testing.T) {
 	}
 }
 
+// Net-SNMP reports no processor load during its first minute.
+func TestLateCPUIsFoundAtNextCheck(t *testing.T) {
+	set, r := setOf(t, ""), &Reader{Table: CPU}
+	read(t, r, set, variables("M.25.3.3.1.1.1=0.0"), noon)
+	if got := read(t, r, set, variables("M.25.3.3.1.2.1=85"), noon.Add(time.Minute)); got != "[used_percent=85]" {
+		t.Errorf("after a minute: %s", got)
+	}
+}
+
+func TestServerIsNotNamedAsPrinter(t *testing.T) {
+	r := &Reader{Table: Sensors}
+	read(t, r, setOf(t, ""), variables("M.25.3.2.1.2.1=M.25.3.1.3; M.25.3.2.1.3.1=CPU; M.25.3.2.1.5.1=2"), noon)
+	if got := r.Profiles(); len(r.sources) == 0 || len(got) > 0 {
+		t.Errorf("%d sources have rows, and the profiles are %v", len(r.sources), got)
+	}
+}
+
 func TestSameNamesKeepTheirRows(t *testing.T) {
 	const second = "E.9.9.13.1.4.1.2.2=Tray; E.9.9.13.1.4.1.3.2=1"
 	set, r := setOf(t, ""), &Reader{Table: Sensors}

@@ -100,6 +100,9 @@ func (r *Reader) distinguish(v *visit) {
 
 // Profiles returns the names of the profiles that the device answered.
 func (r *Reader) Profiles() (names []string) {
+	if r.Table == Sensors && !r.hadItems { // a source can have rows but no sensor, as the printer profile has on a server
+		return nil
+	}
 	for _, s := range r.sources {
 		names = append(names, s.profile)
 	}
