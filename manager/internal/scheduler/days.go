@@ -34,7 +34,7 @@ func ManualStarts(ctx context.Context, replica *task.Replica, req batch.Business
 	if err := cmp.Or(errDays, errZone, err); err != nil {
 		return nil, err
 	}
-	p := makeUp{req: req, unit: &u, home: home, schedules: schedules, usesDay: usageOf(&u.Job)["session.day"] > 0}
+	p := makeUp{req: req, unit: &u, home: home, schedules: schedules, now: now, usesDay: usageOf(&u.Job)["session.day"] > 0}
 	if p.clock, err = time.Parse("15:04", cmp.Or(req.Time, "12:00")); err != nil {
 		return nil, futago.Errorf(futago.CodeInvalid, "%q is not a valid time of day", req.Time).WithAction("write it like 23:30")
 	}
@@ -89,6 +89,7 @@ type makeUp struct {
 	home      *time.Location
 	schedules []*triggers.Trigger
 	clock     time.Time // the requested time of day
+	now       time.Time
 	usesDay   bool
 }
 
@@ -143,6 +144,9 @@ func (p *makeUp) start(day time.Time) (Manual, error) {
 	m.Note += " by trigger " + x.Name + []string{", which has no run on this day", "", ", which has further runs on this day (see --time)"}[count]
 	if own := due.In(p.home).Format(time.DateOnly); own != due.Format(time.DateOnly) {
 		m.Note += "; in the unit's time zone that is " + own
+	}
+	if count > 0 && due.After(p.now) {
+		m.Note += "; a run planned for that time also starts, unless you use futago trigger cancel"
 	}
 	return m, err
 }
