@@ -9,6 +9,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/manager/internal/scheduler"
+	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/triggers"
@@ -104,5 +106,47 @@ func TestSimChangedRunsSurviveFailovers(t *testing.T) {
 		if states, err := s.Replica().Store.TriggerStates(s.Context()); err != nil || states[0].Changes != nil {
 			s.Errorf("past changes are kept: %+v, %v", states, err)
 		}
+	})
+}
+
+func TestSimEarlierDayResolvesNoLaterFailure(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setUnit(s, "{id: u, jobs: [{id: a, approval: {question: A}}]}")
+		run := func(daysAgo int, verb futago.JobVerb, want string) {
+			l, cause := s.Leader(), futago.JobTrigger{Kind: "manual", Due: time.Now().AddDate(0, 0, -daysAgo)}
+			js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: "u"}, cause)
+			s.Must(err)
+			s.Must(s.Propose(&command.StartSession{Session: js}))
+			operate(s, js.ID, "a", verb)
+			wantNotices(s, ops, "job-failed", want)
+		}
+		run(0, futago.JobVerbDeny, "critical")
+		run(7, futago.JobVerbApprove, "critical")
+		run(6, futago.JobVerbDeny, "critical critical")
+		run(6, futago.JobVerbApprove, "critical critical")
+		run(0, futago.JobVerbApprove, "critical critical ok")
+	})
+}
+
+func TestSimPlannedDayIsNotRunTwice(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		setUnit(s, "{id: u, jobs: [{id: a, approval: {question: A}}]}")
+		setTrigger(s, "{name: t, start: {unit: u}, schedule: {cron: '0 17 * * *'}}")
+		due := time.Now().UTC().Truncate(24 * time.Hour).Add(41 * time.Hour)
+		want := func(day, now time.Time, refused bool) {
+			req := batch.BusinessDays{JobStart: futago.JobStart{Unit: "u"}, Day: day.Format(time.DateOnly)}
+			if _, err := scheduler.ManualStarts(s.Context(), s.Replica(), req, now); (err != nil) != refused {
+				s.Errorf("%s at %s: %v", req.Day, now, err)
+			}
+		}
+		want(due, time.Now(), true)
+		want(due, due.Add(time.Hour), false)
+		changePlan(s, batch.PlanOperation{Verb: "move", At: due, To: due.Add(2 * time.Hour)})
+		want(due, due.Add(time.Hour), true)
+		changePlan(s, batch.PlanOperation{Verb: "cancel", At: due.AddDate(0, 0, 1)})
+		want(due.AddDate(0, 0, 1), time.Now(), false)
+		setTrigger(s, "{name: t, disabled: true, start: {unit: u}, schedule: {cron: '0 17 * * *'}}")
+		want(due.AddDate(0, 0, 2), time.Now(), false)
 	})
 }

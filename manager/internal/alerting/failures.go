@@ -38,6 +38,7 @@ type failure struct {
 	Where   []futago.FacilityID `json:"where,omitempty"`
 	More    bool                `json:"more,omitempty"`
 	Session string              `json:"session"`
+	Day     string              `json:"day,omitempty"`
 	Status  futago.JobStatus    `json:"status"`
 	At      time.Time           `json:"at"`
 
@@ -135,7 +136,7 @@ func (r *round) failures(ctx context.Context, s *session, before, note *sessionN
 }
 
 func (s *session) failuresOf(j *job) (list []failure) {
-	f := failure{Job: j.Job, Session: s.id, Status: j.Status, At: j.EndedAt, text: s.describe(j)}
+	f := failure{Job: j.Job, Session: s.id, Day: s.day, Status: j.Status, At: j.EndedAt, text: s.describe(j)}
 	if strings.Contains(j.def.On, "{{") {
 		for _, run := range j.failedRuns() {
 			f.Node = run.Node
@@ -166,7 +167,7 @@ func (r *round) raise(ctx context.Context, s *session, list []failure, notify bo
 		}
 	}
 	for _, f := range u.Failures {
-		if slices.ContainsFunc(list, f.sameJob) {
+		if slices.ContainsFunc(list, func(next failure) bool { return next.replaces(f) }) {
 			if err := r.noteUntried(ctx, s, u, f); err != nil {
 				return err
 			}
@@ -204,14 +205,17 @@ func (r *round) raise(ctx context.Context, s *session, list []failure, notify bo
 	return nil
 }
 
-func (f failure) sameJob(other failure) bool { return f.Job == other.Job && f.Node == other.Node }
+// replaces is false for a later business day's failure, which a repair of f must not end.
+func (f failure) replaces(old failure) bool {
+	return f.Job == old.Job && f.Node == old.Node && f.Day >= old.Day
+}
 
 // add replaces the same job's earlier failure.
 func (u *unitFailures) add(f failure, unit futago.JobID) {
-	if i := slices.IndexFunc(u.Failures, f.sameJob); i >= 0 {
-		u.Failures = slices.Delete(u.Failures, i, i+1)
-	}
-	if u.Failures = append(u.Failures, f); len(u.Failures) > maxFailures {
+	if u.Failures = append(slices.DeleteFunc(u.Failures, f.replaces), f); len(u.Failures) > maxFailures {
+		for _, old := range u.Failures {
+			f.Day = max(f.Day, old.Day)
+		}
 		if u.priority() == alert.Critical {
 			f.Status = futago.JobAbnormal
 		}

@@ -288,7 +288,7 @@ func (r *round) jobEvent(ctx context.Context, e *futago.Event) error {
 	}
 	s.event = e.ID
 	if whole != "" && failed(status) {
-		s.reported = &failure{Job: whole, Session: id, Status: status, At: e.At, text: e.Trap.Message}
+		s.reported = &failure{Job: whole, Session: id, Day: s.day, Status: status, At: e.At, text: e.Trap.Message}
 	}
 	if s.whole == nil && s.reported != nil {
 		return r.raise(ctx, s, []failure{*s.reported}, true)

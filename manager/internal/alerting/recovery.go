@@ -66,7 +66,7 @@ func (r *round) noteUntried(ctx context.Context, s *session, u *unitFailures, f 
 // repairs reports whether an ended session ends a failure.
 func (r *round) repairs(ctx context.Context, s *session, u *unitFailures, f failure) (bool, error) {
 	j := s.job(f.Job)
-	if j == nil || f.Session != s.id && j.EndedAt.Before(f.At) {
+	if j == nil || s.day < f.Day || f.Session != s.id && j.EndedAt.Before(f.At) {
 		return false, nil
 	}
 	if set := j.overruled(); set != nil && f.Session == s.id && !j.succeeded() {

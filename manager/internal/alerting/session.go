@@ -14,6 +14,7 @@ import (
 type session struct {
 	id     string
 	number uint64
+	day    string // the business day
 	unit   futago.JobID
 	parent string // the session that started it, if any
 	whole  *job   // nil if the session has expired
@@ -52,7 +53,7 @@ func (w *watch) session(ctx context.Context, id string) (*session, error) {
 			j.runs = append(j.runs, run)
 		}
 	}
-	s := &session{id: id, number: stored.Number, unit: stored.Start.Unit.ID, repairs: repairedAlert(stored.Start.Trigger)}
+	s := &session{id: id, number: stored.Number, day: stored.Start.Day, unit: stored.Start.Unit.ID, repairs: repairedAlert(stored.Start.Trigger)}
 	s.parent, _, _ = strings.Cut(stored.Start.Trigger.Run, "~")
 	if top := findJob(&stored.Start.Unit.Job, cmp.Or(stored.Start.Job, s.unit)); top != nil {
 		s.whole = s.grow(top, byID, false)

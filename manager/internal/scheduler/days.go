@@ -34,12 +34,15 @@ func ManualStarts(ctx context.Context, replica *task.Replica, req batch.Business
 	if err := cmp.Or(errDays, errZone, err); err != nil {
 		return nil, err
 	}
-	p := makeUp{req: req, unit: &u, home: home, schedules: schedules, now: now, usesDay: usageOf(&u.Job)["session.day"] > 0}
+	p := makeUp{req: req, unit: &u, home: home, schedules: schedules, usesDay: usageOf(&u.Job)["session.day"] > 0}
 	if p.clock, err = time.Parse("15:04", cmp.Or(req.Time, "12:00")); err != nil {
 		return nil, futago.Errorf(futago.CodeInvalid, "%q is not a valid time of day", req.Time).WithAction("write it like 23:30")
 	}
 	for _, day := range days {
 		m, err := p.start(day)
+		if err == nil && !m.LeftOut {
+			err = p.refusePlanned(ctx, replica, m.Cause.Due, now)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -89,8 +92,30 @@ type makeUp struct {
 	home      *time.Location
 	schedules []*triggers.Trigger
 	clock     time.Time // the requested time of day
-	now       time.Time
 	usesDay   bool
+}
+
+// refusePlanned keeps a run from being made up while its schedule will still start it.
+func (p *makeUp) refusePlanned(ctx context.Context, replica *task.Replica, due, now time.Time) error {
+	states, err := replica.Store.TriggerStates(ctx)
+	if err != nil {
+		return err
+	}
+	for _, x := range p.schedules {
+		planned := due.After(now) && len(x.Plan(due, due.Add(time.Second), 1)) > 0
+		for _, s := range states {
+			if i := batch.IndexOf(s.Changes, due); s.Trigger == x.Name && i >= 0 {
+				planned = s.Changes[i].At.After(now) && !s.Changes[i].Cancel
+			}
+		}
+		if stored, err := replica.Store.Trigger(ctx, x.Name); err != nil {
+			return err
+		} else if planned && !stored.Disabled {
+			return futago.Errorf(futago.CodeConflict, "trigger %s has yet to start the run of %s, so it would run twice", x.Name, due.Format(dueLayout)).
+				WithAction("use futago trigger move or futago trigger cancel; for an additional run, choose another --time")
+		}
+	}
+	return nil
 }
 
 func at(day, clock time.Time, in *time.Location) time.Time {
@@ -144,9 +169,6 @@ func (p *makeUp) start(day time.Time) (Manual, error) {
 	m.Note += " by trigger " + x.Name + []string{", which has no run on this day", "", ", which has further runs on this day (see --time)"}[count]
 	if own := due.In(p.home).Format(time.DateOnly); own != due.Format(time.DateOnly) {
 		m.Note += "; in the unit's time zone that is " + own
-	}
-	if count > 0 && due.After(p.now) {
-		m.Note += "; a run planned for that time also starts, unless you use futago trigger cancel"
 	}
 	return m, err
 }
