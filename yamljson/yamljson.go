@@ -231,7 +231,30 @@ func (r *reader) known(t reflect.Type) map[string][]int {
 }
 
 // Write writes documents such that Read reads them.
-func Write[T any](w io.Writer, list []T) error {
+func Write[T any](w io.Writer, list []T) error { return write(w, list, plain) }
+
+// WritePortable is Write for other programs. It also quotes the strings that a YAML 1.1
+// parser, such as that of Python and Ansible, reads as another type: on, no, 12:30.
+func WritePortable[T any](_ private.Key, w io.Writer, list []T) error {
+	return write(w, list, func(n *yaml.Node) {
+		plain(n)
+		quoteAmbiguous(n)
+	})
+}
+
+func quoteAmbiguous(n *yaml.Node) {
+	if n.Kind == yaml.ScalarNode && n.ShortTag() == "!!str" {
+		isWord := slices.Contains([]string{"y", "n", "yes", "no", "on", "off", "="}, strings.ToLower(n.Value))
+		if isWord || strings.IndexAny(n.Value, "+-.0123456789") == 0 { // any number or time
+			n.Style = yaml.DoubleQuotedStyle
+		}
+	}
+	for _, c := range n.Content {
+		quoteAmbiguous(c)
+	}
+}
+
+func write[T any](w io.Writer, list []T, style func(*yaml.Node)) error {
 	e := yaml.NewEncoder(w)
 	e.SetIndent(2)
 	e.CompactSeqIndent()
@@ -244,7 +267,7 @@ func Write[T any](w io.Writer, list []T) error {
 		if !ok {
 			return futago.Errorf(futago.CodeInvalid, "the document is nested too deeply")
 		}
-		plain(docs[0])
+		style(docs[0])
 		if err := e.Encode(docs[0].Content[0]); err != nil {
 			return err
 		}

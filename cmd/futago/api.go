@@ -97,7 +97,7 @@ func printRecord[T any](e *env, v T) error {
 		fmt.Fprintln(e.out, "---")
 	}
 	e.printedYAML = true
-	return yamljson.Write(e.out, []T{v})
+	return yamljson.WritePortable(private.Key{}, e.out, []T{v})
 }
 
 // zoned is the title of a column of local times.
