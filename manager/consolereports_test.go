@@ -86,7 +86,7 @@ func shownSeconds(s float64) string {
 	case s < 60:
 		return fmt.Sprintf("%.1f s", time.Duration(s*1e9).Round(time.Millisecond).Seconds())
 	}
-	return fmt.Sprintf("%d min %02d s", int(s)/60, int(s)%60)
+	return fmt.Sprintf("%d min %02d s", int(s+0.5)/60, int(s+0.5)%60)
 }
 
 func (c *consoleSite) rankAndSave() {

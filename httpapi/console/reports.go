@@ -112,6 +112,9 @@ func (reportForm) Percent(p *float64) string {
 // Time formats seconds with their two largest units.
 func (reportForm) Time(seconds float64) string {
 	d := time.Duration(seconds * float64(time.Second)).Round(time.Millisecond)
+	if seconds >= 60 {
+		d = time.Duration(seconds * float64(time.Second)).Round(time.Second) // as futago report does
+	}
 	switch hours := int(d.Hours()); {
 	case d == 0:
 		return "0"

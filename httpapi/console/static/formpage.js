@@ -14,7 +14,7 @@ const formPage = (() => {
   page.find = (plural, name) => page.get(page.pathOf(plural, name)).catch((e) => { if (e.status !== 404) throw e; });
   page.fieldError = (field, ...text) => Object.assign(new Error(), { errors: [{ field, message: t(...text) }], own: true });
   page.checkName = (key, name) => {
-    if (!/^[A-Za-z0-9][\w.@-]{0,63}$/.test(name ?? "")) throw page.fieldError(key, "Use up to 64 letters, digits and . _ @ -, without spaces.");
+    if (!/^[A-Za-z0-9][\w.@-]{0,63}$/.test(name ?? "")) throw page.fieldError(key, "Use up to 64 ASCII letters, digits and . _ @ -, without spaces.");
   };
   page.create = (plural, key, value) => page.call("PUT", page.pathOf(plural, value[key]), value, { "If-None-Match": "*" })
     .catch((e) => { throw e.status === 412 ? page.fieldError(key, "{} exists already. Choose another name.", value[key]) : e; });

@@ -16,7 +16,7 @@ Object.assign(window.translations, {
   "Type": "種類",
   "Advanced": "詳細設定",
   "Fill in this field.": "入力してください。",
-  "Use up to 64 letters, digits and . _ @ -, without spaces.": "空白を含まない 64 文字までの半角英数字と . _ @ - を使ってください。",
+  "Use up to 64 ASCII letters, digits and . _ @ -, without spaces.": "空白を含まない 64 文字までの半角英数字と . _ @ - を使ってください。",
   "{} exists already. Choose another name.": "{} はすでにあります。別の名前にしてください。",
   "The check found no items.": "項目が見つかりませんでした。",
   "Check": "チェック",
