@@ -29,6 +29,7 @@ func TestConsoleJobTasks(t *testing.T) {
 	c, dir := newConsoleSite(t), t.TempDir()
 	c.buildNet(dir)
 	session := c.watchAndRerun(dir)
+	c.checkJobNumbers()
 	c.scheduleNet()
 	c.changeNet()
 	c.admin.do(200, "PUT", "calendars/office", `{"name":"office","time_zone":"Asia/Tokyo","rules":[{"days":["mon-fri"],"hours":["09:00-17:00"]}]}`)

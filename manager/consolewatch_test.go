@@ -103,6 +103,7 @@ func TestConsoleMonitoring(t *testing.T) {
 	c.checkOverview()
 	c.Until(`document.querySelectorAll('.cells .handled[href*="-sw"]').length === 12`)
 	c.checkNumbers()
+	c.checkEventNumbers()
 	c.checkLists()
 	c.checkEdits()
 	disk := c.admin.awaitAlerts("name=disk", 1, (*alert.Alert).Silenced)[0]
