@@ -24,9 +24,36 @@ func commandLine(s *statement) string {
 	}
 	line := strings.Join(words, " ")
 	if strings.Count(line, "'") == 2 && line[0] == '\'' && line[len(line)-1] == '\'' {
-		return line[1 : len(line)-1]
+		line = line[1 : len(line)-1]
 	}
-	return line
+	return literalArguments(line)
+}
+
+// literalArguments escapes what a shell would interpret, because keepalived runs a script without one.
+// A line with a pipe, a list or a redirection was written for the shell of an old keepalived, and stays.
+func literalArguments(line string) string {
+	var escaped []byte
+	var quote byte
+	for i := 0; i < len(line); i++ {
+		c := line[i]
+		switch {
+		case c == '\\' && quote != '\'' && i+1 < len(line):
+			escaped = append(escaped, c)
+			i++
+		case quote != 0:
+			if c == quote {
+				quote = 0
+			}
+		case c == '\'' || c == '"':
+			quote = c
+		case c == '|' || c == '<' || c == '>' || strings.HasPrefix(line[i:], "&&") || strings.HasPrefix(line[i:], "; "):
+			return line
+		case strings.IndexByte("&;$`()", c) >= 0:
+			escaped = append(escaped, '\\')
+		}
+		escaped = append(escaped, line[i])
+	}
+	return string(escaped)
 }
 
 // forAnyServer replaces a real server's address in its command, but not as a part of a longer one.

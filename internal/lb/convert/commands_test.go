@@ -1,0 +1,22 @@
+package convert
+
+import (
+	"os/exec"
+	"testing"
+)
+
+func TestScriptArgumentsSurviveTheShell(t *testing.T) {
+	for args, want := range map[string]string{
+		`http://192.0.2.3/h?a=1&b=2`: `http://192.0.2.4/h?a=1&b=2,`,
+		`pa$$word a;b (c)`:           `pa$$word,a;b,(c),`,
+		`'a && $b' c&d e\&f`:         `a && $b,c&d,e&f,`,
+		`a | tr a b`:                 `b,`,
+		`a && printf $?`:             `a,0`,
+	} {
+		line := forAnyServer(commandLine(&statement{args: []string{"printf %s, " + args}}), "192.0.2.3")
+		got, err := exec.CommandContext(t.Context(), "sh", "-c", "FUTAGO_SERVER=192.0.2.4; "+line).Output()
+		if err != nil || string(got) != want {
+			t.Errorf("%s printed %q (%v), want %q", line, got, err, want)
+		}
+	}
+}
