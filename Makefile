@@ -196,7 +196,7 @@ profile: build ## what the compiler is told of managers, from loads of traps and
 
 bench-failover: deps build ## how long faults interrupt the service: ROUNDS=n PROFILE=fast
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/failover -count=1 -timeout 0 -v -rounds $(or $(ROUNDS),50) \
-		-profile $(or $(PROFILE),fast) -out $(CURDIR)/build/bench -doc $(CURDIR)/docs/benchmarks.md
+		-profile $(or $(PROFILE),standard) -out $(CURDIR)/build/bench -doc $(CURDIR)/docs/benchmarks.md
 
 bench-probes: deps ## 1,000 monitors of groups on one host, and how soon they hear of an end, some two minutes
 	mkdir -p build/bench

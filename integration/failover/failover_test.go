@@ -49,7 +49,7 @@ func measure(t *testing.T, s subject, faults []fault) (rows []row) {
 	t.Helper()
 	for _, f := range faults {
 		t.Run(f.name, func(t *testing.T) {
-			r := row{Pair: s.name(), Fault: f.name, Target: goal(f.name)}
+			r := row{Pair: s.name(), Fault: f.name}
 			for range *rounds {
 				r.Rounds = append(r.Rounds, run(t, s, f))
 				t.Log(r.Rounds[len(r.Rounds)-1])

@@ -14,7 +14,6 @@ import (
 
 // row is one fault done to one pair, again and again.
 type row struct {
-	Target string  `json:"target,omitempty"`
 	Pair   string  `json:"pair"`
 	Fault  string  `json:"fault"`
 	Rounds []round `json:"rounds"`
@@ -102,23 +101,6 @@ func render(t *testing.T) {
 	}
 }
 
-// goal is what the timers' profile promises for a fault.
-func goal(fault string) string {
-	p, ok := timing().Promise()
-	if !ok {
-		return ""
-	}
-	within := map[string]time.Duration{
-		plannedSwitch: p.Planned.D(), managerKilled: p.Process.D(), managerFrozen: p.Process.D(),
-		// Nobody is left on the host to tell of the end of its controller.
-		controllerKilled: p.Host.D(), controllerFrozen: p.Host.D(), hostCut: p.Host.D(), powerOff: p.Host.D(),
-	}[fault]
-	if within == 0 {
-		return ""
-	}
-	return fmt.Sprintf("%d ms", within.Milliseconds())
-}
-
 func percentiles(t report.Times) string {
 	if t.N == 0 {
 		return "– | – | – | –"
@@ -129,18 +111,18 @@ func percentiles(t report.Times) string {
 func serviceTable(rows []row) string {
 	var b strings.Builder
 	address := slices.ContainsFunc(rows, func(r row) bool { return r.times(func(x round) *float64 { return x.Floating }).N > 0 })
-	b.WriteString("| fault | profile's target | rounds | no acknowledged write for: p50 ms | p90 | p99 | max | no trap on the affected host: p50 / max ms | traps lost | load before |")
+	b.WriteString("| fault | rounds | no acknowledged write for: p50 ms | p90 | p99 | max | no trap on the affected host: p50 / max ms | traps lost | load before |")
 	if address {
 		b.WriteString(" the same at the floating address: p50 ms | p90 | p99 | max |")
 	}
-	b.WriteString("\n|---|---|---|---|---|---|---|---|---|---|" + strings.Repeat("---|", 4*btoi(address)) + "\n")
+	b.WriteString("\n|---|---|---|---|---|---|---|---|---|" + strings.Repeat("---|", 4*btoi(address)) + "\n")
 	for _, r := range rows {
 		deaf := r.times(func(x round) *float64 { return x.Deaf })
 		lost, sent, load := 0, 0, 0.0
 		for _, x := range r.Rounds {
 			lost, sent, load = lost+x.Lost, sent+x.Traps, load+x.Load/float64(len(r.Rounds))
 		}
-		fmt.Fprintf(&b, "| %s | %s | %d | %s | %.0f / %.0f | %d of %d | %.1f |", r.Fault, r.Target, len(r.Rounds),
+		fmt.Fprintf(&b, "| %s | %d | %s | %.0f / %.0f | %d of %d | %.1f |", r.Fault, len(r.Rounds),
 			percentiles(r.times(func(x round) *float64 { return x.Writes })), deaf.P50, deaf.Max, lost, sent, load)
 		if address {
 			fmt.Fprintf(&b, " %s |", percentiles(r.times(func(x round) *float64 { return x.Floating })))
@@ -186,9 +168,9 @@ func addressTable(rows []row) string {
 func TestTables(t *testing.T) {
 	ms := func(v float64) *float64 { return &v }
 	rows := []row{
-		{"", "x", plannedSwitch, []round{{Writes: ms(1), Floating: ms(2), Taken: ms(3), Silent: ms(4), Deaf: ms(5)}}},
-		{"", "y", "nothing", []round{{Writes: ms(1), Silent: ms(4)}, {Overlap: 3}}},
-		{"", "z", powerOff, []round{{Silent: ms(1), Overlap: 7}}},
+		{"x", plannedSwitch, []round{{Writes: ms(1), Floating: ms(2), Taken: ms(3), Silent: ms(4), Deaf: ms(5)}}},
+		{"y", "nothing", []round{{Writes: ms(1), Silent: ms(4)}, {Overlap: 3}}},
+		{"z", powerOff, []round{{Silent: ms(1), Overlap: 7}}},
 	}
 	for _, table := range []string{serviceTable(rows), serviceTable(rows[1:]), addressTable(rows)} {
 		lines := strings.Split(strings.TrimSpace(table), "\n")
