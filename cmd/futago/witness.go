@@ -15,7 +15,7 @@ import (
 type witnessCmd struct {
 	Run    witnessRunCmd    `cmd:"" default:"withargs" help:"Serve the registers of any number of clusters."`
 	Invite witnessInviteCmd `cmd:"" help:"Print an invitation for futago init."`
-	Move   witnessMoveCmd   `cmd:"" help:"Move a cluster's third vote to another witness or share."`
+	Move   witnessMoveCmd   `cmd:"" help:"Move a cluster's third vote to another witness, a share or fencing."`
 }
 
 // witnessDir is the flag that both have.
