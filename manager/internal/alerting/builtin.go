@@ -71,6 +71,7 @@ type watch struct {
 	signals   []alert.Signal
 
 	wrongClocks map[alert.Subject]time.Time // since when
+	groupNeeds  map[string]string           // as last reported
 }
 
 func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {

@@ -76,8 +76,11 @@ const earlierText = "; not succeeded since an earlier session: "
 
 // earlier is the part of a session's message that names the failures of other sessions.
 func (u *unitFailures) earlier(session string) string {
-	if names := u.jobs(session); len(names) > 0 {
-		return earlierText + few(names, ", ")
+	for _, f := range slices.Backward(u.Failures) {
+		if f.Session != session {
+			last := strings.TrimSuffix(f.Session+" of "+f.Day, " of ")
+			return earlierText + few(u.jobs(session), ", ") + " (last in session " + last + ")"
+		}
 	}
 	return ""
 }

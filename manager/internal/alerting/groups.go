@@ -26,24 +26,34 @@ func (w *watch) groups(ctx context.Context, st futago.ClusterStatus) error {
 	if err != nil {
 		return err
 	}
-	var down []alert.Signal
-	for _, g := range defined {
-		s := system("group-down", g.Name, alert.Critical, "")
-		if i := slices.IndexFunc(st.Groups, func(p futago.GroupPlace) bool { return p.Group == g.Name }); i >= 0 {
-			s.Message = st.Groups[i].Needs
-		} else if w.open[s.Subject] != "" {
-			down = append(down, s)
-		}
-		if s.Message != "" {
-			down = append(down, s)
-		}
-	}
+	w.groupsDown(st.Groups)
 	w.retire("group-down", "the group was removed", func(name string) bool {
 		return slices.ContainsFunc(defined, func(g futago.Group) bool { return g.Name == name })
 	})
-	w.reconcile("group-down", "the group no longer needs an operator", down...)
 	w.unfitHosts(st)
 	return nil
+}
+
+// groupsDown updates the group-down alerts. Only a running group has recovered: one that is
+// starting, moving or on a silent host keeps its alert.
+func (w *watch) groupsDown(groups []futago.GroupPlace) {
+	needs := map[string]string{}
+	for _, g := range groups {
+		needs[g.Group] = g.Needs
+		s := system("group-down", g.Group, alert.Critical, g.Needs)
+		switch open := w.open[s.Subject] != ""; {
+		case g.Needs != "":
+			if !open || g.Needs != w.groupNeeds[g.Group] {
+				s.Refresh = open
+				w.emit(s)
+			}
+		case open && g.Phase == futago.GroupRunning:
+			w.emit(system(s.Name, g.Group, alert.OK, "the group runs on host "+string(g.Host)))
+		case open && g.Phase == futago.GroupStopped:
+			w.retire(s.Name, "the group is stopped", func(name string) bool { return name != g.Group })
+		}
+	}
+	w.groupNeeds = needs
 }
 
 // unfitHosts reports the groups that could not fail over. A monitor may have been paused or
