@@ -113,6 +113,7 @@ func TestSimEarlierDayResolvesNoLaterFailure(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()
 		setUnit(s, "{id: u, jobs: [{id: a, approval: {question: A}}]}")
+		time.Sleep(time.Second) // the first leader alerts only on events after its task has started
 		run := func(daysAgo int, verb futago.JobVerb, want string) {
 			l, cause := s.Leader(), futago.JobTrigger{Kind: "manual", Due: time.Now().AddDate(0, 0, -daysAgo)}
 			js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: "u"}, cause)
