@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/futago/futago"
 )
@@ -32,8 +33,8 @@ var (
 	formPair   = regexp.MustCompile(`(?:^|&)([\w.%\[\]$:+-]+)=([^&\s]+)`)
 	jsonPair   = regexp.MustCompile(`"([\w.\[\]$:@ -]+)"\s*:\s*"((?:[^"\\]|\\.)+)"`)
 	optionPair = regexp.MustCompile(`(?:^|,)(\w+)=([^,]+)`)
-	// settingPair is for connection strings, such as those of PostgreSQL and ODBC.
-	settingPair = regexp.MustCompile(`(?i)(?:^|[;\s])(password|pwd)=('[^']+'|[^;\s]+)`)
+	// settingPair is for connection strings, such as those of PostgreSQL, ODBC and Azure, and for Java options.
+	settingPair = regexp.MustCompile(`(?i)(?:^|[;,\s])((?:[\w.-]*[._-])?(?:password|secret|token)|pwd|clientsecret|(?:account|(?:shared)?access|api)_?key|sharedaccesssignature)=('[^']+'|[^;\s]+)`)
 	cookiePair  = regexp.MustCompile(`(?:^|;)\s*([^=;\s]+)=([^;]+)`)
 	// xmlPair is an element with only text, as in a SOAP request.
 	xmlPair   = regexp.MustCompile(`<([\w:.-]+)(?:\s[^<>]*)?>([^<]+)</`)
@@ -52,6 +53,8 @@ var (
 	oracleLogin = regexp.MustCompile(`(?:^|^jdbc:oracle:\w+:)([\w$#]+)/(` + sealedPattern + `|[^\s@/]+)@\S`)
 	loginName   = regexp.MustCompile(`(?i)conn|dsn|login|userid|ora|db|database|jdbc`)
 )
+
+var urlLogin = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`://([\w.%+-]*):([^@\s]+)@`) })
 
 // IsURL reports whether a JSON field holds URLs that Futago requests. It only prints console_url.
 func IsURL(field string) bool {
@@ -104,9 +107,21 @@ func inConnection(name, text string) []Span {
 	}
 	list = slices.DeleteFunc(list, func(s Span) bool { return s.End-s.Start < MinLength })
 	if strings.Contains(text, "://") {
-		list = append(inURL(text), list...)
+		list = slices.Concat(inURL(text), unescapedPasswords(text), list)
 	}
 	return disjoint(list)
+}
+
+// unescapedPasswords finds the password of each URL in text, even if it contains / ? or #, as generated ones do.
+func unescapedPasswords(text string) (list []Span) {
+	for _, s := range pairs(urlLogin(), text, anyName) {
+		value := text[s.Start:s.End]
+		if rest := strings.TrimLeft(value, "0123456789"); rest != value && strings.IndexAny(rest, "/?#,;") == 0 {
+			continue // a port, as in http://host:4873/@scope
+		}
+		list = append(list, Span{"password", s.Start, s.End})
+	}
+	return list
 }
 
 // inBodyText does not rely on a content type. A form's field can hold JSON or XML.
@@ -200,7 +215,7 @@ func Parts(secret string) (list []string) {
 	if scheme, token, _ := strings.Cut(secret, " "); slices.Contains([]string{"bearer", "basic", "token", "apikey", "splunk"}, strings.ToLower(scheme)) {
 		list = append(list, token)
 	} else if !strings.Contains(secret, "://") {
-		spans = pairs(cookiePair, secret, inRequest)
+		spans = slices.DeleteFunc(pairs(cookiePair, secret, anyName), func(s Span) bool { return !secretCookie(s.Name, secret[s.Start:s.End]) })
 	}
 	for _, s := range spans {
 		list = append(list, secret[s.Start:s.End])

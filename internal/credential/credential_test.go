@@ -3,6 +3,8 @@ package credential
 import (
 	"strings"
 	"testing"
+
+	"github.com/futago/futago"
 )
 
 func TestConnectionStringsInEnv(t *testing.T) {
@@ -27,6 +29,37 @@ func TestConnectionStringsInEnv(t *testing.T) {
 	}
 }
 
+// A credential must be found at the same place in clear, sealed and masked, or it could not be opened or kept.
+func TestEnvInEveryForm(t *testing.T) {
+	for _, form := range []string{
+		"AccountName=a;AccountKey=VALUE;EndpointSuffix=example.net",
+		"Endpoint=sb://h/;SharedAccessKeyName=root;SharedAccessKey=VALUE",
+		"cache:6380,password=VALUE",
+		"-Xmx1g -Ddb.password=VALUE --token=VALUE",
+		"postgres://u:VALUE@h/d",
+		"amqp://u:VALUE@a:5672,amqp://u:VALUE@b:5672",
+		"http://h:4873/@scope/name",
+		"http://[::1]:80/?to=a@b",
+	} {
+		for _, value := range []string{"s3/cr+et==", "/s3#cr?et", futago.Masked, "{{" + futago.SealedPrefix + "ab/c+d}}"} {
+			text, got := strings.ReplaceAll(form, "VALUE", value), ""
+			for _, s := range In("env", "TARGET", text) {
+				got += text[s.Start:s.End]
+			}
+			if want := strings.Repeat(value, strings.Count(form, "VALUE")); got != want {
+				t.Errorf("%s: got %q, want %q", text, got, want)
+			}
+		}
+	}
+}
+
+func TestPartsOfCookies(t *testing.T) {
+	got := strings.Join(Parts("sid=s3cret-1; theme=dark; PHPSESSID=s3cret-2; SID=ORCL; shop=0123456789abcdef0123"), " ")
+	if want := "s3cret-1 s3cret-2 0123456789abcdef0123"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestWebhookInEnv(t *testing.T) {
 	for text, want := range map[string]bool{"https://h/services/S3CRET": true, "********": true, "true": false, "https://h/?token=********": false, "https://h/{{PATH}}": false} {
 		spans := In("env", "SLACK_WEBHOOK_URL", text)
@@ -38,7 +71,7 @@ func TestWebhookInEnv(t *testing.T) {
 
 func TestNames(t *testing.T) {
 	for name := range strings.FieldsSeq(`DB_PASSWORD_PROD SSHPASS PGPASS PGPASSWORD DBPASS MYSQL_PWD SECRET_KEY_BASE REDISCLI_AUTH VAULT_SECRET_ID
-		password_confirmation user%5Bpassword%5D user[password] clientSecret X-Api-Key AWS_SECRET_ACCESS_KEY token2`) {
+		password_confirmation user%5Bpassword%5D user[password] clientSecret X-Api-Key AWS_SECRET_ACCESS_KEY AZURE_STORAGE_KEY token2`) {
 		if !Named(name) {
 			t.Errorf("%s is not found", name)
 		}

@@ -14,7 +14,7 @@ var (
 
 	// credentialName matches the end of a name's first words, joined without separators.
 	credentialName = regexp.MustCompile(`(password|passwd|passphrase|secret|token|authorization|cookie|` +
-		`(api|access|secret|private|auth|app|application|routing|subscription|license|integration|service|encryption|signing|master)key)\d?$`)
+		`(api|access|secret|private|auth|app|application|routing|subscription|license|integration|service|encryption|signing|master|account|storage)key)\d?$`)
 	// shortEnd matches names such as DB_PWD, SSHPASS and REDISCLI_AUTH, with _ between their words.
 	shortEnd = regexp.MustCompile(`(_(pass|pwd|pw|auth|credentials?)|(ssh|pg|db|sql|ftp|smtp|mail|ldap|admin|root|user|key|store)(pass|pwd))\d?$`)
 
@@ -57,4 +57,11 @@ func inBody(name string) bool {
 func inRequest(name string) bool {
 	lower := strings.ToLower(name)
 	return inBody(name) || lower == "key" || strings.HasSuffix(lower, "-key") && lower != "idempotency-key"
+}
+
+// secretCookie tells a cookie such as PHPSESSID, or a long token of any name, from a setting such as theme=dark or SID=ORCL.
+func secretCookie(name, value string) bool {
+	lower := strings.ToLower(name)
+	session := strings.Contains(lower, "sess") || strings.HasSuffix(lower, "sid")
+	return inRequest(name) || session && len(value) >= 8 || len(value) >= 20 && !strings.Contains(value, " ")
 }
