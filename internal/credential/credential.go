@@ -170,7 +170,8 @@ func pairs(re *regexp.Regexp, text string, selects func(name string) bool) (list
 
 func inURL(text string) []Span {
 	list, m := pairs(queryPair, text, inRequest), userinfo.FindStringSubmatchIndex(text)
-	if m == nil || len(list) > 0 && list[0].Start < m[1] {
+	// SQL Server's URL has no login, and an @ in it belongs to a setting.
+	if m == nil || len(list) > 0 && list[0].Start < m[1] || strings.HasPrefix(text, "jdbc:sqlserver:") {
 		return list
 	}
 	s := Span{"password", m[4], m[5]}

@@ -38,6 +38,7 @@ func TestEnvInEveryForm(t *testing.T) {
 		"-Xmx1g -Ddb.password=VALUE --token=VALUE",
 		"postgres://u:VALUE@h/d",
 		"amqp://u:VALUE@a:5672,amqp://u:VALUE@b:5672",
+		"jdbc:sqlserver://h:1433;user=a@b;password=VALUE",
 		"http://h:4873/@scope/name",
 		"http://[::1]:80/?to=a@b",
 	} {
