@@ -36,3 +36,25 @@ func TestFence_OneHostsDeviceFails(t *testing.T) {
 		}
 	}
 }
+
+func TestCutOffManager(t *testing.T) {
+	for _, c := range []struct {
+		kind, holders, problem string
+		lost                   futago.Loss
+	}{
+		{"fence", "", "manager a has had no contact with manager b", futago.LossAlone},
+		{"fence", "a,b", "run futago fence confirm b", futago.LossNothing},
+		{"register", "a,b", "timeout", futago.LossAlone},
+	} {
+		st := healthy(c.kind)
+		st.Leader, st.ReportedBy, st.Members[1].Reachable, st.Members[1].Address = "", "a", false, "b:7700"
+		st.ThirdVote.Reachable, st.ThirdVote.Holders, st.ThirdVote.Problem = false, c.holders, c.problem
+		list := Of(st, standard).Outcomes
+		if o := after(t, list, fault(futago.PartDisk, "b")); o.Service != futago.ServiceStops || o.Lost != c.lost {
+			t.Errorf("%+v: the peer's disk: %s, %s lost", c, o.Service, o.Lost)
+		}
+		if o := after(t, list, fault(futago.PartProcess, "a")); o.Service != futago.ServiceStops {
+			t.Errorf("%+v: a restart: %s", c, o.Service)
+		}
+	}
+}

@@ -99,6 +99,15 @@ func worldOf(st *futago.ClusterStatus) world {
 	if w.register && recorded.UnmarshalText([]byte(tv.Holders)) == nil {
 		w.holders = parts(recorded)
 	}
+	w.restarted = managers &^ w.up
+	// Without a leader and the vote, this manager's copy of the record may be out of date.
+	if peer := partOf(st.ReportedBy.Peer()); w.register && w.leader == 0 && !tv.Reachable && w.restarted&w.intact == peer && parts(recorded) != managers&^peer {
+		if !w.fence {
+			w.unsure = peer
+		} else if !strings.Contains(tv.Problem, "futago fence confirm") {
+			w.holders = peer
+		}
+	}
 	return w
 }
 

@@ -52,6 +52,10 @@ type world struct {
 	fence, reported bool
 	// fences is the manager that can still fence its peer although the other's devices fail.
 	fences parts
+	// restarted managers have not met their peer since, so they may not fence it.
+	restarted parts
+	// unsure is a silent manager that may have continued alone.
+	unsure parts
 	// up works and is reached by the others.
 	up parts
 	// intact are the members whose data directory is there, running or not.
@@ -91,6 +95,7 @@ func (w world) strike(f futago.Fault) (world, bool) {
 	}
 	w.up &^= p
 	w.leader &^= p
+	w.restarted |= p
 	return w, true
 }
 
@@ -146,6 +151,8 @@ func (w world) elects(m parts) bool {
 		return w.up.has(thirdVote) || w.up.has(together)
 	case w.up.has(together):
 		return w.holders.has(m)
+	case w.fence && w.restarted.has(m):
+		return w.holders == m
 	case w.fence && (w.reported || w.holders == m):
 		return w.holders.has(m)
 	default:
@@ -173,7 +180,7 @@ func (w world) ledBy(m parts) world {
 // lost is what no directory has any more.
 func (w world) lost() futago.Loss {
 	switch {
-	case w.intact&w.holders != 0:
+	case w.intact&w.holders != 0 && w.intact.has(w.unsure):
 		return futago.LossNothing
 	case w.intact != 0:
 		return futago.LossAlone

@@ -176,8 +176,10 @@ func (f *Facts) rejoin(p Plan, aside bool) Plan {
 	if o.Leads {
 		p.Loss = fmt.Sprintf("nothing: manager %s leads, and has all %d entries", o.Member, o.Applied)
 	}
-	if aside {
-		p.Loss += "; if this host ran apart from it, futago replay imports its events, but its changes of settings are lost"
+	if aside && f.State == string(futago.CodeConflict) {
+		p.Loss = "the changes that only this manager has; its directory is kept, and futago replay imports its events"
+	} else if aside {
+		p.Loss += "; events that only this host has recorded are kept, and futago replay imports them"
 	}
 	if f.Spooled > 0 {
 		p.Loss += fmt.Sprintf("; the traps that wait on this host (%d) are recorded afterwards", f.Spooled)

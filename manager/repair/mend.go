@@ -115,6 +115,7 @@ type mender struct {
 	since   time.Time
 	told    string // the last finding that Show was told of, at toldAt
 	toldAt  time.Time
+	seized  bool                     // the election that follows is no reason to do it again
 	done    map[recovery.Pattern]int // how often its steps were carried out
 }
 
@@ -129,7 +130,7 @@ func (m *mender) diagnose(ctx context.Context) (p recovery.Plan, name string, er
 	if err != nil {
 		return p, "", err
 	}
-	f.Steady = m.settled()
+	f.Steady, f.Lost = m.settled(), f.Lost && !m.seized
 	p = m.plan(ctx, f)
 	if p.Pattern != m.pattern {
 		m.pattern, m.since = p.Pattern, time.Now()
@@ -166,6 +167,7 @@ func (m *mender) carryOut(ctx context.Context, p recovery.Plan, name string) err
 	}
 	for _, s := range p.Steps {
 		m.o.Step(s)
+		m.seized = m.seized || s.Do == recovery.Seize
 		err := m.do(ctx, s.Do)
 		if err != nil && p.Steps[0].Do == recovery.Rest && cluster.Exists(m.o.Config.DataDir) {
 			err = errors.Join(err, m.do(ctx, recovery.Resume)) // as it was

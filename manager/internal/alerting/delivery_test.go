@@ -95,6 +95,28 @@ func storm(s *tasktest.Sim, wait string) {
 	}
 }
 
+// The channel is missing at first, as in the database of a manager that has rejoined.
+func TestSimQuorumAlarmWaitsForItsDatabase(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		const route = `{"name":"r","alerts":["no-quorum"],"channels":["ops"]}`
+		ops, term := s.Channel("ops"), s.Leader()
+		s.Set(alert.Routes, route)
+		time.Sleep(2 * time.Second)
+		standby := term.Env.Member.Peer()
+		s.Partition(standby)
+		ops.Await("no-quorum", alert.Critical)
+		time.Sleep(time.Second)
+		s.Kill(standby)
+		s.Remove(alert.Routes, "r")
+		s.Remove(notify.Channels, "ops")
+		s.Heal()
+		time.Sleep(time.Minute)
+		s.Set(notify.Channels, `{"name":"ops","webhook":{"url":"http://ops.test/"}}`)
+		s.Set(alert.Routes, route)
+		ops.Await("no-quorum", alert.OK)
+	})
+}
+
 func TestSimQuorumAlarmSurvivesRestart(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops, boss := s.Channel("ops"), s.Channel("boss")

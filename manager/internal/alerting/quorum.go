@@ -26,6 +26,13 @@ const quorumGrace = 15 * time.Second
 // AlarmFile is the name of the file in which a manager keeps its no-quorum alert.
 const AlarmFile = "alarm.json"
 
+const (
+	// classUsed names the channels and routes that existed when an unfinished alarm was saved.
+	classUsed = "alarm configuration"
+	// maxCatchUp ends the wait for those, which may have been removed.
+	maxCatchUp = 10 * time.Minute
+)
+
 // WatchQuorum runs on every manager. Without a leader nothing can enter the log, so the manager
 // runs an alert state machine of its own for no-quorum, and keeps that in a file.
 func WatchQuorum(ctx context.Context, env task.Env, courier Courier, path string) {
@@ -69,6 +76,7 @@ type alarm struct {
 	docs           documents
 	state          *alert.State
 	lost           time.Time
+	rejoined       time.Time
 
 	results chan alert.Attempt
 	sending map[string]bool
@@ -90,7 +98,7 @@ func (a *alarm) observe(ctx context.Context) {
 	led, now := false, a.env.Now().UTC()
 	if replica, err := a.env.Replica(); err == nil {
 		_, led = replica.Raft.Leader()
-		if fresh, err := a.view.Get(ctx, replica); err == nil && fresh != a.stored {
+		if fresh, err := a.view.Get(ctx, replica); err == nil && fresh != a.stored && a.complete(fresh, led) {
 			a.configure(fresh)
 		}
 	}
@@ -110,6 +118,30 @@ func (a *alarm) observe(ctx context.Context) {
 		a.state.Accept(now.Add(-time.Since(a.lost)), alert.Input{Signals: []alert.Signal{s}})
 	}
 	a.state.Sweep(now)
+}
+
+// complete reports whether the first configuration after a start has all that the saved alarm used.
+// A manager that has rejoined starts with an empty database, in which its channels would seem removed.
+func (a *alarm) complete(c *config, led bool) bool {
+	if led && a.rejoined.IsZero() {
+		a.rejoined = time.Now()
+	}
+	urgent := !a.lost.IsZero() && time.Since(a.lost) >= quorumGrace && len(c.channels) > 0
+	if a.stored != nil || urgent || !a.rejoined.IsZero() && time.Since(a.rejoined) > maxCatchUp {
+		return true
+	}
+	has := c.names()
+	return !slices.ContainsFunc(a.docs, func(d record.Doc) bool { return d.Class == classUsed && !slices.Contains(has, d.Name) })
+}
+
+func (c *config) names() (list []string) {
+	for name := range c.channels {
+		list = append(list, "channel "+name)
+	}
+	for _, r := range c.Routes {
+		list = append(list, "route "+r.Name)
+	}
+	return list
 }
 
 // configure takes the routes without their waits, because there is nothing to group, and
@@ -170,6 +202,12 @@ func (a *alarm) save() error {
 		a.docs = slices.DeleteFunc(a.docs, func(d record.Doc) bool { return d.Class == w.Class && d.Name == w.Name })
 		if len(w.Value) > 0 && w.Class != string(alert.Archive) && w.Class != string(alert.Sent) {
 			a.docs = append(a.docs, w)
+		}
+	}
+	a.docs = slices.DeleteFunc(a.docs, func(d record.Doc) bool { return d.Class == classUsed })
+	if open, queued := a.state.Stats(); open+queued > 0 {
+		for _, name := range a.config.names() {
+			a.docs = append(a.docs, record.Doc{Class: classUsed, Name: name})
 		}
 	}
 	slices.SortFunc(a.docs, func(x, y record.Doc) int { return cmp.Compare(x.Name, y.Name) })
