@@ -67,7 +67,7 @@ func (c *converter) check(v *futago.GroupVirtualService, defaults, server *state
 		}
 	case "command":
 		retries, check.Port = 0, 0
-		check.Command = forAnyServer(commandLine(s.last("misc_path")), server.arg(0))
+		check.Command = withBash(forAnyServer(commandLine(s.last("misc_path")), server.arg(0)))
 		if user := cmp.Or(s.last("user").arg(0), c.scriptUser, "root"); user != "root" && check.Command != "" {
 			check.Command = "/sbin/runuser -u " + unixscript.Quote(user) + " -- " + check.Command
 		}

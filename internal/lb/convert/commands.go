@@ -29,6 +29,16 @@ func commandLine(s *statement) string {
 	return literalArguments(line)
 }
 
+// withBash runs a line in bash if it has bash's syntax. In dash, such a check can always pass.
+func withBash(line string) string {
+	if strings.Contains(line, "[[ ") || strings.Contains(line, "&>") || strings.Contains(line, "/dev/tcp/") {
+		if program, _, _ := strings.Cut(line, " "); !strings.HasSuffix(program, "bash") {
+			return "bash -c " + unixscript.Quote(line)
+		}
+	}
+	return line
+}
+
 // literalArguments escapes what a shell would interpret, because keepalived runs a script without one.
 // A line with a pipe, a list or a redirection was written for the shell of an old keepalived, and stays.
 func literalArguments(line string) string {

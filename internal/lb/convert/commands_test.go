@@ -20,3 +20,16 @@ func TestScriptArgumentsSurviveTheShell(t *testing.T) {
 		}
 	}
 }
+
+func TestBashSyntaxKeepsItsResult(t *testing.T) {
+	for script, healthy := range map[string]bool{
+		`[[ -d '/' ]] && exit 1 || exit 0`: false,
+		`[[ -d / ]]`:                       true,
+		`false &>/dev/null`:                false,
+	} {
+		line := withBash(commandLine(&statement{args: []string{script}}))
+		if err := exec.CommandContext(t.Context(), "sh", "-c", line).Run(); (err == nil) != healthy {
+			t.Errorf("%s: got %v, want healthy = %t", line, err, healthy)
+		}
+	}
+}

@@ -55,7 +55,7 @@ func (c *converter) track(file *statement, kind string, s *statement) {
 	case kind == "track_process":
 		m.Process = &futago.MonitorProcess{Name: definition.last("process").arg(0)}
 	default:
-		m.Command = &futago.MonitorCommand{Command: commandLine(definition.last("script")), User: cmp.Or(definition.last("user").arg(0), c.scriptUser)}
+		m.Command = &futago.MonitorCommand{Command: withBash(commandLine(definition.last("script"))), User: cmp.Or(definition.last("user").arg(0), c.scriptUser)}
 		m.Interval, m.Timeout = seconds(definition.last("interval"), time.Second), seconds(definition.last("timeout"), 0)
 		m.Retries = max(integer(definition.last("fall"), 1)-1, 0)
 	}
