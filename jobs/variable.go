@@ -49,7 +49,7 @@ func (s *session) expandFor(i int, node *futago.Node, text string, shell bool, e
 	}
 	var b strings.Builder
 	var at quoting
-	for _, p := range pieces {
+	for k, p := range pieces {
 		if p.Variable == "" {
 			b.WriteString(p.Literal)
 			at.read(p.Literal)
@@ -74,12 +74,31 @@ func (s *session) expandFor(i int, node *futago.Node, text string, shell bool, e
 			if !plainForWindows(value) {
 				return "", fmt.Errorf("variable %s has characters that a shell of Windows would take for its own; use a script and env", p.Variable)
 			}
-			b.WriteString(value)
+			b.WriteString(s.windowsWord(b.String(), value, pieces[k:], env))
 		default:
 			b.WriteString(at.word(s.export(p.Variable, value, env)))
 		}
 	}
 	return b.String(), nil
+}
+
+// windowsWord returns the text for a plain value, whose variable is the first piece of rest.
+func (s *session) windowsWord(before, value string, rest []futago.JobText, env map[string]string) string {
+	next := " "
+	if len(rest) > 1 {
+		next = rest[1].Literal
+	}
+	switch {
+	case s.ClusterVersion < 3:
+	case value == "" && strings.HasSuffix(before, " ") && strings.IndexAny(next, " \r\n<>&|") == 0:
+		// Otherwise the next argument would take its place.
+		name := s.export(rest[0].Variable, value, env)
+		env[name] = ""
+		return wincmd.Reference(name)
+	case len(value) == 1 && "0" <= value && value <= "9" && strings.IndexAny(next, "<>") == 0 && strings.Count(before, `"`)%2 == 0:
+		return "^" + value // 2> would redirect stderr
+	}
+	return value
 }
 
 // value returns what a variable stands for in a job, on a node if there is one.
@@ -233,6 +252,9 @@ func (s *session) capture(job futago.JobID, res *futago.RunResult) (found map[st
 		}
 		if found == nil {
 			found = map[string]string{}
+		}
+		if s.ClusterVersion >= 3 {
+			value = strings.TrimSuffix(value, "\r") // a pattern's . matches the CR of a CRLF
 		}
 		found[v.Name] = Foreign(value)
 	}

@@ -1,0 +1,41 @@
+package jobs
+
+import (
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/wincmd"
+)
+
+func TestPlainValuesStayArgumentsOnWindows(t *testing.T) {
+	for command, want := range map[string][2]string{ // in cluster versions 2 and 3
+		`x {{E}} b {{E}}`:          {`x  b `, `x "" b ""`},
+		`x "{{E}}" a{{E}} {{E}}b`:  {`x "" a b`, `x "" a b`},
+		`x "a {{E}} b"`:            {`x "a  b"`, `x "a  b"`},
+		`pwsh -c "x {{E}} b"`:      {`pwsh -c "x  b"`, `pwsh -c "x ${env:FUTAGO_ARG_1} b"`},
+		`x {{N}} "{{N}}>" {{N}}>f`: {`x 2 "2>" 2>f`, `x 2 "2>" ^2>f`},
+	} {
+		s := session{JobSession: futago.JobSession{ClusterVersion: 2, Given: map[string]string{"E": "", "N": "2"}}}
+		for _, line := range want {
+			env := map[string]string{}
+			got, err := s.expandFor(0, &futago.Node{Platform: futago.PlatformWindows}, command, true, env)
+			if err == nil {
+				got, err = wincmd.Bind(got, env)
+			}
+			if err != nil || got != line {
+				t.Errorf("%s: got %s (%v), want %s", command, got, err, line)
+			}
+			s.ClusterVersion++
+		}
+	}
+}
+
+func TestCaptureDropsCarriageReturn(t *testing.T) {
+	s := session{JobSession: futago.JobSession{ClusterVersion: 2, Unit: futago.JobUnit{Variables: []futago.JobVariable{{Name: "F", Job: "j"}}}}}
+	for _, want := range []string{"a\r", "a"} {
+		if got := s.capture("j", &futago.RunResult{Captured: map[string]string{"F": "a\r"}})["F"]; got != want {
+			t.Errorf("version %d: got %q, want %q", s.ClusterVersion, got, want)
+		}
+		s.ClusterVersion++
+	}
+}
