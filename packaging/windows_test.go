@@ -51,6 +51,9 @@ const windowsSession = `
 	wine reg add "$key" /v Site /d kept /f
 	wine net stop futago-agent
 	echo second >>"$C/System.txt"
+	mkdir -p "$C/broken/lock" && cp "$C/ProgramData/Futago/agent/identity.json" "$C/broken"
+	echo 'data_dir = "C:/broken"' >"$C/broken.toml"
+	await says 'stopped immediately' futago agent install --config 'C:\broken.toml'
 	futago agent install
 	says kept wine reg query "$key"
 	await says 'Disk 7: second' m events

@@ -58,6 +58,7 @@ func (h *handler) Execute(_ []string, requests <-chan svc.ChangeRequest, changes
 		select {
 		case h.err = <-done:
 			if h.err != nil {
+				fmt.Fprintf(Log(), "level=ERROR msg=%q err=%q\n", "the agent stopped", h.err)
 				return true, 1
 			}
 			return false, 0
@@ -132,7 +133,23 @@ func Install(ctx context.Context, o Options) error {
 	// It fails when the source is there from before.
 	_ = eventlog.InstallAsEventCreate(Name, eventlog.Info|eventlog.Warning|eventlog.Error)
 	stop(ctx, s)
-	return step("start", s.Start())
+	if err := s.Start(); err != nil {
+		return step("start", err)
+	}
+	return step("start", staysUp(s))
+}
+
+// staysUp watches a service for three seconds, because Start succeeds before the agent opens its data.
+func staysUp(s *mgr.Service) error {
+	for range 30 {
+		time.Sleep(100 * time.Millisecond)
+		if st, err := s.Query(); err != nil {
+			return err
+		} else if st.State == svc.Stopped {
+			return errors.New("it stopped immediately; see the Application event log")
+		}
+	}
+	return nil
 }
 
 // step names what failed, because the system's own text does not.
