@@ -87,7 +87,7 @@ func (j *job) leadsBranch() bool {
 
 func (u *unit) fork(j *job) {
 	e := j.source
-	u.guard(j, e, func() {
+	converted := u.guard(j, e, func() {
 		if !e.flag("exclusiveBranch", "exclusive*") {
 			return
 		}
@@ -117,6 +117,15 @@ func (u *unit) fork(j *job) {
 			next.branch = b
 		}
 	})
+	if converted || len(j.successors) < 2 {
+		return
+	}
+	// Otherwise releasing j would run every branch whose conditions hold.
+	for _, next := range j.successors {
+		u.guard(next, next.source, func() {
+			u.fail("the branches of %s no longer exclude each other, so skip those that must not run", j.out.ID)
+		})
+	}
 }
 
 func combine(or bool, list []futago.JobCondition) *futago.JobCondition {

@@ -225,6 +225,15 @@ func TestSecretsAndUnreadableJobs(t *testing.T) {
 	}
 }
 
+func TestUnconvertedBranchesAreHeld(t *testing.T) {
+	const command = ` jobunitId="U" parentJobId="U" type="2" facilityId="n" startCommand="x"`
+	const afterA = `><objectGroup><objectInfo type="0" jobId="A" status="0"/></objectGroup></JobInfo>`
+	const held = " the branches of A no longer exclude each other, so skip those that must not run; the job is held\n"
+	expect(t, fromXML(`<jobMasters><JobInfo id="U" jobunitId="U" type="0"/>
+		<JobInfo id="A"`+command+` exclusiveBranch="true"><exclusiveJobValue next="B"/></JobInfo>
+		<JobInfo id="B"`+command+afterA+`<JobInfo id="C"`+command+afterA+`</jobMasters>`), "U/B"+held+"U/C"+held)
+}
+
 func TestRoleWithLowerGrant(t *testing.T) {
 	expect(t, fromXML(`<Role><RoleInfo roleId="RO"/></Role>`,
 		`<SystemPrivilege><SystemPrivilegeInfo roleId="RO" systemFunction="JobManagement" systemPrivilege="EXEC"/></SystemPrivilege>`,
