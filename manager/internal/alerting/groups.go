@@ -26,7 +26,15 @@ func (w *watch) groups(ctx context.Context, st futago.ClusterStatus) error {
 	if err != nil {
 		return err
 	}
-	w.groupsDown(st.Groups)
+	states, err := w.replica.Store.GroupStates(ctx)
+	if err != nil {
+		return err
+	}
+	paused := map[string]bool{}
+	for _, s := range states {
+		paused[s.Group] = len(s.Paused) > 0
+	}
+	w.groupsDown(st.Groups, paused)
 	w.retire("group-down", "the group was removed", func(name string) bool {
 		return slices.ContainsFunc(defined, func(g futago.Group) bool { return g.Name == name })
 	})
@@ -35,8 +43,8 @@ func (w *watch) groups(ctx context.Context, st futago.ClusterStatus) error {
 }
 
 // groupsDown updates the group-down alerts. Only a running group has recovered: one that is
-// starting, moving or on a silent host keeps its alert.
-func (w *watch) groupsDown(groups []futago.GroupPlace) {
+// starting, moving or on a silent host keeps its alert. A paused monitor may hide the failure.
+func (w *watch) groupsDown(groups []futago.GroupPlace, paused map[string]bool) {
 	needs := map[string]string{}
 	for _, g := range groups {
 		needs[g.Group] = g.Needs
@@ -47,6 +55,8 @@ func (w *watch) groupsDown(groups []futago.GroupPlace) {
 				s.Refresh = open
 				w.emit(s)
 			}
+		case open && g.Phase == futago.GroupRunning && paused[g.Group]:
+			w.retire(s.Name, "the group has paused monitors, so its health is unknown", func(name string) bool { return name != g.Group })
 		case open && g.Phase == futago.GroupRunning:
 			w.emit(system(s.Name, g.Group, alert.OK, "the group runs on host "+string(g.Host)))
 		case open && g.Phase == futago.GroupStopped:

@@ -7,6 +7,17 @@ import (
 	"github.com/futago/futago/internal/alert"
 )
 
+func TestPausingAGroupMonitorIsNoRecovery(t *testing.T) {
+	w, paused := watch{open: map[alert.Subject]alert.Priority{}}, map[string]bool{"g": true}
+	broken := []futago.GroupPlace{{Group: "g", Host: "a", Phase: futago.GroupBroken, Needs: "failed"}}
+	w.groupsDown(broken, nil)
+	w.groupsDown([]futago.GroupPlace{{Group: "g", Host: "a", Phase: futago.GroupRunning}}, paused)
+	w.groupsDown(broken, paused) // another monitor fails
+	if s := w.signals; len(s) != 3 || s[1].Priority != alert.Removed || s[2].Priority != alert.Critical {
+		t.Errorf("got %+v, want critical, removed, critical", s)
+	}
+}
+
 func TestOnlyARunningGroupHasRecovered(t *testing.T) {
 	w := watch{open: map[alert.Subject]alert.Priority{}}
 	for i, step := range []struct {
@@ -27,7 +38,7 @@ func TestOnlyARunningGroupHasRecovered(t *testing.T) {
 		{futago.GroupRunning, "", ""},
 	} {
 		w.signals = nil
-		w.groupsDown([]futago.GroupPlace{{Group: "g", Host: "a", Phase: step.phase, Needs: step.needs}})
+		w.groupsDown([]futago.GroupPlace{{Group: "g", Host: "a", Phase: step.phase, Needs: step.needs}}, nil)
 		got := ""
 		for _, s := range w.signals {
 			if s.Refresh {
