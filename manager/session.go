@@ -145,8 +145,10 @@ func (m *Manager) voteEvent(e thirdvote.Event) {
 	default:
 		return
 	}
-	m.reports.report("third-vote-"+string(e.Kind), severity,
-		fmt.Sprintf("manager %s %s (term %d, record %d, holders %s)", m.node.Member, what, e.Term, e.Record.Version, e.Record.Holders))
+	if severity == futago.SeverityCritical { // the record is the evidence
+		what += fmt.Sprintf(" (term %d, record %d, holders %s)", e.Term, e.Record.Version, e.Record.Holders)
+	}
+	m.reports.report("third-vote-"+string(e.Kind), severity, fmt.Sprintf("manager %s %s", m.node.Member, what))
 }
 
 func (s *session) close() error {

@@ -228,6 +228,15 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 	}
 }
 
+// failoverMessage gives the cause and the total time. The phases are left to futago why.
+func failoverMessage(s futago.Switch) string {
+	text := futago.Switch{From: s.From, To: s.To, Cause: s.Cause, Detail: s.Detail}.String()
+	if total := s.Total().D().Round(time.Millisecond); total > 0 {
+		text += ", in " + total.String()
+	}
+	return text + "; see futago why"
+}
+
 // failovers reports unplanned moves of the leadership and of failover groups.
 func (w *watch) failovers(ctx context.Context) error {
 	switches, err := w.replica.Store.Switches(ctx, 0, 5)
@@ -236,7 +245,7 @@ func (w *watch) failovers(ctx context.Context) error {
 	}
 	for _, s := range slices.Backward(switches) {
 		if s.Term > w.cursor.Term && s.Cause != futago.CausePlanned && s.Cause != futago.CauseStarted {
-			w.occurred("failover", "", s.String(), true)
+			w.occurred("failover", "", failoverMessage(s), true)
 		}
 		w.cursor.Term = max(w.cursor.Term, s.Term)
 	}

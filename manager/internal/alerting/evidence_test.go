@@ -98,3 +98,19 @@ func TestSimEachFailoverIsNotified(t *testing.T) {
 		}
 	})
 }
+
+func TestSimFailoverAlertOmitsPhases(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		time.Sleep(20 * time.Second)
+		s.Must(s.Propose(&command.RecordSwitch{Switch: futago.Switch{
+			Term: 10, From: tasktest.B, To: tasktest.A, At: time.Now(), Cause: futago.CauseDied,
+			Detect: futago.Duration(200 * time.Millisecond), Barrier: futago.Duration(25300 * time.Microsecond),
+		}}))
+		wantNotices(s, ops, "failover", "warning")
+		const want = "manager a took over from b, whose process died, in 225ms; see futago why"
+		if list := s.Alerts(alert.Query{Name: "failover"}); len(list) != 1 || list[0].Message != want {
+			s.Errorf("got %+v", list)
+		}
+	})
+}
