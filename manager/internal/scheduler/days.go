@@ -112,7 +112,7 @@ func (p *makeUp) refusePlanned(ctx context.Context, replica *task.Replica, due, 
 			return err
 		} else if planned && !stored.Disabled {
 			return futago.Errorf(futago.CodeConflict, "trigger %s has yet to start the run of %s, so it would run twice", x.Name, due.Format(dueLayout)).
-				WithAction("use futago trigger move or futago trigger cancel; for an additional run, choose another --time")
+				WithAction("move that run, or use futago trigger cancel %s %s; for an additional run, choose another --time", x.Name, due.Format(time.RFC3339))
 		}
 	}
 	return nil
