@@ -54,6 +54,8 @@ type Builtin struct {
 	Connected func(futago.FacilityID) bool
 	// AgentClocks is optional.
 	AgentClocks AgentClocks
+	// Groups returns the failover groups with their hosts' reports. It is optional.
+	Groups func(context.Context) ([]futago.GroupStatus, error)
 }
 
 // Run works until ctx is done.

@@ -34,12 +34,54 @@ func (w *watch) groups(ctx context.Context, st futago.ClusterStatus) error {
 	for _, s := range states {
 		paused[s.Group] = len(s.Paused) > 0
 	}
-	w.groupsDown(st.Groups, paused)
+	places, err := w.awaitMonitors(ctx, st.Groups)
+	if err != nil {
+		return err
+	}
+	w.groupsDown(places, paused)
 	w.retire("group-down", "the group was removed", func(name string) bool {
 		return slices.ContainsFunc(defined, func(g futago.Group) bool { return g.Name == name })
 	})
 	w.unfitHosts(st)
 	return nil
+}
+
+// awaitMonitors treats a running group as starting until its monitors have passed: one that is
+// still using up its retries has not failed yet, but shows no recovery either.
+func (w *watch) awaitMonitors(ctx context.Context, places []futago.GroupPlace) ([]futago.GroupPlace, error) {
+	if w.Groups == nil || len(places) == 0 {
+		return places, nil
+	}
+	groups, err := w.Groups(ctx)
+	if err != nil {
+		return nil, err
+	}
+	passed := map[string]bool{}
+	for i := range groups {
+		passed[groups[i].Name] = monitorsPassed(&groups[i])
+	}
+	places = slices.Clone(places)
+	for i, p := range places {
+		if p.Phase == futago.GroupRunning && !passed[p.Group] {
+			places[i].Phase = futago.GroupStarting
+		}
+	}
+	return places, nil
+}
+
+// monitorsPassed reports whether each monitor is paused, or healthy on the active host.
+func monitorsPassed(g *futago.GroupStatus) bool {
+	healthy := map[string]bool{}
+	for _, on := range g.On {
+		if on.Host == g.State.Host {
+			for _, c := range on.Monitors {
+				healthy[c.Name] = c.State == futago.CheckOK
+			}
+		}
+	}
+	return !slices.ContainsFunc(g.Monitors, func(m futago.GroupMonitor) bool {
+		return !healthy[m.Name] && !slices.Contains(g.State.Paused, m.Name)
+	})
 }
 
 // groupsDown updates the group-down alerts. Only a running group has recovered: one that is

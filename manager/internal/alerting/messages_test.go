@@ -1,6 +1,7 @@
 package alerting
 
 import (
+	"context"
 	"testing"
 
 	"github.com/futago/futago"
@@ -15,6 +16,39 @@ func TestPausingAGroupMonitorIsNoRecovery(t *testing.T) {
 	w.groupsDown(broken, paused) // another monitor fails
 	if s := w.signals; len(s) != 3 || s[1].Priority != alert.Removed || s[2].Priority != alert.Critical {
 		t.Errorf("got %+v, want critical, removed, critical", s)
+	}
+}
+
+func TestAGroupRecoversOnceItsMonitorsPass(t *testing.T) {
+	for _, c := range []struct {
+		host   futago.MemberID
+		state  futago.CheckState
+		paused []string
+		want   alert.Priority
+	}{
+		{"a", futago.CheckUnknown, nil, alert.Critical},
+		{"a", futago.CheckFailing, nil, alert.Critical},
+		{"b", futago.CheckOK, nil, alert.Critical},
+		{"a", futago.CheckOK, nil, alert.OK},
+		{"a", futago.CheckUnknown, []string{"m"}, alert.Removed},
+	} {
+		w := watch{open: map[alert.Subject]alert.Priority{}}
+		w.Groups = func(context.Context) ([]futago.GroupStatus, error) {
+			return []futago.GroupStatus{{
+				Group: futago.Group{Name: "g", Monitors: []futago.GroupMonitor{{Name: "m"}}},
+				State: futago.GroupState{Host: "a", Paused: c.paused},
+				On:    []futago.GroupOnHostStatus{{Host: c.host, GroupOnHost: futago.GroupOnHost{Monitors: []futago.CheckStatus{{Name: "m", State: c.state}}}}},
+			}}, nil
+		}
+		w.groupsDown([]futago.GroupPlace{{Group: "g", Phase: futago.GroupStopped, Needs: "failed"}}, nil)
+		places, err := w.awaitMonitors(t.Context(), []futago.GroupPlace{{Group: "g", Host: "a", Phase: futago.GroupRunning}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.groupsDown(places, map[string]bool{"g": c.paused != nil})
+		if got := w.signals[len(w.signals)-1].Priority; got != c.want {
+			t.Errorf("%+v: got %s", c, got)
+		}
 	}
 }
 
