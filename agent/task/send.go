@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"runtime"
 	"slices"
 	"unicode/utf8"
 
@@ -108,7 +109,7 @@ func (s *sender) file(ctx context.Context, name string, f *os.File) error {
 	if err != nil {
 		return err
 	}
-	out := file{Name: name, Size: before.Size(), Mode: uint32(before.Mode().Perm())}
+	out := file{Name: name, Size: before.Size(), Mode: sourceMode(before.Mode(), runtime.GOOS)}
 	if !utf8.ValidString(name) {
 		out.Name, out.RawName = "", []byte(name)
 	}
