@@ -184,11 +184,11 @@ link between a and b  files, web  to b, if b leads then
 STOPPED-SAFE  cluster plant1, as manager a sees it at 2026-11-22T03:00:00Z
 The service has stopped: bring back manager b, or the third vote.
 
-IF THIS FAILS NOW     THE SERVICE  PAUSE  LOST     WHAT TO DO
-disk of manager a     stops        -      nothing  bring back manager b and the third vote
-disk of manager b     stops        -      nothing  bring back the third vote
-host of manager a     stops        -      nothing  bring back manager a and manager b, or manager a and the third vote, or manager b and the third vote
-process of manager a  stops        -      nothing  bring back manager a and manager b, or manager a and the third vote, or manager b and the third vote
+IF THIS FAILS NOW     THE SERVICE  PAUSE  LOST                                WHAT TO DO
+disk of manager b     stops        -      writes acknowledged by one manager  bring back the third vote
+disk of manager a     stops        -      nothing                             bring back manager b and the third vote
+host of manager a     stops        -      nothing                             bring back manager a and manager b, or manager a and the third vote, or manager b and the third vote
+process of manager a  stops        -      nothing                             bring back manager a and manager b, or manager a and the third vote, or manager b and the third vote
 `, "what-if", "--dir", dir)
 }
 
