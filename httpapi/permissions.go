@@ -41,7 +41,7 @@ var permissions = func() map[string]permission {
 	grant("nodes", access.Read, "list-nodes get-node list-scopes get-scope get-repository GET:/nodes GET:/nodes/{id}")
 	grant("nodes", access.Write, "put-node delete-node put-scope delete-scope put-repository remove-facilities")
 	grant("agents", access.Read, "list-agents GET:/agents")
-	grant("agents", access.Write, "delete-agent create-agent-token")
+	grant("agents", access.Write, "delete-agent create-agent-token delete-agent-token get-agent-setup")
 	grant("runs", access.Read, "list-runs get-run follow-run GET:/runs/{name}")
 	grant("runs", access.Operate, "order-runs stop-runs")
 	grant("jobs", access.Read, "list-jobs get-jobs plan-jobs list-sessions export-sessions get-session GET:/jobs GET:/jobs/{id} GET:/sessions GET:/sessions/{id} GET:/sessions/{id}/jobs/{job}")

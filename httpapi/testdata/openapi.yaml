@@ -10242,6 +10242,7 @@ paths:
       summary: List the agent packages and enrolment tokens
       tags:
         - agents
+      x-futago-permission: agents:write
       x-futago-role: operator
   /api/v1/agent-tokens:
     post:
@@ -10331,6 +10332,7 @@ paths:
       summary: Revoke an enrolment token
       tags:
         - agents
+      x-futago-permission: agents:write
       x-futago-role: operator
   /api/v1/agents:
     get:
