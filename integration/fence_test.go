@@ -80,7 +80,7 @@ func TestFence_Faults(t *testing.T) {
 	s := newFencedSite(t, func(*fence.Device) {})
 	bmc.BecomeVote(s.Rig)
 	w := watchAddresses(s.Rig)
-	mended := func(value string) string {
+	recovered := func(value string) string {
 		t.Helper()
 		s.whole()
 		leader := s.leads()
@@ -97,17 +97,17 @@ func TestFence_Faults(t *testing.T) {
 	s.prints(peer(l), "has had no contact with manager "+l, "status")
 	s.prints(peer(l), "recover --lost", "fence confirm --yes "+l)
 	s.refuses(peer(l))
-	l = mended(value)
+	l = recovered(value)
 
 	t.Log("a dead process, a clean stop and a power loss need no power-off")
-	l = mended(s.survives(peer(l), 0, func(h string) { s.must(s.Kill9(h, rig.Manager)) }))
-	l = mended(s.survives(peer(l), 0, func(h string) { s.stop(h) }))
+	l = recovered(s.survives(peer(l), 0, func(h string) { s.must(s.Kill9(h, rig.Manager)) }))
+	l = recovered(s.survives(peer(l), 0, func(h string) { s.stop(h) }))
 	value = s.survives(peer(l), 0, func(h string) { s.bmc[h].Power(false) })
 	t.Log("the survivor restarts alone")
 	s.bmc[peer(l)].Power(false)
 	s.bmc[peer(l)].Power(true)
 	s.holds(peer(l), value)
-	l = mended(value)
+	l = recovered(value)
 
 	t.Log("a host loses power with its BMC")
 	s.prints(peer(l), "answers, so it is not off", "fence confirm --yes "+l)
@@ -120,7 +120,7 @@ func TestFence_Faults(t *testing.T) {
 	s.prints(peer(l), "counts as fenced", "fence confirm --yes "+l)
 	value = s.writes(peer(l))
 	s.only(peer(l), trap, peer(l))
-	l = mended(value)
+	l = recovered(value)
 
 	s.prints(peer(l), "which is this one", "drill fence")
 	s.prints(l, "PASS", "drill fence")
