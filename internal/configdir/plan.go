@@ -205,7 +205,9 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 	extra, defined := maps.Clone(c.stored), targets{}
 	for _, o := range c.wanted {
 		delete(extra, o.name)
-		o.doc, err = c.edit(o.doc, keepCommunities(c.stored[o.name].doc))
+		if c.kind != kinds.JobUnits { // they are large, and have no communities
+			o.doc, err = c.edit(o.doc, keepCommunities(c.stored[o.name].doc))
+		}
 		if err = cmp.Or(err, defined.add(c.kind, o)); err != nil {
 			return err
 		}

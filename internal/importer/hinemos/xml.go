@@ -2,6 +2,7 @@ package hinemos
 
 import (
 	"archive/zip"
+	"bytes"
 	"cmp"
 	"encoding/xml"
 	"errors"
@@ -13,7 +14,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"unique"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/textfile"
@@ -35,6 +35,39 @@ type xmlReader struct {
 	Export
 	bytes           int64
 	files, settings int
+	names           map[xml.Name]*xmlName
+}
+
+// xmlName is the one copy of a name.
+type xmlName struct {
+	local string
+	// owner is the last element with an attribute of this name.
+	owner *element
+}
+
+func (r *xmlReader) intern(name xml.Name) *xmlName {
+	n := r.names[name]
+	if n == nil {
+		n = &xmlName{local: name.Local}
+		r.names[name] = n
+	}
+	return n
+}
+
+// start returns an element with its attributes, which share one allocation.
+func (r *xmlReader) start(t xml.StartElement) (*element, error) {
+	e, attributes := &element{name: r.intern(t.Name).local}, make([]element, len(t.Attr))
+	for i, a := range t.Attr {
+		name := r.intern(a.Name)
+		if name.owner == e {
+			return nil, fmt.Errorf("the attribute %s occurs twice", name.local)
+		}
+		if name.owner = e; a.Name.Space == "" && name.local != "xmlns" {
+			attributes[i] = element{name: name.local, text: a.Value}
+			e.children = append(slices.Grow(e.children, len(t.Attr)-i), &attributes[i])
+		}
+	}
+	return e, nil
 }
 
 // ReadFiles reads a directory, a zip archive or one XML file.
@@ -104,9 +137,10 @@ func (r *xmlReader) file(name string, info fs.FileInfo, open func() (io.ReadClos
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	defer f.Close()
-	content, err := io.ReadAll(io.LimitReader(f, info.Size()+1))
+	content := bytes.NewBuffer(make([]byte, 0, info.Size()+bytes.MinRead))
+	_, err = content.ReadFrom(io.LimitReader(f, info.Size()+1))
 	if r.bytes += info.Size(); err == nil {
-		err = r.parse(name, content)
+		err = r.parse(name, content.Bytes())
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
@@ -119,6 +153,7 @@ func (r *xmlReader) parse(name string, content []byte) error {
 	if err != nil {
 		return err
 	}
+	r.names = map[xml.Name]*xmlName{}
 	d, top := xml.NewDecoder(strings.NewReader(text)), &element{}
 	d.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil } // it is decoded already
 	if err = r.content(d, top, 0); errors.Is(err, io.EOF) {
@@ -149,16 +184,9 @@ func (r *xmlReader) content(d *xml.Decoder, e *element, depth int) error {
 			if r.settings += 1 + len(t.Attr); r.settings > maxSettings || depth == maxDepth {
 				return fmt.Errorf("the export has more than %d settings or %d levels", maxSettings, maxDepth)
 			}
-			child := &element{name: unique.Make(t.Name.Local).Value()}
-			named := make(map[xml.Name]bool, len(t.Attr))
-			for _, a := range t.Attr {
-				if named[a.Name] {
-					return fmt.Errorf("the attribute %s occurs twice", a.Name.Local)
-				}
-				named[a.Name] = true
-				if a.Name.Space == "" && a.Name.Local != "xmlns" {
-					child.children = append(child.children, &element{name: unique.Make(a.Name.Local).Value(), text: a.Value})
-				}
+			child, err := r.start(t)
+			if err != nil {
+				return err
 			}
 			e.children = append(e.children, child)
 			if err := r.content(d, child, depth+1); err != nil {
