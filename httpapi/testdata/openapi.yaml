@@ -963,6 +963,9 @@ components:
           description: Leaves out the alerts that have not changed or recurred since this time.
           format: date-time
           type: string
+        strict:
+          description: Sends no change to a priority that the route does not select. The end of an alert is still sent.
+          type: boolean
         units:
           description: Job units; * and ? are wildcards.
           items:

@@ -31,6 +31,7 @@ type Route struct {
 	Escalate  []Step           `json:"escalate,omitempty"`
 	Limit     *RateLimit       `json:"limit,omitempty"`
 	Since     time.Time        `json:"since,omitzero" since:"3" doc:"Leaves out the alerts that have not changed or recurred since this time."`
+	Strict    bool             `json:"strict,omitzero" since:"3" doc:"Sends no change to a priority that the route does not select. The end of an alert is still sent."`
 }
 
 // Step adds channels once an alert has been open and unacknowledged for a time.

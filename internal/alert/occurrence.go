@@ -10,7 +10,7 @@ import (
 func (p *policy) occurrence(a *Alert, from uint64, r *Route, channel string) Occurrence {
 	job := p.Traits[channel].Job
 	for _, o := range a.Earlier {
-		if o.Repeats >= from && (!job && !o.At.Before(r.Since) || job && !o.Held && p.leads(a, o, channel)) {
+		if o.Repeats >= from && (!job && !o.At.Before(r.Since) && (!r.Strict || p.leads(a, o, channel)) || job && !o.Held && p.leads(a, o, channel)) {
 			return o
 		}
 	}
@@ -27,14 +27,18 @@ func (p *policy) leads(a *Alert, o Occurrence, channel string) bool {
 	})
 }
 
-// passOver has a job channel follow a state that no route leads to it, so that only the next change counts.
+// passOver has a job channel, or that of a strict route, follow a state that no route leads to it, so that only the next change counts.
 func (s *State) passOver(p *policy, a *Alert, n Notified) {
 	if n.Priority == a.Priority && n.Repeats == a.Repeats || !a.Open() || p.leads(a, Occurrence{Problem: a.LastProblem(), At: a.ChangedAt}, n.Channel) {
 		return
 	}
 	n.Priority, n.Repeats = a.Priority, a.Repeats
 	a.Notified[a.notified(n.Channel)] = n
-	s.log(a, p.now, "no job: no route leads this to channel "+n.Channel)
+	what := "no notification"
+	if p.Traits[n.Channel].Job {
+		what = "no job"
+	}
+	s.log(a, p.now, what+": no route leads this to channel "+n.Channel)
 }
 
 // beforeSince names the first routes that leave out an alert only because of their since, or returns "".

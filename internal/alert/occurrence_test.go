@@ -39,3 +39,16 @@ func TestHistoryNamesSince(t *testing.T) {
 		}
 	}
 }
+
+func TestStrictRouteSendsOnlyItsPriorities(t *testing.T) {
+	const routes = `routes: [{name: c, channels: boss, priorities: critical, strict: true, group_wait: 0s},
+  {name: w, channels: ops, priorities: warning, strict: true, group_wait: 0s}]`
+	for _, script := range []string{
+		"a=critical > boss:a=critical; a=warning > ops:a=warning; a=critical > boss:a=critical; a=ok > boss:a=ok ops:a=ok",
+		"a=warning > ops:a=warning; a=again a=again > boss:a=critical boss:a=critical; a=unknown",
+	} {
+		w := newWorld(t, routes)
+		w.Version = 3
+		w.play(script, false)
+	}
+}

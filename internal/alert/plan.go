@@ -173,6 +173,9 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 		list, hold, withheld = withPeak(list, peak), "", ""
 	} else if a.Peak != nil && !waiting {
 		a.Peak, s.dirty[a.ID] = nil, true
+		if slices.ContainsFunc(a.Notified, func(n Notified) bool { return p.route(n.Route).Strict }) {
+			return s.evaluate(p, a) // its channel was not passed over while the peak might be due
+		}
 	}
 	if withheld != a.Withheld || hold != a.Hold {
 		if a.Withheld, a.Hold = withheld, hold; withheld != "" {
@@ -198,7 +201,7 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 		reason = "changed"
 	}
 	routes = p.routesTo(a, n, routes, reason != "")
-	if traits.Job && reason != "" && len(routes) == 0 && p.operates(last.Calendar) {
+	if (traits.Job || last.Strict && a.Peak == nil) && reason != "" && len(routes) == 0 && p.operates(last.Calendar) {
 		s.passOver(p, a, n)
 	}
 	for _, r := range routes {
@@ -217,14 +220,14 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 
 // routesTo returns those of an alert's routes that lead to a channel which it has notified. Without
 // any, news goes by the route of the last notification, although that no longer selects the alert,
-// as long as it names the channel. A job starts only for what a route selects.
+// as long as it names the channel. A job, and a strict route, get only what a route selects.
 func (p *policy) routesTo(a *Alert, n Notified, routes []*Route, news bool) []*Route {
 	last := p.route(n.Route)
 	routes = slices.DeleteFunc(slices.Clone(routes), func(r *Route) bool {
 		return !r.names(n.Channel) || r != last && !slices.ContainsFunc(p.reached(a, r), func(s Step) bool { return slices.Contains(s.Channels, n.Channel) })
 	})
 	if !news || len(routes) > 0 || !p.operates(last.Calendar) || !last.names(n.Channel) || last.tooOld(a) ||
-		p.Traits[n.Channel].Job && p.occurrence(a, n.Repeats+1, last, n.Channel).Repeats == a.Repeats {
+		(p.Traits[n.Channel].Job || last.Strict) && p.occurrence(a, n.Repeats+1, last, n.Channel).Repeats == a.Repeats {
 		return routes
 	}
 	return []*Route{last}

@@ -199,7 +199,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			if d.peak {
 				o.Problem, n.NoData = a.Peak.Problem, false
 			}
-			if n.Priority, n.Message, n.Detail = o.Priority, o.Message, o.Detail; o.Repeats > next && !job {
+			if n.Priority, n.Message, n.Detail = o.Priority, o.Message, o.Detail; o.Repeats > next && !job && !d.route.Strict {
 				n.Message += fmt.Sprintf("; earlier occurrences without a notification: %d, see futago alert why %d", o.Repeats-next, a.ID)
 			}
 			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})

@@ -68,6 +68,7 @@ func TestSampleReport(t *testing.T) {
 		runs.session_days to 400
 		to:[ops@example.jp],cc:[kacho@example.jp]
 		calendar:DAYTIME,confirm:2
+		strict:true
 		alerts:[job-ended],priorities:[info],keys:[SHIPPING]`)
 	if r.Units[2].Jobs[0].Queue != "DB_HEAVY" {
 		expect(t, r, "left out job SHIPPING/CLOSE its queue")

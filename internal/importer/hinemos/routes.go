@@ -174,6 +174,7 @@ func (n *notification) routes(channels map[alert.Priority][]string) (routes []al
 	for _, kind := range distinct(kinds) {
 		for names := range slices.Chunk(distinct(selected[kind]), maxSelected) {
 			r := alert.Route{Description: origin + cmp.Or(n.item.word("description"), n.id), Channels: channels[kind.as], GroupWait: new(futago.Duration(0))}
+			r.Strict = n.item.number("notifyType", 0) != byJob // each priority has its own recipients
 			switch r.Calendar, r.Alerts = calendar, []string{kind.jobAlert}; {
 			case kind.jobAlert == "":
 				r.Alerts, r.Repeat = names, repeat
