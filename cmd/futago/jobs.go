@@ -278,7 +278,11 @@ func (c *jobsQueueCmd) Run(e *env) error {
 			if c.DryRun {
 				has = "would have"
 			}
-			row(t, fmt.Sprintf("Queue %s %s %d slots.", c.Name, has, *c.Places))
+			slots := "slots"
+			if *c.Places == 1 {
+				slots = "slot"
+			}
+			row(t, fmt.Sprintf("Queue %s %s %d %s.", c.Name, has, *c.Places, slots))
 		})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -47,7 +48,7 @@ func (c *plannedRunCmd) operate(e *env, k *kong.Context, op batch.PlanOperation)
 	return call(e, func(cl *client.Client, out *futago.PlannedStart) error {
 		return cl.Do(e.ctx, http.MethodPost, triggerPath(c.Name)+"/operate", newKey(), op, out)
 	}, func(t *tabwriter.Writer, p futago.PlannedStart) {
-		row(t, fmt.Sprintf("Run of %s at %s: %s.", what(p.Unit, p.Job), shortly(p.At), printable(cmp.Or(p.Change, "as scheduled"))))
+		row(t, fmt.Sprintf("Run of %s at %s: %s.", what(p.Unit, p.Job), shortly(p.At), printable(cmp.Or(changeIn(p, time.Local), "as scheduled"))))
 	})
 }
 
@@ -73,4 +74,22 @@ func (c *plannedMoveCmd) Run(e *env, k *kong.Context) error {
 		return futago.Errorf(futago.CodeInvalid, "--to: %q is not a date with a time", c.To).WithAction("write it like '2027-01-31 23:00'")
 	}
 	return c.operate(e, k, batch.PlanOperation{To: to})
+}
+
+// changeIn returns a run's change with the times of a move in the reader's zone.
+func changeIn(p futago.PlannedStart, reader *time.Location) string {
+	const layout = "2006-01-02 15:04 MST"
+	words := strings.SplitN(p.Change, " ", 10) // moved from DATE TIME ZONE to DATE TIME ZONE ...
+	if len(words) < 10 || words[0] != "moved" || p.Due.IsZero() {
+		return p.Change
+	}
+	zone, to := strings.TrimSuffix(words[8], ","), p.At
+	if to.Equal(p.Due) { // the row of the old time has the new one only as text
+		_, offset := p.Due.Zone()
+		var err error
+		if to, err = time.ParseInLocation(layout, words[6]+" "+words[7]+" "+zone, time.FixedZone(zone, offset)); err != nil || zone != words[4] {
+			return p.Change // daylight saving time has changed the offset
+		}
+	}
+	return fmt.Sprintf("moved from %s to %s%s %s", p.Due.In(reader).Format(layout), to.In(reader).Format(layout), words[8][len(zone):], words[9])
 }

@@ -239,7 +239,7 @@ func (c *triggerPlanCmd) Run(e *env) error {
 		row(t, "TIME", "TRIGGER", "STARTS", "PROBLEM")
 		for _, s := range p.Starts {
 			note := s.Problem
-			if s.Change != "" {
+			if s.Change = changeIn(s, time.Local); s.Change != "" {
 				if note = s.Change; s.Problem != "" {
 					note = "will not run: " + s.Change
 				}
