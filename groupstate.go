@@ -273,7 +273,12 @@ func (g *GroupStatus) There() (on GroupOnHostStatus, heard bool) {
 // Needs says in a sentence what a person must do about the group, "" for nothing.
 func (g *GroupStatus) Needs() string {
 	why := g.Problem
-	if n := len(g.State.Failed); why == "" && n > 0 {
+	if on, _ := g.There(); why == "" && g.Whole() == GroupBroken {
+		if why = on.Problem; on.Monitor != "" {
+			why = fmt.Sprintf("monitor %s failed: %s", on.Monitor, why)
+		}
+	}
+	if n := len(g.State.Failed); why == "" && n > 0 && g.State.Failed[n-1].Grant == g.State.Grant {
 		why = g.State.Failed[n-1].Why
 	}
 	if why == "" {
@@ -285,7 +290,9 @@ func (g *GroupStatus) Needs() string {
 	case phase == GroupWaiting:
 		return fmt.Sprintf("group %s is not running on any host: %s; see futago groups why %[1]s", g.Name, why)
 	case phase == GroupBroken:
-		return fmt.Sprintf("group %s has failed on host %s and stays there: %s; see futago groups why %[1]s", g.Name, g.State.Host, why)
+		return fmt.Sprintf("group %s has failed on host %s: %s; see futago groups why %[1]s", g.Name, g.State.Host, why)
+	case g.State.Wanted && !g.State.Leaving && strings.HasPrefix(g.Problem, "host "+string(g.State.Host)+" is silent"):
+		return fmt.Sprintf("group %s has lost its host: %s; see futago groups why %[1]s", g.Name, why)
 	}
 	for _, on := range g.On {
 		if on.Stray != "" {

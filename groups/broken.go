@@ -27,16 +27,23 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 	}
 	why, dealt := failure(o), failedUnder(&s)
 	if !dealt {
+		s.Failed = recent(s.Failed, p.now)
 		if p.now.Sub(s.Since) >= futago.GroupCalm {
 			s.Moves = 0
 		}
 		s.Failed = append(slices.Clone(s.Failed), futago.GroupFailure{Host: s.Host, At: p.now.UTC(), Why: why, Grant: s.Grant})
 	}
 	no := limited + " has reached its failover limit"
-	if s.Moves < moves {
+	used := s.Moves
+	if o.Monitor == "" {
+		used = failedStarts(&s)
+	}
+	if used < moves {
 		h, none, await := p.choose(g, &s, s.Host)
 		if h != "" {
-			s.Moves++
+			if o.Monitor != "" {
+				s.Moves++
+			}
 			p.goes(s, h, futago.GroupFailover, "it moves to %s, because %s", h, why)
 			return
 		}
@@ -64,6 +71,18 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 	p.final(g, s, m.Final, why, no)
 }
 
+const startFailure = "it could not be started"
+
+// failedStarts counts the earlier starts that failed. They have a limit apart from the monitors'.
+func failedStarts(s *futago.GroupState) (n int) {
+	for _, f := range s.Failed {
+		if f.Grant != s.Grant && strings.HasPrefix(f.Why, startFailure) {
+			n++
+		}
+	}
+	return n
+}
+
 // final does what is left when restarts and moves have not helped.
 func (p *planner) final(g *futago.Group, s futago.GroupState, f futago.GroupFinal, why, no string) {
 	switch f {
@@ -88,7 +107,7 @@ func (p *planner) final(g *futago.Group, s futago.GroupState, f futago.GroupFina
 // failure says what has failed on a host. It comes last in a sentence, for what a monitor has to say
 // may be long.
 func failure(o futago.GroupOnHost) string {
-	what := "it could not be started"
+	what := startFailure
 	if o.Monitor != "" {
 		what = fmt.Sprintf("monitor %s failed", o.Monitor)
 	}

@@ -43,7 +43,7 @@ func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberI
 	for _, f := range recent(s.Failed, p.now) {
 		if f.Host == h && !f.Lost {
 			p.again(f.At.Add(futago.GroupCalm))
-			return fmt.Sprintf("it failed on %s at %s (%s)", h, f.At.Format(time.TimeOnly), f.Why), false
+			return fmt.Sprintf("it failed on %s at %s UTC (%s)", h, f.At.UTC().Format(time.TimeOnly), f.Why), false
 		}
 	}
 	if !p.well(h, p.now) {

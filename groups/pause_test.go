@@ -39,3 +39,19 @@ func TestResourceHasItsOwnEscalation(t *testing.T) {
 		}
 	}
 }
+
+func TestFailedStartLeavesTheMonitorItsMoves(t *testing.T) {
+	s := newStory(futago.Group{Name: "files", Monitors: []futago.GroupMonitor{{Name: "m"}}}).pass(time.Minute)
+	r := s.report("a")
+	r.Groups[0].Phase = futago.GroupBroken
+	s.Hear(r, s.now)
+	steps, _ := Plan(s.World, s.now)
+	s.take(steps[0])
+	if got := s.pass(time.Minute).States[0]; got.Host != "b" || got.Moves != 0 {
+		t.Fatalf("after the failed start: %+v", got)
+	}
+	s.broken["b"] = "m" // a is tried again an hour after its failure
+	if got := s.pass(futago.GroupCalm).States[0]; got.Host != "a" || got.Moves != 1 {
+		t.Errorf("after the monitor's failure: %+v", got)
+	}
+}

@@ -139,6 +139,9 @@ func (p *planner) stepHost(h futago.GroupHostState, report string) {
 // place finds a host for a group that has none.
 func (p *planner) place(g *futago.Group, s futago.GroupState) {
 	if !s.Wanted {
+		if why := lastFailure(&s); s.Awaits && !strings.Contains(s.Why, why) { // a pause has replaced Why
+			p.problem(g, "%s", why)
+		}
 		return
 	}
 	for _, h := range g.HostList() {
@@ -161,7 +164,7 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 		p.problem(g, "no host can run it: %s", why)
 		return
 	}
-	p.grant(g, s, h, "it starts on %s", h)
+	p.grant(g, s, h, "%s", p.arrival(&s, h))
 }
 
 func (p *planner) grant(g *futago.Group, s futago.GroupState, h futago.MemberID, format string, args ...any) {
@@ -207,8 +210,11 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 		}
 	}
 	if s.Wanted && h != "" {
-		p.grant(g, s, h, "%s; it starts on %s", how, h)
+		p.grant(g, s, h, "%s; %s", how, p.arrival(&s, h))
 		return
+	}
+	if s.Awaits {
+		how += ". Cause: " + p.cause(&s)
 	}
 	s.Host, s.Leaving = "", false
 	if !s.Wanted {

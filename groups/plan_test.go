@@ -59,7 +59,9 @@ func (s *story) take(x Step) {
 		s.Hosts = slices.DeleteFunc(s.Hosts, func(h futago.GroupHostState) bool { return h.Host == x.Host.Host })
 		s.Hosts = append(s.Hosts, *x.Host)
 	} else {
-		*s.state(x.Group.Group) = *x.Group
+		old := s.state(x.Group.Group)
+		x.Group.Awaits = !x.Group.Wanted && (old.Awaits || old.Wanted) // as apply does
+		*old = *x.Group
 	}
 	s.told = append(s.told, x.Reports...)
 }
@@ -128,7 +130,7 @@ func TestPlan_Cases(t *testing.T) {
 			s.pass(time.Minute)
 			s.silent["a"] = true
 			s.pass(7 * time.Second)
-		}, "b", "a was silent until it must have stopped it; it starts on b"},
+		}, "b", "a was silent until it must have stopped it; it fails over to b. Cause: host a is silent"},
 		"host silent, and the time to stop is not over": {[]futago.Group{plain}, func(s *story) {
 			s.pass(time.Minute)
 			s.silent["a"] = true
@@ -143,7 +145,7 @@ func TestPlan_Cases(t *testing.T) {
 			s.pass(time.Minute)
 			s.silent["a"] = true
 			s.pass(time.Minute)
-		}, "", "a was silent until it must have stopped it"},
+		}, "", "a was silent until it must have stopped it. Cause: host a is silent"},
 		"a monitor fails": {[]futago.Group{plain}, func(s *story) {
 			s.pass(time.Minute)
 			s.broken["a"] = "m"
@@ -156,14 +158,14 @@ func TestPlan_Cases(t *testing.T) {
 		"a monitor fails, and stops it": {[]futago.Group{monitors(futago.FinalStop, &none)}, func(s *story) {
 			s.broken["a"] = "m"
 			s.pass(time.Minute)
-		}, "", "a has stopped it"},
+		}, "", "a has stopped it. Cause: on host a, monitor m failed after 2 restarts: smbd ended"},
 		"a monitor fails, and its host leaves": {[]futago.Group{monitors(futago.FinalLeave, &none), {Name: "web"}}, func(s *story) {
 			s.broken["a"] = "m"
 			s.pass(time.Minute)
 			if w := s.state("web"); w.Host != "b" {
 				t.Errorf("the other group of that host: %+v", w)
 			}
-		}, "b", "a has stopped it; it starts on b"},
+		}, "b", "a has stopped it; it fails over to b. Cause: host a is barred from running groups (group files: monitor m failed after 2 restarts: smbd ended)"},
 		"unfit": {[]futago.Group{plain}, func(s *story) { s.unfit["a"] = "no link"; s.pass(time.Minute) }, "b", "it starts on b"},
 		"apart": {[]futago.Group{{Name: "files", Apart: []string{"web"}}, {Name: "web"}}, func(s *story) {
 			s.pass(time.Minute)
@@ -181,7 +183,7 @@ func TestPlan_Cases(t *testing.T) {
 				t.Errorf("it goes back at once: %+v", f)
 			}
 			s.pass(2 * time.Minute)
-		}, "a", "b has stopped it; it starts on a"},
+		}, "a", "b has stopped it; it fails over to a. Cause: host a is healthy again"},
 		"a leader that was just elected": {[]futago.Group{plain}, func(s *story) {
 			s.pass(time.Minute)
 			w := *s.World
@@ -196,7 +198,7 @@ func TestPlan_Cases(t *testing.T) {
 			s.now = s.Elected.Add(time.Second)
 			s.Hear(futago.GroupReport{Host: "a", Instance: "2"}, s.now)
 			s.pass(time.Minute)
-		}, "", "a has stopped it"},
+		}, "", "a has stopped it. Cause: host a has come back without it"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newStory(c.groups...)

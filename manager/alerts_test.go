@@ -93,7 +93,7 @@ func TestAlerts_GroupFailover(t *testing.T) {
 	s.awaitGroup(futago.MemberA, "files", a, futago.MemberA)
 	a.end()
 	s.awaitGroup(futago.MemberA, "files", b, futago.MemberB)
-	if n := await("group-failover", alert.Warning); n.Key != "files" {
-		t.Errorf("the alert is for %q, want files", n.Key)
+	if n := await("group-failover", alert.Warning); n.Key != "files" || !strings.Contains(n.Message, "to host b. Cause: host a is silent") {
+		t.Errorf("the alert is %+v", n)
 	}
 }

@@ -1,7 +1,10 @@
 package main
 
 import (
+	"fmt"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"regexp"
 	"testing"
 
@@ -22,5 +25,19 @@ func TestGroupExamples(t *testing.T) {
 	}
 	if err := list[0].Validate(); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestGroupGuardUsesTheServicesDirectory(t *testing.T) {
+	g := globals{Dir: t.TempDir()}
+	g.LogLevel = "info"
+	c := groupsServeCmd{Config: filepath.Join(g.Dir, "futago.toml")}
+	if err := os.WriteFile(c.Config, fmt.Appendf(nil, "data_dir = %q\n[groups]\nrun_dir = %[1]q\n", g.Dir), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	guard := exec.CommandContext(t.Context(), "futago", c.guardArgs(&g)...)
+	guard.Env = append(os.Environ(), "FUTAGO_DIR="+t.TempDir())
+	if out, err := guard.CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, out)
 	}
 }

@@ -70,17 +70,22 @@ func (c *groupsServeCmd) Run(e *env) error {
 		if err != nil {
 			exe = "/proc/self/exe"
 		}
-		args := []string{"groups", "guard", "--config", c.Config, "--log-level", e.global.LogLevel}
-		if e.global.LogJSON {
-			args = append(args, "--log-json")
-		}
-		cmd := exec.Command(exe, args...) //nolint:noctx // it outlives this process
+		cmd := exec.Command(exe, c.guardArgs(e.global)...) //nolint:noctx // it outlives this process
 		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 		return cmd
 	}
 	ctx, stop := listenToGuests(e.ctx, o.Dir, w.members, o.Logger)
 	defer stop()
 	return host.Serve(ctx, o, n)
+}
+
+// guardArgs repeats --dir, because the guard inherits a FUTAGO_DIR that the flag may have overridden.
+func (c *groupsServeCmd) guardArgs(g *globals) []string {
+	args := []string{"groups", "guard", "--config", c.Config, "--dir", g.Dir, "--log-level", g.LogLevel}
+	if g.LogJSON {
+		args = append(args, "--log-json")
+	}
+	return args
 }
 
 // groupOptions are those that the service and its guard have in common.

@@ -51,7 +51,8 @@ type group struct {
 	revision uint64
 
 	monitors []futago.CheckStatus
-	failing  string // the monitor that has failed and was not acted upon yet
+	checks   checkResults // may be nil
+	failing  string       // the monitor that has failed and was not acted upon yet
 	restarts map[string]int
 	calm     time.Time // of the last restart
 	stray    stray
@@ -170,7 +171,7 @@ func (g *group) status() futago.GroupOnHost {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	on := g.on
-	on.Monitors = slices.Clone(g.monitors)
+	on.Monitors = g.monitorResults()
 	if on.Stray = g.stray.problem; g.stray.enabled && on.Unfit == "" && !g.alive() {
 		on.Unfit = on.Stray
 	}

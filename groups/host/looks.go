@@ -34,9 +34,13 @@ func (l *looks) start(ctx context.Context, g *group, def futago.Group, always bo
 	})
 	if err != nil {
 		g.h.log.Error("a group's monitors cannot run", "group", g.name, "err", err)
+		g.forget()
 		return
 	}
 	g.forget()
+	g.mu.Lock()
+	g.checks, _ = m.(checkResults)
+	g.mu.Unlock()
 	ctx, cancel := context.WithCancel(ctx)
 	l.def, l.always, l.cancel, l.end = def, always, cancel, make(chan struct{})
 	end := l.end
@@ -56,11 +60,30 @@ func (l *looks) stop() {
 	l.cancel = nil
 }
 
+// checkResults are monitors that also know of the failed checks which they still tolerate.
+type checkResults interface{ Statuses() []futago.CheckStatus }
+
+// monitorResults gives a healthy monitor a Detail while it uses up its retries. The caller holds mu.
+func (g *group) monitorResults() []futago.CheckStatus {
+	list := slices.Clone(g.monitors)
+	if g.checks == nil {
+		return list
+	}
+	for _, latest := range g.checks.Statuses() {
+		for i, s := range list {
+			if s.Name == latest.Name && s.State == futago.CheckOK {
+				list[i].Detail = latest.Detail
+			}
+		}
+	}
+	return list
+}
+
 // forget drops what monitors have found.
 func (g *group) forget() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.monitors, g.failing, g.on.Unfit = nil, "", ""
+	g.monitors, g.checks, g.failing, g.on.Unfit = nil, nil, "", ""
 }
 
 // pid is the process that a monitor of a resource watches.
@@ -107,6 +130,11 @@ func (g *group) observe(def *futago.Group, s futago.CheckStatus) {
 		g.failing = s.Name
 	case g.gaveUp && g.on.Monitor == s.Name: // it is well again before the leader has done anything
 		g.gaveUp = false
+		for _, o := range g.monitors { // another one may have failed meanwhile
+			if o.State == futago.CheckFailing {
+				g.failing = o.Name
+			}
+		}
 	}
 	g.mu.Unlock()
 	g.h.changed()

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/groups/watch"
+	"github.com/futago/futago/yamljson"
 )
 
 func TestHost_RetriesAStart(t *testing.T) {
@@ -35,4 +37,35 @@ func TestHost_PausesAFailedMonitor(t *testing.T) {
 	if got := s.log(); len(got) != 1 {
 		t.Errorf("the resource was restarted: %q", got)
 	}
+}
+
+func TestHost_StaysBrokenWhileAnotherMonitorFails(t *testing.T) {
+	s, c := newSite(t), &scenes{}
+	s.lease *= 30
+	s.start(func(o *Options) { o.Watch = c.open })
+	g := files(0, s.script("web"))
+	g.Monitors = []futago.GroupMonitor{{Name: "m"}, {Name: "n"}}
+	s.orders(run(1, g))
+	c.say(t, "m", futago.CheckFailing)
+	s.phase("files", 1, futago.GroupBroken)
+	c.say(t, "n", futago.CheckFailing)
+	s.until("both are reported", func() bool { return len(s.on("files").Monitors) == 2 })
+	c.say(t, "m", futago.CheckOK)
+	s.until("the other monitor breaks it", func() bool { return s.on("files").Monitor == "n" })
+}
+
+func TestHost_ReportsAToleratedFailure(t *testing.T) {
+	s := newSite(t)
+	s.start(func(o *Options) { o.Watch = func(o watch.Options) (Monitors, error) { return watch.New(o) } })
+	g := files(0, s.script("web"))
+	g.Resources[0].Exec.Start = "touch " + s.path("once")
+	var err error
+	if g.Monitors, err = yamljson.Read[futago.GroupMonitor]([]byte("{name: m, interval: 200ms, timeout: 30s, retries: 1000, command: {command: rm " + s.path("once") + "}}")); err != nil {
+		t.Fatal(err)
+	}
+	s.orders(run(1, g))
+	s.until("the healthy monitor has a failed check", func() bool {
+		m := s.on("files").Monitors
+		return len(m) == 1 && m[0].State == futago.CheckOK && m[0].Detail != ""
+	})
 }

@@ -192,8 +192,8 @@ func (g *group) start(parent context.Context) bool {
 		if !reflect.DeepEqual(def, before) { // so that another process would go by it
 			g.h.changed()
 		}
+		g.look.start(parent, g, def, false) // first, because it drops the results from before this start
 		g.phase(futago.GroupRunning, "", "")
-		g.look.start(parent, g, def, false)
 		return false
 	}
 	g.look.stop()

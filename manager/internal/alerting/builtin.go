@@ -33,7 +33,7 @@ const (
 type cursor struct {
 	Event  uint64                     `json:"event"`
 	Term   uint64                     `json:"term"`
-	Grants map[string]uint64          `json:"grants,omitempty"` // by failover group
+	Grants map[string]uint64          `json:"grants,omitempty"` // by failover group; only a leader of an earlier release reads them
 	Drops  map[futago.MemberID]uint64 `json:"drops,omitempty"`
 }
 
@@ -73,7 +73,7 @@ type watch struct {
 	signals   []alert.Signal
 
 	wrongClocks map[alert.Subject]time.Time // since when
-	groupNeeds  map[string]string           // as last reported
+	group       groupWatch
 }
 
 func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
@@ -111,7 +111,7 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 			w.cluster(st, checked)
 			w.clocks(st, checked)
 			w.addresses(st)
-			if err := errors.Join(w.groups(ctx, st), w.certificates(ctx), w.agentClocks(ctx)); err != nil {
+			if err := errors.Join(w.groups(ctx), w.certificates(ctx), w.agentClocks(ctx)); err != nil {
 				return err
 			}
 		}
@@ -136,6 +136,7 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 func (w *watch) readOpen(ctx context.Context) error {
 	live, err := alert.Live.Scan(ctx, w.replica.Records(), record.Range{})
 	w.open = map[alert.Subject]alert.Priority{}
+	w.group.load(live, w.Env.Now())
 	for _, a := range live {
 		if a.Source == alert.FromSystem && a.Open() && a.ExpiresAt.IsZero() {
 			w.open[a.Subject] = a.Priority
@@ -239,7 +240,7 @@ func failoverMessage(s futago.Switch) string {
 	return text + "; see futago why"
 }
 
-// failovers reports unplanned moves of the leadership and of failover groups.
+// failovers reports unplanned moves of the leadership.
 func (w *watch) failovers(ctx context.Context) error {
 	switches, err := w.replica.Store.Switches(ctx, 0, 5)
 	if err != nil {
@@ -254,9 +255,6 @@ func (w *watch) failovers(ctx context.Context) error {
 	groups, err := w.replica.Store.GroupStates(ctx)
 	grants := map[string]uint64{}
 	for _, g := range groups {
-		if g.Grant != w.cursor.Grants[g.Group] && g.Event == futago.GroupFailover {
-			w.occurred("group-failover", g.Group, fmt.Sprintf("group %s failed over: %s", g.Group, g.Why), true)
-		}
 		grants[g.Group] = g.Grant
 	}
 	w.cursor.Grants = grants

@@ -2,8 +2,11 @@ package alerting
 
 import (
 	"context"
+	"fmt"
 	"regexp"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -19,116 +22,188 @@ func (w *watch) retire(name, message string, exists func(key string) bool) {
 	}
 }
 
-// groups reports the failover groups that need an operator. One that the status lacks, because
-// it could not be read, keeps its alert.
-func (w *watch) groups(ctx context.Context, st futago.ClusterStatus) error {
-	defined, err := w.replica.Store.Groups(ctx)
+// groupWatch is what the leader remembers for the alerts of failover groups.
+type groupWatch struct {
+	messages map[string]string        // of the open group-down alerts
+	aged     map[alert.Subject]bool   // the group-monitor alerts that have been open for occurrenceLife
+	healthy  map[string]healthyReport // from the previous reading
+}
+
+type healthyReport struct {
+	at   time.Time
+	step uint64
+}
+
+func (x *groupWatch) load(live []alert.Alert, now time.Time) {
+	x.messages, x.aged = map[string]string{}, map[alert.Subject]bool{}
+	for i := range live {
+		switch a := &live[i]; {
+		case a.Source != alert.FromSystem || !a.Open():
+		case a.Name == "group-down":
+			x.messages[a.Key] = a.Message
+		case a.Name == "group-monitor":
+			x.aged[a.Subject] = now.Sub(a.Since).Abs() >= occurrenceLife
+		}
+	}
+}
+
+// groups updates the alerts of the failover groups from one reading, by one rule: a recovery
+// needs positive evidence that the group runs, and that its monitors have passed since it started.
+// If an operator makes that evidence unobtainable, an alert closes as removed. Otherwise it stays open.
+func (w *watch) groups(ctx context.Context) error {
+	if w.Groups == nil {
+		return nil
+	}
+	list, err := w.Groups(ctx)
 	if err != nil {
 		return err
 	}
-	states, err := w.replica.Store.GroupStates(ctx)
-	if err != nil {
-		return err
+	healthy, defined := map[string]healthyReport{}, map[string]bool{}
+	for i := range list {
+		g, recovered := &list[i], false
+		if on, _ := g.There(); runsHealthy(g) {
+			// One report is not enough: it may be a silent host's last, or older than a change.
+			last, found := w.group.healthy[g.Name]
+			recovered = found && last.step == g.State.Step && !last.at.Equal(on.HeardAt)
+			healthy[g.Name] = healthyReport{on.HeardAt, g.State.Step}
+		}
+		defined[g.Name] = true
+		w.groupDown(g, recovered)
+		w.groupMonitors(g, recovered)
+		w.groupStandby(g)
 	}
-	paused := map[string]bool{}
-	for _, s := range states {
-		paused[s.Group] = len(s.Paused) > 0
+	w.group.healthy = healthy
+	for _, name := range []string{"group-down", "group-monitor", "group-standby"} {
+		w.retire(name, "the group was removed", func(key string) bool {
+			group, _, _ := strings.Cut(key, "/")
+			return defined[group]
+		})
 	}
-	places, err := w.awaitMonitors(ctx, st.Groups)
-	if err != nil {
-		return err
-	}
-	w.groupsDown(places, paused)
-	w.retire("group-down", "the group was removed", func(name string) bool {
-		return slices.ContainsFunc(defined, func(g futago.Group) bool { return g.Name == name })
-	})
-	w.unfitHosts(st)
 	return nil
 }
 
-// awaitMonitors treats a running group as starting until its monitors have passed: one that is
-// still using up its retries has not failed yet, but shows no recovery either.
-func (w *watch) awaitMonitors(ctx context.Context, places []futago.GroupPlace) ([]futago.GroupPlace, error) {
-	if w.Groups == nil || len(places) == 0 {
-		return places, nil
-	}
-	groups, err := w.Groups(ctx)
-	if err != nil {
-		return nil, err
-	}
-	passed := map[string]bool{}
-	for i := range groups {
-		passed[groups[i].Name] = monitorsPassed(&groups[i])
-	}
-	places = slices.Clone(places)
-	for i, p := range places {
-		if p.Phase == futago.GroupRunning && !passed[p.Group] {
-			places[i].Phase = futago.GroupStarting
-		}
-	}
-	return places, nil
+// retireOne closes an alert without a recovery.
+func (w *watch) retireOne(s alert.Subject, message string) {
+	w.retire(s.Name, message, func(key string) bool { return key != s.Key })
 }
 
-// monitorsPassed reports whether each monitor is paused, or healthy on the active host.
-func monitorsPassed(g *futago.GroupStatus) bool {
-	healthy := map[string]bool{}
-	for _, on := range g.On {
-		if on.Host == g.State.Host {
-			for _, c := range on.Monitors {
-				healthy[c.Name] = c.State == futago.CheckOK
-			}
+func (w *watch) groupDown(g *futago.GroupStatus, recovered bool) {
+	s, last := system("group-down", g.Name, alert.Critical, g.Needs()), w.group.messages[g.Name]
+	switch open := w.open[s.Subject] != ""; {
+	case s.Message != "":
+		cleared := g.State.Awaits && len(g.State.Failed) == 0 && strings.Contains(last, "waits for an operator") // only the alert still has the cause
+		if s.Refresh = open; !open || s.Message != last && !cleared {
+			w.group.messages[g.Name] = s.Message
+			w.emit(s)
+		}
+	case !open:
+	case strings.HasPrefix(last, "host ") && !allReported(g): // a part ran outside the group's control
+	case g.Whole() == futago.GroupStopped:
+		w.retireOne(s.Subject, "the group is stopped")
+	case !recovered:
+	case len(g.State.Paused) > 0:
+		w.retireOne(s.Subject, "the group has paused monitors, so its health is unknown")
+	case slices.ContainsFunc(failedMonitor.FindAllStringSubmatch(last, -1), func(m []string) bool { return !hasMonitor(g, m[1]) }):
+		w.retireOne(s.Subject, "the monitor that failed was removed")
+	default:
+		w.emit(system(s.Name, g.Name, alert.OK, "the group runs on host "+string(g.State.Host)))
+	}
+}
+
+// groupMonitors closes group-monitor alerts. A recovery waits, so that repeated restarts are one incident.
+func (w *watch) groupMonitors(g *futago.GroupStatus, recovered bool) {
+	for s := range w.open {
+		switch group, name, _ := strings.Cut(s.Key, "/"); {
+		case s.Name != "group-monitor" || group != g.Name:
+		case !hasMonitor(g, name) || slices.Contains(g.State.Paused, name):
+			w.retireOne(s, "the monitor is paused or was removed")
+		case !g.State.Wanted && !g.State.Awaits:
+			w.retireOne(s, "the group is stopped")
+		case recovered && w.group.aged[s]:
+			w.emit(system(s.Name, s.Key, alert.OK, "the monitor passes on host "+string(g.State.Host)))
+		}
+		if w.open[s] == "" {
+			delete(w.group.aged, s)
 		}
 	}
-	return !slices.ContainsFunc(g.Monitors, func(m futago.GroupMonitor) bool {
-		return !healthy[m.Name] && !slices.Contains(g.State.Paused, m.Name)
+}
+
+// runsHealthy reports whether every resource runs under the current grant, and the latest check of
+// every monitor that is not paused has passed. A host drops its results at each start.
+func runsHealthy(g *futago.GroupStatus) bool {
+	on, _ := g.There()
+	for _, m := range g.Monitors {
+		passed := func(c futago.CheckStatus) bool {
+			return c.Name == m.Name && c.State == futago.CheckOK && c.Detail == ""
+		}
+		if !slices.ContainsFunc(on.Monitors, passed) && !slices.Contains(g.State.Paused, m.Name) {
+			return false
+		}
+	}
+	for _, r := range g.Resources {
+		runs := func(x futago.ResourceOnHost) bool {
+			return x.Name == r.Name && x.Phase == futago.GroupRunning && x.Problem == ""
+		}
+		if !slices.ContainsFunc(on.Resources, runs) {
+			return false
+		}
+	}
+	return g.Whole() == futago.GroupRunning
+}
+
+// allReported reports whether this leader has heard from each of a group's hosts.
+func allReported(g *futago.GroupStatus) bool {
+	return !slices.ContainsFunc(g.HostList(), func(h futago.MemberID) bool {
+		return !slices.ContainsFunc(g.On, func(on futago.GroupOnHostStatus) bool { return on.Host == h })
 	})
 }
 
-// groupsDown updates the group-down alerts. Only a running group has recovered: one that is
-// starting, moving or on a silent host keeps its alert. A paused monitor may hide the failure.
-func (w *watch) groupsDown(groups []futago.GroupPlace, paused map[string]bool) {
-	needs := map[string]string{}
-	for _, g := range groups {
-		needs[g.Group] = g.Needs
-		s := system("group-down", g.Group, alert.Critical, g.Needs)
-		switch open := w.open[s.Subject] != ""; {
-		case g.Needs != "":
-			if !open || g.Needs != w.groupNeeds[g.Group] {
-				s.Refresh = open
-				w.emit(s)
-			}
-		case open && g.Phase == futago.GroupRunning && paused[g.Group]:
-			w.retire(s.Name, "the group has paused monitors, so its health is unknown", func(name string) bool { return name != g.Group })
-		case open && g.Phase == futago.GroupRunning:
-			w.emit(system(s.Name, g.Group, alert.OK, "the group runs on host "+string(g.Host)))
-		case open && g.Phase == futago.GroupStopped:
-			w.retire(s.Name, "the group is stopped", func(name string) bool { return name != g.Group })
-		}
-	}
-	w.groupNeeds = needs
+var failedMonitor = regexp.MustCompile(`monitor (\S+) failed`)
+
+func hasMonitor(g *futago.GroupStatus, name string) bool {
+	return slices.ContainsFunc(g.Monitors, func(m futago.GroupMonitor) bool { return m.Name == name })
 }
 
-// unfitHosts reports the groups that could not fail over. A monitor may have been paused or
-// its host lost, so the end of such a report is no recovery.
-func (w *watch) unfitHosts(st futago.ClusterStatus) {
-	unfit := map[string]bool{}
-	for _, g := range st.Groups {
-		s := system("group-standby", g.Group, alert.Warning, g.Unfit)
-		if unfit[g.Group] = g.Unfit != ""; g.Unfit != "" && w.open[s.Subject] == "" {
-			w.emit(s)
+// groupStandby reports a group that could not fail over. A monitor may have been paused, so the
+// end of such a report is no recovery.
+func (w *watch) groupStandby(g *futago.GroupStatus) {
+	for _, on := range g.On {
+		if on.Unfit != "" && on.Host != g.State.Host && g.State.Wanted {
+			s := system("group-standby", g.Name, alert.Warning, fmt.Sprintf("host %s cannot take over group %s: %s", on.Host, g.Name, on.Unfit))
+			if w.open[s.Subject] == "" {
+				w.emit(s)
+			}
+			return
 		}
 	}
-	w.retire("group-standby", "the other host no longer reports a failure", func(name string) bool { return unfit[name] })
+	if others := func(key string) bool { return key != g.Name }; !g.State.Wanted {
+		w.retire("group-standby", "the group is stopped", others)
+	} else if allReported(g) {
+		w.retire("group-standby", "the other host no longer reports a failure", others)
+	}
 }
+
+// failoverReport matches the event of an unplanned start.
+var failoverReport = regexp.MustCompile(`(?s)^group (\S+): (?:[^;:]*; )?it (fails over to|restarts on) (\S+\. Cause: .*)`)
 
 // monitorReport matches the events of a host that restarts a monitor's target, and of the leader's reactions.
 var monitorReport = regexp.MustCompile(`(?s)^group (\S+): (?:|.*?, because |.*?, though )monitor (\S+) (?:has )?failed|^host \S+: it is barred .*?: group (\S+): monitor (\S+) failed`)
 
-// groupEvent raises a monitor's failure, which a restart may have repaired before any status shows it.
+// groupOccurrence returns the alert for a failover or a monitor's failure. These come from events,
+// because the group's state may have changed again before it is read.
+func groupOccurrence(report string) (s alert.Signal, found bool) {
+	if m := failoverReport.FindStringSubmatch(report); m != nil {
+		s = system("group-failover", m[1], alert.Warning, fmt.Sprintf("group %s %s host %s", m[1], m[2], m[3]))
+		s.Again, s.Expire = true, occurrenceLife
+	} else if m := monitorReport.FindStringSubmatch(report); m != nil {
+		s = system("group-monitor", m[1]+m[3]+"/"+m[2]+m[4], alert.Warning, report)
+	}
+	return s, s.Name != ""
+}
+
 func (r *round) groupEvent(e *futago.Event) {
-	if m := monitorReport.FindStringSubmatch(e.Trap.Message); m != nil {
-		s := system("group-monitor", m[1]+m[3]+"/"+m[2]+m[4], alert.Warning, e.Trap.Message)
-		s.Expire, s.Event = occurrenceLife, e.ID
+	if s, found := groupOccurrence(e.Trap.Message); found {
+		s.Event = e.ID
 		r.signal(s)
 	}
 }

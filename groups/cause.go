@@ -1,0 +1,46 @@
+package groups
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+)
+
+// lastFailure describes the failure under the current grant, if there was one.
+func lastFailure(s *futago.GroupState) string {
+	for _, f := range slices.Backward(s.Failed) {
+		if f.Grant == s.Grant && f.Lost {
+			return f.Why
+		} else if f.Grant == s.Grant {
+			return fmt.Sprintf("on host %s, %s", f.Host, f.Why)
+		}
+	}
+	return ""
+}
+
+// cause says why the leader took a group off its host.
+func (p *planner) cause(s *futago.GroupState) string {
+	if !strings.HasPrefix(s.Why, "host ") { // the transitions that a host causes start with that
+		return cmp.Or(lastFailure(s), "see futago groups why "+s.Group)
+	}
+	why, _, _ := strings.Cut(s.Why, "; it ")
+	why, _, _ = strings.Cut(why, ", and no other")
+	if h := p.host(s.Host); h.Barred && strings.Contains(why, " is barred ") {
+		why += " (" + h.Why + ")"
+	}
+	return why
+}
+
+// arrival describes a group's start on a host. The group-failover alert is raised from this text.
+func (p *planner) arrival(s *futago.GroupState, h futago.MemberID) string {
+	switch {
+	case s.Event != futago.GroupFailover:
+		return fmt.Sprintf("it starts on %s", h)
+	case s.Host == h || s.Host == "":
+		return fmt.Sprintf("it restarts on %s. Cause: %s", h, p.cause(s))
+	}
+	return fmt.Sprintf("it fails over to %s. Cause: %s", h, p.cause(s))
+}

@@ -1,0 +1,269 @@
+package alerting
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/groups"
+	"github.com/futago/futago/internal/alert"
+)
+
+// modelHost runs one group. Its faults and checks are the truth by which alerts are judged.
+type modelHost struct {
+	startFails, exits, silent, stray bool
+	sick                             map[string]bool
+
+	order  futago.GroupOrder
+	on     futago.GroupOnHost
+	passed map[string]bool // since the start
+	misses map[string]int  // in a row
+	exited bool
+}
+
+func (h *modelHost) follow(o futago.GroupOrder, r *rand.Rand) {
+	switch {
+	case !o.Run:
+		h.on = futago.GroupOnHost{Grant: o.Grant, Phase: futago.GroupStopped}
+	case !h.order.Run || o.Grant != h.order.Grant || o.Group.Revision != h.order.Group.Revision:
+		h.on = futago.GroupOnHost{Grant: o.Grant, Phase: futago.GroupStarting}
+		h.passed, h.misses = map[string]bool{}, map[string]int{}
+	case h.on.Phase == futago.GroupStarting && r.IntN(4) > 0:
+	case h.on.Phase == futago.GroupStarting && h.startFails:
+		h.on.Phase, h.on.Problem = futago.GroupBroken, "r: exit status 1"
+	case h.on.Phase != futago.GroupBroken || h.on.Monitor != "":
+		h.check(o, r)
+	}
+	if h.order, h.on.Group, h.on.Stray = o, "g", ""; h.stray {
+		h.on.Stray = "its unit is enabled"
+	}
+}
+
+func (h *modelHost) check(o futago.GroupOrder, r *rand.Rand) {
+	h.on = futago.GroupOnHost{Grant: o.Grant, Phase: futago.GroupRunning, Resources: []futago.ResourceOnHost{{Name: "r", Phase: futago.GroupRunning}}}
+	if h.exited = h.exits; h.exited {
+		h.on.Resources[0].Problem = "its process exited"
+	}
+	for _, m := range o.Group.Monitors {
+		if due := r.IntN(4) == 0; due && h.sick[m.Name] {
+			h.misses[m.Name]++
+		} else if due {
+			h.passed[m.Name], h.misses[m.Name] = true, 0
+		}
+		c := futago.CheckStatus{Name: m.Name, State: futago.CheckOK, Detail: strings.Repeat("refused", min(1, h.misses[m.Name]))}
+		if h.misses[m.Name] > m.Retries {
+			c.State, h.on.Phase, h.on.Monitor, h.on.Problem = futago.CheckFailing, futago.GroupBroken, m.Name, c.Detail
+		} else if !h.passed[m.Name] {
+			continue
+		}
+		h.on.Monitors = append(h.on.Monitors, c)
+	}
+}
+
+// groupSim joins the real planner and alerts to two model hosts.
+type groupSim struct {
+	*groups.World
+	t     *testing.T
+	rand  *rand.Rand
+	now   time.Time
+	hosts map[futago.MemberID]*modelHost
+	watch *watch
+	live  map[alert.Subject]alert.Alert
+	seen  map[string]int
+}
+
+var groupHosts = []futago.MemberID{"a", "b"}
+
+func (s *groupSim) elect() {
+	s.World = &groups.World{Leader: "a", Elected: s.now, Lease: 3 * time.Second, Groups: s.Groups, States: s.States}
+	s.watch = &watch{Builtin: Builtin{Groups: s.status}, open: map[alert.Subject]alert.Priority{}}
+	for subject, a := range s.live {
+		s.watch.open[subject] = a.Priority
+	}
+	s.watch.group.load(slices.Collect(maps.Values(s.live)), s.now.Add(occurrenceLife))
+}
+
+func (s *groupSim) status(context.Context) ([]futago.GroupStatus, error) {
+	if s.Groups == nil {
+		return nil, nil
+	}
+	g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], Problem: groups.Problems(s.World, s.now)["g"]}
+	for _, id := range groupHosts {
+		if h := s.Heard(id); !h.At.IsZero() {
+			g.On = append(g.On, futago.GroupOnHostStatus{Host: id, HeardAt: h.At, GroupOnHost: h.Groups[0]})
+		}
+	}
+	return []futago.GroupStatus{g}, nil
+}
+
+func (s *groupSim) set() {
+	final, n := []futago.GroupFinal{futago.FinalNone, futago.FinalStop}[s.rand.IntN(2)], uint64(s.now.UnixMilli())
+	g := futago.Group{Name: "g", Revision: n, StopWithin: futago.Duration(2 * time.Second), Resources: []futago.GroupResource{{Name: "r", Final: final}}}
+	for _, name := range []string{"m", "n"}[:s.rand.IntN(3)] {
+		g.Monitors = append(g.Monitors, futago.GroupMonitor{Name: name, Retries: s.rand.IntN(5), Moves: new(s.rand.IntN(2)), Final: final})
+	}
+	if s.Groups = []futago.Group{g}; s.States == nil {
+		s.States = []futago.GroupState{{Group: "g", Grant: n, Wanted: true}}
+	}
+	s.States[0].Step, s.States[0].Paused = n, nil
+}
+
+func (s *groupSim) operate(verb futago.GroupVerb) {
+	if next, err := groups.Operate(s.Groups[0], s.States[0], futago.GroupWord{Verb: verb}, "admin", s.now); err == nil {
+		next.Awaits = next.Awaits && !next.Wanted
+		s.States[0] = next
+	}
+}
+
+func (s *groupSim) disturb() {
+	h, bad := s.hosts[groupHosts[s.rand.IntN(2)]], s.rand.IntN(3) == 0
+	switch n := s.rand.IntN(16); {
+	case n == 0 || s.Groups == nil:
+		s.set()
+	case n == 1 && s.States[0].Host == "":
+		s.Groups, s.States = nil, nil
+	case n < 4:
+		s.elect()
+	case n < 8:
+		*[]*bool{&h.startFails, &h.exits, &h.silent, &h.stray}[n-4] = bad
+	case n < 11:
+		h.sick[[]string{"m", "n"}[n%2]] = s.rand.IntN(2) == 0
+	default:
+		s.operate([]futago.GroupVerb{"start", "start", "start", "stop", "move", "clear", "pause", "continue"}[s.rand.IntN(8)])
+	}
+}
+
+func (s *groupSim) pass(seconds int) {
+	for range seconds {
+		s.now = s.now.Add(time.Second)
+		for _, id := range groupHosts {
+			if h, o := s.hosts[id], s.Orders(id); !h.silent {
+				h.follow(append(o.Groups, futago.GroupOrder{})[0], s.rand)
+				s.Hear(futago.GroupReport{Host: id, Seen: o.Revision, Groups: []futago.GroupOnHost{h.on}}, s.now)
+			}
+		}
+		if s.now.Unix()%5 == 0 {
+			if err := s.watch.groups(s.t.Context()); err != nil {
+				s.t.Fatal(err)
+			}
+		}
+		for _, signal := range s.watch.signals {
+			s.judge(signal)
+		}
+		s.watch.signals = nil
+		steps, _ := groups.Plan(s.World, s.now)
+		for _, step := range steps {
+			s.commit(*step.Group)
+		}
+	}
+}
+
+func (s *groupSim) commit(next futago.GroupState) {
+	old := s.States[0]
+	next.Awaits = !next.Wanted && (old.Awaits || old.Wanted)
+	s.States[0] = next
+	signal, _ := groupOccurrence("group g: " + next.Why)
+	failover := next.Grant != old.Grant && next.Event == futago.GroupFailover
+	if failover != (signal.Name == "group-failover") || failover && !strings.Contains(signal.Message, "host "+string(next.Host)+". Cause: ") {
+		s.t.Fatalf("%+v raised %+v", next, signal)
+	}
+	if s.seen[signal.Name]++; signal.Name == "group-monitor" {
+		s.watch.emit(signal)
+	}
+}
+
+func (s *groupSim) judge(signal alert.Signal) {
+	s.seen[signal.Name+" "+string(signal.Priority)]++
+	if signal.Priority == alert.OK {
+		if why := s.unhealthy(s.live[signal.Subject]); why != "" {
+			s.t.Fatalf("%q recovered, but %s: %+v", s.live[signal.Subject].Message, why, s.States)
+		}
+	}
+	if s.live[signal.Subject] = (alert.Alert{Subject: signal.Subject, Priority: signal.Priority, Message: signal.Message, Since: s.now}); signal.Priority.Closes() {
+		delete(s.live, signal.Subject)
+	}
+}
+
+// unhealthy says why an alert's recovery would be false.
+func (s *groupSim) unhealthy(a alert.Alert) string {
+	state := s.States[0]
+	h := s.hosts[state.Host]
+	if h == nil || !state.Wanted || h.on.Phase != futago.GroupRunning || h.on.Grant != state.Grant || h.exited {
+		return "it does not run"
+	}
+	if s.now.Sub(s.Heard(state.Host).At) > s.Lease || h.order.Group.Revision != s.Groups[0].Revision {
+		return "its host's report is stale"
+	}
+	for i, name := range []string{"m", "n"} {
+		if defined := i < len(s.Groups[0].Monitors); defined && (!h.passed[name] || h.misses[name] > 0 || state.Paused != nil) ||
+			!defined && strings.Contains(a.Message, "monitor "+name+" ") {
+			return "monitor " + name + " has not passed"
+		}
+	}
+	for id, h := range s.hosts {
+		if h.on.Stray != "" && strings.HasPrefix(a.Message, "host "+string(id)) {
+			return "a part is still outside its control"
+		}
+	}
+	return ""
+}
+
+func TestGroupAlertsRecoverOnlyOnEvidence(t *testing.T) {
+	seen := map[string]int{}
+	const seeds = 200
+	for seed := range uint64(seeds) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			s := &groupSim{
+				World: &groups.World{}, t: t, rand: rand.New(rand.NewPCG(seed, 1)), now: time.Unix(1_800_000_000, 0), seen: seen,
+				hosts: map[futago.MemberID]*modelHost{"a": {sick: map[string]bool{}}, "b": {sick: map[string]bool{}}}, live: map[alert.Subject]alert.Alert{},
+			}
+			s.elect()
+			for range 120 {
+				s.disturb()
+				s.pass(1 + s.rand.IntN(15))
+			}
+			for _, h := range s.hosts {
+				*h = modelHost{}
+			}
+			s.set()
+			s.pass(30)
+			s.operate("clear")
+			s.operate("start")
+			s.elect()
+			if s.pass(120); len(s.live) > 0 {
+				t.Fatalf("open after every repair: %+v", s.live)
+			}
+			s.hosts["a"].silent, s.hosts["b"].silent = true, true
+			if s.pass(15); len(s.live) != 1 {
+				t.Fatalf("open without any host: %+v", s.live)
+			}
+			seen["seeds"]++
+		})
+	}
+	for _, kind := range []string{"group-down ok", "group-down removed", "group-monitor ok", "group-monitor removed", "group-failover"} {
+		if seen["seeds"] == seeds && seen[kind] < 20 {
+			t.Errorf("too few of %s: %v", kind, seen)
+		}
+	}
+}
+
+func TestGroupAlertsSurviveALeaderChangeAndAClear(t *testing.T) {
+	w := watch{open: map[alert.Subject]alert.Priority{}}
+	w.group.load(nil, time.Time{})
+	g := futago.GroupStatus{State: futago.GroupState{Wanted: true, Host: "a"}, On: []futago.GroupOnHostStatus{{Host: "b", GroupOnHost: futago.GroupOnHost{Unfit: "no link"}}}}
+	w.groupStandby(&g)
+	g.On = nil
+	w.groupStandby(&g)
+	g.State = futago.GroupState{Awaits: true, Failed: []futago.GroupFailure{{Why: "no disk"}}}
+	w.groupDown(&g, false)
+	g.State.Failed = nil
+	if w.groupDown(&g, false); len(w.signals) != 2 || !strings.Contains(w.signals[1].Message, "no disk") {
+		t.Errorf("got %+v", w.signals)
+	}
+}
