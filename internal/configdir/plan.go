@@ -261,7 +261,9 @@ func (p *Plan) addSection(ctx context.Context, c comparison) error {
 
 func (p *Plan) learnSecrets(s section, objects []object) {
 	for i := 0; s.kind == kinds.JobUnits && i < len(objects); i++ {
-		_, _ = s.edit(objects[i].doc, p.secrets.mask) // canonical documents decode
+		if bytes.Contains(objects[i].doc, []byte(futago.JobTypeSecret)) {
+			_, _ = s.edit(objects[i].doc, p.secrets.mask) // canonical documents decode
+		}
 	}
 }
 
