@@ -27,12 +27,23 @@ func traitsOf(stored []byte) alert.Traits {
 	return t
 }
 
+func (c *config) setChannels(docs []record.Doc) {
+	c.channels, c.Traits = map[string][]byte{}, map[string]alert.Traits{}
+	for _, d := range docs {
+		c.channels[d.Name], c.Traits[d.Name] = d.Value, traitsOf(d.Value)
+	}
+}
+
+func watchChannels() *task.View[[]record.Doc] {
+	return task.WatchEach(alert.ClassChannel, func(d record.Doc) (record.Doc, error) { return d, nil })
+}
+
 func watchConfig() *task.View[*config] {
 	routes, silences := task.WatchAll(alert.Routes.Records()), task.WatchAll(alert.Silences.Records())
 	dependencies, calendars := task.WatchAll(alert.Dependencies.Records()), task.WatchCalendars()
-	channels := task.WatchEach(alert.ClassChannel, func(d record.Doc) (record.Doc, error) { return d, nil })
+	channels := watchChannels()
 	return task.Watch(func(ctx context.Context, r *task.Replica, _ *config) (*config, error) {
-		c := &config{Config: alert.Config{Traits: map[string]alert.Traits{}}, channels: map[string][]byte{}}
+		c := new(config)
 		var errs [4]error
 		c.Routes, errs[0] = routes.Get(ctx, r)
 		c.Silences, errs[1] = silences.Get(ctx, r)
@@ -44,9 +55,7 @@ func watchConfig() *task.View[*config] {
 			return nil, err
 		}
 		c.Calendars = times.Compiled
-		for _, d := range docs {
-			c.channels[d.Name], c.Traits[d.Name] = d.Value, traitsOf(d.Value)
-		}
+		c.setChannels(docs)
 		return c, nil
 	}, routes, silences, dependencies, calendars, channels, task.Nodes)
 }

@@ -2,10 +2,12 @@ package alerting_test
 
 import (
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -14,7 +16,9 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 )
 
 var stormSize = flag.Int("storm", 400, "how many alerts TestSimStorm raises")
@@ -95,24 +99,21 @@ func storm(s *tasktest.Sim, wait string) {
 	}
 }
 
-// The channel is missing at first, as in the database of a manager that has rejoined.
-func TestSimQuorumAlarmWaitsForItsDatabase(t *testing.T) {
+// A diverged manager never opens its database, and rejoins with an empty one.
+func TestSimQuorumAlarmWithoutItsDatabase(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
-		const route = `{"name":"r","alerts":["no-quorum"],"channels":["ops"]}`
 		ops, term := s.Channel("ops"), s.Leader()
-		s.Set(alert.Routes, route)
-		time.Sleep(2 * time.Second)
+		s.Set(alert.Routes, `{"name":"r","alerts":["no-quorum"],"channels":["ops"]}`)
+		time.Sleep(3 * time.Second)
 		standby := term.Env.Member.Peer()
-		s.Partition(standby)
-		ops.Await("no-quorum", alert.Critical)
+		s.RestartWith(standby, func() (*task.Replica, error) { return nil, errors.New("diverged") })
+		if n := ops.Await("no-quorum", alert.Critical); n.Key != string(standby) || !strings.Contains(n.Message, "futago recover") {
+			s.Errorf("got %+v", n)
+		}
 		time.Sleep(time.Second)
-		s.Kill(standby)
-		s.Remove(alert.Routes, "r")
-		s.Remove(notify.Channels, "ops")
-		s.Heal()
-		time.Sleep(time.Minute)
-		s.Set(notify.Channels, `{"name":"ops","webhook":{"url":"http://ops.test/"}}`)
-		s.Set(alert.Routes, route)
+		empty := replicatest.NewSolo(s.TB, tasktest.Epoch.Add(-time.Hour)).Replica()
+		empty.Raft = term.Replica.Raft
+		s.RestartWith(standby, func() (*task.Replica, error) { return empty, nil })
 		ops.Await("no-quorum", alert.OK)
 	})
 }

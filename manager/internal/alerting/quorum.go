@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/record"
@@ -26,22 +25,23 @@ const quorumGrace = 15 * time.Second
 // AlarmFile is the name of the file in which a manager keeps its no-quorum alert.
 const AlarmFile = "alarm.json"
 
-const (
-	// classUsed names the channels and routes that existed when an unfinished alarm was saved.
-	classUsed = "alarm configuration"
-	// maxCatchUp ends the wait for those, which may have been removed.
-	maxCatchUp = 10 * time.Minute
-)
+// maxCatchUp ends the wait for a database to reach the time of the saved routes, which a wrong clock may have set.
+const maxCatchUp = 10 * time.Minute
 
 // WatchQuorum runs on every manager. Without a leader nothing can enter the log, so the manager
 // runs an alert state machine of its own for no-quorum, and keeps that in a file.
 func WatchQuorum(ctx context.Context, env task.Env, courier Courier, path string) {
-	a := &alarm{env: env, courier: courier, path: path, view: watchConfig(), results: make(chan alert.Attempt), sending: map[string]bool{}}
+	a := &alarm{env: env, courier: courier, path: path, view: watchAlarmRoutes(), results: make(chan alert.Attempt), sending: map[string]bool{}}
 	defer a.senders.Wait()
 	if err := a.load(ctx); err != nil {
 		env.Log.Warn("cannot read the last quorum alarm, so its end will not be notified", "err", err)
 		a.docs = nil
 		a.state, _ = a.docs.state(ctx) // there is nothing to decode
+	}
+	if saved, err := loadAlarmRoutes(path + routesSuffix); err == nil {
+		a.configure(saved)
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		env.Log.Warn("cannot read the saved routes, so the quorum alarm needs the database", "err", err)
 	}
 	tick, clock := time.NewTicker(time.Second), newClock(env)
 	defer tick.Stop()
@@ -70,13 +70,15 @@ type alarm struct {
 	env     task.Env
 	courier Courier
 	path    string
-	view    *task.View[*config]
+	view    *task.View[*alarmRoutes]
 
-	stored, config *config // as read, and as it applies here; kept while the replica is closed
-	docs           documents
-	state          *alert.State
-	lost           time.Time
-	rejoined       time.Time
+	routes *alarmRoutes
+	config *config   // of routes
+	saveAt time.Time // zero if routes are saved
+	docs   documents
+	state  *alert.State
+	lost   time.Time
+	behind time.Time // since when the database has a leader, but is older than routes
 
 	results chan alert.Attempt
 	sending map[string]bool
@@ -96,11 +98,10 @@ func (a *alarm) load(ctx context.Context) error {
 
 func (a *alarm) observe(ctx context.Context) {
 	led, now := false, a.env.Now().UTC()
-	if replica, err := a.env.Replica(); err == nil {
+	replica, closed := a.env.Replica()
+	if closed == nil {
 		_, led = replica.Raft.Leader()
-		if fresh, err := a.view.Get(ctx, replica); err == nil && fresh != a.stored && a.complete(fresh, led) {
-			a.configure(fresh)
-		}
+		a.follow(ctx, replica, led)
 	}
 	s := system("no-quorum", string(a.env.Member), alert.OK, fmt.Sprintf("manager %s has a quorum again", a.env.Member))
 	switch open, _ := a.state.Stats(); {
@@ -111,7 +112,9 @@ func (a *alarm) observe(ctx context.Context) {
 		a.lost = time.Now()
 	case open == 0 && time.Since(a.lost) >= quorumGrace:
 		advice := "see futago status"
-		if a.env.FenceAdvice != nil {
+		if closed != nil {
+			advice = "its database is closed: run futago recover on its host"
+		} else if a.env.FenceAdvice != nil {
 			advice = cmp.Or(a.env.FenceAdvice(), advice)
 		}
 		s.Priority, s.Message = alert.Critical, fmt.Sprintf("manager %s has no quorum and cannot monitor, alert or run jobs; %s", a.env.Member, advice)
@@ -120,51 +123,38 @@ func (a *alarm) observe(ctx context.Context) {
 	a.state.Sweep(now)
 }
 
-// complete reports whether the first configuration after a start has all that the saved alarm used.
+// follow adopts and saves the database's routes, unless they are older than those in use.
 // A manager that has rejoined starts with an empty database, in which its channels would seem removed.
-func (a *alarm) complete(c *config, led bool) bool {
-	if led && a.rejoined.IsZero() {
-		a.rejoined = time.Now()
+func (a *alarm) follow(ctx context.Context, replica *task.Replica, led bool) {
+	old := a.routes != nil && replica.Machine.Applied().LogTime < a.routes.LogTime
+	if !old || !led || a.behind.IsZero() {
+		a.behind = time.Now()
 	}
-	urgent := !a.lost.IsZero() && time.Since(a.lost) >= quorumGrace && len(c.channels) > 0
-	if a.stored != nil || urgent || !a.rejoined.IsZero() && time.Since(a.rejoined) > maxCatchUp {
-		return true
+	if old && time.Since(a.behind) < maxCatchUp {
+		return
 	}
-	has := c.names()
-	return !slices.ContainsFunc(a.docs, func(d record.Doc) bool { return d.Class == classUsed && !slices.Contains(has, d.Name) })
+	if fresh, err := a.view.Get(ctx, replica); err == nil && fresh != a.routes {
+		a.configure(fresh)
+		a.saveAt = time.Now()
+	}
+	if a.saveAt.IsZero() || time.Now().Before(a.saveAt) {
+		return
+	}
+	a.saveAt = time.Time{}
+	if err := a.routes.save(a.path + routesSuffix); err != nil {
+		a.env.Log.Warn("cannot save the routes of the quorum alarm", "err", err)
+		a.saveAt = time.Now().Add(time.Minute)
+	}
 }
 
-func (c *config) names() (list []string) {
-	for name := range c.channels {
-		list = append(list, "channel "+name)
-	}
-	for _, r := range c.Routes {
-		list = append(list, "route "+r.Name)
-	}
-	return list
-}
-
-// configure takes the routes without their waits, because there is nothing to group, and
-// without job channels, because no job can start.
-func (a *alarm) configure(stored *config) {
-	c := *stored
-	c.Routes = slices.Clone(c.Routes)
-	people := func(channels []string) []string {
-		return slices.DeleteFunc(slices.Clone(channels), func(name string) bool { return c.Traits[name].Job })
-	}
-	for i := range c.Routes {
-		r := &c.Routes[i]
-		r.GroupWait, r.Channels, r.Escalate = new(futago.Duration), people(r.Channels), slices.Clone(r.Escalate)
-		for j := range r.Escalate {
-			r.Escalate[j].Channels = people(r.Escalate[j].Channels)
-		}
-	}
+func (a *alarm) configure(routes *alarmRoutes) {
+	c := routes.config()
 	for name, channel := range c.channels {
-		if a.stored != nil && !bytes.Equal(channel, a.stored.channels[name]) {
+		if a.config != nil && !bytes.Equal(channel, a.config.channels[name]) {
 			a.state.Retry(name)
 		}
 	}
-	a.stored, a.config = stored, &c
+	a.routes, a.config = routes, c
 }
 
 func (a *alarm) notify(ctx context.Context) {
@@ -202,12 +192,6 @@ func (a *alarm) save() error {
 		a.docs = slices.DeleteFunc(a.docs, func(d record.Doc) bool { return d.Class == w.Class && d.Name == w.Name })
 		if len(w.Value) > 0 && w.Class != string(alert.Archive) && w.Class != string(alert.Sent) {
 			a.docs = append(a.docs, w)
-		}
-	}
-	a.docs = slices.DeleteFunc(a.docs, func(d record.Doc) bool { return d.Class == classUsed })
-	if open, queued := a.state.Stats(); open+queued > 0 {
-		for _, name := range a.config.names() {
-			a.docs = append(a.docs, record.Doc{Class: classUsed, Name: name})
 		}
 	}
 	slices.SortFunc(a.docs, func(x, y record.Doc) int { return cmp.Compare(x.Name, y.Name) })

@@ -51,7 +51,8 @@ type member struct {
 	log     *raft.InmemStore
 	process atomic.Pointer[process] // nil while it is down
 	disk    disk
-	crash   string // see Sim.Crash
+	crash   string                        // see Sim.Crash
+	shown   func() (*task.Replica, error) // see Sim.RestartWith
 
 	clock    atomic.Int64 // how far it is ahead
 	cut      atomic.Bool  // from the other members
@@ -100,6 +101,12 @@ func (m *member) config() *raft.Config {
 
 func (m *member) now() time.Time { return time.Now().Add(time.Duration(m.clock.Load())) }
 
+// RestartWith restarts a standby, whose tasks then get their replica from shown until the next restart.
+func (s *Sim) RestartWith(id futago.MemberID, shown func() (*task.Replica, error)) {
+	s.members[id].shown = shown
+	s.Restart(id)
+}
+
 func (m *member) start() {
 	s, p := m.sim, &process{member: m}
 	var err error
@@ -114,9 +121,16 @@ func (m *member) start() {
 		return clock.Read(s.members[p.id.Peer()].now())
 	})
 	p.replica.Guard, m.crash = safemode.Open(m.path+"."+safemode.File, m.id, m.crash, s.log.With("member", m.id)), ""
+	shown := m.shown
+	m.shown = nil
 	p.env = task.Env{
 		Member: m.id, Log: s.log.With("member", m.id), Now: hostClock.Now, Clock: hostClock, Guard: p.replica.Guard, ProposeTimeout: proposeTimeout,
-		Replica: func() (*task.Replica, error) { return p.replica, nil },
+		Replica: func() (*task.Replica, error) {
+			if shown != nil {
+				return shown()
+			}
+			return p.replica, nil
+		},
 	}
 	_, p.link = raft.NewInmemTransportWithTimeout(raft.ServerAddress(m.id), heartbeat)
 	p.raft, err = raft.NewRaft(m.config(), p, m.log, m.log, raft.NewDiscardSnapshotStore(), transport{p.link, p})
