@@ -24,6 +24,8 @@ const (
 // events one after the other. It is for one goroutine. Without Now there is no limit.
 type Allowance struct {
 	Now func() time.Time
+	// Waiting reports whether a newer event waits for this one. It is optional.
+	Waiting func() bool
 
 	debts   map[string]debt
 	barred  map[string]time.Time // until when
@@ -66,6 +68,9 @@ func (a *Allowance) Skip(name string) { a.skipped = append(a.skipped, name) }
 
 // search applies the object's own limit.
 func (a *Allowance) search(name string, p *Pattern, text string) (found []int, complete bool) {
+	if p.ruledOut(text) {
+		return nil, true
+	}
 	if p.work(text) <= freeWork || p.steps <= cheapSteps || a.Now == nil || p.excludes(text) {
 		return p.FindStringSubmatchIndex(text), true
 	}

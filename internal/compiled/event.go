@@ -18,6 +18,11 @@ const (
 	maxSlow  = 2 * time.Second
 	minSlow  = 100 * time.Millisecond
 	sharing  = 25
+	// While newer events wait, hurriedSlow replaces maxSlow, and each event that has skipped slow
+	// searches halves minSlow and untimedWork, up to maxOverruns times, until none has for overrunTime.
+	hurriedSlow = 250 * time.Millisecond
+	maxOverruns = 7
+	overrunTime = 2 * time.Second
 	// Up to maxStretch times its estimate, a search's delay is put down to the host's load.
 	maxStretch = 4
 	// untimedWork is what an event may do before its searches are ordered and timed.
@@ -42,10 +47,20 @@ type event struct {
 	buffer   []byte
 	deadline time.Time
 	slow     time.Duration
+	overran  bool
 	// A round runs the searches with estimates up to level. The least of the others is next.
 	level, next time.Duration
 
-	// These outlast the event.
+	history
+}
+
+// history is what outlasts an event.
+type history struct {
+	overruns  int
+	overranAt time.Time
+	// stepTimes holds the nanoseconds for each step of the last searches of short texts with large
+	// patterns. Their median stands in for a pace that is not known yet.
+	stepTimes     [8]float64
 	slowDebt      debt // divided by sharing
 	strainedUntil time.Time
 	// paces holds the time for each byte of the last two searches of short texts, where a sample
@@ -68,6 +83,10 @@ func (e *event) recordPace(name string, p *Pattern, text string, took time.Durat
 	}
 	key := paceKey{name, p.steps}
 	e.paces[key] = [2]time.Duration{took / time.Duration(len(text)+1), e.paces[key][0]}
+	if p.steps >= largeSteps {
+		copy(e.stepTimes[1:], e.stepTimes[:])
+		e.stepTimes[0] = float64(took) / float64(p.work(text))
+	}
 }
 
 // estimate returns the time of a search before its text is sampled.
@@ -77,7 +96,14 @@ func (e *event) estimate(name string, p *Pattern, text string) time.Duration {
 	if len(text) > longText {
 		return least
 	}
-	last := e.paces[paceKey{name, p.steps}]
+	last, known := e.paces[paceKey{name, p.steps}]
+	if last[1] == 0 && p.steps >= largeSteps {
+		times := e.stepTimes
+		slices.Sort(times[:])
+		if last[1] = time.Duration(times[len(times)/2-1] * float64(p.steps)); !known {
+			last[0] = last[1]
+		}
+	}
 	return max(least, min(last[0], last[1])*time.Duration(len(text)))
 }
 
@@ -106,7 +132,9 @@ type result struct {
 // quickest first. For that it may call match several times, and only the last call's results count.
 func (a *Allowance) Event(match func()) {
 	e, skipped := &a.event, len(a.skipped)
-	e.open = a.Now != nil
+	if e.open = a.Now != nil; e.overruns > 0 && a.Now().Sub(e.overranAt) > overrunTime {
+		e.overruns = 0
+	}
 	if match(); e.next > 0 {
 		now := a.Now()
 		if e.deadline = now.Add(eventTime); now.Before(e.strainedUntil) {
@@ -121,8 +149,11 @@ func (a *Allowance) Event(match func()) {
 		e.level, e.next, a.skipped = 2*e.next, 0, a.skipped[:skipped]
 		match()
 	}
+	if e.overran {
+		e.overruns, e.overranAt = min(e.overruns+1, maxOverruns), a.Now()
+	}
 	clear(e.first)
-	*e = event{first: e.first[:0], slowDebt: e.slowDebt, strainedUntil: e.strainedUntil, paces: e.paces}
+	*e = event{first: e.first[:0], history: e.history}
 }
 
 func (e *event) resultOf(name string, p *Pattern, text string) *result {
@@ -162,7 +193,7 @@ func (a *Allowance) schedule(name string, p *Pattern, text string) (found []int,
 			a.attempt(r, name, p, text)
 		}
 		return r.found, r.complete
-	case e.work+p.work(text) > untimedWork:
+	case e.work+p.work(text) > untimedWork>>e.overruns:
 		e.next = 50 * time.Microsecond
 		return nil, false
 	}
@@ -181,14 +212,19 @@ func (a *Allowance) attempt(r *result, name string, p *Pattern, text string) {
 		e.strainedUntil = start.Add(barTime)
 		return
 	}
-	noSlow := e.slow > minSlow && e.slowDebt.left(start) > maxSlow/sharing
+	owed := e.slowDebt.left(start) * sharing
+	hurried := e.slow > minSlow>>e.overruns && owed > hurriedSlow && a.Waiting != nil && a.Waiting()
+	noSlow := hurried || e.slow > minSlow && owed > maxSlow
+	if len(text) <= longText {
+		r.estimate = e.estimate(name, p, text)
+	}
 	if !r.sampled && r.estimate <= e.level && len(text) > longText && (!noSlow || r.estimate <= free) {
 		r.estimate, r.sampled = max(r.estimate, a.sample(p, text)), true
 		start = a.Now()
 	}
 	switch {
 	case noSlow && r.estimate > free:
-		r.done = true
+		r.done, e.overran = true, hurried
 	case r.estimate > e.level:
 		if e.next == 0 || r.estimate < e.next {
 			e.next = r.estimate

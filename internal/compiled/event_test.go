@@ -116,3 +116,33 @@ func TestSlowSearchesOfShortTextsAddUp(t *testing.T) {
 		}
 	}
 }
+
+func TestSlowSearchesYieldToWaitingEvents(t *testing.T) {
+	costly, quick, text := mustCompile(t, `[\w ]{1,200}`), mustCompile(t, `\w+`), strings.Repeat("a ", 220)
+	now := time.Unix(1, 0)
+	a := Allowance{Waiting: func() bool { return true }}
+	for event := range 20 {
+		var found []int
+		a.Now = func() time.Time { return now }
+		a.Event(func() {
+			for i := range 400 {
+				readings := 0
+				a.Now = func() time.Time { // the second reading is within a search
+					if readings++; readings == 2 {
+						now = now.Add(2 * time.Millisecond)
+					}
+					return now
+				}
+				a.Find(fmt.Sprint(i), costly, text)
+			}
+			a.Now = func() time.Time { return now }
+			found, _ = a.Find("quick", quick, text)
+		})
+		if skipped := a.TakeSkipped(); found == nil || len(skipped) == 0 {
+			t.Errorf("event %d: found %v, and %d skips were reported", event, found, len(skipped))
+		}
+	}
+	if took := now.Sub(time.Unix(1, 0)); took > 800*time.Millisecond {
+		t.Errorf("the next event has waited for %s", took)
+	}
+}

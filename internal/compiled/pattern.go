@@ -127,6 +127,9 @@ func Estimate(pattern string) (Cost, error) {
 	if c.OnePass <= maxOnePass {
 		c.Bytes, c.OnePass = c.Bytes+c.OnePass, 0
 	}
+	if c.Steps >= largeSteps {
+		c.Bytes += c.Bytes / outlineShare
+	}
 	return c, nil
 }
 
@@ -159,7 +162,11 @@ func Regexp(pattern string) (*Pattern, error) {
 			expression = noOnePass + pattern
 		}
 		re, err := regexp.Compile(expression)
-		return &Pattern{Regexp: re, steps: max(1, c.Worst), literals: sync.OnceValue(func() []string { return requiredLiterals(pattern) })}, err
+		return &Pattern{
+			Regexp: re, steps: max(1, c.Worst),
+			literals: sync.OnceValue(func() []string { return requiredLiterals(pattern) }),
+			outline:  sync.OnceValue(func() *Pattern { return outlineOf(pattern, c) }),
+		}, err
 	})
 }
 

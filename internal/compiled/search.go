@@ -25,7 +25,8 @@ type Pattern struct {
 	*regexp.Regexp
 	steps    int64           // in the worst case
 	literals func() []string // folded; every match contains them
-	took     atomic.Int64    // nanoseconds that a recent search has run, which give its rank in the queue
+	outline  func() *Pattern
+	took     atomic.Int64 // nanoseconds that a recent search has run, which give its rank in the queue
 }
 
 func (p *Pattern) work(text string) int64 { return p.steps * int64(len(text)+1) }

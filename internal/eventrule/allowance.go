@@ -2,15 +2,25 @@ package eventrule
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/compiled"
 )
 
-// Settle reports each rule that an event was not compared with.
+// maxNamed is how many skipped rules of one event get an alert each. More share one.
+const maxNamed = 10
+
+// Settle reports the rules that an event was not compared with.
 func (s *State) Settle(event uint64, a *compiled.Allowance) {
-	for _, name := range a.TakeSkipped() {
+	names := a.TakeSkipped()
+	if len(names) > maxNamed {
+		s.Overloaded("rules", fmt.Sprintf("%d rules were not tried on event %d, because their patterns take too long: %s and others; simplify them, or search less text with fewer rules",
+			len(names), event, strings.Join(names[:maxNamed], ", ")))
+		return
+	}
+	for _, name := range names {
 		s.Overloaded("rule "+name, fmt.Sprintf("rule %s was not tried on event %d, because its pattern takes too long; simplify it, or search less text with fewer rules", name, event))
 	}
 }
