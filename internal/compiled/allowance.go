@@ -68,9 +68,6 @@ func (a *Allowance) Skip(name string) { a.skipped = append(a.skipped, name) }
 
 // search applies the object's own limit.
 func (a *Allowance) search(name string, p *Pattern, text string) (found []int, complete bool) {
-	if p.ruledOut(text) {
-		return nil, true
-	}
 	if p.work(text) <= freeWork || p.steps <= cheapSteps || a.Now == nil || p.excludes(text) {
 		return p.FindStringSubmatchIndex(text), true
 	}

@@ -54,59 +54,6 @@ type event struct {
 	history
 }
 
-// history is what outlasts an event.
-type history struct {
-	overruns  int
-	overranAt time.Time
-	// stepTimes holds the nanoseconds for each step of the last searches of short texts with large
-	// patterns. Their median stands in for a pace that is not known yet.
-	stepTimes     [8]float64
-	slowDebt      debt // divided by sharing
-	strainedUntil time.Time
-	// paces holds the time for each byte of the last two searches of short texts, where a sample
-	// would cost as much as the search. The better one counts, because one may be preempted.
-	paces map[paceKey][2]time.Duration
-}
-
-// paceKey tells apart the patterns of an object without keeping them in memory.
-type paceKey struct {
-	name  string
-	steps int64
-}
-
-func (e *event) recordPace(name string, p *Pattern, text string, took time.Duration) {
-	if len(text) > longText || p.steps <= cheapSteps {
-		return
-	}
-	if e.paces == nil || len(e.paces) > maxPaces {
-		e.paces = map[paceKey][2]time.Duration{}
-	}
-	key := paceKey{name, p.steps}
-	e.paces[key] = [2]time.Duration{took / time.Duration(len(text)+1), e.paces[key][0]}
-	if p.steps >= largeSteps {
-		copy(e.stepTimes[1:], e.stepTimes[:])
-		e.stepTimes[0] = float64(took) / float64(p.work(text))
-	}
-}
-
-// estimate returns the time of a search before its text is sampled.
-func (e *event) estimate(name string, p *Pattern, text string) time.Duration {
-	// A sample is too short to show the cost of a large pattern, so the work sets a minimum.
-	least := time.Duration(p.work(text) / 2)
-	if len(text) > longText {
-		return least
-	}
-	last, known := e.paces[paceKey{name, p.steps}]
-	if last[1] == 0 && p.steps >= largeSteps {
-		times := e.stepTimes
-		slices.Sort(times[:])
-		if last[1] = time.Duration(times[len(times)/2-1] * float64(p.steps)); !known {
-			last[0] = last[1]
-		}
-	}
-	return max(least, min(last[0], last[1])*time.Duration(len(text)))
-}
-
 type outcome struct {
 	name    string
 	pattern *Pattern
@@ -161,7 +108,7 @@ func (e *event) resultOf(name string, p *Pattern, text string) *result {
 	key := searchKey{name, p, len(text), crc32.ChecksumIEEE(e.buffer)}
 	if e.known[key] == nil {
 		lacks := e.lacksLiteral(p, text)
-		e.known[key] = &result{done: lacks, complete: lacks, estimate: e.estimate(name, p, text)}
+		e.known[key] = &result{done: lacks, complete: lacks, estimate: leastTime(p, text)}
 	}
 	return e.known[key]
 }
@@ -198,7 +145,7 @@ func (a *Allowance) schedule(name string, p *Pattern, text string) (found []int,
 		return nil, false
 	}
 	e.work += p.work(text)
-	if complete = e.lacksLiteral(p, text); !complete {
+	if complete = e.lacksLiteral(p, text) || p.ruledOut(text); !complete {
 		found, complete = a.search(name, p, text)
 	}
 	e.first = append(e.first, outcome{name, p, text, result{found: found, done: true, complete: complete}})
@@ -213,36 +160,72 @@ func (a *Allowance) attempt(r *result, name string, p *Pattern, text string) {
 		return
 	}
 	owed := e.slowDebt.left(start) * sharing
-	hurried := e.slow > minSlow>>e.overruns && owed > hurriedSlow && a.Waiting != nil && a.Waiting()
-	noSlow := hurried || e.slow > minSlow && owed > maxSlow
-	if len(text) <= longText {
+	hurried := owed > hurriedSlow && a.Waiting != nil && a.Waiting()
+	spent := owed > maxSlow && e.slow > minSlow
+	if hurried && !spent {
+		// A busy host can make an ordinary search seem twice as slow as it is.
+		spent, free = e.slow > minSlow>>e.overruns, 2*free
+	}
+	// A sample of a short text would cost as much as the search.
+	if short := len(text) <= longText; short && p.steps > cheapSteps || !short && !r.sampled && spent && hurried {
 		r.estimate = e.estimate(name, p, text)
 	}
-	if !r.sampled && r.estimate <= e.level && len(text) > longText && (!noSlow || r.estimate <= free) {
-		r.estimate, r.sampled = max(r.estimate, a.sample(p, text)), true
-		start = a.Now()
+	if !r.sampled && r.estimate <= e.level && len(text) > longText && (!spent || r.estimate <= free) {
+		if start = a.assess(r, name, p, text, start); r.done {
+			return
+		}
 	}
 	switch {
-	case noSlow && r.estimate > free:
+	case r.estimate > free && (spent || hurried && e.overruns > 0 && r.estimate-free > minSlow>>e.overruns):
 		r.done, e.overran = true, hurried
 	case r.estimate > e.level:
 		if e.next == 0 || r.estimate < e.next {
 			e.next = r.estimate
 		}
 	default:
-		r.found, r.complete = a.search(name, p, text)
-		end := a.Now()
-		took := end.Sub(start)
-		e.recordPace(name, p, text, took)
-		if r.estimate <= 2*free { // a busy host delays ordinary searches, which must not get them skipped
-			waited := min(max(0, took-r.estimate), maxStretch*r.estimate)
-			took, e.deadline = min(took, r.estimate), e.deadline.Add(waited)
-		}
-		if r.done = true; r.estimate > free {
-			excess := max(0, took-free)
-			e.slow, e.slowDebt = e.slow+excess, debt{min(e.slowDebt.left(end)+excess/sharing, 2*maxSlow/sharing), end}
-		}
+		a.run(r, name, p, text, start)
 	}
+}
+
+// assess rules out or samples a long text, and returns when it has finished.
+func (a *Allowance) assess(r *result, name string, p *Pattern, text string, start time.Time) time.Time {
+	if r.done = p.ruledOut(text); r.done {
+		r.complete = true
+		return start
+	}
+	r.estimate, r.sampled = max(r.estimate, a.sample(p, text)), true
+	a.event.recordPace(name, p, text, r.estimate)
+	end := a.Now()
+	if r.estimate > time.Duration(len(text))*slowByte {
+		a.event.charge(end.Sub(start), end)
+	}
+	return end
+}
+
+func (a *Allowance) run(r *result, name string, p *Pattern, text string, start time.Time) {
+	e, free := &a.event, time.Duration(len(text))*slowByte
+	if !r.sampled && p.ruledOut(text) { // which says nothing about its pace
+		r.done, r.complete = true, true
+		return
+	}
+	r.found, r.complete = a.search(name, p, text)
+	end := a.Now()
+	took := end.Sub(start)
+	if len(text) <= longText && p.steps > cheapSteps {
+		e.recordPace(name, p, text, took)
+	}
+	if r.estimate <= 2*free { // a busy host delays ordinary searches, which must not get them skipped
+		waited := min(max(0, took-r.estimate), maxStretch*r.estimate)
+		took, e.deadline = min(took, r.estimate), e.deadline.Add(waited)
+	}
+	if r.done = true; r.estimate > free {
+		e.charge(max(0, took-free), end)
+	}
+}
+
+// charge adds to the time of slow searches.
+func (e *event) charge(d time.Duration, now time.Time) {
+	e.slow, e.slowDebt = e.slow+d, debt{min(e.slowDebt.left(now)+d/sharing, 2*maxSlow/sharing), now}
 }
 
 // sample estimates the time of a search. It takes the better of two tries, because one may be preempted.

@@ -118,7 +118,18 @@ func TestSlowSearchesOfShortTextsAddUp(t *testing.T) {
 }
 
 func TestSlowSearchesYieldToWaitingEvents(t *testing.T) {
-	costly, quick, text := mustCompile(t, `[\w ]{1,200}`), mustCompile(t, `\w+`), strings.Repeat("a ", 220)
+	for _, words := range []int{220, 1500} {
+		t.Run(fmt.Sprint(words), func(t *testing.T) { yieldToWaitingEvents(t, strings.Repeat("a ", words)) })
+	}
+}
+
+func yieldToWaitingEvents(t *testing.T, text string) {
+	t.Helper()
+	var costly [400]*Pattern
+	for i := range costly {
+		costly[i] = mustCompile(t, fmt.Sprintf(`(?P<g%d>[\w ]{1,200})`, i))
+	}
+	quick := mustCompile(t, `\w+`)
 	now := time.Unix(1, 0)
 	a := Allowance{Waiting: func() bool { return true }}
 	for event := range 20 {
@@ -127,13 +138,13 @@ func TestSlowSearchesYieldToWaitingEvents(t *testing.T) {
 		a.Event(func() {
 			for i := range 400 {
 				readings := 0
-				a.Now = func() time.Time { // the second reading is within a search
-					if readings++; readings == 2 {
-						now = now.Add(2 * time.Millisecond)
+				a.Now = func() time.Time { // later readings belong to samples and searches
+					if readings++; readings > 1 {
+						now = now.Add(time.Millisecond)
 					}
 					return now
 				}
-				a.Find(fmt.Sprint(i), costly, text)
+				a.Find(fmt.Sprint(i), costly[i], text)
 			}
 			a.Now = func() time.Time { return now }
 			found, _ = a.Find("quick", quick, text)
