@@ -80,7 +80,7 @@ channels/oauth {"name":"oauth","timeout":"200ms","mail":{"servers":["$ECHO"],"se
 channels/inbox {"name":"inbox","webhook":{"url":"http://$ECHO/inbox"}}
 routes/all {"name":"all","group_wait":"1s","channels":["inbox"]}
 destinations/rw {"name":"rw","remote_write":{"url":"http://$ECHO/?token=$S","user":"u","password":"$S","headers":{"A":"$S"}}}
-destinations/ch {"name":"ch","backfill":true,"clickhouse":{"url":"http://$ECHO/?token=$S","user":"u","password":"$S","headers":{"A":"$S"}}}`
+destinations/ch {"name":"ch","clickhouse":{"url":"http://$ECHO/?token=$S","user":"u","password":"$S","headers":{"A":"$S"}}}`
 
 // secretFields lists the paths of the fields that hold a secret, or may have one embedded.
 func secretFields(t *testing.T, typ reflect.Type, path, name string, within []reflect.Type) (list []string) {

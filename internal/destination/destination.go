@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/x509"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -162,4 +163,23 @@ func Forwarded(ctx context.Context, r record.Reader) (uint64, error) {
 		}
 	}
 	return last, err
+}
+
+// Start adds a cursor for each new destination of events in a planned change, so that it gets
+// all events after newest, however late its sender starts.
+func Start(ctx context.Context, r record.Reader, b *record.Batch, newest uint64) error {
+	for _, w := range b.Writes {
+		var d Destination
+		if w.Class != Destinations.Class || json.Unmarshal(w.Value, &d) != nil || d.RemoteWrite != nil || d.Backfill {
+			continue
+		}
+		_, found, err := Cursors.Get(ctx, r, w.Name)
+		if err == nil && !found {
+			err = Cursors.Put(b, w.Name, Cursor{Last: newest})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/destination"
 	"github.com/futago/futago/internal/eventrule"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
@@ -157,6 +158,9 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 func (e Editor) complete(ctx context.Context, b *record.Batch, nodes *command.ChangeRepository) error {
 	start := eventrule.Start{Event: e.Replica.Machine.Applied().NextEvent, Changed: e.Now().UTC()}
 	if err := eventrule.Complete(ctx, e.Replica.Records(), b, start); err != nil {
+		return err
+	}
+	if err := destination.Start(ctx, e.Replica.Records(), b, max(start.Event, 1)-1); err != nil {
 		return err
 	}
 	var removed []futago.FacilityID

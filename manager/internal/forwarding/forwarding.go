@@ -75,7 +75,8 @@ func (r Runner) open(ctx context.Context, replica *task.Replica, docs []record.D
 		return nil, err
 	}
 	for _, c := range cursors {
-		if !slices.ContainsFunc(docs, func(d record.Doc) bool { return d.Name == c.Name }) {
+		// A cursor is stored with its destination, which may be newer than docs.
+		if stored, err := log.Get(ctx, destination.Destinations.Class, c.Name); err == nil && len(stored) == 0 {
 			destination.Cursors.Delete(&b, c.Name)
 			if err := r.Alerts.Submit(ctx, failure(c.Name, alert.Removed, "the destination was removed")); err != nil {
 				return nil, err

@@ -129,3 +129,17 @@ func TestSimDeletedEventsAreReported(t *testing.T) {
 		}
 	})
 }
+
+func TestSimNewDestinationGetsTheNextEvent(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		_, clickHouse, _ := serve(s)
+		time.Sleep(2 * time.Second)
+		s.Syslog("before it")
+		s.Set(destination.Destinations, `{"name":"ch","clickhouse":{"url":"http://ch.test/"}}`)
+		s.Syslog("after it")
+		time.Sleep(time.Minute)
+		if before, after := clickHouse.has("before it"), clickHouse.has("after it"); before || !after {
+			s.Errorf("it has the event before it: %t, after it: %t", before, after)
+		}
+	})
+}
