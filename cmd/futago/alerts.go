@@ -98,12 +98,21 @@ func (c *alertListCmd) Run(e *env) error {
 		row(t, "ID", "PRIORITY", zoned("SINCE"), "ALERT", "STATE", "MESSAGE")
 		for _, a := range page.Alerts {
 			p := a.LastProblem()
-			row(t, a.ID, p.Priority, a.Since.Local().Format(time.DateTime), printable(a.Title()), printable(a.Status()), printable(p.Message))
+			row(t, a.ID, p.Priority, a.Since.Local().Format(time.DateTime), printable(a.Title()), printable(briefState(a.Status())), printable(p.Message))
 		}
 		if page.Next != 0 {
 			row(t, "There are more; raise --limit or add a filter.")
 		}
 	})
+}
+
+// briefState keeps a receiver's long reply from widening the table. The alert's details have all of it.
+func briefState(state string) string {
+	const width = 80
+	if r := []rune(state); len(r) > width {
+		return string(r[:width-1]) + "…"
+	}
+	return state
 }
 
 type alertScopesCmd struct{}
