@@ -18,6 +18,9 @@ type ClusterStatus struct {
 	// UnreadableSecrets names the objects, such as channels/ops, with a secret that the cluster's
 	// key does not open. They have a finding, and need action even when Redundancy is FULL.
 	UnreadableSecrets []string `json:"unreadable_secrets,omitempty"`
+	// UntestedFenceDevices names the healthy fence devices that have not passed a drill. They have
+	// a finding, and Redundancy assumes that they work.
+	UntestedFenceDevices []string `json:"untested_fence_devices,omitempty"`
 	// Suspended names the objects and tasks that safe mode leaves out. Each has a finding.
 	Suspended []string `json:"suspended,omitempty"`
 	// Backups says for each backup schedule where its latest file is.
@@ -186,6 +189,10 @@ type ThirdVoteStatus struct {
 	Holders  string   `json:"holders,omitempty"` // "a,b", "a" or "b"
 	// Solo is whether this leader acknowledges writes alone.
 	Solo bool `json:"solo"`
+	// OnlyFencer is the manager that can still fence its peer, if just one can.
+	OnlyFencer MemberID `json:"only_fencer,omitempty"`
+	// Fencing is whether this manager continues as soon as its peer is confirmed off.
+	Fencing bool `json:"fencing,omitempty"`
 }
 
 // Equality compares the two databases.

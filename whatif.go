@@ -158,6 +158,9 @@ type Forecast struct {
 	Redundancy  Redundancy `json:"redundancy"`
 	// Action is what brings the service back when it has stopped already.
 	Action string `json:"action,omitempty"`
+	// PeerMayLead is whether the other manager, which does not answer, may have continued alone.
+	// Action and Outcomes assume that it has stopped.
+	PeerMayLead bool `json:"peer_may_lead,omitempty"`
 	// Outcomes has one for each part that can fail now, worst first.
 	Outcomes   []Outcome `json:"outcomes"`
 	ReportedBy MemberID  `json:"reported_by"`

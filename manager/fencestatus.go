@@ -3,27 +3,43 @@ package manager
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fence"
 	"github.com/futago/futago/internal/fence/rule"
-	"github.com/futago/futago/internal/finding"
 	"github.com/futago/futago/raftfsm"
 )
 
 // fenceView is how each host can be fenced, as its peer reports it.
 type fenceView []fence.HostFencing
 
-func fenceViewOf(answers map[futago.MemberID]answer) (v fenceView) {
+// view also lists the devices that are too new for the manager that checks them.
+func (h *fenceHost) view(ctx context.Context, answers map[futago.MemberID]answer) (v fenceView) {
+	defined := h.defined(ctx)
 	for _, host := range []futago.MemberID{futago.MemberA, futago.MemberB} {
-		a := answers[host.Peer()]
-		if a.local.Fence.Host = host; a.err != nil {
-			a.local.Fence.Problem = fmt.Sprintf("manager %s, which checks the devices of host %s, does not answer", host.Peer(), host)
-		}
-		v = append(v, a.local.Fence)
+		v = append(v, hostFencing(host, answers[host.Peer()], fence.Of(defined, host)))
 	}
 	return v
+}
+
+func hostFencing(host futago.MemberID, a answer, defined []fence.Device) fence.HostFencing {
+	h := a.local.Fence
+	switch h.Host = host; {
+	case a.err != nil:
+		h.Problem = fmt.Sprintf("manager %s, which checks the devices of host %s, does not answer", host.Peer(), host)
+	case len(h.Devices) == 0 && a.local.State != stateRunning:
+		h.Problem = fmt.Sprintf("manager %s, which checks the devices of host %s, does not take part", host.Peer(), host)
+	default:
+		for _, d := range defined {
+			if !slices.ContainsFunc(h.Devices, func(known fence.DeviceHealth) bool { return known.Name == d.Name }) {
+				h.Devices = append(h.Devices, fence.DeviceHealth{Name: d.Name, State: fence.Unchecked})
+			}
+		}
+	}
+	return h
 }
 
 // assess returns what keeps a host from being fenced, and the lesser problems.
@@ -47,26 +63,31 @@ func (v fenceView) assess(required bool) (fatal, lesser []string) {
 func (v fenceView) describe(st *futago.ClusterStatus) {
 	vote := st.ThirdVote.Kind == rule.Kind
 	fatal, lesser := v.assess(vote)
-	if vote && fatal != nil {
+	broken := vote && fatal != nil
+	if broken {
 		st.ThirdVote.Reachable, st.ThirdVote.Problem, fatal = false, strings.Join(fatal, "; "), nil
 	}
 	st.Findings = append(append(st.Findings, fatal...), lesser...)
 	for _, h := range v {
+		if works, _ := h.Assess(); broken && works && h.Waiting == "" {
+			st.ThirdVote.OnlyFencer = h.Host.Peer()
+		}
+		if vote && h.Host == st.ReportedBy.Peer() {
+			st.ThirdVote.Fencing = h.Pending
+		}
 		for _, d := range h.Devices {
 			if d.State == fence.Healthy && d.DrilledAt.IsZero() {
-				st.Findings = append(st.Findings, fmt.Sprintf("%s %s, and causes split brain if it controls a machine other than host %s: run futago drill fence --device %[1]s while manager %[4]s leads",
-					d.Name, finding.FenceUndrilled, h.Host, h.Host.Peer()))
+				st.UntestedFenceDevices = append(st.UntestedFenceDevices, d.Name)
+				st.Findings = append(st.Findings, fmt.Sprintf("%s has not passed a drill, and causes split brain if it controls a machine other than host %s: run futago drill fence --device %[1]s while manager %[3]s leads",
+					d.Name, h.Host, h.Host.Peer()))
 			}
 		}
 	}
 }
 
-// lowersRedundancy is false for a missing drill, which itself needs full redundancy.
-func lowersRedundancy(text string) bool { return !strings.Contains(text, finding.FenceUndrilled) }
-
 // mayBecomeVote refuses a move to fencing that would leave the cluster without a spare.
 func (h *fenceHost) mayBecomeVote(ctx context.Context) error {
-	if fatal, _ := fenceViewOf(h.m.askAll(ctx, h.replica())).assess(true); fatal != nil {
+	if fatal, _ := h.view(ctx, h.m.askAll(ctx, h.replica())).assess(true); fatal != nil {
 		return futago.Errorf(futago.CodeConflict, "%s", strings.Join(fatal, "; ")).WithAction("futago fence must show a healthy device for each host")
 	}
 	return nil
@@ -75,7 +96,9 @@ func (h *fenceHost) mayBecomeVote(ctx context.Context) error {
 // explain gives the cause of an election that had to wait for fencing.
 func (h *fenceHost) explain(s *futago.Switch, r raftfsm.Reign) bool {
 	st := h.Status()
-	if !h.vote.Load() || r.From == "" || !st.LastAt.After(r.Heard) || !h.Off() {
+	// A message that was under way can count as contact after the host was confirmed off.
+	recent := time.Since(st.LastAt) < 4*h.m.timing().Heartbeat
+	if !h.vote.Load() || r.From == "" || !recent && (!st.LastAt.After(r.Heard) || !h.Off()) {
 		return false
 	}
 	if s.Cause, s.Detail = futago.CauseSilent, st.Last; r.From == s.To {
@@ -95,7 +118,7 @@ func (s service) Fencing() fence.Service { return fenceService(s) }
 
 // Status implements [fence.Service].
 func (s fenceService) Status(ctx context.Context) []fence.HostFencing {
-	return fenceViewOf(s.m.askAll(ctx, s.m.fence.replica()))
+	return s.m.fence.view(ctx, s.m.askAll(ctx, s.m.fence.replica()))
 }
 
 // Confirm implements [fence.Service].

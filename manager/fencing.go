@@ -100,10 +100,14 @@ func (h *fenceHost) leadershipLost() {
 
 // Devices implements [fencing.Cluster].
 func (h *fenceHost) Devices(ctx context.Context) []fence.Device {
+	return fence.Of(h.defined(ctx), h.m.node.Member.Peer())
+}
+
+func (h *fenceHost) defined(ctx context.Context) []fence.Device {
 	if s := h.replica(); s != nil {
 		_, _ = h.devices.Get(ctx, s.replica) // after an error, the last ones stay in use
 	}
-	return fence.Of(h.devices.Last(), h.m.node.Member.Peer())
+	return h.devices.Last()
 }
 
 // Call implements [fencing.Cluster].

@@ -237,7 +237,13 @@ func (m *Manager) startedAnew(s *futago.Switch, r raftfsm.Reign) {
 	defer cancel()
 	before, err := ses.store.Switches(ctx, s.Term, 1)
 	host := m.tether.host().Host
-	if err != nil || len(before) == 0 || host.StartedAt.IsZero() || host.StartedAt.After(before[0].At) {
+	if err != nil || len(before) == 0 {
+		return
+	}
+	if last := before[0].To; host.StartedAt.IsZero() || host.StartedAt.After(before[0].At) {
+		if last != m.node.Member && m.dir.Node().Members[last].API != "" && m.ask(ctx, ses, last).err != nil {
+			s.From, s.Cause, s.Detail = last, futago.CauseSilent, "it has not answered since this manager started"
+		}
 		return
 	}
 	s.From, s.Cause = before[0].To, futago.CauseSilent

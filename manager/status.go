@@ -75,7 +75,8 @@ func (m *Manager) status(ctx context.Context) futago.ClusterStatus {
 		st.Suspended = append(st.Suspended, s.Object.String())
 	}
 	m.advise(ctx, &st)
-	if st.Findings = append(st.Findings, placement...); slices.ContainsFunc(placement, lowersRedundancy) && st.Redundancy == futago.RedundancyFull {
+	// A missing drill lowers nothing, because a drill needs full redundancy.
+	if st.Findings = append(st.Findings, placement...); len(placement) > len(st.UntestedFenceDevices) && st.Redundancy == futago.RedundancyFull {
 		st.Redundancy = futago.RedundancySurvivesOne
 	}
 	return st
@@ -115,7 +116,7 @@ func (m *Manager) members(ctx context.Context) futago.ClusterStatus {
 	}
 	st.ThirdVote = m.thirdVote(&st, answers)
 	st.Findings = placementFindings(answers)
-	fenceViewOf(answers).describe(&st)
+	m.fence.view(ctx, answers).describe(&st)
 	st.Maintenance = m.maintenance(ctx)
 	if p, ok := m.cfg.Timing.Promise(); ok {
 		st.Promise = &p

@@ -29,7 +29,7 @@ func awaitsJoin(findings []string) bool {
 // cluster is, what is wrong and what to do, who leads and why, and each host.
 func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 	meaning := survives[s.Redundancy]
-	if s.Redundancy == futago.RedundancyFull && strings.Contains(strings.Join(s.Findings, "\n"), finding.FenceUndrilled) {
+	if s.Redundancy == futago.RedundancyFull && len(s.UntestedFenceDevices) > 0 {
 		meaning += ", if the UNTESTED fence devices work"
 	}
 	if len(s.UnreadableSecrets) > 0 {

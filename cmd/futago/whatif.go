@@ -29,6 +29,9 @@ func (*whatIfCmd) Run(e *env) error {
 
 func showForecast(t *tabwriter.Writer, f futago.Forecast) {
 	fmt.Fprintf(t, "%s  cluster %s, as manager %s sees it at %s\n", f.Redundancy, f.ClusterName, f.ReportedBy, f.Now.Format(time.RFC3339))
+	if f.PeerMayLead {
+		fmt.Fprintf(t, "Manager %s does not answer and may be leading: run futago what-if there. The rest assumes that it has stopped.\n", f.ReportedBy.Peer())
+	}
 	if f.Action != "" {
 		fmt.Fprintf(t, "The service has stopped: %s.\n", f.Action)
 	}

@@ -46,6 +46,9 @@ func (c card) Word() string {
 func (s statusBody) Meaning() string {
 	switch s.Redundancy {
 	case futago.RedundancyFull:
+		if len(s.UntestedFenceDevices) > 0 {
+			return "Either manager may fail, if the untested fence devices work."
+		}
 		return "Either manager or the third vote may fail."
 	case futago.RedundancySurvivesOne:
 		return "A part is missing, but the service would survive one more failure."

@@ -1526,6 +1526,12 @@ components:
           type:
             - array
             - "null"
+        untested_fence_devices:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
       required:
         - cluster_name
         - cluster_id
@@ -2962,6 +2968,9 @@ components:
         last_at:
           format: date-time
           type: string
+        pending:
+          description: The other manager may fence the host, and continues once it is confirmed off.
+          type: boolean
         problem:
           description: Why the other manager, which checks these devices, did not report.
           type: string
@@ -3092,6 +3101,8 @@ components:
           type:
             - array
             - "null"
+        peer_may_lead:
+          type: boolean
         redundancy:
           description: What the cluster can still survive, the best first.
           enum:
@@ -9666,9 +9677,18 @@ components:
       properties:
         address:
           type: string
+        fencing:
+          type: boolean
         holders:
           type: string
         kind:
+          type: string
+        only_fencer:
+          description: "Member of the cluster: managers a and b, third vote w."
+          enum:
+            - a
+            - b
+            - w
           type: string
         problem:
           type: string

@@ -40,6 +40,7 @@ type HostFencing struct {
 	Host    futago.MemberID `json:"host" doc:"The host that the devices power off."`
 	Devices []DeviceHealth  `json:"devices,omitempty"`
 	Waiting string          `json:"waiting,omitempty" doc:"Why the host must be fenced and is not yet."`
+	Pending bool            `json:"pending,omitempty" doc:"The other manager may fence the host, and continues once it is confirmed off."`
 	Last    string          `json:"last,omitempty" doc:"The last confirmed fencing since the other manager started."`
 	LastAt  time.Time       `json:"last_at,omitzero"`
 	Drill   *DrillResult    `json:"drill,omitempty"`

@@ -12,8 +12,5 @@ const (
 	Unreachable  = "cannot be reached at its published address"
 )
 
-// These follow the name of a fence device.
-const (
-	FenceUnchecked = "has not been checked yet"
-	FenceUndrilled = "has not passed a drill"
-)
+// FenceUnchecked follows the name of a fence device.
+const FenceUnchecked = "has not been checked yet"

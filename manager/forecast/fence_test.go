@@ -29,7 +29,7 @@ func TestFence(t *testing.T) {
 
 func TestFence_OneHostsDeviceFails(t *testing.T) {
 	st := healthy("fence")
-	st.ThirdVote.Reachable, st.ThirdVote.Problem = false, "fence device bmc of host b is failing: timeout"
+	st.ThirdVote.Reachable, st.ThirdVote.OnlyFencer = false, "b"
 	for f, want := range map[futago.Fault]futago.MemberID{fault(futago.PartHost, "a"): "b", fault(futago.PartHost, "b"): "", fault(futago.PartLink, ""): "b"} {
 		if o := after(t, Of(st, standard).Outcomes, f); o.Leader != want {
 			t.Errorf("%v: leader %q, want %q", f, o.Leader, want)
@@ -49,6 +49,10 @@ func TestCutOffManager(t *testing.T) {
 		st := healthy(c.kind)
 		st.Leader, st.ReportedBy, st.Members[1].Reachable, st.Members[1].Address = "", "a", false, "b:7700"
 		st.ThirdVote.Reachable, st.ThirdVote.Holders, st.ThirdVote.Problem = false, c.holders, c.problem
+		st.ThirdVote.Fencing = c.lost == futago.LossNothing
+		if got := Of(st, standard).PeerMayLead; got == st.ThirdVote.Fencing {
+			t.Errorf("%+v: the peer may lead: %t", c, got)
+		}
 		list := Of(st, standard).Outcomes
 		if o := after(t, list, fault(futago.PartDisk, "b")); o.Service != futago.ServiceStops || o.Lost != c.lost {
 			t.Errorf("%+v: the peer's disk: %s, %s lost", c, o.Service, o.Lost)

@@ -55,6 +55,9 @@ func Of(st *futago.ClusterStatus, o Options) futago.Forecast {
 	if now.fence && st.Leader == "" && st.ThirdVote.Problem != "" {
 		f.Action = st.ThirdVote.Problem
 	}
+	peer := st.ReportedBy.Peer()
+	silent := slices.ContainsFunc(st.Members, func(m futago.MemberStatus) bool { return m.Member == peer && !m.Reachable })
+	f.PeerMayLead = f.Action != "" && silent && (now.unsure != 0 || now.holders == partOf(peer))
 	f.Outcomes = o.next([]world{now}, 2)
 	for i := range f.Outcomes {
 		f.Outcomes[i].Groups = o.groups(&f.Outcomes[i], now.isolation)
@@ -88,11 +91,8 @@ func worldOf(st *futago.ClusterStatus) world {
 	if st.Leader.Peer() != "" {
 		w.leader = partOf(st.Leader) & w.up
 	}
-	// Each problem of a fence device names its host.
-	if a, b := strings.Contains(tv.Problem, "host a "), strings.Contains(tv.Problem, "host b "); w.fence && a != b && w.up.has(managers) && w.leader != 0 {
-		if w.fences = managerB; a {
-			w.fences = managerA
-		}
+	if tv.OnlyFencer != "" && w.up.has(managers) && w.leader != 0 {
+		w.fences = partOf(tv.OnlyFencer)
 	}
 	w.holders = inStep | w.leader
 	var recorded register.Holders
@@ -104,7 +104,7 @@ func worldOf(st *futago.ClusterStatus) world {
 	if peer := partOf(st.ReportedBy.Peer()); w.register && w.leader == 0 && !tv.Reachable && w.restarted&w.intact == peer && parts(recorded) != managers&^peer {
 		if !w.fence {
 			w.unsure = peer
-		} else if !strings.Contains(tv.Problem, "futago fence confirm") {
+		} else if !tv.Fencing {
 			w.holders = peer
 		}
 	}
@@ -286,6 +286,8 @@ func revival(stopped []world) string {
 		return "bring back " + strings.Join(ways, ", or ")
 	case intact == 0:
 		return "restore a backup"
+	case stopped[0].fence:
+		return "continue without what is lost: futago recover --lost"
 	default:
 		return "continue without what is lost: futago seize (docs/third-vote.md)"
 	}

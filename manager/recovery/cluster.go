@@ -21,6 +21,8 @@ func (f *Facts) cluster() Plan {
 	work, planned := st.InMaintenance(f.Member.Peer())
 	old, moved := f.reported(fmt.Sprintf("manager %s %s", f.Member, finding.OldCopy)), f.reported(finding.Unreachable)
 	switch {
+	case st.Redundancy == futago.RedundancyFull && len(st.Findings) > 0:
+		return Plan{Pattern: Healthy, Found: "The redundancy is FULL, and there is nothing for this command to repair.", Person: sentence(strings.Join(st.Findings, "; "))}
 	case st.Redundancy == futago.RedundancyFull:
 		return Plan{Pattern: Healthy, Found: "Nothing is wrong: the redundancy is FULL."}
 	case st.Equality.State == "different":

@@ -174,7 +174,7 @@ func (f *Fencer) Status() fence.HostFencing {
 	refusal, waits := f.cluster.VoteNeed().Refusal, !f.demand().since.IsZero()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	s := fence.HostFencing{Host: f.peer, Last: f.last, LastAt: f.lastAt}
+	s := fence.HostFencing{Host: f.peer, Pending: waits && refusal == nil, Last: f.last, LastAt: f.lastAt}
 	for _, d := range f.devices {
 		s.Devices = append(s.Devices, f.judged(*d).health)
 	}
