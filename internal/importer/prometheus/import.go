@@ -90,7 +90,7 @@ func (c *converter) note(effect, where, format string, args ...any) {
 var advice = map[string]string{
 	"alerting":        "Futago sends notifications itself; create a channel and a route",
 	"remote_write":    "create a destination instead",
-	"external_labels": "set them as the labels of a destination; $externalLabels is empty",
+	"external_labels": "set them as the labels of a destination; alerts get them only where a rule names them",
 	"storage":         "see the retention policy",
 	"server_name":     "the certificate must be valid for the target's address",
 }

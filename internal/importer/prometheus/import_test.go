@@ -124,3 +124,24 @@ func TestConvert_NamesDeletedJob(t *testing.T) {
 		t.Errorf("got %s", notes)
 	}
 }
+
+func TestConvert_Watchdog(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "all.yml")
+	const text = `global: {external_labels: {site: tokyo}}
+groups:
+- name: g
+  rules:
+  - {alert: Watchdog, expr: vector(1), annotations: {summary: "{{ $externalLabels.site | toUpper }} {{ $externalLabels.zone }}"}}
+  - {alert: Never, expr: vector(1) > 2}
+  - {record: one, expr: vector(1)}`
+	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	r, err := Convert([]string{path}, site())
+	if notes := fmt.Sprint(r.Notes); err != nil || strings.Count(notes, "always fires") != 1 || !strings.Contains(notes, "are empty") {
+		t.Fatal(notes, err)
+	}
+	if got := r.Monitors[0].PromQL.Annotations["summary"]; got != `{{ "tokyo" | toUpper }} {{ $externalLabels.zone }}` {
+		t.Errorf("got %s", got)
+	}
+}

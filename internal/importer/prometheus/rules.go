@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -117,6 +118,9 @@ func (c *converter) rule(where string, r *rule, groupLabels map[string]string, r
 		c.templates(where, "label", p.Labels)
 		c.templates(where, "annotation", p.Annotations)
 		c.severity(where, p)
+		if constant.MatchString(query) {
+			c.note(Approximated, where, "it always fires, so its alert stays open; disable its monitor, or route it to a heartbeat service")
+		}
 	}
 	if len(p.Labels) == 0 {
 		p.Labels = nil
@@ -156,13 +160,34 @@ func (c *converter) query(where, expr string, recorded []string) (query string, 
 }
 
 var (
-	external  = regexp.MustCompile(`[$.][eE]xternal(Labels|URL)`)
-	nodeLabel = regexp.MustCompile(`[lL]abels(\.| +")node\b`)
+	constant      = regexp.MustCompile(`^[(\s]*(vector)?[(\s]*[0-9.]+[)\s]*$`)
+	action        = regexp.MustCompile(`(?s)\{\{.*?\}\}`)
+	externalLabel = regexp.MustCompile(`(\$e|\$?\.E)xternalLabels\.\w+`)
+	external      = regexp.MustCompile(`[$.][eE]xternal(Labels|URL)`)
+	nodeLabel     = regexp.MustCompile(`[lL]abels(\.| +")node\b`)
 )
+
+// withExternalLabels writes the values of the configuration's external labels into a template.
+func (c *converter) withExternalLabels(text string) string {
+	var labels map[string]string
+	if node := c.global.Other["external_labels"]; node.Decode(&labels) != nil {
+		return text
+	}
+	return action.ReplaceAllStringFunc(text, func(code string) string {
+		return externalLabel.ReplaceAllStringFunc(code, func(field string) string {
+			// Prometheus may fill in a value with $ from its environment.
+			if value, ok := labels[field[strings.LastIndexByte(field, '.')+1:]]; ok && !strings.Contains(value, "$") {
+				return strconv.Quote(value)
+			}
+			return field
+		})
+	})
+}
 
 // templates removes those that cannot be expanded.
 func (c *converter) templates(where, kind string, texts map[string]string) {
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
+		texts[name] = c.withExternalLabels(texts[name])
 		if _, err := promalert.ParseTemplate(texts[name]); err != nil {
 			c.note(LeftOut, where, "%s %s: %v", kind, name, err)
 			delete(texts, name)
