@@ -16,11 +16,14 @@ func (c *config) expand(monitors []*definition, old *config, limit int) {
 	for _, n := range c.nodes.Members(futago.ScopeAll) {
 		before, _ := old.nodes.Node(n.ID)
 		before.Inventory = n.Inventory // no check depends on it
-		unchanged[n] = c.nodes == old.nodes || reflect.DeepEqual(n, &before) && slices.Equal(c.nodes.ScopesOf(n.ID), old.nodes.ScopesOf(n.ID))
+		unchanged[n] = c.nodes == old.nodes || reflect.DeepEqual(n, &before)
+	}
+	sameOverrides := func(d *definition, n *futago.Node) bool {
+		return len(d.Overrides) == 0 || c.nodes == old.nodes || slices.Equal(c.nodes.ScopesOf(n.ID), old.nodes.ScopesOf(n.ID))
 	}
 	// instanceOf replaces in, which may be nil. It returns nil if the monitor does not run on the node.
 	instanceOf := func(d *definition, n *futago.Node, in *instance) *instance {
-		if in != nil && in.definition == d && unchanged[n] && c.sameRelay(in) && c.sameCredential(in) {
+		if in != nil && in.definition == d && unchanged[n] && sameOverrides(d, n) && c.sameRelay(in) && c.sameCredential(in) {
 			return in
 		} else if p, enabled := d.ForNode(c.nodes, n.ID); enabled && !n.Unmanaged {
 			return c.newInstance(d, p, n)
