@@ -169,3 +169,12 @@ func TestTopology(t *testing.T) {
 	s.accept("", core, right, server) // left is down
 	s.accept("srv[] [right]", edge, core, host(3, "left", "right"), right, server)
 }
+
+func TestRestrictedViewIsNoted(t *testing.T) {
+	h := host(1, "srv")
+	h.Platform, h.Credential, h.Traits = futago.PlatformLinux, "campus", []string{"ping", "snmp", "port-5432"}
+	notes := fmt.Sprint(newSite(t, nil).accept("srv[ping snmp-health]", h).Notes)
+	if !strings.Contains(notes, "widen the view") || !strings.Contains(notes, "a scope with an SQL credential") {
+		t.Error(notes)
+	}
+}

@@ -125,6 +125,7 @@ func (p *proposer) apply(t *templates.Template, nodes []futago.FacilityID) bool 
 }
 
 func (p *proposer) noteUnwatched(w watched) {
+	const credential = "a scope with an SQL credential" // on the node, --credential would replace that for SNMP
 	for _, c := range p.devices {
 		id := c.node.ID
 		switch {
@@ -135,7 +136,10 @@ func (p *proposer) noteUnwatched(w watched) {
 		case len(w[id]) == 0:
 			p.note("get no monitor, because no template suits them", string(id))
 		}
-		for _, needs := range [][3]string{{"5432", "postgresql", "a credential"}, {"3306", "mariadb", "a credential"}, {"5985", "windows-host", "WinRM settings"}} {
+		if c.has("snmp") && c.Platform == futago.PlatformLinux && !c.has("interfaces") && !c.has("storage") {
+			p.note("show no disks or interfaces by SNMP; widen the view in snmpd.conf, and scan again", string(id))
+		}
+		for _, needs := range [][3]string{{"5432", "postgresql", credential}, {"3306", "mariadb", credential}, {"5985", "windows-host", "WinRM settings"}} {
 			if c.has("port-"+needs[0]) && !w[id]["template "+needs[1]] && !slices.Contains(p.rows[id].Templates, needs[1]) {
 				p.note(fmt.Sprintf("have port %s open; give them %s and run futago monitor add %s", needs[0], needs[2], needs[1]), string(id))
 			}

@@ -118,7 +118,7 @@ Object.assign(window.translations, {
   "Reboots, CPU, memory and sensors, by device profiles.": "再起動、CPU、メモリ、センサー（機器プロファイルを使用）。",
   "One page, its response time and its certificate.": "1 つのページの応答時間と証明書。",
   "Connections, long transactions, transaction ID age, replication lag and database sizes. The user needs the role pg_monitor.": "接続数、長いトランザクション、トランザクション ID の経過、レプリケーション遅延、サイズ。pg_monitor ロールが必要です。",
-  "Connections, long transactions and database sizes. The user needs the PROCESS privilege.": "接続数、長いトランザクション、サイズ。PROCESS 権限が必要です。",
+  "Connections, long transactions and database sizes. The user needs the PROCESS and REFERENCES privileges.": "接続数、長いトランザクション、サイズ。PROCESS と REFERENCES の権限が必要です。",
   "The server answers without a server error.": "サーバーエラーのない応答。",
   "The days until a port's certificate expires.": "ポートの証明書の残り日数。",
   "A manager's host. Its API is ready, its certificate is valid, and its services run.": "マネージャーのホストの API、証明書、サービス。",

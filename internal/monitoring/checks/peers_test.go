@@ -139,7 +139,7 @@ func TestMariaDB(t *testing.T) {
 	checkDatabase(t, fmt.Sprint("driver: mysql, user: mon, database: test, port: ", p.Port), "?", "sleep")
 	checkTemplate(t, "mariadb", "mon", p.Port, `^ok`, `^warning .*PROCESS`, `(?m)^test ok size_bytes=\d`)
 	p.Run(`mariadb --no-defaults -S socket -u root -e "GRANT PROCESS ON *.* TO mon@'127.0.0.1'"`)
-	checkTemplate(t, "mariadb", "mon", p.Port, `^ok connections=\d used_percent=\d`, `^ok oldest_seconds=0 waiting=0$`, `test ok`)
+	checkTemplate(t, "mariadb", "mon", p.Port, `^ok connections=\d used_percent=\d`, `^ok oldest_seconds=0 waiting=0$`, `^test ok size_bytes=\d+$`)
 	expect(t, `^critical .*deadline`, `timeout: 500ms, sql: {driver: mysql, user: mon, database: test, port: %d, password: "p@ss/ w",
 		query: "select count(*) from seq_1_to_9000 where sleep(0.05) + seq < 0"}`, p.Port)
 	monitoringtest.Await(t, `^0\n$`, func() string {

@@ -282,7 +282,7 @@ monitors:
     wraparound_percent: {warning: 50, critical: 75}
 ---
 name: mariadb
-description: Connections, long transactions and database sizes. The user needs the PROCESS privilege.
+description: Connections, long transactions and database sizes. The user needs the PROCESS and REFERENCES privileges.
 parameters:
 - {name: port, sets: ["*.sql.port"]}
 - {name: tls, description: true or false., sets: ["*.sql.tls"]}
@@ -316,13 +316,14 @@ monitors:
     oldest_seconds: {warning: 3600}
 - name: mariadb-databases
   description: Lists only the databases on which the user has a privilege.
+  runbook: 'No data means that the user sees no database: GRANT REFERENCES ON *.* TO the user, which gives no access to rows.'
   sql:
     driver: mysql
     port: 3306
     key: name
     query: |-
       SELECT table_schema AS name, coalesce(sum(data_length + index_length), 0) AS size_bytes
-      FROM information_schema.tables GROUP BY table_schema
+      FROM information_schema.tables WHERE table_schema NOT IN ('information_schema', 'performance_schema') GROUP BY table_schema
   every: 5m
   timeout: 1m
   confirm: 2
