@@ -106,7 +106,10 @@ func (f *fleet) allHealthy() error {
 			return err
 		}
 		for _, s := range page.Statuses {
-			if s.Worst() != alert.OK {
+			// The UPSs have no CPU or memory values, and the servers no sensors.
+			lacks := strings.Contains(string(s.Node), "-ups") && (s.Monitor == "device-cpu" || s.Monitor == "device-memory") ||
+				strings.Contains(string(s.Node), "-srv") && s.Monitor == "device-sensors"
+			if lacks && s.Worst() != alert.NotMonitored || !lacks && s.Worst() != alert.OK {
 				return fmt.Errorf("got %+v", s)
 			}
 		}

@@ -256,7 +256,7 @@ func TestValuesThatVanishAreNoData(t *testing.T) {
 		}
 		read(t, r, set, variables("M.25.3.3.1.2.1=99"), noon)
 		for range 2 {
-			if result, _ := r.Read(t.Context(), set, variables(later), noon); len(result) != 1 || result[0].Empty || result[0].Outcome != monitoring.NoData {
+			if result, _ := r.Read(t.Context(), set, variables(later), noon); len(result) != 1 || !result[0].Empty || result[0].Outcome != monitoring.NoData {
 				t.Errorf("after %s: %+v", later, result)
 			}
 		}
@@ -273,6 +273,24 @@ func TestSourcesCannotMultiplyOneColumn(t *testing.T) {
 		set := setOf(t, `{name: own, sensors: [`+strings.Repeat(source, maxSources)+`]}`)
 		if got := read(t, &Reader{Table: Sensors}, set, newRecording(column), noon); !strings.HasPrefix(got, "error: the profiles give more than") {
 			t.Errorf("%s: %.100s", when, got)
+		}
+	}
+}
+
+func TestFreshAgentHasNoCPUYet(t *testing.T) {
+	for ticks, want := range map[string]monitoring.Outcome{"300": monitoring.Pending, "12000": monitoring.NoData, "0": monitoring.NoData} {
+		result, err := (&Reader{Table: CPU}).Read(t.Context(), setOf(t, ""), variables("M.1.3.0="+ticks), noon)
+		if err != nil || result[0].Outcome != want {
+			t.Errorf("after %s ticks: %+v, %v", ticks, result, err)
+		}
+	}
+}
+
+func TestUptimeThatReturnsIsNoReboot(t *testing.T) {
+	r, set := &Reader{Table: System}, setOf(t, "")
+	for i, ticks := range []string{"8640000", "3000", "8652000"} {
+		if got := read(t, r, set, variables("M.1.3.0="+ticks), noon.Add(time.Duration(i)*time.Minute)); strings.Contains(got, "restarted") != (i == 1) {
+			t.Errorf("reading %d: %s", i, got)
 		}
 	}
 }

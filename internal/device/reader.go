@@ -17,6 +17,9 @@ import (
 
 const (
 	sysObjectID = "1.3.6.1.2.1.1.2.0"
+	sysUpTime   = "1.3.6.1.2.1.1.3.0"
+	// warmUp is how long an agent may take to measure the processors. Net-SNMP needs a minute.
+	warmUp = 2 * time.Minute
 	// redetect is how long the sources that a device answered are the only ones read.
 	redetect = time.Hour
 	// maxEnterprises bounds the search for the private MIBs of a device.
@@ -74,8 +77,14 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 	if r.Table == System {
 		return r.uptime.read(agent, now, v.inventory)
 	}
-	if r.hadItems && len(v.items) == 0 && r.Table != Sensors { // allow_empty would make it healthy; the leader tracks each sensor itself
-		return monitoring.Unknown("the device no longer reports usable " + r.Table + " values"), nil
+	if r.Table == CPU && len(v.items)+len(v.unnamed) == 0 {
+		ticks, err := agent.Get(sysUpTime)
+		if err != nil {
+			return nil, err
+		}
+		if up := textValue(ticks); up.numeric && up.number > 0 && up.number/100 < warmUp.Seconds() {
+			return monitoring.Result{{Outcome: monitoring.Pending, Message: "the SNMP agent has just started, and has no cpu values yet"}}, nil
+		}
 	}
 	r.distinguish(v)
 	return v.result(), nil

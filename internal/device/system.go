@@ -47,7 +47,7 @@ const (
 var uptimes = []struct {
 	oid  string
 	unit time.Duration
-}{{"1.3.6.1.2.1.1.3.0", 10 * time.Millisecond}, {"1.3.6.1.2.1.25.1.1.0", 10 * time.Millisecond}, {"1.3.6.1.6.3.10.2.1.3.0", time.Second}}
+}{{sysUpTime, 10 * time.Millisecond}, {"1.3.6.1.2.1.25.1.1.0", 10 * time.Millisecond}, {"1.3.6.1.6.3.10.2.1.3.0", time.Second}}
 
 // uptime notices reboots.
 type uptime struct {
@@ -77,6 +77,8 @@ func (u *uptime) read(agent snmpagent.Agent, now time.Time, inventory Inventory)
 		}
 		if up < u.last-time.Minute || up < now.Sub(u.at)/2 {
 			u.noticed = now
+		} else if up > expected+rebootWarning { // the short uptime was a wrong reading
+			u.noticed = time.Time{}
 		}
 	}
 	u.last, u.at = up, now

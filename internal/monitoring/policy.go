@@ -153,10 +153,18 @@ func (p *Policy) optional(metric string, all Thresholds) bool {
 	return slices.Contains([]string{"swap_percent", "inodes_percent", "load_per_cpu", "iowait_percent", "steal_percent"}, metric)
 }
 
+// profiled reports whether the check reads device profiles. Without items, it has verified
+// nothing, because the device may have parts that no profile finds.
+func (p *Policy) profiled() bool { return p.SNMP != nil && p.SNMP.Profiled() }
+
 // orEmpty gives a result without items its one verdict.
 func (p *Policy) orEmpty(r Result) Result {
-	r = r.OrUnknown("the check found no items, or all are excluded; allow_empty makes that healthy")
+	const hint = "; allow_empty makes that healthy"
+	r = r.OrUnknown("the check found no items, or all are excluded" + hint)
 	if p.AllowEmpty && len(r) == 1 && r[0].Empty {
+		if p.profiled() {
+			return Result{{Empty: true, Message: strings.TrimSuffix(r[0].Message, hint)}}
+		}
 		return Result{{Empty: true, Message: "no items, as allow_empty permits"}}
 	}
 	return r
@@ -166,6 +174,9 @@ func (p *Policy) orEmpty(r Result) Result {
 // nothing was checked. Thresholds, warnings and links that are down do not count.
 func (p *Policy) Up(r Result) (up float64, known bool) {
 	for _, item := range p.orEmpty(r) {
+		if item.Empty && p.profiled() {
+			continue
+		}
 		if item.Outcome == Failed {
 			return 0, true
 		}

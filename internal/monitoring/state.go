@@ -12,6 +12,8 @@ import (
 // State is what the leader remembers about one monitor on one node. The zero value is healthy.
 type State struct {
 	items []itemState // sorted by key
+	// hadUsage says that a device has reported its CPU or memory usage.
+	hadUsage bool
 }
 
 type itemState struct {
@@ -25,7 +27,7 @@ type itemState struct {
 	pending  bool // the last result
 	missed   bool // the latest check failed before it reached this item
 	used     bool // it has been seen other than Down
-	idle     bool // it is Down, and has never been used
+	idle     bool // it is Down, and has never been used; or it stands for an empty table of a device
 	listed   bool // by the current result
 }
 
@@ -61,8 +63,12 @@ func exceededInMessage(p *Policy, a *alert.Alert) (metrics []string) {
 	return metrics
 }
 
-// Used returns the keys of the items that have been seen other than Down.
+// Used returns the keys of the items that have been seen other than Down. The empty key
+// stands for a device's CPU or memory usage.
 func (s *State) Used() (keys []string) {
+	if s.hadUsage {
+		return []string{""}
+	}
 	for i := range s.items {
 		if item := &s.items[i]; item.used && item.last.Key != "" {
 			keys = append(keys, item.last.Key)
@@ -74,7 +80,11 @@ func (s *State) Used() (keys []string) {
 // SetUsed restores what Used returned.
 func (s *State) SetUsed(keys []string) {
 	for _, key := range keys {
-		s.item(key).used = true
+		if key == "" {
+			s.hadUsage = true
+		} else {
+			s.item(key).used = true
+		}
 	}
 }
 
@@ -89,7 +99,7 @@ func (s *State) Reconcile(open func(key string) bool) {
 // Observe takes a result and returns the confirmed changes.
 func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	renumbered := s.renumbered(r)
-	r = s.withVanishedSensors(p, r)
+	r = s.withVanishedSensors(p, s.withVanishedUsage(p, r))
 	complete := r.complete()
 	r = p.orEmpty(r)
 	complete = complete || r.complete()
@@ -102,7 +112,7 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 			case v.Priority != alert.OK:
 			case slices.Contains(renumbered, unnumbered(item.Key)):
 				v.Priority, v.Message = alert.Removed, "one of several items of this name no longer exists"
-			case noData && item.Empty && p.SNMP != nil && p.SNMP.Profiled():
+			case noData && item.Empty && p.profiled():
 				v.Priority, v.Message = alert.Removed, "the device has no such values, as allow_empty permits"
 			case metric != "":
 				v.Priority, v.Message = alert.Removed, metric+" is no longer measured, or has no threshold"
@@ -180,7 +190,7 @@ func (s *State) Refresh() (changed []Verdict) {
 func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	v, exceeded := p.judge(item, i)
 	i.last, i.listed, i.used = v, true, i.used || item.Outcome != Down && item.Outcome != NoData
-	i.idle = item.Outcome == Down && !i.used
+	i.idle = item.Outcome == Down && !i.used || item.Empty && p.profiled()
 	if i.pending = item.Outcome == Pending; i.pending {
 		return false
 	}

@@ -49,6 +49,23 @@ func (s *State) withVanishedSensors(p *Policy, r Result) Result {
 	return all
 }
 
+// withVanishedUsage keeps allow_empty from hiding that a device has stopped reporting its CPU or
+// memory usage. Resolving that alert retires the values.
+func (s *State) withVanishedUsage(p *Policy, r Result) Result {
+	switch {
+	case p.SNMP == nil || p.SNMP.Table != "cpu" && p.SNMP.Table != "memory":
+		s.hadUsage = false
+	case r.complete():
+		s.hadUsage = len(r) > 0
+	case r[0].Empty && s.hadUsage:
+		if i := s.item(""); !i.noData || !i.resend {
+			return Unknown("the device no longer reports usable " + p.SNMP.Table + " values; resolve the alert if that is intended")
+		}
+		s.hadUsage = false
+	}
+	return r
+}
+
 func positions(r Result) map[string]int {
 	at := make(map[string]int, len(r))
 	for n := range r {

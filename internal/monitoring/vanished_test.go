@@ -21,6 +21,9 @@ func TestVanishedItems(t *testing.T) {
 		"a hot sensor has no reading":  {"sensors", "a:unread a:degraded a:unread a", "- a:warning a:unknown? a:ok"},
 		"a fan takes another's place":  {"sensors", "a:failed,a a", "a:critical a:removed,a #2:unknown?"},
 		"a disk takes another's place": {"storage", "a:failed,a a", "a:critical a:removed"},
+		"a CPU that was never read":    {"cpu", "none :failed none none", "- :critical :ok -"},
+		"a CPU vanishes in a failover": {"cpu", ": failover none none :", "- :unknown? - :ok"},
+		"memory vanishes, is retired":  {"memory", "a failover none resolve none none", "- :unknown? :removed -"},
 		"no values are no recovery":    {"cpu", ":no-data none", ":unknown? :removed"},
 	} {
 		p := monitoring.NewPolicy(monitoringtest.Parse(t, "allow_empty: true, snmp: {table: "+c.table+"}"))

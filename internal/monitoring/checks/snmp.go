@@ -22,7 +22,7 @@ import (
 	"github.com/futago/futago/probes/snmp"
 )
 
-// Objects of SNMPv2-MIB, IF-MIB and HOST-RESOURCES-MIB.
+// Objects of SNMPv2-MIB, IF-MIB, HOST-RESOURCES-MIB and UCD-SNMP-MIB.
 const (
 	sysUpTime = "1.3.6.1.2.1.1.3.0"
 
@@ -48,11 +48,16 @@ const (
 	hrStorageUsed     = "1.3.6.1.2.1.25.2.3.1.6"
 	hrSWRunName       = "1.3.6.1.2.1.25.4.2.1.2"
 	hrSWRunParameters = "1.3.6.1.2.1.25.4.2.1.5"
+
+	dskPath      = "1.3.6.1.4.1.2021.9.1.2"
+	dskAvail     = "1.3.6.1.4.1.2021.9.1.7"
+	dskAvailLow  = "1.3.6.1.4.1.2021.9.1.13"
+	dskAvailHigh = "1.3.6.1.4.1.2021.9.1.14"
 )
 
 // snmpTables lists the columns to walk. The first one defines the rows.
 var snmpTables = map[string][]string{
-	"storage":   {hrStorageDescr, hrStorageType, hrStorageUnits, hrStorageSize, hrStorageUsed},
+	"storage":   {hrStorageDescr, hrStorageType, hrStorageUnits, hrStorageSize, hrStorageUsed, dskPath, dskAvail, dskAvailLow, dskAvailHigh},
 	"processes": {hrSWRunName, hrSWRunParameters},
 	"interfaces": {
 		ifOperStatus, ifAdminStatus, ifDescr, ifName, ifAlias, ifType, ifSpeed, ifHighSpeed, ifInErrors, ifOutErrors, ifInOctets, ifOutOctets, ifHCInOctets, ifHCOutOctets,
@@ -91,7 +96,7 @@ func newSNMP(c *monitoring.SNMP, n *futago.Node, keys resource.Keys) monitoring.
 // outside the known objects, only those count that do not look like an address or a date.
 func snmpText(labels, setting string) func(oid string, b []byte) (string, bool) {
 	const system = "1.3.6.1.2.1.1"
-	known := []string{system, ifDescr, ifName, ifAlias, hrStorageDescr, hrSWRunName, hrSWRunParameters}
+	known := []string{system, ifDescr, ifName, ifAlias, hrStorageDescr, dskPath, hrSWRunName, hrSWRunParameters}
 	return func(oid string, b []byte) (string, bool) {
 		below := func(column string) bool { return strings.HasPrefix(oid, "."+strings.TrimPrefix(column, ".")+".") }
 		text, _ := charset.Decode(b, setting)
@@ -136,6 +141,7 @@ func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snm
 		column = snmpTables[s.Table][0]
 	}
 	indexes, processes := slices.Sorted(maps.Keys(reading[column])), 0
+	available := availableBytes(reading)
 	for _, index := range indexes {
 		switch row := (snmpRow{reading, index}); s.Table {
 		case "processes":
@@ -143,7 +149,7 @@ func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snm
 				processes++
 			}
 		case "storage":
-			r = appendStorage(r, row)
+			r = appendStorage(r, row, available)
 		case "interfaces":
 			r = s.appendInterface(r, row)
 		default:

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/probes/snmp"
 )
 
 const (
@@ -32,10 +33,26 @@ var (
 // blocks reads a size. Large disks overflow Integer32.
 func (r snmpRow) blocks(column string) float64 { return math.Mod(r.number(column)+1<<32, 1<<32) }
 
-func appendStorage(r monitoring.Result, row snmpRow) monitoring.Result {
+// availableBytes returns what ordinary users can still write, by mount point. Net-SNMP has that
+// only in dskTable; its hrStorageTable counts the blocks reserved for root as free.
+func availableBytes(reading snmp.Reading) map[string]float64 {
+	available := map[string]float64{}
+	for index, path := range reading[dskPath] {
+		row := snmpRow{reading, index}
+		if kib := row.number(dskAvailHigh)*(1<<32) + row.blocks(dskAvailLow); kib >= 0 {
+			available[path.Text] = kib * 1024
+		} else if kib = row.number(dskAvail); kib >= 0 && kib < math.MaxInt32 { // it saturates at 2 TiB
+			available[path.Text] = kib * 1024
+		}
+	}
+	return available
+}
+
+func appendStorage(r monitoring.Result, row snmpRow, available map[string]float64) monitoring.Result {
 	name, kind := row.text(hrStorageDescr), row.text(hrStorageType)
 	size, used, unit := row.blocks(hrStorageSize), row.blocks(hrStorageUsed), row.number(hrStorageUnits)
 	item := monitoring.Item{Key: cmp.Or(name, row.index)}
+	free, known := available[name]
 	switch {
 	case size == 0, slices.Contains(otherStorage, kind), memoryPart.MatchString(name), kind == hrStorageTypes+"1" && !mountPoint.MatchString(name),
 		used >= size && alwaysFull.MatchString(name):
@@ -45,6 +62,10 @@ func appendStorage(r monitoring.Result, row snmpRow) monitoring.Result {
 		return append(r, item)
 	case name == "Physical memory":
 		used = memoryInUse(row, size, used)
+	case known && used+free > 0 && free <= size*unit:
+		size = used + free/unit // as df does
+	case !known && strings.HasPrefix(name, "/") && row.Reading[hrStorageDescr]["1"].Text == "Physical memory": // Net-SNMP
+		item.Message = "reserved blocks count as free; set includeAllDisks in snmpd.conf, and restart snmpd"
 	}
 	return append(r, item.With("used_percent", 100*used/size).With("free_bytes", (size-used)*unit))
 }

@@ -69,7 +69,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	e.satisfy(in, at, r)
 	e.refresh(in)
 	e.noteInventory(in, r)
-	if s, w := in.policy.SNMP, in.policy.WindowsService; s != nil && (s.Table == "interfaces" || s.Table == device.Sensors) || w != nil && w.Name == "" {
+	if s, w := in.policy.SNMP, in.policy.WindowsService; s != nil && (s.Table == "interfaces" || s.Profiled() && s.Table != device.System) || w != nil && w.Name == "" {
 		e.storePorts(in, in.state.Used())
 	}
 	return len(changes) > 0
