@@ -77,6 +77,7 @@ type Gate struct {
 
 	mu        sync.Mutex
 	passwords map[passwordID]*password
+	inherited map[string]int // rounds by account, until its first answer
 	pruned    time.Time
 }
 
@@ -212,6 +213,7 @@ func (a *Attempt) End(err error, rejected bool) error {
 
 func (a *Attempt) accept(now time.Time) {
 	p := a.password
+	delete(a.gate.inherited, a.id.account)
 	for id, old := range a.gate.passwords {
 		if old == p || old.cause == "" || id.account != a.id.account {
 			continue
@@ -244,6 +246,10 @@ func (a *Attempt) reject(now time.Time, err error) {
 		p.reversals++
 	}
 	p.rejections, p.proven, p.cause = p.rejections+1, time.Time{}, fmt.Sprintf("%s: %.400s", a.name, a.masked(err))
+	if rounds, found := a.gate.inherited[a.id.account]; found {
+		delete(a.gate.inherited, a.id.account)
+		p.rejections, p.rounds = maxRejections, max(p.rounds, rounds)
+	}
 	h.accepted, h.rejections = false, h.rejections+1
 	h.until = now.Add(pause(h.rejections))
 	if (p.rejections >= maxRejections || p.reversals >= maxReversals) && !now.Before(p.until) {

@@ -112,3 +112,22 @@ func TestReturnToAnEarlierPassword(t *testing.T) {
 		}
 	})
 }
+
+func TestNewLeaderContinuesTheRest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		first, second, third, d := &Gate{}, &Gate{}, &Gate{}, &domain{password: "current"}
+		d.round(first.With(t.Context(), Routine), "outdated")
+		before := d.worst
+		second.Inherit(first.Rounds())
+		for range 30 {
+			d.round(second.With(t.Context(), Routine), "outdated")
+		}
+		if d.worst != before+1 {
+			t.Errorf("%d failures before the failover, and %d after it", before, d.worst)
+		}
+		third.Inherit(second.Rounds())
+		if n := d.round(third.With(t.Context(), Routine), "current"); n != 20 || len(third.Rounds()) > 0 {
+			t.Errorf("%d hosts accepted the corrected password; rounds %v", n, third.Rounds())
+		}
+	})
+}

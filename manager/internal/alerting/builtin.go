@@ -71,6 +71,7 @@ type watch struct {
 	conflicts map[futago.FacilityID]string // as last read
 	degraded  time.Time                    // since when redundancy is not full
 	signals   []alert.Signal
+	rounds    map[string]int // of rejected accounts, as stored
 
 	wrongClocks map[alert.Subject]time.Time // since when
 	group       groupWatch
@@ -117,6 +118,9 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 		}
 		w.agentConflicts()
 		w.rejectedAccounts(signin.GateOf(ctx), time.Since(began))
+		if err := w.storeRounds(ctx); err != nil {
+			return err
+		}
 		w.safeMode()
 		if err := w.jobAlerts(ctx); err != nil {
 			return err
@@ -146,7 +150,7 @@ func (w *watch) readOpen(ctx context.Context) error {
 }
 
 func (w *watch) load(ctx context.Context) (err error) {
-	if err := errors.Join(w.readOpen(ctx), w.loadJobs(ctx)); err != nil {
+	if err := errors.Join(w.loadRounds(ctx), w.readOpen(ctx), w.loadJobs(ctx)); err != nil {
 		return err
 	}
 	var found bool

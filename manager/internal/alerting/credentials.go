@@ -1,11 +1,15 @@
 package alerting
 
 import (
+	"context"
 	"maps"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/monitoring/signin"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/record"
 )
 
 const credentialsRejected = "credentials-rejected"
@@ -31,4 +35,35 @@ func (w *watch) rejectedAccounts(gate *signin.Gate, watched time.Duration) {
 			w.signals = append(w.signals, alert.Signal{Subject: s, Priority: alert.Removed, Message: "nothing has used the account for two hours"})
 		}
 	}
+}
+
+// classRounds holds [signin.Gate.Rounds] of the accounts with an open alert, under cursorName.
+const classRounds record.Class[map[string]int] = "rejected accounts"
+
+func (w *watch) loadRounds(ctx context.Context) (err error) {
+	w.rounds, _, err = classRounds.Get(ctx, w.replica.Records(), cursorName)
+	if gate := signin.GateOf(ctx); gate != nil {
+		gate.Inherit(w.rounds)
+	}
+	return err
+}
+
+func (w *watch) storeRounds(ctx context.Context) error {
+	gate := signin.GateOf(ctx)
+	if gate == nil || w.replica.Machine.Version(private.Key{}) < clusterversion.V3 {
+		return nil
+	}
+	rounds := gate.Rounds()
+	maps.DeleteFunc(rounds, func(account string, _ int) bool {
+		return w.open[system(credentialsRejected, account, "", "").Clipped()] == ""
+	})
+	if maps.Equal(rounds, w.rounds) {
+		return nil
+	}
+	var b record.Batch
+	if err := classRounds.Put(&b, cursorName, rounds); err != nil {
+		return err
+	}
+	w.rounds = rounds
+	return w.submit(ctx, b.Writes...)
 }
