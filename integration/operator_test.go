@@ -166,6 +166,12 @@ func TestOperator_OnlyHolderGone(t *testing.T) {
 		}
 		return err
 	})
+	s.require(20*time.Second, "the takeover is recorded", func() error {
+		if out := s.run(other, "why", "--dir", s.Path(other)); !strings.Contains(out, "took over from "+l) {
+			return errors.New(out)
+		}
+		return nil
+	})
 	value = s.writes(other)
 	s.Join(l, other)
 	s.start(l)
