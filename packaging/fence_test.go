@@ -7,17 +7,26 @@ import (
 	"testing"
 )
 
-// fencedPair defines two libvirt machines, and an SSH server through which they control each other.
+// fencedPair defines two libvirt machines whose seeds form the cluster, and an SSH server through which they control each other.
 const fencedPair = `
 	ip link add br1 type bridge && ip address add 192.168.56.1/24 dev br1 && ip link set br1 up
 	cd "$DIR"
 	ssh-keygen -q -t ed25519 -N '' -f key
 	mkdir -p /run/sshd
 	/usr/sbin/sshd -f /dev/null -h "$DIR/key" -o ListenAddress=192.168.56.1 -o AuthorizedKeysFile="$DIR/key.pub" -o StrictModes=no -o UsePAM=yes -o PidFile="$DIR/sshd.pid"
-	n=10
+	n=10 pair=$(openssl rand -hex 32)
+	declare -A setup=([a]='create --name plant1 --fence --admin-password-file /run/admin' [b]='join --pair-with 192.168.56.10')
 	for host in a b; do
 		printf 'instance-id: %s\nlocal-hostname: %s\n' $host $host >meta-data
-		printf '#cloud-config\nssh_authorized_keys: ["%s"]\n' "$(cat key.pub)" >user-data
+		cat >user-data <<X
+#cloud-config
+ssh_authorized_keys: ["$(cat key.pub)"]
+write_files:
+  - {path: /run/admin, permissions: "0600", content: "$PASSWORD"}
+  - {path: /run/pair, permissions: "0600", content: "$pair"}
+runcmd:
+  - futago setup ${setup[$host]} --floating $FLOATING/24 --pair-file /run/pair
+X
 		printf 'version: 1\nconfig: [{type: physical, name: eth0, subnets: [{type: static, address: 192.168.56.%d/24}]}]\n' $((n++)) >network-config
 		genisoimage -quiet -output $host.iso -volid cidata -joliet -rock user-data meta-data network-config
 		qemu-img create -q -f qcow2 -F qcow2 -b "$IMAGE" $host.qcow2
@@ -41,17 +50,14 @@ func TestApplianceFence(t *testing.T) {
 	ssh := "ssh -i " + dir + "/key -o ConnectTimeout=30 -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=" + dir + "/hosts -o LogLevel=ERROR root@192.168.56."
 	on := map[string]string{"a": ssh + "10 ", "b": ssh + "11 "}
 	t.Cleanup(func() {
-		out, _ := exec.CommandContext(context.Background(), "sh", "-c", on["a"]+`futago fence; virsh destroy futago-a; virsh destroy futago-b
+		out, _ := exec.CommandContext(context.Background(), "sh", "-c", on["a"]+`"futago fence; tail /var/log/cloud-init-output.log"; virsh destroy futago-a; virsh destroy futago-b
 			kill $(cat "$0"/*.pid) $(cat /run/libvirtd.pid); ip link delete br1; umount --lazy `+libvirtDirs, dir).CombinedOutput() // the namespaces end anyway
 		t.Logf("%s", out)
 	})
-	shell(t, privateLibvirt+fencedPair, "IMAGE="+image, "DIR="+dir)
+	shell(t, privateLibvirt+fencedPair, "IMAGE="+image, "DIR="+dir, "PASSWORD="+adminPassword, "FLOATING="+floating)
 	for host, run := range on {
 		eventually(t, "the boot of "+host, run+"install -o futago -m 600 /dev/stdin /etc/futago/fence.key <"+dir+"/key")
 	}
-	shell(t, on["a"]+"futago setup create --name plant1 --fence --floating "+floating+"/24 --admin-password-file - <<<'"+adminPassword+"'")
-	token := eventually(t, "the token", on["a"]+"futago token join --member b 2>/dev/null")
-	shell(t, on["b"]+"futago setup join --floating "+floating+"/24 --token "+token)
 	eventually(t, "the missing devices", api(admin, "status")+" | grep 'host a has no fence device'")
 	eventually(t, "the devices", on["a"]+"futago fence-device set - <"+dir+"/devices.yaml")
 	leader := awaitStatus(t, admin, "FULL", "[ab]")
