@@ -33,6 +33,7 @@ const windowsSession = `
 	await says 'unknown .*does not exist' check "windows_counter: {path: '\No\Such'}"
 	await says 'ok .*count=1' check 'process: {name: Futago.EXE}'
 	printf 'Gr\201\341e' >"$C/text.txt"
+	await says 'Grüße' check "command: {run: [cmd, /c, 'type \"C:\text.txt\"']}"
 	await says 'Grüße' check "command: {run: [cmd, /c, type, 'C:\text.txt']}"
 	mkdir "$C/in" && echo 'Error 17' | iconv -t UTF-16 >"$C/in/App.LOG"
 	await says 'Error 17' check "log: {path: 'C:\in\app.log', match: Error}"
@@ -59,7 +60,9 @@ const windowsSession = `
 	await says 'Disk 7: second' m events
 	test "$(m events | grep -c 'Disk 7')" = 2
 
+	touch "$C/Program Files/Futago/futago.exe.1.old"
 	wine msiexec /x agent.msi /qn
+	not test -e "$C/Program Files/Futago/futago.exe.1.old"
 	await not wine reg query "$key"
 `
 

@@ -267,7 +267,7 @@ func (w *waiter) tellLate(runs []futago.Run) {
 	}
 	w.paper.note("Not started yet: %s. Their agents may start them until %s.", nodes(late), runs[0].Batch.StartBefore.Local().Format(time.DateTime))
 	if alone := w.unserved(w.client, late); alone != "" {
-		w.paper.note("No agent serves %s now; see futago agents.", alone)
+		w.paper.note("No agent serves %s now; see futago agents. A node with SSH or WinRM needs none, but may be waiting to sign in.", alone)
 	}
 }
 

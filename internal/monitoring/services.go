@@ -32,7 +32,11 @@ func (s Service) stopsByDesign() bool {
 // Result judges the named service, or all automatic ones.
 func (c *WindowsService) Result(services []Service) (r Result) {
 	if c.Name != "" && len(services) == 0 {
-		return Result{Item{Outcome: Absent, Message: "service " + c.Name + " does not exist"}.With("running", 0)}
+		message := "service " + c.Name + " does not exist"
+		if strings.Contains(c.Name, " ") {
+			message += "; use its service name, such as Spooler, not its display name"
+		}
+		return Result{Item{Outcome: Absent, Message: message}.With("running", 0)}
 	}
 	for _, s := range services {
 		item := Item{Outcome: Down, Message: "service " + s.Name + " is " + s.State}.With("running", 0)
