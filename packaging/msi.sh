@@ -24,5 +24,3 @@ action StartAgent 0 5810 'TOKEN AND NOT REMOVE' 'agent install'
 action RestartAgent $optional 5820 'NOT TOKEN AND NOT REMOVE' 'agent install' # fails unless the host is enrolled
 msibuild "$out" -q "DELETE FROM Property WHERE Property = 'SecureCustomProperties'"
 msibuild "$out" -q "INSERT INTO Property (Property, Value) VALUES ('SecureCustomProperties', 'PREVIOUS;TOKEN')"
-# Uninstalling (2) also removes the programs that upgrades have moved aside.
-msibuild "$out" -q "INSERT INTO RemoveFile (FileKey, Component_, FileName, DirProperty, InstallMode) VALUES ('Replaced', 'Agent', '*.old', 'INSTALLDIR', 2)"

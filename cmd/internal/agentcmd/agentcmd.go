@@ -217,6 +217,9 @@ type installCmd struct {
 // Run installs the program where it is now.
 func (c *installCmd) Run(e *Env) error {
 	if c.Remove {
+		if self, err := os.Executable(); err == nil {
+			defer removeReplaced(self)
+		}
 		return service.Remove(e.Ctx)
 	}
 	cfg, err := config.LoadAgent(c.Config)

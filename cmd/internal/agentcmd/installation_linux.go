@@ -94,3 +94,6 @@ func terminate(id process.ID) {
 		}
 	}
 }
+
+// removeReplaced has nothing to do, because Linux replaces a running program in place.
+func removeReplaced(string) {}

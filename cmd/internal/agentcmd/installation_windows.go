@@ -68,10 +68,7 @@ func serviceInstallation(s *mgr.Service) (*installation, error) {
 
 // swap moves the program aside, because shims keep it from being deleted. A later swap deletes it.
 func (i *installation) swap(with string) error {
-	unused, _ := filepath.Glob(i.program + ".*.old")
-	for _, path := range unused {
-		_ = os.Remove(path)
-	}
+	removeReplaced(i.program)
 	aside := fmt.Sprint(i.program, ".", time.Now().UnixNano(), ".old")
 	if err := rename(i.program, aside); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -80,6 +77,14 @@ func (i *installation) swap(with string) error {
 		return errors.Join(err, rename(aside, i.program))
 	}
 	return nil
+}
+
+// removeReplaced deletes the programs that swap has moved aside, unless they still run.
+func removeReplaced(program string) {
+	unused, _ := filepath.Glob(program + ".*.old")
+	for _, path := range unused {
+		_ = os.Remove(path)
+	}
 }
 
 // rename waits for a virus scanner that has the file open.
