@@ -134,6 +134,9 @@ func (m *Manager) voteEvent(e thirdvote.Event) {
 	switch e.Kind {
 	case thirdvote.EventSolo:
 		severity, what = futago.SeverityWarning, "continues alone: the other manager is not accepting entries"
+		if m.dir.Node().Members[m.node.Member.Peer()].API == "" {
+			severity, what = futago.SeverityNotice, "continues alone until the other manager joins"
+		}
 	case thirdvote.EventReadmitted:
 		what = "readmitted the other manager: both have the complete log"
 	case thirdvote.EventMoved:

@@ -6,11 +6,14 @@ import (
 	"github.com/futago/futago"
 )
 
-// budgetUse is the status line on what the configuration takes.
-func budgetUse(b *futago.Budget) string {
+// budgetUse is the status line on what the configuration takes. Steps matter only near their limits.
+func budgetUse(b *futago.Budget, verbose bool) string {
 	if b == nil {
 		return ""
 	}
-	return fmt.Sprintf("%d of %d MiB, %d of %d monitor pairs, %d of %d event steps, %d of %d alert steps", (b.Memory.Used+1<<20-1)>>20, b.Memory.Limit>>20,
-		b.Pairs.Used, b.Pairs.Limit, b.EventSteps.Used, b.EventSteps.Limit, b.AlertSteps.Used, b.AlertSteps.Limit)
+	use := fmt.Sprintf("%d of %d MiB, %d of %d monitor pairs", (b.Memory.Used+1<<20-1)>>20, b.Memory.Limit>>20, b.Pairs.Used, b.Pairs.Limit)
+	if !verbose && b.EventSteps.Used <= b.EventSteps.Limit/2 && b.AlertSteps.Used <= b.AlertSteps.Limit/2 {
+		return use
+	}
+	return use + fmt.Sprintf(", %d of %d event steps, %d of %d alert steps", b.EventSteps.Used, b.EventSteps.Limit, b.AlertSteps.Used, b.AlertSteps.Limit)
 }

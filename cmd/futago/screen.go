@@ -55,7 +55,7 @@ func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 		{"Third vote", c.thirdVote(s.ThirdVote)},
 		{"Groups", groupPlaces(s.Groups)},
 		{"Transfers", transfers(s)},
-		{"Budget", budgetUse(s.Budget)},
+		{"Budget", budgetUse(s.Budget, c.Verbose)},
 		{"Backups", strings.Join(s.Backups, "; ")},
 		{"Seen by", fmt.Sprintf("manager %s at %s", s.ReportedBy, s.Now.Format(time.RFC3339))},
 	} {
