@@ -209,6 +209,7 @@ func (m *Manager) placeGroups(ctx context.Context, st *futago.ClusterStatus) {
 		for _, on := range g.On {
 			if on.Unfit != "" && on.Host != place.Host && g.State.Wanted {
 				place.Unfit = fmt.Sprintf("host %s cannot take over group %s: %s", on.Host, g.Name, on.Unfit)
+				st.Advice = append(st.Advice, place.Unfit)
 			}
 		}
 		if st.Groups = append(st.Groups, place); len(g.State.Paused) > 0 {

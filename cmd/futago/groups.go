@@ -125,7 +125,11 @@ func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
 	}
 	for _, on := range g.On {
 		fmt.Fprintln(t)
-		row(t, "HOST "+strings.ToUpper(string(on.Host)), on.Phase, "SINCE", "last report "+on.HeardAt.Local().Format(time.TimeOnly))
+		report := "no report"
+		if !on.HeardAt.IsZero() {
+			report = "last report " + on.HeardAt.Local().Format(time.TimeOnly)
+		}
+		row(t, "HOST "+strings.ToUpper(string(on.Host)), on.Phase, "SINCE", report)
 		for _, problem := range slices.Compact([]string{on.Problem, on.Unfit, on.Stray}) {
 			if problem != "" {
 				row(t, "", "", "", printable(problem))
@@ -252,7 +256,7 @@ func (c *groupArg) operate(e *env, w futago.GroupWord, wait bool) error {
 		return err
 	}
 	if wait {
-		return c.follow(e, cl, before.State, w.Verb)
+		return c.follow(e, cl, before.State, w)
 	}
 	return e.print(struct{}{}, func(t *tabwriter.Writer) {
 		row(t, fmt.Sprintf("Group %s is requested to %s. See futago groups for progress.", c.Name, w.Verb))
@@ -266,8 +270,8 @@ const (
 )
 
 // follow tells of each step until the word is followed, or cannot be.
-func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, verb futago.GroupVerb) error {
-	said := before.Why
+func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, w futago.GroupWord) error {
+	said, verb := before.Why, w.Verb
 	began := time.Now()
 	waiting := began
 	for {
@@ -293,6 +297,9 @@ func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, v
 		case g.BuiltIn && verb == futago.GroupVerbMove && (s.Why == "" || s.Why == before.Why) && time.Since(began) < groupPatience:
 			// The new leader records the switchover a moment after it leads.
 		case phase == futago.GroupRunning && verb != futago.GroupVerbStop:
+			if !reachedHost(w, before.Host, s.Host) {
+				return futago.Errorf(futago.CodeConflict, "group %s runs on host %s instead of %s: %s", c.Name, s.Host, s.Host.Peer(), s.Why).WithAction("see futago groups why %s", c.Name)
+			}
 			return e.print(g, func(t *tabwriter.Writer) { row(t, fmt.Sprintf("Group %s runs on host %s.", c.Name, s.Host)) })
 		}
 		select {
@@ -301,6 +308,14 @@ func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, v
 			return e.ctx.Err()
 		}
 	}
+}
+
+// reachedHost reports whether a group is where an operation was to put it. After a failed start, it may run elsewhere.
+func reachedHost(w futago.GroupWord, before, now futago.MemberID) bool {
+	if w.Host != "" {
+		return now == w.Host
+	}
+	return w.Verb != futago.GroupVerbMove || now != before
 }
 
 type groupsSetCmd struct {

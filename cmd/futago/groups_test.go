@@ -41,3 +41,20 @@ func TestGroupGuardUsesTheServicesDirectory(t *testing.T) {
 		t.Errorf("%v: %s", err, out)
 	}
 }
+
+func TestReachedHost(t *testing.T) {
+	for w, want := range map[futago.GroupWord]string{
+		{Verb: futago.GroupVerbMove}: "b", {Verb: futago.GroupVerbMove, Host: "b"}: "b",
+		{Verb: futago.GroupVerbStart}: "ab", {Verb: futago.GroupVerbStart, Host: "a"}: "a",
+	} {
+		got := ""
+		for _, now := range []futago.MemberID{"a", "b"} {
+			if reachedHost(w, "a", now) {
+				got += string(now)
+			}
+		}
+		if got != want {
+			t.Errorf("%+v from a succeeds on %q, want %q", w, got, want)
+		}
+	}
+}

@@ -154,7 +154,7 @@ func runsHealthy(g *futago.GroupStatus) bool {
 // allReported reports whether this leader has heard from each of a group's hosts.
 func allReported(g *futago.GroupStatus) bool {
 	return !slices.ContainsFunc(g.HostList(), func(h futago.MemberID) bool {
-		return !slices.ContainsFunc(g.On, func(on futago.GroupOnHostStatus) bool { return on.Host == h })
+		return !slices.ContainsFunc(g.On, func(on futago.GroupOnHostStatus) bool { return on.Host == h && !on.HeardAt.IsZero() })
 	})
 }
 

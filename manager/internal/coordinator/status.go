@@ -12,6 +12,8 @@ import (
 type Status struct {
 	// Hosts have reported during this leadership term.
 	Hosts []HostContact `json:"hosts,omitempty"`
+	// Silent hosts have not reported for a lease and silenceGrace.
+	Silent []futago.MemberID `json:"silent,omitempty"`
 	// On has one element per group and host that reported it.
 	On []futago.GroupOnHostStatus `json:"on,omitempty"`
 	// Problems explains, by group name, why a group is not running or is unhealthy.
@@ -19,6 +21,9 @@ type Status struct {
 	// Fates predicts what happens to each host's groups if the host fails.
 	Fates map[futago.MemberID][]futago.GroupFate `json:"fates,omitempty"`
 }
+
+// silenceGrace lets futago-groups restart, or find a new leader, without an alert.
+const silenceGrace = 30 * time.Second
 
 // HostContact is the time of a host's last report.
 type HostContact struct {
@@ -34,6 +39,9 @@ func (c *Coordinator) Status() (g Status) {
 	for _, h := range []futago.MemberID{futago.MemberA, futago.MemberB} {
 		g.Fates[h] = groups.IfLost(&c.world, h, time.Now())
 		last := c.world.Heard(h)
+		if min(time.Since(last.At), time.Since(c.world.Elected)) > c.world.Lease+silenceGrace {
+			g.Silent = append(g.Silent, h)
+		}
 		if last.At.IsZero() {
 			continue
 		}
@@ -59,5 +67,20 @@ func (s *Status) Fill(st *futago.GroupStatus) {
 		if i >= 0 || slices.Contains(st.HostList(), h.Host) {
 			st.On = append(st.On, on)
 		}
+	}
+	for _, h := range s.Silent {
+		if h != st.State.Host && slices.Contains(st.HostList(), h) {
+			markSilent(st, h)
+		}
+	}
+}
+
+// markSilent records that a host cannot take over a group, whatever it last reported.
+func markSilent(st *futago.GroupStatus, h futago.MemberID) {
+	const reason = "it does not report; check the host and its futago-groups service"
+	if i := slices.IndexFunc(st.On, func(on futago.GroupOnHostStatus) bool { return on.Host == h }); i >= 0 {
+		st.On[i].Unfit = reason
+	} else if st.State.Host != "" {
+		st.On = append(st.On, futago.GroupOnHostStatus{Host: h, GroupOnHost: futago.GroupOnHost{Group: st.Name, Phase: futago.GroupUnheard, Unfit: reason}})
 	}
 }
