@@ -103,7 +103,12 @@ func ofUnit(s *futago.SessionStart, whole futago.JobID) string {
 	return fmt.Sprintf("%s %s", s.Unit, whole)
 }
 
-func startedBy(t futago.JobTrigger) string { return cmp.Or(t.Run, t.By, t.Kind) }
+func startedBy(t futago.JobTrigger) string {
+	if run := strings.Split(t.Run, "~"); len(run) > 2 {
+		return "job " + run[1] + " in " + run[0]
+	}
+	return cmp.Or(t.Run, t.By, t.Kind)
+}
 
 // jobState tells how far a job has come, in a few words.
 func jobState(j *futago.SessionJob) string {

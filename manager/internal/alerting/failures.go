@@ -50,6 +50,8 @@ type unitFailures struct {
 	Failures []failure `json:"failures"` // the latest last
 	// Unproven says why the first failures that ended without a success did so.
 	Unproven []string `json:"unproven,omitempty"`
+	// Repaired names the jobs that succeeded while others still failed.
+	Repaired []string `json:"repaired,omitempty"`
 }
 
 const classFailures record.Class[unitFailures] = "job unit failures"

@@ -68,6 +68,11 @@ func TestSimOnlyASuccessIsARecovery(t *testing.T) {
 	}{
 		"the net ends normally": {func(s *tasktest.Sim) { runUnit(s, "u", "a n01") }, "critical", "job a of u failed on n01 with exit code 3"},
 		"it succeeds later":     {func(s *tasktest.Sim) { runUnit(s, "u", everywhere...); runUnit(s, "u") }, "critical ok", "a succeeded"},
+		"the jobs succeed one by one": {func(s *tasktest.Sim) {
+			runUnit(s, "u", "a n01")
+			runUnit(s, "u", "b n00")
+			runUnit(s, "u")
+		}, "critical critical ok", "a, b succeeded"},
 		"the twelfth node leaves": {func(s *tasktest.Sim) {
 			runUnit(s, "u", everywhere...)
 			s.RemoveNode("n11")

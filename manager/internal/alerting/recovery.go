@@ -135,6 +135,12 @@ func (r *round) resolve(ctx context.Context, s *session) error {
 	if err != nil || !dropped {
 		return err
 	}
+	failing := u.jobs("")
+	for _, name := range names {
+		if !slices.Contains(failing, name) && !slices.Contains(u.Repaired, name) && len(u.Repaired) < maxFailures {
+			u.Repaired = append(u.Repaired, name)
+		}
+	}
 	if len(u.Failures) > 0 && u.priority() != before {
 		open, err := r.isOpen(ctx, failedSubject(s.unit))
 		if open {
@@ -144,7 +150,7 @@ func (r *round) resolve(ctx context.Context, s *session) error {
 	} else if len(u.Failures) > 0 {
 		return r.refreshEarlier(ctx, s.unit, u)
 	}
-	r.end(s.unit, u, few(names, ", ")+" succeeded", s.pointer())
+	r.end(s.unit, u, few(u.Repaired, ", ")+" succeeded", s.pointer())
 	return nil
 }
 
@@ -192,7 +198,7 @@ func (r *round) end(unit futago.JobID, u *unitFailures, recovery, pointer string
 	} else {
 		r.signal(jobSignal(jobFailed, string(unit), unit, alert.Removed, few(u.Unproven, "; ")+pointer))
 	}
-	u.Unproven = nil
+	u.Unproven, u.Repaired = nil, nil
 }
 
 // drop removes failures and reports whether there were any to remove.
