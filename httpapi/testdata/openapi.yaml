@@ -2714,6 +2714,9 @@ components:
           $ref: "#/components/schemas/EventruleCount"
         description:
           type: string
+        detail:
+          description: A template for text below the message, such as the original line.
+          type: string
         disabled:
           type: boolean
         event:

@@ -371,9 +371,27 @@ type Notice struct {
 	Flapping bool      `json:"flapping,omitempty"`
 	Detail   string    `json:"detail,omitzero" since:"3"`
 	Unit     string    `json:"unit,omitzero" since:"3"`
+	// ChangedAt is when the reported occurrence, change of priority or end took place; see [Notice.At].
+	ChangedAt time.Time `json:"changed_at,omitzero" since:"3"`
 	// EndedAt is set in a recovery or removal, and if the problem is already over.
 	EndedAt time.Time `json:"ended_at,omitzero" since:"3"`
 	Context
+}
+
+// At is the time of what the notice reports. Since is that of the alert's first problem.
+func (n Notice) At() time.Time {
+	if n.ChangedAt.IsZero() {
+		return n.Since
+	}
+	return n.ChangedAt
+}
+
+// BaseName is the name without the "@2" that numbers related rules.
+func (n Notice) BaseName() string {
+	if base, numbered := strings.CutSuffix(strings.TrimRight(n.Name, "0123456789"), "@"); numbered && n.Source == FromRule {
+		return base
+	}
+	return n.Name
 }
 
 // Label is the priority as people read it: an alert that expired or was closed by hand says so.

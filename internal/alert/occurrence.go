@@ -65,3 +65,12 @@ func (s *State) explainSince(p *policy, a *Alert) {
 		s.log(a, p.now, text)
 	}
 }
+
+// earlierDetail is what an occurrence keeps of the detail. Rules keep less, because a full
+// batch of their alerts must fit into one log entry.
+func (a *Alert) earlierDetail() string {
+	if a.Source == FromRule {
+		return clip(a.Detail, MaxText/4)
+	}
+	return clipStart(a.Detail, MaxText)
+}

@@ -52,3 +52,20 @@ func TestStrictRouteSendsOnlyItsPriorities(t *testing.T) {
 		w.play(script, false)
 	}
 }
+
+func TestNoticeHasTheTimeOfItsOccurrence(t *testing.T) {
+	w, got := newWorld(t, atOnce), ""
+	w.Version = 3
+	w.reply = func(d alert.Delivery) alert.Attempt {
+		for _, n := range d.Alerts {
+			got += n.At().Format(" 15:04")
+		}
+		return alert.Attempt{}
+	}
+	for _, words := range []string{"a=critical 1m", "a=again 1m a=again 1m", "a=ok 1m", "b=critical 1m b=ok 1m"} {
+		w.step(words)
+	}
+	if got != " 08:00 08:01 08:02 08:03 08:04 08:05" {
+		t.Error(got)
+	}
+}

@@ -189,6 +189,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			}
 			a.Notified = slices.Delete(a.Notified, i, i+1)
 		}
+		at := a.ChangedAt
 		switch {
 		case a.Priority == Info:
 			a.Closed, n.Detail = append(a.Closed, m.Channel), a.Detail
@@ -197,12 +198,17 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		default:
 			o := s.policy.occurrence(a, next, d.route, m.Channel)
 			if d.peak {
-				o.Problem, n.NoData = a.Peak.Problem, false
+				o.Problem, n.NoData, at = a.Peak.Problem, false, a.Peak.Since
+			} else if !o.At.IsZero() || !a.Open() { // the alert has changed since
+				at = o.At
 			}
 			if n.Priority, n.Message, n.Detail = o.Priority, o.Message, o.Detail; o.Repeats > next && !job && !d.route.Strict {
 				n.Message += fmt.Sprintf("; earlier occurrences without a notification: %d, see futago alert why %d", o.Repeats-next, a.ID)
 			}
 			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})
+		}
+		if s.v3() && !at.Equal(a.Since) {
+			n.ChangedAt = at
 		}
 		m.Alerts, a.Delayed = append(m.Alerts, n), ""
 		s.log(a, now, fmt.Sprintf("notification (%s) to channel %s by route %s", d.reason, m.Channel, m.Route)).Delivery = m.Number

@@ -154,6 +154,9 @@ var overflow = Subject{Source: FromSystem, Name: "too-many-alerts"}
 
 func (s *State) signal(now time.Time, sig Signal) {
 	sig.Subject, sig.Message = sig.Clipped(), clip(sig.Message, MaxText)
+	if sig.Source == FromRule {
+		sig.Detail = clip(sig.Detail, MaxText)
+	}
 	sig.Detail, sig.Unit = clipStart(sig.Detail, MaxDetail), clip(sig.Unit, maxKey)
 	if !s.v3() {
 		sig.Again, sig.Detail, sig.Unit = false, "", ""
@@ -197,7 +200,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 	case a == nil:
 		a, sig.Again = s.raise(now, sig.Subject), false
 	case sig.Again:
-		a.Earlier = append(a.Earlier[max(0, len(a.Earlier)+1-maxEarlier):], Occurrence{a.LastProblem(), clipStart(a.Detail, MaxText), a.Repeats, a.Hold != "", a.ChangedAt})
+		a.Earlier = append(a.Earlier[max(0, len(a.Earlier)+1-maxEarlier):], Occurrence{a.LastProblem(), a.earlierDetail(), a.Repeats, a.Hold != "", a.ChangedAt})
 		a.Repeats++
 	}
 	worse := sig.Priority.Rank() > a.Priority.Rank()

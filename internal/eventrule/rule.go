@@ -32,6 +32,7 @@ type Rule struct {
 	Again       bool              `json:"again,omitzero" since:"3" doc:"Notify further matches while the alert is open."`
 	Key         string            `json:"key,omitempty" doc:"A template. Default: the capture named key, or a trap's ifIndex."`
 	Message     string            `json:"message,omitempty" doc:"A template. Default: the event's text."`
+	Detail      string            `json:"detail,omitzero" since:"3" doc:"A template for text below the message, such as the original line."`
 	Threshold   *Threshold        `json:"threshold,omitempty"`
 	Count       *Count            `json:"count,omitempty"`
 	Absent      futago.Duration   `json:"absent,omitempty" doc:"Raise when no event has matched for this long."`
@@ -114,7 +115,7 @@ func (r *Rule) effect() string {
 func validPeriod(d futago.Duration) bool { return d.D() >= time.Second && d.D() <= maxPeriod }
 
 func (r *Rule) validate() error {
-	raising := r.Clear != nil || r.Threshold != nil || r.Count != nil || r.Expire != 0 || r.Key != "" || r.Again
+	raising := r.Clear != nil || r.Threshold != nil || r.Count != nil || r.Expire != 0 || r.Key != "" || r.Again || r.Detail != ""
 	switch t := r.Threshold; {
 	case r.priority().Rank() < 1 && r.Priority != alert.Info:
 		return fmt.Errorf("priority: %q is not critical, warning, unknown or info", r.Priority)
@@ -125,12 +126,12 @@ func (r *Rule) validate() error {
 	case r.Ignore && (raising || r.Absent != 0 || r.Priority != "" || r.Message != ""):
 		return errors.New("ignore: cannot be combined with fields that describe an alert")
 	case r.Absent != 0 && (raising || variable.MatchString(r.Message)):
-		return errors.New("absent: cannot be combined with clear, threshold, count, expire, again, key or variables")
+		return errors.New("absent: cannot be combined with clear, threshold, count, expire, again, detail, key or variables")
 	case r.Absent != 0 && !validPeriod(r.Absent), r.Expire != 0 && !validPeriod(r.Expire):
 		return errors.New("absent and expire must be between 1s and 768h")
 	case r.Count != nil && (r.Count.Events < 1 || !validPeriod(r.Count.Within)):
 		return errors.New("count: needs at least 1 event, within 1s to 768h")
-	case max(len(r.Key), len(r.Message), len(r.Description)) > maxPattern || t != nil && len(t.Value) > maxPattern:
+	case max(len(r.Key), len(r.Message), len(r.Detail), len(r.Description)) > maxPattern || t != nil && len(t.Value) > maxPattern:
 		return fmt.Errorf("the description and templates are limited to %d bytes each", maxPattern)
 	case len(r.Runbook) > alert.MaxRunbook:
 		return fmt.Errorf("runbook: is longer than %d bytes", alert.MaxRunbook)

@@ -197,6 +197,9 @@ func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 		if h.Priority = v.priority(r); r.Message != "" {
 			h.Message = v.expand(r.Message)
 		}
+		if r.Detail != "" {
+			h.Detail = v.expand(r.Detail)
+		}
 		h.Again = r.Again
 		h.NoData = r.Threshold != nil && h.Priority == alert.Unknown
 	}

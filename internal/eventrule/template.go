@@ -37,7 +37,7 @@ const labelFilter = "|label"
 
 // MinVersion keeps labels, lines and positions from a leader that would expand them to nothing.
 func (r Rule) MinVersion() clusterversion.Version {
-	all := r.Key + r.Message + cmp.Or(r.Threshold, &Threshold{}).Value
+	all := r.Key + r.Message + r.Detail + cmp.Or(r.Threshold, &Threshold{}).Value
 	line := strings.Contains(all, "${line}") && !strings.Contains(string(r.Event.Pattern), "<line>")
 	if line || strings.Contains(all, labelFilter+"}") || strings.Contains(all, "${#") {
 		return clusterversion.V3

@@ -37,6 +37,7 @@ func (l *letter) values(n alert.Notice) map[string]string {
 	return map[string]string{
 		"id": l.ID, "alert": fmt.Sprint(n.ID), "name": n.Name, "node": oneLine(n.Node), "key": oneLine(n.Key),
 		"priority": string(n.Priority), "message": oneLine(n.Message), "link": n.Link, "address": n.Address, "runbook": oneLine(n.Runbook),
+		"base_name": n.BaseName(), "detail": cut(oneLine(cmp.Or(n.Detail, n.Message)), alert.MaxText),
 	}
 }
 

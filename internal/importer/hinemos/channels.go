@@ -30,8 +30,8 @@ func (n *notification) channels(p string) []notify.Channel {
 
 var templateFields = map[string]string{
 	"FACILITY_ID": ".Alert.Node", "FACILITY_NAME": "or .Alert.NodeName .Alert.Node", "SCOPE": "or .Alert.NodeName .Alert.Node", "IP_ADDRESS": ".Alert.Address",
-	"MONITOR_ID": ".Alert.Name", "MONITOR_DETAIL_ID": ".Alert.Key", "MONITOR_DESCRIPTION": ".Alert.Description", "MESSAGE": ".Alert.Message",
-	"ORG_MESSAGE": "or .Alert.Detail .Alert.Message", "GENERATION_DATE": "time .Alert.Since",
+	"MONITOR_ID": ".Alert.BaseName", "MONITOR_DETAIL_ID": ".Alert.Key", "MONITOR_DESCRIPTION": ".Alert.Description", "MESSAGE": ".Alert.Message",
+	"ORG_MESSAGE": "or .Alert.Detail .Alert.Message", "GENERATION_DATE": "time .Alert.At",
 	"PRIORITY": "word .Alert.Priority", "PRIORITY_JP": "word .Alert.Priority", "PRIORITY_EN": ".Alert.Priority",
 }
 
@@ -175,7 +175,7 @@ func (n *notification) command(p string) *notify.Command {
 	n.approximate("its command runs on Futago's managers as their user, and not for a recovery; each variable is one word")
 	return &notify.Command{Run: `case "$FUTAGO_PRIORITY" in ok|removed) exit 0; esac; ` + shellText(n.detail.raw(p+"Command"), func(name string) string {
 		variable := map[string]string{
-			"FACILITY_ID": "NODE", "IP_ADDRESS": "ADDRESS", "MONITOR_ID": "NAME", "MONITOR_DETAIL_ID": "KEY", "MESSAGE": "MESSAGE", "ORG_MESSAGE": "MESSAGE",
+			"FACILITY_ID": "NODE", "IP_ADDRESS": "ADDRESS", "MONITOR_ID": "BASE_NAME", "MONITOR_DETAIL_ID": "KEY", "MESSAGE": "MESSAGE", "ORG_MESSAGE": "DETAIL",
 			"PRIORITY": "PRIORITY", "PRIORITY_EN": "PRIORITY",
 		}[n.field(name)]
 		if variable == "" {

@@ -214,6 +214,15 @@ func TestCalendarsAndChannels(t *testing.T) {
 		{{.Alert.Message}}`)
 }
 
+func TestExclusionAndOriginalLine(t *testing.T) {
+	r := fromXML(`<syslogMonitors><syslogMonitor><monitor><monitorId>S</monitorId><facilityId>n</facilityId><monitorType>2</monitorType></monitor><syslogInfo/>
+		<stringValue><orderNo>1</orderNo><pattern>test</pattern><priority>4</priority><processType>false</processType></stringValue>
+		<stringValue><orderNo>2</orderNo><pattern>.*</pattern><priority>0</priority><message>found</message></stringValue></syslogMonitor></syslogMonitors>`)
+	if len(r.Rules) != 2 || !r.Rules[0].Ignore || r.Rules[1].Detail != "${line}" {
+		t.Errorf("%+v %v", r.Rules, r.Notes)
+	}
+}
+
 func TestSecretsAndUnreadableJobs(t *testing.T) {
 	r := fromXML(`<RepositoryNode><NodeInfo facilityId="db" platformFamily="LINUX"/></RepositoryNode>`,
 		`<NodeVariableList><NodeVariableInfo facilityId="db" nodeVariableName="DB_PASSWORD" nodeVariableValue="hunter2"/></NodeVariableList>`,

@@ -20,6 +20,13 @@ func (m *monitor) rule(r eventrule.Rule) {
 	if r.Ignore {
 		r.Priority, r.Message = "", ""
 	}
+	original := r.Event.Text
+	if original == "" || r.Event.Trap != "" {
+		original = "${line}"
+	}
+	if r.Message != "" && r.Message != original {
+		r.Detail = original
+	}
 	if m.ok(eventrule.Rules.Validate(&r)) {
 		m.rules = append(m.rules, r)
 	}
@@ -31,10 +38,13 @@ func (m *monitor) patterns(list []*element, match eventrule.Match, message strin
 		failure := m.attempt(e, func() {
 			pattern, exclude := m.wholeExcept(e.raw("pattern"), ignoresCase(e))
 			match.Pattern, match.Exclude = eventrule.Pattern(pattern), eventrule.Pattern(exclude)
-			m.rule(eventrule.Rule{
-				Description: e.word("description"), Event: match, Ignore: !e.enabled("processType"), Priority: priorityOf(e, "priority"),
-				Message: cmp.Or(m.ruleText(e.raw("message"), match.Text), message),
-			})
+			r := eventrule.Rule{Description: e.word("description"), Event: match, Ignore: !e.enabled("processType")}
+			if r.Ignore {
+				e.ignore("priority", "message")
+			} else {
+				r.Priority, r.Message = priorityOf(e, "priority"), cmp.Or(m.ruleText(e.raw("message"), match.Text), message)
+			}
+			m.rule(r)
 		})
 		if failure != "" {
 			m.leaveOut("pattern %s, whose matches now reach the later patterns: %s", e.word("orderNo"), failure)

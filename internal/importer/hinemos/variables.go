@@ -183,7 +183,7 @@ func (u *unit) text(j *job, text string, use usage) string {
 
 var (
 	fileVariables  = map[string]bool{"FILENAME": true, "DIRECTORY": true}
-	alertVariables = map[string]string{"MONITOR_ID": "name", "MONITOR_DETAIL_ID": "key", "MESSAGE": "message", "ORG_MESSAGE": "message"}
+	alertVariables = map[string]string{"MONITOR_ID": "base_name", "MONITOR_DETAIL_ID": "key", "MESSAGE": "message", "ORG_MESSAGE": "detail"}
 )
 
 func (u *unit) resolve(j *job, id string, use usage) (name string, trusted bool) {

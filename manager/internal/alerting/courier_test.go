@@ -58,3 +58,14 @@ func TestSimRemovedNodeClosesItsRuleAlerts(t *testing.T) {
 		}
 	})
 }
+
+func TestSimRuleDetailAndBaseName(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		s.Set(eventrule.Rules, `{"name":"fan1@12","event":{"pattern":"fan bad"},"message":"found","detail":"${message}"}`)
+		s.Syslog("fan bad")
+		if n := ops.Await("fan1@12", alert.Warning); n.BaseName() != "fan1" || n.Message != "found" || n.Detail != "fan bad" {
+			s.Errorf("got %+v", n)
+		}
+	})
+}
