@@ -59,6 +59,18 @@ func TestConsoleAdd(t *testing.T) {
 	})
 	c.admin.s.awaitReply(c.admin.at, "/monitor-status?on=127.0.0.1-"+port, `"ok"`)
 
+	c.task("monitor a web site for a text", 3, func() {
+		c.Click(add, "")
+		c.Type("#form [name=url]", web.URL)
+		c.Type("#form [name=name]", "cart")
+		c.Type("#form [name=contains]", "Checkout")
+		c.Click("#test", "")
+		c.seeExactly("#outcome .is", "critical")
+		c.Click("#save", "")
+		c.See(".crumbs", "web-site")
+		c.seeExactly(".checks td.main", "web-page-cart")
+	})
+
 	c.task("add a host and install its agent", 5, func() {
 		c.Click(add, "")
 		c.Click(".flows a", "Linux host")

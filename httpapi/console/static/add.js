@@ -30,7 +30,7 @@
     page.form = buildForm({ fields: [
       { key: "url", type: "string", label: "URL", required: true, example: "https://www.example.com/" },
       { key: "name", type: "string", label: t("Name"), required: true, help: t("The site is listed under this name among the nodes.") },
-      { key: "contains", type: "string", label: t("Must contain"), help: t("Text that the page must contain. With this or an advanced setting, the site gets its own monitor and is not in the scope web-site.") },
+      { key: "contains", type: "string", label: t("Must contain"), help: t("Text that the page must contain.") },
       { key: "every", type: "duration", label: t("Interval"), example: "30s", advanced: true },
       { key: "slow_ms", type: "integer", label: t("Warn if slower than"), unit: "ms", example: "3000", advanced: true },
       { key: "insecure", type: "boolean", label: t("Skip certificate check"), help: t("For a self-signed certificate."), advanced: true },
@@ -49,7 +49,7 @@
     }
     // The monitors that the site would get run once, without its node.
     async function test() {
-      const { url, planned } = await read(), monitors = planned.monitors ?? await Promise.all(planned.uses[0].monitors.map((m) => get(page.pathOf("monitors", m))));
+      const { url, planned } = await read(), monitors = await Promise.all(planned.uses[0].monitors.map((name) => planned.monitors?.find((m) => m.name === name) ?? get(page.pathOf("monitors", name))));
       const replies = await Promise.all(monitors.filter((m) => m.http?.url).map((m) => call("POST", "monitor-tests", { ...m, on: "UNREGISTERED", http: { ...m.http, url: m.http.url.replace("{{node.url}}", () => url) } })));
       const statuses = replies.map(({ reply }) => ({ ...reply[0], title: url }));
       if (statuses.some((s) => /certificate/.test(s.items[0]?.message))) input("insecure").closest("details").open = true;
@@ -125,7 +125,7 @@
       await apply(planned);
       page.warnings.push(...planned.warnings ?? []);
       const [first, second] = planned.uses;
-      page.done(`${t("{} is monitored as {}.", v.on.join(", "), v.template)} ${t("Added {} monitors.", planned.monitors?.length ?? 0)}`,
+      page.done(`${t("{} is monitored as {}.", v.on.join(", "), v.template)} ${t("Added {} monitors.", planned.monitors?.filter((m) => planned.uses.some((u) => u.on === m.on)).length ?? 0)}`,
         second ? "/nodes" : first.scope ? `/nodes?scope=${encodeURIComponent(first.id)}` : nodePage(first.id));
     }, link(`/config?kind=monitors&new=${encodeURIComponent(JSON.stringify({ on: query.get("on") ?? undefined }))}`, t("Add a single check instead")));
     input("template").addEventListener("input", () => template({ ...page.form.read(true), values: {} }).then(() => input("template").focus(), page.fail));

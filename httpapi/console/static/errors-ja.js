@@ -414,8 +414,6 @@ window.translateError = (() => {
     "check the page's current content": "ページの内容を確認してください",
     "the response of {} does not contain {}": "$1 の応答に $2 が含まれていません",
     "start the service that should listen there": "サービスを起動してください",
-    "node {} has its own settings, so it is not in scope {}": "ノード $1 には個別の設定があるため、スコープ $2 には入りません",
-    "name it in the routes, silences and reports of that scope": "そのスコープの通知ルート、抑止、レポートには個別に指定してください",
     "this removes {} from {} ({})": "$2（$3）から $1 を外します",
     "this disables {}, which uses {}": "$2 を使う $1 を無効にします",
     "this removes {}, which uses {}": "$2 を使う $1 も削除します",

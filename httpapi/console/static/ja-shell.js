@@ -3,7 +3,6 @@ Object.assign(window.translations, {
   "{} d": "{} 日", "dashboard": "ダッシュボード", "Yes": "はい", "Remove the selected silences ({})?": "選択した抑止（{} 件）を削除しますか？", "Silences removed: {}": "削除した抑止: {} 件",
   "The scope was changed meanwhile, so nothing was added. Try again.": "スコープがほかで変更されたため、追加していません。もう一度実行してください。",
   "For an address with a token or key, use “Other check”, which stores it encrypted.": "トークンやキーを含むアドレスには、暗号化して保存する「その他の監視」を使ってください。",
-  "Text that the page must contain. With this or an advanced setting, the site gets its own monitor and is not in the scope web-site.": "ページに含まれるべき文字列。これや詳細設定を指定したサイトには専用の監視を作り、スコープ web-site には入れません。",
   "Close": "閉じる", "Copied.": "コピーしました。", "Choose a date and time": "日時を選択", "{} selected": "{} 件を選択中",
   "Suggestions": "候補", "Nothing matches.": "該当するものはありません。", "The manager did not respond.": "マネージャーが応答しません。",
   "not available": "取得できません", "page": "ページ", "node": "ノード", "scope": "スコープ", "monitor": "監視", "job unit": "ジョブユニット",

@@ -42,8 +42,8 @@ type Request struct {
 	Replace bool
 }
 
-// Plan is what to store, in the order of its fields. It never contains a monitor or
-// dependency whose name belongs to another node or scope.
+// Plan is what to store, in the order of its fields. Of the monitors and dependencies
+// of other nodes and scopes, it changes only the shared monitors' exemptions.
 type Plan struct {
 	Repository   *futago.Repository   `json:"repository,omitempty" doc:"For PUT /api/v1/repository."`
 	Monitors     []monitoring.Monitor `json:"monitors,omitempty" doc:"For POST /api/v1/monitors."`
@@ -75,7 +75,7 @@ type planner struct {
 	joining   []futago.FacilityID // the shared scope
 }
 
-// Plan applies the template. Nodes share the monitors of a scope with the template's name,
+// Plan applies the template. Nodes join a scope with the template's name and share its monitors,
 // unless they get values of their own. A scope gets monitors of its own.
 func (t *Template) Plan(s Site, r Request) (Plan, error) {
 	p := &planner{Template: t, Site: s, Request: r}
@@ -91,6 +91,9 @@ func (t *Template) Plan(s Site, r Request) (Plan, error) {
 		if err := p.add(name); err != nil {
 			return Plan{}, err
 		}
+	}
+	if err := p.planExemptions(); err != nil {
+		return Plan{}, err
 	}
 	if len(p.nodes)+len(p.joining) > 0 {
 		p.Repository = new(repository.Masked(futago.Repository{Revision: s.Index.Revision(private.Key{}), Nodes: p.nodes}))
@@ -173,17 +176,14 @@ func (p *planner) add(name string) error {
 		return futago.Errorf(futago.CodeConflict, "node %s is monitored as %s through scope %s", n.ID, p.Name, on).
 			WithAction("name that scope to change all its nodes, add overrides to its monitors, or take the node out of it first")
 	case on != "":
-	case p.own:
-		if on = n.ID; p.installed[p.shared()] != nil {
-			p.warnf("node %s has its own settings, so it is not in scope %s; name it in the routes, silences and reports of that scope", n.ID, p.Name)
-		}
-	case p.Replace:
+	case p.Replace && !p.own:
 		return futago.Errorf(futago.CodeNotFound, "node %s is not monitored as %s, so there is nothing to replace", n.ID, p.Name)
 	default:
-		if _, taken := p.Index.Node(p.shared()); taken || n.ID == p.shared() {
-			on = n.ID // nodes and scopes share their names
-		} else {
-			on, p.joining = p.shared(), append(p.joining, n.ID)
+		on = n.ID
+		if _, taken := p.Index.Node(p.shared()); !taken && n.ID != p.shared() { // nodes and scopes share their names
+			if p.joining = append(p.joining, n.ID); !p.own {
+				on = p.shared()
+			}
 		}
 	}
 	return p.install(Use{ID: n.ID, On: on})
@@ -195,7 +195,7 @@ func (p *planner) through(node futago.FacilityID) futago.FacilityID {
 		return node
 	}
 	for _, on := range slices.Sorted(maps.Keys(p.installed)) {
-		if slices.Contains(p.Index.Nodes(on), node) {
+		if slices.Contains(p.Index.Nodes(on), node) && (on != p.shared() || !p.exempt(node)) {
 			return on
 		}
 	}
@@ -218,7 +218,7 @@ func (p *planner) addScope(id futago.FacilityID) error {
 		}
 	}
 	for _, on := range slices.Sorted(maps.Keys(p.installed)) {
-		if others := p.Index.Nodes(on); on != id {
+		if others := p.Index.Nodes(on); on != id && (id != p.shared() || !slices.Contains(members, on)) {
 			p.warnOf(members, fmt.Sprintf("are also monitored as %s through %s, and alert twice", p.Name, on), func(n futago.Node) bool { return slices.Contains(others, n.ID) })
 		}
 	}

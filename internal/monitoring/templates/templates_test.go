@@ -159,7 +159,7 @@ func TestPlan(t *testing.T) {
 		{Request{Names: []string{"c", "osaka"}}, ""},
 		{Request{Names: []string{"c"}, Values: ports("^Gi")}, "node c is monitored as snmp-switch through scope osaka; name that scope to change all its nodes, add overrides to its monitors, or take the node out of it first"},
 		{Request{Names: []string{"b"}, Replace: true}, "node b is not monitored as snmp-switch, so there is nothing to replace"},
-		{Request{Names: []string{"b"}, Values: ports("^Gi")}, "switch-ping-b@b; switch-ports-b@b; dependency snmp-switch-b [switch-ping-b]; node b has its own settings, so it is not in scope snmp-switch; name it in the routes, silences and reports of that scope"},
+		{Request{Names: []string{"b"}, Values: ports("^Gi")}, "scope snmp-switch [a b]; switch-ping-b@b; switch-ports-b@b; switch-ping@snmp-switch; switch-ports@snmp-switch; dependency snmp-switch-b [switch-ping-b]"},
 		{Request{Names: []string{"b"}, Values: ports("^Gi")}, ""},
 		{Request{Names: []string{"b"}}, ""},
 		{Request{Names: []string{"b"}, Values: ports("^Te")}, "b is already monitored as snmp-switch, with other settings; pass --replace to rewrite its monitors"},
@@ -215,4 +215,37 @@ func TestPlan_VariablesAndAgents(t *testing.T) {
 			t.Errorf("step %d: %s\nwant %s", i, got, step.want)
 		}
 	}
+}
+
+// Each site is in the scope and checked once, in whichever order the sites are added.
+func TestPlan_OwnValuesInTheScope(t *testing.T) {
+	s := newSite(t)
+	add := func(name, contains, want string) {
+		t.Helper()
+		values := map[string]string{"url": "https://shop/"}
+		if contains != "" {
+			values["contains"] = contains
+		}
+		stored := s.add("web-site", Request{Names: []string{name}, Values: values})
+		var got []string
+		for _, id := range s.Index.Nodes("web-site") {
+			for _, m := range s.Monitors {
+				if _, enabled := monitoring.NewPolicy(&m).ForNode(s.Index, id); enabled && (m.On == id || m.On == "web-site") {
+					got = append(got, fmt.Sprint(id, ":", m.HTTP.Contains))
+				}
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("after %s: got %q, want %s", stored, got, want)
+		}
+	}
+	add("a", "Cart", "a:Cart")
+	add("b", "", "a:Cart b:")
+	add("c", "News", "a:Cart b: c:News")
+	if got := s.add("web-site", Request{Names: []string{"web-site"}, Replace: true}); got != "web-page@web-site" {
+		t.Errorf("replacing the shared monitor: %s", got)
+	}
+	s.Monitors = slices.DeleteFunc(s.Monitors, func(m monitoring.Monitor) bool { return m.On != "web-site" })
+	add("a", "", "a: b:")
+	add("c", "Blog", "a: b: c:Blog")
 }
