@@ -63,6 +63,8 @@ func TestConsoleMonitoring(t *testing.T) {
 		c.See("#alerts", "No unhandled alerts")
 		c.admin.awaitAlerts("priority=critical", 12, isAcknowledged)
 	})
+	c.Open(fmt.Sprint(c.base, "/alerts/", c.admin.awaitAlerts("on=OSAKA-SW", 12, isAcknowledged)[0].ID))
+	c.offersToUndo("unacknowledge")
 	c.task("find a failed job's output", 2, func() {
 		c.Click("#alerts a", "job-failed")
 		c.See("#story", "no rate for today")
@@ -72,7 +74,9 @@ func TestConsoleMonitoring(t *testing.T) {
 	c.task("see an alert's graph, and silence it", 2, func() {
 		c.Click("#alerts a", "/data")
 		c.See("#graphs .u-legend", "%")
+		c.offersToUndo("")
 		c.Click("#alert-form button", "Silence")
+		c.offersToUndo("unsilence")
 		c.admin.awaitAlerts("name=disk", 1, (*alert.Alert).Silenced)
 	})
 	c.task("silence a scope for a night", 3, func() {
@@ -117,6 +121,11 @@ func TestConsoleMonitoring(t *testing.T) {
 	c.Open(c.base + "/")
 	c.Until("document.querySelector('#alerts tbody tr').getBoundingClientRect().bottom < innerHeight")
 	c.checkWall()
+}
+
+func (c *consoleSite) offersToUndo(verbs string) {
+	c.t.Helper()
+	c.Until(fmt.Sprintf("[...document.querySelectorAll('#alert-form [value^=un]')].filter(e => e.checkVisibility()).map(e => e.value).join() === %q", verbs))
 }
 
 // checkLists uses the filter and the actions on a selection.

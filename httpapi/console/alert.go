@@ -38,6 +38,11 @@ func (b *alertBody) RunbookIsLink() bool {
 	return (strings.HasPrefix(b.Runbook, "https://") || strings.HasPrefix(b.Runbook, "http://")) && !strings.ContainsAny(b.Runbook, " \n{")
 }
 
+// OwnSilence reports whether "End silence" applies. It does not end a silence that covers other alerts too.
+func (b *alertBody) OwnSilence() bool {
+	return b.Silenced() && strings.HasPrefix(b.Withheld, "silence alert-")
+}
+
 func alertID(text string) (uint64, error) {
 	id, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
