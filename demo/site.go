@@ -50,6 +50,8 @@ func (d *demo) sampleSite() (site futago.Repository, monitored []futago.Facility
 
 // sampleObjects are REST paths with their documents.
 var sampleObjects = [][2]string{
+	{"dashboards/capacity", `{"name":"capacity","description":"Sample data","panels":[
+		{"title":"Fullest disks","metric":"disk_used_percent","top":5}, {"title":"Highest memory","metric":"memory_used_percent","top":5}]}`},
 	// The managers refuse samples that are older than they keep them.
 	{"retention-policies/default", `{"name":"default","metrics":{"days":70}}`},
 	{"monitors/server-cpu", `{"name":"server-cpu","description":"Sample data","on":"SAMPLE-HOSTS","every":"5m","cpu":{},

@@ -34,7 +34,8 @@ const metricPanel = (() => {
   // A line breaks where it lacks more samples than its usual distance explains.
   function withGaps(points) {
     const distances = points.slice(1).map(([at], i) => at - points[i][0]), usual = distances.toSorted((a, b) => a - b)[distances.length >> 1];
-    const all = points.flatMap((point, i) => distances[i] > 2.5 * usual ? [point, [point[0] + usual, null]] : [point]);
+    const regular = (i) => [i - 1, i + 1].some((j) => Math.abs(distances[j] / distances[i] - 1) < 0.05); // the interval was longer then
+    const all = points.flatMap((point, i) => distances[i] > 2.5 * usual && !regular(i) ? [point, [point[0] + usual, null]] : [point]);
     return [all.map(([at]) => at), all.map(([, v]) => v)];
   }
   function plot(element, { from, to, series }, height, onCursor, onZoom) {
