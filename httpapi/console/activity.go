@@ -20,7 +20,7 @@ type activity struct {
 	Next   []nextStart
 }
 
-type eventRate struct{ PerMinute uint64 }
+type eventRate struct{ PerMinute float64 }
 
 // recentJobs counts the open sessions and those that ended in the last 24 hours, up to a page of each result.
 type recentJobs struct {
@@ -79,7 +79,7 @@ func (c *console) eventRate(ctx context.Context) *eventRate {
 	case len(first.Events) == 0 || len(last.Events) == 0:
 		return &eventRate{}
 	}
-	return &eventRate{(last.Events[0].ID-first.Events[0].ID)/uint64(ratePeriod.Minutes()) + 1}
+	return &eventRate{float64(last.Events[0].ID-first.Events[0].ID+1) / ratePeriod.Minutes()}
 }
 
 func (c *console) recentJobs(ctx context.Context) *recentJobs {

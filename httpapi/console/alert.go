@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -41,6 +42,12 @@ func (b *alertBody) RunbookIsLink() bool {
 // OwnSilence reports whether "End silence" applies. It does not end a silence that covers other alerts too.
 func (b *alertBody) OwnSilence() bool {
 	return b.Silenced() && strings.HasPrefix(b.Withheld, "silence alert-")
+}
+
+// Reports reports whether a line of the history is a result in Futago's words, and not an event's or an operator's.
+func (b *alertBody) Reports(line string) bool {
+	kind, _, _ := strings.Cut(line, ": ")
+	return b.Row.Generated() && slices.Contains([]string{"critical", "warning", "unknown", "ok", "again"}, kind)
 }
 
 func alertID(text string) (uint64, error) {

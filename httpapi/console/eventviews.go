@@ -137,11 +137,11 @@ func newHistogram(f form, events []futago.Event) (h histogram) {
 func (c *console) histogramPart(w http.ResponseWriter, r *http.Request, _ Caller) error {
 	ctx, cancel := context.WithTimeout(r.Context(), histogramLimit)
 	defer cancel()
-	f, h := formOf(r.URL.Query()), histogram{}
-	if q, err := f.query(c.localNow(r)); err == nil {
+	f, h, now := formOf(r.URL.Query()), histogram{}, c.localNow(r)
+	if q, err := f.query(now); err == nil {
 		var events []futago.Event
 		all, _ := c.eachEvent(outline.Suffices(ctx), q, histogramEvents, func(e futago.Event) error { // after an error, it shows what was read
-			events = append(events, futago.Event{At: e.At.Truncate(time.Second), Trap: futago.Trap{Severity: e.Trap.Severity}})
+			events = append(events, futago.Event{At: e.At.Truncate(time.Second).In(now.Location()), Trap: futago.Trap{Severity: e.Trap.Severity}})
 			return nil
 		})
 		if len(events) > 0 {

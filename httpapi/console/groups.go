@@ -139,7 +139,7 @@ func (c *console) groupPage(w http.ResponseWriter, r *http.Request, who Caller) 
 			return err
 		}
 		for _, s := range list {
-			b.Steps = append(b.Steps, groupStep{At: s.At, What: s.String()})
+			b.Steps = append(b.Steps, groupStep{At: s.At, What: gist(s.String())})
 		}
 		return show()
 	}

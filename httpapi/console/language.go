@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/text/language"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -47,6 +48,7 @@ func chooseLanguage(w http.ResponseWriter, r *http.Request) {
 type translator struct {
 	words    map[string]string
 	patterns []textPattern
+	clauses  clauseTable
 	passages *strings.Replacer
 	texts    *regexp.Regexp
 	pages    templateCache
@@ -73,7 +75,7 @@ var japanese = sync.OnceValue(func() *translator {
 			}
 		}
 	}
-	tr.passages = strings.NewReplacer(passages...)
+	tr.passages, tr.clauses = strings.NewReplacer(passages...), loadClauses()
 	return tr
 })
 
@@ -95,7 +97,15 @@ func (tr *translator) message(text string) string {
 			return p.english.ReplaceAllString(text, p.translation)
 		}
 	}
-	return text
+	return tr.clauses.translate(text)
+}
+
+// actor translates a description such as "local operator", but not a user's name.
+func (tr *translator) actor(name string) string {
+	if !strings.Contains(name, " ") {
+		return name
+	}
+	return tr.clauses.translate(name)
 }
 
 // state translates a list such as "running, held". Its argument is of any string type.
@@ -143,7 +153,9 @@ func (tr *translator) source(text string) string {
 func (tr *translator) templates(english *template.Template) *template.Template {
 	read := func(file string) string { return tr.source(source(file)) }
 	return tr.pages.get(strings.TrimPrefix(english.Name(), pagePrefix), read, template.FuncMap{
-		"t": tr.message, "state": tr.state, "duration": tr.duration,
+		"t": tr.message, "state": tr.state, "duration": tr.duration, "actor": tr.actor, "clauses": tr.clauses.translate,
+		"measured": func(parts ...futago.Duration) string { return tr.duration(measured(parts...)) },
+		"offset":   func(d futago.Duration) string { return tr.duration(offset(d)) },
 		"took":     func(from, to time.Time) string { return tr.duration(took(from, to)) },
 		"quantity": func(metric string, v float64) string { return tr.duration(quantity(metric, v)) },
 		"limit":    func(metric string, v float64) string { return tr.duration(limitText(metric, v)) },

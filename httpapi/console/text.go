@@ -50,6 +50,8 @@ var funcs = template.FuncMap{
 	"t":            func(text string) string { return text }, // see japaneseText
 	"state":        func(s any) string { return fmt.Sprint(s) },
 	"duration":     func(text string) string { return text },
+	"clauses":      func(text string) string { return text },
+	"actor":        func(name string) string { return name },
 	"dict":         dict,
 	"plus":         func(a, b int) int { return a + b },
 	"less":         func(a, b int) int { return a - b },

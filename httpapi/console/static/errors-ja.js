@@ -1,7 +1,7 @@
 "use strict";
 // translateError translates the API's errors clause by clause. An unknown clause stays in English.
 window.translateError = (() => {
-  // {} stands for a value, which is $1, $2 or $3 in the translation.
+  // {} stands for a value, which is $1, $2 or $3 in the translation. clauses.go reads this object as JSON.
   const clauses = {
     "/ is the host's root file system": "/ はホストのルートファイルシステムです",
     "Windows thumbprints are SHA-1": "Windows の拇印は SHA-1 です",
@@ -425,7 +425,6 @@ window.translateError = (() => {
     "one is required": "どれか 1 つが必要です",
     "{} is {} (above {})": "$1 は $2 です（$3 超）",
     "{} is {} (below {})": "$1 は $2 です（$3 未満）",
-    // Job units and planned runs
     "variable {} is masked, but has no stored value": "変数 $1 は伏せ字ですが、保存された値がありません",
     "the command is missing": "コマンドを入力してください",
     "the path is missing": "パスを入力してください",

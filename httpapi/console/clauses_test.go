@@ -1,0 +1,220 @@
+package console
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// messageSources are the files, or some of their functions, whose texts the console shows.
+// Any function of the manager that touches findings or advice counts too.
+const messageSources = `
+whatif.go
+switch.go String why
+member.go String
+groupstate.go Needs
+groups/*.go
+groups/host/group.go
+groups/host/looks.go
+groups/host/stray.go
+internal/finding/*.go
+internal/fence/status.go
+internal/fence/rule/*.go
+internal/fence/agent.go Call
+internal/alert/*.go withheld dependency ownDependency
+internal/monitoring/policy.go
+internal/monitoring/state.go
+jobs/life.go
+jobs/run.go
+jobs/wait.go
+jobs/plan.go
+triggers/step.go
+manager/judge.go
+manager/maintenance.go
+manager/owngroup.go
+manager/groups.go
+manager/reign.go
+manager/status.go
+manager/halted.go
+manager/alertsilences.go
+manager/*.go SwitchLeader handOver standby notLeading ForwardChange fenceViewOf assess explain problem
+manager/forecast/*.go
+manager/internal/alerting/builtin.go
+manager/internal/alerting/failures.go
+manager/internal/backups/backups.go latest problem start finish
+manager/internal/balancer/status.go
+manager/internal/catalog/*.go measures Exceeded danglingLines Report String
+manager/internal/clock/*.go Doubt
+manager/internal/fencing/fencer.go
+manager/internal/fencing/attempt.go
+manager/internal/safemode/*.go
+raftfsm/transfer.go
+raftfsm/reign.go
+manager/internal/monitors/instance.go
+manager/internal/monitors/signals.go
+manager/internal/monitors/status.go
+manager/internal/monitors/relay*.go
+manager/internal/monitors/promql.go
+internal/alert/state.go
+jobs/verb.go
+controller/child.go
+health/*.go
+probes/*/*.go
+internal/monitoring/checks/*.go
+agent/internal/hostchecks/*.go
+agent/runs/run.go
+internal/alert/send.go
+internal/alert/outcome.go
+internal/alert/hold.go
+internal/alert/outbox.go
+raftfsm/thirdvote/status.go
+`
+
+var formatVerb = regexp.MustCompile(`%[-+#.\d\[\]]*[a-z]`)
+
+// formatOf returns a string expression with {} for its values.
+func formatOf(n ast.Node) string {
+	if sum, ok := n.(*ast.BinaryExpr); ok && sum.Op == token.ADD {
+		return formatOf(sum.X) + formatOf(sum.Y)
+	}
+	if literal, ok := n.(*ast.BasicLit); ok && literal.Kind == token.STRING {
+		text, _ := strconv.Unquote(literal.Value)
+		return strings.ReplaceAll(formatVerb.ReplaceAllString(text, "{}"), "%%", "%")
+	}
+	return "{}"
+}
+
+// textsOf returns the texts of a declaration, except those that are logged or searched for.
+func textsOf(declaration ast.Node) (texts []string) {
+	inSum := map[ast.Node]bool{}
+	ast.Inspect(declaration, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.Field:
+			return false
+		case *ast.CallExpr:
+			f, ok := n.Fun.(*ast.SelectorExpr)
+			return !ok || !slices.Contains([]string{"Debug", "Info", "Warn", "Error", "Log", "Contains", "HasPrefix", "CutPrefix", "Cut", "Format"}, f.Sel.Name)
+		case *ast.BinaryExpr:
+			inSum[n.X], inSum[n.Y] = true, true
+		}
+		if text := formatOf(n); !inSum[n] && strings.Contains(text, " ") && !strings.Contains(text, "\n") {
+			texts = append(texts, text)
+		}
+		return true
+	})
+	return texts
+}
+
+// eachText visits the texts of the chosen declarations in some files of the module.
+func eachText(t *testing.T, pattern string, chosen func(function string, code []byte) bool, visit func(file, text string)) {
+	t.Helper()
+	files, _ := filepath.Glob("../../" + pattern)
+	found := false
+	for _, file := range slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, "_test.go") || strings.Contains(f, "test/") }) {
+		code, _ := os.ReadFile(file) // else it does not parse
+		parsed, err := parser.ParseFile(token.NewFileSet(), file, code, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, d := range parsed.Decls {
+			name := ""
+			if f, ok := d.(*ast.FuncDecl); ok {
+				name = f.Name.Name
+			}
+			if chosen(name, code[d.Pos()-1:d.End()-1]) {
+				found = true
+				for _, text := range textsOf(d) {
+					visit(strings.TrimPrefix(file, "../../"), text)
+				}
+			}
+		}
+	}
+	if !found {
+		t.Errorf("%s has none of the listed declarations", pattern)
+	}
+}
+
+func TestManagersMessagesAreTranslated(t *testing.T) {
+	// A fragment is listed with the values that it is joined to.
+	core := func(text string) string { return strings.Trim(strings.ReplaceAll(text, "{}{}", "{}"), "{} ,") }
+	known := map[string]bool{}
+	for _, c := range japanese().clauses {
+		known[core(strings.Join(c.parts, "{}"))] = true
+	}
+	exempt, err := os.ReadFile("testdata/not-clauses.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.SplitSeq(string(exempt), "\n") {
+		known[core(line)] = true
+	}
+	word := regexp.MustCompile(`[a-z]{2}`)
+	syntax := regexp.MustCompile(`^(SELECT|.HLO|Bearer|PDH|# TYPE|\(\?|\^)| = '| Pending$`) // of other systems
+	check := func(file, text string) {
+		for text != "" {
+			var first string
+			if first, _, text = cutClause(text); word.MatchString(first) && !syntax.MatchString(first) && !known[core(first)] {
+				known[core(first)] = true
+				t.Errorf("%s: templates/clauses-ja.tsv lacks %q", file, first)
+			}
+		}
+	}
+	for line := range strings.Lines(strings.TrimSpace(messageSources)) {
+		f := strings.Fields(line)
+		eachText(t, f[0], func(name string, _ []byte) bool { return len(f) == 1 || slices.Contains(f[1:], name) }, check)
+	}
+	finds := regexp.MustCompile(`(?s)ClusterStatus.*\.(Findings|Advice)\b|\*judgement\b|^func \w+Findings\([^{]*\[\]string`)
+	for _, pattern := range []string{"manager/*.go", "manager/internal/*/*.go"} {
+		eachText(t, pattern, func(_ string, code []byte) bool { return finds.Match(code) }, check)
+	}
+}
+
+func TestTranslatedClausesKeepTheirValues(t *testing.T) {
+	for line := range strings.Lines(strings.TrimSpace(string(concatenate(templateFiles, "templates", "clauses-ja.tsv")))) {
+		english, translation, _ := strings.Cut(line, "\t")
+		for i := 1; i <= 9; i++ {
+			if translation == "" || strings.Contains(english, "{}{}") || strings.Contains(translation, fmt.Sprint("$", i)) != (i <= strings.Count(english, "{}")) {
+				t.Fatalf("value %d of %s", i, line)
+			}
+		}
+	}
+}
+
+func TestTranslatedSentences(t *testing.T) {
+	for english, want := range map[string]string{
+		"manager b does not answer: check its host and the network between (dial tcp 192.0.2.1:7701: connection refused)": "マネージャー b が応答しません: そのホストと、ホスト間のネットワークを確認してください（dial tcp 192.0.2.1:7701: 接続が拒否されました）",
+		"manager b took over from a, whose process died (killed by signal 9), in 182.0 ms":                                "マネージャー b が a から引き継ぎました（旧リーダーのプロセスの終了）（シグナル 9 で終了）、所要時間 182.0 ms",
+		"no host can run it: host a is silent, host b is about to go down":                                                "実行できるホストがありません: ホスト a から応答がありません、ホスト b はまもなく停止します",
+		"it moves to b, because monitor healthy failed after 2 restarts":                                                  "b へ移動します。理由: 監視 healthy が失敗しました（2 回の再起動の後）",
+		"bring back manager a and the link, or the third vote":                                                            "マネージャー a と リンク、または 第三の票 を復旧します",
+		`group "try again; $1" is stopped; try again`:                                                                     `グループ "try again; $1" は停止しています。もう一度お試しください`,
+		"a node with this ID exists":                                                                                      "同じ名前のノードがあります",
+	} {
+		if got := japanese().message(english); got != want {
+			t.Errorf("%s:\ngot  %s\nwant %s", english, got, want)
+		}
+	}
+	for _, foreign := range []string{"no space left on device", "no such file or directory; all is lost (really, truly)", strings.Repeat("x, ", 190)} {
+		if got := japanese().message(foreign); got != foreign {
+			t.Errorf("%s became %s", foreign, got)
+		}
+	}
+}
+
+func FuzzTranslate(f *testing.F) {
+	f.Add(`it stays on a (x: "y), where z; `)
+	f.Fuzz(func(t *testing.T, text string) {
+		lookups := maxLookups
+		if got, words := japanese().clauses.sentence(text, &lookups); words == 0 && got != text {
+			t.Errorf("%q became %q", text, got)
+		}
+	})
+}
