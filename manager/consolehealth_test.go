@@ -20,7 +20,7 @@ import (
 
 // usageAgent connects one agent for up to 100 nodes. The function that it returns
 // reports used_percent for the monitors of [remote.monitorUsage].
-func (r remote) usageAgent(nodes []futago.FacilityID) (report func(percent func(monitor string, node int) float64)) {
+func (r remote) usageAgent(nodes []futago.FacilityID) (report func(age time.Duration, percent func(monitor string, node int) float64)) {
 	s, cfg, name := r.s, config.DefaultAgent(), string(nodes[0])
 	ctx := s.t.Context()
 	cfg.DataDir = s.t.TempDir()
@@ -34,7 +34,7 @@ func (r remote) usageAgent(nodes []futago.FacilityID) (report func(percent func(
 		Facilities: nodes, Capabilities: []string{capability.Monitors}, Interval: futago.Duration(10 * time.Minute),
 	}
 	s.must(up.Send(ctx, polls.Path, poll, new(futago.AgentOrders)))
-	return func(percent func(string, int) float64) {
+	return func(age time.Duration, percent func(string, int) float64) {
 		var plan monitoring.Plan
 		s.require("the plan", func() error {
 			if s.must(up.Send(ctx, monitoring.PlanPath, struct{}{}, &plan)); len(plan.Assignments) != 3*len(nodes) {
@@ -50,17 +50,17 @@ func (r remote) usageAgent(nodes []futago.FacilityID) (report func(percent func(
 					result[0].Key = "/data"
 					result = append(result, monitoring.Item{Key: "/"}.With("used_percent", 1).With("free_bytes", 73182621696))
 				}
-				entries = append(entries, monitoring.Entry{Monitor: a.Monitor, Node: a.Node, Revision: a.Revision, At: time.Now(), Result: result})
+				entries = append(entries, monitoring.Entry{Monitor: a.Monitor, Node: a.Node, Revision: a.Revision, At: time.Now().Add(-age), Result: result})
 			}
 			s.must(up.Send(ctx, monitoring.ReportPath, monitoring.Report{Entries: entries}, nil))
 		}
 	}
 }
 
-// monitorUsage adds three monitors to a scope, and reports a result for each of its nodes.
-func (r remote) monitorUsage(on string, nodes []futago.FacilityID, percent func(monitor string, node int) float64) {
+// monitorUsage adds three monitors to a scope, and reports a result for each of its nodes: at the earlier ages, and now.
+func (r remote) monitorUsage(on string, nodes []futago.FacilityID, percent func(monitor string, node int) float64, earlier ...time.Duration) {
 	const perAgent = 100
-	var reports []func(func(string, int) float64)
+	var reports []func(time.Duration, func(string, int) float64)
 	for some := range slices.Chunk(nodes, perAgent) {
 		reports = append(reports, r.usageAgent(some))
 	}
@@ -68,14 +68,16 @@ func (r remote) monitorUsage(on string, nodes []futago.FacilityID, percent func(
 		r.do(200, "PUT", "monitors/"+check, fmt.Sprintf(`{"name":%q,%[1]q:{},"on":%q,"every":"1h","thresholds":{"used_percent":{"warning":80,"critical":90,"recover":78}}}`, check, on))
 	}
 	for i, report := range reports {
-		report(func(monitor string, node int) float64 { return percent(monitor, i*perAgent+node) })
+		for _, age := range append(earlier, 0) {
+			report(age, func(monitor string, node int) float64 { return percent(monitor, i*perAgent+node) })
+		}
 	}
 }
 
 // monitorServers gives the 210 Linux hosts of [threeDataCentres] results.
-func (r remote) monitorServers(percent func(monitor string, node int) float64) {
+func (r remote) monitorServers(percent func(monitor string, node int) float64, earlier ...time.Duration) {
 	scopes := threeDataCentres().Scopes
-	r.monitorUsage("SERVERS", scopes[len(scopes)-1].Nodes, percent)
+	r.monitorUsage("SERVERS", scopes[len(scopes)-1].Nodes, percent, earlier...)
 }
 
 // awaitAlerts waits until a number of the open alerts of a query meet a condition.

@@ -29,7 +29,8 @@ func TestConsoleJobTasks(t *testing.T) {
 	c, dir := newConsoleSite(t), t.TempDir()
 	c.buildNet(dir)
 	session := c.watchAndRerun(dir)
-	c.checkJobNumbers()
+	c.Open(c.base + "/sessions/" + session + "?job=load") // it has an earlier attempt
+	c.CompareNumbers()
 	c.scheduleNet()
 	c.changeNet()
 	c.admin.do(200, "PUT", "calendars/office", `{"name":"office","time_zone":"Asia/Tokyo","rules":[{"days":["mon-fri"],"hours":["09:00-17:00"]}]}`)

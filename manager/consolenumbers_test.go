@@ -1,123 +1,71 @@
 package manager_test
 
 import (
+	"encoding/json"
 	"fmt"
-	"strconv"
+	"slices"
+	"testing"
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/report"
+	"github.com/futago/futago/internal/alert"
 )
 
-// checkNumbers compares the counts and values that the daily tasks do not read with the API.
-func (c *consoleSite) checkNumbers() {
-	const (
-		byState = `states.map(p => of("disk").filter(s => worst(s) === p).length).filter(Boolean)`
-		scopeOf = `new URLSearchParams(a.search).get("scope")`
-	)
-	for path, checks := range map[string][][2]string{
-		"/": {
-			{"#node-grid h2 .count", `[sum(nodes("ALL"))]`},
-			{"#node-grid h3 a + .count", `all("#node-grid h3 a[href*=scope]").map(a => sum(nodes(` + scopeOf + `)))`},
-			{"#alerts .rest", `[unhandled(alerts).length - 12]`},
-			{"#recent-jobs .state-key b", `(await get("reports/jobs?period=24h")).rows.map(r => [r.open, r.succeeded, r.failed])`},
-		},
-		"/alerts?show=all&group=name": {
-			{".segments .count", `[unhandled(alerts).length, alerts.length - unhandled(alerts).length]`},
-			{".group .count", `all(".group a").map(({text}) => alerts.filter(a => a.name === text).length)`},
-			{".pager", `[1, Math.min(100, alerts.length), alerts.length]`},
-		},
-		"/nodes": {
-			{".scope-tree > ul:first-child .count", `all(".scope-tree > ul:first-child a").map(a => sum(nodes(` + scopeOf + `)))`},
-			{".pager", `[1, 100, sum(nodes("ALL"))]`},
-		},
-		"/nodes/tok-db01": {
-			{".checks .meter", `all(".checks tr:has(.meter) .readings").map(e => of(e.closest("tr").id.slice(6)).find(s => s.node === "tok-db01")
-				.items.find(i => i.key === (e.querySelector("b")?.textContent ?? "")).values[0].value)`},
-			{"#check-disk .readings span:has(.sub)", `(of("disk")[0].items.find(i => i.key === "/").values[1].value / 2 ** 30).toFixed(1).split(".")`},
-		},
-		"/nodes/tok-db01?monitor=cpu": {
-			{"#graphs .u-series:not(.moment, .extreme) .u-value", `[used(of("cpu").find(s => s.node === "tok-db01")), 1]`}, // 1 is "Up"
-		},
-		"/monitors?sort=name": {
-			{".monitors td.n", `(await get("monitors")).map(m => parseInt(m.every))`},
-			{"a.uptime > span", `["cpu", "disk", "memory"].map(async m => (await get("reports/availability?monitor=" + m)).total.available_percent)`},
-		},
-		"/monitors/disk?sort=-used_percent": {
-			{"dd.counts", `[(await get("monitors/disk")).thresholds.used_percent].map(t => [t.warning, t.critical])`},
-			{"a.uptime > span", `[(await get("reports/availability?monitor=disk")).total.available_percent]`},
-			{".toolbar .counts .is", byState},
-			{".results .meter", `of("disk").map(used).sort((a, b) => b - a).slice(0, 100)`},
-			{".pager", `[1, 100, sum(of("disk").map(s => s.items.length))]`},
-		},
-		"/silences?on=OSAKA": {
-			{"#preview header b", `[sum(nodes("OSAKA"))]`},
-			{".pager", `[1, (await get("silences")).length, (await get("silences")).length]`},
-		},
-		"/agents":       {{".pager", `[1, (await get("agents")).length, (await get("agents")).length]`}},
-		"/reports/jobs": {{"#job-results td.n", `(await get("reports/jobs")).rows.map(r => [r.success_percent, r.sessions, r.succeeded, r.warned, r.failed, r.not_run, r.open])`}},
-	} {
-		c.Open(c.base + path)
-		for _, check := range checks {
-			c.agrees(check[0], check[1])
+// TestConsoleNumbers compares the numbers of each page in the menu, and of the pages below
+// them, with the API. A new page or number fails it until internal/browsertest/pages.js claims it.
+func TestConsoleNumbers(t *testing.T) {
+	c := newConsoleSite(t)
+	details := slices.Concat(c.addJobHistory(), c.addMonitoringHistory())
+	var menu []string
+	c.admin.s.must(json.Unmarshal([]byte(c.Eval(`[...new Set([...document.querySelectorAll(".nav a")].map(a => a.getAttribute("href")))]`)), &menu))
+	for _, path := range slices.Concat(menu, details) {
+		if path != "/cluster" { // its clock offsets differ in every reply; see TestConsoleClusterNumbers in httpapi
+			c.Open(c.base + path)
+			c.CompareNumbers()
 		}
 	}
 }
 
-// checkEventNumbers compares a search's rows, its total and each bar of its histogram with the API.
-func (c *consoleSite) checkEventNumbers() {
-	const search = "events?text=Interface"
-	c.admin.s.sendAs("osa-sw01", "Interface Gi0/2 is slow", c.admin.at) // a histogram needs a second bar
-	c.admin.await(search, "is slow")
-	c.admin.s.awaitEqual()
-	c.Open(c.base + "/" + search)
-	c.Until(`(async () => {
-		const events = async (link) => (await ui.api("GET", "/api/v1/events" + new URL(link, location).search)).reply.events;
-		const all = (selector) => [...document.querySelectorAll(selector)], found = await events(location);
-		const bars = all("#histogram svg a"), counts = await Promise.all(bars.map(async a => (await events(a.href.baseVal)).length));
-		return String(all(".events tbody tr").map(r => r.dataset.id)) === String(found.map(e => e.id))
-			&& String(bars.map(a => parseInt(a.textContent))) === String(counts)
-			&& all("#histogram figcaption > span").some(e => e.textContent.startsWith(found.length + " events, up to " + Math.max(...counts) + " "));
-	})()`)
+// addMonitoringHistory returns the pages that show what it added.
+func (c *consoleSite) addMonitoringHistory() []string {
+	r, results := c.admin, 0
+	r.do(200, "PUT", "rules/link", `{"name":"link","priority":"critical","event":{"pattern":"changed state to down"}}`)
+	r.s.sendAs("osa-sw01", "Interface Gi0/1, changed state to down", r.at)
+	link := r.awaitAlerts("name=link", 1, (*alert.Alert).Open)[0]
+	r.monitorServers(func(monitor string, node int) float64 {
+		results++
+		return float64(map[string]int{"disk": node*37%95 + 4, "cpu": node * 13 % 86, "memory": node*7%60 + 25}[monitor]) + float64(results%11+1)/13
+	}, 40*time.Minute, 25*time.Minute, 10*time.Minute)
+	disk := r.awaitAlerts("name=disk&on=tok-web06", 1, (*alert.Alert).Open)[0]
+	r.do(200, "PUT", "silences/work", `{"name":"work","on":["NAGOYA"],"until":"2099-01-01T00:00:00Z"}`)
+	r.do(200, "PUT", "dashboards/load", `{"name":"load","panels":[{"metric":"cpu_used_percent","on":"ROLE-DB","top":3,"lowest":true},{"query":"avg(memory_used_percent)"}]}`)
+	r.s.sendAs("osa-sw02", "Interface Gi0/2, changed state to down", r.at)
+	r.awaitAlerts("name=link", 2, (*alert.Alert).Open)
+	c.Open(fmt.Sprint(c.base, "/alerts/", link.ID))
+	c.Click("#alert-form button", "Resolve")
+	r.awaitAlerts("name=link", 1, (*alert.Alert).Open)
+	c.Open(c.base + "/")
+	return []string{
+		"/wall", "/alerts?show=all&group=name", fmt.Sprint("/alerts/", disk.ID), fmt.Sprint("/alerts/", link.ID), fmt.Sprint("/events/", link.Event),
+		"/silences?on=OSAKA", "/nodes?scope=TOKYO", "/nodes/tok-web06", "/nodes/osa-sw02", "/monitors/disk?sort=-used_percent",
+		"/explore?metric=memory_used_percent&on=ROLE-WEB&top=7", "/dashboards/load", "/reports?by=check", "/reports?by=monitor", "/groups/managers",
+	}
 }
 
-// checkJobNumbers compares the job pages with the API. The site has one flat unit, whose sessions have ended.
-func (c *consoleSite) checkJobNumbers() {
-	var durations []string
-	for _, s := range replyOf[futago.SessionPage](c.admin, "sessions").Sessions {
-		whole := replyOf[futago.SessionDetail](c.admin, "sessions/"+s.ID).Whole
-		want, succeeded := []string{shownTook(whole.StartedAt, whole.EndedAt)}, 0
-		for _, j := range whole.Jobs {
-			want = append(want, shownTook(j.StartedAt, j.EndedAt))
-			if j.Status == futago.JobNormal {
-				succeeded++
-			}
-		}
-		c.Open(c.base + "/sessions/" + s.ID)
-		c.seeExactly(".tree ul .n", want...)
-		c.See(".progress", fmt.Sprintf("%d of %d jobs succeeded", succeeded, len(whole.Jobs)))
-		durations = append(durations, shownTook(s.StartedAt, s.Whole.EndedAt))
+// addJobHistory returns the pages that show what it added. No trigger is due during the test.
+func (c *consoleSite) addJobHistory() []string {
+	r := c.admin
+	r.do(200, "POST", "jobs", `[{"id":"backup","jobs":[{"id":"copy","on":"n1","run":{"command":"echo copied"}}]}, {"id":"close","jobs":[
+		{"id":"orders","on":"n1","run":{"command":"true"}}, {"id":"rates","on":"n1","run":{"command":"echo no rate; exit 3"}},
+		{"id":"pay","on":"n1","when":{"job":"rates"},"run":{"command":"true"}}]}]`)
+	r.do(200, "PUT", "calendars/office", `{"name":"office","time_zone":"Asia/Tokyo","rules":[{"days":["mon-fri"],"hours":["09:00-17:00"]}]}`)
+	for i, unit := range []string{"backup", "close"} {
+		r.do(204, "PUT", "triggers/"+unit, fmt.Sprintf(`{"name":%q,"start":{"unit":%[1]q},"schedule":{"cron":"30 %d * * %s"}}`, unit, (time.Now().UTC().Hour()+6+i)%24, []string{"*", "1-5"}[i]))
 	}
-	c.Open(c.base + "/sessions")
-	c.seeExactly(".sessions td.n", durations...)
-
-	row := replyOf[report.Jobs](c.admin, "reports/jobs").Rows[0]
-	c.Open(c.base + "/reports/jobs")
-	c.seeExactly("#job-results td:nth-child(n+9)", shownSeconds(*row.Median), shownSeconds(*row.Longest))
-	c.Open(c.base + "/jobs")
-	c.seeExactly(".units td.n", strconv.Itoa(len(replyOf[futago.JobUnit](c.admin, "jobs/"+string(row.Unit)).Jobs)))
-	c.Until(fmt.Sprint("document.querySelectorAll('.run-bars a').length === ", row.Sessions))
-}
-
-func shownTook(from, to time.Time) string {
-	d := to.Sub(from)
-	switch {
-	case from.IsZero():
-		return ""
-	case d < time.Second:
-		return fmt.Sprint(d.Milliseconds(), " ms")
-	case d < time.Minute:
-		return fmt.Sprintf("%.1f s", d.Seconds())
-	}
-	return shownSeconds(d.Truncate(time.Second).Seconds())
+	r.start("backup")
+	r.start("backup")
+	session := r.start("close")
+	r.await("reports/jobs", `"failed":1,"not_run":0,"open":0`)
+	run := replyOf[futago.SessionDetail](r, session).Whole.Jobs[1].Runs[0].Run
+	return []string{"/jobs/backup", "/jobs/close", "/" + session, "/" + session + "/jobs/rates", "/runs/" + run, "/nodes/n1", "/schedule?days=31", "/calendars/office", "/reports/jobs"}
 }

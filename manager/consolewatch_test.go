@@ -7,34 +7,10 @@ import (
 	"github.com/futago/futago/internal/alert"
 )
 
-// agrees waits until the numbers in some elements equal those that a script computes from the REST API.
-func (c *consoleSite) agrees(selector, script string) {
-	c.t.Helper()
-	c.Until(fmt.Sprintf(`(async () => {
-		const get = async (path) => (await ui.api("GET", "/api/v1/" + path)).reply;
-		const {alerts, scopes} = await get("alerts?limit=1000"), {statuses} = await get("monitor-status?limit=1000");
-		const unhandled = (list) => list.filter(a => !a.acknowledged && a.hold !== "silence");
-		const priorities = ["critical", "warning", "unknown"], states = [...priorities, "ok", "not monitored"];
-		const byPriority = (list) => priorities.map(p => unhandled(list).filter(a => a.priority === p).length);
-		const nodes = (scope) => states.map(s => scopes.find(x => x.scope === scope).nodes[s] ?? 0);
-		const used = (s) => Math.max(...s.items.map(i => i.values[0].value)), of = (monitor) => statuses.filter(s => s.monitor === monitor);
-		const worst = (s) => states.find(p => s.items.some(i => i.priority === p)), sum = (list) => list.reduce((a, b) => a + b);
-		const all = (selector) => [...document.querySelectorAll(selector)];
-		const shown = all(%q).flatMap(e => e.textContent.match(/\d+/g) ?? []);
-		return shown.length > 0 && String(shown) === String((await Promise.all(%s)).flat(2));
-	})()`, selector, script))
-}
-
 func (c *consoleSite) checkOverview() {
 	c.t.Helper()
 	c.Open(c.base + "/")
-	c.agrees("#unhandled, #alerts h2", `[unhandled(alerts).length, unhandled(alerts).length]`)
-	c.agrees(".stat[id] b", `[byPriority(alerts), alerts.length - unhandled(alerts).length, nodes("ALL")[3], sum(nodes("ALL")), (await get("sessions?result=failed")).sessions.length]`)
-	c.agrees("#node-grid .state-key", `nodes("ALL").filter(Boolean)`)
-	c.agrees("#node-grid .state-key", `["bad", "poor", "fair", "good", "dim"].map(look => all(".cells ." + look).length).filter(Boolean)`)
-	c.agrees("#node-grid .counts .is", `all("#node-grid a.push").map(async a => byPriority((await get("alerts" + a.search)).alerts).filter(Boolean))`)
-	c.agrees(".scope-alerts .is", `all(".scope-alerts a").map(async a => byPriority((await get("alerts" + a.search)).alerts).filter(Boolean))`)
-	c.agrees(".busiest .meter", `["disk", "cpu", "memory"].map(m => of(m).map(used).sort((a, b) => b - a).slice(0, 5))`)
+	c.CompareNumbers()
 }
 
 // TestConsoleMonitoring does the daily tasks on alerts and nodes, and compares the pages' numbers with the API.
@@ -82,7 +58,7 @@ func TestConsoleMonitoring(t *testing.T) {
 	c.task("silence a scope for a night", 3, func() {
 		c.Click("#node-grid a", "Nagoya")
 		c.Click(".head a", "Silence")
-		c.agrees("#preview h2", `[(await get("alerts?on=NAGOYA")).alerts.length]`)
+		c.CompareNumbers()
 		c.Type("[name=from]", "2098-12-26 23:00")
 		c.Type("[name=until]", "6:00")
 		c.Click("[name=save]", "")
@@ -91,9 +67,7 @@ func TestConsoleMonitoring(t *testing.T) {
 	})
 	c.task("find the fullest disks", 1, func() {
 		c.Click("#top-disk a", "View all")
-		c.agrees("[data-label=Disk]", `of("disk").map(used).sort((a, b) => b - a).slice(0, 100)`)
-		c.agrees(".nodes td:is(.n, .usage)", `all("td.main a").map(({text}) => [alerts.filter(a => a.node === text).length || [], ...["cpu", "memory", "disk"].map(m => used(of(m).find(s => s.node === text)))])`)
-		c.agrees(".segments .count", `[sum(nodes("ALL")), nodes("ALL").filter(Boolean)]`)
+		c.CompareNumbers()
 	})
 	c.task("change one host's disk threshold", 3, func() {
 		c.Type("#find", "tok-web03")
@@ -106,8 +80,6 @@ func TestConsoleMonitoring(t *testing.T) {
 	})
 	c.checkOverview()
 	c.Until(`document.querySelectorAll('.cells .handled[href*="-sw"]').length === 12`)
-	c.checkNumbers()
-	c.checkEventNumbers()
 	c.checkLists()
 	c.checkEdits()
 	disk := c.admin.awaitAlerts("name=disk", 1, (*alert.Alert).Silenced)[0]
@@ -160,7 +132,7 @@ func (c *consoleSite) checkLists() {
 	c.admin.do(200, "GET", "nodes/new1", "")
 
 	c.Open(c.base + "/monitors?sort=name")
-	c.agrees(".counts .is", `["cpu", "disk", "memory"].map(m => states.map(p => of(m).filter(s => worst(s) === p).length).filter(Boolean))`)
+	c.CompareNumbers()
 	c.Click("#pick-memory", "")
 	c.Click("#monitor-form button", "Disable")
 	c.See("#toasts", "Monitors updated: 1")

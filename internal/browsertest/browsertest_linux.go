@@ -82,6 +82,8 @@ func New(t *testing.T) *Browser {
 	b.ws, err = websocket.Dial(tab.WebSocketDebuggerURL, "", "http://127.0.0.1/")
 	b.must(err)
 	t.Cleanup(func() { _ = b.ws.Close() })
+	b.Call("Page.enable", "{}")
+	b.Call("Page.addScriptToEvaluateOnNewDocument", keepPlots)
 	return b
 }
 

@@ -1,0 +1,332 @@
+// consolePages says, by route, which values of the REST API a page shows. Values are in seconds and bytes.
+function consolePages({ all, get, numbers, texts, times, same, seconds, local, plots, now, fixed }) {
+  const query = new URLSearchParams(location.search), rendered = Date.parse(document.body.dataset.now);
+  const sum = (list) => list.reduce((a, b) => a + b, 0), each = (list, f) => Promise.all(list.map(f)), iso = (at) => new Date(at).toISOString();
+  const words = (selector, root) => all(selector, root).map((e) => e.textContent.trim());
+  const parameter = (a, name) => new URL(a.getAttribute("href"), location).searchParams.get(name);
+  // rowsOf returns the objects that some elements name, in the page's order.
+  const rowsOf = (selector, list, key = "name") => words(selector).map((name) => list.find((o) => o[key] === name));
+  const pager = (n) => numbers(".pager", n > 0 && [1, Math.min(n, 100), n]);
+  const fraction = (at) => Number(/\.\d+/.exec(at) ?? 0), whole = (at) => Math.floor(Date.parse(at) / 1000);
+  const between = (from, to) => from && to && whole(to) - whole(from) + fraction(to) - fraction(from);
+  const took = (j) => between(j.started_at, (j.whole ?? j).ended_at), tree = (j) => [j, ...(j.jobs ?? []).flatMap(tree)];
+
+  const priorities = ["critical", "warning", "unknown"], states = [...priorities, "ok", "not monitored"];
+  const alerts = async (filter = "") => (await get(`alerts?limit=1000&${filter}`)).alerts;
+  const unhandled = (list) => list.filter((a) => !a.acknowledged && a.hold !== "silence");
+  const byPriority = (list) => priorities.map((p) => unhandled(list).filter((a) => a.priority === p).length);
+  const nodesOf = async (scope) => each(states, async (s) => (await get("alerts")).scopes.find((x) => x.scope === scope)?.nodes[s] ?? 0);
+  const statuses = async (key, value) => (await get("monitor-status?limit=1000")).statuses.filter((s) => !key || s[key] === value);
+  const byState = (list) => states.map((p) => list.filter((s) => p === states.find((q) => s.items.some((i) => i.priority === q))).length || null);
+  const valueOf = (item, metric) => item.values?.find((v) => v.metric === metric)?.value;
+  const base = (metric, v) => v && v * (metric.endsWith("_ms") ? 1e-3 : metric.endsWith("_days") ? 86400 : 1);
+  // usage returns the nodes by their highest used_percent in a type of check.
+  async function usage(type) {
+    const monitors = (await get("monitors")).filter((m) => m[type]).map((m) => m.name);
+    return (await statuses()).filter((s) => monitors.includes(s.monitor)).map((s) => ({ node: s.node, used: Math.max(...s.items.map((i) => valueOf(i, "used_percent") ?? -1)) }))
+      .filter((u) => u.used >= 0).sort((a, b) => b.used - a.used || (a.node < b.node ? -1 : 1));
+  }
+  const rest = (list, limit) => numbers(".rest", list.length > limit && list.length - limit);
+  const uptime = async () => numbers("a.uptime > span", await each(all("a.uptime"), async (a) => (await get(`reports/availability?monitor=${parameter(a, "monitor")}`)).total.available_percent));
+
+  // history returns the stored samples of a period by series.
+  async function history(selector, from, to) {
+    const { data } = await get(`/prometheus/api/v1/query?${new URLSearchParams({ query: `${selector}[${to - from + 1}s]`, time: to + 1 })}`);
+    return data.result.map(({ metric, values }) => ({ ...metric, points: values.map(([at, v]) => [at, Number(v)]) }));
+  }
+  const valuesOf = (points) => points.map(([, v]) => v), mean = (list) => sum(list) / list.length;
+  const spanOf = (u) => [u.scales.x.min, u.scales.x.max];
+  // line compares every point of a drawn line with the samples of its 720th of the period, and returns the last.
+  function line(u, index, points, summarise = mean) {
+    const [from, to] = spanOf(u), period = Math.max(Math.floor((to - from) / 720), 1);
+    const want = summarise ? [...Map.groupBy(points, ([at]) => Math.floor(at / period) * period)].map(([at, some]) => [at, summarise(valuesOf(some))]) : points;
+    const text = (list) => list.filter(([, v]) => v != null).map(([at, v]) => `${at}=${v.toPrecision(9)}`);
+    same(`line ${index} of graph ${plots.indexOf(u)}`, text(u.data[0].map((at, i) => [at, u.data[index][i]])), text(want));
+    return want.at(-1)?.[1];
+  }
+  async function graphs(node) {
+    same("graphs that are loading", all("#graphs-note:empty").length, 0);
+    numbers("#graphs .u-value", await each(all("#graphs figure"), async (figure, n) => {
+      const u = plots[n], metric = figure.querySelector(".sub").title;
+      const series = await history(`{__name__=~"(.+_)?${metric}",node="${node}",monitor="${words("b", figure)[0]}"}`, ...spanOf(u));
+      return u.series.slice(1).map(({ label }, i) => {
+        const extreme = ["min", "max"].includes(label), key = extreme ? u.series[1].label : label;
+        return base(metric, line(u, i + 1, series.find((s) => !s.key || s.key === key)?.points ?? [], extreme ? (list) => Math[label](...list) : mean));
+      });
+    }));
+    const own = await alerts(`on=${node}`);
+    numbers("#graphs .tag", all("#graphs figure:has(.tag)").map((f) => own.find((a) => a.name === words("b", f)[0]).id));
+  }
+  async function panels(list) {
+    const nodes = await get("nodes");
+    numbers(".series :is(th, td.n)", await each(list, async (p, n) => {
+      const u = plots[n], [from, to] = spanOf(u), latest = (s) => s.points.at(-1)[1];
+      const series = p.query
+        ? (await get(`/prometheus/api/v1/query_range?${new URLSearchParams({ query: p.query, start: from, end: to, step: (to - from) / 360 })}`)).data.result
+          .map(({ metric, values }) => ({ ...metric, points: values.map(([at, v]) => [at, Number(v)]) }))
+        : (await history(p.metric, from, to)).filter((s) => !p.on || nodes.find((x) => x.id === s.node).scopes?.includes(p.on));
+      const top = series.map(latest).sort((a, b) => p.lowest ? a - b : b - a).slice(0, p.top ?? 10);
+      const shown = all("tbody tr", all(".series")[n]).map((row) => series.find((s) => s.node === words("a", row)[0] && (!s.key || words(".sub", row)[0].endsWith(s.key))));
+      same("the ranking", shown.map(latest), top);
+      shown.forEach((s, i) => line(u, i + 1, s.points, p.query ? null : mean));
+      return [top.length, series.length, shown.map((s) => valuesOf(s.points)).map((v) => [v.at(-1), Math.min(...v), mean(v), Math.max(...v)])];
+    }));
+  }
+
+  const exitOf = (j) => j.runs && j.value;
+  const outputSizes = (run) => [run.result?.stdout.size || null, run.result?.stderr.size || null];
+  async function jobDetail(j) {
+    const runs = await each(j.runs ?? [], (r) => get(`runs/${r.run}`)), earlier = await each(all(".attempts a[href^='/runs']"), (a) => get(a.pathname.slice(1)));
+    times(".session-view dl", j.queued_at, j.started_at, j.ended_at);
+    numbers(".session-view dd", took(j), j.status && (j.value ?? 0), j.times > 1 && j.times);
+    numbers(".run :is(.is, .bar .sub, figcaption)", runs.map((r) => [r.result.exit_code, between(r.granted_at, r.ended_at), outputSizes(r)]));
+    times(".attempts", earlier.map((r) => r.batch.ordered_at));
+    numbers(".attempts :is(.is, .sub)", earlier.map((r) => [r.result.exit_code, between(r.granted_at, r.ended_at)]), j.jobs?.map(exitOf));
+  }
+  const sessionsOf = async (unit) => (await get(`sessions?unit=${unit}&limit=20`)).sessions;
+  const scheduleOf = ({ schedule: s }) => s?.every ? seconds(s.every) : s?.cron.split(" ").slice(0, 2).reverse().map(Number);
+  const phases = (s) => [s.detect, s.elect, s.barrier, s.address].map((d) => Math.max(seconds(d), 0));
+  // A sentence about a failover adds up rounded phases, as futago why does.
+  function inWords(s) {
+    const step = sum(phases(s)) < 10 ? 1e-4 : 0.1;
+    return [s.detail?.match(/\d+/g)?.map(Number), sum(phases(s).map((d) => Math.round(d / step) * step)) || null];
+  }
+  // A report of a recent period ends when its page was rendered.
+  function reportOf(kind) {
+    const [from, to] = all("h1 time").map((e) => e.dateTime);
+    same("the period ends now", Math.abs(rendered - Date.parse(to)) < 60e3, true);
+    times("h1", Date.parse(to) - 30 * 86400e3, to);
+    return get(`reports/${kind}?${new URLSearchParams({ ...Object.fromEntries(query), from, to })}`);
+  }
+
+  return {
+    async ".*"() {
+      // Captions, choices and help, whose numbers are constants; and the scales of time axes.
+      fixed("script, .about, option, .stat > span, #recent-jobs h2, dt, #first-steps b, .sortable, output.selected, [aria-label='Time range'], .slice-key, #form, dialog, .ticks text, .strip title");
+      numbers("#cluster-line .finding b", all("#cluster-line .finding b").length > 0 && (await get("status")).advice.length);
+      await get("status");
+      if (all("#unhandled a").length) numbers("#unhandled", unhandled(await alerts() ?? []).length);
+      const rows = await each(all("[id^=alert-row-]"), (row) => get(`alerts/${row.id.slice(10)}`));
+      times("table.alerts", rows.map((a) => a.since));
+      if (query.has("resolved")) numbers(".handling", rows.map((a) => between(a.since, a.changed_at)));
+    },
+    async "/|/wall"() {
+      const open = await alerts(), nodes = await nodesOf("ALL"), jobs = (await get("reports/jobs?period=24h")).rows, total = (key) => sum(jobs.map((r) => r[key]));
+      const { events } = await get(`events?limit=1000&from=${iso(now - 300e3)}`), failed = total("failed") + total("warned");
+      numbers("#unhandled, #alerts h2", unhandled(open).length, unhandled(open).length);
+      numbers(".stat b", byPriority(open), open.length - unhandled(open).length, nodes[3], sum(nodes), failed, events.length / 5);
+      rest(unhandled(open), 12);
+      for (const type of ["disk", "cpu", "memory"]) {
+        const top = (await usage(type)).slice(0, 5);
+        texts(`#top-${type} li a`, top.map((u) => u.node));
+        numbers(`#top-${type} .meter`, top.map((u) => u.used));
+      }
+      for (const links of [".scope-alerts a", "#node-grid a.push"]) numbers(`${links} .is`, await each(all(links), async (a) => byPriority(await alerts(a.search.slice(1))).filter(Boolean)));
+      const groups = await each(all("#node-grid h3 a[href*=scope]"), async (a) => sum(await nodesOf(parameter(a, "scope"))));
+      numbers("#node-grid .count", sum(nodes), groups, sum(nodes) - sum(groups) || null);
+      numbers("#node-grid .state-key", nodes.filter(Boolean));
+      same("cells", ["bad", "poor", "fair", "good", "dim"].map((look) => all(`.cells .${look}`).length), nodes);
+      numbers("#recent-jobs .state-key", total("open"), total("succeeded"), failed, total("not_run") || null);
+      times("#recent-jobs", (await get("sessions?result=failed&limit=5")).sessions.map((s) => s.whole.ended_at), (await get("triggers")).map((t) => Date.parse(t.next)).filter(Boolean).sort().slice(0, 5));
+    },
+    async "/alerts"() {
+      if (query.has("resolved")) return pager((await alerts("resolved=true")).length);
+      const open = await alerts(), n = unhandled(open).length;
+      numbers(".segments .count", n, open.length - n);
+      numbers(".group .count", words(".group a").map((name) => open.filter((a) => a.name === name).length));
+      pager(query.get("show") === "all" ? open.length : n);
+    },
+    async "/alerts/ID"(id) {
+      const a = await get(`alerts/${id}`);
+      await get("nodes");
+      numbers(".crumbs, .facts a[href^='/events']", a.id, a.event);
+      if (all("[data-closed]").length) numbers("#alert .head > .sub", between(a.since, a.changed_at));
+      times("#alert, .facts", a.since, a.since);
+      times("#story table:not(.alerts)", a.history.map((h) => h.at));
+      if (a.source === "monitor") await graphs(a.node);
+    },
+    async "/silences"() {
+      const list = await get("silences"), on = query.get("on");
+      times(".silences", rowsOf(".silences .main", list).map((s) => [s.from, s.until]));
+      pager(list.length);
+      if (!on) return;
+      numbers("#preview header", (await alerts(`on=${on}`)).length, sum(await nodesOf(on)));
+      rest(await alerts(`on=${on}`), 8);
+      fixed("output[name=period]"); // it repeats the form's input
+    },
+    async "/nodes"() {
+      const counts = await nodesOf(query.get("scope") ?? "ALL"), open = await alerts(), columns = await each(["cpu", "memory", "disk"], usage);
+      numbers(".scope-tree .count", await each(all(".scope-tree a"), async (a) => (await get(`nodes?scope=${parameter(a, "scope")}`)).length));
+      numbers(".segments .count", sum(counts), counts.filter(Boolean));
+      numbers(".nodes td:is(.n, .usage)", words(".nodes .main a").map((id) => [open.filter((a) => a.node === id).length || null, columns.map((c) => c.find((u) => u.node === id)?.used)]));
+      if (query.get("sort") === "-disk") numbers("[data-label=Disk]", columns[2].slice(0, 100).map((u) => u.used));
+      pager(sum(counts));
+    },
+    async "/nodes/ID"(id) {
+      const checks = rowsOf(".checks .main", await statuses("node", id), "monitor"), agents = (await get("agents")).filter((a) => a.serves?.includes(id));
+      const { runs } = await get(`runs?node=${id}`), { events } = await get(`events?facility=${id}`);
+      await get(`nodes/${id}`);
+      numbers(".readings > span:not(.verdict)", checks.map((s) => all(`#check-${s.monitor} .readings`).map((e) => s.items.find((i) => i.key === (words("b", e)[0] ?? ""))
+        .values?.filter((v) => !["up", "connected"].includes(v.metric)).map((v) => base(v.metric, v.value)))));
+      times(".checks", checks.map((s) => s.at));
+      times("#agent", agents.map((a) => a.since));
+      numbers("#agent tr:nth-last-child(3)", agents.map((a) => seconds(a.clock_offset)));
+      times("#runs", runs.map((r) => r.batch.ordered_at));
+      numbers("#runs :is(.is, [data-label=Took])", runs.map((r) => [r.result.exit_code ?? 0, between(r.granted_at, r.ended_at)]));
+      times("#latest", events.map((e) => e.at));
+      await graphs(id);
+    },
+    async "/agents"() {
+      const list = await get("agents"), rows = rowsOf(".agents .main b", list), kind = (a) => !a.connected ? 0 : !a.serves ? 1 : a.problem ? 2 : 3;
+      numbers(".tally", [0, 1, 2, 3].map((k) => list.filter((a) => kind(a) === k).length));
+      numbers("[data-label=Nodes], [data-label=Clock]", rows.map((a) => [a.serves?.length > 3 && a.serves.length - 3, a.connected && seconds(a.clock_offset)]));
+      times(".agents", rows.map((a) => a.since));
+      pager(list.length);
+    },
+    async "/monitors"() {
+      const list = await get("monitors");
+      numbers(".monitors :is(.counts, td.n)", await each(rowsOf(".monitors .main", list), async (m) => [byState(await statuses("monitor", m.name)), seconds(m.every ?? "1m")]));
+      pager(list.length);
+      await uptime();
+    },
+    async "/monitors/ID"(name) {
+      const m = await get(`monitors/${name}`), list = await statuses("monitor", name), items = list.flatMap((s) => s.items.map((i) => ({ ...s, ...i, name: `${s.node} ${i.key}`.trim() })));
+      const rows = rowsOf(".results .main", items), metrics = all(".results th.n a").map((a) => parameter(a, "sort").replace("-", ""));
+      numbers("dd:not(.uptime)", seconds(m.every ?? "1m"), Object.entries(m.thresholds ?? {}).map(([metric, t]) => [base(metric, t.warning), base(metric, t.critical)]), m.overrides?.length);
+      numbers(".toolbar .counts", byState(list));
+      numbers(".results td.n", rows.map((i) => metrics.map((metric) => base(metric, valueOf(i, metric)))));
+      if (query.get("sort") === "-used_percent") numbers(".results .meter", items.map((i) => valueOf(i, "used_percent")).sort((a, b) => b - a).slice(0, 100));
+      times(".results", rows.map((i) => i.at));
+      pager(items.length);
+      await uptime();
+    },
+    "/explore": () => panels([{ metric: "disk_used_percent", ...Object.fromEntries(query) }]),
+    "/dashboards": async () => numbers("td.n", (await get("dashboards")).map((d) => d.panels.length)),
+    "/dashboards/ID": async (name) => panels((await get(`dashboards/${name}`)).panels),
+    async "/events"() {
+      const { events } = await get(`events?limit=1000&${query}`), rows = events.slice(0, all(".events tbody tr").length || 1);
+      times(".events", rows.map((e) => [e.at, e.receipts?.map((r) => r.first)]));
+      numbers(".events td:is(.n, .got)", rows.map((e) => [e.count, e.receipts?.map((r) => r.count > 1 && r.count)]));
+      texts(".events .message bdi", rows.map(({ trap: t }) => (t.syslog?.app ? `${t.syslog.app}: ` : "") + t.message));
+      const bars = all("#histogram svg a").map((a) => ["from", "to"].map((end) => Date.parse(parameter(a, end))));
+      const within = bars.map(([from, to]) => events.filter((e) => Date.parse(e.at) >= from && Date.parse(e.at) < to)), severe = (e) => /emerg|alert|crit|err/.test(e.trap.severity);
+      texts("#histogram title", within.map((list, i) => `${list.length} events from ${local(bars[i][0])}, ${list.filter(severe).length} of them errors or worse`));
+      numbers("#histogram figcaption", events.length, Math.max(...within.map((list) => list.length)), (bars[0][1] - bars[0][0]) / 1000);
+      times("#histogram", bars[0][0], bars.at(-1)[1]);
+    },
+    async "/events/ID"(id) {
+      const e = await get(`events/${id}`), receipts = e.receipts ?? [], { syslog } = e.trap;
+      numbers("h1, .two td.n, .two p.sub, .two ~ table tr:nth-child(2)", e.id, receipts.map((r) => r.count), e.count, e.copies ?? 0, syslog?.facility);
+      times("main", receipts.map((r) => [r.first, r.last]), e.at, syslog?.timestamp);
+      texts(".two code, pre.raw", e.key, e.trap.raw && atob(e.trap.raw));
+    },
+    async "/jobs"() {
+      const list = await get("jobs"), rows = rowsOf(".units .main", list, "id"), triggers = await get("triggers"), recent = await each(rows, (u) => sessionsOf(u.id));
+      numbers(".units td.n", rows.map((u) => u.jobs));
+      times(".units", rows.map((u, i) => [recent[i][0]?.started_at, triggers.filter((t) => t.start.unit === u.id && t.next).map((t) => Date.parse(t.next)).sort()[0]]));
+      numbers(".run-bars", recent.map((some) => some.toReversed().map((s) => [s.day.match(/-?\d+/g).map(Number), took(s)])));
+      pager(list.length);
+    },
+    async "/jobs/ID"(id) {
+      const recent = await sessionsOf(id), triggers = (await get("triggers")).filter((t) => t.start.unit === id);
+      numbers("details:has(.defs) > p", (await get(`jobs/${id}`)).revision);
+      times("#of-unit", triggers.map((t) => t.next), recent.map((s) => s.started_at));
+      numbers("#of-unit", triggers.map(scheduleOf), recent.map(took));
+      texts(".run-grid thead a", recent.toReversed().map((s) => local(s.started_at).slice(5, 16).split(" ")));
+      const start = all(".plan time")[0].dateTime; // no job of the site waits for a time
+      same("the plan starts now", Math.abs(rendered - Date.parse(start)) < 60e3, true);
+      times(".plan", all(".plan tbody tr").map(() => start));
+    },
+    async "/sessions"() {
+      const rows = rowsOf(".sessions code", (await get("sessions")).sessions, "id");
+      times(".sessions", rows.map((s) => s.started_at));
+      numbers(".sessions td:is(.n, .more)", await each(rows, async (s) => [took(s), tree((await get(`sessions/${s.id}`)).whole).map(exitOf)]));
+    },
+    async "/sessions/ID"(id) {
+      const s = await get(`sessions/${id}`), jobs = tree(s.whole), leaves = jobs.filter((j) => !j.jobs), ran = leaves.filter((j) => j.reason === "ran");
+      const count = (status) => ran.filter((j) => j.status === status).length, chosen = jobs.find((j) => j.job === all("#chosen")[0]?.dataset.job);
+      times(".head, .tree", s.started_at, jobs.map((j) => j.started_at));
+      numbers(".head, .tree", took(s.whole), jobs.map((j) => [exitOf(j), took(j)]));
+      numbers(".progress", count("normal"), leaves.length, count("abnormal") || null, count("warning") || null, leaves.length - ran.length || null, jobs.map(exitOf));
+      numbers("#chosen h2, .net-graph", chosen && exitOf(chosen), jobs.map(exitOf));
+      if (chosen) await jobDetail(chosen);
+    },
+    async "/sessions/ID/jobs/ID"(id, job) {
+      const s = await get(`sessions/${id}`), j = tree(s.whole).find((x) => x.job === job);
+      texts(".crumbs a:nth-child(2)", `${s.unit} ${s.id}`);
+      numbers("h1", exitOf(j));
+      await jobDetail(j);
+    },
+    async "/runs/ID"(name) {
+      const r = await get(`runs/${name}`), { job, session } = r.batch.order;
+      texts(".crumbs a:nth-child(3)", `job ${job} of session ${session}`);
+      times("main", r.batch.ordered_at, r.granted_at, r.ended_at);
+      numbers("h1, figcaption, .fields tr:nth-child(3)", r.result.exit_code ?? 0, outputSizes(r), between(r.granted_at, r.ended_at));
+    },
+    async "/schedule"() {
+      const from = all(".toolbar time")[0].dateTime, until = Date.parse(from) + (query.get("days") ?? 1) * 86400e3;
+      const { starts } = await get(`trigger-plan?from=${from}&until=${iso(until)}`), of = (name) => starts.filter((s) => s.trigger === name);
+      const rows = rowsOf(".schedule .main a", await get("triggers"));
+      same("the period starts now", Math.abs(now - Date.parse(from)) < 60e3, true);
+      times(".toolbar, .schedule, .starts", from, until, rows.map((t) => t.next), starts.filter((s) => s.change || of(s.trigger).indexOf(s) < 3).map((s) => s.at));
+      numbers(".schedule tr[id]", rows.map((t) => [scheduleOf(t), of(t.name).filter((s) => !s.problem).length]));
+      same("ticks", all(".schedule path.busy").map((p) => p.getAttribute("d").split("M").length - 1), rows.map((t) => of(t.name).filter((s) => !s.problem && !s.change).length));
+    },
+    "/calendars": async () => times("main", (await get("calendars")).map((c) => c.changes_at)),
+    async "/calendars/ID"(name) {
+      const c = (await get("calendars")).find((x) => x.name === name), zone = { timeZone: c.time_zone }, today = new Date(rendered);
+      const days = await get(`calendars/${name}/days?month=${today.toLocaleString("sv", zone).slice(0, 7)}`);
+      times("main", c.changes_at);
+      texts(".bar h2", today.toLocaleString("en", { ...zone, month: "long", year: "numeric" }));
+      texts(".month :is(b, span), [data-label=Hours] bdi", days.map((d) => [Number(d.date.slice(8)), d.hours]), c.rules.map((r) => r.hours));
+    },
+    async "/reports"() {
+      query.set("by", parameter(all("[aria-label=Rows] [aria-current]")[0], "by"));
+      const a = await reportOf("availability"), outages = a.outages ?? [], left = a.left_out;
+      const cells = (r) => [r.available_percent, r.when_measured_percent, r.down_seconds, r.maintenance_seconds, r.no_data_seconds, r.outages];
+      numbers("#total b, #availability .count, td.n", cells(a.total), a.rows.slice(0, 100).map((r) => [!r.node && r.nodes, cells(r)]), outages.map((o) => o.down_seconds));
+      numbers("main .note", a.total.unmeasured_nodes > 0 && [a.total.unmeasured_nodes, a.total.nodes], left?.nodes + left?.checks > 0 && [left.nodes, left.checks]);
+      times("#outages + table", outages.map((o) => [o.from, Date.parse(o.to) < Date.parse(a.to) && o.to]));
+      pager(a.rows.length);
+    },
+    async "/reports/jobs"() {
+      const { rows } = await reportOf("jobs");
+      numbers("td.n", rows.map((r) => [r.success_percent, r.sessions, r.succeeded, r.warned, r.failed, r.not_run, r.open, r.median_seconds, r.longest_seconds]));
+      pager(rows.length);
+    },
+    async "/audit"() {
+      const { entries } = await get("audit");
+      times("main", entries.map((e) => e.at));
+      same("changes", fixed("main pre").map((text) => text.endsWith("…") || JSON.stringify(entries).includes(JSON.stringify(JSON.parse(text)))).includes(false), false);
+    },
+    async "/cluster"() {
+      const s = await get("status"), vote = s.third_vote, switches = await get("switches");
+      numbers(".meaning", s.term, s.equality.index, s.cluster_version);
+      numbers(".card :is(dd, td.n)", s.members.map(({ local: { spool, receivers, free_bytes }, ...m }) => [m.applied, m.lag, spool.depth, spool.overflowed + sum(receivers.map((r) => r.dropped)),
+        seconds(m.clock_offset), free_bytes, receivers.map((r) => [r.received, r.dropped, r.refused, r.unparsed])]), vote.version, vote.term);
+      times("#status", s.leader_since, s.members.map((m) => [s.maintenance?.find((w) => w.member === m.member)?.until, m.local.spool.oldest_at]), vote.read_at);
+      numbers("#what-if td.n", (await get("what-if")).outcomes.map((o) => Math.max(seconds(o.writes?.about), seconds(o.address?.about)) || null));
+      numbers("#history td.n", switches.map((x) => [...phases(x), sum(phases(x))].filter(Boolean)));
+      times("#history", switches.map((x) => x.at));
+    },
+    async "/groups"() {
+      const onHost = (h) => [(h.problem ?? h.unfit ?? h.stray) && h.since, h.resources?.map((r) => r.since), h.monitors?.map((m) => m.since)];
+      const [last] = await get("switches"), own = "[aria-label='Group managers'] > p";
+      if (all(own).length) numbers(own, inWords(last));
+      times("main", (await get("group-hosts")).map((h) => h.barred && h.since), (await get("groups")).map((g) => [g.state.since, g.state.failed?.map((f) => f.at), g.on?.map(onHost)]));
+    },
+    async "/groups/ID"(name) {
+      if (name !== "managers") return times("main", await each(all("#steps a"), async (a) => (await get(a.pathname.slice(1))).at));
+      const switches = await get("switches");
+      times("main", switches.map((s) => s.at));
+      numbers("td.message", switches.map(inWords));
+    },
+    async "/lb"() {
+      const list = await get("virtual-services");
+      numbers(".bar .sub, td.n", list.map((v) => [seconds(v.persistence_timeout) || null, v.rate?.connections ?? 0,
+        v.servers?.map((s) => [s.in_table && s.weight, s.active_connections, s.inactive_connections, ["connections", "bytes_in", "bytes_out"].map((key) => s.rate?.[key] ?? 0)])]));
+      times("main", list.map((v) => v.servers?.map((s) => s.drain?.at)));
+    },
+    "/guests": async () => numbers("#guests p", (await get("guest-status") ?? []).map((g) => g.host && [g.records, g.lost])),
+  };
+}
