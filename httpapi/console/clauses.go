@@ -46,6 +46,8 @@ func loadClauses() (table clauseTable) {
 // rank decides between readings that translate as many words. The lowest is the outermost clause.
 func (c clause) rank() int {
 	switch {
+	case len(c.parts) > 1 && strings.HasPrefix(c.parts[1], ". "): // a second sentence
+		return -1
 	case c.parts[0] != "":
 		return 0
 	case strings.HasPrefix(c.parts[1], ",") || strings.HasPrefix(c.parts[1], " ("):
