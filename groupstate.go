@@ -291,7 +291,8 @@ func (g *GroupStatus) Needs() string {
 		return fmt.Sprintf("group %s is not running on any host: %s; see futago groups why %[1]s", g.Name, why)
 	case phase == GroupBroken:
 		return fmt.Sprintf("group %s has failed on host %s: %s; see futago groups why %[1]s", g.Name, g.State.Host, why)
-	case g.State.Wanted && !g.State.Leaving && strings.HasPrefix(g.Problem, "host "+string(g.State.Host)+" is silent"):
+	case g.State.Wanted && !g.State.Leaving && strings.HasPrefix(g.Problem, "host "+string(g.State.Host)+" is silent"),
+		g.State.Wanted && strings.Contains(g.Problem, "has still not been fenced"):
 		return fmt.Sprintf("group %s has lost its host: %s; see futago groups why %[1]s", g.Name, why)
 	}
 	for _, on := range g.On {

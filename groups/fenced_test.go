@@ -26,3 +26,16 @@ func TestSilentHostWithFenceDevice(t *testing.T) {
 		}
 	}
 }
+
+func TestLongWaitForFencingNeedsOperator(t *testing.T) {
+	for after, want := range map[time.Duration]bool{Patience: false, time.Minute: true} {
+		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
+		s.silent["b"] = true
+		s.SetFencing(private.Key{}, true, false)
+		s.pass(after)
+		g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], Problem: Problems(s.World, s.now)["files"]}
+		if needs := g.Needs(); !g.State.Leaving || (needs != "") != want {
+			t.Errorf("after %s: problem %q, needs %q", after, g.Problem, needs)
+		}
+	}
+}

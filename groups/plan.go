@@ -187,6 +187,9 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 	case p.mustFence(from, p.now):
 		p.again(p.now.Add(fencePoll))
 		p.problem(g, "host %s is silent, and must be fenced first: see futago fence", from)
+		if p.now.Sub(s.Since) >= Patience {
+			p.problem(g, "host %s has still not been fenced, and a silent host must be fenced first: see futago fence", from) // this text raises group-down
+		}
 		return
 	default:
 		gone := p.goneFrom(from, s.Within.D())

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/raftfsm"
 )
 
@@ -239,6 +240,9 @@ func (m *Manager) startedAnew(s *futago.Switch, r raftfsm.Reign) {
 	host := m.tether.host().Host
 	if err != nil || len(before) == 0 {
 		return
+	}
+	if takeover.Between(m.dir.Path(), before[0].Term, s.Term) {
+		defer func() { s.Detail = "an operator forced this with futago recover --lost or futago seize" }()
 	}
 	if last := before[0].To; host.StartedAt.IsZero() || host.StartedAt.After(before[0].At) {
 		if last != m.node.Member && m.dir.Node().Members[last].API != "" && m.ask(ctx, ses, last).err != nil {

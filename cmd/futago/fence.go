@@ -92,7 +92,8 @@ func (c *fenceConfirmCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, _ *struct{}) error {
 		return cl.Do(e.ctx, http.MethodPost, fencePath+"/confirm", newKey(), map[string]string{"host": c.Host}, nil)
 	}, func(t *tabwriter.Writer, _ struct{}) {
-		row(t, "Host "+c.Host+" counts as fenced; see futago status. It is safe to power it on again.")
+		row(t, "Host "+c.Host+" counts as fenced; see futago status. You may power it on again.")
+		row(t, "If you have run futago recover --lost, first make sure that it can reach this host.")
 	})
 }
 

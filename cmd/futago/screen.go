@@ -25,6 +25,13 @@ func awaitsJoin(findings []string) bool {
 	return slices.ContainsFunc(findings, func(f string) bool { return strings.Contains(f, finding.NotJoined) })
 }
 
+// onlyFenceDevices reports whether every finding is about a fence device, which recover cannot repair.
+func onlyFenceDevices(findings []string) bool {
+	return len(findings) > 0 && !slices.ContainsFunc(findings, func(f string) bool {
+		return !strings.Contains(f, "fence device") && !strings.Contains(f, "futago drill fence")
+	})
+}
+
 // show writes the screen that an operator looks at first: how redundant the
 // cluster is, what is wrong and what to do, who leads and why, and each host.
 func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
@@ -39,7 +46,7 @@ func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 	for _, f := range s.Findings {
 		fmt.Fprintf(t, "  ! %s\n", printable(f))
 	}
-	if s.Redundancy != futago.RedundancyFull && !announced(&s) && !awaitsJoin(s.Findings) {
+	if s.Redundancy != futago.RedundancyFull && !announced(&s) && !awaitsJoin(s.Findings) && !onlyFenceDevices(s.Findings) {
 		fmt.Fprintln(t, "  To repair it, run futago recover on the host with the fault.")
 	}
 	for _, a := range s.Advice {

@@ -32,6 +32,8 @@ type group struct {
 	look looks
 	// retried counts the retries of the current start, by resource; the worker's alone.
 	retried map[string]int
+	// expired is the grant under which the lease's expiry stopped the group, or 0. Only the worker uses it.
+	expired uint64
 
 	mu     sync.Mutex // guards what follows
 	order  futago.GroupOrder

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"slices"
@@ -50,7 +51,9 @@ func (s *site) fenced() string {
 // hears him again.
 func TestHost_Silence(t *testing.T) {
 	s := newSite(t)
-	s.start(nil)
+	s.start(func(o *Options) {
+		o.Report = func(_ context.Context, _ futago.Severity, message string) { note(s.dir, "reports", message) }
+	})
 	g := files(10*time.Second, s.script("disk"), s.service("web", "disk"))
 	s.orders(run(1, g))
 	s.phase("files", 1, futago.GroupRunning)
@@ -62,6 +65,10 @@ func TestHost_Silence(t *testing.T) {
 	}
 	s.orders(run(1, g))
 	s.until("it runs again", func() bool { return s.pid("web") != 0 })
+	s.until("the restart is reported", func() bool {
+		reports, _ := os.ReadFile(s.path("reports"))
+		return strings.Contains(string(reports), "group files: it restarts on a. Cause: ")
+	})
 	if s.fenced() != "" {
 		t.Errorf("the host was reset: %s", s.fenced())
 	}

@@ -63,6 +63,7 @@ func (g *group) step(ctx context.Context) bool {
 	again := alive && g.grant != o.Grant
 	idle := gaveUp && g.grant == o.Grant && g.revision == o.Group.Revision && (g.on.Monitor == "" || g.watches(g.on.Monitor))
 	g.mu.Unlock()
+	g.reportExpiry(ctx, &o, run, alive)
 	var stale []*member
 	if alive && run && !again && !idle {
 		stale = g.change(ctx, &o.Group)
@@ -84,6 +85,20 @@ func (g *group) step(ctx context.Context) bool {
 		return g.react(ctx, failing)
 	}
 	return g.start(ctx)
+}
+
+// reportExpiry reports a restart after the lease expired. The leader cannot, because it sees no
+// state transition. The group-failover alert is raised from this text.
+func (g *group) reportExpiry(ctx context.Context, o *futago.GroupOrder, run, alive bool) {
+	switch {
+	case o.Run && !run && alive:
+		g.expired = o.Grant
+	case run && g.expired != 0:
+		if g.expired == o.Grant {
+			g.report(ctx, "it restarts on %s. Cause: the host stopped it, because no leader renewed its lease in time; see futago why", g.h.o.Host)
+		}
+		g.expired = 0
+	}
 }
 
 // stopped notes that nothing of the group is here, and looks whether it could be.

@@ -62,3 +62,17 @@ func TestCutOffManager(t *testing.T) {
 		}
 	}
 }
+
+func TestFence_Groups(t *testing.T) {
+	o := standard
+	o.Fates = map[futago.MemberID][]futago.GroupFate{"a": {{Group: "files", To: "b"}}, "b": {{Group: "web", To: "a"}}}
+	list := Of(healthy("fence"), o).Outcomes
+	for _, f := range []futago.Fault{fault(futago.PartLink, ""), fault(futago.PartHost, "b"), fault(futago.PartDisk, "b")} {
+		if g := after(t, list, f).Groups; len(g) != 2 || !strings.Contains(g[0].Why, "restarts on a") || g[1].To != "a" {
+			t.Errorf("%v: %v", f, g)
+		}
+	}
+	if g := after(t, list, fault(futago.PartProcess, "b")).Groups; g != nil {
+		t.Errorf("without fencing: %v", g)
+	}
+}

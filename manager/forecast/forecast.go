@@ -60,7 +60,7 @@ func Of(st *futago.ClusterStatus, o Options) futago.Forecast {
 	f.PeerMayLead = f.Action != "" && silent && (now.unsure != 0 || now.holders == partOf(peer))
 	f.Outcomes = o.next([]world{now}, 2)
 	for i := range f.Outcomes {
-		f.Outcomes[i].Groups = o.groups(&f.Outcomes[i], now.isolation)
+		f.Outcomes[i].Groups = o.groups(&f.Outcomes[i], now)
 	}
 	return f
 }
@@ -147,7 +147,7 @@ func (o Options) next(from []world, depth int) (list []futago.Outcome) {
 
 // groups tells which failover groups do not stay where they are. A host runs them as long as
 // it is answered by whoever leads.
-func (o Options) groups(out *futago.Outcome, isolation bool) (list []futago.GroupFate) {
+func (o Options) groups(out *futago.Outcome, w world) (list []futago.GroupFate) {
 	all := func(change func(h futago.MemberID, f *futago.GroupFate)) []futago.GroupFate {
 		for _, h := range []futago.MemberID{futago.MemberA, futago.MemberB} {
 			for _, f := range o.Fates[h] {
@@ -160,11 +160,17 @@ func (o Options) groups(out *futago.Outcome, isolation bool) (list []futago.Grou
 	switch {
 	case out.Service == futago.ServiceStops:
 		return all(func(_ futago.MemberID, f *futago.GroupFate) { f.To, f.Why = "", "there is no leader" })
+	case w.fence && !w.alone && out.Leader != "" && out.Fault.Part != futago.PartProcess && out.Fault.Part != futago.PartThirdVote:
+		return all(func(h futago.MemberID, f *futago.GroupFate) {
+			if h == out.Leader { // no manager leads during fencing
+				f.To, f.Why = "", "if the pause outlasts its lease; it then restarts on "+string(h)
+			}
+		})
 	case out.Fault.Part == futago.PartHost:
 		return o.Fates[out.Fault.Member]
 	case out.Fault.Part != futago.PartLink:
 		return nil
-	case isolation: // each host is answered by its own manager
+	case w.isolation: // each host is answered by its own manager
 		both := all(func(h futago.MemberID, f *futago.GroupFate) { f.Why = "and runs on " + string(h) + " as well" })
 		return slices.DeleteFunc(both, func(f futago.GroupFate) bool { return f.To == "" })
 	case out.Leader != "":

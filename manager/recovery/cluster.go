@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -44,6 +45,8 @@ func (f *Facts) cluster() Plan {
 		return Plan{Pattern: Announced, Found: sentence(work.String()), Person: "No action is needed until the maintenance ends."}
 	case !takesPart(other):
 		return f.unlessPasses(f.elsewhere(other))
+	case st.ThirdVote.Kind == rule.Kind && st.ThirdVote.Solo: // the standby may not have received the devices yet
+		return f.behind()
 	case !st.ThirdVote.Reachable:
 		return f.unlessPasses(f.vote())
 	case f.reported("fence device ") != "":
@@ -85,6 +88,9 @@ func (f *Facts) elsewhere(other futago.MemberStatus) Plan {
 		p.Found += " This manager runs alone, so new data exists only on its disk."
 	}
 	p.Person = fmt.Sprintf("Run futago recover on the host of manager %s. If that host is lost, run futago token join --member %[1]s here, and futago recover with the token on a new one.", other.Member)
+	if !other.Reachable && slices.ContainsFunc(f.Status.Groups, func(g futago.GroupPlace) bool { return g.Host == other.Member }) {
+		p.Person += fmt.Sprintf(" Failover groups have not left host %s yet: see futago groups. If they wait for fencing, make sure that it is off, and run futago fence confirm %[1]s here.", other.Member)
+	}
 	if f.Lost && f.Vote.Register && f.Vote.State != VoteFine {
 		return f.seize(p) // a new host needs the register to join
 	}

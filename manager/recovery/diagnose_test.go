@@ -72,6 +72,15 @@ func TestDiagnose(t *testing.T) {
 		{"nothing", func(*Facts) {}, Healthy, nil, "FULL"},
 		{"the third member", func(f *Facts) { f.Member, f.Status = "w", nil }, Healthy, nil, ""},
 
+		{"rejoined, before the fence devices arrive", func(f *Facts) {
+			f.Status.Redundancy = futago.RedundancyNoSpare
+			f.Status.ThirdVote = futago.ThirdVoteStatus{Kind: "fence", Solo: true, Problem: "host a has no fence device"}
+		}, Behind, nil, "readmitted"},
+		{"a group is on the lost host", func(f *Facts) {
+			otherGone(f)
+			f.Status.Groups = []futago.GroupPlace{{Group: "files", Host: "a"}}
+		}, Elsewhere, nil, "futago fence confirm a"},
+
 		{"no controller", func(f *Facts) { f.Controller = false }, NotRunning, nil, "futago controller --config x"},
 		{"no controller, with systemd", func(f *Facts) { f.Controller, f.Service = false, true }, NotRunning, []Action{Start}, ""},
 		{"given up", func(f *Facts) { f.Process.State, f.Process.LastExit = futago.ProcessGivenUp, "exit status 2" }, GivenUp, []Action{Resume}, "exit status 2"},

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/isolation"
@@ -43,6 +44,9 @@ func Seize(ctx context.Context, d *cluster.Dir, another string) (rec register.Re
 	}
 	defer reg.Close()
 	rec, err = raftfsm.Seize(ctx, d, reg)
+	if err == nil {
+		_ = takeover.Note(d.Path(), rec.Term) // the takeover stands, even if futago why cannot name it
+	}
 	if err != nil && another != "" {
 		err = errors.Join(err, d.SetRegister(old, n.Generation))
 	}

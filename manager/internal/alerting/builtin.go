@@ -223,7 +223,8 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 	switch {
 	case st.Redundancy == futago.RedundancyFull:
 		w.degraded = time.Time{}
-		w.reconcile("redundancy", "redundancy is FULL")
+		// A route may delay this message until after the next fault.
+		w.reconcile("redundancy", "redundancy returned to FULL at "+now.UTC().Format(time.DateTime)+" UTC")
 	case w.degraded.IsZero() || len(st.Maintenance) > 0:
 		w.degraded = now
 	case now.Sub(w.degraded) >= redundancyGrace:

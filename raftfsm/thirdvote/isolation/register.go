@@ -258,8 +258,12 @@ func (r *Register) Apart() error {
 	own := r.cell.peek()
 	switch {
 	case own.Standing == rules.GivenUp:
-		return futago.Errorf(futago.CodeConflict, "the network between the managers was cut, both continued, and the history of manager %s was kept: "+
-			"the data that this manager recorded since %s is only in its own database", r.o.Self.Peer(), r.cell.since().Format(time.RFC3339)).
+		cause := "the network between the managers was cut, both continued"
+		if r.fenced() {
+			cause = "each manager continued alone, as after a forced takeover"
+		}
+		return futago.Errorf(futago.CodeConflict, "%s, and the history of manager %s was kept: "+
+			"the data that this manager recorded since %s is only in its own database", cause, r.o.Self.Peer(), r.cell.since().Format(time.RFC3339)).
 			WithAction("keep this data directory, and join again with an empty one; docs/third-vote.md explains how to keep this side instead of the other one")
 	case !rules.MayMix(r.o.switches, own):
 		return futago.Errorf(futago.CodeUnavailable, "this manager continued alone, and has not reached the other one since")
