@@ -39,3 +39,25 @@ func TestLongWaitForFencingNeedsOperator(t *testing.T) {
 		}
 	}
 }
+
+func TestLongLeaseIsAwaitedAfterTheVoteHasMoved(t *testing.T) {
+	for name, leave := range map[string]func(*World, time.Time){
+		"the same leader": func(w *World, _ time.Time) {
+			w.SetFenceVote(private.Key{}, true, time.Time{})
+			if lease := w.Orders("b").Lease.D(); lease != 30*time.Second {
+				t.Errorf("the lease is %s", lease)
+			}
+			w.SetFenceVote(private.Key{}, false, time.Time{})
+		},
+		"another leader":                 func(w *World, now time.Time) { w.SetFenceVote(private.Key{}, false, now) },
+		"one that has not learned of it": func(w *World, _ time.Time) { w.SetFencing(private.Key{}, true, false) },
+	} {
+		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
+		leave(s.World, s.now)
+		s.silent["b"], s.Answers = true, map[futago.MemberID]bool{"b": true}
+		early := s.pass(38 * time.Second).States[0].Host
+		if late := s.pass(5 * time.Second).States[0].Host; early != "b" || late != "a" || s.Orders("a").Lease.D() != s.Lease {
+			t.Errorf("%s: the group is on %s, then on %s", name, early, late)
+		}
+	}
+}

@@ -16,7 +16,7 @@ import (
 // that of an earlier step. Whoever answers a report with them has verified after the report had
 // come in that he leads.
 func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
-	o := futago.GroupOrders{Lease: futago.Duration(w.Lease)}
+	o := futago.GroupOrders{Lease: futago.Duration(w.grantedLease())}
 	last := true
 	content := make([]byte, 0, 512)
 	for i := range w.Groups {

@@ -32,6 +32,10 @@ type World struct {
 	absent map[string]uint64
 
 	canFence, peerOff bool // see SetFencing
+
+	// See SetFenceVote.
+	fenceVote, hadFenceVote bool
+	voteLeft                time.Time
 }
 
 // Heard is what a leader knows of a host.
@@ -89,7 +93,7 @@ func (w *World) silentFrom(h futago.MemberID) time.Time {
 // goneFrom is when a host that is not heard again is certain to have stopped a group, or to
 // have been reset, if it has so long for the stop. Clocks differ by less than a thousandth.
 func (w *World) goneFrom(h futago.MemberID, within time.Duration) time.Time {
-	d := w.Lease + within
+	d := w.longestLease(h) + within
 	return w.last(h).Add(d + d/1000 + clockMargin)
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -172,4 +173,31 @@ func TestFence_Group(t *testing.T) {
 		t.Error("the group runs on both hosts")
 	}
 	s.prints("a", "confirmed to be powered off", "group show g")
+}
+
+// A slow device does not interrupt the groups of the host that survives.
+func TestFence_SurvivorKeepsItsGroup(t *testing.T) {
+	t.Parallel()
+	s := newFencedSite(t, func(d *fence.Device) { d.StayOff = true })
+	bmc.BecomeVote(s.Rig)
+	s.lead("a")
+	s.StartGroups("a")
+	file := s.Scratch("group.yaml")
+	s.must(os.WriteFile(file, []byte("name: g\nhosts: [a]\nresources: [{name: p, exec: {start: 'exec sleep 600', async: true}}]\n"), 0o600))
+	s.prints("a", "<nil>", "group set "+file)
+	var before []int
+	s.Await(time.Minute, "the group", func() error {
+		if before = s.Lab.Host("a").Processes("sleep"); len(before) == 0 {
+			return os.ErrNotExist
+		}
+		return nil
+	})
+	s.bmc["b"].Hang(true)
+	s.bmc["b"].Power(false)
+	time.Sleep(5 * time.Second) // longer than the lease with a witness
+	s.bmc["b"].Hang(false)
+	s.prints("a", "confirmed that host b is off", "why")
+	if after := s.Lab.Host("a").Processes("sleep"); !slices.Equal(before, after) {
+		tier.Missedf(t, "the group's process was %v, and is %v", before, after)
+	}
 }

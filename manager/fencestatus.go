@@ -137,23 +137,17 @@ func (s fenceService) Drill(ctx context.Context, by, device string, force bool) 
 	if err := service(s).mayDrill(ctx, force); err != nil {
 		return r, err
 	}
-	if err := drillInterrupts(s.m.status(ctx).Groups, s.m.node.Member, s.m.fence.vote.Load()); err != nil && !force {
+	if err := drillInterrupts(s.m.status(ctx).Groups, s.m.node.Member); err != nil && !force {
 		return r, err
 	}
 	return s.m.fence.Drill(ctx, device, by)
 }
 
-// drillInterrupts names a group that a fence drill can stop. If fencing is the third vote, no
-// manager renews the lease of the leader's host until the device has answered.
-func drillInterrupts(groups []futago.GroupPlace, leader futago.MemberID, vote bool) error {
+// drillInterrupts names a group that a fence drill stops.
+func drillInterrupts(groups []futago.GroupPlace, leader futago.MemberID) error {
 	for _, g := range groups {
 		if g.Host == leader.Peer() {
 			return futago.Errorf(futago.CodeConflict, "group %s runs on host %s, which the drill powers off", g.Group, g.Host).WithAction("move it first, or override this (--force)")
-		}
-	}
-	for _, g := range groups {
-		if vote && g.Host == leader {
-			return futago.Errorf(futago.CodeConflict, "group %s on host %s restarts if fencing outlasts its lease", g.Group, g.Host).WithAction("stop it first, or accept that (--force)")
 		}
 	}
 	return nil

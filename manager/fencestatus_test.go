@@ -32,10 +32,10 @@ func TestFenceView(t *testing.T) {
 
 func TestFenceDrillProtectsGroups(t *testing.T) {
 	for _, c := range []struct {
-		host          futago.MemberID
-		vote, refused bool
-	}{{"a", true, true}, {"a", false, false}, {"b", false, true}, {"", true, false}} {
-		if err := drillInterrupts([]futago.GroupPlace{{Group: "files", Host: c.host}}, "a", c.vote); (err != nil) != c.refused {
+		host    futago.MemberID
+		refused bool
+	}{{"a", false}, {"b", true}, {"", false}} {
+		if err := drillInterrupts([]futago.GroupPlace{{Group: "files", Host: c.host}}, "a"); (err != nil) != c.refused {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}

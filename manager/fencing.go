@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fence"
@@ -23,15 +24,19 @@ type fenceHost struct {
 	register *isolation.Register // nil with a third member
 	devices  *task.View[[]fence.Device]
 
-	vote    atomic.Bool // the third vote is "fence"
-	led     atomic.Bool
-	current atomic.Bool
+	vote     atomic.Bool               // the third vote is "fence"
+	voteLeft atomic.Pointer[time.Time] // the latest time at which it may have been
+	led      atomic.Bool
+	current  atomic.Bool
 }
 
 func newFenceHost(m *Manager) *fenceHost {
 	h := &fenceHost{m: m, devices: task.WatchAll(fence.Devices.Records())}
 	h.Fencer = fencing.New(h, m.node.Member, m.timing().Heartbeat, m.dir.Path(fencing.VerdictFile))
-	h.led.Store(m.node.Member == futago.MemberA) // until a leader is known
+	h.led.Store(m.node.Member == futago.MemberA)                 // until a leader is known
+	if h.voteLeft.Store(new(time.Time)); m.node.Generation > 0 { // it has moved, perhaps a moment ago
+		h.voteLeft.Store(new(time.Now()))
+	}
 	if m.own != nil && m.own.err == nil {
 		kind, _ := m.registerPlace()
 		h.vote.Store(kind == rule.Kind)
@@ -39,6 +44,18 @@ func newFenceHost(m *Manager) *fenceHost {
 		h.register.UseFencing(private.Key{}, rule.Hooks{Active: h.vote.Load, Current: h.caughtUp, Silent: h.Wake, Contact: h.Contact, Directory: m.node.Identity()})
 	}
 	return h
+}
+
+func (h *fenceHost) setVote(active bool) {
+	if h.vote.Load() {
+		h.voteLeft.Store(new(time.Now()))
+	}
+	h.vote.Store(active)
+}
+
+func (h *fenceHost) voteHistory() (active bool, left time.Time) {
+	active = h.vote.Load()
+	return active, *h.voteLeft.Load()
 }
 
 // replica returns nil while Raft does not run.

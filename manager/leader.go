@@ -98,7 +98,7 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 		timers := m.cfg.Timing.Timers()
 		l.groups = coordinator.New(m.taskEnv(), coordinator.Options{
 			Keys: m.dir.Keys(), Term: term, TermEnded: ctx.Done(), Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading, Balancer: l.balancer,
-			Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths }, Fencer: m.fence.Fencer,
+			Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths }, Fencer: m.fence.Fencer, FenceVote: m.fence.voteHistory,
 		})
 	}
 	m.leadership.Store(l)

@@ -122,7 +122,7 @@ func (p places) Open(address string) (thirdvote.Opened, error) {
 func (p places) Keep(at thirdvote.Place) error {
 	err := p.m.dir.SetRegister(at.Address, at.Generation)
 	if err == nil {
-		p.m.fence.vote.Store(at.Address == rule.Address)
+		p.m.fence.setVote(at.Address == rule.Address)
 	}
 	return err
 }

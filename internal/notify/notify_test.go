@@ -130,6 +130,9 @@ func TestCommand(t *testing.T) {
 	if got := string(must(os.ReadFile(file))); !strings.HasPrefix(got, strings.Replace(hostile, "\r\n", " ", 1)+"\n"+`{"id":"m-1"`) {
 		t.Error(got)
 	}
+	if err := send(t, `command: {run: 'test "$FUTAGO_BASE_NAME" = "$FUTAGO_NAME" && test -n "$FUTAGO_DETAIL"'}`); err != nil {
+		t.Error(err)
+	}
 	if err := send(t, `command: {run: 'echo bad $KEY >&2; exit 3', env: {KEY: hunter2}}`); err == nil || err.Error() != "exit status 3: bad ********" {
 		t.Errorf("got %v", err)
 	}

@@ -68,7 +68,7 @@ func TestFence_Groups(t *testing.T) {
 	o.Fates = map[futago.MemberID][]futago.GroupFate{"a": {{Group: "files", To: "b"}}, "b": {{Group: "web", To: "a"}}}
 	list := Of(healthy("fence"), o).Outcomes
 	for _, f := range []futago.Fault{fault(futago.PartLink, ""), fault(futago.PartHost, "b"), fault(futago.PartDisk, "b")} {
-		if g := after(t, list, f).Groups; len(g) != 2 || !strings.Contains(g[0].Why, "restarts on a") || g[1].To != "a" {
+		if g := after(t, list, f).Groups; len(g) != 1 || g[0].Group != "web" || g[0].To != "a" {
 			t.Errorf("%v: %v", f, g)
 		}
 	}

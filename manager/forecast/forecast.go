@@ -161,11 +161,7 @@ func (o Options) groups(out *futago.Outcome, w world) (list []futago.GroupFate) 
 	case out.Service == futago.ServiceStops:
 		return all(func(_ futago.MemberID, f *futago.GroupFate) { f.To, f.Why = "", "there is no leader" })
 	case w.fence && !w.alone && out.Leader != "" && out.Fault.Part != futago.PartProcess && out.Fault.Part != futago.PartThirdVote:
-		return all(func(h futago.MemberID, f *futago.GroupFate) {
-			if h == out.Leader { // no manager leads during fencing
-				f.To, f.Why = "", "if the pause outlasts its lease; it then restarts on "+string(h)
-			}
-		})
+		return o.Fates[out.Leader.Peer()]
 	case out.Fault.Part == futago.PartHost:
 		return o.Fates[out.Fault.Member]
 	case out.Fault.Part != futago.PartLink:

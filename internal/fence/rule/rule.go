@@ -15,6 +15,10 @@ const (
 	Address = Kind + ":"
 )
 
+// GroupLease is the lease of the hosts' failover groups with this third vote. It outlasts fencing,
+// during which no manager leads.
+const GroupLease = 30 * time.Second
+
 // Facts are what a manager knows when its peer does not answer.
 type Facts struct {
 	// Met: since this process started, both copies of the record were seen to be equal.

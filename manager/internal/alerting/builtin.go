@@ -70,6 +70,7 @@ type watch struct {
 	jobs      jobWatch
 	conflicts map[futago.FacilityID]string // as last read
 	degraded  time.Time                    // since when redundancy is not full
+	recovered time.Time                    // when its alert was last resolved
 	signals   []alert.Signal
 	rounds    map[string]int // of rejected accounts, as stored
 
@@ -220,14 +221,18 @@ func (w *watch) reconcile(name, recovery string, problems ...alert.Signal) {
 
 func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 	w.storage(st)
+	// The recovery may not have been sent yet, so a new fault reopens the alert at once.
+	relapse := now.Sub(w.recovered) < 2*redundancyGrace
 	switch {
 	case st.Redundancy == futago.RedundancyFull:
-		w.degraded = time.Time{}
+		if w.degraded = (time.Time{}); w.open[system("redundancy", "", "", "").Subject] != "" {
+			w.recovered = now
+		}
 		// A route may delay this message until after the next fault.
 		w.reconcile("redundancy", "redundancy returned to FULL at "+now.UTC().Format(time.DateTime)+" UTC")
-	case w.degraded.IsZero() || len(st.Maintenance) > 0:
+	case w.degraded.IsZero() && !relapse || len(st.Maintenance) > 0:
 		w.degraded = now
-	case now.Sub(w.degraded) >= redundancyGrace:
+	case relapse || now.Sub(w.degraded) >= redundancyGrace:
 		p := alert.Critical
 		if st.Redundancy == futago.RedundancySurvivesOne {
 			p = alert.Warning

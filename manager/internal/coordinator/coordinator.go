@@ -38,6 +38,8 @@ type Options struct {
 	Balancer *balancer.Balancer
 	// Fencer powers off the peer's host, if that has a fence device.
 	Fencer *fencing.Fencer
+	// FenceVote returns the arguments of [groups.World.SetFenceVote].
+	FenceVote func() (active bool, left time.Time)
 }
 
 // Coordinator serves one leadership term, so no in-memory state carries over to the next.
@@ -75,8 +77,10 @@ func (c *Coordinator) follow(ctx context.Context, replica *task.Replica) error {
 		now := time.Now()
 		reachable := c.reachableHosts(now)
 		canFence := c.opts.Fencer.Refresh(ctx)
+		vote, left := c.opts.FenceVote()
 		c.mu.Lock()
 		c.world.Answers = reachable
+		c.world.SetFenceVote(private.Key{}, vote, left)
 		c.world.SetFencing(private.Key{}, canFence, c.opts.Fencer.Off())
 		steps, next := groups.Plan(&c.world, now)
 		if len(steps) == 0 {
