@@ -55,7 +55,7 @@ func TestLongLeaseIsAwaitedAfterTheVoteHasMoved(t *testing.T) {
 		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
 		leave(s.World, s.now)
 		s.silent["b"], s.Answers = true, map[futago.MemberID]bool{"b": true}
-		early := s.pass(38 * time.Second).States[0].Host
+		early := s.pass(29*time.Second + within).States[0].Host
 		if late := s.pass(5 * time.Second).States[0].Host; early != "b" || late != "a" || s.Orders("a").Lease.D() != s.Lease {
 			t.Errorf("%s: the group is on %s, then on %s", name, early, late)
 		}

@@ -45,7 +45,7 @@ manager/reign.go
 manager/status.go
 manager/halted.go
 manager/alertsilences.go
-manager/*.go SwitchLeader handOver standby notLeading ForwardChange fenceViewOf assess explain problem
+manager/*.go SwitchLeader handOver standby notLeading ForwardChange hostFencing assess explain problem
 manager/forecast/*.go
 manager/internal/alerting/builtin.go
 manager/internal/alerting/failures.go
