@@ -56,6 +56,9 @@ var assets = sync.OnceValue(func() map[string]func() asset {
 	for _, file := range files {
 		all[file.Name()] = sync.OnceValue(func() asset {
 			text := concatenate(staticFiles, "static", bundled(file.Name())...)
+			if file.Name() == "errors-ja.js" {
+				text = append(text, clausesScript()...)
+			}
 			var packed bytes.Buffer
 			compress(gzip.NewWriter(&packed), text)
 			return asset{text, packed.Bytes(), fmt.Sprintf("%.6x", sha256.Sum256(text))}

@@ -23,13 +23,34 @@ type clause struct {
 // They reach the console as English text, also from the database and from other releases.
 type clauseTable []clause
 
-// loadClauses reads clauses-ja.tsv, and the errors that forms translate in the browser.
-func loadClauses() (table clauseTable) {
+func managerClauses() (table clauseTable) {
 	for line := range strings.Lines(string(concatenate(templateFiles, "templates", "clauses-ja.tsv"))) {
 		if english, translation, found := strings.Cut(strings.TrimSuffix(line, "\n"), "\t"); found {
 			table = append(table, clause{strings.Split(english, "{}"), translation})
 		}
 	}
+	return table
+}
+
+// clausesScript gives errors-ja.js the managers' clauses, except short ones that another text could match.
+func clausesScript() []byte {
+	all := map[string]string{}
+	for _, c := range managerClauses() {
+		if words := c.words(); words > 2 || words > 1 && c.parts[0] != "" {
+			all[strings.Join(c.parts, "{}")] = c.translation
+		}
+	}
+	object, _ := json.Marshal(all) // of strings
+	return []byte("function managerClauses() { return " + string(object) + "; }\n")
+}
+
+func (c clause) words() int {
+	return len(strings.FieldsFunc(strings.Join(c.parts, " "), func(r rune) bool { return r < 'A' }))
+}
+
+// loadClauses reads clauses-ja.tsv, and the errors that forms translate in the browser.
+func loadClauses() clauseTable {
+	table := managerClauses()
 	_, script, _ := strings.Cut(string(concatenate(staticFiles, "static", "errors-ja.js")), "const clauses = ")
 	object, _, _ := strings.Cut(script, ",\n  };")
 	var ofForms map[string]string
@@ -138,7 +159,7 @@ func (table clauseTable) best(text string, lookups *int) (best string, most int)
 		if !ok {
 			continue
 		}
-		words := len(strings.FieldsFunc(strings.Join(c.parts, " "), func(r rune) bool { return r < 'A' }))
+		words := c.words()
 		var pairs []string
 		vague := words == 1 || words == 2 // such as "{} on {}", which the text of another program can match
 		for i, value := range values {

@@ -218,3 +218,35 @@ func FuzzTranslate(f *testing.F) {
 		}
 	})
 }
+
+// TestFormErrorsAreTranslated covers the validation of every kind, and the notes of a discovery.
+func TestFormErrorsAreTranslated(t *testing.T) {
+	table, seen := japanese().clauses, map[string]bool{}
+	sentence := regexp.MustCompile(`[a-z]{2}.* .*[a-z]{2}`) // not a field's name
+	check := func(file, text string) {
+		for text != "" {
+			var first string
+			first, _, text = cutClause(text)
+			if sample := strings.ReplaceAll(first, "{}", "1"); sentence.MatchString(first) && !seen[first] && table.translate(sample) == sample {
+				seen[first] = true
+				t.Errorf("%s: static/errors-ja.js lacks %q", file, first)
+			}
+		}
+	}
+	validates := func(name string, _ []byte) bool { return strings.Contains(strings.ToLower(name), "valid") }
+	for _, pattern := range []string{"*.go", "internal/*/*.go", "internal/monitoring/*/*.go"} {
+		eachText(t, pattern, validates, check)
+	}
+	refuses := func(_ string, code []byte) bool {
+		return strings.Contains(string(code), "invalid") || strings.Contains(string(code), "CodeInvalid")
+	}
+	for _, pattern := range []string{"*check.go", "calendar/*.go", "triggers/*.go", "repository/*.go"} {
+		eachText(t, pattern, refuses, check)
+	}
+	remark := regexp.MustCompile(`^(have|are|answered|stay|get|show) `)
+	eachText(t, "internal/discovery/*.go", func(_ string, code []byte) bool { return strings.Contains(string(code), "p.note(") }, func(file, text string) {
+		if remark.MatchString(text) {
+			check(file, "These hosts "+text)
+		}
+	})
+}
