@@ -134,7 +134,7 @@ func (m *Manager) voteEvent(e thirdvote.Event) {
 	switch e.Kind {
 	case thirdvote.EventSolo:
 		severity, what = futago.SeverityWarning, "continues alone: the other manager is not accepting entries"
-		if m.dir.Node().Members[m.node.Member.Peer()].API == "" {
+		if e.Record.Generation == 0 && e.Record.Version <= 2 { // the founding record and the first vote
 			severity, what = futago.SeverityNotice, "continues alone until the other manager joins"
 		}
 	case thirdvote.EventReadmitted:

@@ -582,6 +582,7 @@ window.translateError = (() => {
     "must be a host name": "ホスト名を指定してください",
     "must be a positive duration": "0 より長い時間を指定してください",
     "must be at most 15m": "15m 以下にしてください",
+    "must be 1s to 15m": "1s〜15m にしてください",
     "must be one line of at most {} bytes": "$1 バイト以内の 1 行にしてください",
     "must be the name of a fence agent, such as fence_ipmilan, without a directory": "fence_ipmilan などのフェンスエージェント名を、ディレクトリなしで指定してください",
     "must have 1 to {} bytes": "1〜$1 バイトにしてください",
