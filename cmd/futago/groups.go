@@ -63,7 +63,7 @@ func (*groupsListCmd) Run(e *env) error {
 		row(t, "GROUP", "STATE", "HOST", zoned("SINCE"), "WHY")
 		for i := range l.Groups {
 			g := &l.Groups[i]
-			row(t, g.Name, g.Whole(), dash(string(g.State.Host)), since(g.State.Since), printable(cmp.Or(g.Problem, g.State.Why)))
+			row(t, g.Name, g.Whole(), dash(string(g.State.Host)), since(g.State.Since), printable(cmp.Or(g.Problem, groupWhy(g))))
 		}
 		if !slices.ContainsFunc(l.Groups, func(g futago.GroupStatus) bool { return !g.BuiltIn }) {
 			fmt.Fprintln(t, "There is no other group. Create one with futago groups set.")
@@ -74,6 +74,14 @@ func (*groupsListCmd) Run(e *env) error {
 			}
 		}
 	})
+}
+
+// groupWhy gives the reason for a group's state. A recovery in place is not a transition, so it has none stored.
+func groupWhy(g *futago.GroupStatus) string {
+	if _, failure, found := strings.Cut(g.State.Why, ", though "); found && g.Whole() == futago.GroupRunning && strings.HasPrefix(g.State.Why, "it stays on ") {
+		return "it runs again; earlier, " + failure
+	}
+	return g.State.Why
 }
 
 // groupArg names a group.
@@ -259,6 +267,10 @@ func (c *groupArg) operate(e *env, w futago.GroupWord, wait bool) error {
 		return c.follow(e, cl, before.State, w)
 	}
 	return e.print(struct{}{}, func(t *tabwriter.Writer) {
+		if w.Verb == "clear" {
+			row(t, "The failures of group "+c.Name+" are cleared.")
+			return
+		}
 		row(t, fmt.Sprintf("Group %s is requested to %s. See futago groups for progress.", c.Name, w.Verb))
 	})
 }

@@ -45,6 +45,9 @@ func (c *sessionsCmd) Run(e *env, k *kong.Context) (err error) {
 	if err := cmp.Or(errFrom, errTo); err != nil {
 		return err
 	}
+	if c.From != "" && c.To != "" && (to.Before(from) || c.From == c.To && len(c.To) == len(time.DateOnly)) {
+		fmt.Fprintln(e.err, "Warning: --to is not after --from. A date means its 00:00, so give the next day as --to.")
+	}
 	if c.Failed {
 		if c.State = cmp.Or(c.State, "failed"); c.State != "failed" || c.Open {
 			return futago.Errorf(futago.CodeInvalid, "--failed cannot be combined with another state")

@@ -90,6 +90,7 @@ func templateFuncs() template.FuncMap {
 	return template.FuncMap{
 		"upper": func(p alert.Priority) string { return strings.ToUpper(string(p)) },
 
+		"line":  bounded(func(args ...any) string { return oneLine(fmt.Sprint(args...)) }),
 		"print": bounded(fmt.Sprint), "println": bounded(fmt.Sprintln),
 		"html": bounded(template.HTMLEscaper), "js": bounded(template.JSEscaper), "urlquery": bounded(template.URLQueryEscaper),
 		"printf": func(format string, args ...any) (string, error) {
@@ -116,6 +117,7 @@ func (l *letter) render(name, text string) (string, error) {
 	in, words := l.zone(), l.language()
 	t, err := template.New(name).Funcs(templateFuncs()).Funcs(template.FuncMap{
 		"time": func(t time.Time) string { return t.In(in).Format("2006-01-02 15:04:05 MST") }, "duration": words.duration, "word": words.word,
+		"local": func(t time.Time) time.Time { return t.In(in) },
 	}).Parse(text)
 	if err != nil {
 		return "", err

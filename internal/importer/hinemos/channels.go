@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
@@ -23,35 +24,19 @@ func (n *notification) channels(p string) []notify.Channel {
 	case byJob:
 		return []notify.Channel{{Job: n.job(p)}}
 	case byCommand:
-		return []notify.Channel{{Command: n.command(p), Timeout: n.detail.duration("commandTimeout", time.Millisecond)}}
+		return []notify.Channel{n.command(p)}
 	}
 	return []notify.Channel{n.webhook(n.detail.word(p + "RestAccessId"))}
-}
-
-var templateFields = map[string]string{
-	"FACILITY_ID": ".Alert.Node", "FACILITY_NAME": "or .Alert.NodeName .Alert.Node", "SCOPE": "or .Alert.NodeName .Alert.Node", "IP_ADDRESS": ".Alert.Address",
-	"MONITOR_ID": ".Alert.BaseName", "MONITOR_DETAIL_ID": ".Alert.Key", "MONITOR_DESCRIPTION": ".Alert.Description", "MESSAGE": ".Alert.Message",
-	"ORG_MESSAGE": "or .Alert.Detail .Alert.Message", "GENERATION_DATE": "time .Alert.At",
-	"PRIORITY": "word .Alert.Priority", "PRIORITY_JP": "word .Alert.Priority", "PRIORITY_EN": ".Alert.Priority",
-}
-
-// similarFields stand in for what an alert does not have.
-var similarFields = map[string]string{"NODE_NAME": "FACILITY_ID", "IP_ADDRESS_V4": "IP_ADDRESS", "APPLICATION": "MONITOR_ID", "PRIORITY_NUM": "PRIORITY"}
-
-func (n *notification) field(name string) string {
-	name, _, _ = strings.Cut(name, ":")
-	if similar := similarFields[name]; similar != "" {
-		n.approximate("#[%s] is replaced by #[%s]", name, similar)
-		return similar
-	}
-	return name
 }
 
 func (n *notification) template(text string) string {
 	text = strings.NewReplacer("{{", "{{`{{`}}", "{#[", "{{`{`}}#[").Replace(text)
 	return substitute(text, func(name string) string {
-		if field := templateFields[n.field(name)]; field != "" {
-			return "{{" + field + "}}"
+		if field := n.field(name); field != "" {
+			if n.item.number("notifyType", 0) == byREST { // the template is in a JSON string
+				return strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(field)
+			}
+			return field
 		}
 		n.leaveOut("#[%s] in its message, which stays as it is", name)
 		return "#[" + name + "]"
@@ -167,22 +152,48 @@ func (n *notification) job(p string) *notify.Job {
 	return &notify.Job{Unit: start.Unit, Job: start.Job}
 }
 
-func (n *notification) command(p string) *notify.Command {
+var commandEnvironment = map[string]string{
+	"FACILITY_ID": "NODE", "IP_ADDRESS": "ADDRESS", "MONITOR_ID": "BASE_NAME", "MONITOR_DETAIL_ID": "KEY", "MESSAGE": "MESSAGE", "ORG_MESSAGE": "DETAIL",
+}
+
+// command passes the variables that the environment lacks as the lines of the channel's text.
+// For the priority ok, it runs the command for info, and only at a recovery.
+func (n *notification) command(p string) notify.Channel {
 	if n.detail.number("commandSettingType", 1) == 2 {
 		n.fail("it names a command template, which is not exported")
 	}
+	c := notify.Channel{Timeout: n.detail.duration("commandTimeout", time.Millisecond), TimeZone: n.TimeZone}
+	prelude, reads, recovery := `case "$FUTAGO_PRIORITY" in ok|removed) exit 0; esac; `, "", p == string(alert.OK)
+	if recovery {
+		prelude, p = `[ "$FUTAGO_PRIORITY" = ok ] || exit 0; `, string(alert.Info)
+	}
 	n.detail.ignore(p + "EffectiveUser")
-	n.approximate("its command runs on Futago's managers as their user, and not for a recovery; each variable is one word")
-	return &notify.Command{Run: `case "$FUTAGO_PRIORITY" in ok|removed) exit 0; esac; ` + shellText(n.detail.raw(p+"Command"), func(name string) string {
-		variable := map[string]string{
-			"FACILITY_ID": "NODE", "IP_ADDRESS": "ADDRESS", "MONITOR_ID": "BASE_NAME", "MONITOR_DETAIL_ID": "KEY", "MESSAGE": "MESSAGE", "ORG_MESSAGE": "DETAIL",
-			"PRIORITY": "PRIORITY", "PRIORITY_EN": "PRIORITY",
-		}[n.field(name)]
-		if variable == "" {
-			n.fail("a command's environment has nothing like #[%s]", name)
+	n.approximate("its command runs on Futago's managers as their user; each variable is one word")
+	run := shellText(n.detail.raw(p+"Command"), func(name string) string {
+		switch name, _, _ = strings.Cut(name, ":"); {
+		case commandEnvironment[name] != "":
+			return "FUTAGO_" + commandEnvironment[name]
+		case name == "PRIORITY":
+			name = "PRIORITY_EN"
+		case name == "PRIORITY_JP":
+			c.Language = "ja"
 		}
-		return "FUTAGO_" + variable
-	})}
+		field := n.field(name)
+		if field == "" {
+			n.fail("a command's environment has nothing like #[%s]", name)
+		} else if recovery {
+			field = strings.Replace(field, n.priority(), "{{$p := `info`}}", 1)
+		}
+		if read := "IFS= read -r HINEMOS_" + name + "; "; !strings.Contains(reads, read) {
+			reads, c.Text = reads+read, c.Text+field+"\n"
+		}
+		return "HINEMOS_" + name
+	})
+	if reads != "" {
+		prelude += "{ " + reads + "} <<END\n$FUTAGO_TEXT\nEND\n"
+	}
+	c.Command = &notify.Command{Run: prelude + run}
+	return c
 }
 
 func (n *notification) webhook(id string) notify.Channel {

@@ -180,7 +180,7 @@ func (u *unit) subscribeJob(id string, e *element, j *futago.Job) {
 			return false
 		}
 		if priorities[code] != p {
-			u.approximate("%s sends %s to its recipients for %s, as in Hinemos, but the message shows the priority %s", id, kind, priorities[code], p)
+			u.approximate("%s sends %s to its recipients for %s, as in Hinemos, but the alert itself has the priority %s", id, kind, priorities[code], p)
 		}
 		u.subscriptions[id] = append(u.subscriptions[id], subscription{as: priorities[code], priority: p, jobAlert: kind, name: name})
 		return true

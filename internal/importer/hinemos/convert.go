@@ -65,6 +65,7 @@ type converter struct {
 	properties    map[string]*element
 	notifications map[string]*element
 	subscriptions map[string][]subscription // by notification
+	subscribers   map[string][]*monitor     // by notification
 	nodeSources   []*element                // of Repository.Nodes
 	nodeVariables map[string]bool
 	index         *repository.Index
@@ -81,7 +82,8 @@ func Convert(export *Export, o Options) (Result, error) {
 	c := &converter{
 		Options: o, export: export, report: report{labels: map[*element]string{}, noted: map[importer.Note]bool{}},
 		subscriptions: map[string][]subscription{}, nodeVariables: map[string]bool{}, calendars: map[string]string{},
-		queues: map[string]string{}, checks: map[string]string{}, units: map[string]*unit{}, placeOwners: map[futago.FacilityID]string{},
+		subscribers: map[string][]*monitor{},
+		queues:      map[string]string{}, checks: map[string]string{}, units: map[string]*unit{}, placeOwners: map[futago.FacilityID]string{},
 	}
 	c.properties = c.byID("property", "key", c.items("HinemosProperty", "HinemosPropertyInfo"))
 	c.notifications = c.byID("notification", "notifyId", c.items("notify", "notifyInfo"))

@@ -104,6 +104,7 @@ func (m *monitor) finish() {
 		m.checks[m.id] = m.out.Name
 	}
 	for _, id := range notifications {
+		m.subscribers[id] = append(m.subscribers[id], m)
 		for _, p := range priorities {
 			if checks != nil && p != alert.Info {
 				m.subscriptions[id] = append(m.subscriptions[id], subscription{as: p, priority: p, name: m.out.Name})

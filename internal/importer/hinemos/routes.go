@@ -115,9 +115,11 @@ func (n *notification) convert() {
 	n.item.ignore("initialCount") // the monitors have it
 	n.detail.ignore("notifyId")
 	var channels []notify.Channel
+	command := n.item.number("notifyType", 0) == byCommand
+	recovers := command && sends(n.item, alert.Info) && n.subscribeRecoveries()
 	names := map[alert.Priority][]string{}
-	for _, p := range []alert.Priority{alert.Warning, alert.Critical, alert.Unknown, alert.Info} {
-		if !sends(n.item, p) {
+	for _, p := range []alert.Priority{alert.Warning, alert.Critical, alert.Unknown, alert.Info, alert.OK} {
+		if !sends(n.item, p) && (p != alert.OK || !recovers) {
 			continue
 		}
 		for _, next := range n.channels(prefixOf(p)) {
@@ -148,14 +150,27 @@ func (n *notification) convert() {
 		n.leaveOut("its routes, which would start jobs, because of --disable-triggers; those of an earlier import still do, until futago route remove")
 	case len(n.Routes)+len(routes) > alert.Routes.Limit:
 		n.fail("its routes would exceed the limit of %d", alert.Routes.Limit)
+	case recovers:
+		n.approximate("for a check, its command for info runs only at the recovery from a priority that has a command")
 	case names[alert.Info] != nil && slices.ContainsFunc(n.subscriptions[n.id], func(s subscription) bool { return s.jobAlert == "" }):
 		n.approximate("its settings for info do not apply to a check's recovery, which goes where the problem went and starts no job")
-	case routes != nil && !job:
+	case routes != nil && !job && !command:
 		n.approximate("a channel that is notified of a problem is also notified of its end")
 	}
 	if n.ok(nil) {
 		n.Channels, n.Routes = append(n.Channels, channels...), append(n.Routes, routes...)
 	}
+}
+
+// subscribeRecoveries sends the problems of checks to the channel for ok too, which then gets their recoveries.
+func (n *notification) subscribeRecoveries() (found bool) {
+	for _, s := range n.subscriptions[n.id] {
+		if s.jobAlert == "" && !strings.HasSuffix(s.name, "*") && sends(n.item, s.as) {
+			s.as, found = alert.OK, true
+			n.subscriptions[n.id] = append(n.subscriptions[n.id], s)
+		}
+	}
+	return found
 }
 
 // routes joins the subscriptions that differ only in name, and then those that differ only in priority.

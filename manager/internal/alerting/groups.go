@@ -92,7 +92,8 @@ func (w *watch) groupDown(g *futago.GroupStatus, recovered bool) {
 	switch open := w.open[s.Subject] != ""; {
 	case s.Message != "":
 		cleared := g.State.Awaits && len(g.State.Failed) == 0 && strings.Contains(last, "waits for an operator") // only the alert still has the cause
-		if s.Refresh = open; !open || s.Message != last && !cleared {
+		s.Again = open && g.State.Awaits && !strings.Contains(last, "waits for an operator")
+		if s.Refresh = open && !s.Again; !open || s.Message != last && !cleared {
 			w.group.messages[g.Name] = s.Message
 			w.emit(s)
 		}
@@ -197,6 +198,7 @@ func groupOccurrence(report string) (s alert.Signal, found bool) {
 		s.Again, s.Expire = true, occurrenceLife
 	} else if m := monitorReport.FindStringSubmatch(report); m != nil {
 		s = system("group-monitor", m[1]+m[3]+"/"+m[2]+m[4], alert.Warning, report)
+		s.Again = strings.HasSuffix(m[0], " has failed") // a restart; the leader's reactions have their own alerts
 	}
 	return s, s.Name != ""
 }

@@ -267,3 +267,22 @@ func TestGroupAlertsSurviveALeaderChangeAndAClear(t *testing.T) {
 		t.Errorf("got %+v", w.signals)
 	}
 }
+
+func TestGroupRestartsAndFinalStopAreNotified(t *testing.T) {
+	for report, again := range map[string]bool{
+		"group g: monitor m has failed on host a, which restarts r: gone": true,
+		"group g: it moves to b, because monitor m failed: gone":          false,
+	} {
+		if s, found := groupOccurrence(report); !found || s.Again != again {
+			t.Errorf("%s: %+v", report, s)
+		}
+	}
+	w := watch{open: map[alert.Subject]alert.Priority{}}
+	w.group.load(nil, time.Time{})
+	for _, state := range []futago.GroupState{{Wanted: true}, {Awaits: true}, {Awaits: true}} {
+		w.groupDown(&futago.GroupStatus{State: state}, false)
+	}
+	if len(w.signals) != 2 || !w.signals[1].Again || w.signals[1].Refresh {
+		t.Errorf("got %+v", w.signals)
+	}
+}
