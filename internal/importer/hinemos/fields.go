@@ -39,9 +39,18 @@ func (n *notification) field(name string) string {
 	case "PRIORITY_NUM":
 		return n.priority() + "{{if eq $p `critical`}}0{{else if eq $p `warning`}}2{{else if eq $p `info` `ok`}}3{{else}}1{{end}}"
 	case "APPLICATION":
+		if slices.ContainsFunc(n.subscriptions[n.id], func(s subscription) bool { return s.jobAlert != "" }) {
+			n.approximate("for a job, #[APPLICATION] is the alert's name")
+		}
 		return n.byMonitor(name, "{{.Alert.BaseName}}", func(m *monitor) string { return m.head.word("application") })
 	case "PLUGIN_ID":
-		return n.byMonitor(name, "{{if .Alert.Unit}}JOB{{end}}", func(m *monitor) string { return m.head.word("monitorTypeId") })
+		return n.byMonitor(name, "{{if .Alert.Unit}}JOB{{end}}", func(m *monitor) string {
+			kind := m.head.word("monitorTypeId")
+			if kind == "" {
+				n.approximate("#[PLUGIN_ID] is empty for monitors without monitorTypeId")
+			}
+			return kind
+		})
 	case "MONITOR_DESCRIPTION":
 		return n.byMonitor(name, "{{line .Alert.Description}}", func(m *monitor) string { return m.out.Description })
 	case "NODE_NAME":

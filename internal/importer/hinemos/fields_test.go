@@ -24,7 +24,7 @@ func TestCommandVariablesAndRecovery(t *testing.T) {
 		<notifyCommandInfo criticalValidFlg="true" criticalCommand="echo on%s" infoValidFlg="true" infoCommand="echo off%[1]s"/></notifyInfo>
 		<notifyInfo notifyId="HOOK" notifyType="7"><notifyRestInfo warnValidFlg="true" warnRestAccessId="R"/></notifyInfo></notify>`, command),
 		`<restAccess><restAccessInfo restAccessId="R" sendUrlString="https://example.com/"><sendHttpBody>{"a":"#[APPLICATION]"}</sendHttpBody></restAccessInfo></restAccess>`)
-	expect(t, r, "name:HOOK")
+	expect(t, r, "name:HOOK\nfor a job, #[APPLICATION]")
 	send := func(name, unit string, routed, p alert.Priority) {
 		n := alert.Notice{Priority: p, Unit: unit, Since: time.Date(2027, 1, 5, 20, 0, 0, 0, time.UTC)}
 		n.Name, n.Node, n.NodeName = name, "w", "a\nb"
