@@ -151,10 +151,10 @@ func TestOnlyAnsweredSourcesAreReadAgain(t *testing.T) {
 	set, r, agent := setOf(t, ""), &Reader{Table: Sensors}, &counting{Agent: variables("E.9.9.13.1.4.1.3.1=1")}
 	read(t, r, set, agent, noon)
 	agent.Agent, agent.requests = variables("E.9.9.13.1.4.1.3.1=3; E.9.9.13.1.5.1.3.1=1"), 0
-	if got := read(t, r, set, agent, noon.Add(time.Minute)); got != "Fan 1 failed [] critical" || agent.requests != 2 {
+	if got := read(t, r, set, agent, noon.Add(time.Minute)); got != "Fan 1 failed [] the device reports the state critical" || agent.requests != 2 {
 		t.Errorf("after %d walks: %s", agent.requests, got)
 	}
-	if got := read(t, r, set, agent, noon.Add(redetect)); got != "Fan 1 failed [] critical; Power 1 [] normal" {
+	if got := read(t, r, set, agent, noon.Add(redetect)); got != "Fan 1 failed [] the device reports the state critical; Power 1 [] normal" {
 		t.Errorf("after an hour: %s", got)
 	}
 	agent.broken = enterprises + ".9.9.13.1.4.1.3"
@@ -183,7 +183,7 @@ func TestServerIsNotNamedAsPrinter(t *testing.T) {
 func TestSameNamesKeepTheirRows(t *testing.T) {
 	const second = "E.9.9.13.1.4.1.2.2=Tray; E.9.9.13.1.4.1.3.2=1"
 	set, r := setOf(t, ""), &Reader{Table: Sensors}
-	if got := read(t, r, set, variables("E.9.9.13.1.4.1.2.1=Tray; E.9.9.13.1.4.1.3.1=3;"+second), noon); got != "Fan Tray (1) failed [] critical; Fan Tray (2) [] normal" {
+	if got := read(t, r, set, variables("E.9.9.13.1.4.1.2.1=Tray; E.9.9.13.1.4.1.3.1=3;"+second), noon); got != "Fan Tray (1) failed [] the device reports the state critical; Fan Tray (2) [] normal" {
 		t.Errorf("two fans: %s", got)
 	}
 	if got := read(t, r, set, variables(second), noon); got != "Fan Tray (2) [] normal" {
@@ -291,6 +291,27 @@ func TestUptimeThatReturnsIsNoReboot(t *testing.T) {
 	for i, ticks := range []string{"8640000", "3000", "8652000"} {
 		if got := read(t, r, set, variables("M.1.3.0="+ticks), noon.Add(time.Duration(i)*time.Minute)); strings.Contains(got, "restarted") != (i == 1) {
 			t.Errorf("reading %d: %s", i, got)
+		}
+	}
+}
+
+func TestSensorsThatReturnAreRead(t *testing.T) {
+	set, power, both := setOf(t, ""), variables("E.9.9.13.1.5.1.3.1=1"), variables("E.9.9.13.1.4.1.3.1=1; E.9.9.13.1.5.1.3.1=1")
+	for name, c := range map[string]struct {
+		seen, missing bool
+		after         time.Duration
+	}{
+		"silent during a search":    {seen: true, after: time.Second},
+		"seen by an earlier leader": {missing: true, after: time.Second},
+		"silent at the first check": {after: firstRedetect},
+	} {
+		r := &Reader{Table: Sensors, Missing: func() bool { return c.missing }}
+		if c.seen {
+			read(t, r, set, both, noon.Add(-redetect))
+		}
+		read(t, r, set, power, noon)
+		if got := read(t, r, set, both, noon.Add(c.after)); got != "Fan 1 [] normal; Power 1 [] normal" {
+			t.Errorf("%s: %s", name, got)
 		}
 	}
 }

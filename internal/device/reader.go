@@ -22,6 +22,8 @@ const (
 	warmUp = 2 * time.Minute
 	// redetect is how long the sources that a device answered are the only ones read.
 	redetect = time.Hour
+	// firstRedetect starts the backoff to redetect. A device that boots lists its sensors late.
+	firstRedetect = 2 * time.Minute
 	// maxEnterprises bounds the search for the private MIBs of a device.
 	maxEnterprises = 32
 	// maxVariables bounds the memory of one check.
@@ -35,12 +37,16 @@ const (
 // calls must not overlap.
 type Reader struct {
 	Table string
+	// Missing, if set, reports whether items have vanished. Their source may be one that only
+	// an earlier Reader has seen, so every check then searches.
+	Missing func() bool
 
 	set      *Set
 	object   string
 	sources  []*source
 	detected time.Time
-	hadItems bool // with this set and object
+	backoff  time.Duration // from detected to the next search
+	hadItems bool          // with this set and object
 	// shared has the names that several items have had. Their keys end in their indexes.
 	shared map[string]bool
 	uptime uptime
@@ -54,7 +60,8 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 	}
 	object = strings.TrimPrefix(object, ".")
 	v := &visit{Agent: agent, set: set, table: r.Table, object: object, search: compiled.NewSearch(ctx), read: map[string]column{}}
-	detect, sources := set != r.set || object != r.object || len(r.sources) == 0 || now.Sub(r.detected) >= redetect, r.sources
+	fresh := set != r.set || object != r.object || len(r.sources) == 0
+	detect, sources := fresh || now.Sub(r.detected) >= r.backoff || r.Missing != nil && r.Missing(), r.sources
 	if detect {
 		known := v.enterprises()
 		for _, s := range r.sources { // in case the search was cut short
@@ -70,6 +77,17 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 	}
 	r.hadItems = len(v.items) > 0 || r.hadItems && set == r.set && object == r.object
 	if detect {
+		switch {
+		case r.Table != Sensors:
+			r.backoff = redetect
+		case fresh:
+			r.backoff = firstRedetect
+		default: // a source that is silent now may return
+			r.backoff = min(2*r.backoff, redetect)
+			answered = slices.DeleteFunc(slices.Clone(sources), func(s *source) bool {
+				return !slices.Contains(answered, s) && !slices.Contains(r.sources, s)
+			})
+		}
 		r.set, r.object, r.sources, r.detected = set, object, answered, now
 	} else if len(answered) == 0 {
 		r.sources = nil

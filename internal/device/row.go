@@ -63,6 +63,9 @@ func (s *source) item(table string, r row) (item monitoring.Item, ok bool) {
 			l = label{fmt.Sprintf("the state %.64q is not in profile %s", state.text, s.profile), monitoring.NoData}
 		}
 		item.Outcome, item.Message = l.outcome, l.text
+		if l.text == "warning" || l.text == "critical" { // alone, it would only repeat the alert's priority
+			item.Message = "the device reports the state " + l.text
+		}
 	}
 	if item.Outcome == monitoring.Down {
 		item.Values = nil // an empty slot reads 0

@@ -67,7 +67,7 @@ func exceededInMessage(p *Policy, a *alert.Alert) (metrics []string) {
 // stands for a device's CPU or memory usage.
 func (s *State) Used() (keys []string) {
 	if s.hadUsage {
-		return []string{""}
+		keys = []string{""}
 	}
 	for i := range s.items {
 		if item := &s.items[i]; item.used && item.last.Key != "" {
@@ -99,7 +99,7 @@ func (s *State) Reconcile(open func(key string) bool) {
 // Observe takes a result and returns the confirmed changes.
 func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	renumbered := s.renumbered(r)
-	r = s.withVanishedSensors(p, s.withVanishedUsage(p, r))
+	r = s.withVanishedParts(p, s.withVanishedUsage(p, r))
 	complete := r.complete()
 	r = p.orEmpty(r)
 	complete = complete || r.complete()

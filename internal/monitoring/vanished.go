@@ -11,11 +11,19 @@ import (
 // maxVanished bounds the vanished sensors of a node, whose keys may never stop changing.
 const maxVanished = 200
 
-// withVanishedSensors gives no data to the sensors that a device has reported before and omits
+const noLongerReported = "the device no longer reports this "
+
+// HasVanished reports whether a device omits a sensor or memory pool that has not been retired.
+func (s *State) HasVanished() bool {
+	return slices.ContainsFunc(s.items, func(i itemState) bool { return strings.HasPrefix(i.last.Message, noLongerReported) })
+}
+
+// withVanishedParts gives no data to the sensors that a device has reported before and omits
 // now, because many omit a part that is dead or pulled. Resolving that alert retires the sensor.
-func (s *State) withVanishedSensors(p *Policy, r Result) Result {
+// So it does for a memory pool while another remains. If all pools are new, the source has changed.
+func (s *State) withVanishedParts(p *Policy, r Result) Result {
 	empty := len(r) == 1 && r[0].Empty
-	if p.SNMP == nil || p.SNMP.Table != "sensors" || !empty && !r.complete() {
+	if p.SNMP == nil || p.SNMP.Table != "sensors" && p.SNMP.Table != "memory" || !empty && !r.complete() {
 		return r
 	}
 	var all Result
@@ -23,7 +31,13 @@ func (s *State) withVanishedSensors(p *Policy, r Result) Result {
 		all = slices.Clone(r)
 	}
 	at, brief := positions(all), compiled.Brief()
-	room := maxVanished
+	part, room := "sensor", maxVanished
+	if p.SNMP.Table == "memory" {
+		part = "memory pool"
+		if !slices.ContainsFunc(s.items, func(i itemState) bool { _, listed := at[i.last.Key]; return listed }) {
+			return r
+		}
+	}
 	for k := range s.items {
 		if _, listed := at[s.items[k].last.Key]; !listed && s.items[k].last.NoData {
 			room--
@@ -38,7 +52,7 @@ func (s *State) withVanishedSensors(p *Policy, r Result) Result {
 					continue
 				}
 			}
-			all = append(all, Item{Key: i.last.Key, Outcome: NoData, Message: "the device no longer reports this sensor; resolve the alert if that is intended"})
+			all = append(all, Item{Key: i.last.Key, Outcome: NoData, Message: noLongerReported + part + "; resolve the alert if that is intended"})
 		case listed && i.priority != alert.OK && all[n].Outcome == "" && len(all[n].Values) == 0 && (all[n].Unread || len(i.exceeded) > 0):
 			all[n].Outcome, all[n].Message = NoData, "the sensor has no reading"
 		}

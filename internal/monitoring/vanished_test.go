@@ -24,6 +24,9 @@ func TestVanishedItems(t *testing.T) {
 		"a CPU that was never read":    {"cpu", "none :failed none none", "- :critical :ok -"},
 		"a CPU vanishes in a failover": {"cpu", ": failover none none :", "- :unknown? - :ok"},
 		"memory vanishes, is retired":  {"memory", "a failover none resolve none none", "- :unknown? :removed -"},
+		"one memory pool vanishes":     {"memory", "a,b failover a a,b", "- b:unknown? b:ok"},
+		"a memory pool is retired":     {"memory", "a,b a resolve a a", "- b:unknown? b:removed -"},
+		"memory has another source":    {"memory", "a,b c c", "- - -"},
 		"no values are no recovery":    {"cpu", ":no-data none", ":unknown? :removed"},
 	} {
 		p := monitoring.NewPolicy(monitoringtest.Parse(t, "allow_empty: true, snmp: {table: "+c.table+"}"))
@@ -68,7 +71,7 @@ func TestVanishedSensorsAreBounded(t *testing.T) {
 	for i := range 500 {
 		changes += len(s.Observe(p, monitoring.Result{{Key: strconv.Itoa(i)}}))
 	}
-	if s.Len() != 201 || changes != 200 {
+	if !s.HasVanished() || s.Len() != 201 || changes != 200 {
 		t.Errorf("%d items after %d changes", s.Len(), changes)
 	}
 }

@@ -122,6 +122,7 @@ Object.assign(window.translations, {
   "The server answers without a server error.": "サーバーエラーのない応答。",
   "The days until a port's certificate expires.": "ポートの証明書の残り日数。",
   "A manager's host. Its API is ready, its certificate is valid, and its services run.": "マネージャーのホストの API、証明書、サービス。",
+  "Percent of max_connections, without the reserved ones.": "予約分を除いた max_connections に対する割合（%）。",
   "Percent of max_connections.": "max_connections に対する割合（%）。",
   "Percent.": "割合（%）。",
   "The database to connect to.": "接続するデータベース。",

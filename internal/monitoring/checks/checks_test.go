@@ -38,7 +38,7 @@ func expectOn(t *testing.T, n *futago.Node, want, format string, args ...any) {
 	}
 	check := New(&c, n, monitoringtest.Keys{})
 	if c.SNMP != nil && c.SNMP.Profiled() {
-		check = Device(c.SNMP.Table, n, monitoringtest.Keys{}, func(context.Context) (*device.Set, error) { return device.NewSet(nil, mib.NewTable(nil).Resolve) })
+		check = Device(&device.Reader{Table: c.SNMP.Table}, n, monitoringtest.Keys{}, func(context.Context) (*device.Set, error) { return device.NewSet(nil, mib.NewTable(nil).Resolve) })
 	}
 	monitoringtest.Expect(t, m, check.RunOnce(t.Context(), m.TimeLimit()), want)
 }

@@ -46,8 +46,7 @@ func visitSNMP(n *futago.Node, keys resource.Keys, ask func(context.Context, snm
 }
 
 // Device returns the checker of a table that device profiles serve. It calls profiles for each check.
-func Device(table string, n *futago.Node, keys resource.Keys, profiles func(context.Context) (*device.Set, error)) monitoring.Checker {
-	reader := &device.Reader{Table: table}
+func Device(reader *device.Reader, n *futago.Node, keys resource.Keys, profiles func(context.Context) (*device.Set, error)) monitoring.Checker {
 	return visitSNMP(n, keys, func(ctx context.Context, agent snmpagent.Agent) (monitoring.Result, error) {
 		set, err := profiles(ctx)
 		if err != nil {

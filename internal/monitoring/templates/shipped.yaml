@@ -215,7 +215,7 @@ parameters:
 - {name: port, sets: ["*.sql.port"]}
 - {name: database, description: The database to connect to., sets: ["*.sql.database"]}
 - {name: tls, description: true or false., sets: ["*.sql.tls"]}
-- {name: connections_warning, description: Percent of max_connections., sets: [postgresql-connections.thresholds.used_percent.warning]}
+- {name: connections_warning, description: "Percent of max_connections, without the reserved ones.", sets: [postgresql-connections.thresholds.used_percent.warning]}
 - {name: transaction_seconds, description: Age of a transaction that raises a warning., sets: [postgresql-transactions.thresholds.oldest_seconds.warning]}
 - {name: lag_seconds, description: Replication lag that raises a warning., sets: [postgresql-replication.thresholds.lag_seconds.warning]}
 down: postgresql-connections
@@ -228,7 +228,9 @@ monitors:
     database: postgres
     query: |-
       SELECT sum(numbackends) AS connections,
-        round(100.0 * sum(numbackends) / current_setting('max_connections')::int, 1) AS used_percent
+        round(100.0 * sum(numbackends) / (current_setting('max_connections')::int
+          - current_setting('superuser_reserved_connections')::int
+          - coalesce(current_setting('reserved_connections', true)::int, 0)), 1) AS used_percent
       FROM pg_stat_database
   every: 30s
   confirm: 2

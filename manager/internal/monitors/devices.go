@@ -24,8 +24,13 @@ func watchProfiles(names *task.View[*mib.Table]) *task.View[*device.Set] {
 	}, names, task.Class(device.Profiles.Class))
 }
 
-func (e *Engine) deviceChecker(table string, n *futago.Node) monitoring.Checker {
-	return checks.Device(table, n, e.o.Keys, func(ctx context.Context) (*device.Set, error) {
+func (e *Engine) deviceChecker(table string, in *instance) monitoring.Checker {
+	reader := &device.Reader{Table: table, Missing: func() bool {
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		return in.state.HasVanished()
+	}}
+	return checks.Device(reader, in.host, e.o.Keys, func(ctx context.Context) (*device.Set, error) {
 		replica, err := e.env.Replica()
 		if err != nil {
 			return nil, err

@@ -156,16 +156,16 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 		return e.agentChecker(in.node)
 	}
 	if check.PromQL != nil && (check.PromQL.Record != "" || check.PromQL.Alerting()) {
-		return e.ruleChecker(check.PromQL, in)
+		return e.afterFirstSamples(in, e.ruleChecker(check.PromQL, in))
 	}
 	if check.PromQL != nil {
-		return e.promQLChecker(check.PromQL, in)
+		return e.afterFirstSamples(in, e.promQLChecker(check.PromQL, in))
 	}
 	if check.EventLog != nil {
 		return e.eventLogChecker(in)
 	}
 	if check.SNMP != nil && check.SNMP.Profiled() && e.o.Checker == nil {
-		return e.deviceChecker(check.SNMP.Table, in.host)
+		return e.deviceChecker(check.SNMP.Table, in)
 	}
 	if check.SNMP != nil && check.SNMP.Named() {
 		return e.namedSNMPChecker(*check.SNMP, in.host)

@@ -147,3 +147,21 @@ func TestSimRules_NoRecoveryByFailoverOrEdit(t *testing.T) {
 		awaitAlerts(s, false)
 	})
 }
+
+func TestSimAbsentWaitsForFirstScrapes(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
+			time.Sleep(3 * time.Second)
+			return monitoring.Result{{Samples: &monitoring.Samples{}}}
+		})
+		s.Set(monitoring.Monitors, scrapeLinux)
+		s.Set(monitoring.Monitors, `{"name":"sum","on":"linux","every":"5s","allow_empty":true,"promql":{"record":"i:up","query":"sum(up)"}}`)
+		for name, metric := range map[string]string{"Scraped": "up", "Recorded": "i:up", "Missing": "none"} {
+			s.Set(monitoring.Monitors, `{"name":%q,"on":"linux","every":"1s","allow_empty":true,"promql":{"query":"absent(%s)","labels":{"k":"v"}}}`, name, metric)
+		}
+		s.AddNodes("n1")
+		time.Sleep(30 * time.Second)
+		awaitAlerts(s, false, "Missing")
+		awaitAlerts(s, true)
+	})
+}
