@@ -66,6 +66,9 @@ func (s *State) withheld(p *policy, a *Alert) (_ Hold, reason string) {
 	case !passed(p.now, a.HoldUntil, b.wait):
 		return holdParentRecovery, "the node's parents have just recovered"
 	case !passed(p.now, a.Since.Add(b.wait), b.wait):
+		if s.v3() {
+			return holdParentCheck, "waiting in case the node or its parents are down"
+		}
 		return holdParentCheck, awaitingParents
 	}
 	return "", ""
