@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"os/exec"
+	"sync/atomic"
 	"text/tabwriter"
 	"time"
 
@@ -56,7 +57,7 @@ func (c *groupsServeCmd) Run(e *env) error {
 	defer dir.Close()
 	o.Host = dir.Node().Member
 	w := newWay(dir, cfg)
-	defer w.Close()
+	defer func() { w.Close() }() // its client may be replaced
 	o.Leader = w
 	o.Report = func(ctx context.Context, s futago.Severity, message string) {
 		ctx, cancel := context.WithTimeout(ctx, reportPatience)
@@ -74,7 +75,7 @@ func (c *groupsServeCmd) Run(e *env) error {
 		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 		return cmd
 	}
-	ctx, stop := listenToGuests(e.ctx, o.Dir, w.members, o.Logger)
+	ctx, stop := listenToGuests(e.ctx, o.Dir, w.members.Load, o.Logger)
 	defer stop()
 	return host.Serve(ctx, o, n)
 }
@@ -104,21 +105,44 @@ func groupOptions(e *env, path string) (cfg config.Config, o host.Options, err e
 type way struct {
 	*report.Client
 	dir     *cluster.Dir
-	members *link.Dialer
+	cfg     config.Config
+	member  futago.MemberID
+	joined  string // the directory identity that the keys belong to
+	members atomic.Pointer[link.Dialer]
 }
 
 func newWay(dir *cluster.Dir, cfg config.Config) *way {
-	n := dir.Node()
-	w := &way{dir: dir, members: link.NewDialer(n.ClusterID, dir.Keys(), nil)}
-	w.follow()
-	w.members.SetFurther(n.Member.Peer(), cfg.Controller.PeerHosts())
-	w.Client = report.New(report.Options{Dialer: w.members, Member: n.Member, Timers: cfg.Timing.Timers()})
+	w := &way{cfg: cfg, member: dir.Node().Member}
+	w.use(dir)
 	return w
+}
+
+// use connects with the keys in dir from now on.
+func (w *way) use(dir *cluster.Dir) {
+	n := dir.Node()
+	d := link.NewDialer(n.ClusterID, dir.Keys(), nil)
+	d.SetFurther(n.Member.Peer(), w.cfg.Controller.PeerHosts())
+	w.dir, w.joined = dir, n.Directory
+	w.members.Store(d)
+	w.follow()
+	w.Client = report.New(report.Options{Dialer: d, Member: n.Member, Timers: w.cfg.Timing.Timers()})
+}
+
+// reloadKeys adopts the new certificate after this host has rejoined, because the
+// managers refuse the old one. The next failed report retries an unreadable directory.
+func (w *way) reloadKeys() {
+	if n := w.dir.Node(); n.Directory == w.joined || n.Member != w.member {
+		return
+	}
+	if dir, err := cluster.OpenShared(w.dir.Path()); err == nil {
+		w.Close()
+		w.use(dir)
+	}
 }
 
 func (w *way) follow() {
 	for m, a := range w.dir.Node().Members {
-		w.members.SetAddress(m, a.Cluster)
+		w.members.Load().SetAddress(m, a.Cluster)
 	}
 }
 
@@ -126,6 +150,7 @@ func (w *way) follow() {
 func (w *way) Report(ctx context.Context, r futago.GroupReport) (futago.GroupOrders, control.Instant, error) {
 	o, sent, err := w.Client.Report(ctx, r)
 	if err != nil && ctx.Err() == nil && w.dir.Refresh() == nil { // a manager may have joined, or moved
+		w.reloadKeys()
 		w.follow()
 	}
 	return o, sent, err

@@ -20,13 +20,13 @@ import (
 
 // listenToGuests serves the guests of a manager's host until stop is called, because groups
 // are still monitored while the service stops them. The context leads monitors to the listener.
-func listenToGuests(ctx context.Context, runDir string, members *link.Dialer, log *slog.Logger) (_ context.Context, stop func()) {
+func listenToGuests(ctx context.Context, runDir string, members func() *link.Dialer, log *slog.Logger) (_ context.Context, stop func()) {
 	dir := filepath.Join(runDir, qemu.Subdirectory)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		log.Warn("cannot create the directory for guests' sockets", "err", err)
 	}
 	life, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	to := &guestReporter{clients: [2]*http.Client{members.Client(futago.MemberA), members.Client(futago.MemberB)}}
+	to := &guestReporter{members: members}
 	l := guesthost.Start(life, guesthost.Options{Hypervisor: qemu.Dir(dir), Report: to.report, Logger: log})
 	return l.Attach(ctx), func() {
 		cancel()
@@ -35,12 +35,19 @@ func listenToGuests(ctx context.Context, runDir string, members *link.Dialer, lo
 }
 
 // guestReporter tries the manager that answered last, and then the other.
-type guestReporter struct{ clients [2]*http.Client }
+type guestReporter struct {
+	members func() *link.Dialer // changes when this host rejoins
+	dialer  *link.Dialer        // of clients
+	clients [2]*http.Client
+}
 
 func (g *guestReporter) report(ctx context.Context, r guest.Report) (guest.Reply, error) {
 	body, err := json.Marshal(r)
 	if err != nil {
 		return guest.Reply{}, err
+	}
+	if d := g.members(); d != g.dialer {
+		g.dialer, g.clients = d, [2]*http.Client{d.Client(futago.MemberA), d.Client(futago.MemberB)}
 	}
 	var errs []error
 	for len(errs) < len(g.clients) && ctx.Err() == nil {
