@@ -28,7 +28,7 @@ func IfLost(w *World, h futago.MemberID, now time.Time) (list []futago.GroupFate
 		f := futago.GroupFate{Group: g.Name, To: p.state(g.Name).To}
 		if f.To == "" {
 			why := cmp.Or(p.problems[g.Name], p.state(g.Name).Why)
-			f.Why = strings.TrimLeft(strings.TrimPrefix(why, p.silence(h)), ",; ")
+			f.Why = strings.TrimPrefix(strings.TrimLeft(strings.TrimPrefix(why, p.silence(h)), ",; "), "and ")
 		}
 		list = append(list, f)
 	}

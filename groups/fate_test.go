@@ -25,7 +25,7 @@ func TestIfLost(t *testing.T) {
 		t.Fatalf("%+v", told)
 	}
 	for group, why := range map[string]string{"files": "", "print": "waits for an operator", "local": "no other can run it", "mail": "the two must run apart"} {
-		if !strings.Contains(told[group].Why, why) || why == "" && told[group].Why != "" {
+		if !strings.Contains(told[group].Why, why) || strings.HasPrefix(told[group].Why, "and ") || why == "" && told[group].Why != "" {
 			t.Errorf("%s: %+v", group, told[group])
 		}
 	}

@@ -75,7 +75,12 @@ func (v fenceView) describe(st *futago.ClusterStatus) {
 		if vote && h.Host == st.ReportedBy.Peer() {
 			st.ThirdVote.Fencing = h.Pending
 		}
+		silent := slices.IndexFunc(st.Members, func(m futago.MemberStatus) bool { return m.Member == h.Host && !m.Reachable })
 		for _, d := range h.Devices {
+			if silent >= 0 && d.State == fence.Healthy && d.Power == "off" {
+				// Not "fence device": status and recover take that phrase for a broken device.
+				st.Members[silent].Problem = fmt.Sprintf("device %s last reported that host %s is off", d.Name, h.Host)
+			}
 			if d.State == fence.Healthy && d.DrilledAt.IsZero() {
 				st.UntestedFenceDevices = append(st.UntestedFenceDevices, d.Name)
 				st.Findings = append(st.Findings, fmt.Sprintf("%s has not passed a drill, and causes split brain if it controls a machine other than host %s: run futago drill fence --device %[1]s while manager %[3]s leads",

@@ -40,3 +40,13 @@ func TestFenceDrillProtectsGroups(t *testing.T) {
 		}
 	}
 }
+
+func TestFenceViewExplainsSilence(t *testing.T) {
+	for power, want := range map[string]string{"on": "timeout", "off": "device bmc last reported that host b is off"} {
+		st := futago.ClusterStatus{Members: []futago.MemberStatus{{Member: "b", Problem: "timeout"}}}
+		fenceView{{Host: "b", Devices: []fence.DeviceHealth{{Name: "bmc", State: fence.Healthy, Power: power}}}}.describe(&st)
+		if got := st.Members[0].Problem; got != want {
+			t.Errorf("power %s: %q", power, got)
+		}
+	}
+}

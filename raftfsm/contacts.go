@@ -1,6 +1,8 @@
 package raftfsm
 
 import (
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -38,6 +40,8 @@ type contacts struct {
 	answers   map[futago.MemberID]time.Time
 	answersIn uint64
 	highest   uint64
+	// unanswered is how long no member had answered when this member's leadership ended.
+	unanswered time.Duration
 }
 
 // switches take rules out of force, for the proof that tests would notice; see package
@@ -153,6 +157,9 @@ func (c *contacts) won(term uint64, now time.Time) Reign {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := Reign{Term: term, From: c.leader, Heard: c.heard, Campaign: now, Elected: now}
+	if c.leader == c.self {
+		r.unanswered = c.unanswered
+	}
 	if c.stands.After(c.heard) {
 		r.Campaign, r.Transferred = c.stands, c.ordered
 	}
@@ -167,6 +174,9 @@ func (c *contacts) lost(now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.leader == c.self {
-		c.heard = now
+		c.heard, c.unanswered = now, 0
+		if c.answersIn == c.floor && len(c.answers) > 0 {
+			c.unanswered = max(0, now.Sub(slices.MaxFunc(slices.Collect(maps.Values(c.answers)), time.Time.Compare)))
+		}
 	}
 }

@@ -160,3 +160,13 @@ func TestContacts_Won(t *testing.T) {
 		next(func() { check(c.won(9, time.Now()), "b", 9, 10, 12, true) })
 	})
 }
+
+func TestContacts_DetectionStartsAtTheLastAnswer(t *testing.T) {
+	c, start := newContacts("a"), time.Now()
+	c.won(2, start)
+	c.answered("b", start.Add(time.Second), 2, 2)
+	c.lost(start.Add(3 * time.Second))
+	if detect, _, _ := c.won(3, start.Add(4*time.Second)).Phases(); detect != 3*time.Second {
+		t.Errorf("detect is %s", detect)
+	}
+}

@@ -26,13 +26,15 @@ type Reign struct {
 	// Transferred: it stood because the leader handed over, or by [Node.Campaign],
 	// and not because it had heard of no leader for too long.
 	Transferred bool
+
+	unanswered time.Duration // how long writes had already paused at Heard
 }
 
 // Phases returns how long it took from the last word of the leader before to the
 // election, to its end, and until everything was applied.
 func (r Reign) Phases() (detect, elect, barrier time.Duration) {
 	if !r.Heard.IsZero() {
-		detect = r.Campaign.Sub(r.Heard)
+		detect = r.Campaign.Sub(r.Heard) + r.unanswered
 	}
 	return detect, r.Elected.Sub(r.Campaign), r.Acting.Sub(r.Elected)
 }

@@ -19,6 +19,7 @@ func TestFence(t *testing.T) {
 		{[]futago.Fault{devices, hostB}, "", "futago fence confirm"},
 		{[]futago.Fault{devices, fault(futago.PartProcess, "a")}, "b", "nothing"},
 		{[]futago.Fault{hostB, devices}, "a", "the fence devices"},
+		{[]futago.Fault{hostB, fault(futago.PartDisk, "a")}, "", "bring back manager b; continue without"},
 		{[]futago.Fault{hostB, hostA}, "", "bring back manager a"},
 	} {
 		if o := after(t, Of(healthy("fence"), standard).Outcomes, c.faults...); o.Leader != c.leader || !strings.Contains(o.Action, c.action) {
@@ -74,5 +75,14 @@ func TestFence_Groups(t *testing.T) {
 	}
 	if g := after(t, list, fault(futago.PartProcess, "b")).Groups; g != nil {
 		t.Errorf("without fencing: %v", g)
+	}
+}
+
+func TestFence_PartitionNeedsAPowerOff(t *testing.T) {
+	o := standard
+	found := futago.Switch{Cause: futago.CauseStepped, Detect: 1, Detail: "fence device x confirmed that host b is off"}
+	o.Switches = []futago.Switch{found, found, {Cause: futago.CauseStepped, Detect: 9, Detail: "fence device x powered host b off in 9ns"}}
+	if got := after(t, Of(healthy("fence"), o).Outcomes, fault(futago.PartLink, "")).Writes.About; got != 9 {
+		t.Errorf("pause %v", got)
 	}
 }

@@ -288,6 +288,8 @@ func revival(stopped []world) string {
 		return "bring back " + strings.Join(ways, ", or ")
 	case intact == 0:
 		return "restore a backup"
+	case stopped[0].fence && missing.has(intact): // no manager runs
+		return "bring back " + stopped[0].names(intact) + "; continue without what is lost: futago recover --lost"
 	case stopped[0].fence:
 		return "continue without what is lost: futago recover --lost"
 	default:

@@ -25,7 +25,7 @@ func (o Options) pauses(f futago.Fault, steps []step) (writes, address futago.Pa
 	case stays && !asks:
 		return writes, address
 	case steps[0].from.fence && f.Part != futago.PartProcess:
-		return o.fenced(stays)
+		return o.fenced(f, stays)
 	case stays:
 		return futago.Pause{About: futago.Duration(o.Heartbeat / 2), Most: futago.Duration(o.Heartbeat)}, address
 	}
@@ -65,12 +65,15 @@ func (o Options) last(cause futago.Cause, took func(futago.Switch) futago.Durati
 const usualFencing = 3 * time.Second
 
 // fenced estimates a pause that includes fencing. It has no upper bound.
-func (o Options) fenced(stays bool) (writes, address futago.Pause) {
+func (o Options) fenced(f futago.Fault, stays bool) (writes, address futago.Pause) {
 	cause := futago.CauseSilent
 	if stays {
 		cause = futago.CauseStepped
 	}
-	o.Switches = slices.DeleteFunc(slices.Clone(o.Switches), func(s futago.Switch) bool { return !strings.Contains(s.Detail, "fence device") })
+	o.Switches = slices.DeleteFunc(slices.Clone(o.Switches), func(s futago.Switch) bool {
+		// A partition powers a host off, which takes longer than finding it off.
+		return !strings.Contains(s.Detail, "fence device") || f.Part == futago.PartLink && !strings.Contains(s.Detail, " powered host ")
+	})
 	writes.About = o.last(cause, futago.Switch.Writes, 2*o.Heartbeat+usualFencing, 0)
 	if o.Floating {
 		address.About = writes.About + futago.Duration(o.Lease/2)

@@ -71,6 +71,7 @@ type watch struct {
 	conflicts map[futago.FacilityID]string // as last read
 	degraded  time.Time                    // since when redundancy is not full
 	recovered time.Time                    // when its alert was last resolved
+	findings  string                       // the last message of that alert
 	signals   []alert.Signal
 	rounds    map[string]int // of rejected accounts, as stored
 
@@ -237,7 +238,12 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 		if st.Redundancy == futago.RedundancySurvivesOne {
 			p = alert.Warning
 		}
-		w.reconcile("redundancy", "", system("redundancy", "", p, fmt.Sprintf("redundancy is %s: %s", st.Redundancy, strings.Join(st.Findings, "; "))))
+		s := system("redundancy", "", p, fmt.Sprintf("redundancy is %s: %s", st.Redundancy, strings.Join(st.Findings, "; ")))
+		// The findings give advice, which must not outlast its cause.
+		if s.Refresh = w.open[s.Subject] == p; !s.Refresh || s.Message != w.findings {
+			w.emit(s)
+		}
+		w.findings = s.Message
 	}
 }
 

@@ -21,3 +21,13 @@ func TestRedundancyRelapseHasNoGrace(t *testing.T) {
 		}
 	}
 }
+
+func TestRedundancyMessageFollowsFindings(t *testing.T) {
+	w := &watch{open: map[alert.Subject]alert.Priority{}}
+	for i, finding := range []string{"old", "old", "old", "new", "new"} {
+		w.cluster(futago.ClusterStatus{Redundancy: futago.RedundancyNoSpare, Findings: []string{finding}}, time.Unix(int64(60*i), 0))
+	}
+	if s := w.signals; len(s) != 2 || s[0].Refresh || !s[1].Refresh || s[1].Message != "redundancy is NO-SPARE: new" {
+		t.Errorf("signals: %+v", s)
+	}
+}

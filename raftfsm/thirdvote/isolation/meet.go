@@ -247,7 +247,7 @@ func (r *Register) call() {
 // giveUp marks this manager's history as one that was not kept.
 func (r *Register) giveUp(ctx context.Context, own rules.Copy) (rules.Copy, error) {
 	now, err := r.cell.swap(ctx, own, rules.Copy{Record: own.Record, Standing: rules.GivenUp}, nil)
-	if err == nil && now.Standing == rules.GivenUp {
+	if err == nil && now.Standing == rules.GivenUp && own.Standing != rules.GivenUp {
 		r.o.Logger.Error("this manager's history is abandoned", "error", r.Apart())
 	}
 	return now, err
