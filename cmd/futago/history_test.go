@@ -182,6 +182,7 @@ link between a and b  files, web  to b, if b leads then
 	p.status.Members[1] = futago.MemberStatus{Member: futago.MemberB, Address: "b:7700"}
 	futagoPrints(t, 0, `
 STOPPED-SAFE  cluster plant1, as manager a sees it at 2026-11-22T03:00:00Z
+Manager b does not answer and may be leading: run futago what-if there. The rest assumes that it has stopped.
 The service has stopped: bring back manager b, or the third vote.
 
 IF THIS FAILS NOW     THE SERVICE  PAUSE  LOST                                WHAT TO DO
