@@ -43,6 +43,14 @@ func (n *notification) template(text string) string {
 	})
 }
 
+// language returns the language of the channel for a Hinemos template.
+func language(text string) string {
+	if strings.Contains(text, "#[PRIORITY_JP") || strings.ContainsFunc(text, func(r rune) bool { return r >= 0x3000 }) {
+		return "ja"
+	}
+	return ""
+}
+
 func (n *notification) mailServer() notify.Mail {
 	on := func(key string) bool { return strings.EqualFold(n.property("mail.smtp."+key), "true") }
 	host, port := n.property("mail.smtp.host"), cmp.Or(n.property("mail.smtp.port"), "25")
@@ -74,9 +82,7 @@ func (n *notification) mail(p string) (list []notify.Channel) {
 	if id := n.detail.word("mailTemplateId"); n.templates[id] != nil {
 		subject, body := n.templates[id].raw("subject"), n.templates[id].raw("body")
 		base.Subject, base.Text = n.template(subject), n.template(body)
-		if strings.Contains(subject+body, "#[PRIORITY_JP]") || strings.ContainsFunc(subject+body, func(r rune) bool { return r >= 0x3000 }) {
-			base.Language = "ja"
-		}
+		base.Language = language(subject + body)
 	} else if id != "" {
 		n.leaveOut("its template %s, which the export lacks", id)
 	}
@@ -163,8 +169,8 @@ func (n *notification) command(p string) notify.Channel {
 		n.fail("it names a command template, which is not exported")
 	}
 	c := notify.Channel{Timeout: n.detail.duration("commandTimeout", time.Millisecond), TimeZone: n.TimeZone}
-	prelude, reads, recovery := `case "$FUTAGO_PRIORITY" in ok|removed) exit 0; esac; `, "", p == string(alert.OK)
-	if recovery {
+	prelude, reads := `case "$FUTAGO_PRIORITY" in ok|removed) exit 0; esac; `, ""
+	if p == string(alert.OK) {
 		prelude, p = `[ "$FUTAGO_PRIORITY" = ok ] || exit 0; `, string(alert.Info)
 	}
 	n.detail.ignore(p + "EffectiveUser")
@@ -172,8 +178,10 @@ func (n *notification) command(p string) notify.Channel {
 	run := shellText(n.detail.raw(p+"Command"), func(name string) string {
 		switch name, _, _ = strings.Cut(name, ":"); {
 		case commandEnvironment[name] != "":
+			n.reportDifference(name)
 			return "FUTAGO_" + commandEnvironment[name]
 		case name == "PRIORITY":
+			n.approximate("#[PRIORITY] is in English in its command; #[PRIORITY_JP] is in Japanese")
 			name = "PRIORITY_EN"
 		case name == "PRIORITY_JP":
 			c.Language = "ja"
@@ -181,8 +189,6 @@ func (n *notification) command(p string) notify.Channel {
 		field := n.field(name)
 		if field == "" {
 			n.fail("a command's environment has nothing like #[%s]", name)
-		} else if recovery {
-			field = strings.Replace(field, n.priority(), "{{$p := `info`}}", 1)
 		}
 		if read := "IFS= read -r HINEMOS_" + name + "; "; !strings.Contains(reads, read) {
 			reads, c.Text = reads+read, c.Text+field+"\n"
@@ -216,5 +222,6 @@ func (n *notification) webhook(id string) notify.Channel {
 		n.leaveOut("its proxy; set HTTPS_PROXY on the managers")
 	}
 	e.ignore("auth*", "httpRetryNum") // the outbox retries
-	return notify.Channel{Webhook: hook, Timeout: e.duration("httpConnectTimeout", time.Millisecond) + e.duration("httpRequestTimeout", time.Millisecond), TimeZone: n.TimeZone}
+	timeout := e.duration("httpConnectTimeout", time.Millisecond) + e.duration("httpRequestTimeout", time.Millisecond)
+	return notify.Channel{Webhook: hook, Timeout: timeout, TimeZone: n.TimeZone, Language: language(e.raw("sendHttpBody"))}
 }

@@ -25,9 +25,28 @@ func literal(text string) string {
 	return "{{" + strconv.Quote(strings.NewReplacer("\r", "", "\n", " ").Replace(text)) + "}}"
 }
 
+// reportDifference notes a variable whose value is not the one that Hinemos gives it.
+func (n *notification) reportDifference(name string) {
+	jobs := slices.ContainsFunc(n.subscriptions[n.id], func(s subscription) bool { return s.jobAlert != "" })
+	switch name {
+	case "APPLICATION", "MONITOR_ID":
+		if jobs {
+			n.approximate("for a job, #[%s] is the alert's name", name)
+		}
+	case "FACILITY_ID", "FACILITY_NAME", "SCOPE", "IP_ADDRESS", "IP_ADDRESS_V4", "NODE_NAME":
+		if jobs {
+			n.approximate("for a job, #[FACILITY_ID] and the other variables of a node are empty")
+		}
+	case "MONITOR_DETAIL_ID":
+		n.approximate("#[MONITOR_DETAIL_ID] is the alert's key, such as a device or a job unit, and never a pattern")
+	}
+}
+
 // field returns the template for a variable of a notification, or "" if there is none.
 func (n *notification) field(name string) string {
-	switch name, _, _ = strings.Cut(name, ":"); name {
+	name, _, _ = strings.Cut(name, ":")
+	n.reportDifference(name)
+	switch name {
 	case "NOTIFY_ID":
 		return literal(n.id)
 	case "NOTIFY_DESCRIPTION":
@@ -37,11 +56,8 @@ func (n *notification) field(name string) string {
 	case "PRIORITY_EN":
 		return n.priority() + "{{$p}}"
 	case "PRIORITY_NUM":
-		return n.priority() + "{{if eq $p `critical`}}0{{else if eq $p `warning`}}2{{else if eq $p `info` `ok`}}3{{else}}1{{end}}"
+		return n.priority() + "{{if eq $p `critical`}}0{{else if eq $p `warning`}}2{{else if eq $p `info`}}3{{else}}1{{end}}"
 	case "APPLICATION":
-		if slices.ContainsFunc(n.subscriptions[n.id], func(s subscription) bool { return s.jobAlert != "" }) {
-			n.approximate("for a job, #[APPLICATION] is the alert's name")
-		}
 		return n.byMonitor(name, "{{.Alert.BaseName}}", func(m *monitor) string { return m.head.word("application") })
 	case "PLUGIN_ID":
 		return n.byMonitor(name, "{{if .Alert.Unit}}JOB{{end}}", func(m *monitor) string {
@@ -87,7 +103,7 @@ func (n *notification) priority() string {
 		}
 	}
 	const selector = "(print .Alert.Name ` ` (or (and (eq .Alert.Priority `info`) .Alert.Key) .Alert.Unit) ` ` .Alert.Priority)"
-	return "{{$p := .Alert.Priority}}" + n.lookup("PRIORITY", selector, keys, "")
+	return "{{$p := .Alert.Priority}}{{if eq $p `ok`}}{{$p = `info`}}{{end}}" + n.lookup("PRIORITY", selector, keys, "")
 }
 
 func (n *notification) byMonitor(name, otherwise string, value func(*monitor) string) string {

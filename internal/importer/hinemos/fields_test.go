@@ -23,8 +23,13 @@ func TestCommandVariablesAndRecovery(t *testing.T) {
 		fmt.Sprintf(`<notify><notifyInfo notifyId="C" notifyType="5">
 		<notifyCommandInfo criticalValidFlg="true" criticalCommand="echo on%s" infoValidFlg="true" infoCommand="echo off%[1]s"/></notifyInfo>
 		<notifyInfo notifyId="HOOK" notifyType="7"><notifyRestInfo warnValidFlg="true" warnRestAccessId="R"/></notifyInfo></notify>`, command),
-		`<restAccess><restAccessInfo restAccessId="R" sendUrlString="https://example.com/"><sendHttpBody>{"a":"#[APPLICATION]"}</sendHttpBody></restAccessInfo></restAccess>`)
-	expect(t, r, "name:HOOK\nfor a job, #[APPLICATION]")
+		`<restAccess><restAccessInfo restAccessId="R" sendUrlString="https://example.com/"><sendHttpBody>{"a":"#[APPLICATION] #[PRIORITY_JP] #[MONITOR_DETAIL_ID]"}</sendHttpBody></restAccessInfo></restAccess>`)
+	expect(t, r, "name:HOOK\nfor a job, #[APPLICATION]\nvariables of a node are empty\n#[PRIORITY] is in English\nis the alert's key")
+	for _, c := range r.Channels {
+		if c.Language != "ja" {
+			t.Errorf("channel %s has #[PRIORITY_JP] and the language %q", c.Name, c.Language)
+		}
+	}
 	send := func(name, unit string, routed, p alert.Priority) {
 		n := alert.Notice{Priority: p, Unit: unit, Since: time.Date(2027, 1, 5, 20, 0, 0, 0, time.UTC)}
 		n.Name, n.Node, n.NodeName = name, "w", "a\nb"

@@ -59,6 +59,9 @@ var (
 )
 
 func (m *monitor) ruleText(text, line string) string {
+	if strings.Contains(text, "${") {
+		m.approximate(`"${" in its texts becomes "$ {", because it would start a variable`)
+	}
 	text = trapBinding().ReplaceAllString(strings.ReplaceAll(text, "${", "$ {"), "$${$1}")
 	text = strings.ReplaceAll(text, "#[LOG_LINE]", line)
 	if other := cmp.Or(variableSyntax().FindString(text), trapVariable().FindString(text)); other != "" {

@@ -15,12 +15,30 @@ func lazily(pattern string) func() *regexp.Regexp {
 var (
 	variableSyntax = lazily(`#\[[\w.@:-]+\]`)
 	// javaToken is quoted text, an escape or a character.
-	javaToken = lazily(`(?s)\\Q.*?(\\E|$)|\\u[[:xdigit:]]{4}|\\.|&&|.`)
+	javaToken = lazily(`(?s)\\Q.*?(\\E|$)|\\u[[:xdigit:]]{4}|\\[pP]\{\w+\}|\\.|&&|.`)
 )
 
 // substitute replaces each #[NAME].
 func substitute(text string, value func(name string) string) string {
 	return variableSyntax().ReplaceAllStringFunc(text, func(ref string) string { return value(ref[2 : len(ref)-1]) })
+}
+
+// classMembers returns the members of a Java class that RE2 lacks, or extends beyond ASCII. Otherwise it returns "".
+func classMembers(token string) string {
+	if token == `\h` {
+		return `\t\x{180e}\p{Zs}`
+	}
+	escape, name, _ := strings.Cut(strings.TrimSuffix(token, "}"), "{")
+	switch name {
+	case "Alnum", "Alpha", "Blank", "Cntrl", "Digit", "Graph", "Lower", "Print", "Punct", "Space", "Upper", "XDigit":
+		switch escape {
+		case `\p`:
+			return "[:" + strings.ToLower(name) + ":]"
+		case `\P`:
+			return "[:^" + strings.ToLower(name) + ":]"
+		}
+	}
+	return ""
 }
 
 // regex translates a Java expression. It refuses what RE2 lacks, and what RE2 would read differently.
@@ -32,6 +50,10 @@ func (c *converter) regex(java string) string {
 			c.fail("the pattern %q has a character class that RE2 lacks", java)
 		case t == "[", t == "]":
 			inClass = t == "["
+		case classMembers(t) != "" && inClass:
+			return classMembers(t)
+		case classMembers(t) != "":
+			return "[" + classMembers(t) + "]"
 		case strings.HasPrefix(t, `\Q`):
 			return regexp.QuoteMeta(strings.TrimSuffix(t[2:], `\E`))
 		case strings.HasPrefix(t, `\u`):
@@ -40,7 +62,7 @@ func (c *converter) regex(java string) string {
 		return t
 	})
 	if _, err := syntax.Parse(out, syntax.Perl); err != nil {
-		c.fail("the pattern %q is not valid in RE2, which has no look-around or back-references", java)
+		c.fail("the pattern %q is not valid in RE2, which has no look-around or back-references, and lacks some other Java syntax", java)
 	}
 	return out
 }
