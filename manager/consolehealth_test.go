@@ -37,7 +37,11 @@ func (r remote) usageAgent(nodes []futago.FacilityID) (report func(age time.Dura
 	return func(age time.Duration, percent func(string, int) float64) {
 		var plan monitoring.Plan
 		s.require("the plan", func() error {
-			if s.must(up.Send(ctx, monitoring.PlanPath, struct{}{}, &plan)); len(plan.Assignments) != 3*len(nodes) {
+			plan = monitoring.Plan{}
+			s.must(up.Send(ctx, monitoring.PlanPath, struct{}{}, &plan))
+			// The leader may also ask for single checks, which the regular results answer.
+			plan.Assignments = slices.DeleteFunc(plan.Assignments, func(a monitoring.Assignment) bool { return a.Request != "" })
+			if len(plan.Assignments) != 3*len(nodes) {
 				return fmt.Errorf("%d assignments", len(plan.Assignments))
 			}
 			return nil
