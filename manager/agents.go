@@ -80,8 +80,7 @@ type agentsReply struct {
 	Agents []futago.AgentStatus `json:"agents"`
 }
 
-var agentsQuery = leaderQuery[agentsReply]{
-	"/peer/v1/agents", "the status of agents",
+var agentsQuery = leaderQuery[agentsReply]{"/peer/v1/agents", "the status of agents",
 	func(ctx context.Context, m *Manager, _ url.Values) (agentsReply, error) {
 		ses, err := m.session()
 		if err != nil {

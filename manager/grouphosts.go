@@ -13,8 +13,7 @@ import (
 	"github.com/futago/futago/manager/internal/coordinator"
 )
 
-var groupsQuery = leaderQuery[coordinator.Status]{
-	report.Path, "the reports of groups",
+var groupsQuery = leaderQuery[coordinator.Status]{report.Path, "the reports of groups",
 	func(_ context.Context, m *Manager, _ url.Values) (coordinator.Status, error) {
 		if d := m.groupCoordinator(); d != nil {
 			return d.Status(), nil

@@ -56,8 +56,7 @@ func (m *Manager) registerMetrics() error {
 		m.alertGauge("alerts_open", "Open alerts, on the leader.", func(e *alerting.Engine) int64 { return e.Open.Load() }),
 		m.alertGauge("outbox_messages", "Queued notifications, on the leader.", func(e *alerting.Engine) int64 { return e.Queued.Load() }),
 		balancer.Collector(m.balancerStatus),
-		collector{m},
-		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
+		collector{m}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	} {
 		if err := m.registry.Register(c); err != nil {
 			return err

@@ -101,9 +101,8 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	s := &Store{
-		followed: new(followed),
-		o:        o, log: o.Logger.With("component", "store"),
+	s := &Store{followed: new(followed),
+		o: o, log: o.Logger.With("component", "store"),
 		writing: make(chan struct{}, 1), changed: make(chan struct{}),
 	}
 	if err := finishInstall(o.Path); err != nil {
