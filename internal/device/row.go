@@ -40,7 +40,16 @@ func (s *source) name(r row) string {
 	if !named && placeholder.MatchString(s.key) {
 		key += " " + r.index
 	}
-	return strings.Join(strings.Fields(key), " ")
+	return tidyKey(key)
+}
+
+// tidyKey drops a profile's prefix if the device's own name begins with it, as in "Fan Fan A".
+func tidyKey(key string) string {
+	words := strings.Fields(key)
+	if len(words) > 1 && (words[0] == "Fan" || words[0] == "Power") && strings.EqualFold(words[0], words[1]) {
+		words = words[1:]
+	}
+	return strings.Join(words, " ")
 }
 
 // item returns false for a row without a usable value or state.

@@ -83,7 +83,8 @@ func (s *State) SetUsed(keys []string) {
 		if key == "" {
 			s.hadUsage = true
 		} else {
-			s.item(key).used = true
+			i := s.item(key)
+			i.used, i.missed = true, true // until this leader has a result for it
 		}
 	}
 }

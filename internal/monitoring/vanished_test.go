@@ -75,3 +75,11 @@ func TestVanishedSensorsAreBounded(t *testing.T) {
 		t.Errorf("%d items after %d changes", s.Len(), changes)
 	}
 }
+
+func TestInheritedItemIsNotHealthyUntilChecked(t *testing.T) {
+	var s monitoring.State
+	s.SetUsed([]string{"Fan 1"})
+	if v := s.Verdicts(); len(v) != 1 || v[0].Priority != "unknown" {
+		t.Errorf("got %+v", v)
+	}
+}
