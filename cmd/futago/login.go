@@ -18,6 +18,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/alecthomas/kong"
 	"golang.org/x/term"
 
 	"github.com/futago/futago"
@@ -26,6 +27,18 @@ import (
 	"github.com/futago/futago/cluster/enrol"
 	"github.com/futago/futago/config"
 )
+
+// fingerprint is a flag's value in base64url, so it can begin with a hyphen.
+type fingerprint string
+
+// Decode implements [kong.MapperValue].
+func (f *fingerprint) Decode(ctx *kong.DecodeContext) error {
+	if ctx.Scan.Peek().IsEOL() {
+		return errors.New("needs a value")
+	}
+	*f = fingerprint(ctx.Scan.Pop().String())
+	return nil
+}
 
 // savedLogin is the file that futago login writes. It has no password.
 type savedLogin struct {
@@ -91,9 +104,9 @@ func (l *savedLogin) explain(err error) error {
 }
 
 type loginCmd struct {
-	Managers    []string `arg:"" optional:"" help:"The floating address, or both managers. Default: those of the last login."`
-	User        string   `short:"u" help:"Your name in Futago. Default: that of the last login, or admin."`
-	Fingerprint string   `help:"Trust the cluster with this fingerprint, instead of --ca or a question."`
+	Managers    []string    `arg:"" optional:"" help:"The floating address, or both managers. Default: those of the last login."`
+	User        string      `short:"u" help:"Your name in Futago. Default: that of the last login, or admin."`
+	Fingerprint fingerprint `help:"Trust the cluster with this fingerprint, instead of --ca or a question." placeholder:"STRING"`
 }
 
 // Help says where the login applies.
@@ -193,7 +206,7 @@ func (c *loginCmd) trust(e *env, addresses []string) (string, error) {
 	if _, err := chain[0].Verify(x509.VerifyOptions{Intermediates: presented}); err == nil && c.Fingerprint == "" {
 		return "", nil
 	}
-	if pin := enrol.Pin(ca); pin != c.Fingerprint && (c.Fingerprint != "" || !agrees(e, "Fingerprint: "+pin+"\nIs this the one that futago setup showed?")) {
+	if pin := enrol.Pin(ca); pin != string(c.Fingerprint) && (c.Fingerprint != "" || !agrees(e, "Fingerprint: "+pin+"\nIs this the one that futago setup showed?")) {
 		return "", futago.Errorf(futago.CodeForbidden, "%s has the unconfirmed fingerprint %s", addresses[0], pin).
 			WithAction("pass the cluster's --fingerprint, or --ca with a copy of pki/ca.crt")
 	}
