@@ -67,6 +67,12 @@ func (e *Engine) status(in *instance) monitoring.Status {
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "the agent has sent no result for more than two intervals"}}
 	case late && s.Worst() == alert.OK:
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: stalled}}
+	case late: // problems stay, but the other items are no longer known to be healthy
+		for i, v := range s.Items {
+			if v.Priority == alert.OK {
+				s.Items[i] = monitoring.Verdict{Key: v.Key, Priority: alert.Unknown, NoData: true, Message: "no check has completed for more than two intervals"}
+			}
+		}
 	}
 	return s
 }
