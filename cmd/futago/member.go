@@ -124,7 +124,7 @@ type initCmd struct {
 	Witness   string `help:"The third vote is a register: the invitation that futago witness invite printed, or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote" required:""`
 	Third     bool   `help:"The third vote is a third manager, which joins later with futago join." xor:"vote" required:""`
 	Isolation bool   `help:"Use only two hosts. NOT SAFE if the network between them fails: both continue." xor:"vote" required:""`
-	Fence     bool   `help:"Use only two hosts, each of which can power the other off. Add their devices with futago fence-device set." xor:"vote" required:""`
+	Fence     bool   `help:"Use only two hosts, each of which can power the other off. Add their devices with futago fence-device set." xor:"vote"`
 }
 
 // Help shows examples.
