@@ -76,7 +76,11 @@ func (r Runner) open(ctx context.Context, replica *task.Replica, docs []record.D
 	}
 	for _, c := range cursors {
 		// A cursor is stored with its destination, which may be newer than docs.
-		if stored, err := log.Get(ctx, destination.Destinations.Class, c.Name); err == nil && len(stored) == 0 {
+		stored, err := log.Get(ctx, destination.Destinations.Class, c.Name)
+		if err != nil {
+			return nil, err
+		}
+		if len(stored) == 0 {
 			destination.Cursors.Delete(&b, c.Name)
 			if err := r.Alerts.Submit(ctx, failure(c.Name, alert.Removed, "the destination was removed")); err != nil {
 				return nil, err
