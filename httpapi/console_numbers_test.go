@@ -62,7 +62,7 @@ func newStillCluster(t *testing.T) *stillCluster {
 	return c
 }
 
-// TestConsoleClusterNumbers compares the pages whose values a real cluster measures anew for each request.
+// TestConsoleClusterNumbers compares the pages whose values a real cluster measures again for each request.
 func TestConsoleClusterNumbers(t *testing.T) {
 	b, api := browsertest.New(t), newAPI(t, newStillCluster(t), time.Now)
 	s := httptest.NewUnstartedServer(api.Handler())
