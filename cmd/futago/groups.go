@@ -63,7 +63,7 @@ func (*groupsListCmd) Run(e *env) error {
 		row(t, "GROUP", "STATE", "HOST", zoned("SINCE"), "WHY")
 		for i := range l.Groups {
 			g := &l.Groups[i]
-			row(t, g.Name, g.Whole(), dash(string(g.State.Host)), since(g.State.Since), printable(cmp.Or(g.Problem, groupWhy(g))))
+			row(t, g.Name, g.Whole(), dash(string(g.State.Host)), since(g.State.Since), printable(cmp.Or(g.Problem, g.State.Why)))
 		}
 		if !slices.ContainsFunc(l.Groups, func(g futago.GroupStatus) bool { return !g.BuiltIn }) {
 			fmt.Fprintln(t, "There is no other group. Create one with futago groups set.")
@@ -74,14 +74,6 @@ func (*groupsListCmd) Run(e *env) error {
 			}
 		}
 	})
-}
-
-// groupWhy gives the reason for a group's state. A recovery in place is not a transition, so it has none stored.
-func groupWhy(g *futago.GroupStatus) string {
-	if _, failure, found := strings.Cut(g.State.Why, ", though "); found && g.Whole() == futago.GroupRunning && strings.HasPrefix(g.State.Why, "it stays on ") {
-		return "it runs again; earlier, " + failure
-	}
-	return g.State.Why
 }
 
 // groupArg names a group.
@@ -283,7 +275,7 @@ const (
 
 // follow tells of each step until the word is followed, or cannot be.
 func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, w futago.GroupWord) error {
-	said, verb := before.Why, w.Verb
+	said, verb := before, w.Verb
 	began := time.Now()
 	waiting := began
 	for {
@@ -292,9 +284,9 @@ func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, w
 			return err
 		}
 		s, phase := &g.State, g.Whole()
-		if s.Why != said && s.Why != "" {
-			said = s.Why
-			fmt.Fprintln(e.err, printable(said))
+		if s.Why != said.Why && s.Why != "" && (s.Step != said.Step || g.BuiltIn) { // once for each transition
+			said = *s
+			fmt.Fprintln(e.err, printable(s.Why))
 		}
 		if phase != futago.GroupWaiting {
 			waiting = time.Now()

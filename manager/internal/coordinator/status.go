@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
+	"github.com/futago/futago/internal/private"
 )
 
 // Status is the leader's view of the group hosts. The standby fetches it as JSON.
@@ -73,6 +74,7 @@ func (s *Status) Fill(st *futago.GroupStatus) {
 			markSilent(st, h)
 		}
 	}
+	st.State.Why = groups.Reason(private.Key{}, st)
 }
 
 // markSilent records that a host cannot take over a group, whatever it last reported.

@@ -31,3 +31,23 @@ func TestSilentHostCannotTakeOver(t *testing.T) {
 		check("b stopped reporting", true)
 	})
 }
+
+func TestReasonFollowsTheHostsReport(t *testing.T) {
+	for _, c := range [][2]string{
+		{"it starts on b", "it was started on b"},
+		{"a has stopped it; it starts on b", "a has stopped it; it was started on b"},
+		{"a has stopped it; it fails over to b. Cause: x", "a has stopped it; it failed over to b. Cause: x"},
+		{"it restarts on b. Cause: x; it starts on b", "it was restarted on b. Cause: x; it starts on b"},
+		{"it stays on b as it is (no host), though monitor m failed", "it runs again; earlier, monitor m failed"},
+		{"it stays on b: host a is silent", "it stayed on b: host a is silent"},
+		{"mai paused monitor m", "mai paused monitor m"},
+	} {
+		for phase, want := range map[futago.GroupPhase]string{futago.GroupStarting: c[0], futago.GroupBroken: c[0], futago.GroupRunning: c[1]} {
+			g := futago.GroupStatus{State: futago.GroupState{Wanted: true, Host: "b", Why: c[0]}}
+			s := Status{Hosts: []HostContact{{Host: "b"}}, On: []futago.GroupOnHostStatus{{Host: "b", HeardAt: time.Now(), GroupOnHost: futago.GroupOnHost{Phase: phase}}}}
+			if s.Fill(&g); g.State.Why != want {
+				t.Errorf("%s: got %q, want %q", phase, g.State.Why, want)
+			}
+		}
+	}
+}
