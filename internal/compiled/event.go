@@ -2,6 +2,7 @@ package compiled
 
 import (
 	"hash/crc32"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -44,7 +45,8 @@ type event struct {
 
 	known    map[searchKey]*result      // nil in the first round
 	samples  map[*Pattern]time.Duration // the forms of an event share one
-	buffer   []byte
+	summed   string                     // the last text of keyOf
+	sum      uint32
 	deadline time.Time
 	slow     time.Duration
 	overran  bool
@@ -89,7 +91,7 @@ func (a *Allowance) Event(match func()) {
 		}
 		e.known, e.samples = map[searchKey]*result{}, map[*Pattern]time.Duration{}
 		for _, o := range e.first {
-			*e.resultOf(o.name, o.pattern, o.text) = o.result
+			e.known[e.keyOf(o.name, o.pattern, o.text)] = &o.result
 		}
 	}
 	for e.next > 0 {
@@ -103,14 +105,25 @@ func (a *Allowance) Event(match func()) {
 	*e = event{first: e.first[:0], history: e.history}
 }
 
+func (e *event) keyOf(name string, p *Pattern, text string) searchKey {
+	if text != e.summed { // usually the same string, which compares at once
+		e.summed, e.sum = text, crc32.ChecksumIEEE([]byte(text))
+	}
+	return searchKey{name, p, len(text), e.sum}
+}
+
 func (e *event) resultOf(name string, p *Pattern, text string) *result {
-	e.buffer = append(e.buffer[:0], text...)
-	key := searchKey{name, p, len(text), crc32.ChecksumIEEE(e.buffer)}
+	key := e.keyOf(name, p, text)
 	if e.known[key] == nil {
-		lacks := e.lacksLiteral(p, text)
-		e.known[key] = &result{done: lacks, complete: lacks, estimate: leastTime(p, text)}
+		none := e.rulesOut(p, text)
+		e.known[key] = &result{done: none, complete: none, estimate: leastTime(p, text)}
 	}
 	return e.known[key]
+}
+
+// rulesOut reports whether a quick test shows that the text has no match.
+func (e *event) rulesOut(p *Pattern, text string) bool {
+	return e.lacksLiteral(p, text) || p.outline().rulesOut(text)
 }
 
 func (e *event) lacksLiteral(p *Pattern, text string) bool {
@@ -145,54 +158,58 @@ func (a *Allowance) schedule(name string, p *Pattern, text string) (found []int,
 		return nil, false
 	}
 	e.work += p.work(text)
-	if complete = e.lacksLiteral(p, text) || p.ruledOut(text); !complete {
+	if complete = e.rulesOut(p, text); !complete {
 		found, complete = a.search(name, p, text)
 	}
 	e.first = append(e.first, outcome{name, p, text, result{found: found, done: true, complete: complete}})
 	return found, complete
 }
 
+// affordable returns the longest estimate for which a text is still searched, and whether newer
+// events have shortened it.
+func (a *Allowance) affordable(text string, now time.Time) (limit time.Duration, hurried bool) {
+	e, free := &a.event, time.Duration(len(text))*slowByte
+	owed, share := e.slowDebt.left(now)*sharing, minSlow>>e.overruns
+	hurried = owed > hurriedSlow && a.Waiting != nil && a.Waiting()
+	switch {
+	case owed > maxSlow && e.slow > minSlow:
+		return free, hurried
+	case hurried && e.slow > share: // a busy host can make an ordinary search seem twice as slow
+		return 2 * free, true
+	case hurried && e.overruns > 0:
+		return 2*free + share, true
+	}
+	return math.MaxInt64, false
+}
+
 // attempt runs a search if it is its turn, and there is time left.
 func (a *Allowance) attempt(r *result, name string, p *Pattern, text string) {
-	e, start, free := &a.event, a.Now(), time.Duration(len(text))*slowByte
+	e, start := &a.event, a.Now()
 	if start.After(e.deadline) {
 		e.strainedUntil = start.Add(barTime)
 		return
 	}
-	owed := e.slowDebt.left(start) * sharing
-	hurried := owed > hurriedSlow && a.Waiting != nil && a.Waiting()
-	spent := owed > maxSlow && e.slow > minSlow
-	if hurried && !spent {
-		// A busy host can make an ordinary search seem twice as slow as it is.
-		spent, free = e.slow > minSlow>>e.overruns, 2*free
-	}
+	limit, hurried := a.affordable(text, start)
 	// A sample of a short text would cost as much as the search.
-	if short := len(text) <= longText; short && p.steps > cheapSteps || !short && !r.sampled && spent && hurried {
+	short := len(text) <= longText
+	if short && p.steps > cheapSteps || !short && !r.sampled && hurried {
 		r.estimate = e.estimate(name, p, text)
 	}
-	if !r.sampled && r.estimate <= e.level && len(text) > longText && (!spent || r.estimate <= free) {
-		if start = a.assess(r, name, p, text, start); r.done {
-			return
-		}
+	if !short && !r.sampled && r.estimate <= min(e.level, limit) {
+		start = a.assess(r, name, p, text, start)
 	}
 	switch {
-	case r.estimate > free && (spent || hurried && e.overruns > 0 && r.estimate-free > minSlow>>e.overruns):
+	case r.estimate > limit:
 		r.done, e.overran = true, hurried
-	case r.estimate > e.level:
-		if e.next == 0 || r.estimate < e.next {
-			e.next = r.estimate
-		}
-	default:
+	case r.estimate <= e.level:
 		a.run(r, name, p, text, start)
+	case e.next == 0 || r.estimate < e.next:
+		e.next = r.estimate
 	}
 }
 
-// assess rules out or samples a long text, and returns when it has finished.
+// assess samples a long text, and returns when it has finished.
 func (a *Allowance) assess(r *result, name string, p *Pattern, text string, start time.Time) time.Time {
-	if r.done = p.ruledOut(text); r.done {
-		r.complete = true
-		return start
-	}
 	r.estimate, r.sampled = max(r.estimate, a.sample(p, text)), true
 	a.event.recordPace(name, p, text, r.estimate)
 	end := a.Now()
@@ -204,10 +221,6 @@ func (a *Allowance) assess(r *result, name string, p *Pattern, text string, star
 
 func (a *Allowance) run(r *result, name string, p *Pattern, text string, start time.Time) {
 	e, free := &a.event, time.Duration(len(text))*slowByte
-	if !r.sampled && p.ruledOut(text) { // which says nothing about its pace
-		r.done, r.complete = true, true
-		return
-	}
 	r.found, r.complete = a.search(name, p, text)
 	end := a.Now()
 	took := end.Sub(start)

@@ -5,6 +5,9 @@ import (
 	"time"
 )
 
+// largeSteps is the smallest pattern whose pace says something about other patterns.
+const largeSteps = 64
+
 // history is what an [Allowance] keeps from one event to the next.
 type history struct {
 	slowDebt      debt // divided by sharing

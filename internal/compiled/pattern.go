@@ -127,8 +127,8 @@ func Estimate(pattern string) (Cost, error) {
 	if c.OnePass <= maxOnePass {
 		c.Bytes, c.OnePass = c.Bytes+c.OnePass, 0
 	}
-	if c.Steps >= largeSteps {
-		c.Bytes += c.Bytes / outlineShare
+	if c.Steps >= outlineSteps {
+		c.Bytes += outlineBytes
 	}
 	return c, nil
 }
@@ -165,7 +165,7 @@ func Regexp(pattern string) (*Pattern, error) {
 		return &Pattern{
 			Regexp: re, steps: max(1, c.Worst),
 			literals: sync.OnceValue(func() []string { return requiredLiterals(pattern) }),
-			outline:  sync.OnceValue(func() *Pattern { return outlineOf(pattern, c) }),
+			outline:  sync.OnceValue(func() *outline { return outlineOf(pattern, c) }),
 		}, err
 	})
 }

@@ -25,7 +25,7 @@ type Pattern struct {
 	*regexp.Regexp
 	steps    int64           // in the worst case
 	literals func() []string // folded; every match contains them
-	outline  func() *Pattern
+	outline  func() *outline
 	took     atomic.Int64 // nanoseconds that a recent search has run, which give its rank in the queue
 }
 

@@ -16,7 +16,7 @@ import (
 func TestAllowanceSkipsCostlyRulesOnly(t *testing.T) {
 	c := Config{Names: mib.NewTable(nil), Nodes: &repository.Index{}}
 	for i := range 40 {
-		pattern := fmt.Sprintf(`error.*(\w{1,100}){1,10}[#%%]{%d}`, i+1)
+		pattern := fmt.Sprintf(`error.*(\w{1,100}){1,10}[#%%]{%d}`, i+2) // only the count fails
 		if i == 39 {
 			pattern = "payload"
 		}
@@ -37,7 +37,7 @@ func TestAllowanceSkipsCostlyRulesOnly(t *testing.T) {
 	}{{20, time.Hour, false}, {200, 0, false}, {8000, time.Second, true}, {60_000, time.Second, true}} {
 		now := time.Unix(1, 0)
 		a := &compiled.Allowance{Now: func() time.Time { now = now.Add(x.each); return now }}
-		trap := &futago.Trap{Kind: futago.KindSyslog, Message: "error payload" + strings.Repeat(" ", x.length)}
+		trap := &futago.Trap{Kind: futago.KindSyslog, Message: "error payload#" + strings.Repeat(" ", x.length)}
 		if hits := set.MatchWithin(Occurrence{Event: 1, Count: 1, Trap: trap}, a); len(hits) != 1 || hits[0].Name != "r39" || len(a.TakeSkipped()) > 0 != x.skips {
 			t.Errorf("%+v: %d hits", x, len(hits))
 		}
@@ -45,7 +45,7 @@ func TestAllowanceSkipsCostlyRulesOnly(t *testing.T) {
 }
 
 func TestSkippedRulesAreNamedAndRaiseNothing(t *testing.T) {
-	const slow = `(\w{1,200})\s[xy]\d`
+	const slow = `(\w{1,200})\b\s?[ax]\d?` // only a full search decides on \b
 	c := Config{Names: mib.NewTable(nil), Nodes: &repository.Index{}}
 	for _, r := range []Rule{
 		{Name: "exclude", Event: Match{Pattern: "a", Exclude: slow}},
@@ -70,7 +70,7 @@ func TestSkippedRulesAreNamedAndRaiseNothing(t *testing.T) {
 	hits, state := set.MatchWithin(Occurrence{Event: 7, Count: 1, Trap: trap}, a), newState()
 	state.Settle(7, a)
 	if len(hits) != 0 || len(state.signals) != 2 || state.signals[0].Key != "rule exclude" || !strings.HasPrefix(state.signals[1].Message, "rule structured was not tried on event 7") {
-		t.Errorf("hits %+v, signals %+v", hits, state.signals)
+		t.Errorf("%d hits, signals %+v", len(hits), state.signals)
 	}
 }
 

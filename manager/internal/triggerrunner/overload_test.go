@@ -39,7 +39,7 @@ func (o *observer) Submit(_ context.Context, in alert.Input) error {
 }
 
 func TestSlowTriggerHurtsOnlyItself(t *testing.T) {
-	const slow = `(\w{1,200})\s[xy]\d`
+	const slow = `(\w{1,200})\b\s?[ax]\d?` // only a full search decides on \b
 	s := replicatest.NewSolo(t, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))
 	s.Must(s.Propose(&command.PutJobUnit{Unit: futago.JobUnit{Job: futago.Job{ID: "u", Jobs: []futago.Job{{ID: "j", Approval: &futago.JobApproval{Question: "q"}}}}}}))
 	for name, e := range map[string]futago.TriggerEvent{
