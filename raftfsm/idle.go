@@ -31,9 +31,10 @@ type idleTransport struct {
 
 	mu      sync.Mutex // guards what follows
 	known   map[raft.ServerID]position
-	written uint64        // the last index whose write has begun
-	urgent  int           // handovers in progress
-	news    chan struct{} // closed when a delayed append must go; nil if none waits
+	absent  map[raft.ServerID]chan struct{} // closed when a heartbeat succeeds again
+	written uint64                          // the last index whose write has begun
+	urgent  int                             // handovers in progress
+	news    chan struct{}                   // closed when a delayed append must go; nil if none waits
 }
 
 // position is what a member has confirmed to know.
@@ -46,19 +47,27 @@ func positionOf(q *raft.AppendEntriesRequest) position {
 // AppendEntries implements [raft.Transport].
 func (t *idleTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, q *raft.AppendEntriesRequest, a *raft.AppendEntriesResponse) error {
 	heartbeat, delayed := positionOf(q) == position{term: q.Term}, false
+	register := id == raft.ServerID(futago.MemberW) && t.peerProof != nil
+	back := t.absence(id)
 	switch {
 	case !t.leads(q.Term):
 	case !heartbeat:
 		delayed = t.awaitNews(id, q)
-	case id == raft.ServerID(futago.MemberW) && t.peerProof != nil:
+	case register:
 		delayed = t.awaitSilentPeer(q.Term)
 	}
 	if delayed && !t.leads(q.Term) {
 		return errIdleOver // the next leader would take it for a sign that this one still leads
 	}
 	err := t.closableTransport.AppendEntries(id, to, q, a)
+	if err != nil && !heartbeat && !register {
+		t.awaitReturn(back, q.Term)
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if heartbeat {
+		t.heard(id, err)
+	}
 	if err != nil || !a.Success { // it may have restarted, and forgotten the commit index
 		delete(t.known, id)
 		t.wake()
