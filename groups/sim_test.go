@@ -28,6 +28,8 @@ type sim struct {
 	flights  []flight
 	grants   int
 	applied  int // entries
+
+	beforePlan func(i int, d *deputy) // optional
 }
 
 // deputy is a manager that believes to lead.
@@ -183,6 +185,9 @@ func (m *sim) lead(i int, d *deputy) {
 	}
 	if d.busy || m.now < d.look {
 		return
+	}
+	if m.beforePlan != nil {
+		m.beforePlan(i, d)
 	}
 	steps, next := Plan(d.world, at(m.now))
 	if d.look = 1 << 62; !next.IsZero() {
