@@ -279,6 +279,7 @@ func (l *List) arrive(v *visit, a futago.Agent, p futago.AgentPoll, from netip.A
 	if s == nil {
 		s = &session{since: now}
 		l.all[a.ID] = s
+		l.endClone(a, from)
 	} else if err := l.again(s, p, from, now); err != nil {
 		return err
 	}

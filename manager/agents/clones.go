@@ -1,6 +1,7 @@
 package agents
 
 import (
+	"net/netip"
 	"time"
 
 	"github.com/futago/futago"
@@ -14,6 +15,20 @@ var errCloned = futago.Errorf(futago.CodeUnavailable, "another process may be us
 func (l *List) suspectClone(agent string, d time.Duration) {
 	if until := time.Now().Add(d); until.After(l.clones[agent]) {
 		l.clones[agent] = until
+	}
+}
+
+// endClone ends a conflict when one of its two hosts connects as a newer agent. If both
+// processes still use the old certificate, their next polls raise it again. The caller holds mu.
+func (l *List) endClone(newer futago.Agent, from netip.Addr) {
+	for id := range l.clones {
+		switch s := l.all[id]; {
+		case s == nil || !s.twin.IsValid() || !newer.EnrolledAt.After(s.agent.EnrolledAt):
+		case from == s.twin:
+			s.twin = netip.Addr{}
+		case from == s.from && s.here == nil: // the refused process may take over
+			s.twin, s.former = netip.Addr{}, ""
+		}
 	}
 }
 

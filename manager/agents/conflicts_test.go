@@ -34,3 +34,30 @@ func TestConflictDoesNotWaitForALongPoll(t *testing.T) {
 		}
 	})
 }
+
+func TestConflictEndsWhenACloneIsEnrolled(t *testing.T) {
+	for _, enrolled := range []int{0, 1} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld()
+			l := w.list()
+			l.Begin()
+			first := newHost(t, w, l, "hosta", "192.0.2.1")
+			first.must()
+			second := *first
+			second.poll.Instance, second.from = "copy", first.from.Next()
+			second.must()
+			_, _ = first.ask() // refused
+			time.Sleep(time.Second)
+			newHost(t, w, l, "unrelated", "192.0.2.77").must()
+			nodes, _ := l.Conflicts(private.Key{})
+			want(t, nodes["A"], "enrol --force")
+			hosts, renewed := []*host{first, &second}, newHost(t, w, l, "hostb", "192.0.2.2")
+			renewed.from = hosts[enrolled].from
+			renewed.must()
+			hosts[1-enrolled].must()
+			if nodes, _ := l.Conflicts(private.Key{}); len(nodes) > 0 || l.Status(w.enrolled)[0].Problem != "" {
+				t.Errorf("host %d: conflicts %v, status %+v", enrolled, nodes, l.Status(w.enrolled))
+			}
+		})
+	}
+}

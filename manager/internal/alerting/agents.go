@@ -22,6 +22,10 @@ func (w *watch) agentConflicts() {
 		s := system(agentConflict, "", alert.Warning, message)
 		s.Node = string(node)
 		problems = append(problems, s)
+		if w.open[s.Subject] != "" && w.conflicts[node] != message { // an enrolled clone may still serve the node
+			s.Refresh = true
+			w.signals = append(w.signals, s)
+		}
 	}
 	for s, p := range w.open {
 		if node := futago.FacilityID(s.Node); s.Name == agentConflict && !complete && nodes[node] == "" && w.conflicts[node] == "" {
