@@ -245,7 +245,10 @@ func (a *Attempt) reject(now time.Time, err error) {
 	if h.accepted {
 		p.reversals++
 	}
-	p.rejections, p.proven, p.cause = p.rejections+1, time.Time{}, fmt.Sprintf("%s: %.400s", a.name, a.masked(err))
+	p.rejections, p.proven, p.cause = p.rejections+1, time.Time{}, fmt.Sprintf("%.400s", a.masked(err))
+	if !strings.Contains(p.cause, a.name+": ") {
+		p.cause = a.name + ": " + p.cause
+	}
 	if rounds, found := a.gate.inherited[a.id.account]; found {
 		delete(a.gate.inherited, a.id.account)
 		p.rejections, p.rounds = maxRejections, max(p.rounds, rounds)

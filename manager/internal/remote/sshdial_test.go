@@ -53,6 +53,9 @@ func TestRejectedSSHPasswordRests(t *testing.T) {
 			t.Fatalf("%d tries: %v", tries.Load(), err)
 		}
 	}
+	if cause := gate.Accounts()["SSH batch"]; strings.Count(cause, at.String()) != 1 {
+		t.Errorf("the address must appear once: %s", cause)
+	}
 	n.SSH.Password = "current"
 	client, err := dialSSH(ctx, n)
 	if err != nil || gate.Accounts()["SSH batch"] != "" {

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/destination"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/signin"
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/expiry"
@@ -61,6 +62,7 @@ func (s *Sim) Standby() *task.Replica {
 
 // startTasks mirrors leaderTasks in package manager.
 func (p *process) startTasks(ctx context.Context) *Term {
+	ctx = (&signin.Gate{Alerts: true}).With(ctx, signin.Routine)
 	env, keys, registry := p.env, replicatest.Keys{}, prometheus.NewRegistry()
 	t := &Term{Env: env, Replica: p.replica, Alerts: alerting.New(env, p.courier()), Scheduler: p.scheduler(), process: p}
 	samples := history.NewRecorder(ctx, env, t.Alerts, history.Counter(registry))
