@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/internal/batch/sessioncsv"
 )
 
@@ -77,7 +78,7 @@ func (c *sessionsCmd) Run(e *env, k *kong.Context) (err error) {
 		}
 		row(t, "SESSION", "UNIT", zoned("STARTED"), "BY", "DAY", "ENDED", "STATE")
 		for _, s := range p.Sessions {
-			row(t, s.ID, ofUnit(&s.SessionStart, s.Whole.Job), s.StartedAt.Local().Format(time.DateTime), printable(startedBy(s.Trigger)),
+			row(t, s.ID, ofUnit(&s.SessionStart, s.Whole.Job), s.StartedAt.Local().Format(time.DateTime), printable(batch.StartedBy(s.Trigger)),
 				s.Day, since(s.Whole.EndedAt), jobState(&s.Whole))
 		}
 		if p.Next > 0 {
@@ -104,13 +105,6 @@ func ofUnit(s *futago.SessionStart, whole futago.JobID) string {
 		return string(s.Unit)
 	}
 	return fmt.Sprintf("%s %s", s.Unit, whole)
-}
-
-func startedBy(t futago.JobTrigger) string {
-	if run := strings.Split(t.Run, "~"); len(run) > 2 {
-		return "job " + run[1] + " in " + run[0]
-	}
-	return cmp.Or(t.Run, t.By, t.Kind)
 }
 
 // jobState tells how far a job has come, in a few words.
@@ -162,7 +156,7 @@ func (c *sessionShowCmd) Run(e *env) error {
 		return err
 	}, func(t *tabwriter.Writer, s futago.SessionDetail) {
 		fmt.Fprintf(t, "Session %s of %s, started %s by %s\n", s.ID, ofUnit(&s.SessionStart, s.Whole.Job),
-			s.StartedAt.Local().Format(time.DateTime), printable(startedBy(s.Trigger)))
+			s.StartedAt.Local().Format(time.DateTime), printable(batch.StartedBy(s.Trigger)))
 		if s.Day != "" {
 			fmt.Fprintf(t, "  business day %s\n", s.Day)
 		}

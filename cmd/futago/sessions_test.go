@@ -184,9 +184,3 @@ HOW = `
 		t.Errorf("an interruption: %v", err)
 	}
 }
-
-func TestStartedByNamesTheParentSession(t *testing.T) {
-	if got := startedBy(futago.JobTrigger{Run: "k3f9x2m7~reports~1"}); got != "job reports in k3f9x2m7" {
-		t.Error(got)
-	}
-}

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"crypto/rand"
 	"fmt"
 	"html/template"
@@ -11,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/internal/trapview"
 )
 
@@ -65,7 +65,7 @@ var funcs = template.FuncMap{
 	"measured":     measured,
 	"causeOf":      causeOf,
 	"serviceAfter": serviceAfter,
-	"startedBy":    func(t futago.JobTrigger) string { return cmp.Or(t.Run, t.By, t.Kind) },
+	"startedBy":    batch.StartedBy,
 
 	"scheduleWords": scheduleWords,
 }

@@ -3,7 +3,9 @@
 package batch
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago"
 )
@@ -51,4 +53,12 @@ func First(net *futago.Job, matches func(*futago.Job) bool) *futago.Job {
 		}
 	}
 	return nil
+}
+
+// StartedBy names the user, trigger or parent job that started a session.
+func StartedBy(t futago.JobTrigger) string {
+	if run := strings.Split(t.Run, "~"); len(run) > 2 {
+		return "job " + run[1] + " of session " + run[0]
+	}
+	return cmp.Or(t.Run, t.By, t.Kind)
 }

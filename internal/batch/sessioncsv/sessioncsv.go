@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/internal/textfile"
 )
 
@@ -77,7 +78,7 @@ func (x Export) job(w *csv.Writer, h *futago.SessionHead, j *futago.SessionTree)
 		seconds = strconv.FormatFloat(j.EndedAt.Sub(j.StartedAt).Seconds(), 'f', 3, 64)
 	}
 	err := w.Write([]string{
-		h.ID, string(h.Unit), h.Day, h.Trigger.Kind, textfile.Protect(cmp.Or(h.Trigger.Run, h.Trigger.By)), string(j.Job),
+		h.ID, string(h.Unit), h.Day, h.Trigger.Kind, textfile.Protect(batch.StartedBy(h.Trigger)), string(j.Job),
 		string(j.State), string(j.Reason), string(j.Status), value, x.stamp(j.StartedAt), x.stamp(j.EndedAt), seconds, textfile.Protect(j.Detail),
 	})
 	for i := 0; err == nil && i < len(j.Jobs); i++ {
