@@ -22,6 +22,7 @@ var variable = regexp.MustCompile(`\$\{([^}]*)(\}?)`)
 var eventVariables = map[string]func(view) string{
 	"message": func(v view) string { return v.Message },
 	"line":    func(v view) string { return trapview.Line(v.Trap) },
+	"dollar":  func(view) string { return "$" },
 	"tag":     func(v view) string { return v.tag },
 	"host":    func(v view) string { return sender(v.Trap) },
 	"value": func(v view) string {
@@ -39,7 +40,8 @@ const labelFilter = "|label"
 func (r Rule) MinVersion() clusterversion.Version {
 	all := r.Key + r.Message + r.Detail + cmp.Or(r.Threshold, &Threshold{}).Value
 	line := strings.Contains(all, "${line}") && !strings.Contains(string(r.Event.Pattern), "<line>")
-	if line || strings.Contains(all, labelFilter+"}") || strings.Contains(all, "${#") {
+	dollar := strings.Contains(all, "${dollar}") && !strings.Contains(string(r.Event.Pattern), "<dollar>")
+	if line || dollar || strings.Contains(all, labelFilter+"}") || strings.Contains(all, "${#") {
 		return clusterversion.V3
 	}
 	return clusterversion.V1
@@ -141,7 +143,7 @@ func checkSearched(template string) error {
 		if n := position(name); n > 0 {
 			name = "#" + strconv.Itoa(n)
 		}
-		if slices.Contains(names, name) || len(names) == maxSearched {
+		if name != "dollar" && slices.Contains(names, name) || len(names) == maxSearched {
 			return fmt.Errorf("text: may have %d variables, each of them once", maxSearched)
 		}
 		names = append(names, name)
