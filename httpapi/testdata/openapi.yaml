@@ -4196,6 +4196,7 @@ components:
             enum:
               - start
               - end
+              - failure
             type: string
           type:
             - array
@@ -4665,6 +4666,7 @@ components:
             enum:
               - start
               - end
+              - failure
             type: string
           type:
             - array

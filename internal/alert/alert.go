@@ -394,6 +394,21 @@ func (n Notice) BaseName() string {
 	return n.Name
 }
 
+// SessionPointer precedes the session's ID at the end of a job alert's message.
+const SessionPointer = "; see futago session show "
+
+// Session is the ID of the job session that the notice reports, if any.
+func (n Notice) Session() (id string) {
+	switch i := strings.LastIndex(n.Message, SessionPointer); {
+	case n.Unit == "":
+	case n.Name == "job-late" || n.Name == "job-waiting":
+		id, _, _ = strings.Cut(n.Key, "/")
+	case i >= 0:
+		id, _, _ = strings.Cut(n.Message[i+len(SessionPointer):], ";")
+	}
+	return id
+}
+
 // Label is the priority as people read it: an alert that expired or was closed by hand says so.
 func (n Notice) Label() Priority {
 	if n.Reason == Expired || n.Reason == Closed {

@@ -29,6 +29,7 @@ var BuiltIn = []string{
 	"job-failed",
 	"job-late",
 	"job-not-started",
+	"job-result",
 	"job-started",
 	"job-waiting",
 	"no-quorum",

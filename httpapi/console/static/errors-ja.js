@@ -544,7 +544,6 @@ window.translateError = (() => {
     "each event and each file starts a session": "イベントやファイルごとにセッションを開始します",
     "event {} of a file is unknown": "ファイルのイベント $1 は不明です",
     "export it again and make the change there, or leave the revision out to import anyway": "エクスポートし直して変更するか、リビジョンを削除してインポートしてください",
-    "failures are notified without it": "失敗は指定しなくても通知されます",
     "from or the directory": "転送元またはディレクトリ",
     "futago scope set {}": "futago scope set $1 を実行します",
     "give either a metric or a query": "メトリクスとクエリのどちらか一方を指定してください",

@@ -16,6 +16,7 @@ import (
 
 // channels converts the fields of one priority, whose names start with p.
 func (n *notification) channels(p string) []notify.Channel {
+	n.tableBytes = 0
 	switch n.item.number("notifyType", 0) {
 	case byMail:
 		return n.mail(p)
@@ -45,7 +46,7 @@ func (n *notification) template(text string) string {
 
 // language returns the language of the channel for a Hinemos template.
 func language(text string) string {
-	if strings.Contains(text, "#[PRIORITY_JP") || strings.ContainsFunc(text, func(r rune) bool { return r >= 0x3000 }) {
+	if strings.Contains(text, "#[PRIORITY_JP") || hasJapanese(text) {
 		return "ja"
 	}
 	return ""
@@ -158,9 +159,9 @@ func (n *notification) job(p string) *notify.Job {
 	return &notify.Job{Unit: start.Unit, Job: start.Job}
 }
 
-var commandEnvironment = map[string]string{
-	"FACILITY_ID": "NODE", "IP_ADDRESS": "ADDRESS", "MONITOR_ID": "BASE_NAME", "MONITOR_DETAIL_ID": "KEY", "MESSAGE": "MESSAGE", "ORG_MESSAGE": "DETAIL",
-}
+var commandEnvironment = map[string]string{"MESSAGE": "FUTAGO_MESSAGE", "ORG_MESSAGE": "FUTAGO_DETAIL"}
+
+var shellName = lazily(`^\w+$`)
 
 // command passes the variables that the environment lacks as the lines of the channel's text.
 // For the priority ok, it runs the command for info, and only at a recovery.
@@ -176,19 +177,15 @@ func (n *notification) command(p string) notify.Channel {
 	n.detail.ignore(p + "EffectiveUser")
 	n.approximate("its command runs on Futago's managers as their user; each variable is one word")
 	run := shellText(n.detail.raw(p+"Command"), func(name string) string {
-		switch name, _, _ = strings.Cut(name, ":"); {
-		case commandEnvironment[name] != "":
-			n.reportDifference(name)
-			return "FUTAGO_" + commandEnvironment[name]
-		case name == "PRIORITY":
-			n.approximate("#[PRIORITY] is in English in its command; #[PRIORITY_JP] is in Japanese")
-			name = "PRIORITY_EN"
-		case name == "PRIORITY_JP":
-			c.Language = "ja"
+		if name, _, _ = strings.Cut(name, ":"); commandEnvironment[name] != "" {
+			return commandEnvironment[name]
 		}
 		field := n.field(name)
 		if field == "" {
 			n.fail("a command's environment has nothing like #[%s]", name)
+		}
+		if !shellName().MatchString(name) {
+			name = fmt.Sprintf("%x", name)
 		}
 		if read := "IFS= read -r HINEMOS_" + name + "; "; !strings.Contains(reads, read) {
 			reads, c.Text = reads+read, c.Text+field+"\n"

@@ -2,6 +2,7 @@ package hinemos
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
@@ -182,7 +183,7 @@ func (u *unit) subscribeJob(id string, e *element, j *futago.Job) {
 		if priorities[code] != p {
 			u.approximate("%s sends %s to its recipients for %s, as in Hinemos, but the alert itself has the priority %s", id, kind, priorities[code], p)
 		}
-		u.subscriptions[id] = append(u.subscriptions[id], subscription{as: priorities[code], priority: p, jobAlert: kind, name: name})
+		u.subscriptions[id] = append(u.subscriptions[id], subscription{as: priorities[code], priority: p, jobAlert: kind, name: name, target: j.On})
 		return true
 	}
 	unit, key := string(u.out.ID), string(u.out.ID)
@@ -195,11 +196,14 @@ func (u *unit) subscribeJob(id string, e *element, j *futago.Job) {
 	if add("normalPriority", "job-ended", alert.Info, key) {
 		j.Notify = append(j.Notify, "end")
 	}
-	if warns := add("warnPriority", "job-failed", alert.Warning, unit); add("abnormalPriority", "job-failed", alert.Critical, unit) || warns {
-		u.approximate("%s reports the failure of any job in the unit, also one that its net tolerates", id)
+	if warns := add("warnPriority", jobResult, alert.Warning, key); add("abnormalPriority", jobResult, alert.Critical, key) || warns {
+		if !slices.Contains(j.Notify, "failure") {
+			u.resultJobs[unit]++
+		}
+		j.Notify = append(j.Notify, "failure")
 	}
 	for _, p := range []string{"startDelay", "endDelay"} {
-		if e.flag(p) && e.flag(p+"Notify") && add(p+"NotifyPriority", "job-late", alert.Warning, unit) {
+		if e.flag(p) && e.flag(p+"Notify") && add(p+"NotifyPriority", jobLate, alert.Warning, unit) {
 			u.approximate("%s reports the delay of any job in the unit, as a warning", id)
 		}
 	}

@@ -62,13 +62,16 @@ type converter struct {
 	report
 	export *Export
 
-	properties    map[string]*element
-	notifications map[string]*element
-	subscriptions map[string][]subscription // by notification
-	subscribers   map[string][]*monitor     // by notification
-	nodeSources   []*element                // of Repository.Nodes
-	nodeVariables map[string]bool
-	index         *repository.Index
+	properties     map[string]*element
+	notifications  map[string]*element
+	subscriptions  map[string][]subscription // by notification
+	subscribers    map[string][]*monitor     // by notification
+	rulePatterns   map[string]string         // Hinemos's own, by rule
+	resultJobs     map[string]int            // the number of jobs that notify failures, by unit
+	exportLanguage string                    // see japanese
+	nodeSources    []*element                // of Repository.Nodes
+	nodeVariables  map[string]bool
+	index          *repository.Index
 	// These have what was imported, by Hinemos's ID.
 	calendars, queues map[string]string
 	checks            map[string]string // monitors that a job can run
@@ -82,8 +85,8 @@ func Convert(export *Export, o Options) (Result, error) {
 	c := &converter{
 		Options: o, export: export, report: report{labels: map[*element]string{}, noted: map[importer.Note]bool{}},
 		subscriptions: map[string][]subscription{}, nodeVariables: map[string]bool{}, calendars: map[string]string{},
-		subscribers: map[string][]*monitor{},
-		queues:      map[string]string{}, checks: map[string]string{}, units: map[string]*unit{}, placeOwners: map[futago.FacilityID]string{},
+		subscribers: map[string][]*monitor{}, rulePatterns: map[string]string{}, resultJobs: map[string]int{},
+		queues: map[string]string{}, checks: map[string]string{}, units: map[string]*unit{}, placeOwners: map[futago.FacilityID]string{},
 	}
 	c.properties = c.byID("property", "key", c.items("HinemosProperty", "HinemosPropertyInfo"))
 	c.notifications = c.byID("notification", "notifyId", c.items("notify", "notifyInfo"))

@@ -9,14 +9,17 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
 )
 
-// maxLookup limits the bytes of a table in a template.
-const maxLookup = 12 << 10
+// maxLookup limits the bytes of a table in a template, and maxLookups those of all in a channel.
+const (
+	maxLookup  = 12 << 10
+	maxLookups = 4 * maxLookup
+)
 
 var templateFields = map[string]string{
-	"FACILITY_ID": ".Alert.Node", "FACILITY_NAME": "line (or .Alert.NodeName .Alert.Node)", "SCOPE": "line (or .Alert.NodeName .Alert.Node)",
-	"IP_ADDRESS": ".Alert.Address", "MONITOR_ID": ".Alert.BaseName", "MONITOR_DETAIL_ID": ".Alert.Key", "MESSAGE": ".Alert.Message",
+	"MONITOR_ID": "line (or .Alert.Session .Alert.BaseName)", "MESSAGE": ".Alert.Message",
 	"ORG_MESSAGE": "or .Alert.Detail .Alert.Message", "GENERATION_DATE": "(local .Alert.At).Format `2006/01/02 15:04:05`",
 }
 
@@ -25,40 +28,30 @@ func literal(text string) string {
 	return "{{" + strconv.Quote(strings.NewReplacer("\r", "", "\n", " ").Replace(text)) + "}}"
 }
 
-// reportDifference notes a variable whose value is not the one that Hinemos gives it.
-func (n *notification) reportDifference(name string) {
-	jobs := slices.ContainsFunc(n.subscriptions[n.id], func(s subscription) bool { return s.jobAlert != "" })
-	switch name {
-	case "APPLICATION", "MONITOR_ID":
-		if jobs {
-			n.approximate("for a job, #[%s] is the alert's name", name)
-		}
-	case "FACILITY_ID", "FACILITY_NAME", "SCOPE", "IP_ADDRESS", "IP_ADDRESS_V4", "NODE_NAME":
-		if jobs {
-			n.approximate("for a job, #[FACILITY_ID] and the other variables of a node are empty")
-		}
-	case "MONITOR_DETAIL_ID":
-		n.approximate("#[MONITOR_DETAIL_ID] is the alert's key, such as a device or a job unit, and never a pattern")
-	}
-}
-
 // field returns the template for a variable of a notification, or "" if there is none.
 func (n *notification) field(name string) string {
 	name, _, _ = strings.Cut(name, ":")
-	n.reportDifference(name)
 	switch name {
 	case "NOTIFY_ID":
 		return literal(n.id)
 	case "NOTIFY_DESCRIPTION":
 		return literal(n.item.word("description"))
-	case "PRIORITY", "PRIORITY_JP":
-		return n.priority() + "{{word $p}}"
-	case "PRIORITY_EN":
-		return n.priority() + "{{$p}}"
+	case "PRIORITY", "PRIORITY_JP", "PRIORITY_EN":
+		const words = "{{if eq $p `critical`}}%s{{else if eq $p `warning`}}%s{{else if eq $p `info`}}%s{{else if eq $p `unknown`}}%s{{else}}{{word $p}}{{end}}"
+		if name == "PRIORITY_JP" || name == "PRIORITY" && n.japanese(name) {
+			return n.priority() + fmt.Sprintf(words, "危険", "警告", "情報", "不明")
+		}
+		return n.priority() + fmt.Sprintf(words, "Critical", "Warning", "Info", "Unknown")
+	case "MONITOR_DETAIL_ID":
+		return n.detailID(name)
 	case "PRIORITY_NUM":
 		return n.priority() + "{{if eq $p `critical`}}0{{else if eq $p `warning`}}2{{else if eq $p `info`}}3{{else}}1{{end}}"
 	case "APPLICATION":
-		return n.byMonitor(name, "{{.Alert.BaseName}}", func(m *monitor) string { return m.head.word("application") })
+		jobs := "Job Management"
+		if slices.ContainsFunc(n.subscriptions[n.id], func(s subscription) bool { return s.jobAlert != "" }) && n.japanese(name) {
+			jobs = "ジョブ管理"
+		}
+		return n.byMonitor(name, "{{if .Alert.Unit}}"+jobs+"{{else}}{{.Alert.BaseName}}{{end}}", func(m *monitor) string { return m.head.word("application") })
 	case "PLUGIN_ID":
 		return n.byMonitor(name, "{{if .Alert.Unit}}JOB{{end}}", func(m *monitor) string {
 			kind := m.head.word("monitorTypeId")
@@ -69,25 +62,83 @@ func (n *notification) field(name string) string {
 		})
 	case "MONITOR_DESCRIPTION":
 		return n.byMonitor(name, "{{line .Alert.Description}}", func(m *monitor) string { return m.out.Description })
-	case "NODE_NAME":
-		return n.byNode(name, "{{.Alert.Node}}", func(node *futago.Node) string {
-			if len(node.HostNames) == 0 || node.HostNames[0] == string(node.ID) {
-				return ""
-			}
-			return node.HostNames[0]
-		})
-	case "IP_ADDRESS_V4":
-		n.approximate("#[IP_ADDRESS_V4] is replaced by #[IP_ADDRESS]")
-		name = "IP_ADDRESS"
 	}
 	if field := templateFields[name]; field != "" {
 		return "{{" + field + "}}"
 	}
-	return ""
+	return n.nodeField(name)
+}
+
+// nodeField is field for the variables of a node.
+func (n *notification) nodeField(name string) string {
+	switch name {
+	case "FACILITY_ID":
+		return n.byJob(name, "{{line .Alert.Node}}", func(node *futago.Node) string { return string(node.ID) })
+	case "FACILITY_NAME", "SCOPE":
+		return n.byJob(name, "{{line (or .Alert.NodeName .Alert.Node)}}", func(node *futago.Node) string { return cmp.Or(node.Name, string(node.ID)) })
+	case "IP_ADDRESS_V4":
+		n.approximate("#[IP_ADDRESS_V4] is replaced by #[IP_ADDRESS]")
+		fallthrough
+	case "IP_ADDRESS":
+		return n.byJob(name, "{{line .Alert.Address}}", monitoring.Address)
+	case "NODE_NAME":
+		other := func(node *futago.Node) string {
+			if len(node.HostNames) == 0 || node.HostNames[0] == string(node.ID) {
+				return ""
+			}
+			return node.HostNames[0]
+		}
+		return n.byJob(name, n.byNode(name, "{{line .Alert.Node}}", other), func(node *futago.Node) string { return cmp.Or(other(node), string(node.ID)) })
+	}
+	if !n.nodeVariables[nodeVariableName(name)] {
+		return ""
+	}
+	value := func(node *futago.Node) string { return node.Variables[nodeVariableName(name)] }
+	return n.byJob(name, n.byNode(name, literal("#["+name+"]"), value), value)
+}
+
+// byJob adds the values for jobs, whose alerts have no node. A net has none in Hinemos either.
+func (n *notification) byJob(name, otherwise string, value func(*futago.Node) string) string {
+	keys := map[string][]string{}
+	for _, s := range n.subscriptions[n.id] {
+		text := ""
+		switch node, found := n.index.Node(futago.FacilityID(s.target)); {
+		case s.target == "":
+		case s.jobAlert == jobLate || strings.Contains(s.target, "{{"):
+			n.approximate("the variables of a node have no value for a delay, or if a variable chooses the job's node")
+		case found:
+			text = value(&node)
+		case name == "FACILITY_ID":
+			text = s.target
+		default:
+			n.approximate("#[%s] has no value for a job that runs on a scope", name)
+		}
+		if text != "" {
+			keys[literal(text)] = append(keys[literal(text)], s.name)
+		}
+	}
+	return n.lookup(name, "(and .Alert.Unit .Alert.Key)", keys, otherwise)
+}
+
+// detailID is the pattern that matched a log line, and empty for a job.
+func (n *notification) detailID(name string) string {
+	keys := map[string][]string{}
+	for _, m := range n.subscribers[n.id] {
+		exact := false
+		for i := range m.rules {
+			if pattern, found := n.rulePatterns[m.rules[i].Name]; found {
+				keys[literal(pattern)], exact = append(keys[literal(pattern)], m.rules[i].Name), true
+			}
+		}
+		if !exact {
+			n.approximate("for a check or trap, #[%s] is the alert's key, such as a device", name)
+		}
+	}
+	return n.lookup(name, ".Alert.Name", keys, "{{if not .Alert.Unit}}{{line .Alert.Key}}{{end}}")
 }
 
 // priority returns a template that sets $p to the priority that Hinemos gives the alert.
-// If the jobs of a unit disagree, the alert keeps its own.
+// If the delays of a unit disagree, the alert keeps its own.
 func (n *notification) priority() string {
 	wanted, keys := map[string][]alert.Priority{}, map[string][]string{}
 	for _, s := range n.subscriptions[n.id] {
@@ -102,7 +153,7 @@ func (n *notification) priority() string {
 			keys[set] = append(keys[set], key)
 		}
 	}
-	const selector = "(print .Alert.Name ` ` (or (and (eq .Alert.Priority `info`) .Alert.Key) .Alert.Unit) ` ` .Alert.Priority)"
+	const selector = "(print .Alert.Name ` ` (or (and (ne .Alert.Name `job-late`) .Alert.Key) .Alert.Unit) ` ` .Alert.Priority)"
 	return "{{$p := .Alert.Priority}}{{if eq $p `ok`}}{{$p = `info`}}{{end}}" + n.lookup("PRIORITY", selector, keys, "")
 }
 
@@ -135,9 +186,10 @@ func (n *notification) lookup(name, selector string, keys map[string][]string, o
 		branches = append(branches, "if eq "+selector+" "+quoted[1:len(quoted)-1]+"}}"+text)
 	}
 	table := strings.Join(branches, "{{else ")
-	if len(table) > maxLookup {
-		n.approximate("#[%s] has too many values for a template, so it is replaced by %s", name, cmp.Or(otherwise, "the alert's own"))
+	if len(table) > min(maxLookup, maxLookups-n.tableBytes) {
+		n.approximate("#[%s] has too many values for a template, so it is replaced by %.100s", name, cmp.Or(otherwise, "the alert's own"))
 	} else if table != "" {
+		n.tableBytes += len(table)
 		return "{{" + table + "{{else}}" + otherwise + "{{end}}"
 	}
 	return otherwise

@@ -24,15 +24,10 @@ func TestCommandVariablesAndRecovery(t *testing.T) {
 		<notifyCommandInfo criticalValidFlg="true" criticalCommand="echo on%s" infoValidFlg="true" infoCommand="echo off%[1]s"/></notifyInfo>
 		<notifyInfo notifyId="HOOK" notifyType="7"><notifyRestInfo warnValidFlg="true" warnRestAccessId="R"/></notifyInfo></notify>`, command),
 		`<restAccess><restAccessInfo restAccessId="R" sendUrlString="https://example.com/"><sendHttpBody>{"a":"#[APPLICATION] #[PRIORITY_JP] #[MONITOR_DETAIL_ID]"}</sendHttpBody></restAccessInfo></restAccess>`)
-	expect(t, r, "name:HOOK\nfor a job, #[APPLICATION]\nvariables of a node are empty\n#[PRIORITY] is in English\nis the alert's key")
-	for _, c := range r.Channels {
-		if c.Language != "ja" {
-			t.Errorf("channel %s has #[PRIORITY_JP] and the language %q", c.Name, c.Language)
-		}
-	}
+	expect(t, r, "name:HOOK\n#[PRIORITY] is in English\nis the alert's key")
 	send := func(name, unit string, routed, p alert.Priority) {
 		n := alert.Notice{Priority: p, Unit: unit, Since: time.Date(2027, 1, 5, 20, 0, 0, 0, time.UTC)}
-		n.Name, n.Node, n.NodeName = name, "w", "a\nb"
+		n.Name, n.Key, n.Node, n.NodeName = name, unit, "w", "a\nb"
 		for _, route := range r.Routes {
 			for _, c := range r.Channels {
 				if c.Command != nil && slices.Contains(route.Channels, c.Name) && slices.Contains(route.Alerts, name) && slices.Contains(route.Priorities, routed) {
@@ -44,12 +39,36 @@ func TestCommandVariablesAndRecovery(t *testing.T) {
 	for _, p := range []alert.Priority{alert.Critical, alert.Removed, alert.OK} {
 		send("M", "", alert.Critical, p)
 	}
-	send("job-failed", "U", alert.Warning, alert.Warning)
-	const want = `on critical 0 危険 2027/01/06 05:00:00 C a b "{{$HOME MON_AGT_B www
-off info 3 情報 2027/01/06 05:00:00 C a b "{{$HOME MON_AGT_B www
-on critical 0 危険 2027/01/06 05:00:00 C a b job-failed JOB www
+	send("job-result", "U", alert.Warning, alert.Warning)
+	const want = `on Critical 0 危険 2027/01/06 05:00:00 C a b "{{$HOME MON_AGT_B www
+off Info 3 情報 2027/01/06 05:00:00 C a b "{{$HOME MON_AGT_B www
+on Critical 0 危険 2027/01/06 05:00:00 C a b Job Management JOB www
 `
 	if got, _ := os.ReadFile(log); string(got) != want {
 		t.Errorf("got %s; notes: %v", got, r.Notes)
+	}
+}
+
+func TestJobAndPatternVariables(t *testing.T) {
+	for locale, priority := range map[string]string{"": "危険", "ja": "危険", "en": "Critical"} {
+		log := filepath.Join(t.TempDir(), "log")
+		const job = `<JobInfo jobunitId="U" id="%s" parentJobId="U" type="2" facilityId="w" startCommand="true" abnormalPriority="0" warnPriority="%d"><notifyRelationInfos notifyId="C"/></JobInfo>`
+		r := fromXML(`<RepositoryNode><NodeInfo facilityId="w" facilityName="本番" platformFamily="LINUX"/></RepositoryNode>`,
+			`<NodeVariableList><NodeVariableInfo facilityId="w" nodeVariableName="MY-SITE" nodeVariableValue="tokyo"/></NodeVariableList>`,
+			`<HinemosProperty><HinemosPropertyInfo key="notify.locale" value="`+locale+`"/></HinemosProperty>`,
+			`<syslogMonitors><syslogMonitor><monitor monitorId="S" facilityId="w"><notifyId notifyId="C"/></monitor><stringValue orderNo="1" pattern=".*x" priority="0"/></syslogMonitor></syslogMonitors>`,
+			fmt.Sprintf(`<jobMasters><JobInfo jobunitId="U" id="U" parentJobId="TOP" type="0"/>`+job+job+job+`</jobMasters>`, "J", 0, "K", 4, "L", 4),
+			`<notify><notifyInfo notifyId="C" notifyType="5"><notifyCommandInfo criticalValidFlg="true"
+			criticalCommand="echo #[PRIORITY],#[MONITOR_ID],#[MONITOR_DETAIL_ID],#[FACILITY_ID],#[MY-SITE] >>`+log+`"/></notifyInfo></notify>`)
+		expect(t, r, "alerts:[job-result],priorities:[warning],keys:[U/J]\nalerts:[job-result],priorities:[critical],keys:[U/*]\nnotify:[failure]")
+		for _, n := range []alert.Notice{
+			{Subject: alert.Subject{Name: jobResult, Key: "U/J"}, Unit: "U", Priority: alert.Warning, Message: "x" + alert.SessionPointer + "k3f9"},
+			{Subject: alert.Subject{Source: alert.FromRule, Name: "S@1", Node: "w"}, Priority: alert.Critical},
+		} {
+			must(0, new(notify.Sender).Send(t.Context(), &r.Channels[0], alert.Message{Alerts: []alert.Notice{n}}))
+		}
+		if got, _ := os.ReadFile(log); string(got) != priority+",k3f9,,w,tokyo\n"+priority+",S,.*x,w,tokyo\n" {
+			t.Errorf("locale %q: %s", locale, got)
+		}
 	}
 }

@@ -19,7 +19,13 @@ type subscription struct {
 	as, priority alert.Priority
 	// jobAlert is a built-in alert, and name then its key or unit. Otherwise name selects a monitor or rules.
 	jobAlert, name string
+	target         string // the job's node or scope
 }
+
+const (
+	jobResult = "job-result"
+	jobLate   = "job-late"
+)
 
 // Hinemos's types of notifications, after status and event.
 const (
@@ -109,6 +115,7 @@ type notification struct {
 	id                   string
 	item, detail         *element
 	templates, endpoints map[string]*element
+	tableBytes           int // in the current channel's templates
 }
 
 func (n *notification) convert() {
@@ -187,13 +194,16 @@ func (n *notification) routes(channels map[alert.Priority][]string) (routes []al
 		n.approximate("a problem that is still open when its calendar opens is notified then")
 	}
 	for _, kind := range distinct(kinds) {
+		if kind.jobAlert == jobResult {
+			selected[kind] = n.wholeUnits(distinct(selected[kind]))
+		}
 		for names := range slices.Chunk(distinct(selected[kind]), maxSelected) {
 			r := alert.Route{Description: origin + cmp.Or(n.item.word("description"), n.id), Channels: channels[kind.as], GroupWait: new(futago.Duration(0))}
 			r.Strict = n.item.number("notifyType", 0) != byJob // each priority has its own recipients
 			switch r.Calendar, r.Alerts = calendar, []string{kind.jobAlert}; {
 			case kind.jobAlert == "":
 				r.Alerts, r.Repeat = names, repeat
-			case kind.priority == alert.Info:
+			case kind.jobAlert != jobLate:
 				r.Keys = names
 			default:
 				r.Units = names
@@ -208,4 +218,20 @@ func (n *notification) routes(channels map[alert.Priority][]string) (routes []al
 		}
 	}
 	return routes
+}
+
+// wholeUnits replaces keys by a wildcard if they are all that their unit raises, because routes are limited.
+func (c *converter) wholeUnits(keys []string) (list []string) {
+	count := map[string]int{}
+	for _, key := range keys {
+		unit, _, _ := strings.Cut(key, "/")
+		count[unit]++
+	}
+	for _, key := range keys {
+		if unit, _, inner := strings.Cut(key, "/"); inner && count[unit] > 2 && count[unit] == c.resultJobs[unit] {
+			key = unit + "/*"
+		}
+		list = append(list, key)
+	}
+	return list
 }

@@ -44,7 +44,9 @@ func (m *monitor) patterns(list []*element, match eventrule.Match, message strin
 			} else {
 				r.Priority, r.Message = priorityOf(e, "priority"), cmp.Or(m.ruleText(e.raw("message"), match.Text), message)
 			}
-			m.rule(r)
+			if m.rule(r); m.ok(nil) && !r.Ignore && match.Trap == "" {
+				m.rulePatterns[m.rules[len(m.rules)-1].Name] = e.raw("pattern")
+			}
 		})
 		if failure != "" {
 			m.leaveOut("pattern %s, whose matches now reach the later patterns: %s", e.word("orderNo"), failure)
@@ -59,10 +61,7 @@ var (
 )
 
 func (m *monitor) ruleText(text, line string) string {
-	if strings.Contains(text, "${") {
-		m.approximate(`"${" in its texts becomes "$ {", because it would start a variable`)
-	}
-	text = trapBinding().ReplaceAllString(strings.ReplaceAll(text, "${", "$ {"), "$${$1}")
+	text = trapBinding().ReplaceAllString(strings.ReplaceAll(text, "${", "${dollar}{"), "$${$1}")
 	text = strings.ReplaceAll(text, "#[LOG_LINE]", line)
 	if other := cmp.Or(variableSyntax().FindString(text), trapVariable().FindString(text)); other != "" {
 		m.approximate("%s is not replaced in its texts", other)

@@ -24,5 +24,5 @@ func TestJavaClasses(t *testing.T) {
 func TestChangedRuleTextIsReported(t *testing.T) {
 	expect(t, fromXML(`<syslogMonitors><syslogMonitor><monitor monitorId="M" facilityId="n" monitorType="2"/>
 		<stringValue orderNo="1" pattern=".*" priority="0" processType="true" validFlg="true" message="see ${HOME}"/></syslogMonitor></syslogMonitors>`),
-		"because it would start a variable")
+		"see ${dollar}{HOME}")
 }

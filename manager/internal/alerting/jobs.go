@@ -41,6 +41,8 @@ type sessionNote struct {
 	Failed  map[futago.JobID]time.Time `json:"failed,omitempty"`
 	Started map[futago.JobID]time.Time `json:"started,omitempty"`
 	Ended   map[futago.JobID]time.Time `json:"ended,omitempty"`
+	// Results holds the time of each job's last end that job-result has taken into account.
+	Results map[futago.JobID]time.Time `json:"results,omitempty"`
 	// Told is set once a failure was notified, and Over while the session has ended.
 	Told bool `json:"told,omitempty"`
 	Over bool `json:"over,omitempty"`
@@ -78,6 +80,7 @@ type round struct {
 	reviewed map[string]*sessionNote
 	failing  map[futago.JobID]*unitFailures // those that have changed
 	reread   map[alert.Subject]bool         // see isOpen
+	outputs  int                            // job-result signals with a job's output
 }
 
 // jobAlerts reports waiting, late and failed jobs, starts and ends, and missed starts.
@@ -122,7 +125,7 @@ func (r *round) run(ctx context.Context, changed bool) error {
 	sweep := time.Since(r.jobs.swept) >= statusInterval
 	if sweep {
 		r.jobs.swept = time.Now()
-		if err := errors.Join(r.closeRemovedUnits(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx)); err != nil {
+		if err := errors.Join(r.closeRemovedUnits(ctx), r.closeRemovedResults(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx)); err != nil {
 			return err
 		}
 	}
@@ -137,7 +140,7 @@ func (r *round) full() bool {
 	for _, d := range r.batch.Writes {
 		size += len(d.Value)
 	}
-	return len(r.signals) >= maxRoundSignals || len(r.batch.Writes) >= maxRoundWrites || size >= maxRoundBytes || len(r.failing) >= maxRoundUnits
+	return len(r.signals) >= maxRoundSignals || len(r.batch.Writes) >= maxRoundWrites || size >= maxRoundBytes || max(len(r.failing), r.outputs) >= maxRoundUnits
 }
 
 // store adds the units' failures and the session cursor to the batch.
@@ -366,13 +369,19 @@ func (r *round) review(ctx context.Context, s *session) error {
 	if err := r.failures(ctx, s, &before, &note); err != nil {
 		return err
 	}
+	if complete, err := r.results(ctx, s, &before, &note); err != nil {
+		return err
+	} else if !complete {
+		r.jobs.following[s.id] = true
+	}
 	if s.over() {
 		if err := r.resolve(ctx, s); err != nil {
 			return err
 		}
 	}
 	same := note.Told == before.Told && (!found || note.Over == before.Over) && maps.EqualFunc(note.Failed, before.Failed, time.Time.Equal) &&
-		maps.EqualFunc(note.Started, before.Started, time.Time.Equal) && maps.EqualFunc(note.Ended, before.Ended, time.Time.Equal)
+		maps.EqualFunc(note.Started, before.Started, time.Time.Equal) && maps.EqualFunc(note.Ended, before.Ended, time.Time.Equal) &&
+		maps.EqualFunc(note.Results, before.Results, time.Time.Equal)
 	if same {
 		return nil
 	}
@@ -391,12 +400,8 @@ func (r *round) progress(s *session, before, note *sessionNote) (complete bool) 
 		if complete = len(r.signals) < maxRoundSignals; !complete {
 			return
 		}
-		key := string(s.unit)
-		if j.Job != s.unit {
-			key += "/" + string(j.Job)
-		}
 		told[j.Job] = at
-		r.signal(jobSignal(name, key, s.unit, alert.Info, s.title(j)+" "+what+s.pointer()))
+		r.signal(jobSignal(name, s.key(j), s.unit, alert.Info, s.title(j)+" "+what+s.pointer()))
 	}
 	for _, j := range s.jobs {
 		if slices.Contains(j.def.Notify, "start") && !j.StartedAt.IsZero() {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 )
 
 // session is a stored job session as a tree.
@@ -104,7 +105,7 @@ func (s *session) title(j *job) string {
 	return fmt.Sprintf("job %s of %s", j.Job, s.unit)
 }
 
-const pointerText = "; see futago session show "
+const pointerText = alert.SessionPointer
 
 func (s *session) pointer() string { return pointerText + s.id }
 

@@ -1,0 +1,132 @@
+package alerting
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+)
+
+// jobResult is the alert for the end status of a single job or net with notify: [failure].
+const jobResult = "job-result"
+
+func notifiesFailure(def *futago.Job) bool {
+	return def != nil && slices.Contains(def.Notify, "failure")
+}
+
+// key identifies a job in the alerts that it asks for.
+func (s *session) key(j *job) string {
+	if j.Job == s.unit {
+		return string(s.unit)
+	}
+	return string(s.unit) + "/" + string(j.Job)
+}
+
+// results reports each new end of the jobs that ask for it. It returns false if the round is full.
+func (r *round) results(ctx context.Context, s *session, before, note *sessionNote) (complete bool, err error) {
+	note.Results = map[futago.JobID]time.Time{}
+	maps.Copy(note.Results, before.Results)
+	for _, j := range s.jobs {
+		netRan := j.outer == nil || j.outer.Reason != futago.JobUnmet && j.outer.Reason != futago.JobSkipped
+		if !notifiesFailure(j.def) || !netRan || j.State != futago.JobEnded || j.EndedAt.Equal(note.Results[j.Job]) {
+			continue
+		}
+		signal := jobSignal(jobResult, s.key(j), s.unit, jobPriority[j.Status], "")
+		switch {
+		case !failed(j.Status) && r.open[signal.Subject] == "":
+			continue
+		case len(r.signals) >= maxRoundSignals || r.outputs >= maxRoundUnits:
+			return false, nil
+		case failed(j.Status):
+			err = r.raiseResult(ctx, s, j, signal)
+		default:
+			err = r.resolveResult(ctx, s, j, signal)
+		}
+		if err != nil {
+			return false, err
+		}
+		note.Results[j.Job] = j.EndedAt
+	}
+	return true, nil
+}
+
+// raiseResult names the job, and for a net the jobs that failed within it.
+func (r *round) raiseResult(ctx context.Context, s *session, j *job, signal alert.Signal) error {
+	texts, causes := []string{s.describe(j)}, s.causes(j)
+	for _, k := range causes {
+		if k != j {
+			texts = append(texts, s.describe(k))
+		}
+	}
+	for _, k := range causes[:min(len(causes), maxNamed)] {
+		_, output, err := r.evidence(ctx, k)
+		if err != nil {
+			return err
+		}
+		signal.Detail += output
+	}
+	if signal.Detail = strings.TrimSpace(signal.Detail); signal.Detail != "" {
+		r.outputs++
+	}
+	text := few(texts, "; ")
+	text = strings.ToValidUTF8(text[:min(len(text), alert.MaxText-len(s.pointer()))], "")
+	signal.Message, signal.Again, signal.Event = text+s.pointer(), true, s.event
+	r.signal(signal)
+	return nil
+}
+
+// resolveResult closes a job's alert, unless another session's failure within it is not repaired.
+func (r *round) resolveResult(ctx context.Context, s *session, j *job, signal alert.Signal) error {
+	u, err := r.unitFailures(ctx, s.unit)
+	if err != nil {
+		return err
+	}
+	var proof unitFailures
+	for _, f := range u.Failures {
+		if f.Session != s.id && findJob(j.def, f.Job) != nil {
+			if repaired, err := r.repairs(ctx, s, &proof, f); !repaired || err != nil {
+				return err
+			}
+		}
+	}
+	switch set := j.overruled(); {
+	case j.succeeded() && proof.Unproven == nil:
+		signal.Priority, signal.Message = alert.OK, s.title(j)+" succeeded"
+	case j.succeeded():
+		signal.Priority, signal.Message = alert.Removed, few(proof.Unproven, "; ")
+	case set != nil:
+		signal.Priority, signal.Message = alert.Removed, s.title(set)+" was set to normal "+set.Detail
+	default:
+		return nil
+	}
+	signal.Message += s.pointer()
+	r.signal(signal)
+	return nil
+}
+
+// closeRemovedResults closes the alerts of jobs that were removed or no longer ask for them.
+func (r *round) closeRemovedResults(ctx context.Context) error {
+	keys := map[futago.JobID][]string{}
+	for subject := range r.open {
+		if unit, _, _ := strings.Cut(subject.Key, "/"); subject.Name == jobResult {
+			keys[futago.JobID(unit)] = append(keys[futago.JobID(unit)], subject.Key)
+		}
+	}
+	for unit, list := range keys {
+		def, err := r.replica.Store.JobUnit(ctx, unit)
+		if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+			return err
+		}
+		for _, key := range list {
+			id := futago.JobID(strings.TrimPrefix(key, string(unit)+"/"))
+			if !notifiesFailure(findJob(&def.Job, id)) && !r.full() {
+				r.signal(jobSignal(jobResult, key, unit, alert.Removed, "the job was removed or no longer notifies failures"))
+			}
+		}
+	}
+	return nil
+}
