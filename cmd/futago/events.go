@@ -43,10 +43,7 @@ func (*eventsCmd) Help() string {
 // query turns the flags into a query.
 func (c *eventsCmd) query(now time.Time) (q futago.EventQuery, err error) {
 	q = futago.EventQuery{Host: c.Host, Text: strings.Join(c.Text, " "), Limit: c.Limit, Before: c.Before}
-	if q.From, err = parseTime(c.From, now); err != nil {
-		return q, err
-	}
-	if q.To, err = parseTime(c.To, now); err != nil {
+	if q.From, q.To, err = parsePeriod(c.From, c.To, now); err != nil {
 		return q, err
 	}
 	for _, s := range c.Kind {

@@ -41,12 +41,11 @@ func (*sessionsCmd) Help() string {
 
 // Run lists one page.
 func (c *sessionsCmd) Run(e *env, k *kong.Context) (err error) {
-	from, errFrom := parseTime(c.From, time.Now())
-	to, errTo := parseTime(c.To, time.Now())
-	if err := cmp.Or(errFrom, errTo); err != nil {
+	from, to, err := parsePeriod(c.From, c.To, time.Now())
+	if err != nil {
 		return err
 	}
-	if c.From != "" && c.To != "" && (to.Before(from) || c.From == c.To && len(c.To) == len(time.DateOnly)) {
+	if c.From != "" && c.To != "" && to.Before(from) {
 		fmt.Fprintln(e.err, "Warning: --to is not after --from. A date means its 00:00, so give the next day as --to.")
 	}
 	if c.Failed {
