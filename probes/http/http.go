@@ -21,6 +21,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/webpage"
 	"github.com/futago/futago/probes/network"
 )
@@ -179,7 +180,7 @@ func (p Probe) explain(at string, f *Failure, partial bool, took time.Duration) 
 	case StageConnect:
 		switch {
 		case errors.Is(f.Err, unix.ECONNREFUSED):
-			return wrap(futago.CodeUnavailable, "start the web server, or check its address and port", "%s refuses connections", at)
+			return network.Refusedf(private.Key{}, f, "start the web server, or check its address and port", "%s refuses connections", at)
 		case silent:
 			return wrap(futago.CodeUnavailable, "check that the host is up, and check the network and firewalls", "%s did not answer within %s", at, took)
 		}

@@ -147,7 +147,7 @@ func TestLook_NobodyThere(t *testing.T) {
 		t.Fatal(err)
 	}
 	ln.Close()
-	expect(t, look(t, probe.Probe{URL: "http://" + ln.Addr().String()}, patience), probe.StageConnect, "refuses connections", "start the web server")
+	expect(t, look(t, probe.Probe{URL: "http://" + ln.Addr().String()}, patience), probe.StageConnect, "refuses connections; start the web server")
 	expect(t, look(t, probe.Probe{URL: "http://futago.invalid/"}, patience), probe.StageName, "does not resolve")
 	err = look(t, probe.Probe{URL: "http://me:secret@" + ln.Addr().String()}, patience)
 	if strings.Contains(err.Error(), "secret") {

@@ -134,7 +134,7 @@ func TestLook_ServerFails(t *testing.T) {
 
 	// The port mapper does not know of a sudden death.
 	r.must(r.srv.NFS.Kill9())
-	expect(t, r.look(r.Probe, patience), nfs.StageConnect, futago.CodeUnavailable, "does not listen at "+r.Server.String()+":2049, where the port mapper has it", "start the NFS server")
+	expect(t, r.look(r.Probe, patience), nfs.StageConnect, futago.CodeUnavailable, "does not listen at "+r.Server.String()+":2049, where the port mapper has it; start the NFS server")
 	r.must(r.srv.Start(t.Context()))
 	well()
 

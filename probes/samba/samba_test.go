@@ -182,7 +182,7 @@ func TestConnect_ServerFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = look(t, p, patience)
-	expect(t, err, samba.StageConnect, 0, futago.CodeUnavailable, "takes no connections", "start the file server")
+	expect(t, err, samba.StageConnect, 0, futago.CodeUnavailable, "takes no connections; start the file server")
 	if !errors.Is(err, unix.ECONNREFUSED) {
 		t.Error("the errno is lost")
 	}
