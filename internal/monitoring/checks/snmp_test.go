@@ -131,23 +131,34 @@ func TestSNMPStorage(t *testing.T) {
 		return d
 	}
 	root := func(used int) *fakeDevice { return new(fakeDevice).storage("/", disk, 100, used) }
+	typed := func(fsType string, used int) *fakeDevice {
+		d := linux().storage("/", disk, 100, used)
+		d.set(hrFSMountPoint, 3, "/")
+		d.set(hrFSType, 3, hrFSTypes+fsType)
+		return d
+	}
 	large := root(25)
 	large.variables = slices.DeleteFunc(large.variables, func(v gosnmp.SnmpPDU) bool { return v.Value == 1024 || v.Value == 100 })
 	large.set(hrStorageUnits, 1, 1<<30)
 	large.set(hrStorageSize, 1, 5000)
 	for want, d := range map[string]*fakeDevice{
-		`^/ critical used_percent=100 free_bytes=0 `: reserved(root(95), map[string]int{dskAvail: 0}),
-		`^/ ok used_percent=50 free_bytes=20480$`:    reserved(root(20), map[string]int{dskAvailLow: 20, dskAvailHigh: 0}),
-		`^/ ok \S+ free_bytes=4398046511104$`:        reserved(large, map[string]int{dskAvail: 1<<31 - 1, dskAvailLow: 0, dskAvailHigh: 1}),
-		`^/ ok used_percent=20 `:                     reserved(root(20), nil),
-		`/ ok used_percent=20 .*includeAllDisks`:     linux().storage("/", disk, 100, 20),
-		`^Physical memory ok used_percent=22 \S+$`:   linux(),
-		`^Physical memory critical used_percent=95`:  linux().storage("Available memory", other, 400, 0),
-		`^/var critical`:                             new(fakeDevice).storage("/var", hrFSTypes+"3", 100, 99),
-		`^/srv critical`:                             new(fakeDevice).storage("/srv", other, 100, 99),
-		`^/var unknown`:                              new(fakeDevice).storage("/var", disk, 100, -1),
-		`^unknown .*no items`:                        new(fakeDevice).storage("/cd", hrStorageTypes+"7", 100, 100),
-		`^D:\\ Label:データ ok`:                         new(fakeDevice).storage("D:\\ Label:\x83\x66\x81\x5b\x83\x5e", disk, 100, 20),
+		`^/ critical used_percent=100 free_bytes=0 `:              reserved(root(95), map[string]int{dskAvail: 0}),
+		`^/ ok used_percent=50 free_bytes=20480$`:                 reserved(root(20), map[string]int{dskAvailLow: 20, dskAvailHigh: 0}),
+		`^/ ok \S+ free_bytes=4398046511104$`:                     reserved(large, map[string]int{dskAvail: 1<<31 - 1, dskAvailLow: 0, dskAvailHigh: 1}),
+		`^/ ok used_percent=20 `:                                  reserved(root(20), nil),
+		`/ ok used_percent=20 .*includeAllDisks`:                  linux().storage("/", disk, 100, 20),
+		`^Physical memory ok used_percent=22 \S+$`:                linux(),
+		`^Physical memory critical used_percent=95`:               linux().storage("Available memory", other, 400, 0),
+		`/ critical used_percent=100 free_bytes=0 .*of 5 percent`: typed("23", 95),
+		`/ critical used_percent=100 free_bytes=0 .*of 8 percent`: typed("3", 97),
+		`/ ok used_percent=20 .*estimated.*includeAllDisks 10% `:  typed("23", 19),
+		`/ ok used_percent=79 .*count as free`:                    typed("1", 79),
+		`(?m)/ ok used_percent=79 free_bytes=21504 *$`:            reserved(typed("23", 79), map[string]int{dskAvail: 21}),
+		`^/var critical`:      new(fakeDevice).storage("/var", hrFSTypes+"3", 100, 99),
+		`^/srv critical`:      new(fakeDevice).storage("/srv", other, 100, 99),
+		`^/var unknown`:       new(fakeDevice).storage("/var", disk, 100, -1),
+		`^unknown .*no items`: new(fakeDevice).storage("/cd", hrStorageTypes+"7", 100, 100),
+		`^D:\\ Label:データ ok`:  new(fakeDevice).storage("D:\\ Label:\x83\x66\x81\x5b\x83\x5e", disk, 100, 20),
 		`^/dev/md1, mounted on: /data critical [^\n]*$`: new(fakeDevice).storage("devfs: dev file system, mounted on: /dev", disk, 1, 1).
 			storage("/dev/md0, mounted on: /packages/mnt/base", disk, 9, 9).storage("/snap/core/1", disk, 9, 9).storage("/dev/md1, mounted on: /data", disk, 9, 9),
 	} {

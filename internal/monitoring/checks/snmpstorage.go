@@ -2,6 +2,7 @@ package checks
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"regexp"
 	"slices"
@@ -48,7 +49,21 @@ func availableBytes(reading snmp.Reading) map[string]float64 {
 	return available
 }
 
-func appendStorage(r monitoring.Result, row snmpRow, available map[string]float64) monitoring.Result {
+// usualReserves returns the percentage that each file system's type reserves for root by default, by mount point.
+func usualReserves(reading snmp.Reading) map[string]float64 {
+	reserves := map[string]float64{}
+	for index, path := range reading[hrFSMountPoint] {
+		switch reading[hrFSType][index].Text {
+		case hrFSTypes + "23": // ext2, ext3 and ext4
+			reserves[path.Text] = 5
+		case hrFSTypes + "3": // FFS and UFS, as on FreeBSD
+			reserves[path.Text] = 8
+		}
+	}
+	return reserves
+}
+
+func appendStorage(r monitoring.Result, row snmpRow, available, reserves map[string]float64) monitoring.Result {
 	name, kind := row.text(hrStorageDescr), row.text(hrStorageType)
 	size, used, unit := row.blocks(hrStorageSize), row.blocks(hrStorageUsed), row.number(hrStorageUnits)
 	item := monitoring.Item{Key: cmp.Or(name, row.index)}
@@ -65,7 +80,11 @@ func appendStorage(r monitoring.Result, row snmpRow, available map[string]float6
 	case known && used+free > 0 && free <= size*unit:
 		size = used + free/unit // as df does
 	case !known && strings.HasPrefix(name, "/") && row.Reading[hrStorageDescr]["1"].Text == "Physical memory": // Net-SNMP
-		item.Message = "reserved blocks count as free; set includeAllDisks in snmpd.conf, and restart snmpd"
+		item.Message = "reserved blocks count as free; add the line includeAllDisks 10% to snmpd.conf, and restart snmpd"
+		if reserve := reserves[name]; reserve > 0 {
+			size = max(used, math.Ceil(size*(100-reserve)/100))
+			item.Message = fmt.Sprintf("estimated with a reserve of %v percent, so df may show more; add the line includeAllDisks 10%% to snmpd.conf, and restart snmpd", reserve)
+		}
 	}
 	return append(r, item.With("used_percent", 100*used/size).With("free_bytes", (size-used)*unit))
 }
