@@ -178,3 +178,14 @@ func TestRestrictedViewIsNoted(t *testing.T) {
 		t.Error(notes)
 	}
 }
+
+func TestHiddenReserveIsNoted(t *testing.T) {
+	hides, exact := host(1, "a"), host(2, "b")
+	hides.Traits, exact.Traits, hides.HidesReserve = []string{"storage"}, []string{"storage"}, true
+	s := newSite(t, nil)
+	for _, want := range []string{"a[snmp-disks]; b[snmp-disks]", ""} {
+		if notes := s.accept(want, hides, exact).Notes; len(notes) == 0 || !strings.HasSuffix(notes[0], "includeAllDisks 10% to snmpd.conf, and restart snmpd: a") {
+			t.Error(notes)
+		}
+	}
+}

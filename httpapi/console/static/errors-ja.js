@@ -649,6 +649,8 @@ window.translateError = (() => {
     "use at most {}": "上限は $1 です",
     "use at most {}, or a file on the node": "$1 以内にするか、ノード上のファイルを使ってください",
     "variable {} contains {}, which this trigger does not know": "変数 $1 の $2 は、このトリガーでは使えません",
+    "These hosts hide reserved disk space from SNMP, so a full disk may read as healthy": "次のホストはディスクの予約領域を SNMP で報告しないため、満杯でも正常と表示される場合があります",
+    "add the line includeAllDisks 10% to snmpd.conf, and restart snmpd": "snmpd.conf に includeAllDisks 10% の行を追加し、snmpd を再起動してください",
     "widen the view in snmpd.conf, and scan again": "snmpd.conf のビューを広げて再スキャンしてください",
     "write a regular expression": "正規表現を指定してください",
     "write addresses with spaces between them": "アドレスは空白で区切ってください",
