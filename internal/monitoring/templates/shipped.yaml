@@ -117,7 +117,7 @@ parameters:
 monitors:
 - name: device-disks
   snmp: {table: storage}
-  exclude: (?i)^(physical|real) memory$
+  exclude: ^((?i:(physical|real) memory)|/dev(/shm)?|/(proc|sys)(/.*)?|(/var)?/run(/(lock|shm|netns|user|credentials|snapd|qemu|docker|containerd)(/.*)?)?|/var/lib/(docker|containers)/.*/shm)$
   timeout: 30s
   confirm: 2
   failure: warning
