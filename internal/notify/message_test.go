@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/mail"
 	"strings"
 	"testing"
 	"time"
@@ -69,6 +70,17 @@ func TestMailHeaders(t *testing.T) {
 	}
 	if a, b := qualified("futago-a", "example.com"), qualified("a.example.org", "example.com"); a != "futago-a.example.com" || b != "a.example.org" {
 		t.Errorf("greetings %s and %s", a, b)
+	}
+}
+
+func TestFoldedSubjectKeepsItsNode(t *testing.T) {
+	const key = "node=web1,severity=warning,env=prod,instance=192.0.2.50:9100,job=node"
+	c, m := channel(t, "{mail: {servers: 'x:25', from: f@example.com, to: a@example.com}}"), recovery()
+	m.Alerts[0].Name, m.Alerts[0].Key, m.Alerts[0].Node = "Mem", key, "web1"
+	var out strings.Builder
+	must(must(c.Mail.message(must(c.compose(m)))).WriteTo(&out))
+	if got := must(mail.ReadMessage(strings.NewReader(out.String()))).Header.Get("Subject"); !strings.HasSuffix(got, "] Mem ["+key+"] on web1") {
+		t.Errorf("got %q", got)
 	}
 }
 
