@@ -169,28 +169,14 @@ func writeResult(w http.ResponseWriter, form url.Values, result *promql.Result) 
 	_, _ = out.WriteString(`"data":{"resultType":"` + string(result.Value.Type()) + `","result":`)
 	switch v := result.Value.(type) {
 	case promql.Matrix:
-		writeList(out, limited(form, v))
+		writeList(out, limited(form, v), appendSeriesJSON)
 	case promql.Vector:
-		writeList(out, limited(form, v))
+		writeList(out, limited(form, v), appendSampleJSON)
 	default:
 		_ = enc.Encode(v)
 	}
 	_, _ = out.WriteString("}}\n")
 	_ = out.Flush()
-}
-
-func writeList[T promql.Series | promql.Sample](out *bufio.Writer, list []T) {
-	enc := json.NewEncoder(out)
-	_ = out.WriteByte('[')
-	for i := range list {
-		if i > 0 {
-			_ = out.WriteByte(',')
-		}
-		if enc.Encode(list[i]) != nil {
-			return
-		}
-	}
-	_ = out.WriteByte(']')
 }
 
 // matching visits the series of the parameters match[], or all, that had samples since about start.

@@ -217,6 +217,11 @@ func TestAPI(t *testing.T) {
 		want       string
 	}{
 		{"/query", "query=disk_used&time=" + now, 200, `{"metric":{"__name__":"disk_used","monitor":"m","node":"n1"},"value":[` + now + `,"59"]}`},
+		{"/query", "query=vector(0.000000787)&time=1.5", 200, `[1.5,"7.87e-07"]`},
+		{"/query", "query=vector(1e-6)", 200, `"0.000001"`},
+		{"/query", "query=vector(1/0)", 200, `"+Inf"`},
+		{"/query", "query=7.87e-7", 200, `"0.000000787"`},
+		{"/query_range", "query=time()*5e20&start=0&end=2&step=1", 200, `[[0,"0"],[1,"500000000000000000000"],[2,"1e+21"]]`},
 		{"/query", "query=count(command__var)&time=2026-01-05T03:00:00Z", 200, `"2"`},
 		{"/query", "query=1%2B1&time=4.5", 200, `"scalar","result":[4.5,"2"]`},
 		{"/query", "query=missing", 200, `"result":[]`},
