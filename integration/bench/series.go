@@ -66,7 +66,7 @@ func (r *seriesResult) measure(ctx context.Context, c *testCluster, api *client.
 		return err
 	}
 	every := time.Duration(r.Series/sampleRate) * time.Second
-	policy := fmt.Appendf(nil, "{name: default, metrics: {max_series: %d}}", r.Series)
+	policy := fmt.Appendf(nil, "{name: default, metrics: {max_series: %d}}", r.Series+r.Series/nodeSeries) // each node also has monitor_up
 	monitor := fmt.Appendf(nil, "{name: m, on: %s, every: %s, prometheus: {metric: usage, url: %q}}", futago.ScopeAll, every, exporter)
 	if err := errors.Join(
 		c.importNodes(ctx, r.Series/nodeSeries),
@@ -76,8 +76,8 @@ func (r *seriesResult) measure(ctx context.Context, c *testCluster, api *client.
 		return err
 	}
 	var before sampleCounts
-	if err := eventually(ctx, 5*time.Minute, func() error { // by then, nearly all series exist
-		if err := errors.Join(sleep(ctx, time.Second), before.read(ctx, api)); err != nil || before.stored >= 2*float64(r.Series) {
+	if err := eventually(ctx, 5*time.Minute, func() error { // by then, the series exist and the backlog is written
+		if err := errors.Join(sleep(ctx, time.Second), before.read(ctx, api)); err != nil || before.stored >= 5*float64(r.Series) {
 			return err
 		}
 		return fmt.Errorf("only %.0f samples are stored", before.stored)

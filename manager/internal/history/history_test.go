@@ -192,7 +192,7 @@ func TestRecorder(t *testing.T) {
 	r.Must(rec.Commit(t.Context()))
 	r.expect(`count(disk_used)`, 1)
 
-	for range maxQueued + 3 {
+	for range maxPending + 3 {
 		rec.Add(sample("n1", "", r.Clock, 1))
 	}
 	end()

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,7 +17,9 @@ import (
 )
 
 const (
-	maxQueued = 200_000
+	// Beyond maxQueued waiting samples, they are compressed. Beyond maxPending, they are dropped.
+	maxQueued  = 200_000
+	maxPending = 4_000_000
 	// Samples are committed at flushInterval, or after minInterval if an agent waits.
 	flushInterval = time.Second
 	minInterval   = 50 * time.Millisecond
@@ -40,6 +41,7 @@ type Recorder struct {
 
 	mu             sync.Mutex // guards the rest
 	queue          []monitoring.Sample
+	backlog        backlog // older than queue
 	added, handled uint64
 	sets           []monitoring.SeriesSet
 	setBytes       int // with those that are being written
@@ -65,13 +67,16 @@ func (r *Recorder) Add(s monitoring.Sample) {
 	case r.paused.Load():
 		r.counter.WithLabelValues(withoutSpace).Inc()
 		return
-	case pending >= maxQueued:
+	case pending >= maxPending || r.backlog.full():
 		r.counter.WithLabelValues(overloaded).Inc()
 		return
 	case pending == 0 && r.setBytes == 0:
 		r.progressAt = time.Now()
 	case pending == batchSamples:
 		r.notify()
+	case pending >= maxQueued && len(r.queue) >= batchSamples:
+		r.backlog.insert(len(r.backlog.blocks), r.queue)
+		r.queue = make([]monitoring.Sample, 0, batchSamples)
 	}
 	r.queue, r.added = append(r.queue, s), r.added+1
 }
@@ -155,17 +160,35 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 	return err
 }
 
-// flush commits what is queued now. After an error it is queued again; readers ignore duplicates.
+// flush commits what is queued now, or the backlog for about flushInterval, so that sets get their turn.
 func (r *Recorder) flush(ctx context.Context, a *appender) error {
+	for start := time.Now(); time.Since(start) < flushInterval; {
+		list, last := r.takeOldest()
+		if err := r.write(ctx, a, list); err != nil || last {
+			return err
+		}
+	}
+	r.notify()
+	return nil
+}
+
+func (r *Recorder) takeOldest() (list []monitoring.Sample, last bool) {
 	r.mu.Lock()
-	list := r.queue
-	r.queue = make([]monitoring.Sample, 0, min(len(list), batchSamples))
-	r.mu.Unlock()
+	defer r.mu.Unlock()
+	if len(r.backlog.blocks) > 0 {
+		return r.backlog.take(), false
+	}
+	list, r.queue = r.queue, make([]monitoring.Sample, 0, min(len(r.queue), batchSamples))
+	return list, true
+}
+
+// write commits samples. After an error the rest is queued again; readers ignore duplicates.
+func (r *Recorder) write(ctx context.Context, a *appender, list []monitoring.Sample) error {
 	for len(list) > 0 {
 		n, err := a.append(ctx, list, r.env.Now())
 		r.mu.Lock()
 		if err != nil {
-			r.queue = slices.Concat(list, r.queue)
+			r.backlog.insert(0, list)
 			r.mu.Unlock()
 			return err
 		}
