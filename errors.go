@@ -38,7 +38,7 @@ type Error struct {
 // Error joins message, cause and action in one line.
 func (e *Error) Error() string {
 	s := e.Message
-	if e.Err != nil {
+	if e.Err != nil && e.Err.Error() != "" {
 		s = fmt.Sprintf("%s: %v", s, e.Err)
 	}
 	if e.Action != "" {

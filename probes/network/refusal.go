@@ -7,11 +7,11 @@ import (
 
 // Refusedf wraps a cause without printing it, because "connection refused" would only repeat the message.
 func Refusedf(_ private.Key, cause error, action, format string, args ...any) error {
-	return &refusedError{futago.Errorf(futago.CodeUnavailable, format, args...).WithAction("%s", action), cause}
+	return futago.Errorf(futago.CodeUnavailable, format, args...).Wrap(unprintedError{cause}).WithAction("%s", action)
 }
 
-type refusedError struct{ shown, cause error }
+type unprintedError struct{ cause error }
 
-func (e *refusedError) Error() string { return e.shown.Error() }
+func (unprintedError) Error() string { return "" }
 
-func (e *refusedError) Unwrap() []error { return []error{e.shown, e.cause} }
+func (e unprintedError) Unwrap() error { return e.cause }
