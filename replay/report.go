@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -92,7 +93,10 @@ func (r *Report) Table(w io.Writer) {
 	row("Settings", "these differ, and are not imported:")
 	row()
 	row("WHAT", "FIELD", "IN THIS HISTORY", "IN THE CLUSTER", "WRITTEN HERE BY")
-	for _, d := range r.Differences {
+	// Changes that the cluster lacks come first, because its own later ones can be many.
+	written := slices.DeleteFunc(slices.Clone(r.Differences), func(d Difference) bool { return d.By == "" })
+	others := slices.DeleteFunc(slices.Clone(r.Differences), func(d Difference) bool { return d.By != "" })
+	for _, d := range slices.Concat(written, others) {
 		by := ""
 		switch {
 		case d.By != "":
