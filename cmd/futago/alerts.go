@@ -88,7 +88,9 @@ type alertListCmd struct {
 // Run lists alerts.
 func (c *alertListCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *alert.Page) (err error) {
-		*out, err = c.fetch(e, cl, c.Resolved, c.Limit)
+		if *out, err = c.fetch(e, cl, c.Resolved, c.Limit); err == nil {
+			warnIfLeaderless(e, cl)
+		}
 		return err
 	}, func(t *tabwriter.Writer, page alert.Page) {
 		if len(page.Alerts) == 0 {
@@ -121,6 +123,9 @@ type alertScopesCmd struct{}
 func (*alertScopesCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *[]alert.ScopeStatus) error {
 		page, err := alertFilter{}.fetch(e, cl, false, 1)
+		if err == nil {
+			warnIfLeaderless(e, cl)
+		}
 		*out = append([]alert.ScopeStatus{}, page.Scopes...)
 		return err
 	}, func(t *tabwriter.Writer, scopes []alert.ScopeStatus) {

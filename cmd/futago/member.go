@@ -134,6 +134,7 @@ func (*initCmd) Help() string {
 		"hostA#    futago init --name plant1 --cluster hostA:7701 --witness fgw1.…",
 		"hostA#    futago controller",
 		"hostA#    futago init --name plant1 --cluster hostA:7701 --witness smb://futago@nas.example/witness/plant1    on a share instead",
+		"hostA#    futago init --name plant1 --cluster hostA:7701 --fence    with only two hosts",
 	)
 }
 

@@ -32,6 +32,33 @@ func onlyFenceDevices(findings []string) bool {
 	})
 }
 
+// repairAdvice is the next step after the findings, if they need one.
+func repairAdvice(s *futago.ClusterStatus) string {
+	if s.Redundancy == futago.RedundancyFull || announced(s) || awaitsJoin(s.Findings) || onlyFenceDevices(s.Findings) {
+		return ""
+	}
+	for _, m := range s.Members {
+		if m.Member == s.ReportedBy && m.Local.State != "running" {
+			return recoverAdvice
+		}
+	}
+	if slices.ContainsFunc(s.Findings, func(f string) bool { return strings.Contains(f, "futago fence confirm") }) {
+		return ""
+	}
+	silent := fmt.Sprintf("manager %s does not answer:", s.ReportedBy.Peer())
+	for _, f := range s.Findings {
+		switch {
+		case strings.HasPrefix(f, silent): // in this order, because after a forced takeover an isolated host can lead
+			return fmt.Sprintf("Check that host %s is connected, then start it if it is off. If it does not rejoin, run futago recover there.", s.ReportedBy.Peer())
+		case s.Redundancy == futago.RedundancySurvivesOne && (strings.HasSuffix(f, " has rejoined") || strings.HasSuffix(f, " catching up")):
+			return "Wait for it to catch up. If it does not, run futago recover on its host."
+		}
+	}
+	return recoverAdvice
+}
+
+const recoverAdvice = "To repair it, run futago recover on the host with the fault."
+
 // show writes the screen that an operator looks at first: how redundant the
 // cluster is, what is wrong and what to do, who leads and why, and each host.
 func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
@@ -49,8 +76,8 @@ func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 	for _, f := range s.Findings {
 		fmt.Fprintf(t, "  ! %s\n", printable(f))
 	}
-	if s.Redundancy != futago.RedundancyFull && !announced(&s) && !awaitsJoin(s.Findings) && !onlyFenceDevices(s.Findings) {
-		fmt.Fprintln(t, "  To repair it, run futago recover on the host with the fault.")
+	if advice := repairAdvice(&s); advice != "" {
+		fmt.Fprintln(t, "  "+advice)
 	}
 	for _, a := range s.Advice {
 		fmt.Fprintf(t, "  Note: %s\n", printable(a))
@@ -118,7 +145,9 @@ func groupPlaces(list []futago.GroupPlace) string {
 	count := map[string]int{}
 	for _, g := range list {
 		place := string(g.Phase)
-		if g.Host != "" {
+		if g.Host != "" && g.Phase == futago.GroupMoving {
+			place += " from " + string(g.Host)
+		} else if g.Host != "" {
 			place += " on " + string(g.Host)
 		}
 		if count[place]++; count[place] == 1 {

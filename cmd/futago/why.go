@@ -24,7 +24,9 @@ func (*whyCmd) Help() string {
 func (c *whyCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *[]futago.Switch) (err error) {
 		if c.Term == 0 {
-			*out, err = cl.Switches(e.ctx, 0, c.Limit)
+			if *out, err = cl.Switches(e.ctx, 0, c.Limit); err == nil {
+				warnIfLeaderless(e, cl)
+			}
 			return err
 		}
 		s, err := cl.Switch(e.ctx, c.Term)

@@ -1,0 +1,15 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+)
+
+// warnIfLeaderless qualifies a list that only a leader keeps current.
+func warnIfLeaderless(e *env, cl *client.Client) {
+	if err := cl.Get(e.ctx, "/readyz", nil, nil); err != nil && futago.CodeOf(err) == futago.CodeUnavailable {
+		fmt.Fprintln(e.err, "Warning: this manager has no leader, so this list may be out of date; see futago status")
+	}
+}
