@@ -28,6 +28,9 @@ func (p *planner) cause(s *futago.GroupState) string {
 	}
 	why, _, _ := strings.Cut(s.Why, "; it ")
 	why, _, _ = strings.Cut(why, ", and no other")
+	if p.off(s.Host) && strings.Contains(why, " is silent") { // fencing may have finished since
+		return p.silence(s.Host)
+	}
 	if h := p.host(s.Host); h.Barred && strings.Contains(why, " is barred ") {
 		why += " (" + h.Why + ")"
 	}

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -58,6 +59,18 @@ func TestLongLeaseIsAwaitedAfterTheVoteHasMoved(t *testing.T) {
 		early := s.pass(29*time.Second + within).States[0].Host
 		if late := s.pass(5 * time.Second).States[0].Host; early != "b" || late != "a" || s.Orders("a").Lease.D() != s.Lease {
 			t.Errorf("%s: the group is on %s, then on %s", name, early, late)
+		}
+	}
+}
+
+func TestFailoverCauseNamesAConfirmedFence(t *testing.T) {
+	for _, fencing := range []time.Duration{0, time.Minute} {
+		s := newStory(futago.Group{Name: "files", Hosts: []futago.MemberID{"b", "a"}}).pass(time.Minute)
+		s.silent["b"], s.Answers = true, map[futago.MemberID]bool{"b": false}
+		s.SetFencing(private.Key{}, true, false)
+		s.pass(fencing).SetFencing(private.Key{}, true, true)
+		if why := s.pass(time.Second).States[0].Why; !strings.HasSuffix(why, "Cause: host b is silent (the host is confirmed to be powered off)") {
+			t.Errorf("fenced after %s: %s", fencing, why)
 		}
 	}
 }

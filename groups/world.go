@@ -114,6 +114,8 @@ func (w *World) Misses(now time.Time) bool {
 func (w *World) silence(h futago.MemberID) string {
 	why := fmt.Sprintf("host %s is silent", h)
 	switch answers, known := w.Answers[h]; {
+	case w.off(h):
+		why += " (the host is confirmed to be powered off)"
 	case answers:
 		why += " (the host is reachable: check futago-groups there)"
 	case known:

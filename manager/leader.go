@@ -52,7 +52,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: l.remote.Run},
 		{run: l.alerts.Run},
 		{run: rules.Runner{Env: m.taskEnv(), Sink: l.alerts}.Run},
-		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status, Groups: service{m}.definedGroups, OpenOrder: m.openOrder, Conflicts: func() (map[futago.FacilityID]string, bool) {
+		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status, PeerLost: m.fence.Lost, Groups: service{m}.definedGroups, OpenOrder: m.openOrder, Conflicts: func() (map[futago.FacilityID]string, bool) {
 			return m.agents.Conflicts(private.Key{})
 		}, AgentClocks: func() map[string]time.Duration { return m.agents.Skews(private.Key{}) }, Connected: func(node futago.FacilityID) bool {
 			return m.agents.Monitored(private.Key{}).Presence(node).Connected

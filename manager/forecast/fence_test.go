@@ -16,7 +16,8 @@ func TestFence(t *testing.T) {
 	}{
 		{[]futago.Fault{hostA}, "b", "bring the host back"},
 		{[]futago.Fault{fault(futago.PartLink, "")}, "a", "powered off"},
-		{[]futago.Fault{devices, hostB}, "", "futago fence confirm"},
+		{[]futago.Fault{devices, hostB}, "", "futago fence confirm b on host a"},
+		{[]futago.Fault{devices, fault(futago.PartLink, "")}, "", "one host is off"},
 		{[]futago.Fault{devices, fault(futago.PartProcess, "a")}, "b", "nothing"},
 		{[]futago.Fault{hostB, devices}, "a", "the fence devices"},
 		{[]futago.Fault{hostB, fault(futago.PartDisk, "a")}, "", "bring back manager b; continue without"},

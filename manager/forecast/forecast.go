@@ -5,6 +5,7 @@ package forecast
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -272,6 +273,7 @@ func revival(stopped []world) string {
 		}
 		intact &= w.intact
 	}
+	down := missing & managers
 	missing &^= managers &^ intact // without its directory nobody comes back
 	var ways []string
 	for least := 1; ways == nil && least <= len(missing.each()); least++ {
@@ -283,6 +285,11 @@ func revival(stopped []world) string {
 	}
 	switch {
 	case stopped[0].fence && missing.has(thirdVote) && revives(stopped, thirdVote):
+		for _, m := range []futago.MemberID{futago.MemberA, futago.MemberB} {
+			if down == partOf(m) {
+				return fmt.Sprintf("make sure that host %s is off, and run futago fence confirm %s on host %s before that restarts", m, m, m.Peer())
+			}
+		}
 		return "make sure that one host is off, and run futago fence confirm on the other before it restarts"
 	case ways != nil:
 		return "bring back " + strings.Join(ways, ", or ")

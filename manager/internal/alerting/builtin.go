@@ -56,6 +56,8 @@ type Builtin struct {
 	AgentClocks AgentClocks
 	// Groups returns the failover groups with their hosts' reports. It is optional.
 	Groups func(context.Context) ([]futago.GroupStatus, error)
+	// PeerLost reports whether the other host is confirmed off, except by a drill. It is optional.
+	PeerLost func() bool
 }
 
 // Run works until ctx is done.
@@ -224,6 +226,7 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 	w.storage(st)
 	// The recovery may not have been sent yet, so a new fault reopens the alert at once.
 	relapse := now.Sub(w.recovered) < 2*redundancyGrace
+	lost := st.Redundancy == futago.RedundancyNoSpare && w.PeerLost != nil && w.PeerLost()
 	switch {
 	case st.Redundancy == futago.RedundancyFull:
 		if w.degraded = (time.Time{}); w.open[system("redundancy", "", "", "").Subject] != "" {
@@ -231,9 +234,9 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 		}
 		// A route may delay this message until after the next fault.
 		w.reconcile("redundancy", "redundancy returned to FULL at "+now.UTC().Format(time.DateTime)+" UTC")
-	case w.degraded.IsZero() && !relapse || len(st.Maintenance) > 0:
+	case w.degraded.IsZero() && !relapse && !lost || len(st.Maintenance) > 0:
 		w.degraded = now
-	case relapse || now.Sub(w.degraded) >= redundancyGrace:
+	case relapse || lost || now.Sub(w.degraded) >= redundancyGrace:
 		p := alert.Critical
 		if st.Redundancy == futago.RedundancySurvivesOne {
 			p = alert.Warning
@@ -250,7 +253,12 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 // failoverMessage gives the cause and the total time. The phases are left to futago why.
 func failoverMessage(s futago.Switch) string {
 	text := futago.Switch{From: s.From, To: s.To, Cause: s.Cause, Detail: s.Detail}.String()
-	if total := s.Total().D().Round(time.Millisecond); total > 0 {
+	if strings.Contains(s.Detail, "drill by ") {
+		text = "this was a drill: " + text
+	}
+	// A manager that started during the outage has measured only its election.
+	partial := s.Cause == futago.CauseSilent && s.Detect == 0
+	if total := s.Total().D().Round(time.Millisecond); total > 0 && !partial {
 		text += ", in " + total.String()
 	}
 	return text + "; see futago why"

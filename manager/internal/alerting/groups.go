@@ -24,9 +24,15 @@ func (w *watch) retire(name, message string, exists func(key string) bool) {
 
 // groupWatch is what the leader remembers for the alerts of failover groups.
 type groupWatch struct {
-	messages map[string]string        // of the open group-down alerts
-	aged     map[alert.Subject]bool   // the group-monitor alerts that have been open for occurrenceLife
-	healthy  map[string]healthyReport // from the previous reading
+	messages map[string]string         // of the open group-down alerts
+	aged     map[alert.Subject]bool    // the group-monitor alerts that have been open for occurrenceLife
+	healthy  map[string]healthyReport  // from the previous reading
+	standby  map[string]standbyProblem // of the open group-standby alerts
+}
+
+type standbyProblem struct {
+	monitor string    // empty for another cause
+	ready   time.Time // of the first report without the problem
 }
 
 type healthyReport struct {
@@ -35,12 +41,14 @@ type healthyReport struct {
 }
 
 func (x *groupWatch) load(live []alert.Alert, now time.Time) {
-	x.messages, x.aged = map[string]string{}, map[alert.Subject]bool{}
+	x.messages, x.aged, x.standby = map[string]string{}, map[alert.Subject]bool{}, map[string]standbyProblem{}
 	for i := range live {
 		switch a := &live[i]; {
 		case a.Source != alert.FromSystem || !a.Open():
 		case a.Name == "group-down":
 			x.messages[a.Key] = a.Message
+		case a.Name == "group-standby":
+			x.standby[a.Key] = standbyProblem{monitor: standbyMonitor(a.Message)}
 		case a.Name == "group-monitor":
 			x.aged[a.Subject] = now.Sub(a.Since).Abs() >= occurrenceLife
 		}
@@ -134,10 +142,7 @@ func (w *watch) groupMonitors(g *futago.GroupStatus, recovered bool) {
 func runsHealthy(g *futago.GroupStatus) bool {
 	on, _ := g.There()
 	for _, m := range g.Monitors {
-		passed := func(c futago.CheckStatus) bool {
-			return c.Name == m.Name && c.State == futago.CheckOK && c.Detail == ""
-		}
-		if !slices.ContainsFunc(on.Monitors, passed) && !slices.Contains(g.State.Paused, m.Name) {
+		if !passes(on.Monitors, m.Name) && !slices.Contains(g.State.Paused, m.Name) {
 			return false
 		}
 	}
@@ -165,23 +170,70 @@ func hasMonitor(g *futago.GroupStatus, name string) bool {
 	return slices.ContainsFunc(g.Monitors, func(m futago.GroupMonitor) bool { return m.Name == name })
 }
 
-// groupStandby reports a group that could not fail over. A monitor may have been paused, so the
-// end of such a report is no recovery.
+// groupStandby reports a group that could not fail over. A host that has just started reports no
+// problem because it has checked nothing, so a recovery needs two reports with passing monitors.
 func (w *watch) groupStandby(g *futago.GroupStatus) {
+	s, last := system("group-standby", g.Name, alert.Warning, ""), w.group.standby[g.Name]
 	for _, on := range g.On {
 		if on.Unfit != "" && on.Host != g.State.Host && g.State.Wanted {
-			s := system("group-standby", g.Name, alert.Warning, fmt.Sprintf("host %s cannot take over group %s: %s", on.Host, g.Name, on.Unfit))
-			if w.open[s.Subject] == "" {
+			s.Message = fmt.Sprintf("host %s cannot take over group %s: %s", on.Host, g.Name, on.Unfit)
+			if s.Refresh = w.open[s.Subject] != ""; !s.Refresh || standbyMonitor(s.Message) != last.monitor {
 				w.emit(s)
 			}
+			w.group.standby[g.Name] = standbyProblem{monitor: standbyMonitor(s.Message)}
 			return
 		}
 	}
-	if others := func(key string) bool { return key != g.Name }; !g.State.Wanted {
-		w.retire("group-standby", "the group is stopped", others)
-	} else if allReported(g) {
-		w.retire("group-standby", "the other host no longer reports a failure", others)
+	switch on := readyStandby(g); {
+	case w.open[s.Subject] == "":
+		delete(w.group.standby, g.Name)
+	case !g.State.Wanted:
+		w.retireOne(s.Subject, "the group is stopped")
+	case len(g.HostList()) < 2:
+		w.retireOne(s.Subject, "the group has only one host")
+	case on.HeardAt.IsZero() || last.ready.IsZero() || on.HeardAt.Equal(last.ready):
+		w.group.standby[g.Name] = standbyProblem{last.monitor, on.HeardAt}
+	case last.monitor != "" && !slices.Contains(standbyMonitors(g), last.monitor):
+		w.retireOne(s.Subject, "the other host no longer reports a failure")
+	default:
+		w.emit(system(s.Name, g.Name, alert.OK, fmt.Sprintf("host %s can take over the group", on.Host)))
 	}
+}
+
+// standbyMonitor returns the monitor that a group-standby message blames, if any.
+func standbyMonitor(message string) string {
+	if parts := strings.SplitN(message, ": ", 3); len(parts) == 3 && !strings.Contains(parts[1], " ") {
+		return parts[1]
+	}
+	return ""
+}
+
+// standbyMonitors names the monitors that also run where the group does not.
+func standbyMonitors(g *futago.GroupStatus) (names []string) {
+	for _, m := range g.Monitors {
+		if m.Always && !slices.Contains(g.State.Paused, m.Name) {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+// readyStandby returns the other host's report if all its monitors pass, or else the zero value.
+func readyStandby(g *futago.GroupStatus) futago.GroupOnHostStatus {
+	for _, on := range g.On {
+		unproven := func(name string) bool { return !passes(on.Monitors, name) }
+		if g.State.Host != "" && on.Host != g.State.Host && !slices.ContainsFunc(standbyMonitors(g), unproven) {
+			return on
+		}
+	}
+	return futago.GroupOnHostStatus{}
+}
+
+// passes reports whether a monitor's latest check has passed.
+func passes(results []futago.CheckStatus, name string) bool {
+	return slices.ContainsFunc(results, func(c futago.CheckStatus) bool {
+		return c.Name == name && c.State == futago.CheckOK && c.Detail == ""
+	})
 }
 
 // failoverReport matches the event of an unplanned start.

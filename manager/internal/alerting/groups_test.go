@@ -286,3 +286,39 @@ func TestGroupRestartsAndFinalStopAreNotified(t *testing.T) {
 		t.Errorf("got %+v", w.signals)
 	}
 }
+
+func TestGroupStandbyRecoversOnlyOnEvidence(t *testing.T) {
+	pass := func(g *futago.GroupStatus) {
+		g.On[0].Monitors = []futago.CheckStatus{{Name: "link", State: futago.CheckOK}}
+	}
+	for _, c := range []struct {
+		unfit  string
+		change func(*futago.GroupStatus)
+		want   alert.Priority
+	}{
+		{"it does not report", pass, alert.OK},
+		{"link: down", pass, alert.OK},
+		{"link: down", func(g *futago.GroupStatus) { g.State.Paused = []string{"link"} }, alert.Removed},
+		{"link: down", func(g *futago.GroupStatus) { g.Monitors = nil }, alert.Removed},
+	} {
+		w := watch{open: map[alert.Subject]alert.Priority{}}
+		w.group.load(nil, time.Time{})
+		g := futago.GroupStatus{State: futago.GroupState{Wanted: true, Host: "a"}, On: []futago.GroupOnHostStatus{{Host: "b"}}}
+		g.Monitors = []futago.GroupMonitor{{Name: "link", Always: true}}
+		read := func(unfit string, reports ...int64) {
+			for _, at := range reports {
+				g.On[0].Unfit, g.On[0].HeardAt = unfit, time.Unix(at, 0)
+				w.groupStandby(&g)
+			}
+		}
+		read(c.unfit, 1, 2)
+		read("", 3, 4, 5) // the host has restarted, and has no results yet
+		c.change(&g)
+		if read("", 6, 6); len(w.signals) != 1 {
+			t.Errorf("%s: closed early: %+v", c.unfit, w.signals)
+		}
+		if read("", 7, 8); len(w.signals) != 2 || w.signals[1].Priority != c.want {
+			t.Errorf("%s: want %s, got %+v", c.unfit, c.want, w.signals)
+		}
+	}
+}

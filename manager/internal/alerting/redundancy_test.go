@@ -1,6 +1,7 @@
 package alerting
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -29,5 +30,29 @@ func TestRedundancyMessageFollowsFindings(t *testing.T) {
 	}
 	if s := w.signals; len(s) != 2 || s[0].Refresh || !s[1].Refresh || s[1].Message != "redundancy is NO-SPARE: new" {
 		t.Errorf("signals: %+v", s)
+	}
+}
+
+func TestRedundancyHasNoGraceAfterFencing(t *testing.T) {
+	for _, c := range []struct {
+		lost              bool
+		maintenance, open int
+	}{{true, 0, 1}, {false, 0, 0}, {true, 1, 0}} {
+		w := &watch{Builtin: Builtin{PeerLost: func() bool { return c.lost }}, open: map[alert.Subject]alert.Priority{}}
+		st := futago.ClusterStatus{Redundancy: futago.RedundancyNoSpare, Maintenance: make([]futago.Maintenance, c.maintenance)}
+		if w.cluster(st, time.Unix(0, 0)); len(w.open) != c.open {
+			t.Errorf("%+v: open are %v", c, w.open)
+		}
+	}
+}
+
+func TestFailoverMessage(t *testing.T) {
+	s := futago.Switch{From: "a", To: "b", Cause: futago.CauseSilent, Elect: futago.Duration(time.Second)}
+	if got := failoverMessage(s); got != "manager b took over from a, which fell silent; see futago why" {
+		t.Errorf("an outage of unknown length: %s", got)
+	}
+	s.Detect, s.Detail = s.Elect, "it lost contact with manager a; drill by mai: fence device x powered host a off"
+	if got := failoverMessage(s); !strings.HasPrefix(got, "this was a drill: ") || !strings.Contains(got, ", in 2s;") {
+		t.Errorf("a drill: %s", got)
 	}
 }

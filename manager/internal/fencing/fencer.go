@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -110,6 +111,13 @@ func (f *Fencer) Off() bool {
 	return f.off
 }
 
+// Lost is [Fencer.Off], unless a drill powered the host off.
+func (f *Fencer) Lost() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.off && !strings.HasPrefix(f.last, drillPrefix)
+}
+
 // GroupsWait says whether a failover group waits for the peer's host to be off.
 func (f *Fencer) GroupsWait(wait bool) {
 	f.mu.Lock()
@@ -171,7 +179,8 @@ func (f *Fencer) Confirm(ctx context.Context, by string) error {
 
 // Status describes the devices and what is being done with them.
 func (f *Fencer) Status() fence.HostFencing {
-	refusal, waits := f.cluster.VoteNeed().Refusal, !f.demand().since.IsZero()
+	refusal, need := f.cluster.VoteNeed().Refusal, f.demand()
+	waits := !need.since.IsZero()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	s := fence.HostFencing{Host: f.peer, Pending: waits && refusal == nil, Last: f.last, LastAt: f.lastAt}
@@ -182,7 +191,10 @@ func (f *Fencer) Status() fence.HostFencing {
 		s.Drill = new(*f.drill)
 		s.Drill.Steps = slices.Clone(f.drill.Steps)
 	}
-	confirm := fmt.Sprintf("make sure that it is powered off, then run futago fence confirm %s on host %s, which must not restart before that", f.peer, f.peer.Peer())
+	confirm := fmt.Sprintf("make sure that it is powered off, then run futago fence confirm %s on host %s", f.peer, f.peer.Peer())
+	if need.vote {
+		confirm = fmt.Sprintf("%s; do not restart host %s before that", confirm, f.peer.Peer())
+	}
 	switch {
 	case refusal != nil:
 		s.Waiting = refusal.Error()

@@ -142,7 +142,7 @@ func TestSimFencer(t *testing.T) {
 		}, "", "State:failing"},
 		"a failing device is last": {"hangs stays", leader, cut, "off@3s proof@3s", "timeout"},
 		"another machine":          {"other", leader, cut, "", "controls another machine"},
-		"no device":                {"", leader, cut, "", "no fence device): make sure that it is powered off, then run futago fence confirm b on host a"},
+		"no device":                {"", leader, cut, "", "no fence device): make sure that it is powered off, then run futago fence confirm b on host a; do not restart host a before that"},
 		"an operator confirms": {"hangs", leader, func(t *testing.T, s *site) {
 			if s.Confirm(t.Context(), "eve") == nil {
 				t.Error("a host that answers was confirmed off")
@@ -163,7 +163,7 @@ func TestSimFencer(t *testing.T) {
 			}
 		}, "", "stale"},
 		"for a group":      {"stays", leader, groups, "off@2s proof@2s", ""},
-		"a deposed leader": {"bmc", Situation{}, groups, "", "deposed"},
+		"a deposed leader": {"bmc", Situation{}, groups, "", "deposed): make sure that it is powered off, then run futago fence confirm b on host a Pending"},
 		"a drill":          {"stays", leader, drill, "off@1s proof@2s on@3s", "powered on again"},
 		"a drill fails":    {"readonly", leader, drill, "", "State:failing"},
 	} {
@@ -176,6 +176,9 @@ func TestSimFencer(t *testing.T) {
 				s.with(func() { s.start = time.Now() })
 				c.fault(t, s)
 				time.Sleep(5 * time.Minute)
+				if want := s.Off() && name != "a drill"; s.Lost() != want {
+					t.Errorf("lost: %t", !want)
+				}
 				status := fmt.Sprintf("%+v %+v", s.Status(), s.Status().Drill)
 				s.with(func() {
 					if got := strings.Join(s.story, " "); got != c.story || !strings.Contains(status, c.status) {
