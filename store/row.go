@@ -77,7 +77,7 @@ func (e *EventRow) decodeTrap() (futago.Trap, error) {
 
 func (e *EventRow) event(trap *futago.Trap) futago.Event {
 	ev := futago.Event{
-		ID: e.ID, At: time.Unix(0, e.At).UTC(), Reason: e.Reason, Key: e.Key, Trap: *trap,
+		ID: e.ID, At: time.Unix(0, e.At).UTC(), Reason: e.Reason, Key: e.Key, Trap: withValidTime(*trap),
 		Receipts: make([]futago.Receipt, 0, futago.Slots),
 	}
 	for slot := range futago.Slots {
