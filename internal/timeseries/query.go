@@ -281,7 +281,7 @@ func (s Source) evaluate(ctx context.Context, memory *pool, query string, start,
 	}
 	defer q.Close()
 	defer source.estimate.watch(source.reestimate)()
-	result := q.Exec(ctx)
+	result := execute(ctx, q)
 	if s.Unfed != nil {
 		*s.Unfed = q.Stats().Samples.TotalSamples == 0 && source.selectors > 0
 	}
