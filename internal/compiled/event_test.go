@@ -157,3 +157,9 @@ func yieldToWaitingEvents(t *testing.T, text string) {
 		t.Errorf("the next event has waited for %s", took)
 	}
 }
+
+func TestNestedRepetitionIsExplained(t *testing.T) {
+	if _, err := Regexp(`(?:.{1,150}\s){1,10}`); err == nil || !strings.Contains(err.Error(), "nested counts multiply") {
+		t.Error(err)
+	}
+}

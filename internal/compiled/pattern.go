@@ -1,6 +1,7 @@
 package compiled
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"regexp/syntax"
@@ -111,7 +112,9 @@ func anchored(re *syntax.Regexp) bool {
 // Estimate parses a pattern without compiling it.
 func Estimate(pattern string) (Cost, error) {
 	re, err := syntax.Parse(pattern, syntax.Perl)
-	if err != nil {
+	if e, ok := errors.AsType[*syntax.Error](err); ok && e.Code == syntax.ErrInvalidRepeatSize {
+		return Cost{}, fmt.Errorf("%w; write {min,max} with counts of at most 1000, where nested counts multiply, or use + and *", err)
+	} else if err != nil {
 		return Cost{}, err
 	}
 	var text int64

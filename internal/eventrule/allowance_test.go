@@ -112,3 +112,14 @@ func TestAliasesCannotMultiplyABinding(t *testing.T) {
 		}
 	}
 }
+
+func TestSkipsAreCountedUntilTheirAlertExpires(t *testing.T) {
+	s, now := newState(), time.Unix(1, 0)
+	for i, want := range []string{"", " (2 skips since event 7)", " (3 skips since event 7)", ""} {
+		now = now.Add(time.Duration(i) * 25 * time.Minute)
+		s.reportSkips(uint64(7+i), []string{"slow"}, now)
+		if got := s.signals[len(s.signals)-1].Message; !strings.Contains(got, "too long"+want+";") {
+			t.Errorf("skip %d: %s", i, got)
+		}
+	}
+}

@@ -71,6 +71,7 @@ type State struct {
 	open   map[alert.Subject]map[string]alert.Priority
 	raised int
 	folded lastHits
+	skips  map[string]skips // by the key of the alert
 
 	signals  []alert.Signal
 	last     map[alert.Subject]int // position in signals
@@ -83,6 +84,7 @@ func newState() *State {
 	return &State{
 		tallies: map[alert.Subject]*tally{}, open: map[alert.Subject]map[string]alert.Priority{},
 		last: map[alert.Subject]int{}, separate: map[alert.Subject]int{}, dirty: map[alert.Subject]bool{},
+		skips: map[string]skips{},
 	}
 }
 
