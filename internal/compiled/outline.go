@@ -34,6 +34,7 @@ type outline struct {
 	atStart, anywhere positions // where a match can begin
 	after             [maxPositions]positions
 	reading           [utf8.RuneSelf + wideClasses]positions // by classOf
+	required          run
 }
 
 func classOf(r rune) rune {
@@ -52,13 +53,15 @@ func outlineOf(pattern string, c Cost) *outline {
 	if err != nil {
 		return nil
 	}
+	var required run
+	required.widen(tree)
 	dropCounts(tree)
 	prog, err := syntax.Compile(tree.Simplify())
 	if err != nil {
 		return nil
 	}
 	n, start := numbering{prog: prog}, uint32(prog.Start) //nolint:gosec // an index
-	o := &outline{atStart: n.from(start, 0), anywhere: n.from(start, syntax.EmptyBeginText)}
+	o := &outline{atStart: n.from(start, 0), anywhere: n.from(start, syntax.EmptyBeginText), required: required}
 	for i := 0; i < len(n.order); i++ { // from extends the order, breadth first
 		inst := &prog.Inst[n.order[i]]
 		o.after[i] = n.from(inst.Out, syntax.EmptyBeginText)
@@ -88,9 +91,14 @@ func (o *outline) addReader(inst *syntax.Inst, position positions) {
 		}
 		return
 	}
-	for span := range slices.Chunk(inst.Rune, 2) {
+	eachClass(inst.Rune, func(class rune) { o.reading[class] |= position })
+}
+
+// eachClass visits the classes of the characters in spans, which are pairs of first and last.
+func eachClass(spans []rune, visit func(class rune)) {
+	for span := range slices.Chunk(spans, 2) {
 		for r := span[0]; r <= min(span[1], max(span[0], utf8.RuneSelf)+wideClasses); r++ {
-			o.reading[classOf(r)] |= position
+			visit(classOf(r))
 		}
 	}
 }
@@ -135,7 +143,12 @@ func (n *numbering) walk(pc uint32, failing syntax.EmptyOp, seen []bool) positio
 
 // rulesOut reports whether the text is certain to have no match.
 func (o *outline) rulesOut(text string) bool {
-	if o == nil || o.atStart&matched != 0 {
+	return o != nil && (o.rejects(text) || !o.required.occursIn(text))
+}
+
+// rejects runs the automaton.
+func (o *outline) rejects(text string) bool {
+	if o.atStart&matched != 0 {
 		return false
 	}
 	next, effort := o.atStart, outlineEffort*len(text)+maxPositions

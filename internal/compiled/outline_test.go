@@ -14,6 +14,8 @@ func TestOutlineRulesOut(t *testing.T) {
 		{`[\w ]{1,200}[=:]\d{3}[a-u]`, words + "=a", words + "=123a"},
 		{`^[\pL\pN ]{1,200}$`, words + "!", "障害 1"},
 		{`(?i)(error|fatal)\s+\d+`, words + "error x", words + "FATAL 1"},
+		{`\S{300,}`, words + strings.Repeat("障", 299), words + strings.Repeat("障", 300)},
+		{`(?i)\b([0-9a-f]{40})\b`, words, strings.Repeat("A1", 20) + " " + words},
 		{`(障害|異常).*\d$`, "正常です 1", "異常です 1"},
 		{`\w+\s` + strings.Repeat("long", 30), words + "long", words + strings.Repeat("long", 30)},
 	} {
@@ -60,6 +62,22 @@ func TestOutlineKeepsRandomMatches(t *testing.T) {
 		if p, err := Regexp(join(10, parts...)); err == nil {
 			for range 30 {
 				keepsMatch(t, p, join(7, "a", "k", "K", "\u212a", "é", "É", "障", " ", "\n", "\xff"))
+			}
+		}
+	}
+}
+
+func TestRequiredRunKeepsEveryMatch(t *testing.T) {
+	for class := range strings.FieldsSeq(`\S \W [^a] [é-障] (?i:[j-k]) [Kk] .`) {
+		for form := range strings.FieldsSeq(`X{8} (X{8,9})+ (X{9})?a (X{9})*a (X{9}){0,2}a X{9}|a X{0,9}a (X{8}a){2} X{8}[ab]{9}`) {
+			p := mustCompile(t, strings.ReplaceAll(form, "X", class))
+			for _, c := range []string{"a", "K", "\u212a", "障", " ", "\xff"} {
+				for n := range 11 {
+					text := strings.Repeat(c, n)
+					for _, rest := range []string{"", "a", "a" + text + "a", "aaaaaaaaa"} {
+						keepsMatch(t, p, text+rest)
+					}
+				}
 			}
 		}
 	}
