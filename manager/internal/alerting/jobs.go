@@ -80,6 +80,7 @@ type round struct {
 	reviewed map[string]*sessionNote
 	failing  map[futago.JobID]*unitFailures // those that have changed
 	reread   map[alert.Subject]bool         // see isOpen
+	marks    map[string]resultMark          // those that have changed
 	outputs  int                            // job-result signals with a job's output
 }
 
@@ -102,7 +103,7 @@ func (w *watch) jobAlerts(ctx context.Context) error {
 		return err
 	}
 	j.loaded, j.changes = true, changes
-	r := &round{watch: w, reviewed: map[string]*sessionNote{}, failing: map[futago.JobID]*unitFailures{}}
+	r := &round{watch: w, reviewed: map[string]*sessionNote{}, failing: map[futago.JobID]*unitFailures{}, marks: map[string]resultMark{}}
 	if err := r.run(ctx, changed); err != nil {
 		return err
 	}
@@ -140,16 +141,23 @@ func (r *round) full() bool {
 	for _, d := range r.batch.Writes {
 		size += len(d.Value)
 	}
-	return len(r.signals) >= maxRoundSignals || len(r.batch.Writes) >= maxRoundWrites || size >= maxRoundBytes || max(len(r.failing), r.outputs) >= maxRoundUnits
+	return len(r.signals) >= maxRoundSignals || len(r.batch.Writes)+len(r.marks) >= maxRoundWrites || size >= maxRoundBytes || max(len(r.failing), r.outputs) >= maxRoundUnits
 }
 
-// store adds the units' failures and the session cursor to the batch.
+// store adds the units' failures, the result marks and the session cursor to the batch.
 func (r *round) store() (err error) {
 	for unit, u := range r.failing {
 		if len(u.Failures) == 0 {
 			classFailures.Delete(&r.batch, string(unit))
 		} else {
 			err = errors.Join(err, classFailures.Put(&r.batch, string(unit), *u))
+		}
+	}
+	for key, mark := range r.marks {
+		if mark == (resultMark{}) {
+			classResultMark.Delete(&r.batch, key)
+		} else {
+			err = errors.Join(err, classResultMark.Put(&r.batch, key, mark))
 		}
 	}
 	if j := &r.jobs; j.unsaved > 0 && (len(r.batch.Writes) > 0 || j.unsaved >= maxSessionRescan) {

@@ -9,10 +9,32 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/record"
 )
 
 // jobResult is the alert for the end status of a single job or net with notify: [failure].
 const jobResult = "job-result"
+
+// resultMark is the latest session that raised a job-result alert. The unit's failures do not
+// replace it, because they leave out the jobs that never had their turn.
+type resultMark struct {
+	Day    string `json:"day,omitempty"`
+	Number uint64 `json:"number"`
+}
+
+const classResultMark record.Class[resultMark] = "job result session"
+
+// superseded reports whether an alert is open for a later business day, or a later session of the same day.
+func (r *round) superseded(ctx context.Context, s *session, subject alert.Subject) (_ bool, err error) {
+	mark, changed := r.marks[subject.Key]
+	if !changed {
+		mark, _, err = classResultMark.Get(ctx, r.replica.Records(), subject.Key)
+	}
+	if later := mark.Day > s.day || mark.Day == s.day && mark.Number > s.number; !later || changed || err != nil {
+		return later, err
+	}
+	return r.isOpen(ctx, subject)
+}
 
 func notifiesFailure(def *futago.Job) bool {
 	return def != nil && slices.Contains(def.Notify, "failure")
@@ -39,7 +61,7 @@ func (r *round) results(ctx context.Context, s *session, before, note *sessionNo
 		switch {
 		case !failed(j.Status) && r.open[signal.Subject] == "":
 			continue
-		case len(r.signals) >= maxRoundSignals || r.outputs >= maxRoundUnits:
+		case len(r.signals) >= maxRoundSignals || r.outputs >= maxRoundUnits || len(r.marks) >= maxRoundWrites:
 			return false, nil
 		case failed(j.Status):
 			err = r.raiseResult(ctx, s, j, signal)
@@ -56,6 +78,11 @@ func (r *round) results(ctx context.Context, s *session, before, note *sessionNo
 
 // raiseResult names the job, and for a net the jobs that failed within it.
 func (r *round) raiseResult(ctx context.Context, s *session, j *job, signal alert.Signal) error {
+	if old, err := r.superseded(ctx, s, signal.Subject); err != nil {
+		return err
+	} else if !old {
+		r.marks[signal.Key] = resultMark{s.day, s.number}
+	}
 	texts, causes := []string{s.describe(j)}, s.causes(j)
 	for _, k := range causes {
 		if k != j {
@@ -81,6 +108,9 @@ func (r *round) raiseResult(ctx context.Context, s *session, j *job, signal aler
 
 // resolveResult closes a job's alert, unless another session's failure within it is not repaired.
 func (r *round) resolveResult(ctx context.Context, s *session, j *job, signal alert.Signal) error {
+	if old, err := r.superseded(ctx, s, signal.Subject); old || err != nil {
+		return err
+	}
 	u, err := r.unitFailures(ctx, s.unit)
 	if err != nil {
 		return err
@@ -104,6 +134,7 @@ func (r *round) resolveResult(ctx context.Context, s *session, j *job, signal al
 		return nil
 	}
 	signal.Message += s.pointer()
+	r.marks[signal.Key] = resultMark{}
 	r.signal(signal)
 	return nil
 }
@@ -124,6 +155,7 @@ func (r *round) closeRemovedResults(ctx context.Context) error {
 		for _, key := range list {
 			id := futago.JobID(strings.TrimPrefix(key, string(unit)+"/"))
 			if !notifiesFailure(findJob(&def.Job, id)) && !r.full() {
+				r.marks[key] = resultMark{}
 				r.signal(jobSignal(jobResult, key, unit, alert.Removed, "the job was removed or no longer notifies failures"))
 			}
 		}

@@ -5,7 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago"
+	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/raftfsm/command"
 )
 
 func TestSimNetNotifiesOnlyItsOwnFailure(t *testing.T) {
@@ -30,5 +33,32 @@ func TestSimNetNotifiesOnlyItsOwnFailure(t *testing.T) {
 		runUnit(s, "u", "last n1")
 		setUnit(s, "{id: u, jobs: ["+other+"]}")
 		wantNotices(s, ops, "job-result", "critical critical ok critical removed")
+	})
+}
+
+func TestSimEarlierDayResolvesNoUnmetJob(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setUnit(s, "{id: u, jobs: [{id: a, approval: {question: A}}, "+
+			"{id: b, notify: [failure], when: {job: a}, if_unmet: -1, approval: {question: B}}]}")
+		time.Sleep(time.Second)
+		run := func(daysAgo int, verb futago.JobVerb, want string) {
+			l, cause := s.Leader(), futago.JobTrigger{Kind: "manual", Due: time.Now().AddDate(0, 0, -daysAgo)}
+			js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: "u"}, cause)
+			s.Must(err)
+			s.Must(s.Propose(&command.StartSession{Session: js}))
+			if operate(s, js.ID, "a", verb); verb == futago.JobVerbApprove {
+				operate(s, js.ID, "b", verb)
+			}
+			wantNotices(s, ops, "job-result", want)
+		}
+		run(0, futago.JobVerbDeny, "critical")
+		s.Transfer()
+		run(7, futago.JobVerbApprove, "critical")
+		run(6, futago.JobVerbDeny, "critical critical")
+		run(6, futago.JobVerbApprove, "critical critical")
+		run(0, futago.JobVerbApprove, "critical critical ok")
+		run(5, futago.JobVerbDeny, "critical critical ok critical")
+		run(5, futago.JobVerbApprove, "critical critical ok critical ok")
 	})
 }
