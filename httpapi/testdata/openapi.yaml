@@ -6899,6 +6899,11 @@ components:
         on_recovery:
           description: Also start it when an alert resolves.
           type: boolean
+        trigger_values:
+          additionalProperties:
+            type: string
+          description: Go templates that add or replace trigger variables, by name.
+          type: object
         unit:
           description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$

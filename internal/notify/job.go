@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -11,16 +14,51 @@ import (
 
 // Job starts one job session for each alert. Its jobs see the alert as {{trigger.NAME}}.
 type Job struct {
-	Unit       futago.JobID `json:"unit"`
-	Job        futago.JobID `json:"job,omitempty" doc:"Start only this part of the unit."`
-	OnRecovery bool         `json:"on_recovery,omitempty" doc:"Also start it when an alert resolves."`
+	Unit          futago.JobID      `json:"unit"`
+	Job           futago.JobID      `json:"job,omitempty" doc:"Start only this part of the unit."`
+	OnRecovery    bool              `json:"on_recovery,omitempty" doc:"Also start it when an alert resolves."`
+	TriggerValues map[string]string `json:"trigger_values,omitzero" since:"3" doc:"Go templates that add or replace trigger variables, by name."`
 }
+
+const (
+	maxTriggerValues = 16
+	maxValueName     = 64
+)
 
 func (j *Job) validate() error {
 	if j.Unit == "" {
 		return errors.New("unit: is empty")
 	}
-	return nil
+	size := 0
+	for name, text := range j.TriggerValues {
+		size += len(text)
+		if name == "" || len(name) > maxValueName || strings.Trim(name, "abcdefghijklmnopqrstuvwxyz_") != "" {
+			return fmt.Errorf("trigger_values: %q is not a valid variable name", name)
+		}
+		if name == "alert" || name == "priority" { // they tie a repair to its problem
+			return fmt.Errorf("trigger_values: %q is a reserved variable", name)
+		}
+	}
+	if len(j.TriggerValues) > maxTriggerValues || size > maxTemplate {
+		return fmt.Errorf("trigger_values: are limited to %d templates and %d bytes", maxTriggerValues, maxTemplate)
+	}
+	m := sample("")
+	_, err := j.values(letter{Message: m}, m.Alerts[0])
+	return err
+}
+
+// values returns the trigger variables of the session for one alert of a message.
+func (j *Job) values(l letter, n alert.Notice) (map[string]string, error) {
+	l.Alert = n
+	values := l.values(n)
+	for _, name := range slices.Sorted(maps.Keys(j.TriggerValues)) {
+		text, err := l.render("trigger_values."+name, j.TriggerValues[name])
+		if err != nil {
+			return nil, err
+		}
+		values[name] = cut(oneLine(text), alert.MaxText)
+	}
+	return values, nil
 }
 
 // Repairs reports whether a notice that is not an alert's end starts a job: the problem
@@ -42,8 +80,12 @@ func (j *Job) send(ctx context.Context, s *Sender, l *letter) error {
 		if !j.Starts(n) {
 			return nil
 		}
-		err := s.StartJob(ctx, fmt.Sprint(l.ID, "/", n.ID), futago.JobStart{Unit: j.Unit, Job: j.Job},
-			futago.JobTrigger{Kind: "event", By: "channel " + l.Channel, Values: l.values(n)})
+		values, err := j.values(*l, n)
+		if err != nil {
+			return &Failure{Err: err, Permanent: true}
+		}
+		err = s.StartJob(ctx, fmt.Sprint(l.ID, "/", n.ID), futago.JobStart{Unit: j.Unit, Job: j.Job},
+			futago.JobTrigger{Kind: "event", By: "channel " + l.Channel, Values: values})
 		if code := futago.CodeOf(err); err != nil {
 			return &Failure{Err: err, Permanent: code == futago.CodeInvalid || code == futago.CodeNotFound} // a unit that runs alone is free later
 		}

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -145,9 +146,6 @@ func (n *notification) job(p string) *notify.Job {
 	if u == nil {
 		return &notify.Job{}
 	}
-	if e.flag("jobExecFacilityFlg") && u.alertNode {
-		n.fail("it sets #[FACILITY_ID] to %s, but a job channel always passes the alert's node", e.word("jobExecFacility"))
-	}
 	for _, v := range u.out.Variables {
 		if v.Ask != "" && v.Value == nil {
 			n.fail("its job needs a value for %s", v.Name)
@@ -156,7 +154,26 @@ func (n *notification) job(p string) *notify.Job {
 	if renotifyPeriod(n.item) > 0 {
 		n.approximate("it does not start the job again while the problem lasts")
 	}
-	return &notify.Job{Unit: start.Unit, Job: start.Job}
+	return &notify.Job{Unit: start.Unit, Job: start.Job, TriggerValues: n.triggerValues(u)}
+}
+
+// triggerValues gives the variables of a notified unit the values that they have in a mail.
+func (n *notification) triggerValues(u *unit) map[string]string {
+	values, fixed := map[string]string{}, n.detail.flag("jobExecFacilityFlg")
+	for _, id := range distinct(slices.Clone(u.alertFields)) {
+		switch {
+		case id == "FACILITY_ID" && fixed:
+			values["node"] = literal(string(placeID(n.detail.word("jobExecFacility"))))
+		case id == "FACILITY_ID":
+			values["node"] = n.field(id)
+		case id != "MESSAGE" && id != "ORG_MESSAGE":
+			values[alertVariables[id]] = n.field(id)
+		}
+	}
+	if len(values) == 0 {
+		return nil
+	}
+	return values
 }
 
 var commandEnvironment = map[string]string{"MESSAGE": "FUTAGO_MESSAGE", "ORG_MESSAGE": "FUTAGO_DETAIL"}
@@ -177,8 +194,10 @@ func (n *notification) command(p string) notify.Channel {
 	n.detail.ignore(p + "EffectiveUser")
 	n.approximate("its command runs on Futago's managers as their user; each variable is one word")
 	run := shellText(n.detail.raw(p+"Command"), func(name string) string {
-		if name, _, _ = strings.Cut(name, ":"); commandEnvironment[name] != "" {
-			return commandEnvironment[name]
+		if base, _, _ := strings.Cut(name, ":"); commandEnvironment[base] != "" {
+			return commandEnvironment[base]
+		} else if base != "JOB_MESSAGE" {
+			name = base
 		}
 		field := n.field(name)
 		if field == "" {

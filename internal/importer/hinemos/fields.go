@@ -30,8 +30,11 @@ func literal(text string) string {
 
 // field returns the template for a variable of a notification, or "" if there is none.
 func (n *notification) field(name string) string {
-	name, _, _ = strings.Cut(name, ":")
+	name, argument, _ := strings.Cut(name, ":")
 	switch name {
+	case "JOB_MESSAGE":
+		node, _, _ := strings.Cut(argument, ":")
+		return n.jobMessage(string(placeID(node)))
 	case "NOTIFY_ID":
 		return literal(n.id)
 	case "NOTIFY_DESCRIPTION":
@@ -46,10 +49,16 @@ func (n *notification) field(name string) string {
 		return n.detailID(name)
 	case "PRIORITY_NUM":
 		return n.priority() + "{{if eq $p `critical`}}0{{else if eq $p `warning`}}2{{else if eq $p `info`}}3{{else}}1{{end}}"
-	case "APPLICATION":
+	case "APPLICATION", "PLUGIN_NAME":
 		jobs := "Job Management"
 		if slices.ContainsFunc(n.subscriptions[n.id], func(s subscription) bool { return s.jobAlert != "" }) && n.japanese(name) {
 			jobs = "ジョブ管理"
+		}
+		if name == "PLUGIN_NAME" {
+			return n.byMonitor(name, "{{if .Alert.Unit}}"+jobs+"{{end}}", func(m *monitor) string {
+				n.approximate("for a monitor, #[PLUGIN_NAME] is replaced by #[PLUGIN_ID]")
+				return m.head.word("monitorTypeId")
+			})
 		}
 		return n.byMonitor(name, "{{if .Alert.Unit}}"+jobs+"{{else}}{{.Alert.BaseName}}{{end}}", func(m *monitor) string { return m.head.word("application") })
 	case "PLUGIN_ID":
@@ -67,6 +76,21 @@ func (n *notification) field(name string) string {
 		return "{{" + field + "}}"
 	}
 	return n.nodeField(name)
+}
+
+// jobMessage is the output of a job that may have run on a node.
+func (n *notification) jobMessage(node string) string {
+	n.approximate("#[JOB_MESSAGE] has the last output of a failed job on its worst node, and is empty otherwise")
+	output, keys := "{{.Alert.Detail}}", map[string][]string{}
+	if n.item.number("notifyType", 0) == byCommand {
+		output = "{{line .Alert.Detail}}"
+	}
+	for _, s := range n.subscriptions[n.id] {
+		if _, single := n.index.Node(futago.FacilityID(s.target)); s.jobAlert == jobResult && s.target != "" && (s.target == node || !single) {
+			keys[output] = append(keys[output], s.name)
+		}
+	}
+	return n.lookup("JOB_MESSAGE", "(and .Alert.Unit .Alert.Key)", keys, literal(""))
 }
 
 // nodeField is field for the variables of a node.

@@ -1,6 +1,7 @@
 package hinemos
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/notify"
 )
@@ -69,6 +71,40 @@ func TestJobAndPatternVariables(t *testing.T) {
 		}
 		if got, _ := os.ReadFile(log); string(got) != priority+",k3f9,,w,tokyo\n"+priority+",S,.*x,w,tokyo\n" {
 			t.Errorf("locale %q: %s", locale, got)
+		}
+	}
+}
+
+func TestFailedJobPassesItsVariables(t *testing.T) {
+	for fixed, node := range []string{"w", "db"} {
+		log := filepath.Join(t.TempDir(), "log")
+		r := fromXML(`<RepositoryNode><NodeInfo facilityId="w" platformFamily="LINUX"/></RepositoryNode>`,
+			`<jobMasters><JobInfo jobunitId="U" id="U" parentJobId="TOP" type="0"/><JobInfo jobunitId="F" id="F" parentJobId="TOP" type="0"/>
+			<JobInfo jobunitId="U" id="J" parentJobId="U" type="2" facilityId="w" startCommand="true" abnormalPriority="0">
+			<notifyRelationInfos notifyId="C"/><notifyRelationInfos notifyId="N"/></JobInfo>
+			<JobInfo jobunitId="F" id="fix" parentJobId="F" type="2" facilityId="#[FACILITY_ID]" startCommand="fix #[MONITOR_ID] #[MONITOR_DETAIL_ID] #[PLUGIN_ID]"/></jobMasters>`,
+			fmt.Sprintf(`<notify><notifyInfo notifyId="C" notifyType="5"><notifyCommandInfo criticalValidFlg="true"
+			criticalCommand="echo #[JOB_MESSAGE:w],#[JOB_MESSAGE:db],#[PLUGIN_NAME] >%s"/></notifyInfo><notifyInfo notifyId="N" notifyType="3">
+			<notifyJobInfo criticalValidFlg="true" criticalJobunitId="F" criticalJobId="F" jobExecFacilityFlg="%d" jobExecFacility="db"/></notifyInfo></notify>`, log, fixed))
+		var got []string
+		sender := notify.Sender{StartJob: func(_ context.Context, _ string, _ futago.JobStart, by futago.JobTrigger) error {
+			got = append(got, by.Values["node"], by.Values["base_name"], by.Values["key"], by.Values["plugin_id"])
+			return nil
+		}}
+		var m alert.Message
+		for i, session := range []string{"s1", "s2"} {
+			m.Alerts = append(m.Alerts, alert.Notice{
+				ID: uint64(i), Subject: alert.Subject{Name: jobResult, Key: "U/J"}, Unit: "U", Priority: alert.Critical, Message: alert.SessionPointer + session, Detail: "disk\nfull",
+			})
+		}
+		for i := range r.Channels {
+			must(0, sender.Send(t.Context(), &r.Channels[i], m))
+		}
+		if !slices.Equal(got, []string{node, "s1", "", "JOB", node, "s2", "", "JOB"}) {
+			t.Errorf("the job got %q; notes: %v", got, r.Notes)
+		}
+		if got, _ := os.ReadFile(log); string(got) != "disk full,,Job Management\n" {
+			t.Errorf("the command got %q", got)
 		}
 	}
 }

@@ -37,8 +37,9 @@ type unit struct {
 	jobs      []*job                // each net before its jobs
 	byName    map[string]*job
 	kicks     []*element
-	// alerted says that a notification starts the unit, and alertNode that it uses the alert's node.
-	alerted, alertNode bool
+	// alerted says that a notification starts the unit, and alertFields which variables it takes from the alert.
+	alerted     bool
+	alertFields []string
 	// broken says why a variable cannot be used.
 	broken map[string]string
 	out    futago.JobUnit

@@ -183,7 +183,10 @@ func (u *unit) text(j *job, text string, use usage) string {
 
 var (
 	fileVariables  = map[string]bool{"FILENAME": true, "DIRECTORY": true}
-	alertVariables = map[string]string{"MONITOR_ID": "base_name", "MONITOR_DETAIL_ID": "key", "MESSAGE": "message", "ORG_MESSAGE": "detail"}
+	alertVariables = map[string]string{
+		"MONITOR_ID": "base_name", "MONITOR_DETAIL_ID": "key", "MESSAGE": "message", "ORG_MESSAGE": "detail",
+		"PLUGIN_ID": "plugin_id", "APPLICATION": "application",
+	}
 )
 
 func (u *unit) resolve(j *job, id string, use usage) (name string, trusted bool) {
@@ -217,13 +220,14 @@ func (u *unit) systemVariable(id string, use usage) (name string, trusted bool) 
 	case id == "SESSION_ID":
 		u.approximate("a session's ID has another format, without the date")
 		return "session.id", true
-	case alertVariables[id] != "":
+	case alertVariables[id] != "" && (u.alerted || id != "PLUGIN_ID" && id != "APPLICATION"): // only an imported channel sets these two
+		u.alertFields = append(u.alertFields, id)
 		return "trigger." + alertVariables[id], false
 	case id == "PRIORITY" && use != beforeNode:
 		u.approximate("#[PRIORITY] is a word such as critical, not a number")
 		return "trigger.priority", true
 	case id == "FACILITY_ID" && (use == beforeNode || u.alerted && u.kicks == nil):
-		u.alertNode = true
+		u.alertFields = append(u.alertFields, id)
 		return "trigger.node", false
 	case id == "FACILITY_ID" && u.alerted:
 		u.approximate("#[FACILITY_ID] is the job's node, also if an alert starts it")
