@@ -166,6 +166,11 @@ func (n *notification) triggerValues(u *unit) map[string]string {
 			values["node"] = literal(string(placeID(n.detail.word("jobExecFacility"))))
 		case id == "FACILITY_ID":
 			values["node"] = n.field(id)
+			for _, s := range n.subscriptions[n.id] {
+				if s.jobAlert != "" && s.target == "" {
+					n.approximate("%s has no node, so a job that it starts on #[FACILITY_ID] fails; give the notification a fixed scope", s.name)
+				}
+			}
 		case id != "MESSAGE" && id != "ORG_MESSAGE":
 			values[alertVariables[id]] = n.field(id)
 		}

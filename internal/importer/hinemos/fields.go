@@ -85,9 +85,16 @@ func (n *notification) jobMessage(node string) string {
 	if n.item.number("notifyType", 0) == byCommand {
 		output = "{{line .Alert.Detail}}"
 	}
+	// The key is UNIT/JOB, and the detail starts with "JOB on NODE,".
+	ifThere := "{{$on := print .Alert.Key " + strconv.Quote(" on "+node+",") + "}}" +
+		"{{if eq $on (printf `%.*s` (len $on) (print .Alert.Unit `/` .Alert.Detail))}}" + output + "{{end}}"
 	for _, s := range n.subscriptions[n.id] {
-		if _, single := n.index.Node(futago.FacilityID(s.target)); s.jobAlert == jobResult && s.target != "" && (s.target == node || !single) {
+		switch _, single := n.index.Node(futago.FacilityID(s.target)); {
+		case s.jobAlert != jobResult || s.target == "":
+		case s.target == node:
 			keys[output] = append(keys[output], s.name)
+		case !single:
+			keys[ifThere] = append(keys[ifThere], s.name)
 		}
 	}
 	return n.lookup("JOB_MESSAGE", "(and .Alert.Unit .Alert.Key)", keys, literal(""))

@@ -108,3 +108,20 @@ func TestFailedJobPassesItsVariables(t *testing.T) {
 		}
 	}
 }
+
+func TestNotificationsWithoutASingleNode(t *testing.T) {
+	log := filepath.Join(t.TempDir(), "log")
+	r := fromXML(`<jobMasters><JobInfo jobunitId="U" id="U" parentJobId="TOP" type="0" abnormalPriority="0"><notifyRelationInfos notifyId="N"/></JobInfo>
+		<JobInfo jobunitId="U" id="J" parentJobId="U" type="2" facilityId="LINUX" startCommand="true" abnormalPriority="0"><notifyRelationInfos notifyId="C"/></JobInfo>
+		<JobInfo jobunitId="F" id="F" parentJobId="TOP" type="0"/>
+		<JobInfo jobunitId="F" id="fix" parentJobId="F" type="2" facilityId="#[FACILITY_ID]" startCommand="fix"/></jobMasters>`,
+		`<notify><notifyInfo notifyId="C" notifyType="5"><notifyCommandInfo criticalValidFlg="true"
+		criticalCommand="echo #[JOB_MESSAGE:w]/#[JOB_MESSAGE:w2] >`+log+`"/></notifyInfo><notifyInfo notifyId="N" notifyType="3">
+		<notifyJobInfo criticalValidFlg="true" criticalJobunitId="F" criticalJobId="F" jobExecFacilityFlg="0"/></notifyInfo></notify>`)
+	expect(t, r, "U has no node")
+	n := alert.Notice{Subject: alert.Subject{Name: jobResult, Key: "U/J"}, Unit: "U", Priority: alert.Critical, Detail: "J on w2, stdout:\nfull"}
+	must(0, new(notify.Sender).Send(t.Context(), &r.Channels[0], alert.Message{Alerts: []alert.Notice{n}}))
+	if got, _ := os.ReadFile(log); string(got) != "/J on w2, stdout: full\n" {
+		t.Errorf("the command got %q", got)
+	}
+}

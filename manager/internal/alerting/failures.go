@@ -33,6 +33,8 @@ type failure struct {
 	Job futago.JobID `json:"job"`
 	// Node is set if a variable chooses the job's target: a success elsewhere does not count then.
 	Node futago.FacilityID `json:"node,omitempty"`
+	// NoNode is set instead if the variable selected no node.
+	NoNode bool `json:"no_node,omitempty"`
 	// Where lists the first nodes on which it failed, if it must succeed on each. More says
 	// that only its session has them all.
 	Where   []futago.FacilityID `json:"where,omitempty"`
@@ -143,6 +145,7 @@ func (r *round) failures(ctx context.Context, s *session, before, note *sessionN
 func (s *session) failuresOf(j *job) (list []failure) {
 	f := failure{Job: j.Job, Session: s.id, Day: s.day, Status: j.Status, At: j.EndedAt, text: s.describe(j)}
 	if strings.Contains(j.def.On, "{{") {
+		f.NoNode = len(j.runs) == 0 && j.Reason == futago.JobFailed
 		for _, run := range j.failedRuns() {
 			f.Node = run.Node
 			list = append(list, f)

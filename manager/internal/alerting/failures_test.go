@@ -27,7 +27,10 @@ func beginRun(s *tasktest.Sim, r futago.SessionRun) {
 
 // runUnit plays the agents of a session. The commands named "job node" fail.
 func runUnit(s *tasktest.Sim, unit futago.JobID, failing ...string) string {
-	id := startSession(s, unit)
+	return playSession(s, startSession(s, unit), failing...)
+}
+
+func playSession(s *tasktest.Sim, id string, failing ...string) string {
 	var play func(id string)
 	play = func(id string) {
 		for busy := true; busy; {
@@ -91,6 +94,12 @@ func TestSimOnlyASuccessIsARecovery(t *testing.T) {
 			runUnit(s, "u", "b n00")
 			runUnit(s, "u")
 		}, "critical critical removed", "no longer runs a on n01"},
+		"a variable selects no node": {func(s *tasktest.Sim) {
+			for _, node := range []string{"absent", "n00"} {
+				setUnit(s, "{id: u, variables: [{name: H, value: "+node+"}], jobs: [{id: a, on: '{{H}}', run: {command: x}}]}")
+				runUnit(s, "u")
+			}
+		}, "critical removed", "job a of u had no node to run on"},
 		"its outcome is unknown": {func(s *tasktest.Sim) {
 			runUnit(s, "u", "b n00")
 			setUnit(s, "{id: u, jobs: [{id: b, on: n00, if_unknown: 0, run: {command: x}}]}")

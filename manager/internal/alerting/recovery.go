@@ -36,6 +36,9 @@ func (r *round) noteUntried(ctx context.Context, s *session, u *unitFailures, f 
 	if j == nil || f.Session == s.id {
 		return nil
 	}
+	if f.NoNode {
+		u.unproven(s.title(j) + " had no node to run on in session " + f.Session)
+	}
 	if f.More {
 		earlier, err := r.session(ctx, f.Session)
 		if err != nil {
@@ -64,7 +67,7 @@ func (r *round) noteUntried(ctx context.Context, s *session, u *unitFailures, f 
 }
 
 // repairs reports whether an ended session ends a failure.
-func (r *round) repairs(ctx context.Context, s *session, u *unitFailures, f failure) (bool, error) {
+func (r *round) repairs(ctx context.Context, s *session, u *unitFailures, f failure) (_ bool, err error) {
 	j := s.job(f.Job)
 	if j == nil || s.day < f.Day || f.Session != s.id && j.EndedAt.Before(f.At) {
 		return false, nil
@@ -73,8 +76,14 @@ func (r *round) repairs(ctx context.Context, s *session, u *unitFailures, f fail
 		u.unproven(s.title(set) + " was set to normal " + set.Detail)
 		return true, nil
 	}
+	var set string
+	if f.Session == s.id && j.Status == futago.JobNormal {
+		if set, err = r.setWithin(ctx, s, j); err != nil {
+			return false, err
+		}
+	}
 	there := func(run futago.SessionRun) bool { return run.Node == f.Node && run.Status == futago.JobNormal }
-	if !j.succeeded() || f.Node != "" && f.Session != s.id && !slices.ContainsFunc(j.runs, there) {
+	if !j.succeeded() && set == "" || f.Node != "" && f.Session != s.id && !slices.ContainsFunc(j.runs, there) {
 		return false, nil
 	}
 	if older, err := r.precedes(ctx, s, j, f); older || err != nil {
@@ -85,7 +94,30 @@ func (r *round) repairs(ctx context.Context, s *session, u *unitFailures, f fail
 			return false, err
 		}
 	}
+	if set != "" {
+		u.unproven(set)
+	}
 	return true, r.noteUntried(ctx, s, u, f)
+}
+
+// setWithin describes the first job in j or its nested sessions that an operator ended as normal, if any.
+func (r *round) setWithin(ctx context.Context, s *session, j *job) (string, error) {
+	if j.overruled() == j {
+		return s.title(j) + " was set to normal " + j.Detail, nil
+	}
+	for _, k := range j.inner {
+		if text, err := r.setWithin(ctx, s, k); text != "" || err != nil {
+			return text, err
+		}
+	}
+	if len(j.runs) == 0 || j.runs[0].Child == "" {
+		return "", nil
+	}
+	child, err := r.session(ctx, j.runs[0].Child)
+	if child == nil || child.whole == nil {
+		return "", err
+	}
+	return r.setWithin(ctx, child, child.whole)
 }
 
 // precedes reports whether a session began before that of a failure, so that its success says nothing about it.
@@ -110,7 +142,11 @@ func (r *round) stillFailing(ctx context.Context, id string) (bool, error) {
 		return false, err
 	}
 	u, err := r.unitFailures(ctx, child.unit)
-	return slices.ContainsFunc(u.Failures, func(f failure) bool { return child.job(f.Job) != nil }), err
+	if err != nil {
+		return false, err
+	}
+	left, err := r.unrepaired(ctx, child, u) // a parent may be reviewed before its child
+	return slices.ContainsFunc(left.Failures, func(f failure) bool { return child.job(f.Job) != nil }), err
 }
 
 // resolve drops the failures that an ended session has repaired, and ends the alert with the last.

@@ -106,7 +106,17 @@ func (r *round) raiseResult(ctx context.Context, s *session, j *job, signal aler
 	return nil
 }
 
-// resolveResult closes a job's alert, unless another session's failure within it is not repaired.
+// tolerates reports whether a failure of this session still stands, or lies in a branch that was not
+// taken again. A net that ends normally despite it needs no repair.
+func (s *session) tolerates(f failure) bool {
+	j := s.job(f.Job)
+	if f.Session != s.id || j == nil || j.overruled() != nil {
+		return false
+	}
+	return failed(j.Status) || j.Reason == futago.JobUnmet
+}
+
+// resolveResult closes a job's alert, unless a failure within it is not repaired.
 func (r *round) resolveResult(ctx context.Context, s *session, j *job, signal alert.Signal) error {
 	if old, err := r.superseded(ctx, s, signal.Subject); old || err != nil {
 		return err
@@ -117,7 +127,7 @@ func (r *round) resolveResult(ctx context.Context, s *session, j *job, signal al
 	}
 	var proof unitFailures
 	for _, f := range u.Failures {
-		if f.Session != s.id && findJob(j.def, f.Job) != nil {
+		if findJob(j.def, f.Job) != nil && !s.tolerates(f) {
 			if repaired, err := r.repairs(ctx, s, &proof, f); !repaired || err != nil {
 				return err
 			}
@@ -126,7 +136,7 @@ func (r *round) resolveResult(ctx context.Context, s *session, j *job, signal al
 	switch set := j.overruled(); {
 	case j.succeeded() && proof.Unproven == nil:
 		signal.Priority, signal.Message = alert.OK, s.title(j)+" succeeded"
-	case j.succeeded():
+	case proof.Unproven != nil:
 		signal.Priority, signal.Message = alert.Removed, few(proof.Unproven, "; ")
 	case set != nil:
 		signal.Priority, signal.Message = alert.Removed, s.title(set)+" was set to normal "+set.Detail

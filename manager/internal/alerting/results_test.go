@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
@@ -61,4 +62,36 @@ func TestSimEarlierDayResolvesNoUnmetJob(t *testing.T) {
 		run(5, futago.JobVerbDeny, "critical critical ok critical")
 		run(5, futago.JobVerbApprove, "critical critical ok critical ok")
 	})
+}
+
+func TestSimBypassedFailureIsNoRecovery(t *testing.T) {
+	const a, b = "{id: a, on: n1, run: {command: x}}", ", {id: b, on: n1, run: {command: x}}"
+	for name, jobs := range map[string]string{"end alone": a, "end": a + b, "skip": "{when: {job: b}, " + a[1:] + b} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				inner, outer := s.Channel("u"), s.Channel("parent")
+				for _, unit := range []string{"u", "parent"} {
+					s.Set(alert.Routes, `{"name":%q,"keys":[%[1]q],"channels":[%[1]q],"group_wait":"0s"}`, unit)
+				}
+				s.AddNodes("n1")
+				setUnit(s, "{id: u, notify: [failure], jobs: ["+jobs+"]}")
+				setUnit(s, "{id: parent, notify: [failure], jobs: [{id: c, start: {unit: u}}]}")
+				time.Sleep(time.Second)
+				id := sessionRuns(s, runUnit(s, "parent", "a n1"))[0].Child
+				want := "critical removed"
+				if name == "skip" {
+					want = "critical"
+					operate(s, id, "b", "start")
+					operate(s, id, "a", "skip")
+					playSession(s, id)
+				} else {
+					s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: id, Job: "a", Verb: "end", Value: new(0), By: "test"}}))
+				}
+				for _, name := range []string{"job-result", "job-failed"} {
+					wantNotices(s, inner, name, want)
+					wantNotices(s, outer, name, want)
+				}
+			})
+		})
+	}
 }
