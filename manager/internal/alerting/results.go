@@ -82,6 +82,8 @@ func (r *round) raiseResult(ctx context.Context, s *session, j *job, signal aler
 		return err
 	} else if !old {
 		r.marks[signal.Key] = resultMark{s.day, s.number}
+	} else if r.open[signal.Subject] == alert.Critical { // the later failure still stands
+		signal.Priority = alert.Critical
 	}
 	texts, causes := []string{s.describe(j)}, s.causes(j)
 	for _, k := range causes {

@@ -44,12 +44,9 @@ func TestSimEarlierDayResolvesNoUnmetJob(t *testing.T) {
 			"{id: b, notify: [failure], when: {job: a}, if_unmet: -1, approval: {question: B}}]}")
 		time.Sleep(time.Second)
 		run := func(daysAgo int, verb futago.JobVerb, want string) {
-			l, cause := s.Leader(), futago.JobTrigger{Kind: "manual", Due: time.Now().AddDate(0, 0, -daysAgo)}
-			js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: "u"}, cause)
-			s.Must(err)
-			s.Must(s.Propose(&command.StartSession{Session: js}))
-			if operate(s, js.ID, "a", verb); verb == futago.JobVerbApprove {
-				operate(s, js.ID, "b", verb)
+			id := startForDay(s, daysAgo)
+			if operate(s, id, "a", verb); verb == futago.JobVerbApprove {
+				operate(s, id, "b", verb)
 			}
 			wantNotices(s, ops, "job-result", want)
 		}
@@ -62,6 +59,30 @@ func TestSimEarlierDayResolvesNoUnmetJob(t *testing.T) {
 		run(5, futago.JobVerbDeny, "critical critical ok critical")
 		run(5, futago.JobVerbApprove, "critical critical ok critical ok")
 	})
+}
+
+func TestSimEarlierDayLowersNoResult(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setUnit(s, "{id: u, jobs: [{id: a, notify: [failure], hold: true, ends: {normal: '0', warning: '1'}, approval: {question: A}}]}")
+		time.Sleep(time.Second)
+		end := func(daysAgo, value int, want string) {
+			id := startForDay(s, daysAgo)
+			s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: id, Job: "a", Verb: "end", Value: &value, By: "test"}}))
+			wantNotices(s, ops, "job-result", want)
+		}
+		end(0, 2, "critical")
+		end(3, 1, "critical critical")
+		end(0, 1, "critical critical warning")
+	})
+}
+
+func startForDay(s *tasktest.Sim, daysAgo int) (session string) {
+	l, cause := s.Leader(), futago.JobTrigger{Kind: "manual", Due: time.Now().AddDate(0, 0, -daysAgo)}
+	js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: "u"}, cause)
+	s.Must(err)
+	s.Must(s.Propose(&command.StartSession{Session: js}))
+	return js.ID
 }
 
 func TestSimBypassedFailureIsNoRecovery(t *testing.T) {
