@@ -286,6 +286,8 @@ func problem(res *http.Response) error {
 		var prometheus struct{ ErrorType, Error string }
 		if json.Unmarshal(b, &prometheus) == nil && (prometheus.ErrorType == "bad_data" || prometheus.ErrorType == "execution") {
 			p.Code, p.Detail = futago.CodeInvalid, prometheus.Error
+		} else if prometheus.ErrorType == "timeout" {
+			p.Detail, p.Action = prometheus.Error, "select fewer series, or use a shorter range or a longer step"
 		}
 	}
 	return p

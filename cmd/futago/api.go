@@ -45,7 +45,7 @@ func (e *env) client() (*client.Client, error) {
 // clientConfig is what flags say of the managers.
 func (e *env) clientConfig() (client.Config, error) {
 	g := e.global
-	cfg := client.Config{Addresses: g.API, Token: g.APIToken}
+	cfg := client.Config{Addresses: g.API, Token: g.APIToken, Timeout: e.timeout}
 	if e.login != nil {
 		cfg.CA = []byte(e.login.CA)
 	}

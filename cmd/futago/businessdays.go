@@ -16,7 +16,7 @@ import (
 // parseDay returns the local midnight of a date.
 func parseDay(text string) (time.Time, error) {
 	day, err := time.ParseInLocation(time.DateOnly, textfile.Dates(text), time.Local)
-	if err != nil {
+	if err != nil || day.AddDate(0, 0, 1).Year() > 9999 { // the API needs the end of the day too
 		return day, futago.Errorf(futago.CodeInvalid, "%q is not a valid day", text).WithAction("write it like 2027-01-31")
 	}
 	return day, nil

@@ -9,6 +9,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 	_ "time/tzdata" // time_zone works on hosts without zone files
 
 	"github.com/alecthomas/kong"
@@ -33,6 +34,7 @@ type env struct {
 	clients     []*client.Client
 	login       *savedLogin // nil unless the command uses it
 	printedYAML bool
+	timeout     time.Duration // of one request; 0 is the client's default
 }
 
 // run executes one command line and returns the exit code.

@@ -14,6 +14,9 @@ import (
 	"github.com/futago/futago/client"
 )
 
+// queryTimeout outlasts the manager's limits: 5 s in the queue and 20 s of evaluation.
+const queryTimeout = 27 * time.Second
+
 type queryCmd struct {
 	Expression string `arg:"" help:"PromQL, such as 'topk(5, disk_used_percent)'."`
 	At         string `help:"Evaluate it at this time, or this long ago, such as 2h. Default: now."`
@@ -40,6 +43,7 @@ func (c *queryCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
+	e.timeout = queryTimeout
 	var series []promSeries
 	return call(e, func(cl *client.Client, out *promData) error {
 		params := url.Values{"query": {c.Expression}}

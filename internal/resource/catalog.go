@@ -186,8 +186,10 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 		default:
 			o.Effect = "changed"
 		}
-		if k.counts(doc, c.Now) && !k.counts(before[name], c.Now) {
+		if active := k.counts(doc, c.Now); active && !k.counts(before[name], c.Now) {
 			added++
+		} else if !active && before[name] == nil {
+			out.Notes = append(out.Notes, fmt.Sprintf("%s %q has already ended", info.Name, name))
 		}
 		writes, out.Objects = append(writes, record.Doc{Class: info.Class, Name: name, Value: doc}), append(out.Objects, o)
 	}

@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"reflect"
@@ -54,6 +55,9 @@ func (d *Declaration[T]) Cost(doc json.RawMessage) (c Cost, _ error) {
 		c = d.Estimate(v)
 	}
 	size, patterns := d.survey(v)
+	// The flag is free, so that an object can be disabled while the budget is exceeded.
+	const disabled = `,"disabled":true`
+	size -= int64(len(disabled) * bytes.Count(doc, []byte(disabled)))
 	c.Bytes += objectBytes + copies*(size+int64(len(doc)))
 	for _, p := range patterns {
 		estimate, _ := compiled.Estimate(p) // an invalid one is not compiled

@@ -74,7 +74,8 @@ func Time(s string, zone *time.Location) (time.Time, bool) {
 	for _, layout := range []string{time.DateTime, "2006-01-02 15:04", time.DateOnly} {
 		for _, offset := range []string{"", "Z07:00", " Z07:00", "Z0700", " Z0700"} {
 			if t, err := time.ParseInLocation(layout+offset, s, zone); err == nil {
-				return t, true
+				_, err = t.MarshalText() // Parse accepts an offset of 24 hours, which RFC 3339 does not
+				return t, err == nil
 			}
 		}
 	}

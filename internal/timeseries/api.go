@@ -110,6 +110,15 @@ func timeOf(form url.Values, name string, fallback time.Time) (time.Time, error)
 	return time.UnixMilli(int64(math.Round(min(max(seconds, -maxSeconds), maxSeconds) * 1000))), nil
 }
 
+// evaluationTime refuses a time that timeOf has clamped, because the result would be that of another time.
+func evaluationTime(form url.Values, name string, fallback time.Time) (time.Time, error) {
+	t, err := timeOf(form, name, fallback)
+	if err == nil && max(t.Unix(), -t.Unix()) >= maxSeconds {
+		err = futago.Errorf(futago.CodeInvalid, "%s: %.40q is outside the years 1834 to 2105; a Unix time is in seconds", name, form.Get(name))
+	}
+	return t, err
+}
+
 func durationOf(form url.Values, name string, fallback time.Duration) (time.Duration, error) {
 	text := form.Get(name)
 	if text == "" && fallback != 0 {
@@ -121,7 +130,7 @@ func durationOf(form url.Values, name string, fallback time.Duration) (time.Dura
 	if d, err := model.ParseDuration(text); err == nil && d > 0 {
 		return time.Duration(d), nil
 	}
-	return 0, futago.Errorf(futago.CodeInvalid, "%s: %.40q is not a positive duration", name, text)
+	return 0, futago.Errorf(futago.CodeInvalid, "%s: %.40q is not a duration of 1ms or more", name, text)
 }
 
 // limited applies the parameter limit, where 0 means none.
@@ -133,7 +142,7 @@ func limited[S ~[]E, E any](form url.Values, list S) S {
 }
 
 func (s Source) serveInstant(w http.ResponseWriter, r *http.Request) error {
-	at, err := timeOf(r.Form, "time", time.Now())
+	at, err := evaluationTime(r.Form, "time", time.Now())
 	if err != nil {
 		return err
 	}
@@ -141,8 +150,8 @@ func (s Source) serveInstant(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (s Source) serveRange(w http.ResponseWriter, r *http.Request) error {
-	start, err1 := timeOf(r.Form, "start", time.Time{})
-	end, err2 := timeOf(r.Form, "end", time.Time{})
+	start, err1 := evaluationTime(r.Form, "start", time.Time{})
+	end, err2 := evaluationTime(r.Form, "end", time.Time{})
 	step, err3 := durationOf(r.Form, "step", 0)
 	switch err := cmp.Or(err1, err2, err3); {
 	case err != nil:

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
@@ -21,6 +23,10 @@ const (
 	maxEventSteps = 100_000
 	// maxAlertSteps is a few milliseconds for each new alert.
 	maxAlertSteps = 100_000
+	// silenceReserve is the memory that silences may take even above the budget, because they cannot wait.
+	silenceReserve = 256 << 10
+	// firstPatience replaces scanPatience while there is no previous result to return.
+	firstPatience = 2 * time.Second
 )
 
 // Budget limits what all configuration together takes from a leader. Only changes are
@@ -97,7 +103,11 @@ func (b *Budget) Use(ctx context.Context, r *task.Replica) *futago.Budget {
 			b.last.Store(new(b.use(x, b.ledger.nodeBytes, nil)))
 		}
 	}()
-	ctx, cancel := context.WithTimeout(ctx, scanPatience)
+	patience := scanPatience
+	if b.last.Load() == nil {
+		patience = firstPatience
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	select {
 	case <-done:
@@ -138,7 +148,11 @@ func (b *Budget) spend(ctx context.Context, r *task.Replica, p plan, commit func
 }
 
 func refusal(before, after *futago.Budget, request *resource.Request) error {
-	was := measures(before)
+	allowed := *before
+	if silences := alert.Silences.Plural; after.MemoryByKind[silences] <= request.Usable(silenceReserve) {
+		allowed.Memory.Used += max(0, after.MemoryByKind[silences]-before.MemoryByKind[silences])
+	}
+	was := measures(&allowed)
 	for i, m := range measures(after) {
 		switch {
 		case m.Used <= was[i].Used:

@@ -188,3 +188,20 @@ func TestLimitedRolesLeaveAReserve(t *testing.T) {
 	c.Set = append(c.Set, []byte(strings.Replace(dependency, "#", "", 1)))
 	b.refused("limited role is 1600", func() error { return b.change(b.editor(), &resource.Request{Limited: true}, alert.Dependencies, c) })
 }
+
+func TestDisableAndSilenceAboveTheBudget(t *testing.T) {
+	b := newBudgeted(t, 1<<30)
+	for k, fields := range map[resource.Kind]string{
+		eventrule.Rules: `"name":"o","event":{"tag":"t"}`,
+		kinds.Triggers:  `"name":"o","start":{"unit":"x-other"},"schedule":{"cron":"0 0 * * *"}`,
+	} {
+		b.SetPeer(1 << 30)
+		b.Must(b.setEach(k, 1, `{`+fields+`}`))
+		b.SetPeer(1 << 10)
+		b.Must(b.setEach(k, 1, `{"disabled":true,`+fields+`}`))
+	}
+	const silence = `{"name":"s#","on":["x-web1"],"until":"2027-01-02T00:00:00Z"}`
+	b.Must(b.setEach(alert.Silences, 100, silence))
+	b.refused("memory", func() error { return b.setEach(alert.Silences, 1000, silence) })
+	b.refused("memory", func() error { return b.addNodes(1) })
+}
