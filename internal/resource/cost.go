@@ -55,15 +55,23 @@ func (d *Declaration[T]) Cost(doc json.RawMessage) (c Cost, _ error) {
 		c = d.Estimate(v)
 	}
 	size, patterns := d.survey(v)
-	// The flag is free, so that an object can be disabled while the budget is exceeded.
-	const disabled = `,"disabled":true`
-	size -= int64(len(disabled) * bytes.Count(doc, []byte(disabled)))
-	c.Bytes += objectBytes + copies*(size+int64(len(doc)))
+	c.Bytes += objectBytes + copies*(size+chargedLength(doc))
 	for _, p := range patterns {
 		estimate, _ := compiled.Estimate(p) // an invalid one is not compiled
 		c.Bytes += estimate.Bytes
 	}
 	return c, nil
+}
+
+// chargedLength leaves out what disabling adds to a document, the flag and a longer revision,
+// so that an object can be disabled while the budget is exceeded.
+func chargedLength(doc []byte) int64 {
+	const disabled, revision = `,"disabled":true`, `,"revision":`
+	n := len(doc) - len(disabled)*bytes.Count(doc, []byte(disabled))
+	if i := bytes.LastIndex(doc, []byte(revision)); i >= 0 {
+		n -= len(doc[i:]) - len(bytes.TrimLeft(doc[i+len(revision):], "0123456789"))
+	}
+	return int64(n)
 }
 
 // PatternBudget is the memory of the new patterns in one change, which validation compiles.

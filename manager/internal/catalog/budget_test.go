@@ -200,6 +200,10 @@ func TestDisableAndSilenceAboveTheBudget(t *testing.T) {
 		b.SetPeer(1 << 10)
 		b.Must(b.setEach(k, 1, `{"disabled":true,`+fields+`}`))
 	}
+	for revision := 2; revision <= 11; revision++ { // the CLI sends the revision that it has read
+		const trigger = `{"name":"o","disabled":%t,"start":{"unit":"x-other"},"schedule":{"cron":"0 0 * * *"},"revision":%d}`
+		b.Must(b.setEach(kinds.Triggers, 1, fmt.Sprintf(trigger, revision%2 == 1, revision)))
+	}
 	const silence = `{"name":"s#","on":["x-web1"],"until":"2027-01-02T00:00:00Z"}`
 	b.Must(b.setEach(alert.Silences, 100, silence))
 	b.refused("memory", func() error { return b.setEach(alert.Silences, 1000, silence) })
