@@ -214,3 +214,22 @@ func (v *view) hours(ctx context.Context, series uint32) ([]Summary, error) {
 	})
 	return slices.DeleteFunc(regroup(append(list, recent...), Hour), func(s Summary) bool { return s.T < v.from || s.T > v.to }), err
 }
+
+// LastPoints returns the last sample of each series that has one in the 5 minutes up to a time.
+func (db *DB) LastPoints(ctx context.Context, series []samples.Series, at int64) (map[uint32]Point, error) {
+	v, err := db.view(ctx, series, at-Hour/12, at)
+	if err != nil {
+		return nil, err
+	}
+	last := map[uint32]Point{}
+	for i := range series {
+		points, err := v.points(ctx, series[i].ID)
+		if err != nil {
+			return nil, err
+		}
+		if len(points) > 0 {
+			last[series[i].ID] = points[len(points)-1]
+		}
+	}
+	return last, nil
+}

@@ -150,6 +150,9 @@ func (w *setWriter) write(ctx context.Context, series exposition.Packed) error {
 		return err
 	}
 	before, found := w.reported[w.set.Source], len(w.series)
+	if before == nil && len(series) == 0 && w.set.Report != nil { // too costly for every target of a new leader
+		before, _ = w.inherited(ctx) // without markers they end after 5 minutes
+	}
 	slices.Sort(w.series)
 	if w.series = slices.Compact(w.series); len(w.series) < found {
 		n := found - len(w.series)

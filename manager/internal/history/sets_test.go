@@ -37,6 +37,34 @@ func TestStaleMarkersSurviveBlocksAndSummaries(t *testing.T) {
 	}
 }
 
+func TestFailedScrapeEndsSeriesOfEarlierLeader(t *testing.T) {
+	for _, sealed := range []bool{false, true} {
+		r := newRig(t)
+		scrape := func(job, page, up string) {
+			var p, report exposition.Packer
+			r.Must(exposition.Parse(page, "", p.Add))
+			r.Must(exposition.Parse(up, "", report.Add))
+			_, err := r.appender.appendSets(r.Context(), []monitoring.SeriesSet{{
+				Series: s2.Encode(nil, p.Packed), Source: job, At: r.Clock, Report: func(int) exposition.Packed { return report.Packed },
+				Target: exposition.FromMap(map[string]string{"node": "n1", "instance": "h:1", "job": job}),
+			}}, r.Clock)
+			r.Must(err)
+		}
+		scrape("lost", "a 1\na{x=\"y\"} 2\n", "up 1\n")
+		scrape("other", "a 3\n", "up 1\n")
+		r.Clock = r.Clock.Add(time.Second)
+		r.Must(r.scrape(`recorded{node="n1",instance="h:1",job="lost"} 4` + "\n"))
+		if sealed {
+			r.Must(r.compaction.seal(r.Context()))
+		}
+		r.lead()
+		scrape("lost", "", "up 0\n")
+		r.expect("a", 3)
+		r.expect("recorded", 4)
+		r.expect(`up{job="lost"}`, 0)
+	}
+}
+
 func TestSeriesKeepTheirIDs(t *testing.T) {
 	r := newRig(t)
 	var page strings.Builder
