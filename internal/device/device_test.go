@@ -77,7 +77,8 @@ func TestShipped(t *testing.T) {
 		{"the device's own limit", Sensors, "E.171.12.11.1.8.1.2.1=81; E.171.12.11.1.8.1.3.1=79; M.1.2.0=.E.171.10.1", "Temperature 1 degraded [celsius=81] celsius is 81, above the device's limit of 79"},
 		{"a placeholder is no temperature", Sensors, "E.25506.2.6.1.1.1.1.12.1=65535; E.25506.2.6.1.1.1.1.12.2=40", "2 [celsius=40]"},
 		{"a UPS on battery", Sensors, "M.33.1.2.1.0=2; M.33.1.2.4.0=80; M.33.1.4.1.0=5", "Battery [charge_percent=80] normal; Output source failed [] on battery"},
-		{"toner", Sensors, "M.43.11.1.1.6.1.1=Black; M.43.11.1.1.8.1.1=200; M.43.11.1.1.9.1.1=0; M.43.11.1.1.8.1.2=-2; M.43.11.1.1.9.1.2=-3", "Black degraded [level_percent=0] empty"},
+		{"toner", Sensors, "M.43.11.1.1.6.1.1=Black; M.43.11.1.1.8.1.1=200; M.43.11.1.1.9.1.1=0; M.43.11.1.1.8.1.2=-2; M.43.11.1.1.9.1.2=-3", "Black degraded [level_percent=0] empty; level_percent=0"},
+		{"a bad state has its reading", Sensors, "E.9.9.13.1.3.1.2.1=Inlet; E.9.9.13.1.3.1.3.1=70; E.9.9.13.1.3.1.6.1=3", "Temperature Inlet failed [celsius=70] the device reports the state critical; celsius=70"},
 		{
 			"inventory from two profiles", System, "M.1.1.0=Cisco IOS Software, Version 15.2(7)E4, RELEASE; M.1.2.0=.E.9.1.1; M.1.3.0=360000; M.47.1.1.1.1.5.9=3; M.47.1.1.1.1.11.9=S1; M.47.1.1.1.1.13.9=C2960",
 			"[uptime_seconds=3600] model C2960, serial S1, firmware 15.2(7)E4",

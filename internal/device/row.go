@@ -75,6 +75,9 @@ func (s *source) item(table string, r row) (item monitoring.Item, ok bool) {
 		if l.text == "warning" || l.text == "critical" { // alone, it would only repeat the alert's priority
 			item.Message = "the device reports the state " + l.text
 		}
+		if len(item.Values) > 0 && (l.outcome == monitoring.Failed || l.outcome == monitoring.Degraded) { // a notification has only the message
+			item.Message += fmt.Sprintf("; %s=%g", item.Values[0].Metric, item.Values[0].Value)
+		}
 	}
 	if item.Outcome == monitoring.Down {
 		item.Values = nil // an empty slot reads 0

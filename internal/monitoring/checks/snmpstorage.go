@@ -80,7 +80,7 @@ func appendStorage(r monitoring.Result, row snmpRow, available, reserves map[str
 	case known && used+free > 0 && free <= size*unit:
 		size = used + free/unit // as df does
 	case !known && strings.HasPrefix(name, "/") && row.Reading[hrStorageDescr]["1"].Text == "Physical memory": // Net-SNMP
-		item.Message = "reserved blocks count as free; add the line includeAllDisks 10% to snmpd.conf, and restart snmpd"
+		item.Message = "any reserved blocks count as free; add the line includeAllDisks 10% to snmpd.conf, and restart snmpd"
 		if reserve := reserves[name]; reserve > 0 {
 			size = max(used, math.Ceil(size*(100-reserve)/100))
 			item.Message = fmt.Sprintf("estimated with a reserve of %v percent, so df may show more; add the line includeAllDisks 10%% to snmpd.conf, and restart snmpd", reserve)
