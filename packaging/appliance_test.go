@@ -147,7 +147,22 @@ func (g *guest) answer(pairs ...string) {
 	}
 }
 
-const applianceHost = `
+// ovfDisc defines a function that writes the disc on which a hypervisor passes OVF properties.
+// Its arguments are the file, and the values in the order of the OVA's descriptor.
+const ovfDisc = `
+	keys=$(grep -oP 'Property ovf:key="\K[^"]+' packaging/image/futago.ovf)
+	ovf_disc() {
+		local file=$1 key space=http://schemas.dmtf.org/ovf/environment/1
+		{
+			echo "<Environment xmlns='$space' xmlns:oe='$space' oe:id=''><PropertySection>"
+			for key in $keys; do shift && echo "<Property oe:key='$key' oe:value='$1'/>"; done
+			echo '</PropertySection></Environment>'
+		} >ovf-env.xml
+		genisoimage -quiet -output "$file" -volid 'OVF ENV' -joliet -rock ovf-env.xml
+	}
+`
+
+const applianceHost = ovfDisc + `
 	ip link add br0 type bridge && ip address add 192.168.56.1/24 dev br0 && ip link set br0 up
 	packaging/ova.sh "$IMAGE" "$DIR/futago.ova"
 	cd "$DIR"
@@ -155,6 +170,9 @@ const applianceHost = `
 	sed 's/^SHA256(\(.*\))= \(.*\)/\2  \1/' futago.mf | sha256sum --check
 	qemu-img create -q -f qcow2 -F qcow2 -b "$IMAGE" a.qcow2
 	qemu-img create -q -f qcow2 -F vmdk -b "$DIR/futago.vmdk" b.qcow2
+	ovf_disc empty.iso '' '' ''
+	qemu-img convert -O vhdx -o subformat=dynamic,block_size=1M "$IMAGE" c.vhdx
+	qemu-img create -q -f qcow2 -F vhdx -b "$DIR/c.vhdx" c.qcow2
 	invitation=$("$FUTAGO_BIN" witness invite --data witness --cluster plant1 --url https://192.168.56.1:7702)
 	"$FUTAGO_BIN" witness run --data witness --listen 192.168.56.1:7702 >witness.log 2>&1 &
 	echo $! >witness.pid
@@ -190,7 +208,10 @@ func TestAppliance(t *testing.T) {
 		_ = exec.CommandContext(context.Background(), "sh", "-c", `kill $(cat "$0"/*.pid); ip link delete br0`, dir).Run() // the namespaces end anyway
 	})
 	shell(t, applianceHost, "IMAGE="+image, "DIR="+dir, "PASSWORD="+adminPassword, "FUTAGO_BIN="+rig.Binary(t))
-	a, b := newGuest(t, dir, "a", 10, "-cdrom", dir+"/seed.iso"), newGuest(t, dir, "b", 11)
+	a, b := newGuest(t, dir, "a", 10, "-cdrom", dir+"/seed.iso"), newGuest(t, dir, "b", 11, "-cdrom", dir+"/empty.iso")
+	c := newGuest(t, dir, "c", 12) // the VHDX, with no disc
+	c.expect("press Enter to set up")
+	c.powerOff()
 	const admin = "admin:" + adminPassword
 	b.expect("press Enter to set up")
 	awaitStatus(t, admin, "NO-SPARE", "a")

@@ -7,8 +7,9 @@ import (
 	"testing"
 )
 
-// fencedPair defines two libvirt machines whose seeds form the cluster, and an SSH server through which they control each other.
-const fencedPair = `
+// fencedPair defines two libvirt machines that form the cluster from a seed and from OVF properties,
+// and an SSH server through which they control each other.
+const fencedPair = ovfDisc + `
 	ip link add br1 type bridge && ip address add 192.168.56.1/24 dev br1 && ip link set br1 up
 	cd "$DIR"
 	ssh-keygen -q -t ed25519 -N '' -f key
@@ -27,8 +28,11 @@ write_files:
 runcmd:
   - futago setup ${setup[$host]} --floating $FLOATING/24 --pair-file /run/pair
 X
-		printf 'version: 1\nconfig: [{type: physical, name: eth0, subnets: [{type: static, address: 192.168.56.%d/24}]}]\n' $((n++)) >network-config
-		genisoimage -quiet -output $host.iso -volid cidata -joliet -rock user-data meta-data network-config
+		printf 'network: {version: 1, config: [{type: physical, name: eth0, subnets: [{type: static, address: 192.168.56.%d/24}]}]}\n' $((n++)) >network-config
+		case $host in
+		a) genisoimage -quiet -output a.iso -volid cidata -joliet -rock user-data meta-data network-config ;;
+		b) ovf_disc b.iso b "$(base64 -w0 user-data)" "$(base64 -w0 network-config)" ;;
+		esac
 		qemu-img create -q -f qcow2 -F qcow2 -b "$IMAGE" $host.qcow2
 		cat >$host.xml <<X
 <domain type='qemu'><name>futago-$host</name><memory unit='GiB'>1</memory><os><type>hvm</type></os><features><acpi/></features><devices>

@@ -3,10 +3,17 @@
 # a login only while the machine has no owner.
 unowned=/var/lib/futago-unowned
 
+# A hypervisor also passes OVF properties that nobody has filled in.
+seeded() {
+	local instance=/var/lib/cloud/instance
+	[ -e /run/cloud-init/enabled ] || return 1
+	! { grep -qs DataSourceOVF $instance/datasource && [ -e $instance/user-data.txt ] && [ ! -s $instance/user-data.txt ]; }
+}
+
 owned() {
 	[ -e $unowned ] || return 0
 	# A password, a key, a cloud-init seed or a cluster means that somebody has claimed it.
-	if grep -q '^root:\$' /etc/shadow || [ -s /root/.ssh/authorized_keys ] || [ -e /run/cloud-init/enabled ] || [ -e /var/lib/futago/node.json ]; then
+	if grep -q '^root:\$' /etc/shadow || [ -s /root/.ssh/authorized_keys ] || seeded || [ -e /var/lib/futago/node.json ]; then
 		rm -f $unowned
 		return 0
 	fi
