@@ -70,6 +70,10 @@ func parseDate(s string, zone *time.Location) (at time.Time, ok bool) {
 	if i := strings.LastIndexByte(s, ' '); i > date {
 		s = s[:i] + s[i+1:]
 	}
+	const seconds = date + len("15:04")
+	if len(s) > seconds && strings.HasPrefix(s[seconds-2:], "59:60") { // a leap second, which package time rejects
+		s = s[:seconds] + ":59" + s[seconds+3:]
+	}
 	for _, layout := range dateLayouts {
 		at, err := time.ParseInLocation(layout, s, zone)
 		if err == nil {
