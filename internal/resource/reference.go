@@ -162,6 +162,9 @@ func (l Link) Missing() string {
 	} else if l.Pattern {
 		return fmt.Sprintf("%s: %s: no %s matches %q", l.user(), l.Field, l.To.Class, l.To.Name)
 	}
+	if l.To.Class == ClassAlert {
+		return fmt.Sprintf("%s: %s: %s does not exist, unless Prometheus sends it", l.user(), l.Field, l.To)
+	}
 	return fmt.Sprintf("%s: %s: %s does not exist", l.user(), l.Field, l.To)
 }
 

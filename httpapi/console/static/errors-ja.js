@@ -348,6 +348,7 @@ window.translateError = (() => {
     "{} cannot be limited by scopes, units or run_as": "権限 $1 はスコープ、ジョブユニット、実行ユーザーによる限定と併用できません",
     "{} differs from the service's port, and {} does not translate ports": "$1 はサービスのポートと異なりますが、$2 はポートを変換しません",
     "{} does not exist": "$1 は存在しません",
+    "{} does not exist, unless Prometheus sends it": "$1 は、Prometheus から送られる場合を除き、存在しません",
     "{} exists already": "$1 はすでにあります",
     "{} has a control character or more than one line": "$1 に制御文字または改行があります",
     "{} has a number out of range": "$1 に範囲外の数があります",

@@ -224,7 +224,7 @@ func TestWarnings(t *testing.T) {
 		}},
 		{alert.Silences, `{"name":"s","until":"1970-01-01T00:00:00Z"}`, []string{`silence "s" has already ended`}},
 		{alert.Routes, `{"name":"r","channels":["x-hook"],"alerts":["pnig","db-*","x-p*","x-link","job-*","failover","*"]}`, []string{
-			`route "r": alerts: alert "pnig" does not exist`,
+			`route "r": alerts: alert "pnig" does not exist, unless Prometheus sends it`,
 			`route "r": alerts: no alert matches "db-*"`,
 		}},
 		{kinds.JobUnits, `{"id":"x-child","jobs":[{"id":"renamed","approval":{"question":"q"}}]}`, []string{

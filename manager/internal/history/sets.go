@@ -265,6 +265,11 @@ func (l losses) err() error {
 		case withoutSpace:
 			code = futago.CodeStorageFull
 		}
+		if l[outcome] == 1 {
+			singular := strings.NewReplacer("their ", "its ", "exceed ", "exceeds ", "occur ", "occurs ")
+			parts = append(parts, "1 sample was dropped because "+singular.Replace(lossReasons[outcome]))
+			continue
+		}
 		parts = append(parts, fmt.Sprintf("%d samples were dropped because %s", l[outcome], lossReasons[outcome]))
 	}
 	if parts == nil {
