@@ -48,7 +48,7 @@ func (s *session) resume(i int) *futago.Error {
 	}
 	if plan.empty() && !j.Held {
 		return refuse("%s has nothing to resume: no job that it depends on ended abnormal or was stopped", s.title(i)).
-			WithAction("name the inner net that has the failed job, rerun a job with futago session start, or set its result with futago session end")
+			WithAction("%s", s.insteadOfResume(i))
 	}
 	plan.apply()
 	j.Held = false

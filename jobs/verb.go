@@ -46,8 +46,8 @@ func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 	if op.Verb == batch.Resume && s.recovers() && len(op.Nodes) == 0 {
 		return s.resume(i)
 	}
-	if can := Verbs(j.State); !slices.Contains(can, op.Verb) {
-		return refuse("job %s is in state %s, where %q cannot be done", j.def.ID, j.State, op.Verb).WithAction("use one of %q", can)
+	if !slices.Contains(Verbs(j.State), op.Verb) {
+		return refuse("job %s is in state %s, where %q cannot be done", j.def.ID, j.State, op.Verb).WithAction("%s", s.insteadOf(i, op.Verb))
 	}
 	if len(op.Nodes) > 0 && (op.Verb != futago.JobVerbStart || j.State != futago.JobEnded) {
 		return refuse("nodes can be chosen only to start a job again that has ended, and %s is %s", j.def.ID, j.State)
@@ -71,7 +71,7 @@ func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 		case s.jobs[0].HeldBy != "":
 			return s.heldOutside()
 		default:
-			return refuse("job %s is neither held nor to be skipped", j.def.ID)
+			return refuse("job %s is neither held nor to be skipped", j.def.ID).WithAction("%s", s.releaseHint(i))
 		}
 		s.markAll(i)
 	case futago.JobVerbSkip:

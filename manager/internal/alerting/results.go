@@ -24,12 +24,16 @@ type resultMark struct {
 
 const classResultMark record.Class[resultMark] = "job result session"
 
-// superseded reports whether an alert is open for a later business day, or a later session of the same day.
-func (r *round) superseded(ctx context.Context, s *session, subject alert.Subject) (_ bool, err error) {
-	mark, changed := r.marks[subject.Key]
-	if !changed {
-		mark, _, err = classResultMark.Get(ctx, r.replica.Records(), subject.Key)
+func (r *round) mark(ctx context.Context, key string) (mark resultMark, changed bool, err error) {
+	if mark, changed = r.marks[key]; !changed {
+		mark, _, err = classResultMark.Get(ctx, r.replica.Records(), key)
 	}
+	return mark, changed, err
+}
+
+// superseded reports whether an alert is open for a later business day, or a later session of the same day.
+func (r *round) superseded(ctx context.Context, s *session, subject alert.Subject) (bool, error) {
+	mark, changed, err := r.mark(ctx, subject.Key)
 	if later := mark.Day > s.day || mark.Day == s.day && mark.Number > s.number; !later || changed || err != nil {
 		return later, err
 	}
@@ -54,15 +58,21 @@ func (r *round) results(ctx context.Context, s *session, before, note *sessionNo
 	maps.Copy(note.Results, before.Results)
 	for _, j := range s.jobs {
 		netRan := j.outer == nil || j.outer.Reason != futago.JobUnmet && j.outer.Reason != futago.JobSkipped
-		if !notifiesFailure(j.def) || !netRan || j.State != futago.JobEnded || j.EndedAt.Equal(note.Results[j.Job]) {
+		if !notifiesFailure(j.def) || !netRan || j.State != futago.JobEnded {
+			continue
+		}
+		seen := j.EndedAt.Equal(note.Results[j.Job])
+		if seen && (!failed(j.Status) || j.overruled() == nil) {
 			continue
 		}
 		signal := jobSignal(jobResult, s.key(j), s.unit, jobPriority[j.Status], "")
 		switch {
-		case !failed(j.Status) && r.open[signal.Subject] == "":
+		case (seen || !failed(j.Status)) && r.open[signal.Subject] == "":
 			continue
 		case len(r.signals) >= maxRoundSignals || r.outputs >= maxRoundUnits || len(r.marks) >= maxRoundWrites:
 			return false, nil
+		case seen:
+			err = r.closeOverruled(ctx, s, j, signal)
 		case failed(j.Status):
 			err = r.raiseResult(ctx, s, j, signal)
 		default:
@@ -76,6 +86,14 @@ func (r *round) results(ctx context.Context, s *session, before, note *sessionNo
 	return true, nil
 }
 
+// closeOverruled closes the alert that this session raised for a job, after an operator has ended its net as normal.
+func (r *round) closeOverruled(ctx context.Context, s *session, j *job, signal alert.Signal) error {
+	if mark, _, err := r.mark(ctx, signal.Key); err != nil || mark != (resultMark{s.day, s.number}) {
+		return err
+	}
+	return r.resolveResult(ctx, s, j, signal)
+}
+
 // raiseResult names the job, and for a net the jobs that failed within it.
 func (r *round) raiseResult(ctx context.Context, s *session, j *job, signal alert.Signal) error {
 	if old, err := r.superseded(ctx, s, signal.Subject); err != nil {
@@ -87,7 +105,9 @@ func (r *round) raiseResult(ctx context.Context, s *session, j *job, signal aler
 	}
 	texts, causes := []string{s.describe(j)}, s.causes(j)
 	for _, k := range causes {
-		if k != j {
+		if stoppedWithNet := j.Reason == futago.JobStopped && k.Reason == j.Reason && k.Detail == j.Detail; k != j && stoppedWithNet {
+			texts = append(texts, s.title(k)+" was stopped")
+		} else if k != j {
 			texts = append(texts, s.describe(k))
 		}
 	}
@@ -118,6 +138,28 @@ func (s *session) tolerates(f failure) bool {
 	return failed(j.Status) || j.Reason == futago.JobUnmet
 }
 
+// bypassed reports whether an operator has started or ended a job in a net although a failure blocked it.
+// The net's normal end then does not show that it tolerates the failure.
+func (s *session) bypassed(net *job) bool {
+	return slices.ContainsFunc(net.inner, func(j *job) bool {
+		return (j.Forced || j.overruled() == j) && j.def.When != nil && s.blocks(*j.def.When) || s.bypassed(j)
+	})
+}
+
+// blocks reports whether part of a condition rejects the result of a job that did not end normally.
+func (s *session) blocks(c futago.JobCondition) bool {
+	j := s.job(c.Job)
+	switch {
+	case j == nil || c.Unit != "":
+		return slices.ContainsFunc(c.All, s.blocks) || slices.ContainsFunc(c.Any, s.blocks)
+	case j.Status == futago.JobNormal:
+		return false
+	case c.Values != "":
+		return j.Status == "" || !c.Values.Has(j.Value)
+	}
+	return !slices.Contains(c.Ended, j.Status) && !slices.Contains(c.Ended, futago.JobAny)
+}
+
 // resolveResult closes a job's alert, unless a failure within it is not repaired.
 func (r *round) resolveResult(ctx context.Context, s *session, j *job, signal alert.Signal) error {
 	if old, err := r.superseded(ctx, s, signal.Subject); old || err != nil {
@@ -128,8 +170,9 @@ func (r *round) resolveResult(ctx context.Context, s *session, j *job, signal al
 		return err
 	}
 	var proof unitFailures
+	bypassed := s.bypassed(j)
 	for _, f := range u.Failures {
-		if findJob(j.def, f.Job) != nil && !s.tolerates(f) {
+		if findJob(j.def, f.Job) != nil && (bypassed || !s.tolerates(f)) {
 			if repaired, err := r.repairs(ctx, s, &proof, f); !repaired || err != nil {
 				return err
 			}

@@ -116,3 +116,54 @@ func TestSimBypassedFailureIsNoRecovery(t *testing.T) {
 		})
 	}
 }
+
+func TestSimResultAfterAnOperation(t *testing.T) {
+	const run = ", on: n1, run: {command: x}}"
+	for name, c := range map[string]struct {
+		when        string
+		verb        futago.JobVerb
+		job         futago.JobID
+		unit, inner string
+	}{
+		"start the successor":     {"{job: a}", "start", "b", "critical", "critical"},
+		"start past a value":      {"{all: [{job: a, values: '0'}]}", "start", "b", "critical", "critical"},
+		"end the successor":       {"{job: a}", "end", "b", "critical", "critical"},
+		"rerun a handler":         {"{job: a, ended: abnormal}", "start", "b", "critical ok", "critical"},
+		"rerun a value's handler": {"{job: a, values: '3'}", "start", "b", "critical ok", "critical"},
+		"end the session":         {"{job: a}", "end", "u", "critical removed", "critical removed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				unit, inner := s.Channel("unit"), s.Channel("inner")
+				s.Set(alert.Routes, `{"name":"unit","keys":["u"],"channels":["unit"],"group_wait":"0s"}`)
+				s.Set(alert.Routes, `{"name":"inner","keys":["u/a"],"channels":["inner"],"group_wait":"0s"}`)
+				s.AddNodes("n1")
+				setUnit(s, "{id: u, notify: [failure], jobs: [{id: a, notify: [failure]"+run+", {id: b, when: "+c.when+run+", {id: c, when: {job: b}"+run+"]}")
+				time.Sleep(time.Second)
+				id := runUnit(s, "u", "a n1", "b n1")
+				s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: id, Job: c.job, Verb: c.verb, Value: new(0), By: "test"}}))
+				playSession(s, id)
+				wantNotices(s, unit, "job-result", c.unit)
+				wantNotices(s, inner, "job-result", c.inner)
+				if c.unit == "critical" {
+					operate(s, id, "a", "resume")
+					playSession(s, id)
+					wantNotices(s, unit, "job-result", "critical ok")
+				}
+			})
+		})
+	}
+}
+
+func TestSimStoppedUnitGivesItsReasonOnce(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setUnit(s, "{id: u, notify: [failure], jobs: [{id: a, approval: {question: A}}]}")
+		time.Sleep(time.Second)
+		operate(s, startSession(s, "u"), "u", "stop")
+		wantNotices(s, ops, "job-result", "critical")
+		if text := ops.Notices("job-result")[0].Message; strings.Count(text, ": by ") != 1 || !strings.Contains(text, "job a of u was stopped") {
+			s.Errorf("got %q", text)
+		}
+	})
+}

@@ -1,0 +1,42 @@
+package jobs
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/futago/futago"
+)
+
+// insteadOf suggests an alternative to an operation that a job's state does not allow.
+func (s *session) insteadOf(i int, verb futago.JobVerb) string {
+	j := &s.jobs[i]
+	switch {
+	case s.recovers() && verb == futago.JobVerbSkip && j.unfinished():
+		return fmt.Sprintf("to continue without it, use futago session end %s %s --value 0", s.ID, j.Job)
+	case s.recovers() && j.Reason == futago.JobUnmet && (verb == futago.JobVerbSkip || verb == futago.JobVerbHold):
+		return "that is possible only while the job waits, as it does after a resume"
+	}
+	return fmt.Sprintf("use one of %q", Verbs(j.State))
+}
+
+// releaseHint names the first held job in a net, if any.
+func (s *session) releaseHint(i int) string {
+	for k := i + 1; k <= s.jobs[i].last; k++ {
+		if j := &s.jobs[k]; j.Held && j.State != futago.JobEnded {
+			return fmt.Sprintf("to release the held job, use futago session release %s %s", s.ID, j.Job)
+		}
+	}
+	return ""
+}
+
+// insteadOfResume suggests an alternative to a resume that finds nothing to retry.
+func (s *session) insteadOfResume(i int) string {
+	hint := "rerun a job with futago session start, or set its result with futago session end"
+	for k := i + 1; k <= s.jobs[i].last; k++ {
+		if j := &s.jobs[k]; j.unfinished() && j.Status == futago.JobAbnormal && s.newRetries().closedNet(k) < 0 {
+			hint = fmt.Sprintf("to retry the failed job of an inner net, use futago session resume %s %s", s.ID, j.Job)
+			break
+		}
+	}
+	return cmp.Or(s.releaseHint(i), hint)
+}
