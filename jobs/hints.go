@@ -21,7 +21,7 @@ func (s *session) insteadOf(i int, verb futago.JobVerb) string {
 
 // releaseHint names the first held job in a net, if any.
 func (s *session) releaseHint(i int) string {
-	for k := i + 1; k <= s.jobs[i].last; k++ {
+	for k := i + 1; s.recovers() && k <= s.jobs[i].last; k++ {
 		if j := &s.jobs[k]; j.Held && j.State != futago.JobEnded {
 			return fmt.Sprintf("to release the held job, use futago session release %s %s", s.ID, j.Job)
 		}

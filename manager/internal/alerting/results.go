@@ -181,6 +181,9 @@ func (r *round) resolveResult(ctx context.Context, s *session, j *job, signal al
 	switch set := j.overruled(); {
 	case j.succeeded() && proof.Unproven == nil:
 		signal.Priority, signal.Message = alert.OK, s.title(j)+" succeeded"
+		if tolerated := s.causes(j); len(tolerated) > 0 {
+			signal.Message = s.title(j) + " ended normally, although " + s.describe(tolerated[0])
+		}
 	case proof.Unproven != nil:
 		signal.Priority, signal.Message = alert.Removed, few(proof.Unproven, "; ")
 	case set != nil:

@@ -29,8 +29,11 @@ func TestSimNetNotifiesOnlyItsOwnFailure(t *testing.T) {
 			s.Errorf("got %+v", n)
 		}
 		runUnit(s, "u", "last n1")
-		runUnit(s, "u", "other n1")
+		runUnit(s, "u", "other n1", "tolerated n1")
 		wantNotices(s, ops, "job-result", "critical critical ok")
+		if n := ops.Notices("job-result")[2]; !strings.Contains(n.Message, "ended normally, although job tolerated of u failed") {
+			s.Errorf("got %q", n.Message)
+		}
 		runUnit(s, "u", "last n1")
 		setUnit(s, "{id: u, jobs: ["+other+"]}")
 		wantNotices(s, ops, "job-result", "critical critical ok critical removed")
