@@ -73,7 +73,7 @@ func TestSimScrape(t *testing.T) {
 
 		serve("n1", "a 4\na 5\n")
 		expectSeries(s, `sum(a)`, " 4")
-		if a := awaitAlerts(s, false, "m")[0]; a.Priority != alert.Warning || !strings.Contains(a.Message, "occur twice") {
+		if a := awaitAlerts(s, false, "m")[0]; a.Priority != alert.Warning || !strings.Contains(a.Message, "occurs twice") {
 			s.Errorf("a duplicate: %+v", a)
 		}
 		serve("n1", "a 6\n")
