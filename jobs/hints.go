@@ -31,12 +31,34 @@ func (s *session) releaseHint(i int) string {
 
 // insteadOfResume suggests an alternative to a resume that finds nothing to retry.
 func (s *session) insteadOfResume(i int) string {
-	hint := "rerun a job with futago session start, or set its result with futago session end"
+	return cmp.Or(s.releaseHint(i), s.innerFailureHint(i), s.warningHint(i),
+		"rerun a job with futago session start, or set its result with futago session end")
+}
+
+// innerFailureHint names the first failed job in a net that a resume would retry, if any.
+func (s *session) innerFailureHint(i int) string {
 	for k := i + 1; k <= s.jobs[i].last; k++ {
-		if j := &s.jobs[k]; j.unfinished() && j.Status == futago.JobAbnormal && s.newRetries().closedNet(k) < 0 {
-			hint = fmt.Sprintf("to retry the failed job of an inner net, use futago session resume %s %s", s.ID, j.Job)
-			break
+		if j := &s.jobs[k]; j.unfinished() && j.Status == futago.JobAbnormal && s.newRetries().closedNet(k) < 0 && !s.planResume(k).empty() {
+			return fmt.Sprintf("to retry the failed job of an inner net, use futago session resume %s %s", s.ID, j.Job)
 		}
 	}
-	return cmp.Or(s.releaseHint(i), hint)
+	return ""
+}
+
+// warningHint names the first job that ran and ended with a warning, if any. A resume never retries it.
+func (s *session) warningHint(i int) string {
+	for k := i; k <= s.jobs[i].last; k++ {
+		if j := &s.jobs[k]; j.def.Jobs == nil && j.Reason == futago.JobRan && j.Status == futago.JobWarning && s.newRetries().closedNet(k) < 0 {
+			return fmt.Sprintf("to rerun the job that ended with a warning, use futago session start %[1]s %[2]s; to accept its result, use futago session end %[1]s %[2]s --value 0", s.ID, j.Job)
+		}
+	}
+	return ""
+}
+
+// closedNetHint suggests how to resume a job in a closed net. A resume of the session leaves out a net that was set to a success.
+func (s *session) closedNetHint(net int) string {
+	if j := &s.jobs[net]; j.overruled() && !j.unfinished() && s.newRetries().closedNet(net) < 0 {
+		return fmt.Sprintf("to retry the failed job of an inner net, use futago session resume %s %s", s.ID, j.Job)
+	}
+	return "resume the whole session"
 }

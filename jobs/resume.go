@@ -41,7 +41,7 @@ func (s *session) resume(i int) *futago.Error {
 		return s.heldOutside()
 	}
 	if p := s.newRetries().closedNet(i); p >= 0 && j.State == futago.JobEnded {
-		return refuse("net %s was stopped, or does not run now", s.jobs[p].Job).WithAction("resume the whole session")
+		return refuse("net %s was stopped, or does not run now", s.jobs[p].Job).WithAction("%s", s.closedNetHint(p))
 	}
 	if refused := plan.check(new(maxChecked)); refused != nil {
 		return refused

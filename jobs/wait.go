@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 )
 
 // Waits returns what a session waits for that has not ended, in the order of its jobs.
@@ -56,7 +57,9 @@ func (s *session) waits(now time.Time, i int) []futago.JobWait {
 			if k := s.stoppedSource(w); k >= 0 {
 				list = append(list, one("person", time.Time{}, fmt.Sprintf("job %s was stopped; resume or end it", s.jobs[k].def.ID))...)
 			}
-			if w.Unit != "" {
+			if w.Unit == s.Unit.ID && w.Job == "" && w.Values == batch.NoValue {
+				list = append(list, one("session", time.Time{}, "an operator's start or end if its conditions fail")...)
+			} else if w.Unit != "" {
 				l := link{when: w}
 				list = append(list, one("session", time.Time{}, fmt.Sprintf("job %s of unit %s", l.job(), w.Unit))...)
 			}

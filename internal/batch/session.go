@@ -32,6 +32,9 @@ func (s *Session) Job(id futago.JobID) futago.SessionJob {
 	return futago.SessionJob{}
 }
 
+// NoValue is an end value that no imported job ends with. A job that waits for it from its own unit waits for an operator.
+const NoValue futago.JobValues = "1000000"
+
 // Archive is the part of the engine's world that has ended sessions.
 type Archive interface {
 	Session(id string) (Session, bool)

@@ -202,7 +202,7 @@ func (u *unit) ifUnmet(j *job) {
 	case canFail && j.out.IfUnmet == nil:
 		// A condition on another session stays open for ever.
 		j.out.When = combine(true, []futago.JobCondition{*j.out.When, {Unit: jobID(u.id), Values: noValue}})
-		u.approximate("if its conditions cannot be met, it waits for an operator as in Hinemos; its session shows that as a wait for its own unit")
+		u.approximate("if its conditions cannot be met, it waits for an operator as in Hinemos; its definition shows that as a wait for its own unit")
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 )
 
 // statuses are in the order of Hinemos's codes.
@@ -23,7 +24,7 @@ const (
 	skippedValue = 1_000_001
 	unmetValue   = 1_000_002
 	// noValue is one that no job ends with.
-	noValue futago.JobValues = "1000000"
+	noValue = batch.NoValue
 )
 
 // end is how Hinemos sees the end of a job.
