@@ -60,17 +60,20 @@ func (s batchService) StartDays(ctx context.Context, a httpapi.Actor, req batch.
 	return out, nil
 }
 
-// checkResume explains why a session of an earlier cluster version cannot be resumed.
+// checkResume explains why a session cannot be resumed.
 func (s batchService) checkResume(ctx context.Context, op futago.JobOperation) error {
 	ses, err := s.m.session()
 	if err != nil || op.Verb != batch.Resume {
 		return err
 	}
 	v, err := ses.store.Session(ctx, op.Session)
-	if err == nil && v.Start.ClusterVersion < clusterversion.V3 {
+	if err != nil {
+		return err
+	}
+	if v.Start.ClusterVersion < clusterversion.V3 {
 		return futago.Errorf(futago.CodeConflict, "session %s began before cluster version 3, so it cannot be resumed", op.Session).WithAction("start its failed jobs")
 	}
-	return err
+	return scheduler.RefuseMadeUp(ctx, ses.store, v)
 }
 
 // checkQueues refuses units that could deadlock with each other or with the stored ones.
