@@ -9,7 +9,9 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -170,7 +172,8 @@ func TestSnapshot_LeaderWithFullDisk(t *testing.T) {
 	const a, b = futago.MemberA, futago.MemberB
 	s, r := twoSmallDisks(t), rand.New(rand.NewPCG(1, 1))
 	s.mustStop(b)
-	term := s.awaitWord(a, futago.RedundancyNoSpare).Term
+	alone := s.awaitWord(a, futago.RedundancyNoSpare)
+	term, last := alone.Term, max(alone.Members[0].LastLog, alone.Members[1].LastLog)
 	for i := range 1200 { // more entries than the log keeps
 		s.must(s.custom(a, fmt.Sprint(i)))
 	}
@@ -178,10 +181,12 @@ func TestSnapshot_LeaderWithFullDisk(t *testing.T) {
 		s.flood(r)
 	}
 	s.eventually("a leader that needs to send a snapshot", func() error {
-		if !strings.Contains(s.running[a].log.String(), "failed to install snapshot") {
-			return errNotYet
+		for _, m := range regexp.MustCompile(`compacting logs.* to=(\d+)`).FindAllStringSubmatch(s.running[a].log.String(), -1) {
+			if to, err := strconv.ParseUint(m[1], 10, 64); err == nil && to > last {
+				return nil
+			}
 		}
-		return nil
+		return errNotYet
 	})
 	// Otherwise the flood's last pages would use the space that remains.
 	s.must(s.manager(a).Checkpoint(t.Context()))
