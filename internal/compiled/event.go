@@ -32,6 +32,8 @@ const (
 	sampleParts, partBytes = 8, 32
 	// Up to maxFolded texts of an event that are longer than longText are scanned for literals first.
 	maxFolded, longText = 8, 512
+	// maxOutlined bounds the bytes that outlines read for one event, because they are not timed.
+	maxOutlined = 256 << 20
 	// maxPaces bounds the remembered paces, which include those of removed objects.
 	maxPaces = 20_000
 )
@@ -42,6 +44,8 @@ type event struct {
 	work   int64     // of the first round
 	first  []outcome // of the first round, which is usually the only one
 	folded map[string]string
+
+	outlined int64 // bytes
 
 	known    map[searchKey]*result      // nil in the first round
 	samples  map[*Pattern]time.Duration // the forms of an event share one
@@ -123,7 +127,11 @@ func (e *event) resultOf(name string, p *Pattern, text string) *result {
 
 // rulesOut reports whether a quick test shows that the text has no match.
 func (e *event) rulesOut(p *Pattern, text string) bool {
-	return e.lacksLiteral(p, text) || p.outline().rulesOut(text)
+	if e.lacksLiteral(p, text) {
+		return true
+	}
+	e.outlined += int64(len(text))
+	return e.outlined <= maxOutlined && p.outline().rulesOut(text)
 }
 
 func (e *event) lacksLiteral(p *Pattern, text string) bool {

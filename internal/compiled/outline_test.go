@@ -41,6 +41,14 @@ func TestRuledOutSearchIsNeverSkipped(t *testing.T) {
 	}
 }
 
+func TestOutlinesOfAnEventAreLimited(t *testing.T) {
+	p, text := mustCompile(t, `[\w ]{1,200}[=:]\d`), "some words"
+	e := event{outlined: maxOutlined - int64(len(text))}
+	if within, beyond := e.rulesOut(p, text), e.rulesOut(p, text); !within || beyond {
+		t.Errorf("ruled out within the limit: %t, beyond it: %t", within, beyond)
+	}
+}
+
 func keepsMatch(t *testing.T, p *Pattern, text string) {
 	t.Helper()
 	if p.outline().rulesOut(text) && p.MatchString(text) {
