@@ -76,7 +76,7 @@ func (s *source) item(table string, r row) (item monitoring.Item, ok bool) {
 			item.Message = "the device reports the state " + l.text
 		}
 		if len(item.Values) > 0 && (l.outcome == monitoring.Failed || l.outcome == monitoring.Degraded) { // a notification has only the message
-			item.Message += fmt.Sprintf("; %s=%g", item.Values[0].Metric, item.Values[0].Value)
+			item.Message += "; " + item.Values[0].String()
 		}
 	}
 	if item.Outcome == monitoring.Down {
