@@ -85,9 +85,11 @@ type SessionJob struct {
 	Forced bool `json:"forced,omitempty"`
 	// HeldBy, on the first job of a nested session, is the outer session whose hold applies.
 	HeldBy string `json:"held_by,omitempty"`
-	// WasHeld and WasSkip keep the flags of a job that ended before its turn, for a resume.
+	// WasHeld and WasSkip keep the flags of a job that ended before its turn, for its next one.
 	WasHeld bool `json:"was_held,omitempty"`
 	WasSkip bool `json:"was_skip,omitempty"`
+	// SkipDetail says who asked for WasSkip, and why.
+	SkipDetail string `json:"skip_detail,omitempty"`
 	// TurnAt, on the first job, is when the session stopped waiting for [JobSession.After].
 	TurnAt time.Time `json:"turn_at,omitzero"`
 	// Stopping jobs end when what they have under way has ended, with Value.
@@ -279,6 +281,8 @@ type SessionHead struct {
 	// a run that may or may not have taken place.
 	Worst   JobStatus `json:"worst,omitempty"`
 	Persons []JobWait `json:"persons,omitempty"`
+	// MadeUpBy, on a failed session, is a later one that has done its work successfully.
+	MadeUpBy string `json:"made_up_by,omitempty"`
 }
 
 // SessionDetail is a session with all its jobs.
@@ -295,6 +299,8 @@ type SessionTree struct {
 	Waits []JobWait     `json:"waits,omitempty"`
 	Runs  []SessionRun  `json:"runs,omitempty"`
 	Jobs  []SessionTree `json:"jobs,omitempty"`
+	// MissedTurn says that it ended before it began, and can be held or skipped for its next turn.
+	MissedTurn bool `json:"missed_turn,omitempty"`
 }
 
 // JobStep is a part of what a session would do if all went well.

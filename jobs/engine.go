@@ -251,8 +251,8 @@ func (e *Engine) Operate(now time.Time, op futago.JobOperation) (Effects, *futag
 	if busy := s.wouldOverlap(op); busy != nil {
 		refused = busy
 	} else if i, ok := s.index[cmp.Or(op.Job, s.jobs[0].def.ID)]; ok {
-		wasOver := s.over()
-		if refused = s.operate(i, op); refused == nil && wasOver {
+		reopens := s.over() && !s.forNextTurn(i, op.Verb)
+		if refused = s.operate(i, op); refused == nil && reopens {
 			s.reopenCaller()
 		}
 	}

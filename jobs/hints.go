@@ -10,11 +10,8 @@ import (
 // insteadOf suggests an alternative to an operation that a job's state does not allow.
 func (s *session) insteadOf(i int, verb futago.JobVerb) string {
 	j := &s.jobs[i]
-	switch {
-	case s.recovers() && verb == futago.JobVerbSkip && j.unfinished():
+	if s.recovers() && verb == futago.JobVerbSkip && j.unfinished() {
 		return fmt.Sprintf("to continue without it, use futago session end %s %s --value 0", s.ID, j.Job)
-	case s.recovers() && j.Reason == futago.JobUnmet && (verb == futago.JobVerbSkip || verb == futago.JobVerbHold):
-		return "that is possible only while the job waits, as it does after a resume"
 	}
 	return fmt.Sprintf("use one of %q", Verbs(j.State))
 }

@@ -99,6 +99,9 @@ func (s *session) launch(i int) {
 	if i == 0 {
 		s.noteTurn()
 	}
+	if s.notifiesRounds(i, "start") {
+		s.report(futago.SeverityInfo, i, s.title(i)+" started")
+	}
 	s.changed(i)
 	s.enter(i)
 }
@@ -190,6 +193,9 @@ func (s *session) conclude(i int, how end) {
 	if s.recovers() {
 		early := j.StartedAt.IsZero() && how.reason != futago.JobSkipped
 		j.WasHeld, j.WasSkip, j.HeldBy = early && j.Held, early && j.Skip, ""
+		if j.SkipDetail = ""; j.WasSkip {
+			j.SkipDetail = j.Detail
+		}
 	}
 	j.State, j.EndedAt, j.Reason, j.Status, j.Value, j.Detail = futago.JobEnded, s.e.now, how.reason, how.status, 0, how.detail
 	j.Held, j.Skip, j.Stopping, j.NextAt = false, false, false, time.Time{}
@@ -227,7 +233,7 @@ func (s *session) announce(i int) {
 	}
 	if severity != 0 {
 		s.report(severity, i, text)
-	} else if i == 0 {
+	} else if i == 0 || j.Reason == futago.JobRan && s.notifiesRounds(i, "end") {
 		s.report(futago.SeverityInfo, i, text)
 	}
 	if run := s.Trigger.Run; i == 0 && run != "" {
@@ -275,8 +281,8 @@ func (s *session) reset(i int) {
 	j := &s.jobs[i]
 	s.vacate(i)
 	j.SessionJob = futago.SessionJob{
-		Session: s.ID, Job: j.def.ID, State: futago.JobWaiting, Held: j.def.Hold, Skip: j.def.Skip,
-		Orders: j.Orders, Met: j.Met, TurnAt: j.TurnAt,
+		Session: s.ID, Job: j.def.ID, State: futago.JobWaiting, Held: j.def.Hold || j.WasHeld, Skip: j.def.Skip || j.WasSkip,
+		Detail: j.SkipDetail, Orders: j.Orders, Met: j.Met, TurnAt: j.TurnAt,
 	}
 	s.excuse(i)
 	if j.runs != nil {

@@ -156,7 +156,12 @@ func (p *player) input() {
 		slices.Sort(op.Nodes)
 		p.t.Logf("%s %s/%s %v", op.Verb, op.Job, op.Session, op.Nodes)
 		var refused *futago.Error
-		if out, refused = p.operate(op); refused == nil && op.Verb != batch.Resume && !slices.Contains(jobs.Verbs(before[key(session, op.Job)].State), op.Verb) {
+		was := before[key(session, op.Job)]
+		allowed := jobs.Verbs(was.State)
+		if p.version == 3 && was.StartedAt.IsZero() && was.Reason != futago.JobSkipped {
+			allowed = append(allowed, futago.JobVerbHold, futago.JobVerbSkip, futago.JobVerbRelease)
+		}
+		if out, refused = p.operate(op); refused == nil && op.Verb != batch.Resume && !slices.Contains(allowed, op.Verb) {
 			p.t.Fatalf("%s should not have been done", op.Verb)
 		}
 	}

@@ -59,6 +59,18 @@ func (s *session) reportRound(i, n int, res *futago.RunResult) {
 	s.report(severity, i, text)
 }
 
+// notifiesRounds reports whether a job's start or end needs an event: it is to be notified, and the
+// next round of a net may replace the job's state first.
+func (s *session) notifiesRounds(i int, what string) bool {
+	if !s.recovers() || !slices.Contains(s.jobs[i].def.Notify, what) {
+		return false
+	}
+	for i = s.jobs[i].parent; i >= 0 && s.jobs[i].def.Repeat == nil; {
+		i = s.jobs[i].parent
+	}
+	return i >= 0
+}
+
 // lastLines returns the end of a stream as printable text under its name.
 func lastLines(stream string, output []byte) string {
 	if output = bytes.TrimRight(output, " \r\n"); len(output) == 0 {

@@ -21,7 +21,7 @@ func Tree(now time.Time, start futago.JobSession, jobs []futago.SessionJob, runs
 
 func (s *session) tree(now time.Time, i int) futago.SessionTree {
 	j := &s.jobs[i]
-	t := futago.SessionTree{SessionJob: j.SessionJob, Name: j.def.Name, Waits: append(s.before(i), s.waits(now, i)...)}
+	t := futago.SessionTree{SessionJob: j.SessionJob, Name: j.def.Name, MissedTurn: s.missedTurn(i), Waits: append(s.before(i), s.waits(now, i)...)}
 	for n := range j.runs {
 		t.Runs = append(t.Runs, j.runs[n].SessionRun)
 	}

@@ -46,7 +46,7 @@ func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 	if op.Verb == batch.Resume && s.recovers() && len(op.Nodes) == 0 {
 		return s.resume(i)
 	}
-	if !slices.Contains(Verbs(j.State), op.Verb) {
+	if !slices.Contains(Verbs(j.State), op.Verb) && !s.forNextTurn(i, op.Verb) {
 		return refuse("job %s is in state %s, where %q cannot be done", j.def.ID, j.State, op.Verb).WithAction("%s", s.insteadOf(i, op.Verb))
 	}
 	if len(op.Nodes) > 0 && (op.Verb != futago.JobVerbStart || j.State != futago.JobEnded) {
@@ -55,6 +55,9 @@ func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 	by := "by " + op.By
 	if op.Comment != "" {
 		by += ": " + op.Comment
+	}
+	if s.forNextTurn(i, op.Verb) {
+		return s.prepareTurn(i, op.Verb, by)
 	}
 	switch op.Verb {
 	case futago.JobVerbStart:
@@ -71,7 +74,7 @@ func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 		case s.jobs[0].HeldBy != "":
 			return s.heldOutside()
 		default:
-			return refuse("job %s is neither held nor to be skipped", j.def.ID).WithAction("%s", s.releaseHint(i))
+			return s.nothingToRelease(i)
 		}
 		s.markAll(i)
 	case futago.JobVerbSkip:

@@ -31,7 +31,11 @@ type choice struct {
 // Choices returns what can be done to a job now. The engine has the last word: it knows more
 // of the jobs that come after an ended one.
 func (r *jobRow) Choices() (list []choice) {
-	for _, v := range jobs.Verbs(r.State) {
+	verbs := jobs.Verbs(r.State)
+	if r.MissedTurn {
+		verbs = append(verbs, futago.JobVerbHold, futago.JobVerbRelease, futago.JobVerbSkip)
+	}
+	for _, v := range verbs {
 		if c := r.choice(v); c.Does != "" {
 			list = append(list, c)
 		}
@@ -49,18 +53,18 @@ func (r *jobRow) choice(v futago.JobVerb) choice {
 		}
 		c.Does, c.Grave, c.Failed = r.starts(), r.State == futago.JobEnded || r.Lost != nil, r.failedNodes()
 	case futago.JobVerbHold:
-		if !r.Held && !r.Stopping {
+		if !r.Held && !r.WasHeld && !r.Stopping {
 			c.Does = "It pauses until it is released. Running commands continue."
 		}
 	case futago.JobVerbRelease:
 		switch {
-		case r.Held:
+		case r.Held, r.WasHeld:
 			c.Does = "It continues."
-		case r.Skip:
+		case r.Skip, r.WasSkip:
 			c.Does = "It is not skipped."
 		}
 	case futago.JobVerbSkip:
-		if !r.Skip {
+		if !r.Skip && !r.WasSkip {
 			c.Does = "It is skipped when its turn comes."
 		}
 	case futago.JobVerbStop:

@@ -17,7 +17,9 @@ func stateOf(j *futago.SessionJob) State {
 	s := State{string(j.State), "dim"}
 	switch j.State {
 	case futago.JobEnded:
-		return endOf(j)
+		if s = endOf(j); j.WasHeld {
+			s.Word += ", held"
+		}
 	case futago.JobRunning:
 		s.Look = "busy"
 		if j.Stopping {
@@ -31,7 +33,7 @@ func stateOf(j *futago.SessionJob) State {
 	if j.Held || j.HeldBy != "" {
 		s = State{s.Word + ", held", "fair"}
 	}
-	if j.Skip {
+	if j.Skip || j.WasSkip {
 		s.Word += ", to be skipped"
 	}
 	return s
