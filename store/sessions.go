@@ -334,7 +334,10 @@ func (s *Store) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.S
 				err = outlook(ctx, c, &p.Sessions[i])
 			}
 		}
-		return err
+		if err != nil {
+			return err
+		}
+		return markMadeUp(ctx, c, p.Sessions)
 	})
 	return p, err
 }

@@ -77,8 +77,12 @@ func (c *sessionsCmd) Run(e *env, k *kong.Context) (err error) {
 		}
 		row(t, "SESSION", "UNIT", zoned("STARTED"), "BY", "DAY", "ENDED", "STATE")
 		for _, s := range p.Sessions {
+			state := jobState(&s.Whole)
+			if s.MadeUpBy != "" {
+				state += ", made up by " + s.MadeUpBy
+			}
 			row(t, s.ID, ofUnit(&s.SessionStart, s.Whole.Job), s.StartedAt.Local().Format(time.DateTime), printable(batch.StartedBy(s.Trigger)),
-				s.Day, since(s.Whole.EndedAt), jobState(&s.Whole))
+				s.Day, since(s.Whole.EndedAt), state)
 		}
 		if p.Next > 0 {
 			fmt.Fprintf(t, "\nMore: --before %d\n", p.Next)
@@ -120,10 +124,10 @@ func jobState(j *futago.SessionJob) string {
 	case j.Stopping:
 		text = "stopping"
 	}
-	if j.Held || j.HeldBy != "" {
+	if j.Held || j.HeldBy != "" || j.WasHeld {
 		text += ", held"
 	}
-	if j.Skip {
+	if j.Skip || j.WasSkip {
 		text += ", to be skipped"
 	}
 	return text

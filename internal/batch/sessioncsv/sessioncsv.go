@@ -57,6 +57,9 @@ func (x Export) Write(ctx context.Context, to io.Writer, from Source) error {
 func (x Export) session(ctx context.Context, w *csv.Writer, from Source, h *futago.SessionHead) error {
 	whole := futago.SessionTree{SessionJob: h.Whole}
 	whole.StartedAt = h.StartedAt
+	if h.MadeUpBy != "" {
+		whole.Detail = strings.TrimPrefix(whole.Detail+"; made up by "+h.MadeUpBy, "; ")
+	}
 	if x.Jobs {
 		s, err := from.Session(ctx, h.ID)
 		if futago.CodeOf(err) == futago.CodeNotFound {

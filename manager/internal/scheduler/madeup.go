@@ -3,10 +3,10 @@ package scheduler
 import (
 	"cmp"
 	"context"
-	"maps"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/store"
 )
 
@@ -26,6 +26,7 @@ func RefuseMadeUp(ctx context.Context, db *store.Store, s store.Session) error {
 	if open, err := db.SessionOpen(ctx, s.Start.ID); open || err != nil {
 		return err
 	}
+	old := futago.SessionHead{SessionStart: s.Start.Head(s.Number), Whole: futago.SessionJob{Job: cmp.Or(s.Start.Job, s.Start.Unit.ID)}}
 	for _, q := range []futago.SessionQuery{{Open: true}, {Result: "succeeded"}} {
 		q.Unit, q.Day, q.From, q.Limit = s.Start.Unit.ID, s.Start.Day, s.Start.StartedAt, futago.MaxPage
 		page, err := db.Sessions(ctx, q)
@@ -33,21 +34,11 @@ func RefuseMadeUp(ctx context.Context, db *store.Store, s store.Session) error {
 			return err
 		}
 		for i := range page.Sessions {
-			if later := &page.Sessions[i]; makesUp(later, &s) {
+			if later := &page.Sessions[i]; batch.MakesUp(later, &old) {
 				return futago.Errorf(futago.CodeConflict, "session %s makes up this run, so a resume would run its jobs twice", later.ID).
 					WithAction("close it with futago session end %s --value 0, or rerun a job with futago session start", s.Start.ID)
 			}
 		}
 	}
 	return nil
-}
-
-// makesUp reports whether a session of the same unit and day was started with --day for the same work.
-func makesUp(later *futago.SessionHead, s *store.Session) bool {
-	old, cause := s.Start.Head(s.Number), later.Trigger
-	if later.Number <= old.Number || cause.Kind != "manual" || cause.Due.IsZero() || later.Whole.Reason == futago.JobSet {
-		return false
-	}
-	sameRun := cause.Due.Equal(old.Trigger.Due) || old.Trigger.Kind == "manual" && old.Trigger.Due.IsZero()
-	return sameRun && later.Whole.Job == cmp.Or(s.Start.Job, old.Unit) && maps.Equal(later.Given, old.Given) && cause.Values["path"] == old.Trigger.Values["path"]
 }

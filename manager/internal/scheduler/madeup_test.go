@@ -30,6 +30,10 @@ func TestSimMadeUpRunIsNotResumed(t *testing.T) {
 			if err := scheduler.RefuseMadeUp(s.Context(), l.Replica.Store, stored); (err != nil) != refused {
 				s.Errorf("after %s: %v", after, err)
 			}
+			page, err := l.Replica.Store.Sessions(s.Context(), futago.SessionQuery{Result: "failed", Before: stored.Number + 1})
+			if s.Must(err); (page.Sessions[0].MadeUpBy != "") != refused {
+				s.Errorf("after %s, the list has %+v", after, page.Sessions[0])
+			}
 		}
 		night := run("schedule", 0, futago.JobVerbDeny)
 		run("schedule", time.Hour, futago.JobVerbApprove)
