@@ -401,7 +401,7 @@ const SessionPointer = "; see futago session show "
 func (n Notice) Session() (id string) {
 	switch i := strings.LastIndex(n.Message, SessionPointer); {
 	case n.Unit == "":
-	case n.Name == "job-late" || n.Name == "job-waiting":
+	case n.Name == "job-late" && i < 0 || n.Name == "job-waiting":
 		id, _, _ = strings.Cut(n.Key, "/")
 	case i >= 0:
 		id, _, _ = strings.Cut(n.Message[i+len(SessionPointer):], ";")

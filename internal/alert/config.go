@@ -32,6 +32,7 @@ type Route struct {
 	Limit     *RateLimit       `json:"limit,omitempty"`
 	Since     time.Time        `json:"since,omitzero" since:"3" doc:"Leaves out the alerts that have not changed or recurred since this time."`
 	Strict    bool             `json:"strict,omitzero" since:"3" doc:"Sends no change to a priority that the route does not select. The end of an alert is still sent."`
+	Ends      string           `json:"ends,omitzero" since:"3" enum:"all,resolved,none" doc:"Which ends of alerts are sent: all (the default), only recoveries, or none."`
 }
 
 // Step adds channels once an alert has been open and unacknowledged for a time.
@@ -67,6 +68,11 @@ func (r *Route) tooOld(a *Alert) bool {
 		!slices.ContainsFunc(a.Notified, func(n Notified) bool { return n.Route == r.Name })
 }
 
+// sendsEnd reports whether the route notifies the end of a closed alert.
+func (r *Route) sendsEnd(a *Alert) bool {
+	return r.Ends == "" || r.Ends == "all" || r.Ends == a.ending()
+}
+
 func (r *Route) steps() []Step { return append([]Step{{Channels: r.Channels}}, r.Escalate...) }
 
 // names reports whether the route or one of its escalation steps has a channel.
@@ -80,6 +86,8 @@ func (r *Route) check() error {
 		return invalidf("group_wait: must be between 0s and 24h")
 	case r.Repeat != 0 && r.Repeat.D() < time.Second:
 		return invalidf("repeat: must be at least 1s")
+	case !slices.Contains([]string{"", "all", Resolved, "none"}, r.Ends):
+		return invalidf("ends: must be all, resolved or none")
 	case len(r.Escalate) > 10:
 		return invalidf("escalate: has more than 10 steps")
 	case r.Limit != nil && (r.Limit.Messages < 1 || r.Limit.Messages > 100 || r.Limit.Within.D() < time.Second || r.Limit.Within.D() > maxWindow):

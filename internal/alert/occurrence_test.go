@@ -53,6 +53,16 @@ func TestStrictRouteSendsOnlyItsPriorities(t *testing.T) {
 	}
 }
 
+func TestRouteSendsOnlyTheEndsThatItAsksFor(t *testing.T) {
+	w := newWorld(t, `routes: [{name: a, channels: [boss, ops], ends: none, group_wait: 0s}, {name: b, channels: ops, ends: resolved, group_wait: 0s}]`)
+	w.Version = 3
+	const raise = "a=critical > boss:a=critical ops:a=critical; "
+	w.play(raise+"a=ok > ops:a=ok; "+raise+"a=removed; "+raise+"a=removed", false)
+	if n := w.LiveCount(); n != 0 {
+		t.Errorf("%d alerts are still live", n)
+	}
+}
+
 func TestNoticeHasTheTimeOfItsOccurrence(t *testing.T) {
 	w, got := newWorld(t, atOnce), ""
 	w.Version = 3

@@ -212,10 +212,24 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 		}
 	}
 	if len(list) == 0 && !a.Open() { // regardless of silences and calendars
-		return []due{{alert: a, route: last, channel: n.Channel, reason: a.ending(), at: a.ChangedAt.Add(last.wait())}}
+		return s.endNotice(p, a, n.Channel, append([]*Route{last}, routes...))
 	}
 	slices.SortStableFunc(list, func(x, y due) int { return x.at.Compare(y.at) })
 	return list
+}
+
+// endNotice returns the notification of an alert's end by the first route that sends it, if any.
+func (s *State) endNotice(p *policy, a *Alert, channel string, routes []*Route) []due {
+	for _, r := range routes {
+		if r.sendsEnd(a) {
+			return []due{{alert: a, route: r, channel: channel, reason: a.ending(), at: a.ChangedAt.Add(r.wait())}}
+		}
+	}
+	text := "route " + routes[0].Name + " does not send this end to channel " + channel
+	if !slices.ContainsFunc(a.History, func(e Entry) bool { return e.Text == text }) {
+		s.log(a, p.now, text)
+	}
+	return nil
 }
 
 // routesTo returns those of an alert's routes that lead to a channel which it has notified. Without

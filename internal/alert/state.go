@@ -204,7 +204,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 		a.Repeats++
 	}
 	worse := sig.Priority.Rank() > a.Priority.Rank()
-	if worse || sig.Priority != a.Priority && !sig.NoData && !a.Flapping {
+	if worse || sig.Priority != a.Priority && !sig.NoData && (!a.Flapping || sig.Again) {
 		s.notePeak(a, sig.Priority)
 		a.Priority, a.ChangedAt = sig.Priority, now
 		s.log(a, now, string(sig.Priority)+": "+sig.Message)
