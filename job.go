@@ -63,8 +63,8 @@ type Job struct {
 	DecidedBy []JobID       `json:"decided_by,omitempty"`
 	Repeat    *JobRepeat    `json:"repeat,omitempty"`
 	Deadlines []JobDeadline `json:"deadlines,omitempty"`
-	// Notify lists what is notified: "start", "end" for a normal end, and "failure" for any other.
-	Notify []string `json:"notify,omitzero" since:"3" enum:"start,end,failure"`
+	// Notify lists what is notified: "start", "end" for a normal end, "failure" for any other, and "late".
+	Notify []string `json:"notify,omitzero" since:"3" enum:"start,end,failure,late"`
 
 	// IfSkipped is the end value of a job that is skipped. IfUnmet is that of one whose
 	// conditions can never be met; without it, the job has no end value, and those that wait

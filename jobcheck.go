@@ -222,8 +222,8 @@ func (j *Job) OnNodes() bool {
 // course checks what happens over time and in the end.
 func (c *jobCheck) course(j *Job) error {
 	for _, what := range j.Notify {
-		if what != "start" && what != "end" && what != "failure" {
-			return Errorf(CodeInvalid, "notify: %q is not start, end or failure", what)
+		if what != "start" && what != "end" && what != "failure" && what != "late" {
+			return Errorf(CodeInvalid, "notify: %q is not start, end, failure or late", what)
 		}
 	}
 	if j.Ends != nil {

@@ -70,6 +70,7 @@ type watch struct {
 	cursor    cursor
 	open      map[alert.Subject]alert.Priority
 	jobs      jobWatch
+	late      map[alert.Subject]lateJob
 	conflicts map[futago.FacilityID]string // as last read
 	degraded  time.Time                    // since when redundancy is not full
 	recovered time.Time                    // when its alert was last resolved
@@ -143,9 +144,10 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 
 func (w *watch) readOpen(ctx context.Context) error {
 	live, err := alert.Live.Scan(ctx, w.replica.Records(), record.Range{})
-	w.open = map[alert.Subject]alert.Priority{}
+	w.open, w.late = map[alert.Subject]alert.Priority{}, map[alert.Subject]lateJob{}
 	w.group.load(live, w.Env.Now())
 	for _, a := range live {
+		w.noteLate(&a)
 		if a.Source == alert.FromSystem && a.Open() && a.ExpiresAt.IsZero() {
 			w.open[a.Subject] = a.Priority
 		}

@@ -43,6 +43,8 @@ type failure struct {
 	Day     string              `json:"day,omitempty"`
 	Status  futago.JobStatus    `json:"status"`
 	At      time.Time           `json:"at"`
+	// Handles lists the first jobs whose failure made it run, if it is an error handler.
+	Handles []futago.JobID `json:"handles,omitempty"`
 
 	text string // only while it is raised
 }
@@ -113,7 +115,9 @@ func (r *round) failures(ctx context.Context, s *session, before, note *sessionN
 	}
 	causes := s.causes(s.whole)
 	if len(causes) == 0 && s.reported != nil && !before.Told { // it was repaired before it could be read
-		note.Told = true
+		if note.Told = true; s.reported.Job != s.whole.Job {
+			note.Failed[s.reported.Job] = s.reported.At
+		}
 		return r.raise(ctx, s, []failure{*s.reported}, true)
 	}
 	var list []failure
@@ -132,6 +136,9 @@ func (r *round) failures(ctx context.Context, s *session, before, note *sessionN
 		return nil
 	}
 	note.Told = true
+	for i := range list[:min(len(list), maxFailures)] {
+		list[i].Handles = s.handled(s.job(list[i].Job))
+	}
 	// What is new comes first, because a message names only a few.
 	slices.SortStableFunc(list, func(a, b failure) int {
 		if old := before.Failed[a.Job].Equal(a.At); old != before.Failed[b.Job].Equal(b.At) {
@@ -227,7 +234,7 @@ func (u *unitFailures) add(f failure, unit futago.JobID) {
 		if u.priority() == alert.Critical {
 			f.Status = futago.JobAbnormal
 		}
-		f.Job, f.Node, f.Where, f.More = unit, "", nil, false
+		f.Job, f.Node, f.Where, f.More, f.Handles = unit, "", nil, false, nil
 		u.Failures = []failure{f}
 	}
 }

@@ -1,13 +1,12 @@
 package alerting
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -41,6 +40,8 @@ type sessionNote struct {
 	Failed  map[futago.JobID]time.Time `json:"failed,omitempty"`
 	Started map[futago.JobID]time.Time `json:"started,omitempty"`
 	Ended   map[futago.JobID]time.Time `json:"ended,omitempty"`
+	// Began holds the first start of each net that has ended, which a resume replaces.
+	Began map[futago.JobID]time.Time `json:"began,omitempty"`
 	// Results holds the time of each job's last end that job-result has taken into account.
 	Results map[futago.JobID]time.Time `json:"results,omitempty"`
 	// Told is set once a failure was notified, and Over while the session has ended.
@@ -81,6 +82,7 @@ type round struct {
 	failing  map[futago.JobID]*unitFailures // those that have changed
 	reread   map[alert.Subject]bool         // see isOpen
 	marks    map[string]resultMark          // those that have changed
+	reports  map[sessionJob][]report        // in the events that this round has read
 	outputs  int                            // job-result signals with a job's output
 }
 
@@ -126,7 +128,7 @@ func (r *round) run(ctx context.Context, changed bool) error {
 	sweep := time.Since(r.jobs.swept) >= statusInterval
 	if sweep {
 		r.jobs.swept = time.Now()
-		if err := errors.Join(r.closeRemovedUnits(ctx), r.closeRemovedResults(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx)); err != nil {
+		if err := errors.Join(r.closeRemovedUnits(ctx), r.closeRemovedResults(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx), r.closeLate(ctx)); err != nil {
 			return err
 		}
 	}
@@ -249,6 +251,7 @@ func (r *round) readEvents(ctx context.Context) error {
 	page, err := r.replica.Store.Events(ctx, futago.EventQuery{
 		Kinds: []futago.Kind{futago.KindInternal}, After: r.cursor.Event, Before: next, Ascending: true, Limit: futago.MaxPage,
 	})
+	r.noteReports(page.Events)
 	for i := 0; err == nil && i < len(page.Events); i++ {
 		if r.full() {
 			return nil
@@ -270,36 +273,29 @@ func (r *round) readEvents(ctx context.Context) error {
 	return err
 }
 
-// jobReport matches the job engine's events. Their text is hashed state, so it is stable.
-var jobReport = regexp.MustCompile(`^(?:session (\S+) of (\S+)|job (\S+) of session (\S+)) (?:ended as (\w+)|did not) `)
-
 // jobEvent takes an event as a hint to read its session.
-func (r *round) jobEvent(ctx context.Context, e *futago.Event) error {
-	m := jobReport.FindStringSubmatch(e.Trap.Message)
-	if m == nil {
+func (r *round) jobEvent(ctx context.Context, event *futago.Event) error {
+	e, ok := reportOf(event)
+	if note := r.reviewed[e.session]; !ok || e.must == "" && note != nil && (note.Told || !failed(e.status)) {
 		return nil
 	}
-	id, whole, job, status := m[1]+m[4], futago.JobID(m[2]), m[3], futago.JobStatus(m[5])
-	note := r.reviewed[id]
-	if status != "" && note != nil && (note.Told || whole == "" || !failed(status)) {
-		return nil
-	}
-	s, err := r.session(ctx, id)
+	s, err := r.session(ctx, e.session)
 	switch {
 	case err != nil:
 		return err
-	case s == nil: // it has expired, so the event is all that is known
-		s = &session{id: id, unit: whole}
+	case s == nil && e.whole: // it has expired, so the event is all that is known
+		s = &session{id: e.session, unit: e.job}
+	case s == nil:
+		s = &session{id: e.session}
 	}
-	if status == "" {
-		late := jobSignal("job-late", id+"/"+string(whole)+job, s.unit, alert.Warning, e.Trap.Message)
-		late.Expire, late.Again = occurrenceLife, true // a job may have several deadlines
-		r.signal(late)
+	if e.must != "" {
+		r.raiseLate(s, e)
 		return nil
 	}
 	s.event = e.ID
-	if whole != "" && failed(status) {
-		s.reported = &failure{Job: whole, Session: id, Day: s.day, Status: status, At: e.At, text: e.Trap.Message}
+	// A command's failure counts although the next round of its net has replaced it.
+	if j := s.job(e.job); failed(e.status) && (e.whole || j != nil && j.repeated && strings.Contains(e.Trap.Message, ": on ")) {
+		s.reported = &failure{Job: e.job, Session: s.id, Day: s.day, Status: e.status, At: e.At, text: e.Trap.Message}
 	}
 	if s.whole == nil && s.reported != nil {
 		return r.raise(ctx, s, []failure{*s.reported}, true)
@@ -389,43 +385,11 @@ func (r *round) review(ctx context.Context, s *session) error {
 	}
 	same := note.Told == before.Told && (!found || note.Over == before.Over) && maps.EqualFunc(note.Failed, before.Failed, time.Time.Equal) &&
 		maps.EqualFunc(note.Started, before.Started, time.Time.Equal) && maps.EqualFunc(note.Ended, before.Ended, time.Time.Equal) &&
-		maps.EqualFunc(note.Results, before.Results, time.Time.Equal)
+		maps.EqualFunc(note.Results, before.Results, time.Time.Equal) && maps.EqualFunc(note.Began, before.Began, time.Time.Equal)
 	if same {
 		return nil
 	}
 	return classSessionNote.Put(&r.batch, name, note)
-}
-
-// progress notifies the starts and normal ends that jobs ask for. It reports whether all fitted the round.
-func (r *round) progress(s *session, before, note *sessionNote) (complete bool) {
-	note.Started, note.Ended, complete = map[futago.JobID]time.Time{}, map[futago.JobID]time.Time{}, true
-	maps.Copy(note.Started, before.Started)
-	maps.Copy(note.Ended, before.Ended)
-	tell := func(name string, j *job, told map[futago.JobID]time.Time, at time.Time, what string) {
-		if at.Equal(told[j.Job]) {
-			return
-		}
-		if complete = len(r.signals) < maxRoundSignals; !complete {
-			return
-		}
-		told[j.Job] = at
-		r.signal(jobSignal(name, s.key(j), s.unit, alert.Info, s.title(j)+" "+what+s.pointer()))
-	}
-	for _, j := range s.jobs {
-		if slices.Contains(j.def.Notify, "start") && !j.StartedAt.IsZero() {
-			tell("job-started", j, note.Started, j.StartedAt, "started")
-		}
-		if slices.Contains(j.def.Notify, "end") && j.endedNormally() {
-			took := "after " + j.EndedAt.Sub(cmp.Or(j.StartedAt, j.EndedAt)).Round(time.Second).String()
-			if j.Reason == futago.JobSet {
-				took = "as set " + j.Detail
-			} else if !j.succeeded() {
-				took = "without a job that succeeded"
-			}
-			tell("job-ended", j, note.Ended, j.EndedAt, "ended normally "+took)
-		}
-	}
-	return complete
 }
 
 // pruneNotes deletes the oldest notes if their sessions have expired.

@@ -76,6 +76,13 @@ func (r *round) repairs(ctx context.Context, s *session, u *unitFailures, f fail
 		u.unproven(s.title(set) + " was set to normal " + set.Detail)
 		return true, nil
 	}
+	if s.needless(f) {
+		older, err := r.precedes(ctx, s, j, f)
+		if !older {
+			u.unproven("the error handler " + string(f.Job) + " is no longer needed, but has not succeeded since it failed")
+		}
+		return !older, err
+	}
 	var set string
 	if f.Session == s.id && j.Status == futago.JobNormal {
 		if set, err = r.setWithin(ctx, s, j); err != nil {

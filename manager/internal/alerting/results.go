@@ -2,10 +2,8 @@ package alerting
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -54,11 +52,25 @@ func (s *session) key(j *job) string {
 
 // results reports each new end of the jobs that ask for it. It returns false if the round is full.
 func (r *round) results(ctx context.Context, s *session, before, note *sessionNote) (complete bool, err error) {
-	note.Results = map[futago.JobID]time.Time{}
-	maps.Copy(note.Results, before.Results)
+	note.Results = copyTimes(before.Results)
 	for _, j := range s.jobs {
-		netRan := j.outer == nil || j.outer.Reason != futago.JobUnmet && j.outer.Reason != futago.JobSkipped
-		if !notifiesFailure(j.def) || !netRan || j.State != futago.JobEnded {
+		if !notifiesFailure(j.def) {
+			continue
+		}
+		for _, e := range r.overwritten(s, j, note.Results[j.Job], j.EndedAt) {
+			if !failed(e.status) {
+				continue
+			}
+			if r.resultsFull() {
+				return false, nil
+			}
+			signal := jobSignal(jobResult, s.key(j), s.unit, jobPriority[e.status], e.Trap.Message)
+			if err := r.raiseResult(ctx, s, signal); err != nil {
+				return false, err
+			}
+			note.Results[j.Job] = e.At
+		}
+		if j.State != futago.JobEnded {
 			continue
 		}
 		seen := j.EndedAt.Equal(note.Results[j.Job])
@@ -69,12 +81,14 @@ func (r *round) results(ctx context.Context, s *session, before, note *sessionNo
 		switch {
 		case (seen || !failed(j.Status)) && r.open[signal.Subject] == "":
 			continue
-		case len(r.signals) >= maxRoundSignals || r.outputs >= maxRoundUnits || len(r.marks) >= maxRoundWrites:
+		case r.resultsFull():
 			return false, nil
 		case seen:
 			err = r.closeOverruled(ctx, s, j, signal)
 		case failed(j.Status):
-			err = r.raiseResult(ctx, s, j, signal)
+			if signal.Message, signal.Detail, err = r.describeResult(ctx, s, j); err == nil {
+				err = r.raiseResult(ctx, s, signal)
+			}
 		default:
 			err = r.resolveResult(ctx, s, j, signal)
 		}
@@ -86,6 +100,10 @@ func (r *round) results(ctx context.Context, s *session, before, note *sessionNo
 	return true, nil
 }
 
+func (r *round) resultsFull() bool {
+	return len(r.signals) >= maxRoundSignals || r.outputs >= maxRoundUnits || len(r.marks) >= maxRoundWrites
+}
+
 // closeOverruled closes the alert that this session raised for a job, after an operator has ended its net as normal.
 func (r *round) closeOverruled(ctx context.Context, s *session, j *job, signal alert.Signal) error {
 	if mark, _, err := r.mark(ctx, signal.Key); err != nil || mark != (resultMark{s.day, s.number}) {
@@ -94,8 +112,7 @@ func (r *round) closeOverruled(ctx context.Context, s *session, j *job, signal a
 	return r.resolveResult(ctx, s, j, signal)
 }
 
-// raiseResult names the job, and for a net the jobs that failed within it.
-func (r *round) raiseResult(ctx context.Context, s *session, j *job, signal alert.Signal) error {
+func (r *round) raiseResult(ctx context.Context, s *session, signal alert.Signal) error {
 	if old, err := r.superseded(ctx, s, signal.Subject); err != nil {
 		return err
 	} else if !old {
@@ -103,6 +120,14 @@ func (r *round) raiseResult(ctx context.Context, s *session, j *job, signal aler
 	} else if r.open[signal.Subject] == alert.Critical { // the later failure still stands
 		signal.Priority = alert.Critical
 	}
+	text := strings.ToValidUTF8(signal.Message[:min(len(signal.Message), alert.MaxText-len(s.pointer()))], "")
+	signal.Message, signal.Again, signal.Event = text+s.pointer(), true, s.event
+	r.signal(signal)
+	return nil
+}
+
+// describeResult names the job, and for a net the jobs that failed within it.
+func (r *round) describeResult(ctx context.Context, s *session, j *job) (message, detail string, _ error) {
 	texts, causes := []string{s.describe(j)}, s.causes(j)
 	for _, k := range causes {
 		if stoppedWithNet := j.Reason == futago.JobStopped && k.Reason == j.Reason && k.Detail == j.Detail; k != j && stoppedWithNet {
@@ -114,18 +139,14 @@ func (r *round) raiseResult(ctx context.Context, s *session, j *job, signal aler
 	for _, k := range causes[:min(len(causes), maxNamed)] {
 		_, output, err := r.evidence(ctx, k)
 		if err != nil {
-			return err
+			return "", "", err
 		}
-		signal.Detail += output
+		detail += output
 	}
-	if signal.Detail = strings.TrimSpace(signal.Detail); signal.Detail != "" {
+	if detail = strings.TrimSpace(detail); detail != "" {
 		r.outputs++
 	}
-	text := few(texts, "; ")
-	text = strings.ToValidUTF8(text[:min(len(text), alert.MaxText-len(s.pointer()))], "")
-	signal.Message, signal.Again, signal.Event = text+s.pointer(), true, s.event
-	r.signal(signal)
-	return nil
+	return few(texts, "; "), detail, nil
 }
 
 // tolerates reports whether a failure of this session still stands, or lies in a branch that was not
@@ -172,7 +193,7 @@ func (r *round) resolveResult(ctx context.Context, s *session, j *job, signal al
 	var proof unitFailures
 	bypassed := s.bypassed(j)
 	for _, f := range u.Failures {
-		if findJob(j.def, f.Job) != nil && (bypassed || !s.tolerates(f)) {
+		if findJob(j.def, f.Job) != nil && (bypassed || !j.succeeded() || !s.tolerates(f)) {
 			if repaired, err := r.repairs(ctx, s, &proof, f); !repaired || err != nil {
 				return err
 			}
