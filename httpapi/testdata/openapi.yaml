@@ -888,6 +888,13 @@ components:
             - "null"
         description:
           type: string
+        ends:
+          description: "Which ends of alerts are sent: all (the default), only recoveries, or none."
+          enum:
+            - all
+            - resolved
+            - none
+          type: string
         escalate:
           items:
             $ref: "#/components/schemas/AlertStep"
@@ -4197,6 +4204,7 @@ components:
               - start
               - end
               - failure
+              - late
             type: string
           type:
             - array
@@ -4667,6 +4675,7 @@ components:
               - start
               - end
               - failure
+              - late
             type: string
           type:
             - array
@@ -8855,6 +8864,8 @@ components:
           type: object
         id:
           type: string
+        made_up_by:
+          type: string
         number:
           format: int64
           minimum: 0
@@ -8955,6 +8966,8 @@ components:
           type: string
         skip:
           type: boolean
+        skip_detail:
+          type: string
         started_at:
           format: date-time
           type: string
@@ -9156,6 +9169,8 @@ components:
           type: string
         skip:
           type: boolean
+        skip_detail:
+          type: string
         started_at:
           format: date-time
           type: string

@@ -202,9 +202,9 @@ func (u *unit) subscribeJob(id string, e *element, j *futago.Job) {
 		}
 		j.Notify = append(j.Notify, "failure")
 	}
-	for _, p := range []string{"startDelay", "endDelay"} {
-		if e.flag(p) && e.flag(p+"Notify") && add(p+"NotifyPriority", jobLate, alert.Warning, unit) {
-			u.approximate("%s reports the delay of any job in the unit, as a warning", id)
+	for _, must := range []string{"start", "end"} {
+		if p := must + "Delay"; e.flag(p) && e.flag(p+"Notify") && add(p+"NotifyPriority", jobLate, alert.Warning, key+":"+must) {
+			j.Notify = append(j.Notify, "late")
 		}
 	}
 }

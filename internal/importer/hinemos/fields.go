@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -135,8 +134,8 @@ func (n *notification) byJob(name, otherwise string, value func(*futago.Node) st
 		text := ""
 		switch node, found := n.index.Node(futago.FacilityID(s.target)); {
 		case s.target == "":
-		case s.jobAlert == jobLate || strings.Contains(s.target, "{{"):
-			n.approximate("the variables of a node have no value for a delay, or if a variable chooses the job's node")
+		case strings.Contains(s.target, "{{"):
+			n.approximate("the variables of a node have no value if a variable chooses the job's node")
 		case found:
 			text = value(&node)
 		case name == "FACILITY_ID":
@@ -169,22 +168,14 @@ func (n *notification) detailID(name string) string {
 }
 
 // priority returns a template that sets $p to the priority that Hinemos gives the alert.
-// If the delays of a unit disagree, the alert keeps its own.
 func (n *notification) priority() string {
-	wanted, keys := map[string][]alert.Priority{}, map[string][]string{}
+	keys := map[string][]string{}
 	for _, s := range n.subscriptions[n.id] {
-		if s.jobAlert != "" {
-			key := fmt.Sprintf("%s %s %s", s.jobAlert, s.name, s.priority)
-			wanted[key] = append(wanted[key], s.as)
+		if set := "{{$p = `" + string(s.as) + "`}}"; s.jobAlert != "" && s.as != s.priority {
+			keys[set] = append(keys[set], fmt.Sprintf("%s %s %s", s.jobAlert, s.name, s.priority))
 		}
 	}
-	for key, list := range wanted {
-		if list = distinct(list); len(list) == 1 && !strings.HasSuffix(key, " "+string(list[0])) {
-			set := "{{$p = `" + string(list[0]) + "`}}"
-			keys[set] = append(keys[set], key)
-		}
-	}
-	const selector = "(print .Alert.Name ` ` (or (and (ne .Alert.Name `job-late`) .Alert.Key) .Alert.Unit) ` ` .Alert.Priority)"
+	const selector = "(print .Alert.Name ` ` .Alert.Key ` ` .Alert.Priority)"
 	return "{{$p := .Alert.Priority}}{{if eq $p `ok`}}{{$p = `info`}}{{end}}" + n.lookup("PRIORITY", selector, keys, "")
 }
 

@@ -125,3 +125,20 @@ func TestNotificationsWithoutASingleNode(t *testing.T) {
 		t.Errorf("the command got %q", got)
 	}
 }
+
+func TestEachDelayHasItsOwnPriorityAndNode(t *testing.T) {
+	log := filepath.Join(t.TempDir(), "log")
+	r := fromXML(`<RepositoryNode><NodeInfo facilityId="w" platformFamily="LINUX"/></RepositoryNode>`,
+		`<jobMasters><JobInfo jobunitId="U" id="U" parentJobId="TOP" type="0"/>
+		<JobInfo jobunitId="U" id="J" parentJobId="U" type="2" facilityId="w" startCommand="true"
+		startDelay="true" startDelaySession="true" startDelaySessionValue="1" startDelayNotify="true" startDelayNotifyPriority="2"
+		endDelay="true" endDelayJob="true" endDelayJobValue="1" endDelayNotify="true" endDelayNotifyPriority="0"><notifyRelationInfos notifyId="C"/></JobInfo></jobMasters>`,
+		`<notify><notifyInfo notifyId="C" notifyType="5"><notifyCommandInfo criticalValidFlg="true"
+		criticalCommand="echo #[PRIORITY],#[MONITOR_ID],#[FACILITY_ID] >`+log+`"/></notifyInfo></notify>`)
+	expect(t, r, "alerts:[job-late],priorities:[warning],keys:[U/J:end]\nends:none\nnotify:[late]")
+	n := alert.Notice{Subject: alert.Subject{Name: jobLate, Key: "U/J:end"}, Unit: "U", Priority: alert.Warning, Message: alert.SessionPointer + "s1"}
+	must(0, new(notify.Sender).Send(t.Context(), &r.Channels[0], alert.Message{Alerts: []alert.Notice{n}}))
+	if got, _ := os.ReadFile(log); string(got) != "Critical,s1,w\n" || len(r.Routes) != 1 {
+		t.Errorf("the command got %q by %+v", got, r.Routes)
+	}
+}

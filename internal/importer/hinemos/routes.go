@@ -17,7 +17,7 @@ import (
 type subscription struct {
 	// as is the priority in Hinemos, which selects the recipients.
 	as, priority alert.Priority
-	// jobAlert is a built-in alert, and name then its key or unit. Otherwise name selects a monitor or rules.
+	// jobAlert is a built-in alert, and name then its key. Otherwise name selects a monitor or rules.
 	jobAlert, name string
 	target         string // the job's node or scope
 }
@@ -161,8 +161,8 @@ func (n *notification) convert() {
 		n.approximate("for a check, its command for info runs only at the recovery from a priority that has a command")
 	case names[alert.Info] != nil && slices.ContainsFunc(n.subscriptions[n.id], func(s subscription) bool { return s.jobAlert == "" }):
 		n.approximate("its settings for info do not apply to a check's recovery, which goes where the problem went and starts no job")
-	case routes != nil && !job && !command:
-		n.approximate("a channel that is notified of a problem is also notified of its end")
+	case !job && !command && slices.ContainsFunc(routes, func(r alert.Route) bool { return r.Ends == alert.Resolved }):
+		n.approximate("a channel that is notified of a monitor's problem is also notified of its recovery")
 	}
 	if n.ok(nil) {
 		n.Channels, n.Routes = append(n.Channels, channels...), append(n.Routes, routes...)
@@ -200,13 +200,10 @@ func (n *notification) routes(channels map[alert.Priority][]string) (routes []al
 		for names := range slices.Chunk(distinct(selected[kind]), maxSelected) {
 			r := alert.Route{Description: origin + cmp.Or(n.item.word("description"), n.id), Channels: channels[kind.as], GroupWait: new(futago.Duration(0))}
 			r.Strict = n.item.number("notifyType", 0) != byJob // each priority has its own recipients
-			switch r.Calendar, r.Alerts = calendar, []string{kind.jobAlert}; {
-			case kind.jobAlert == "":
-				r.Alerts, r.Repeat = names, repeat
-			case kind.jobAlert != jobLate:
-				r.Keys = names
-			default:
-				r.Units = names
+			if r.Calendar = calendar; kind.jobAlert == "" {
+				r.Alerts, r.Repeat, r.Ends = names, repeat, alert.Resolved
+			} else { // a job reports each end by its status, and no recovery besides
+				r.Alerts, r.Keys, r.Ends = []string{kind.jobAlert}, names, "none"
 			}
 			i := slices.IndexFunc(routes, func(old alert.Route) bool { old.Name, old.Priorities = "", nil; return reflect.DeepEqual(old, r) })
 			if i < 0 {
