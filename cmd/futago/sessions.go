@@ -124,10 +124,10 @@ func jobState(j *futago.SessionJob) string {
 	case j.Stopping:
 		text = "stopping"
 	}
-	if j.Held || j.HeldBy != "" || j.WasHeld {
+	if j.Held || j.HeldBy != "" {
 		text += ", held"
 	}
-	if j.Skip || j.WasSkip {
+	if j.Skip {
 		text += ", to be skipped"
 	}
 	return text
@@ -169,7 +169,7 @@ func (c *sessionShowCmd) Run(e *env) error {
 		fmt.Fprintln(t)
 		row(t, "JOB", "STATE", "STARTED", "ENDED", "MORE")
 		each(&s.Whole, "", func(j *futago.SessionTree, indent string) {
-			row(t, indent+string(j.Job), jobState(&j.SessionJob), since(j.StartedAt), since(j.EndedAt), printable(more(j)))
+			row(t, indent+string(j.Job), jobState(&j.SessionJob)+batch.NextTurn(j), since(j.StartedAt), since(j.EndedAt), printable(more(j)))
 		})
 	})
 }

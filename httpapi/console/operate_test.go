@@ -62,7 +62,7 @@ func newStage(t *rapid.T) *stage {
 	if s.start, err = jobs.Prepare(futago.JobSession{ID: "s1", Unit: stagedUnit, StartedAt: s.now}, nil); err != nil {
 		t.Fatal(err)
 	}
-	s.e = jobs.New(s)
+	s.e, s.start.ClusterVersion = jobs.New(s), rapid.SampledFrom([]uint32{0, 3}).Draw(t, "version")
 	out, refused := s.e.Start(s.now, s.start)
 	if refused != nil {
 		t.Fatal(refused)

@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 )
 
 // jobRow is a job of a session with what a page shows of it.
@@ -39,6 +40,7 @@ func (t tally) Left() int { return t.All - t.Well - t.Warned - t.Failed - t.NotR
 // look makes the row of a job, and those of all in it.
 func look(t *futago.SessionTree, above *jobRow, n *tally, visit func(*jobRow)) *jobRow {
 	r := &jobRow{SessionTree: t, Is: stateOf(&t.SessionJob), Above: above}
+	r.Is.Word += batch.NextTurn(t)
 	if above != nil {
 		r.Depth = min(above.Depth+1, maxDepth)
 	}

@@ -17,9 +17,7 @@ func stateOf(j *futago.SessionJob) State {
 	s := State{string(j.State), "dim"}
 	switch j.State {
 	case futago.JobEnded:
-		if s = endOf(j); j.WasHeld {
-			s.Word += ", held"
-		}
+		return endOf(j)
 	case futago.JobRunning:
 		s.Look = "busy"
 		if j.Stopping {
@@ -33,7 +31,7 @@ func stateOf(j *futago.SessionJob) State {
 	if j.Held || j.HeldBy != "" {
 		s = State{s.Word + ", held", "fair"}
 	}
-	if j.Skip || j.WasSkip {
+	if j.Skip {
 		s.Word += ", to be skipped"
 	}
 	return s

@@ -65,3 +65,14 @@ func StartedBy(t futago.JobTrigger) string {
 	}
 	return cmp.Or(t.Run, t.By, t.Kind)
 }
+
+// NextTurn returns what follows the state of a job that is held or skipped in advance.
+func NextTurn(j *futago.SessionTree) (text string) {
+	if j.MissedTurn && j.WasHeld {
+		text = ", held"
+	}
+	if j.MissedTurn && j.WasSkip {
+		text += ", to be skipped"
+	}
+	return text
+}
