@@ -184,7 +184,7 @@ func TestHiddenReserveIsNoted(t *testing.T) {
 	hides.Traits, exact.Traits, hides.HidesReserve = []string{"storage"}, []string{"storage"}, true
 	s := newSite(t, nil)
 	for _, want := range []string{"a[snmp-disks]; b[snmp-disks]", ""} {
-		if notes := s.accept(want, hides, exact).Notes; len(notes) == 0 || !strings.HasSuffix(notes[0], "includeAllDisks 10% to snmpd.conf, and restart snmpd: a") {
+		if notes := s.accept(want, hides, exact).Notes; len(notes) == 0 || !strings.HasSuffix(notes[0], "add includeAllDisks 10% to snmpd.conf and restart snmpd, or set reserve_percent: a") {
 			t.Error(notes)
 		}
 	}

@@ -140,7 +140,7 @@ func (p *proposer) noteUnwatched(w watched) {
 			p.note("show no disks or interfaces by SNMP; widen the view in snmpd.conf, and scan again", string(id))
 		}
 		if c.HidesReserve && w[id]["snmp storage"] {
-			p.note("hide reserved disk space from SNMP, so a full disk may read as healthy; add the line includeAllDisks 10% to snmpd.conf, and restart snmpd", string(id))
+			p.note("hide reserved disk space from SNMP, so their disks show as unknown; add includeAllDisks 10% to snmpd.conf and restart snmpd, or set reserve_percent", string(id))
 		}
 		for _, needs := range [][3]string{{"5432", "postgresql", credential}, {"3306", "mariadb", credential}, {"5985", "windows-host", "WinRM settings"}} {
 			if c.has("port-"+needs[0]) && !w[id]["template "+needs[1]] && !slices.Contains(p.rows[id].Templates, needs[1]) {

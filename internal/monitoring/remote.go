@@ -208,6 +208,8 @@ type SNMP struct {
 	Expect  Pattern `json:"expect,omitempty" doc:"Must match each value of a get or walk."`
 	Table   string  `json:"table,omitempty" doc:"system, cpu, memory, sensors, storage, interfaces or processes."`
 	Process Pattern `json:"process,omitempty" doc:"Counts the processes whose name and arguments match."`
+
+	ReservePercent *float64 `json:"reserve_percent,omitzero" since:"3" doc:"For table storage: the share of each disk that is reserved for root, where Net-SNMP does not report it."`
 }
 
 // SensorMetrics are the values that a device's sensor may have.
@@ -248,6 +250,8 @@ func (s SNMP) validate() error {
 	return cmp.Or(require(first != "" && first == s.Get+s.Walk+s.Table, "get, walk or table: exactly one is required"),
 		oid("get", s.Get), oid("walk", s.Walk), oid("labels", s.Labels), oneOf("table", s.Table, "system", "cpu", "memory", "sensors", "storage", "interfaces", "processes"),
 		require(s.Labels == "" || s.Walk != "", "labels: needs walk"), require(s.Expect == "" || s.Table == "", "expect: needs get or walk"),
+		require(s.ReservePercent == nil || s.Table == "storage", "reserve_percent: needs table: storage"),
+		require(s.ReservePercent == nil || *s.ReservePercent >= 0 && *s.ReservePercent < 100, "reserve_percent: must be at least 0 and below 100"),
 		require(s.Process == "" || s.Table == "processes", "process: needs table: processes"), s.Expect.validate("expect"), s.Process.validate("process"))
 }
 

@@ -102,6 +102,9 @@ type Item struct {
 	Incomplete []string `json:"incomplete,omitempty"`
 	// Unread says that a sensor has no reading to compare with its device's limits.
 	Unread bool `json:"unread,omitempty"`
+	// Estimated says that the values can show a problem, but cannot rule one out. Within its
+	// thresholds, the item shows as unknown and has no alert.
+	Estimated bool `json:"estimated,omitempty"`
 	// Samples is set in the only item of a scrape or a recording rule.
 	Samples *Samples `json:"samples,omitempty"`
 	// Inventory is set in the only item of the SNMP table system.

@@ -28,6 +28,7 @@ type itemState struct {
 	missed   bool // the latest check failed before it reached this item
 	used     bool // it has been seen other than Down
 	idle     bool // it is Down, and has never been used; or it stands for an empty table of a device
+	estimate bool // the last result
 	listed   bool // by the current result
 }
 
@@ -192,6 +193,7 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	v, exceeded := p.judge(item, i)
 	i.last, i.listed, i.used = v, true, i.used || item.Outcome != Down && item.Outcome != NoData
 	i.idle = item.Outcome == Down && !i.used || item.Empty && p.profiled()
+	i.estimate = item.Estimated
 	if i.pending = item.Outcome == Pending; i.pending {
 		return false
 	}
@@ -230,6 +232,8 @@ func (s *State) Verdicts() []Verdict {
 			list[i] = Verdict{Key: list[i].Key, Priority: alert.Unknown, NoData: true, Message: "the latest check did not reach it"}
 		} else if s.items[i].idle && list[i].Priority == alert.OK {
 			list[i].Priority = alert.NotMonitored
+		} else if s.items[i].estimate && list[i].Priority == alert.OK {
+			list[i].Priority = alert.Unknown
 		}
 	}
 	return list

@@ -113,7 +113,13 @@ func (d Device) addStorage(t *table, index, kind, name string) {
 	t.text(entry+"3."+index, name)
 	t.number(entry+"4."+index, 4096)
 	t.number(entry+"5."+index, 1e6)
-	add(t, entry+"6."+index, gosnmp.Integer, d.wave(4e5, 2e4))
+	used := d.wave(4e5, 2e4)
+	add(t, entry+"6."+index, gosnmp.Integer, used)
+	if name[0] == '/' { // as Net-SNMP does with includeAllDisks
+		const dskEntry = "1.3.6.1.4.1.2021.9.1."
+		t.text(dskEntry+"2."+index, name)
+		add(t, dskEntry+"7."+index, gosnmp.Integer, func() int { return 4 * (1e6 - used()) })
+	}
 }
 
 func (d Device) addSensors(t *table) {

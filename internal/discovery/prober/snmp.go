@@ -158,7 +158,7 @@ func hidesReserve(r *reader) bool {
 		exact[path] = true
 	}
 	for _, name := range r.walk(hrStorageDescr) {
-		if strings.HasPrefix(name, "/") && !exact[name] {
+		if strings.HasPrefix(name, "/") && !exact[name] && !monitoring.InMemory(name) {
 			return true
 		}
 	}

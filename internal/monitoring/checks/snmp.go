@@ -151,7 +151,7 @@ func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snm
 				processes++
 			}
 		case "storage":
-			r = appendStorage(r, row, available, reserves)
+			r = s.appendStorage(r, row, available, reserves)
 		case "interfaces":
 			r = s.appendInterface(r, row)
 		default:

@@ -63,7 +63,7 @@ func usualReserves(reading snmp.Reading) map[string]float64 {
 	return reserves
 }
 
-func appendStorage(r monitoring.Result, row snmpRow, available, reserves map[string]float64) monitoring.Result {
+func (s *snmpCheck) appendStorage(r monitoring.Result, row snmpRow, available, reserves map[string]float64) monitoring.Result {
 	name, kind := row.text(hrStorageDescr), row.text(hrStorageType)
 	size, used, unit := row.blocks(hrStorageSize), row.blocks(hrStorageUsed), row.number(hrStorageUnits)
 	item := monitoring.Item{Key: cmp.Or(name, row.index)}
@@ -80,11 +80,16 @@ func appendStorage(r monitoring.Result, row snmpRow, available, reserves map[str
 	case known && used+free > 0 && free <= size*unit:
 		size = used + free/unit // as df does
 	case !known && strings.HasPrefix(name, "/") && row.Reading[hrStorageDescr]["1"].Text == "Physical memory": // Net-SNMP
-		item.Message = "any reserved blocks count as free; add the line includeAllDisks 10% to snmpd.conf, and restart snmpd"
-		if reserve := reserves[name]; reserve > 0 {
-			size = max(used, math.Ceil(size*(100-reserve)/100))
-			item.Message = fmt.Sprintf("estimated with a reserve of %v percent, so df may show more; add the line includeAllDisks 10%% to snmpd.conf, and restart snmpd", reserve)
+		reserve := reserves[name]
+		switch {
+		case reserve == 0 && monitoring.InMemory(name):
+		case s.ReservePercent != nil:
+			reserve = *s.ReservePercent
+		default:
+			item.Estimated = true
+			item.Message = fmt.Sprintf("estimated with a reserve of %v percent, so df may show more; add includeAllDisks 10%% to snmpd.conf and restart snmpd, or set reserve_percent", reserve)
 		}
+		size = max(used, math.Ceil(size*(100-reserve)/100))
 	}
 	return append(r, item.With("used_percent", 100*used/size).With("free_bytes", (size-used)*unit))
 }

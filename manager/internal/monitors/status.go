@@ -69,7 +69,7 @@ func (e *Engine) status(in *instance) monitoring.Status {
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: stalled}}
 	case late: // problems stay, but the other items are no longer known to be healthy
 		for i, v := range s.Items {
-			if v.Priority == alert.OK {
+			if estimate := v.Priority == alert.Unknown && !v.NoData; estimate || v.Priority == alert.OK {
 				s.Items[i] = monitoring.Verdict{Key: v.Key, Priority: alert.Unknown, NoData: true, Message: "no check has completed for more than two intervals"}
 			}
 		}

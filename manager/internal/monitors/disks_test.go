@@ -1,0 +1,63 @@
+package monitors_test
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+)
+
+const diskMonitor = `{"name":"disks","on":"linux","every":"1s","snmp":{"table":"storage"},"thresholds":{"used_percent":{"critical":90}}%s}`
+
+// disks monitors the storage of n1. The function replaces its items.
+func disks(s *tasktest.Sim, first ...monitoring.Item) (report func(...monitoring.Item)) {
+	var current atomic.Pointer[[]monitoring.Item]
+	current.Store(&first)
+	s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
+		r := slices.Clone(*current.Load())
+		for i := range r {
+			r[i].Values = slices.Clone(r[i].Values)
+		}
+		return r
+	})
+	s.AddNodes("n1")
+	s.Set(monitoring.Monitors, diskMonitor, "")
+	time.Sleep(5 * time.Second)
+	return func(items ...monitoring.Item) { current.Store(&items) }
+}
+
+func TestSimEstimateIsUnknownWithoutAnAlert(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		root := monitoring.Item{Key: "/", Estimated: true, Message: "estimated"}
+		expectUnknown := func() {
+			s.Helper()
+			page, err := s.Leader().Monitors.Status(s.Context(), monitoring.Query{Limit: 1})
+			s.Must(err)
+			if v := page.Statuses[0].Items[0]; v.Priority != alert.Unknown || v.Measurements() != "used_percent=20" {
+				s.Errorf("got %+v", v)
+			}
+			awaitAlerts(s, false)
+		}
+		report := disks(s, root.With("used_percent", 20))
+		expectUnknown()
+		awaitAlerts(s, true)
+		expectSeries(s, `sum(min_over_time(monitor_up[1m])) + sum(snmp_used_percent)`, " 21")
+
+		report(root.With("used_percent", 95))
+		if a := awaitAlerts(s, false, "disks")[0]; a.Priority != alert.Critical {
+			s.Errorf("got %+v", a)
+		}
+		s.Kill(tasktest.A)
+		report(root.With("used_percent", 20))
+		if a := awaitAlerts(s, true, "disks")[0]; a.Priority != alert.OK || a.Message != "estimated" {
+			s.Errorf("got %+v", a)
+		}
+		expectUnknown()
+	})
+}
