@@ -105,6 +105,8 @@ type Item struct {
 	// Estimated says that the values can show a problem, but cannot rule one out. Within its
 	// thresholds, the item shows as unknown and has no alert.
 	Estimated bool `json:"estimated,omitempty"`
+	// MountPoint says whether the path of a disk check is one, if the agent knows.
+	MountPoint *bool `json:"mount_point,omitempty"`
 	// Samples is set in the only item of a scrape or a recording rule.
 	Samples *Samples `json:"samples,omitempty"`
 	// Inventory is set in the only item of the SNMP table system.

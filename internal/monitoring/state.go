@@ -26,7 +26,7 @@ type itemState struct {
 	resend   bool
 	pending  bool // the last result
 	missed   bool // the latest check failed before it reached this item
-	used     bool // it has been seen other than Down
+	used     bool // it has been seen other than Down; a path, as a mount point
 	idle     bool // it is Down, and has never been used; or it stands for an empty table of a device
 	estimate bool // the last result
 	listed   bool // by the current result
@@ -47,7 +47,7 @@ func (s *State) Len() int { return len(s.items) }
 func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	i := s.item(a.Key)
 	i.last = Verdict{Key: a.Key, Priority: a.Priority, NoData: a.NoData, Message: a.Message}
-	i.priority, i.message, i.noData, i.used = a.Priority, a.Message, a.NoData, true
+	i.priority, i.message, i.noData, i.used = a.Priority, a.Message, a.NoData, i.used || !p.measuresPath()
 	if i.exceeded = a.Exceeded; a.Exceeded == nil {
 		i.exceeded = exceededInMessage(p, a)
 	}
@@ -101,7 +101,7 @@ func (s *State) Reconcile(open func(key string) bool) {
 // Observe takes a result and returns the confirmed changes.
 func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	renumbered := s.renumbered(r)
-	r = s.withVanishedParts(p, s.withVanishedUsage(p, r))
+	r = s.withUnmounted(p, s.withVanishedParts(p, s.withVanishedUsage(p, r)))
 	complete := r.complete()
 	r = p.orEmpty(r)
 	complete = complete || r.complete()
@@ -191,7 +191,11 @@ func (s *State) Refresh() (changed []Verdict) {
 
 func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	v, exceeded := p.judge(item, i)
-	i.last, i.listed, i.used = v, true, i.used || item.Outcome != Down && item.Outcome != NoData
+	inUse := item.Outcome != Down && item.Outcome != NoData
+	if p.measuresPath() {
+		inUse = item.MountPoint != nil && *item.MountPoint
+	}
+	i.last, i.listed, i.used = v, true, i.used || inUse
 	i.idle = item.Outcome == Down && !i.used || item.Empty && p.profiled()
 	i.estimate = item.Estimated
 	if i.pending = item.Outcome == Pending; i.pending {

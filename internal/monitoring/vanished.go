@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago/internal/compiled"
 )
 
-// maxVanished bounds the vanished sensors of a node, whose keys may never stop changing.
+// maxVanished bounds the vanished sensors or disks of a node, whose keys may never stop changing.
 const maxVanished = 200
 
 const noLongerReported = "the device no longer reports this "

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"os/user"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -77,7 +78,7 @@ var localTypes = []string{
 func fileSystems(c *monitoring.Disk) measurement {
 	return func(ctx context.Context) (r monitoring.Result, _ error) {
 		if c.Path != "" {
-			return monitoring.Result{usage(ctx, c.Path)}, nil
+			return monitoring.Result{pathUsage(ctx, c.Path)}, nil
 		}
 		mounts, err := disk.PartitionsWithContext(ctx, true)
 		if len(mounts) == 0 && err != nil {
@@ -91,6 +92,22 @@ func fileSystems(c *monitoring.Disk) measurement {
 		}
 		return r.OrUnknown("no local file system was found"), nil
 	}
+}
+
+// pathUsage also says whether the path is a mount point, so that the leader notices when it no longer is.
+func pathUsage(ctx context.Context, path string) monitoring.Item {
+	item := usage(ctx, path)
+	if runtime.GOOS == "windows" { // a lost volume fails there, and listing the others may hang
+		return item
+	}
+	target, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return item
+	}
+	if mounts, err := disk.PartitionsWithContext(ctx, true); err == nil {
+		item.MountPoint = new(slices.ContainsFunc(mounts, func(m disk.PartitionStat) bool { return m.Mountpoint == target }))
+	}
+	return item
 }
 
 func usage(ctx context.Context, path string) monitoring.Item {

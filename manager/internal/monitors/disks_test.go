@@ -3,6 +3,7 @@ package monitors_test
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -60,4 +61,39 @@ func TestSimEstimateIsUnknownWithoutAnAlert(t *testing.T) {
 		}
 		expectUnknown()
 	})
+}
+
+func TestSimUnmountedDisk(t *testing.T) {
+	root, data := monitoring.Item{Key: "/"}.With("used_percent", 1), monitoring.Item{Key: "/data"}.With("used_percent", 1)
+	for _, end := range []string{"mounted", "excluded", "resolved", "another check"} {
+		t.Run(end, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				report := disks(s, root, data)
+				report(root)
+				s.Restart(tasktest.A)
+				first := awaitAlerts(s, false, "disks")[0]
+				time.Sleep(10 * time.Second)
+				s.Transfer()
+				time.Sleep(10 * time.Second)
+				if a := awaitAlerts(s, false, "disks")[0]; a.ID != first.ID || !strings.HasPrefix(a.Message, "file system /data is no longer mounted") {
+					s.Errorf("got %+v after %+v", a, first)
+				}
+				switch end {
+				case "mounted":
+					report(root, data)
+				case "excluded":
+					s.Set(monitoring.Monitors, diskMonitor, `,"exclude":"^/data$"`)
+				case "resolved":
+					s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{first.ID}})
+				default:
+					s.Set(monitoring.Monitors, `{"name":"disks","on":"linux","every":"1s","windows_resource":{"type":"disk"}}`)
+				}
+				time.Sleep(10 * time.Second)
+				s.Transfer()
+				time.Sleep(10 * time.Second)
+				awaitAlerts(s, false)
+				awaitAlerts(s, true, "disks")
+			})
+		})
+	}
 }

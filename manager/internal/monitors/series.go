@@ -95,6 +95,10 @@ func (e *Engine) succeed(in, next *instance) {
 	if !next.storesSeries() {
 		e.endSeries(in)
 	}
+	if in.policy.DiskSource() != next.policy.DiskSource() {
+		next.state.ForgetMounts()
+		e.storePorts(next, nil)
+	}
 	// A rule's labels are part of its keys, and a key that vanished would count as a recovery.
 	before, after := in.policy.PromQL, next.policy.PromQL
 	rekeyed := before.Alerting() != after.Alerting() || before.Alerting() && !maps.Equal(before.Labels, after.Labels)

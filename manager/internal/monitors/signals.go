@@ -26,7 +26,7 @@ const (
 	// An alert's message is refreshed at most every minRefresh, and all together once per refreshPace.
 	minRefresh  = 5 * time.Second
 	refreshPace = 20 * time.Millisecond
-	// usedPorts is the stored class of the SNMP interfaces, sensors and Windows services that have been up, by target.
+	// usedPorts is the stored class of the SNMP interfaces, sensors, file systems and Windows services that have been up, by target.
 	usedPorts = "monitor ports"
 	// receipts has one document: the ID of the last committed input.
 	receipts    record.Class[string] = "monitor receipt"
@@ -71,6 +71,8 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	e.noteInventory(in, r)
 	if s, w := in.policy.SNMP, in.policy.WindowsService; s != nil && (s.Table == "interfaces" || s.Profiled() && s.Table != device.System) || w != nil && w.Name == "" {
 		e.storePorts(in, in.state.Used())
+	} else if in.policy.DiskSource() != "" {
+		e.storePorts(in, in.state.Mounts(in.policy))
 	}
 	return len(changes) > 0
 }

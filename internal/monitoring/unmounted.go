@@ -1,0 +1,84 @@
+package monitoring
+
+import (
+	"slices"
+
+	"github.com/futago/futago/internal/compiled"
+)
+
+const unmounted = " is no longer mounted; mount it, or resolve the alert if that is intended"
+
+// DiskSource identifies how a check finds file systems. It is empty for other checks.
+func (c *Check) DiskSource() string {
+	if c.Disk != nil {
+		return "agent " + c.Disk.Path
+	}
+	if resource := c.remoteResource(); resource == "storage" || resource == "disk" {
+		return resource
+	}
+	return ""
+}
+
+// measuresPath reports whether the check's only item is a path, which need not be a mount point.
+func (c *Check) measuresPath() bool { return c.Disk != nil && c.Disk.Path != "" }
+
+// Mounts is [State.Used] for file systems. It leaves out the root, so that a host with one disk stores nothing.
+func (s *State) Mounts(p *Policy) []string {
+	return slices.DeleteFunc(s.Used(), func(key string) bool {
+		return key == "/" || mountOf(key) == "C:" || !p.measuresPath() && !fixedDisk(key)
+	})
+}
+
+// ForgetMounts is for a monitor whose [Check.DiskSource] has changed.
+func (s *State) ForgetMounts() {
+	for k := range s.items {
+		s.items[k].used = false
+	}
+}
+
+// withUnmounted gives no data to the fixed disks that a check has found before and omits now.
+// Resolving that alert retires the disk.
+func (s *State) withUnmounted(p *Policy, r Result) Result {
+	empty := len(r) == 1 && r[0].Empty
+	switch {
+	case p.DiskSource() == "" || !empty && !r.complete():
+		return r
+	case p.measuresPath():
+		return s.withUnmountedPath(r)
+	}
+	mounted, brief := make(map[string]bool, len(r)), compiled.Brief()
+	for n := range r {
+		mounted[mountOf(r[n].Key)] = true
+	}
+	var gone Result
+	for _, earlier := range []bool{true, false} { // the limit must not displace an open alert
+		for k := range s.items {
+			i := &s.items[k]
+			key, resolved := i.last.Key, i.noData && i.resend
+			if i.last.NoData == earlier && i.used && !resolved && len(gone) < maxVanished && !mounted[mountOf(key)] && fixedDisk(key) && p.keeps(brief, key) {
+				gone = append(gone, unmountedItem(key))
+			}
+		}
+	}
+	if empty && len(gone) > 0 {
+		return gone
+	}
+	return append(slices.Clip(r), gone...)
+}
+
+// withUnmountedPath keeps the file system beneath a former mount point from standing in for it.
+func (s *State) withUnmountedPath(r Result) Result {
+	if len(r) != 1 || r[0].MountPoint == nil || *r[0].MountPoint {
+		return r
+	}
+	if i := s.item(r[0].Key); i.noData && i.resend {
+		i.used = false
+	} else if i.used {
+		return Result{unmountedItem(r[0].Key)}
+	}
+	return r
+}
+
+func unmountedItem(key string) Item {
+	return Item{Key: key, Outcome: NoData, Message: "file system " + key + unmounted}
+}
