@@ -108,11 +108,14 @@ type List struct {
 	clones  map[string]time.Time             // by agent, see suspectClone; it outlasts a failover
 	flow    flow
 	ways    []string // to the managers, as agents are told; never changed in place
+
+	departed map[string]departure       // by agent; it outlasts a failover
+	lost     map[futago.FacilityID]bool // the nodes of departed agents that are no longer expected
 }
 
 // New returns a List that takes no agents yet, see [List.Begin].
 func New(o Options) *List {
-	l := &List{o: o, log: o.Logger.With("component", "agents"), parked: map[string]*parked{}, clones: map[string]time.Time{}}
+	l := &List{o: o, log: o.Logger.With("component", "agents"), parked: map[string]*parked{}, clones: map[string]time.Time{}, departed: map[string]departure{}}
 	l.clear()
 	return l
 }
@@ -120,6 +123,7 @@ func New(o Options) *List {
 func (l *List) clear() {
 	l.all, l.serving, l.doubled = map[string]*session{}, map[futago.FacilityID][]*session{}, map[futago.FacilityID]bool{}
 	l.follows, l.back, l.told = map[string]*follow{}, nil, map[string]time.Time{}
+	l.lost = map[futago.FacilityID]bool{}
 	l.flow = flow{aloft: map[string]struct{}{}}
 }
 

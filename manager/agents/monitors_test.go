@@ -5,6 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -29,4 +30,39 @@ func TestProd_FindsAHungAgent(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestPresence_AgentLeftBeforeFailover(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, want time.Duration
+		others       int
+	}{
+		"just before": {time.Second, 41 * time.Second, 0},
+		"long before": {time.Hour, 71 * time.Second, 0},
+		"one of many": {time.Second, 71 * time.Second, 10_000},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld()
+			w.enrolled = make([]futago.Agent, c.others)
+			l := w.list()
+			h := newHost(t, w, l, "hosta", "192.0.2.1")
+			h.poll.Park = h.poll.Hold
+			h.later()
+			h.leave(false)
+			time.Sleep(c.before)
+			l.look(t.Context())
+			l.Begin()
+			start := time.Now()
+			awaited := func(node futago.FacilityID) time.Duration {
+				for l.Monitored(private.Key{}).Presence(node).Expected {
+					time.Sleep(time.Second)
+					l.look(t.Context())
+				}
+				return time.Since(start)
+			}
+			if left, unseen := awaited("A"), awaited("B"); left != c.want || unseen != 71*time.Second {
+				t.Errorf("%s: awaited for %s, and an agent that never parked a poll for %s", name, left, unseen)
+			}
+		})
+	}
 }

@@ -78,6 +78,7 @@ func (l *List) keep(k *parked) {
 		go last.visit.refuse(replaced(&last.poll, &k.poll))
 	}
 	l.parked[id] = k
+	delete(l.departed, id)
 	k.visit.timer = time.AfterFunc(time.Until(k.visit.parkEnd), func() {
 		l.mu.Lock()
 		if l.parked[id] == k {

@@ -18,7 +18,8 @@ const (
 	// lookEach is the time between two looks for missed agents: what happened in between
 	// becomes one event.
 	lookEach = 5 * time.Second
-	// comeBack is how long agents have to find the new leader.
+	// comeBack is how long agents have to find the new leader. One without long polls waits for its
+	// interval, and may then wait as long for the answer of a manager that hangs.
 	comeBack = 2*defaultInterval + patience
 	// clockTolerance is how wrong an agent's clock may be before people should know.
 	clockTolerance = 10 * time.Second
@@ -82,10 +83,10 @@ func (l *List) look(ctx context.Context) {
 // changes returns the ids of the agents that are missed from now on, the names of those
 // that came back, and whether it is time to look who did not follow to this manager.
 func (l *List) changes() (gone, back []string, count bool) {
-	now := time.Now()
+	now, enrolled := time.Now(), l.o.Count()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.leads {
+	if l.reviewDepartures(now, enrolled); !l.leads {
 		return nil, nil, false
 	}
 	for id, s := range l.all {

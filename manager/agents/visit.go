@@ -148,6 +148,7 @@ func (v *visit) leave(silent bool) {
 	v.over, v.news = errLeft, true // for whoever looks at its orders now, or takes it from the parked ones
 	if k := l.parked[v.agent]; k != nil && k.visit == v && v.timer.Stop() {
 		delete(l.parked, v.agent)
+		l.departed[v.agent] = departure{k.agent, k.poll, time.Now()}
 		return
 	}
 	s := v.session
