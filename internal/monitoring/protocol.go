@@ -114,6 +114,9 @@ type Presence struct {
 	Relays bool
 	// Expected says that the leader is too new to miss an agent.
 	Expected bool
+	// Without an agent, Mismatch says why a connected one that resembles the node does not serve it,
+	// and Unmatched names the connected agents that serve no node.
+	Mismatch, Unmatched string
 	// Since is when the agent connected, and Polled when its latest poll arrived.
 	Since, Polled time.Time
 }

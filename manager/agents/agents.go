@@ -109,8 +109,9 @@ type List struct {
 	flow    flow
 	ways    []string // to the managers, as agents are told; never changed in place
 
-	departed map[string]departure       // by agent; it outlasts a failover
-	lost     map[futago.FacilityID]bool // the nodes of departed agents that are no longer expected
+	departed   map[string]departure       // by agent; it outlasts a failover
+	lost       map[futago.FacilityID]bool // the nodes of departed agents that are no longer expected
+	mismatches *mismatches                // nil until needed
 }
 
 // New returns a List that takes no agents yet, see [List.Begin].
@@ -123,7 +124,7 @@ func New(o Options) *List {
 func (l *List) clear() {
 	l.all, l.serving, l.doubled = map[string]*session{}, map[futago.FacilityID][]*session{}, map[futago.FacilityID]bool{}
 	l.follows, l.back, l.told = map[string]*follow{}, nil, map[string]time.Time{}
-	l.lost = map[futago.FacilityID]bool{}
+	l.lost, l.mismatches = map[futago.FacilityID]bool{}, nil
 	l.flow = flow{aloft: map[string]struct{}{}}
 }
 

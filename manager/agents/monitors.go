@@ -39,7 +39,7 @@ func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
 		relays := !slices.ContainsFunc(list, func(s *session) bool { return !slices.Contains(s.poll.Capabilities, capability.Relay) })
 		return monitoring.Presence{Connected: true, Capable: list[0].monitors(), Relays: relays, Since: list[0].since, Polled: list[0].last}
 	}
-	return monitoring.Presence{Expected: !l.counted && !l.lost[node]}
+	return monitoring.Presence{Expected: !l.counted && !l.lost[node], Mismatch: l.mismatch(node), Unmatched: l.mismatched().idle}
 }
 
 func (l monitored) Prod(nodes ...futago.FacilityID) {

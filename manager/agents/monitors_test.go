@@ -66,3 +66,39 @@ func TestPresence_AgentLeftBeforeFailover(t *testing.T) {
 		})
 	}
 }
+
+func TestPresence_Mismatch(t *testing.T) {
+	for _, c := range []struct {
+		name, address string
+		token         []futago.FacilityID
+		resembles     bool
+	}{
+		{"hosta", "192.0.2.77", nil, true},
+		{"other", "192.0.2.1", nil, true},
+		{"other", "192.0.2.77", []futago.FacilityID{"A"}, true},
+		{"other", "192.0.2.77", nil, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld()
+			l := w.list()
+			h, agents := newHost(t, w, l, c.name, c.address), l.Monitored(private.Key{})
+			h.Facilities = c.token
+			l.Begin()
+			expect := func(mismatch, unmatched string) {
+				t.Helper()
+				if p := agents.Presence("A"); p.Connected || p.Mismatch != mismatch || p.Unmatched != unmatched || agents.Presence("B").Mismatch != "" {
+					t.Errorf("%+v: got %+v", c, p)
+				}
+			}
+			expect("", "")
+			if o, _ := h.must(); c.resembles {
+				expect("agent "+c.name+" is connected, but does not match node A: "+o.Problem, c.name)
+			} else {
+				expect("", c.name)
+			}
+			time.Sleep(time.Minute)
+			l.look(t.Context())
+			expect("", "")
+		})
+	}
+}

@@ -85,6 +85,9 @@ func (l *List) assign(s *session, nodes []futago.FacilityID, problem string) {
 		}
 		l.serving[n] = append(l.serving[n], s)
 	}
+	if s.problem != "" || problem != "" {
+		l.mismatches = nil
+	}
 	s.serves, s.problem, s.told = nodes, problem, false
 	if s.here != nil {
 		s.here.wake()

@@ -197,6 +197,7 @@ func (e *Engine) agentChecker(node futago.FacilityID) monitoring.Checker {
 		case p.Expected && !seen:
 			return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for the agent to connect to this leader"}}
 		}
-		return monitoring.Result{monitoring.Item{Outcome: monitoring.Failed, Message: "no agent is connected: it is down, hung or unreachable; see futago agents"}.With("connected", 0)}
+		message := cmp.Or(p.Mismatch, "no agent is connected: it is down, hung or unreachable; see futago agents")
+		return monitoring.Result{monitoring.Item{Outcome: monitoring.Failed, Message: message}.With("connected", 0)}
 	}
 }

@@ -163,12 +163,18 @@ func (e *Engine) relayFor(c *config, via futago.FacilityID) (node futago.Facilit
 	if current := e.relay.current()[via].node; slices.Contains(g.members, current) && e.o.Agents.Presence(current).Relays {
 		return current, ""
 	}
+	var unmatched string
 	for _, id := range g.members {
 		if p := e.o.Agents.Presence(id); p.Relays {
 			return id, ""
 		} else if p.Connected {
 			problem = fmt.Sprint("relay ", id, " ", cannotRelay)
+		} else {
+			problem, unmatched = cmp.Or(problem, p.Mismatch), p.Unmatched
 		}
+	}
+	if problem == "" && unmatched != "" {
+		problem = fmt.Sprintf("no connected agent matches relay %s; the agents without a node are %s; if one is the relay, give the node its host name and address; see futago agents", via, unmatched)
 	}
 	return "", cmp.Or(problem, fmt.Sprintf("relay %s is not connected; see futago agents", via))
 }

@@ -30,6 +30,7 @@ type simAgent struct {
 	// A cut agent reaches no manager, an isolated one nothing at all, and a mute one checks nothing.
 	cut, isolated, mute, old bool
 	since                    time.Time
+	absence                  monitoring.Presence // while it is cut
 	plan                     monitoring.Plan
 	outbox                   []monitoring.Entry
 	sent                     uint64
@@ -40,6 +41,8 @@ func (b *branch) Presence(n futago.FacilityID) monitoring.Presence {
 	defer b.mu.Unlock()
 	if a := b.agents[n]; a != nil && !a.cut && !a.isolated {
 		return monitoring.Presence{Connected: true, Capable: true, Relays: !a.old, Since: a.since, Polled: time.Now()}
+	} else if a != nil {
+		return a.absence
 	}
 	return monitoring.Presence{}
 }
@@ -168,6 +171,27 @@ func TestSimLostRelayIsOneAlert(t *testing.T) {
 		b.change("r1", func(a *simAgent) { a.isolated = false })
 		b.run(12)
 		b.expect("ping/h03", "agent-connection/r1 agent-connection/r1", "r1 ok")
+	})
+}
+
+func TestSimAbsentRelaySaysWhy(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		b := newBranch(s, "r1")
+		absent := func(p monitoring.Presence) { b.change("r1", func(a *simAgent) { a.cut, a.absence = true, p }) }
+		b.run(10)
+		s.Kill(tasktest.A)
+		absent(monitoring.Presence{Expected: true})
+		b.run(10)
+		b.expect("", "", "r1 unknown relay r1 is not connected")
+		absent(monitoring.Presence{Unmatched: "x"})
+		b.run(10)
+		b.expect("agent-connection/r1", "", "r1 unknown no connected agent matches relay r1; the agents without a node are x;")
+		absent(monitoring.Presence{Unmatched: "x", Mismatch: "another address"})
+		b.run(12)
+		b.expect("agent-connection/r1", "", "r1 unknown another address")
+		if a := awaitAlerts(s, false, "agent-connection")[0]; a.Message != "another address" {
+			s.Errorf("got %+v", a)
+		}
 	})
 }
 

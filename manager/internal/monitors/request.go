@@ -1,6 +1,7 @@
 package monitors
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -92,7 +93,7 @@ func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.N
 func (e *Engine) ask(ctx context.Context, a monitoring.Assignment) monitoring.Result {
 	switch p := e.o.Agents.Presence(a.Node); {
 	case !p.Connected && !p.Expected:
-		return monitoring.Unknown("no agent is connected; see futago agents")
+		return monitoring.Unknown(cmp.Or(p.Mismatch, "no agent is connected; see futago agents"))
 	case p.Connected && !p.Capable:
 		return monitoring.Unknown("the agent is too old to run monitors; upgrade it")
 	}

@@ -60,7 +60,7 @@ func (e *Engine) status(in *instance) monitoring.Status {
 	case relayProblem != "":
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: relayProblem}}
 	case in.assignment != nil && in.via == "" && !e.o.Agents.Presence(in.node).Connected:
-		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "no agent is connected"}}
+		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: cmp.Or(e.o.Agents.Presence(in.node).Mismatch, "no agent is connected")}}
 	case s.At.IsZero() && (len(s.Items) == 0 || s.Worst() == alert.OK):
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "not checked yet"}}
 	case late && s.Worst() == alert.OK && in.assignment != nil:
