@@ -65,6 +65,8 @@ type appender struct {
 	refused string
 	// reported has the sorted series of each source's last set.
 	reported map[string][]uint32
+	// inherited stands in for reported until a target's first scrape.
+	inherited *inheritance
 }
 
 func newAppender(ctx context.Context, l sampleLog, counter *prometheus.CounterVec) (*appender, error) {
@@ -87,10 +89,18 @@ func (a *appender) load(ctx context.Context, today int64) error {
 		return nil
 	}
 	a.active, a.ended, a.total, a.today = map[fingerprint]activeSeries{}, nil, 0, today
+	first := a.inherited == nil
+	if first {
+		a.inherited = newInheritance()
+		defer a.inherited.finish()
+	}
 	err := a.log.Series(ctx, samples.Filter{}, func(s samples.Series) error {
 		f := a.fingerprint(&s.Identity, nil)
 		if a.total++; s.Day >= today-1 {
 			a.active[f] = activeSeries{s.ID, int32(s.Day)}
+			if first {
+				a.inherited.add(&s)
+			}
 		} else {
 			a.ended = append(a.ended, uint32(f[0]))
 		}

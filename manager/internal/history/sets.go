@@ -150,9 +150,6 @@ func (w *setWriter) write(ctx context.Context, series exposition.Packed) error {
 		return err
 	}
 	before, found := w.reported[w.set.Source], len(w.series)
-	if before == nil && len(series) == 0 && w.set.Report != nil { // too costly for every target of a new leader
-		before, _ = w.inherited(ctx) // without markers they end after 5 minutes
-	}
 	slices.Sort(w.series)
 	if w.series = slices.Compact(w.series); len(w.series) < found {
 		n := found - len(w.series)
@@ -168,7 +165,11 @@ func (w *setWriter) write(ctx context.Context, series exposition.Packed) error {
 	if w.overloaded || at < w.oldest || at > w.newest { // nothing was stored, so nothing has vanished
 		return nil
 	}
-	for _, id := range missing(before, w.series) {
+	ended := missing(before, w.series)
+	if before == nil && w.set.Report != nil {
+		ended, _ = w.droppedInFailover(ctx) // without markers they end after 5 minutes
+	}
+	for _, id := range ended {
 		w.batch = append(w.batch, timeseries.Sample{Series: id, Point: timeseries.Point{T: at, V: exposition.Stale()}})
 		if err := w.makeSpace(ctx); err != nil {
 			return err

@@ -65,6 +65,46 @@ func TestFailedScrapeEndsSeriesOfEarlierLeader(t *testing.T) {
 	}
 }
 
+func TestFirstScrapeEndsSeriesDroppedInFailover(t *testing.T) {
+	for _, sealed := range []bool{false, true} {
+		r := newRig(t)
+		scrape := func(job, module, page string) {
+			var p, report exposition.Packer
+			r.Must(exposition.Parse(page, "", p.Add))
+			r.Must(exposition.Parse("up 1\n", "", report.Add))
+			_, err := r.appender.appendSets(r.Context(), []monitoring.SeriesSet{{
+				Series: s2.Encode(nil, p.Packed), Source: job + module, At: r.Clock, Report: func(int) exposition.Packed { return report.Packed },
+				Target: exposition.FromMap(map[string]string{"node": "n1", "instance": "h:1", "job": job, "module": module}), Honor: job == "gateway",
+			}}, r.Clock)
+			r.Must(err)
+		}
+		scrape("j", "x", "kept 1\ndropped 2\n")
+		scrape("j", "y", "dropped 4\n")
+		scrape("gateway", "x", "pushed{job=\"a\"} 1\npushed{job=\"b\"} 2\n")
+		r.Clock = r.Clock.Add(time.Second)
+		r.Must(r.scrape(`recorded{node="n1",instance="h:1",job="j",module="x"} 8` + "\n"))
+		if sealed {
+			r.Must(r.compaction.seal(r.Context()))
+		}
+		r.lead()
+		scrape("j", "x", "kept 1\nadded 2\n")
+		scrape("gateway", "x", "pushed{job=\"a\"} 1\n")
+		r.expect("sum(dropped)", 4)
+		r.expect("sum(pushed)", 1)
+		r.expect("kept + added + recorded", 11)
+		r.expect("sum(up)", 3)
+
+		scrape("j", "y", "dropped 4\n")
+		left := 0
+		for _, target := range r.appender.inherited.targets {
+			left += len(target.series)
+		}
+		if left != 2 {
+			t.Errorf("%d inherited series stay in memory, not only dropped and recorded", left)
+		}
+	}
+}
+
 func TestSeriesKeepTheirIDs(t *testing.T) {
 	r := newRig(t)
 	var page strings.Builder

@@ -88,6 +88,19 @@ func TestSimScrape(t *testing.T) {
 	})
 }
 
+func TestSimSeriesDroppedInFailover(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		serve := exporters(s)
+		serve("n1", "a 1\nb 2\n")
+		s.AddNodes("n1")
+		s.Set(monitoring.Monitors, scrapeLinux)
+		expectSeries(s, `sum({__name__=~"a|b"})`, " 3")
+		serve("n1", "a 1\n")
+		s.Restart(tasktest.A)
+		expectSeries(s, `sum({__name__=~"a|b"})`, " 1")
+	})
+}
+
 func TestSimRules(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		serve := exporters(s)
