@@ -5946,6 +5946,12 @@ components:
         process:
           description: Counts the processes whose name and arguments match.
           type: string
+        reserve_percent:
+          description: "For table storage: the share of each disk that is reserved for root, where Net-SNMP does not report it."
+          format: double
+          type:
+            - number
+            - "null"
         table:
           description: system, cpu, memory, sensors, storage, interfaces or processes.
           type: string
