@@ -3,6 +3,7 @@ package monitors
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -49,7 +50,9 @@ func (e *Engine) runJob(ctx context.Context, _ *task.Replica, t futago.Topic) *f
 	return &r
 }
 
+// jobOutput puts the worst item last, because a failed job's message quotes the last line.
 func jobOutput(items []monitoring.Verdict) futago.Output {
+	slices.SortStableFunc(items, func(a, b monitoring.Verdict) int { return a.Priority.Rank() - b.Priority.Rank() })
 	var out []byte
 	for _, v := range items {
 		out = fmt.Appendln(out, strings.TrimSpace(fmt.Sprintln(v.Key, v.Priority, v.Measurements(), v.Message)))
