@@ -5,6 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -29,4 +30,75 @@ func TestProd_FindsAHungAgent(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestPresence_AgentLeftBeforeFailover(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, want time.Duration
+		others       int
+	}{
+		"just before": {time.Second, 41 * time.Second, 0},
+		"long before": {time.Hour, 71 * time.Second, 0},
+		"one of many": {time.Second, 71 * time.Second, 10_000},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld()
+			w.enrolled = make([]futago.Agent, c.others)
+			l := w.list()
+			h := newHost(t, w, l, "hosta", "192.0.2.1")
+			h.poll.Park = h.poll.Hold
+			h.later()
+			h.leave(false)
+			time.Sleep(c.before)
+			l.look(t.Context())
+			l.Begin()
+			start := time.Now()
+			awaited := func(node futago.FacilityID) time.Duration {
+				for l.Monitored(private.Key{}).Presence(node).Expected {
+					time.Sleep(time.Second)
+					l.look(t.Context())
+				}
+				return time.Since(start)
+			}
+			if left, unseen := awaited("A"), awaited("B"); left != c.want || unseen != 71*time.Second {
+				t.Errorf("%s: awaited for %s, and an agent that never parked a poll for %s", name, left, unseen)
+			}
+		})
+	}
+}
+
+func TestPresence_Mismatch(t *testing.T) {
+	for _, c := range []struct {
+		name, address string
+		token         []futago.FacilityID
+		resembles     bool
+	}{
+		{"hosta", "192.0.2.77", nil, true},
+		{"other", "192.0.2.1", nil, true},
+		{"other", "192.0.2.77", []futago.FacilityID{"A"}, true},
+		{"other", "192.0.2.77", nil, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld()
+			l := w.list()
+			h, agents := newHost(t, w, l, c.name, c.address), l.Monitored(private.Key{})
+			h.Facilities = c.token
+			l.Begin()
+			expect := func(mismatch, unmatched string) {
+				t.Helper()
+				if p := agents.Presence("A"); p.Connected || p.Mismatch != mismatch || p.Unmatched != unmatched || agents.Presence("B").Mismatch != "" {
+					t.Errorf("%+v: got %+v", c, p)
+				}
+			}
+			expect("", "")
+			if o, _ := h.must(); c.resembles {
+				expect("agent "+c.name+" is connected, but does not match node A: "+o.Problem, c.name)
+			} else {
+				expect("", c.name)
+			}
+			time.Sleep(time.Minute)
+			l.look(t.Context())
+			expect("", "")
+		})
+	}
 }

@@ -60,7 +60,7 @@ func (e *Engine) status(in *instance) monitoring.Status {
 	case relayProblem != "":
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: relayProblem}}
 	case in.assignment != nil && in.via == "" && !e.o.Agents.Presence(in.node).Connected:
-		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "no agent is connected"}}
+		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: cmp.Or(e.o.Agents.Presence(in.node).Mismatch, "no agent is connected")}}
 	case s.At.IsZero() && (len(s.Items) == 0 || s.Worst() == alert.OK):
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "not checked yet"}}
 	case late && s.Worst() == alert.OK && in.assignment != nil:
@@ -69,7 +69,7 @@ func (e *Engine) status(in *instance) monitoring.Status {
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: stalled}}
 	case late: // problems stay, but the other items are no longer known to be healthy
 		for i, v := range s.Items {
-			if v.Priority == alert.OK {
+			if estimate := v.Priority == alert.Unknown && !v.NoData; estimate || v.Priority == alert.OK {
 				s.Items[i] = monitoring.Verdict{Key: v.Key, Priority: alert.Unknown, NoData: true, Message: "no check has completed for more than two intervals"}
 			}
 		}
