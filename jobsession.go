@@ -119,6 +119,8 @@ type SessionJob struct {
 	// that are met, both by their place in the definition.
 	Passed []int `json:"passed,omitempty"`
 	Met    []int `json:"met,omitempty"`
+	// Late has "start" or "end" once such a deadline of a job with notify: [late] was missed.
+	Late []string `json:"late,omitempty"`
 }
 
 // SessionRun is the state of one job of a session on one node.
@@ -299,8 +301,8 @@ type SessionTree struct {
 	Waits []JobWait     `json:"waits,omitempty"`
 	Runs  []SessionRun  `json:"runs,omitempty"`
 	Jobs  []SessionTree `json:"jobs,omitempty"`
-	// MissedTurn says that it ended before it began, and can be held or skipped for its next turn.
-	MissedTurn bool `json:"missed_turn,omitempty"`
+	// NextTurn says that it has ended, but can be held or skipped in case a repair makes it wait again.
+	NextTurn bool `json:"next_turn,omitempty"`
 }
 
 // JobStep is a part of what a session would do if all went well.

@@ -143,6 +143,27 @@ func (s *session) wakeWaiting(i int) {
 			o.mark(0)
 		}
 	}
+	s.continueRanges()
+}
+
+// continueRanges begins the days that wait for a failed session which this one has made up.
+func (s *session) continueRanges() {
+	if !s.recovers() || !batch.Succeeded(&s.jobs[0].SessionJob) {
+		return
+	}
+	var next []*session
+	for _, o := range s.e.sessions {
+		if o.Unit.ID != s.Unit.ID || o.over() || !o.origin().IsZero() || s.e.wholeOf(o.After).State != futago.JobEnded {
+			continue
+		}
+		if failed, found := s.e.stored(o.After); found && batch.WorkOf(&failed.Start).Same(batch.WorkOf(&s.JobSession)) {
+			next = append(next, o)
+		}
+	}
+	slices.SortFunc(next, func(a, b *session) int { return cmp.Compare(a.ID, b.ID) })
+	for _, o := range next {
+		o.noteTurn()
+	}
 }
 
 // predecessorDone reports whether the previous day of a range has succeeded. Stopping a day

@@ -192,6 +192,11 @@ func (s *session) deadlines(i int) {
 		j.Passed = append(slices.Clip(j.Passed), n)
 		s.changed(i)
 		text := fmt.Sprintf("%s did not %s by %s", s.title(i), d.Must, by.Format(time.RFC3339))
+		if slices.Contains(j.Late, d.Must) { // this wording raises no alert
+			text = fmt.Sprintf("%s also missed its deadline %s", s.title(i), by.Format(time.RFC3339))
+		} else if slices.Contains(j.def.Notify, "late") {
+			j.Late = append(slices.Clip(j.Late), d.Must)
+		}
 		if d.Else != "" {
 			text += "; now: " + string(d.Else)
 		}
@@ -224,7 +229,7 @@ func (s *session) by(i int, d *futago.JobDeadline) time.Time {
 // them: whoever starts it on the next day wants it to run.
 func (s *session) excuse(i int) {
 	j := &s.jobs[i]
-	j.Passed = nil
+	j.Passed, j.Late = nil, nil
 	for n, d := range j.def.Deadlines {
 		if by := s.by(i, &d); !by.IsZero() && !s.e.now.Before(by) {
 			j.Passed = append(j.Passed, n)

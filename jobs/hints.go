@@ -13,6 +13,9 @@ func (s *session) insteadOf(i int, verb futago.JobVerb) string {
 	if s.recovers() && verb == futago.JobVerbSkip && j.unfinished() {
 		return fmt.Sprintf("to continue without it, use futago session end %s %s --value 0", s.ID, j.Job)
 	}
+	if s.recovers() && j.unfinished() {
+		return fmt.Sprintf("to retry what has failed, use futago session resume %s", s.ID)
+	}
 	return fmt.Sprintf("use one of %q", Verbs(j.State))
 }
 

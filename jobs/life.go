@@ -13,6 +13,8 @@ func (s *session) look(i int) {
 	s.deadlines(i)
 	j := &s.jobs[i]
 	switch {
+	case s.unmetAgain(i):
+		s.concludeUnmet(i)
 	case j.Deferred, s.holder(i) >= 0:
 	case j.State == futago.JobWaiting:
 		s.begin(i)
@@ -43,7 +45,7 @@ func (s *session) begin(i int) {
 		return
 	}
 	if v := s.verdict(i); v == never {
-		s.conclude(i, end{reason: futago.JobUnmet, value: j.def.IfUnmet, detail: "its conditions cannot be met any more"})
+		s.concludeUnmet(i)
 		return
 	} else if v == open {
 		return
@@ -60,6 +62,10 @@ func (s *session) begin(i int) {
 		return
 	}
 	s.enqueueInTurn(i)
+}
+
+func (s *session) concludeUnmet(i int) {
+	s.conclude(i, end{reason: futago.JobUnmet, value: s.jobs[i].def.IfUnmet, detail: "its conditions cannot be met any more"})
 }
 
 // enqueue starts a job, or queues it if its queue is full.
@@ -282,7 +288,8 @@ func (s *session) reset(i int) {
 	s.vacate(i)
 	j.SessionJob = futago.SessionJob{
 		Session: s.ID, Job: j.def.ID, State: futago.JobWaiting, Held: j.def.Hold || j.WasHeld, Skip: j.def.Skip || j.WasSkip,
-		Detail: j.SkipDetail, Orders: j.Orders, Met: j.Met, TurnAt: j.TurnAt,
+		WasHeld: j.WasHeld && j.Reason == futago.JobUnmet && !j.def.Hold, // see unmetAgain
+		Detail:  j.SkipDetail, Orders: j.Orders, Met: j.Met, TurnAt: j.TurnAt,
 	}
 	s.excuse(i)
 	if j.runs != nil {

@@ -2,15 +2,33 @@ package jobs
 
 import "github.com/futago/futago"
 
-// missedTurn reports whether a job was unmet or cut short before it began, so that a repair may still run it.
-func (s *session) missedTurn(i int) bool {
-	j := &s.jobs[i]
-	return s.recovers() && i > 0 && j.State == futago.JobEnded && j.StartedAt.IsZero() && j.Reason != futago.JobSkipped
+// needsRepair reports whether any job has failed or was cut short.
+func (s *session) needsRepair() bool {
+	for i := range s.jobs {
+		if j := &s.jobs[i]; j.unfinished() || j.Status == futago.JobWarning {
+			return true
+		}
+	}
+	return false
 }
 
-// forNextTurn reports whether a verb only prepares the next turn of a job that ended without one.
+// hasNextTurn reports whether a job has ended, and a repair of another may make it wait again.
+func (s *session) hasNextTurn(i int, needsRepair bool) bool {
+	j := &s.jobs[i]
+	return s.recovers() && i > 0 && j.State == futago.JobEnded && (needsRepair || j.WasHeld || j.WasSkip) && (!j.unfinished() || j.StartedAt.IsZero())
+}
+
+// forNextTurn reports whether a verb only prepares the next turn of such a job.
 func (s *session) forNextTurn(i int, verb futago.JobVerb) bool {
-	return s.missedTurn(i) && (verb == futago.JobVerbHold || verb == futago.JobVerbSkip || verb == futago.JobVerbRelease)
+	return (verb == futago.JobVerbHold || verb == futago.JobVerbSkip || verb == futago.JobVerbRelease) &&
+		s.jobs[i].State == futago.JobEnded && s.hasNextTurn(i, s.needsRepair())
+}
+
+// unmetAgain reports whether the repair has failed for which an unmet job was held. The job then
+// ends as it did before, so that its net reports the failure.
+func (s *session) unmetAgain(i int) bool {
+	j := &s.jobs[i]
+	return j.State == futago.JobWaiting && j.Held && j.WasHeld && i > 0 && s.jobs[j.parent].open() && s.holder(j.parent) < 0 && s.verdict(i) == never
 }
 
 // prepareTurn holds, skips or releases such a job. Nothing runs until the job waits again.

@@ -158,7 +158,7 @@ func (p *player) input() {
 		var refused *futago.Error
 		was := before[key(session, op.Job)]
 		allowed := jobs.Verbs(was.State)
-		if p.version == 3 && was.StartedAt.IsZero() && was.Reason != futago.JobSkipped {
+		if p.version == 3 && was.State == futago.JobEnded && (was.StartedAt.IsZero() || was.Status != futago.JobAbnormal) {
 			allowed = append(allowed, futago.JobVerbHold, futago.JobVerbSkip, futago.JobVerbRelease)
 		}
 		if out, refused = p.operate(op); refused == nil && op.Verb != batch.Resume && !slices.Contains(allowed, op.Verb) {

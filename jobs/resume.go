@@ -51,7 +51,7 @@ func (s *session) resume(i int) *futago.Error {
 			WithAction("%s", s.insteadOfResume(i))
 	}
 	plan.apply()
-	j.Held = false
+	j.Held, j.WasHeld = false, false
 	s.changed(i)
 	s.markAll(i)
 	return nil

@@ -16,17 +16,17 @@ func Tree(now time.Time, start futago.JobSession, jobs []futago.SessionJob, runs
 	if s == nil {
 		return futago.SessionTree{}
 	}
-	return s.tree(now, 0)
+	return s.tree(now, 0, s.needsRepair())
 }
 
-func (s *session) tree(now time.Time, i int) futago.SessionTree {
+func (s *session) tree(now time.Time, i int, needsRepair bool) futago.SessionTree {
 	j := &s.jobs[i]
-	t := futago.SessionTree{SessionJob: j.SessionJob, Name: j.def.Name, MissedTurn: s.missedTurn(i), Waits: append(s.before(i), s.waits(now, i)...)}
+	t := futago.SessionTree{SessionJob: j.SessionJob, Name: j.def.Name, NextTurn: s.hasNextTurn(i, needsRepair), Waits: append(s.before(i), s.waits(now, i)...)}
 	for n := range j.runs {
 		t.Runs = append(t.Runs, j.runs[n].SessionRun)
 	}
 	for k := i + 1; k <= j.last; k = s.jobs[k].last + 1 {
-		t.Jobs = append(t.Jobs, s.tree(now, k))
+		t.Jobs = append(t.Jobs, s.tree(now, k, needsRepair))
 	}
 	return t
 }

@@ -68,7 +68,7 @@ func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 	case futago.JobVerbRelease:
 		switch {
 		case j.Held: // and is skipped now, if somebody said that, too
-			j.Held = false
+			j.Held, j.WasHeld = false, false
 		case j.Skip:
 			j.Skip, j.Detail = false, ""
 		case s.jobs[0].HeldBy != "":
@@ -171,7 +171,7 @@ func (s *session) start(i int, op futago.JobOperation) *futago.Error {
 		return s.resolve(i)
 	}
 	s.dequeue(i)
-	j.Held, j.Skip, j.Forced = false, false, true
+	j.Held, j.WasHeld, j.Skip, j.Forced = false, false, false, true
 	if q := j.def.Queue; q != "" {
 		s.e.rooms.take(queueRoom(q))
 	}

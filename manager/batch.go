@@ -34,46 +34,60 @@ func (s batchService) StartDays(ctx context.Context, a httpapi.Actor, req batch.
 	if err != nil {
 		return out, err
 	}
+	type request struct {
+		futago.JobSession
+		by httpapi.Actor
+	}
+	var requests []request
 	previous := ""
 	for _, start := range starts {
 		day := batch.StartedDay{Day: start.Day, Note: start.Note}
 		if !start.LeftOut {
 			start.Cause.By = a.Name
 			js, err := s.m.jobScheduler().Prepare(ctx, ses.replica, a.Proposal, start.JobStart, start.Cause)
-			if js.After = previous; err == nil {
-				err = s.propose(ctx, &command.StartSession{Session: js}, a)
-			}
-			if err != nil && previous != "" {
-				err = fmt.Errorf("only the days before %s were started: %w", start.Day, err)
-			}
 			if err != nil {
-				return out, err
+				return batch.StartedDays{}, err
 			}
-			if len(js.Closed) > 0 {
+			if done, err := scheduler.CheckDay(ctx, ses.store, &js); err != nil {
+				return batch.StartedDays{}, err
+			} else if done != "" {
+				day.Note += "; it runs again, although it has succeeded in session " + done
+			}
+			if js.After = previous; len(js.Closed) > 0 {
 				day.Note += fmt.Sprintf("; closed calendars: %v", js.Closed)
 			}
+			requests = append(requests, request{js, a})
 			next := sha256.Sum256(a.Proposal[:]) // a repeated request names the same sessions
 			a.Proposal, previous, day.Session, out.ID = command.ID(next[:]), js.ID, js.ID, cmp.Or(out.ID, js.ID)
 		}
 		out.Days = append(out.Days, day)
 	}
+	for i, r := range requests {
+		if err := s.propose(ctx, &command.StartSession{Session: r.JobSession}, r.by); err != nil {
+			if i > 0 {
+				err = fmt.Errorf("only the days before %s were started: %w", r.Day, err)
+			}
+			return batch.StartedDays{}, err
+		}
+	}
 	return out, nil
 }
 
-// checkResume explains why a session cannot be resumed.
+// checkResume explains why a session cannot be continued.
 func (s batchService) checkResume(ctx context.Context, op futago.JobOperation) error {
 	ses, err := s.m.session()
-	if err != nil || op.Verb != batch.Resume {
-		return err
-	}
-	v, err := ses.store.Session(ctx, op.Session)
 	if err != nil {
 		return err
 	}
-	if v.Start.ClusterVersion < clusterversion.V3 {
+	switch v, err := ses.store.Session(ctx, op.Session); {
+	case err != nil:
+		return err
+	case v.Start.ClusterVersion >= clusterversion.V3:
+		return scheduler.RefuseMadeUp(ctx, ses.store, v, op)
+	case op.Verb == batch.Resume:
 		return futago.Errorf(futago.CodeConflict, "session %s began before cluster version 3, so it cannot be resumed", op.Session).WithAction("start its failed jobs")
 	}
-	return scheduler.RefuseMadeUp(ctx, ses.store, v)
+	return nil
 }
 
 // checkQueues refuses units that could deadlock with each other or with the stored ones.

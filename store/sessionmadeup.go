@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -23,12 +24,12 @@ func markMadeUp(ctx context.Context, c *litedb.Conn, list []futago.SessionHead) 
 	}
 	for unit, heads := range failed {
 		kind := `"kind":"manual"`
-		if slices.ContainsFunc(heads, func(h *futago.SessionHead) bool { return h.Trigger.Run != "" }) {
+		if slices.ContainsFunc(heads, func(h *futago.SessionHead) bool { return h.Trigger.Run != "" || batch.ListedWork(h).ForDay() }) {
 			kind = `"kind":`
 		}
 		from, to := heads[len(heads)-1].StartedAt, heads[0].Whole.EndedAt.Add(makeUpWindow)
 		err := c.Query(ctx, func(row litedb.Row) error { return markMadeUpBy(ctx, c, row, heads) },
-			sessionsListed+`WHERE s.unit = ? AND s.ended BETWEEN ? AND ? AND instr(s.doc, ?) AND instr(s.doc, '"due":') AND `+sessionResults["succeeded"],
+			sessionsListed+`WHERE s.unit = ? AND s.ended BETWEEN ? AND ? AND instr(s.doc, ?) AND `+sessionResults["succeeded"],
 			string(unit), from.UnixNano(), to.UnixNano(), kind)
 		if err != nil {
 			return err
@@ -49,12 +50,41 @@ func markMadeUpBy(ctx context.Context, c *litedb.Conn, row litedb.Row, failed []
 	start.Unit.ID = futago.JobID(r.unit)
 	later := futago.SessionHead{SessionStart: start.Head(r.number)}
 	later.Whole, err = parseDoc[futago.SessionJob](c.Path(), classSessionJob, row[7:])
+	work := batch.ListedWork(&later)
 	for _, h := range failed {
-		if err == nil && h.MadeUpBy == "" && batch.MakesUp(&later, h) {
-			if err = markIdle(ctx, c, &later.Whole); later.Whole.Reason == futago.JobRan {
+		if err == nil && h.MadeUpBy == "" && h.Day == later.Day && later.Whole.EndedAt.After(h.StartedAt) && work.Same(batch.ListedWork(h)) {
+			var done bool
+			if done, err = repairs(ctx, c, later.ID, h.ID); done {
 				h.MadeUpBy = later.ID
 			}
 		}
 	}
 	return err
+}
+
+// repairs reports whether each job that failed in one session has ended normally in another, or was not needed there.
+func repairs(ctx context.Context, c *litedb.Conn, laterID, failedID string) (bool, error) {
+	a, foundLater, errLater := getSession(ctx, c, laterID)
+	b, foundFailed, errFailed := getSession(ctx, c, failedID)
+	if err := cmp.Or(errLater, errFailed); err != nil || !foundLater || !foundFailed {
+		return false, err
+	}
+	later, failed := batch.Session(a), batch.Session(b)
+	states := later.States()
+	for i := range failed.Jobs {
+		was := &failed.Jobs[i]
+		j := states[was.Job]
+		if j == nil || j.Reason == futago.JobUnmet || was.Status == futago.JobNormal || was.Status == "" || was.Reason == futago.JobSkipped {
+			continue
+		}
+		if j.Reason != futago.JobRan || j.Status != futago.JobNormal {
+			return false, nil
+		}
+		if child := failed.Child(j.Job); child != "" {
+			if done, err := repairs(ctx, c, later.Child(j.Job), child); !done {
+				return false, err
+			}
+		}
+	}
+	return len(later.Runs) > 0, nil
 }

@@ -235,10 +235,20 @@ func (c *sessionVerbCmd) Run(e *env, k *kong.Context) error {
 
 func (c *sessionVerbCmd) operate(e *env, k *kong.Context, o httpapi.Operation) error {
 	o.Job, o.Verb, o.Comment = c.Job, futago.JobVerb(k.Selected().Name), c.Comment
+	later := ""
 	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodPost, client.SessionsPath+"/"+url.PathEscape(c.Session)+"/operate", newKey(), o, nil)
+		err := cl.Do(e.ctx, http.MethodPost, client.SessionsPath+"/"+url.PathEscape(c.Session)+"/operate", newKey(), o, nil)
+		if err == nil && (o.Verb == futago.JobVerbHold || o.Verb == futago.JobVerbSkip) {
+			s, _ := cl.Session(e.ctx, c.Session) // the operation has succeeded in any case
+			each(&s.Whole, "", func(j *futago.SessionTree, _ string) {
+				if j.Job == c.Job && batch.NextTurn(j) != "" {
+					later = " at its next turn, because it has already ended"
+				}
+			})
+		}
+		return err
 	}, func(t *tabwriter.Writer, _ struct{}) {
-		row(t, fmt.Sprintf("%s: %s. See futago session %s", cmp.Or(string(c.Job), c.Session), o.Verb, c.Session))
+		row(t, fmt.Sprintf("%s: %s%s. See futago session %s", cmp.Or(string(c.Job), c.Session), o.Verb, later, c.Session))
 	})
 }
 

@@ -32,7 +32,7 @@ type choice struct {
 // of the jobs that come after an ended one.
 func (r *jobRow) Choices() (list []choice) {
 	verbs := jobs.Verbs(r.State)
-	if r.MissedTurn {
+	if r.NextTurn {
 		verbs = append(verbs, futago.JobVerbHold, futago.JobVerbRelease, futago.JobVerbSkip)
 	}
 	for _, v := range verbs {

@@ -8933,6 +8933,12 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
+        late:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         listing:
           type: boolean
         met:
@@ -9128,6 +9134,12 @@ components:
           type:
             - array
             - "null"
+        late:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         listing:
           type: boolean
         met:
@@ -9142,6 +9154,8 @@ components:
         next_at:
           format: date-time
           type: string
+        next_turn:
+          type: boolean
         orders:
           format: int64
           type: integer

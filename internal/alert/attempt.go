@@ -287,9 +287,9 @@ func (s *State) unblock(now time.Time, q *queue) bool {
 		if !suspect.suspect || suspect.recipients() != nil {
 			continue
 		}
-		behind := func(n Notice) bool { return slices.Contains(q.waiting[n.Subject], suspect) }
+		behind := func(n Notice) bool { return slices.Contains(q.waiting[n.strand()], suspect) }
 		for _, n := range suspect.Alerts {
-			for _, d := range q.waiting[n.Subject] {
+			for _, d := range q.waiting[n.strand()] {
 				if !behind(n) || d.place() <= suspect.place() || !s.splittable(d) {
 					continue
 				}

@@ -93,7 +93,17 @@ func (s *State) store(class record.Class[Delivery], d *Delivery) {
 	put(s, class, DocName(d.Number), stored)
 }
 
-// queue is the messages of one channel. Only those about the same subject keep their order.
+const jobStarted = "job-started"
+
+// strand is the subject, except that the start, end and failure of a job share one.
+func (s Subject) strand() Subject {
+	if s.Source == FromSystem && (s.Name == "job-ended" || s.Name == "job-result") {
+		s.Name = jobStarted
+	}
+	return s
+}
+
+// queue is the messages of one channel. Only those of the same strand keep their order.
 type queue struct {
 	list    []*Delivery             // oldest first
 	waiting map[Subject][]*Delivery // those with a pending notice, oldest first
@@ -123,11 +133,12 @@ func (q *queue) add(d *Delivery) {
 	}
 	q.list = insert(q.list)
 	for _, n := range d.pending() {
-		q.waiting[n.Subject] = insert(q.waiting[n.Subject])
+		q.waiting[n.strand()] = insert(q.waiting[n.strand()])
 	}
 }
 
 func (q *queue) release(d *Delivery, subject Subject) {
+	subject = subject.strand()
 	if q.waiting[subject] = slices.DeleteFunc(q.waiting[subject], func(x *Delivery) bool { return x == d }); len(q.waiting[subject]) == 0 {
 		delete(q.waiting, subject)
 	}
@@ -153,14 +164,14 @@ func (q *queue) backlog() (n int) {
 // owes reports whether a channel has a message about a subject that no recipient has.
 func (s *State) owes(channel string, subject Subject) bool {
 	q := s.outbox[channel]
-	return q != nil && slices.ContainsFunc(q.waiting[subject], func(d *Delivery) bool { return d.recipients() == nil })
+	return q != nil && slices.ContainsFunc(q.waiting[subject.strand()], func(d *Delivery) bool { return d.recipients() == nil })
 }
 
 // before returns, for each subject of d that has one, the message that precedes d.
 func (q *queue) before(d *Delivery) (list []*Delivery) {
 	for _, n := range d.Alerts {
-		if i := slices.Index(q.waiting[n.Subject], d); i > 0 && !slices.Contains(list, q.waiting[n.Subject][i-1]) {
-			list = append(list, q.waiting[n.Subject][i-1])
+		if i := slices.Index(q.waiting[n.strand()], d); i > 0 && !slices.Contains(list, q.waiting[n.strand()][i-1]) {
+			list = append(list, q.waiting[n.strand()][i-1])
 		}
 	}
 	return list
@@ -282,7 +293,7 @@ func (s *State) outgoing(now time.Time, q *queue, d *Delivery, only []string) De
 
 // endOf returns when an archived alert ended, which its queued recovery knows.
 func (q *queue) endOf(problem Notice) time.Time {
-	for _, d := range q.waiting[problem.Subject] {
+	for _, d := range q.waiting[problem.strand()] {
 		if i := slices.IndexFunc(d.Alerts, func(n Notice) bool { return n.ID == problem.ID && n.Priority.Closes() }); i >= 0 {
 			return cmp.Or(d.Alerts[i].EndedAt, d.At)
 		}

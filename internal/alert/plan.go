@@ -56,7 +56,11 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 		for _, d := range s.unlimitedFirst(now, list) {
 			// A channel hears of one incident's end before the next one's start.
 			if t := (turn{a.Subject, d.channel}); !taken[t] {
-				lanes[d.lane()], taken[t] = append(lanes[d.lane()], d), true
+				lane := d.lane()
+				if a.Name == jobStarted && d.route.wait() == 0 {
+					lane = " " + lane // it sorts first, so a short job's start precedes its end
+				}
+				lanes[lane], taken[t] = append(lanes[lane], d), true
 			}
 		}
 		if swept {

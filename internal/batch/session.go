@@ -68,10 +68,10 @@ func StartedBy(t futago.JobTrigger) string {
 
 // NextTurn returns what follows the state of a job that is held or skipped in advance.
 func NextTurn(j *futago.SessionTree) (text string) {
-	if j.MissedTurn && j.WasHeld {
+	if j.NextTurn && j.WasHeld {
 		text = ", held"
 	}
-	if j.MissedTurn && j.WasSkip {
+	if j.NextTurn && j.WasSkip {
 		text += ", to be skipped"
 	}
 	return text

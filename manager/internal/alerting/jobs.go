@@ -57,16 +57,17 @@ const (
 
 // jobWatch is the state of the job and trigger alerts on one replica.
 type jobWatch struct {
-	loaded    bool
-	changes   uint64            // of runs, when the sessions were read
-	newest    uint64            // see classSessionCursor
-	unsaved   int               // new sessions since that was stored
-	following map[string]bool   // sessions that may owe a start or end notification
-	repairs   map[string]uint64 // see noteRepair
-	pruned    string            // the last session that pruneWithdrawn read
-	backlog   bool              // the last round was full
-	swept     time.Time
-	usual     map[string]batch.Durations // by open session; empty if it has no forecast
+	loaded     bool
+	changes    uint64            // of runs, when the sessions were read
+	newest     uint64            // see classSessionCursor
+	unsaved    int               // new sessions since that was stored
+	following  map[string]bool   // sessions that may owe a start or end notification
+	unfollowed map[string]bool   // open sessions that ask for none
+	repairs    map[string]uint64 // see noteRepair
+	pruned     string            // the last session that pruneWithdrawn read
+	backlog    bool              // the last round was full
+	swept      time.Time
+	usual      map[string]batch.Durations // by open session; empty if it has no forecast
 
 	triggers  *task.View[[]watchedTrigger]
 	misses    map[string]miss      // as stored
@@ -185,7 +186,8 @@ func (w *watch) loadJobs(ctx context.Context) error {
 // waitingJobs reports the jobs that wait for a person.
 func (w *watch) waitingJobs(ctx context.Context) error {
 	var waiting []alert.Signal
-	w.jobs.repairs = map[string]uint64{}
+	unfollowed := w.jobs.unfollowed
+	w.jobs.repairs, w.jobs.unfollowed = map[string]uint64{}, map[string]bool{}
 	for q := (futago.SessionQuery{Open: true, Limit: futago.MaxPage}); ; {
 		page, err := w.replica.Store.Sessions(ctx, q)
 		if err != nil {
@@ -193,6 +195,11 @@ func (w *watch) waitingJobs(ctx context.Context) error {
 		}
 		for _, s := range page.Sessions {
 			w.jobs.noteRepair(&s.SessionStart)
+			if unfollowed[s.ID] {
+				w.jobs.unfollowed[s.ID] = true
+			} else if s.Number <= w.jobs.newest { // an operator may have reopened it
+				w.jobs.following[s.ID] = true
+			}
 			for _, p := range s.Persons {
 				what := "waits for approval"
 				if p.Node != "" {
@@ -337,6 +344,8 @@ func (r *round) readSessions(ctx context.Context) error {
 			s, err := r.session(ctx, start.ID)
 			if err == nil && s != nil && s.notifies() {
 				err = r.review(ctx, s)
+			} else {
+				j.unfollowed[start.ID] = true
 			}
 			if err != nil {
 				return err

@@ -1,12 +1,14 @@
 package alerting
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/alert"
 )
 
@@ -29,12 +31,24 @@ func (w *watch) noteLate(a *alert.Alert) {
 	w.late[a.Subject] = lateJob{sessionJob{id, futago.JobID(job)}, a.ChangedAt}
 }
 
+// lateText gives the deadline in the unit's time zone, which the job engine must not read.
+func (s *session) lateText(message string) string {
+	_, rest, _ := strings.Cut(message, " by ")
+	stamp, _, _ := strings.Cut(rest, ";")
+	deadline, errTime := time.Parse(time.RFC3339, stamp)
+	home, errZone := zone.Load(cmp.Or(s.zone, "UTC"))
+	if errTime != nil || errZone != nil {
+		return message
+	}
+	return strings.Replace(message, stamp, deadline.In(home).Format(time.RFC3339), 1)
+}
+
 func (r *round) raiseLate(s *session, e report) {
 	key := s.id + "/" + string(e.job)
 	if j := s.job(e.job); j != nil && slices.Contains(j.def.Notify, "late") {
 		key = s.key(j) + ":" + e.must
 	}
-	late := jobSignal(jobLate, key, s.unit, alert.Warning, e.Trap.Message+s.pointer())
+	late := jobSignal(jobLate, key, s.unit, alert.Warning, s.lateText(e.Trap.Message)+s.pointer())
 	late.Expire, late.Again = occurrenceLife, true // a job may have several deadlines
 	r.signal(late)
 	r.late[late.Subject] = lateJob{e.sessionJob, r.Env.Now()}

@@ -91,7 +91,8 @@ func TestSimEachRoundIsNotified(t *testing.T) {
 func TestSimLateJobHasItsOwnKeys(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		start, end := routeKey(s, "start", "u/a:start"), routeKey(s, "end", "u/a:end")
-		setUnit(s, "{id: u, jobs: [{id: a, hold: true, notify: [late], approval: {question: A}, deadlines: [{must: start, elapsed: 2s}, {must: end, running: 2s}]}]}")
+		setUnit(s, "{id: u, time_zone: Asia/Tokyo, jobs: [{id: a, hold: true, notify: [late], approval: {question: A}, "+
+			"deadlines: [{must: start, elapsed: 2s}, {must: end, running: 2s}, {must: end, running: 5s}]}]}")
 		time.Sleep(time.Second)
 		id := startSession(s, "u")
 		wantNotices(s, start, "job-late", "warning")
@@ -102,9 +103,11 @@ func TestSimLateJobHasItsOwnKeys(t *testing.T) {
 		operate(s, id, "a", "approve")
 		wantNotices(s, start, "job-late", "warning removed")
 		wantNotices(s, end, "job-late", "warning removed")
-		if got := end.Notices("job-late")[0].Session(); got != id {
-			s.Errorf("got session %q, want %q", got, id)
+		if n := end.Notices("job-late")[0]; n.Session() != id || !strings.Contains(n.Message, "+09:00") {
+			s.Errorf("got %q for session %s", n.Message, id)
 		}
+		operate(s, id, "a", "start")
+		wantNotices(s, end, "job-late", "warning removed warning")
 	})
 }
 
@@ -112,16 +115,17 @@ func TestSimRepairedNetCountsFromItsFirstStart(t *testing.T) {
 	for _, verb := range []futago.JobVerb{"resume", "start"} {
 		t.Run(string(verb), func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {
-				ops := routeKey(s, "ops", "u")
-				setUnit(s, "{id: u, notify: [end], jobs: [{id: a, approval: {question: A}}]}")
+				ops := routeKey(s, "ops", "u*")
+				setUnit(s, "{id: u, notify: [end], jobs: [{id: a, notify: [start], approval: {question: A}}]}")
 				time.Sleep(time.Second)
 				id := startSession(s, "u")
 				operate(s, id, "a", "deny")
 				time.Sleep(20 * time.Second)
 				operate(s, id, "a", verb)
+				wantNotices(s, ops, "job-started", "info info")
 				operate(s, id, "a", "approve")
 				wantNotices(s, ops, "job-ended", "info")
-				if text := ops.Notices("job-ended")[0].Message; !strings.Contains(text, "20s after its first start") {
+				if text := ops.Notices("job-ended")[0].Message; !strings.Contains(text, "28s after its first start") {
 					s.Errorf("got %q", text)
 				}
 			})
@@ -177,6 +181,42 @@ func TestSimRandomNights(t *testing.T) {
 		}
 		if runUnit(s, "u"); open() != nil {
 			s.Errorf("still open: %q", open())
+		}
+	})
+}
+
+func TestSimEitherAttemptAtARunResolves(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setUnit(s, "{id: u, notify: [failure], jobs: [{id: a, approval: {question: A}}]}")
+		time.Sleep(time.Second)
+		first := startSession(s, "u")
+		operate(s, first, "a", "deny")
+		time.Sleep(2 * time.Second)
+		operate(s, startForDay(s, 0), "a", "deny")
+		wantNotices(s, ops, "job-failed", "critical critical")
+		operate(s, first, "u", "resume")
+		operate(s, first, "a", "approve")
+		wantNotices(s, ops, "job-failed", "critical critical ok")
+		wantNotices(s, ops, "job-result", "critical critical ok")
+	})
+}
+
+func TestSimStartIsSentBeforeItsEnd(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := routeKey(s, "ops", "u/a")
+		setUnit(s, "{id: u, jobs: [{id: a, notify: [start, failure], approval: {question: A}}]}")
+		var got []string
+		for range 2 {
+			time.Sleep(3 * time.Second)
+			operate(s, startSession(s, "u"), "a", "deny")
+		}
+		time.Sleep(3 * time.Second)
+		for _, m := range ops.Accepted() {
+			got = append(got, m.Alerts[0].Name)
+		}
+		if strings.Join(got, " ") != "job-started job-result job-started job-result" {
+			s.Errorf("got %q", got)
 		}
 	})
 }

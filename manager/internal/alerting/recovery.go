@@ -127,7 +127,7 @@ func (r *round) setWithin(ctx context.Context, s *session, j *job) (string, erro
 	return r.setWithin(ctx, child, child.whole)
 }
 
-// precedes reports whether a session began before that of a failure, so that its success says nothing about it.
+// precedes reports whether a session began before that of a failure and for another run, so that its success says nothing about it.
 func (r *round) precedes(ctx context.Context, s *session, j *job, f failure) (bool, error) {
 	if f.Session == s.id {
 		return false, nil
@@ -136,7 +136,7 @@ func (r *round) precedes(ctx context.Context, s *session, j *job, f failure) (bo
 	if failed == nil { // it has expired
 		return j.StartedAt.Before(f.At), err
 	}
-	return s.number < failed.number, nil
+	return s.number < failed.number && !s.work.Same(failed.work), nil
 }
 
 // stillFailing reports whether a nested session ended with a job that has not succeeded since it failed.

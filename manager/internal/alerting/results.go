@@ -18,6 +18,7 @@ const jobResult = "job-result"
 type resultMark struct {
 	Day    string `json:"day,omitempty"`
 	Number uint64 `json:"number"`
+	ID     string `json:"id,omitempty"`
 }
 
 const classResultMark record.Class[resultMark] = "job result session"
@@ -29,13 +30,24 @@ func (r *round) mark(ctx context.Context, key string) (mark resultMark, changed 
 	return mark, changed, err
 }
 
-// superseded reports whether an alert is open for a later business day, or a later session of the same day.
-func (r *round) superseded(ctx context.Context, s *session, subject alert.Subject) (bool, error) {
+// superseded reports whether an alert is open for a later business day, or a later run of the same day.
+func (r *round) superseded(ctx context.Context, s *session, j *job, subject alert.Subject) (bool, error) {
 	mark, changed, err := r.mark(ctx, subject.Key)
-	if later := mark.Day > s.day || mark.Day == s.day && mark.Number > s.number; !later || changed || err != nil {
-		return later, err
+	if later := mark.Day > s.day || mark.Day == s.day && mark.Number > s.number; !later || err != nil {
+		return false, err
+	}
+	if other, err := r.session(ctx, mark.ID); err != nil || s.retried(j, other) {
+		return false, err
+	}
+	if changed {
+		return true, nil
 	}
 	return r.isOpen(ctx, subject)
+}
+
+// retried reports whether a job has ended after it did in another attempt at the same run.
+func (s *session) retried(j *job, other *session) bool {
+	return other != nil && s.work.Same(other.work) && other.job(j.Job) != nil && j.EndedAt.After(other.job(j.Job).EndedAt)
 }
 
 func notifiesFailure(def *futago.Job) bool {
@@ -65,7 +77,7 @@ func (r *round) results(ctx context.Context, s *session, before, note *sessionNo
 				return false, nil
 			}
 			signal := jobSignal(jobResult, s.key(j), s.unit, jobPriority[e.status], e.Trap.Message)
-			if err := r.raiseResult(ctx, s, signal); err != nil {
+			if err := r.raiseResult(ctx, s, j, signal); err != nil {
 				return false, err
 			}
 			note.Results[j.Job] = e.At
@@ -87,7 +99,7 @@ func (r *round) results(ctx context.Context, s *session, before, note *sessionNo
 			err = r.closeOverruled(ctx, s, j, signal)
 		case failed(j.Status):
 			if signal.Message, signal.Detail, err = r.describeResult(ctx, s, j); err == nil {
-				err = r.raiseResult(ctx, s, signal)
+				err = r.raiseResult(ctx, s, j, signal)
 			}
 		default:
 			err = r.resolveResult(ctx, s, j, signal)
@@ -106,17 +118,17 @@ func (r *round) resultsFull() bool {
 
 // closeOverruled closes the alert that this session raised for a job, after an operator has ended its net as normal.
 func (r *round) closeOverruled(ctx context.Context, s *session, j *job, signal alert.Signal) error {
-	if mark, _, err := r.mark(ctx, signal.Key); err != nil || mark != (resultMark{s.day, s.number}) {
+	if mark, _, err := r.mark(ctx, signal.Key); err != nil || mark != (resultMark{s.day, s.number, s.id}) {
 		return err
 	}
 	return r.resolveResult(ctx, s, j, signal)
 }
 
-func (r *round) raiseResult(ctx context.Context, s *session, signal alert.Signal) error {
-	if old, err := r.superseded(ctx, s, signal.Subject); err != nil {
+func (r *round) raiseResult(ctx context.Context, s *session, j *job, signal alert.Signal) error {
+	if old, err := r.superseded(ctx, s, j, signal.Subject); err != nil {
 		return err
 	} else if !old {
-		r.marks[signal.Key] = resultMark{s.day, s.number}
+		r.marks[signal.Key] = resultMark{s.day, s.number, s.id}
 	} else if r.open[signal.Subject] == alert.Critical { // the later failure still stands
 		signal.Priority = alert.Critical
 	}
@@ -183,7 +195,7 @@ func (s *session) blocks(c futago.JobCondition) bool {
 
 // resolveResult closes a job's alert, unless a failure within it is not repaired.
 func (r *round) resolveResult(ctx context.Context, s *session, j *job, signal alert.Signal) error {
-	if old, err := r.superseded(ctx, s, signal.Subject); old || err != nil {
+	if old, err := r.superseded(ctx, s, j, signal.Subject); old || err != nil {
 		return err
 	}
 	u, err := r.unitFailures(ctx, s.unit)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/batch"
 )
 
 // session is a stored job session as a tree.
@@ -21,6 +22,8 @@ type session struct {
 	whole  *job   // nil if the session has expired
 	jobs   []*job // each before those within it
 
+	work     *batch.Work
+	zone     string   // of the unit
 	repairs  uint64   // the alert that started it, if any
 	event    uint64   // that led to it, if any
 	reported *failure // of the whole, according to that event
@@ -55,6 +58,7 @@ func (w *watch) session(ctx context.Context, id string) (*session, error) {
 		}
 	}
 	s := &session{id: id, number: stored.Number, day: stored.Start.Day, unit: stored.Start.Unit.ID, repairs: repairedAlert(stored.Start.Trigger)}
+	s.work, s.zone = batch.WorkOf(&stored.Start), stored.Start.Unit.TimeZone
 	s.parent, _, _ = strings.Cut(stored.Start.Trigger.Run, "~")
 	if top := findJob(&stored.Start.Unit.Job, cmp.Or(stored.Start.Job, s.unit)); top != nil {
 		s.whole = s.grow(top, byID, false)

@@ -3,6 +3,7 @@ package scheduler
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/futago/futago"
@@ -10,35 +11,185 @@ import (
 	"github.com/futago/futago/store"
 )
 
-// RefuseMadeUp keeps an ended session from being resumed if a make-up run does or has done its
-// work. For a nested session, the outermost one decides.
-func RefuseMadeUp(ctx context.Context, db *store.Store, s store.Session) error {
-	for s.Start.Trigger.Run != "" {
-		id, _, _ := strings.Cut(s.Start.Trigger.Run, "~")
-		parent, err := db.Session(ctx, id)
-		if err != nil && futago.CodeOf(err) == futago.CodeNotFound {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		s = parent
+// RefuseMadeUp refuses an operation that would repeat what another attempt at the same run has
+// done, in this session or in those around and within it. A start is deliberate, so only its
+// effect on other sessions counts.
+func RefuseMadeUp(ctx context.Context, db *store.Store, stored store.Session, op futago.JobOperation) error {
+	s := batch.Session(stored)
+	whole := batch.WorkOf(&s.Start).Whole
+	id := cmp.Or(op.Job, whole)
+	resumes, ended := op.Verb == batch.Resume, s.Job(id).State == futago.JobEnded
+	starts, ends := op.Verb == futago.JobVerbStart && ended, op.Verb == futago.JobVerbEnd && ended
+	if !resumes && !starts && !ends {
+		return nil
 	}
-	if open, err := db.SessionOpen(ctx, s.Start.ID); open || err != nil {
+	if ends && id != whole {
+		s.Jobs = slices.Clone(s.Jobs)
+		for i := range s.Jobs { // an end retries nothing, and only runs the jobs that had no turn
+			j := &s.Jobs[i]
+			j.WasSkip = j.WasSkip || j.Job == id || !j.StartedAt.IsZero()
+		}
+	}
+	err := refuseAround(ctx, db, &s)
+	if err == nil && (resumes || ends && id != whole) {
+		err = refuseRepeat(ctx, db, &s)
+	}
+	if err == nil && (resumes || starts && !op.Fresh && s.Child(id) != "") {
+		err = refuseWithin(ctx, db, &s, id)
+	}
+	return err
+}
+
+// readSession returns nil for a session that has expired.
+func readSession(ctx context.Context, db *store.Store, id string) (*batch.Session, error) {
+	s, err := db.Session(ctx, id)
+	if err == nil {
+		return new(batch.Session(s)), nil
+	}
+	if futago.CodeOf(err) == futago.CodeNotFound {
+		err = nil
+	}
+	return nil, err
+}
+
+// refuseAround checks the sessions that would continue with the result of s, the outermost first.
+func refuseAround(ctx context.Context, db *store.Store, s *batch.Session) error {
+	run := strings.Split(s.Start.Trigger.Run, "~")
+	if len(run) < 2 {
+		return nil
+	}
+	parent, err := readSession(ctx, db, run[0])
+	if parent == nil {
 		return err
 	}
-	old := futago.SessionHead{SessionStart: s.Start.Head(s.Number), Whole: futago.SessionJob{Job: cmp.Or(s.Start.Job, s.Start.Unit.ID)}}
-	for _, q := range []futago.SessionQuery{{Open: true}, {Result: "succeeded"}} {
-		q.Unit, q.Day, q.From, q.Limit = s.Start.Unit.ID, s.Start.Day, s.Start.StartedAt, futago.MaxPage
-		page, err := db.Sessions(ctx, q)
+	caller, whole := parent.Job(futago.JobID(run[1])), parent.Job(batch.WorkOf(&parent.Start).Whole)
+	closed := caller.Reason == futago.JobSet || whole.State == futago.JobEnded && whole.Reason != futago.JobRan
+	if closed || caller.Status == futago.JobNormal || parent.Child(caller.Job) != s.Start.ID {
+		return nil
+	}
+	return cmp.Or(refuseAround(ctx, db, parent), refuseRepeat(ctx, db, parent))
+}
+
+// refuseWithin checks the nested sessions that a resume of a job would reach.
+func refuseWithin(ctx context.Context, db *store.Store, s *batch.Session, id futago.JobID) error {
+	net := batch.Find(&s.Start.Unit.Job, id)
+	for i := range s.Runs {
+		r := &s.Runs[i]
+		if r.Child == "" || s.Job(r.Job).Status == futago.JobNormal || batch.Find(net, r.Job) == nil {
+			continue
+		}
+		child, err := readSession(ctx, db, r.Child)
+		if child != nil && child.Job(batch.WorkOf(&child.Start).Whole).Status != futago.JobNormal {
+			err = cmp.Or(refuseRepeat(ctx, db, child), refuseWithin(ctx, db, child, ""))
+		}
 		if err != nil {
 			return err
 		}
-		for i := range page.Sessions {
-			if later := &page.Sessions[i]; batch.MakesUp(later, &old) {
-				return futago.Errorf(futago.CodeConflict, "session %s makes up this run, so a resume would run its jobs twice", later.ID).
-					WithAction("close it with futago session end %s --value 0, or rerun a job with futago session start", s.Start.ID)
+	}
+	return nil
+}
+
+// refuseRepeat checks one session against the other attempts since its start. Earlier ones do not
+// count, because it was started in spite of them.
+func refuseRepeat(ctx context.Context, db *store.Store, s *batch.Session) error {
+	work := batch.WorkOf(&s.Start)
+	others, err := attempts(ctx, db, work, futago.SessionQuery{From: s.Start.StartedAt})
+	if err != nil {
+		return err
+	}
+	for i := range others {
+		h := &others[i]
+		if h.Whole.State != futago.JobEnded && s.Job(work.Whole).State == futago.JobEnded {
+			return stillOpen(h)
+		}
+		other, err := readSession(ctx, db, h.ID)
+		if err != nil {
+			return err
+		}
+		job := repeatedJob(s, other)
+		if job == "" && !replaces(h, other, s) {
+			continue
+		}
+		refused := futago.Errorf(futago.CodeConflict, "%s has succeeded for this run in session %s, and session %s would run it again", cmp.Or(job, work.Whole), h.ID, work.ID)
+		if !batch.Succeeded(&h.Whole) || h.Whole.Job != work.Whole {
+			if s.Job(job).StartedAt.IsZero() {
+				return refused.WithAction("leave it out with futago session skip %s %s", work.ID, job)
+			}
+			return refused.WithAction("to continue without it, use futago session end %s %s --value 0", work.ID, job)
+		}
+		return refused.WithAction("close it with futago session end %s --value 0, or rerun a job with futago session start", work.ID)
+	}
+	return nil
+}
+
+// repeatedJob returns a job that s still owes, and that has succeeded in another session since s began.
+// One that has not had its turn comes first, because it must be skipped before the others are ended.
+func repeatedJob(s, other *batch.Session) (id futago.JobID) {
+	if other == nil {
+		return ""
+	}
+	mine, theirs := s.States(), other.States()
+	for i := range other.Runs {
+		j, done := mine[other.Runs[i].Job], theirs[other.Runs[i].Job]
+		if j != nil && done != nil && owed(j) && batch.Succeeded(done) && done.EndedAt.After(s.Start.StartedAt) {
+			if id = j.Job; j.StartedAt.IsZero() {
+				break
 			}
 		}
 	}
-	return nil
+	return id
+}
+
+// replaces reports whether a session has succeeded with an edited unit that lacks a job which s still owes.
+func replaces(h *futago.SessionHead, other, s *batch.Session) bool {
+	if other == nil || !batch.Succeeded(&h.Whole) || h.Whole.Job != batch.WorkOf(&s.Start).Whole {
+		return false
+	}
+	theirs := other.States()
+	return slices.ContainsFunc(s.Jobs, func(j futago.SessionJob) bool { return owed(&j) && theirs[j.Job] == nil })
+}
+
+// owed reports whether a repair may run a job.
+func owed(j *futago.SessionJob) bool {
+	return !j.Skip && !j.WasSkip && j.State != futago.JobRunning && j.Reason != futago.JobSkipped &&
+		(j.Reason == futago.JobUnmet || j.Status == futago.JobAbnormal || j.Status == "")
+}
+
+// attempts returns the other sessions for some of the same work, the newest first.
+func attempts(ctx context.Context, db *store.Store, work *batch.Work, q futago.SessionQuery) (list []futago.SessionHead, _ error) {
+	for q.Unit, q.Day, q.Limit = work.Unit, work.Day, futago.MaxPage; ; {
+		page, err := db.Sessions(ctx, q)
+		for i := range page.Sessions {
+			if work.Overlaps(batch.ListedWork(&page.Sessions[i])) {
+				list = append(list, page.Sessions[i])
+			}
+		}
+		if q.Before = page.Next; err != nil || page.Next == 0 {
+			return list, err
+		}
+	}
+}
+
+func stillOpen(h *futago.SessionHead) error {
+	return futago.Errorf(futago.CodeConflict, "session %s is still open for the same run of %s", h.ID, h.Day).WithAction("wait for that session, or stop it")
+}
+
+// CheckDay refuses a session that is started with --day while another is open for the same run.
+// It returns an earlier session in which that run has succeeded, if any.
+func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (succeeded string, _ error) {
+	work := batch.WorkOf(s)
+	if !work.ForDay() {
+		return "", nil
+	}
+	others, err := attempts(ctx, db, work, futago.SessionQuery{})
+	for i := range others {
+		switch h := &others[i]; {
+		case h.Whole.Job != work.Whole:
+		case h.Whole.State != futago.JobEnded:
+			return "", stillOpen(h)
+		case batch.Succeeded(&h.Whole):
+			succeeded = h.ID
+		}
+	}
+	return succeeded, err
 }

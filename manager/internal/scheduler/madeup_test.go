@@ -1,6 +1,7 @@
 package scheduler_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/yamljson"
 )
 
 func TestSimMadeUpRunIsNotResumed(t *testing.T) {
@@ -27,7 +29,7 @@ func TestSimMadeUpRunIsNotResumed(t *testing.T) {
 		expect := func(id, after string, refused bool) {
 			stored, err := l.Replica.Store.Session(s.Context(), id)
 			s.Must(err)
-			if err := scheduler.RefuseMadeUp(s.Context(), l.Replica.Store, stored); (err != nil) != refused {
+			if err := scheduler.RefuseMadeUp(s.Context(), l.Replica.Store, stored, futago.JobOperation{Verb: "resume"}); (err != nil) != refused {
 				s.Errorf("after %s: %v", after, err)
 			}
 			page, err := l.Replica.Store.Sessions(s.Context(), futago.SessionQuery{Result: "failed", Before: stored.Number + 1})
@@ -45,4 +47,77 @@ func TestSimMadeUpRunIsNotResumed(t *testing.T) {
 		expect(night, "a make-up run", true)
 		expect(run("manual", 0, futago.JobVerbDeny), "a deliberate second run", false)
 	})
+}
+
+// Each step is "run NAME UNIT [AFTER]", "VERB SESSION JOB", "state SESSION STATE" or "by SESSION OTHER",
+// which names the session that made it up. A leading ! expects a refusal. The child of P is P/.
+func TestSimAttemptsAtOneRun(t *testing.T) {
+	const parentTwice = "run P p; deny P/ a; run Q p; approve Q/ a; approve Q/ b; approve Q z; "
+	for name, script := range map[string]string{
+		"the parent is made up": parentTwice + "by P Q; by P/ Q/; !end P/ k; !end P s; !start P/ a; !resume P/ k; !resume P p; end P p; end P/ k; state P ended",
+		"the child is made up":  "run P p; deny P/ a; run K k; approve K a; approve K b; !resume P p; !resume P/ k; !start P s; end P/ k; approve P z",
+		"the older one succeeds": "run S k; deny S a; run M k; !run N k; !resume S k; deny M a; resume S k; !resume M k; approve S a; approve S b; " +
+			"by M S; !resume M k; !end M a; start M a",
+		"a part is made up":      "run S k; deny S a; run M k; approve M a; deny M b; by S -; !resume S k; end S a; approve S b; !resume M k",
+		"the failure is skipped": "run S k; approve S a; deny S b; run M k; skip M b; approve M a; by S -; resume S k; approve S b",
+		"a range continues":      "run S k; run T k S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
+	} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				const ask = "approval: {question: q}}"
+				for _, text := range []string{
+					"{id: k, jobs: [{id: a, " + ask + ", {id: b, when: {job: a}, " + ask + "]}",
+					"{id: p, jobs: [{id: s, start: {unit: k}}, {id: z, when: {job: s}, " + ask + "]}",
+				} {
+					u, err := yamljson.ReadOne[futago.JobUnit]([]byte(text))
+					s.Must(err)
+					s.Must(s.Propose(&command.PutJobUnit{Unit: u}))
+				}
+				ids := map[string]string{}
+				for step := range strings.SplitSeq(script, "; ") {
+					words, refused := strings.CutPrefix(step, "!")
+					if err := playAttempt(s, ids, strings.Fields(words)); (err != nil) != refused {
+						s.Fatalf("%s: %v", step, err)
+					}
+					time.Sleep(time.Second)
+				}
+			})
+		})
+	}
+}
+
+func playAttempt(s *tasktest.Sim, ids map[string]string, w []string) (refused error) {
+	l := s.Leader()
+	page, err := l.Replica.Store.Sessions(s.Context(), futago.SessionQuery{})
+	s.Must(err)
+	find := func(name string) futago.SessionHead {
+		for _, h := range page.Sessions {
+			if parent, nested := strings.CutSuffix(name, "/"); h.ID == ids[name] || nested && strings.HasPrefix(h.Trigger.Run, ids[parent]) {
+				return h
+			}
+		}
+		return futago.SessionHead{}
+	}
+	switch h := find(w[1]); w[0] {
+	case "run":
+		cause := futago.JobTrigger{Kind: "manual", Due: tasktest.Epoch.AddDate(0, 0, len(w)-10)}
+		js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: futago.JobID(w[2])}, cause)
+		s.Must(err)
+		js.After, ids[w[1]] = ids[w[len(w)-1]], js.ID
+		if _, refused = scheduler.CheckDay(s.Context(), l.Replica.Store, &js); refused == nil {
+			s.Must(s.Propose(&command.StartSession{Session: js}))
+		}
+	case "by", "state":
+		if w[0] == "by" && h.MadeUpBy != find(w[2]).ID || w[0] == "state" && string(h.Whole.State) != w[2] {
+			s.Fatalf("%s: got %+v", w, h)
+		}
+	default:
+		stored, err := l.Replica.Store.Session(s.Context(), h.ID)
+		s.Must(err)
+		op := futago.JobOperation{Session: h.ID, Job: futago.JobID(w[2]), Verb: futago.JobVerb(w[0]), Value: new(0), By: "test"}
+		if refused = scheduler.RefuseMadeUp(s.Context(), l.Replica.Store, stored, op); refused == nil {
+			s.Must(s.Propose(&command.OperateSession{Operation: op}))
+		}
+	}
+	return refused
 }
