@@ -29,6 +29,7 @@ type itemState struct {
 	used     bool // it has been seen other than Down; a path, as a mount point
 	idle     bool // it is Down, and has never been used; or it stands for an empty table of a device
 	estimate bool // the last result
+	exact    bool // the signalled problem was measured, not estimated
 	listed   bool // by the current result
 }
 
@@ -51,6 +52,7 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	if i.exceeded = a.Exceeded; a.Exceeded == nil {
 		i.exceeded = exceededInMessage(p, a)
 	}
+	i.exact = a.NoData || !strings.Contains(a.Message, "; estimated")
 }
 
 // exceededInMessage reads an alert of an older release, which named the metrics only there.
@@ -118,6 +120,10 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 				v.Priority, v.Message = alert.Removed, "the device has no such values, as allow_empty permits"
 			case metric != "":
 				v.Priority, v.Message = alert.Removed, metric+" is no longer measured, or has no threshold"
+			case item.Estimated && len(exceeded) > 0:
+				v.Priority, v.Message = alert.Removed, "the estimate is within its thresholds: "+v.Measurements()+"; "+v.Message
+			case item.Estimated:
+				v.Message = "it is reported again: " + v.Measurements() + "; " + v.Message
 			}
 			changes = append(changes, v)
 		}
@@ -191,6 +197,9 @@ func (s *State) Refresh() (changed []Verdict) {
 
 func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	v, exceeded := p.judge(item, i)
+	if item.Estimated && i.exact && len(i.exceeded) > 0 && !i.resend && v.Priority.Rank() < i.priority.Rank() {
+		v.Priority, v.NoData, v.Message, exceeded = alert.Unknown, true, "the exact value is no longer reported; "+v.Message, i.exceeded
+	}
 	inUse := item.Outcome != Down && item.Outcome != NoData
 	if p.measuresPath() {
 		inUse = item.MountPoint != nil && *item.MountPoint
@@ -208,6 +217,9 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	}
 	if v.NoData && i.priority != alert.OK && !i.resend {
 		v.Priority = i.priority // as in the alert, no data lowers nothing
+	}
+	if !v.NoData {
+		i.exact = !item.Estimated
 	}
 	changed = v.Priority != i.priority || v.NoData != i.noData || i.resend || i.otherRecovery(p, exceeded)
 	i.priority, i.noData, i.exceeded, i.streak, i.resend = v.Priority, v.NoData, exceeded, 0, false

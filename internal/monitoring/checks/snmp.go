@@ -55,11 +55,13 @@ const (
 	dskAvail     = "1.3.6.1.4.1.2021.9.1.7"
 	dskAvailLow  = "1.3.6.1.4.1.2021.9.1.13"
 	dskAvailHigh = "1.3.6.1.4.1.2021.9.1.14"
+	dskUsedLow   = "1.3.6.1.4.1.2021.9.1.15"
+	dskUsedHigh  = "1.3.6.1.4.1.2021.9.1.16"
 )
 
 // snmpTables lists the columns to walk. The first one defines the rows.
 var snmpTables = map[string][]string{
-	"storage":   {hrStorageDescr, hrStorageType, hrStorageUnits, hrStorageSize, hrStorageUsed, hrFSMountPoint, hrFSType, dskPath, dskAvail, dskAvailLow, dskAvailHigh},
+	"storage":   {hrStorageDescr, hrStorageType, hrStorageUnits, hrStorageSize, hrStorageUsed, hrFSMountPoint, hrFSType, dskPath, dskAvail, dskAvailLow, dskAvailHigh, dskUsedLow, dskUsedHigh},
 	"processes": {hrSWRunName, hrSWRunParameters},
 	"interfaces": {
 		ifOperStatus, ifAdminStatus, ifDescr, ifName, ifAlias, ifType, ifSpeed, ifHighSpeed, ifInErrors, ifOutErrors, ifInOctets, ifOutOctets, ifHCInOctets, ifHCOutOctets,
@@ -143,7 +145,7 @@ func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snm
 		column = snmpTables[s.Table][0]
 	}
 	indexes, processes := slices.Sorted(maps.Keys(reading[column])), 0
-	available, reserves := availableBytes(reading), usualReserves(reading)
+	available, reserves := diskSpaces(reading), usualReserves(reading)
 	for _, index := range indexes {
 		switch row := (snmpRow{reading, index}); s.Table {
 		case "processes":

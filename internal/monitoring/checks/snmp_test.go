@@ -145,6 +145,7 @@ func TestSNMPStorage(t *testing.T) {
 		`^/ critical used_percent=100 free_bytes=0 `:                   reserved(root(95), map[string]int{dskAvail: 0}),
 		`^/ ok used_percent=50 free_bytes=20480$`:                      reserved(root(20), map[string]int{dskAvailLow: 20, dskAvailHigh: 0}),
 		`^/ ok \S+ free_bytes=4398046511104$`:                          reserved(large, map[string]int{dskAvail: 1<<31 - 1, dskAvailLow: 0, dskAvailHigh: 1}),
+		`^/ ok used_percent=40 `:                                       reserved(root(95), map[string]int{dskAvail: 60, dskUsedLow: 40, dskUsedHigh: 0}),
 		`^/ ok used_percent=20 `:                                       reserved(root(20), nil),
 		`/ unknown used_percent=20 .*includeAllDisks.*reserve_percent`: linux().storage("/", disk, 100, 20),
 		`^Physical memory ok used_percent=22 \S+$`:                     linux(),

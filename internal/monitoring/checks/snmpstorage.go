@@ -34,19 +34,23 @@ var (
 // blocks reads a size. Large disks overflow Integer32.
 func (r snmpRow) blocks(column string) float64 { return math.Mod(r.number(column)+1<<32, 1<<32) }
 
-// availableBytes returns what ordinary users can still write, by mount point. Net-SNMP has that
+// diskSpace is a row of dskTable in bytes. Used is NaN if the agent lacks it.
+type diskSpace struct{ free, used float64 }
+
+// diskSpaces returns what ordinary users can still write, by mount point. Net-SNMP has that
 // only in dskTable; its hrStorageTable counts the blocks reserved for root as free.
-func availableBytes(reading snmp.Reading) map[string]float64 {
-	available := map[string]float64{}
+func diskSpaces(reading snmp.Reading) map[string]diskSpace {
+	spaces := map[string]diskSpace{}
 	for index, path := range reading[dskPath] {
 		row := snmpRow{reading, index}
+		used := (row.number(dskUsedHigh)*(1<<32) + row.blocks(dskUsedLow)) * 1024
 		if kib := row.number(dskAvailHigh)*(1<<32) + row.blocks(dskAvailLow); kib >= 0 {
-			available[path.Text] = kib * 1024
+			spaces[path.Text] = diskSpace{kib * 1024, used}
 		} else if kib = row.number(dskAvail); kib >= 0 && kib < math.MaxInt32 { // it saturates at 2 TiB
-			available[path.Text] = kib * 1024
+			spaces[path.Text] = diskSpace{kib * 1024, used}
 		}
 	}
-	return available
+	return spaces
 }
 
 // usualReserves returns the percentage that each file system's type reserves for root by default, by mount point.
@@ -63,11 +67,11 @@ func usualReserves(reading snmp.Reading) map[string]float64 {
 	return reserves
 }
 
-func (s *snmpCheck) appendStorage(r monitoring.Result, row snmpRow, available, reserves map[string]float64) monitoring.Result {
+func (s *snmpCheck) appendStorage(r monitoring.Result, row snmpRow, available map[string]diskSpace, reserves map[string]float64) monitoring.Result {
 	name, kind := row.text(hrStorageDescr), row.text(hrStorageType)
 	size, used, unit := row.blocks(hrStorageSize), row.blocks(hrStorageUsed), row.number(hrStorageUnits)
 	item := monitoring.Item{Key: cmp.Or(name, row.index)}
-	free, known := available[name]
+	space, known := available[name]
 	switch {
 	case size == 0, slices.Contains(otherStorage, kind), memoryPart.MatchString(name), kind == hrStorageTypes+"1" && !mountPoint.MatchString(name),
 		used >= size && alwaysFull.MatchString(name):
@@ -77,8 +81,11 @@ func (s *snmpCheck) appendStorage(r monitoring.Result, row snmpRow, available, r
 		return append(r, item)
 	case name == "Physical memory":
 		used = memoryInUse(row, size, used)
-	case known && used+free > 0 && free <= size*unit:
-		size = used + free/unit // as df does
+	case known && used+space.free > 0 && space.free <= size*unit:
+		if space.used > 0 && space.used <= size*unit { // the agent may have refreshed its cache between the tables
+			used = space.used / unit
+		}
+		size = used + space.free/unit // as df does
 	case !known && strings.HasPrefix(name, "/") && row.Reading[hrStorageDescr]["1"].Text == "Physical memory": // Net-SNMP
 		reserve := reserves[name]
 		switch {

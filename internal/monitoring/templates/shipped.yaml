@@ -114,6 +114,7 @@ discover: [storage, no-network, no-other, no-agent]
 parameters:
 - {name: disk_warning, description: Percent., sets: [device-disks.thresholds.used_percent.warning]}
 - {name: disk_critical, description: Percent., sets: [device-disks.thresholds.used_percent.critical]}
+- {name: reserve_percent, description: Percent., sets: [device-disks.snmp.reserve_percent]}
 monitors:
 - name: device-disks
   snmp: {table: storage}

@@ -56,10 +56,43 @@ func TestSimEstimateIsUnknownWithoutAnAlert(t *testing.T) {
 		}
 		s.Kill(tasktest.A)
 		report(root.With("used_percent", 20))
-		if a := awaitAlerts(s, true, "disks")[0]; a.Priority != alert.OK || a.Message != "estimated" {
+		if a := awaitAlerts(s, true, "disks")[0]; a.Priority != alert.Removed || !strings.HasSuffix(a.Message, "used_percent=20; estimated") {
 			s.Errorf("got %+v", a)
 		}
 		expectUnknown()
+	})
+}
+
+func TestSimEstimateEndsNoMeasuredProblem(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		report := disks(s, monitoring.Item{Key: "/"}.With("used_percent", 100))
+		report(monitoring.Item{Key: "/", Estimated: true, Message: "estimated"}.With("used_percent", 70))
+		var a alert.Alert
+		for range 2 {
+			time.Sleep(10 * time.Second)
+			if a = awaitAlerts(s, false, "disks")[0]; a.Priority != alert.Critical || !a.NoData {
+				s.Errorf("got %+v", a)
+			}
+			s.Transfer()
+		}
+		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{a.ID}})
+		time.Sleep(20 * time.Second)
+		awaitAlerts(s, false)
+	})
+}
+
+func TestSimEmptyTableIsNeverDown(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		const lowest = `sum(min_over_time(monitor_up{monitor="sensors"}[1m])) or vector(7)`
+		report := disks(s)
+		s.Set(monitoring.Monitors, `{"name":"sensors","on":"linux","every":"1s","snmp":{"table":"sensors"},"allow_empty":true}`)
+		for _, want := range []string{" 7", " 0"} {
+			time.Sleep(5 * time.Second)
+			report(monitoring.Item{Outcome: monitoring.Failed, Message: "timeout"})
+			time.Sleep(5 * time.Second)
+			expectSeries(s, lowest, want)
+			report(monitoring.Item{Key: "fan"})
+		}
 	})
 }
 

@@ -85,10 +85,21 @@ func (e *Engine) record(in *instance, at time.Time, r monitoring.Result) {
 				e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: in.policy.Kind.Name, Node: in.node, Key: item.Key, Value: in.policy.Kind.Rounded(v), At: at})
 			}
 		}
-		if up, known := in.policy.Up(r); known {
+		if up, known := in.policy.Up(r); known && (up == 1 || r[0].Key != "" || !e.unmonitored(in)) {
 			e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: monitoring.UpType, Node: in.node, Value: monitoring.Value{Metric: monitoring.UpMetric, Value: up}, At: at})
 		}
 	}
+}
+
+// unmonitored reports whether a device has never had anything in an optional table. Its answers
+// do not count as up, so its failures must not count as down.
+func (e *Engine) unmonitored(in *instance) bool {
+	if s := in.policy.SNMP; s == nil || !s.Profiled() || s.Table == device.System || !in.policy.AllowEmpty {
+		return false
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return len(in.ports) == 0
 }
 
 // refresh has open alerts show the current values. The more alerts are open, the longer each
