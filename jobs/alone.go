@@ -177,10 +177,15 @@ func (s *session) predecessorDone() bool {
 	case before.Status != futago.JobAbnormal || before.Reason == futago.JobSkipped:
 		s.noteTurn()
 		return true
-	case before.Reason == futago.JobStopped && before.StartedAt.IsZero():
+	case cancelled(before):
 		s.conclude(0, end{reason: futago.JobStopped, value: new(-1), detail: "with session " + s.After})
 	}
 	return false
+}
+
+// cancelled reports whether a session was stopped as failed before it began.
+func cancelled(whole futago.SessionJob) bool {
+	return whole.Reason == futago.JobStopped && whole.Status == futago.JobAbnormal && whole.StartedAt.IsZero()
 }
 
 func (s *session) noteTurn() {

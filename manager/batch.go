@@ -48,11 +48,11 @@ func (s batchService) StartDays(ctx context.Context, a httpapi.Actor, req batch.
 			if err != nil {
 				return batch.StartedDays{}, err
 			}
-			if done, err := scheduler.CheckDay(ctx, ses.store, &js); err != nil {
+			notes, err := scheduler.CheckDay(ctx, ses.store, &js)
+			if err != nil {
 				return batch.StartedDays{}, err
-			} else if done != "" {
-				day.Note += "; it runs again, although it has succeeded in session " + done
 			}
+			day.Note += notes
 			if js.After = previous; len(js.Closed) > 0 {
 				day.Note += fmt.Sprintf("; closed calendars: %v", js.Closed)
 			}
@@ -139,7 +139,11 @@ func (s batchService) ChangePlannedRun(ctx context.Context, a httpapi.Actor, nam
 	if err != nil {
 		return run, err
 	}
+	before := slices.Clone(stateOf(states, name).Changes)
 	step, run, err := x.Operate(private.Key{}, stateOf(states, name), op, a.Name, s.m.now())
+	if err == nil && (op.Verb == "restore" || op.Verb == "move") {
+		err = scheduler.RefuseRevived(ctx, ses.store, u, before, step.State.Changes)
+	}
 	if err != nil {
 		return run, err
 	}

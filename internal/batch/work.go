@@ -25,13 +25,10 @@ func (w *Work) ForDay() bool { return w.Trigger.Kind == "manual" && !w.Trigger.D
 
 // Same reports whether two sessions are attempts at the same run. The job engine uses it, so a
 // change needs a new cluster version.
-func (w *Work) Same(o *Work) bool { return w.Whole == o.Whole && w.sameInput(o) && w.sameTime(o) }
+func (w *Work) Same(o *Work) bool { return w.Whole == o.Whole && w.Overlaps(o) }
 
-// Overlaps is Same, but also for a part of the unit, and for a nested session and a run of its
-// unit with --day, which does not know the parent's due time.
-func (w *Work) Overlaps(o *Work) bool {
-	return w.sameInput(o) && (w.sameTime(o) || w.Trigger.Run != "" && o.ForDay() || o.Trigger.Run != "" && w.ForDay())
-}
+// Overlaps is Same, but also for another part of the unit.
+func (w *Work) Overlaps(o *Work) bool { return w.sameInput(o) && w.sameTime(o) }
 
 func (w *Work) sameInput(o *Work) bool {
 	return w.ID != o.ID && w.Unit == o.Unit && w.Day == o.Day && maps.Equal(w.Given, o.Given) && w.Trigger.Values["path"] == o.Trigger.Values["path"]

@@ -220,3 +220,32 @@ func TestSimStartIsSentBeforeItsEnd(t *testing.T) {
 		}
 	})
 }
+
+func TestSimPartOfAUnitLeavesTheAlertForItsSuccessors(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		s.AddNodes("n1")
+		setUnit(s, "{id: u, jobs: [{id: a"+onN1+", {id: b, when: {job: a}"+onN1+"]}")
+		time.Sleep(time.Second)
+		runUnit(s, "u", "b n1")
+		playSession(s, startJob(s, "u", "b"))
+		runUnit(s, "u", "a n1")
+		playSession(s, startJob(s, "u", "a"))
+		wantNotices(s, ops, "job-failed", "critical ok critical")
+	})
+}
+
+func TestSimParentRecoversDespiteALaterDayOfItsChild(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		parent, child := routeKey(s, "parent", "u"), routeKey(s, "child", "k")
+		s.AddNodes("n1")
+		setUnit(s, "{id: k, jobs: [{id: a"+onN1+"]}")
+		setUnit(s, "{id: u, jobs: [{id: s, start: {unit: k}}]}")
+		time.Sleep(time.Second)
+		runUnit(s, "k", "a n1")
+		playSession(s, startForDay(s, 8), "a n1")
+		playSession(s, startForDay(s, 8))
+		wantNotices(s, parent, "job-failed", "critical ok")
+		wantNotices(s, child, "job-failed", "critical critical")
+	})
+}

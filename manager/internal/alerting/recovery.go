@@ -96,6 +96,9 @@ func (r *round) repairs(ctx context.Context, s *session, u *unitFailures, f fail
 	if older, err := r.precedes(ctx, s, j, f); older || err != nil {
 		return false, err
 	}
+	if left, err := r.leavesWork(ctx, s, f); left || err != nil {
+		return false, err
+	}
 	for _, run := range j.runs {
 		if failing, err := r.stillFailing(ctx, run.Child); failing || err != nil {
 			return false, err
@@ -139,6 +142,17 @@ func (r *round) precedes(ctx context.Context, s *session, j *job, f failure) (bo
 	return s.number < failed.number && !s.work.Same(failed.work), nil
 }
 
+// leavesWork reports whether a session runs only a part of its unit, and lacks a job that a failure kept from running.
+func (r *round) leavesWork(ctx context.Context, s *session, f failure) (bool, error) {
+	if s.whole.Job == s.unit || f.Session == s.id {
+		return false, nil
+	}
+	old, err := r.session(ctx, f.Session)
+	return old != nil && slices.ContainsFunc(old.jobs, func(j *job) bool {
+		return j.StartedAt.IsZero() && j.Reason != futago.JobSkipped && j.def.When != nil && old.blocks(*j.def.When) && s.job(j.Job) == nil
+	}), err
+}
+
 // stillFailing reports whether a nested session ended with a job that has not succeeded since it failed.
 func (r *round) stillFailing(ctx context.Context, id string) (bool, error) {
 	if id == "" {
@@ -153,7 +167,21 @@ func (r *round) stillFailing(ctx context.Context, id string) (bool, error) {
 		return false, err
 	}
 	left, err := r.unrepaired(ctx, child, u) // a parent may be reviewed before its child
-	return slices.ContainsFunc(left.Failures, func(f failure) bool { return child.job(f.Job) != nil }), err
+	for _, f := range left.Failures {
+		j := child.job(f.Job)
+		if j == nil || err != nil {
+			continue
+		}
+		if !j.succeeded() {
+			return true, nil
+		}
+		// The failure of a later run belongs to that run's parent.
+		var older bool
+		if older, err = r.precedes(ctx, child, j, f); !older && f.Day <= child.day && f.At.Before(j.EndedAt) {
+			return true, err
+		}
+	}
+	return false, err
 }
 
 // resolve drops the failures that an ended session has repaired, and ends the alert with the last.

@@ -39,7 +39,7 @@ func ManualStarts(ctx context.Context, replica *task.Replica, req batch.Business
 		return nil, futago.Errorf(futago.CodeInvalid, "%q is not a valid time of day", req.Time).WithAction("write it like 23:30")
 	}
 	for _, day := range days {
-		m, err := p.start(day)
+		m, err := p.nestedOrOwn(ctx, replica, day, now)
 		if err == nil && !m.LeftOut {
 			err = p.refusePlanned(ctx, replica, m.Cause.Due, now)
 		}
@@ -93,6 +93,7 @@ type makeUp struct {
 	schedules []*triggers.Trigger
 	clock     time.Time // the requested time of day
 	usesDay   bool
+	units     []futago.JobUnit // all, once they are needed
 }
 
 // refusePlanned keeps a run from being made up while its schedule will still start it.

@@ -93,7 +93,7 @@ func refuseWithin(ctx context.Context, db *store.Store, s *batch.Session, id fut
 // count, because it was started in spite of them.
 func refuseRepeat(ctx context.Context, db *store.Store, s *batch.Session) error {
 	work := batch.WorkOf(&s.Start)
-	others, err := attempts(ctx, db, work, futago.SessionQuery{From: s.Start.StartedAt})
+	others, err := attempts(ctx, db, work, s.Start.StartedAt)
 	if err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func refuseRepeat(ctx context.Context, db *store.Store, s *batch.Session) error 
 			}
 			return refused.WithAction("to continue without it, use futago session end %s %s --value 0", work.ID, job)
 		}
-		return refused.WithAction("close it with futago session end %s --value 0, or rerun a job with futago session start", work.ID)
+		return refused.WithAction("close it with futago session end %s --value 0", work.ID)
 	}
 	return nil
 }
@@ -153,43 +153,4 @@ func replaces(h *futago.SessionHead, other, s *batch.Session) bool {
 func owed(j *futago.SessionJob) bool {
 	return !j.Skip && !j.WasSkip && j.State != futago.JobRunning && j.Reason != futago.JobSkipped &&
 		(j.Reason == futago.JobUnmet || j.Status == futago.JobAbnormal || j.Status == "")
-}
-
-// attempts returns the other sessions for some of the same work, the newest first.
-func attempts(ctx context.Context, db *store.Store, work *batch.Work, q futago.SessionQuery) (list []futago.SessionHead, _ error) {
-	for q.Unit, q.Day, q.Limit = work.Unit, work.Day, futago.MaxPage; ; {
-		page, err := db.Sessions(ctx, q)
-		for i := range page.Sessions {
-			if work.Overlaps(batch.ListedWork(&page.Sessions[i])) {
-				list = append(list, page.Sessions[i])
-			}
-		}
-		if q.Before = page.Next; err != nil || page.Next == 0 {
-			return list, err
-		}
-	}
-}
-
-func stillOpen(h *futago.SessionHead) error {
-	return futago.Errorf(futago.CodeConflict, "session %s is still open for the same run of %s", h.ID, h.Day).WithAction("wait for that session, or stop it")
-}
-
-// CheckDay refuses a session that is started with --day while another is open for the same run.
-// It returns an earlier session in which that run has succeeded, if any.
-func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (succeeded string, _ error) {
-	work := batch.WorkOf(s)
-	if !work.ForDay() {
-		return "", nil
-	}
-	others, err := attempts(ctx, db, work, futago.SessionQuery{})
-	for i := range others {
-		switch h := &others[i]; {
-		case h.Whole.Job != work.Whole:
-		case h.Whole.State != futago.JobEnded:
-			return "", stillOpen(h)
-		case batch.Succeeded(&h.Whole):
-			succeeded = h.ID
-		}
-	}
-	return succeeded, err
 }

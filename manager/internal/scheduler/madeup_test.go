@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
@@ -49,7 +50,7 @@ func TestSimMadeUpRunIsNotResumed(t *testing.T) {
 	})
 }
 
-// Each step is "run NAME UNIT [AFTER]", "VERB SESSION JOB", "state SESSION STATE" or "by SESSION OTHER",
+// Each step is "run NAME UNIT [TIME] [AFTER]", "VERB SESSION JOB", "state SESSION STATE" or "by SESSION OTHER",
 // which names the session that made it up. A leading ! expects a refusal. The child of P is P/.
 func TestSimAttemptsAtOneRun(t *testing.T) {
 	const parentTwice = "run P p; deny P/ a; run Q p; approve Q/ a; approve Q/ b; approve Q z; "
@@ -60,7 +61,11 @@ func TestSimAttemptsAtOneRun(t *testing.T) {
 			"by M S; !resume M k; !end M a; start M a",
 		"a part is made up":      "run S k; deny S a; run M k; approve M a; deny M b; by S -; !resume S k; end S a; approve S b; !resume M k",
 		"the failure is skipped": "run S k; approve S a; deny S b; run M k; skip M b; approve M a; by S -; resume S k; approve S b",
-		"a range continues":      "run S k; run T k S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
+		"two runs of a parent": "run P p 06:00; deny P/ a; run Q p 18:00; deny Q/ a; !run K k; run K k 18:00; approve K a; approve K b; " +
+			"by P/ -; by Q/ K; !resume Q p; run L k; !run R p 06:00; approve L a; approve L b; by P/ L",
+		"the parent is yet to start it": "run S k 01:00; run P p 06:00 S; !run K k; run K k 07:00",
+		"a cancelled range":             "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
+		"a range continues":             "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
 	} {
 		t.Run(name, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {
@@ -100,8 +105,15 @@ func playAttempt(s *tasktest.Sim, ids map[string]string, w []string) (refused er
 	}
 	switch h := find(w[1]); w[0] {
 	case "run":
-		cause := futago.JobTrigger{Kind: "manual", Due: tasktest.Epoch.AddDate(0, 0, len(w)-10)}
-		js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: futago.JobID(w[2])}, cause)
+		req := batch.BusinessDays{JobStart: futago.JobStart{Unit: futago.JobID(w[2])}}
+		if req.Day = "2026-12-20"; len(w) > 3 {
+			req.Time = w[3]
+		}
+		starts, err := scheduler.ManualStarts(s.Context(), l.Replica, req, time.Now())
+		if err != nil {
+			return err
+		}
+		js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), starts[0].JobStart, starts[0].Cause)
 		s.Must(err)
 		js.After, ids[w[1]] = ids[w[len(w)-1]], js.ID
 		if _, refused = scheduler.CheckDay(s.Context(), l.Replica.Store, &js); refused == nil {
@@ -114,10 +126,47 @@ func playAttempt(s *tasktest.Sim, ids map[string]string, w []string) (refused er
 	default:
 		stored, err := l.Replica.Store.Session(s.Context(), h.ID)
 		s.Must(err)
-		op := futago.JobOperation{Session: h.ID, Job: futago.JobID(w[2]), Verb: futago.JobVerb(w[0]), Value: new(0), By: "test"}
+		op := futago.JobOperation{Session: h.ID, Job: futago.JobID(w[2]), Verb: futago.JobVerb(w[0]), By: "test"}
+		if op.Verb == futago.JobVerbEnd {
+			op.Value = new(0)
+		}
 		if refused = scheduler.RefuseMadeUp(s.Context(), l.Replica.Store, stored, op); refused == nil {
-			s.Must(s.Propose(&command.OperateSession{Operation: op}))
+			refused = s.Propose(&command.OperateSession{Operation: op})
 		}
 	}
 	return refused
+}
+
+func TestSimMakeUpFollowsThePlan(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		u, err := yamljson.ReadOne[futago.JobUnit]([]byte("{id: u, jobs: [{id: a, approval: {question: q}}, {id: b, when: {job: a}, approval: {question: q}}]}"))
+		s.Must(err)
+		s.Must(s.Propose(&command.PutJobUnit{Unit: u}))
+		l, due := s.Leader(), time.Now().Add(-time.Hour)
+		fail := func(kind string) (b futago.Job) {
+			js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: "u"}, futago.JobTrigger{Kind: kind, Due: due})
+			s.Must(err)
+			js.Unit.Jobs[1].Skip = kind == "schedule"
+			_, err = scheduler.CheckDay(s.Context(), l.Replica.Store, &js)
+			s.Must(err)
+			s.Must(s.Propose(&command.StartSession{Session: js}))
+			s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: js.ID, Job: "a", Verb: "deny", By: "test"}}))
+			return js.Unit.Jobs[1]
+		}
+		cancelled := []batch.Change{{Due: due, Cancel: true}}
+		s.Must(scheduler.RefuseRevived(s.Context(), l.Replica.Store, &u, cancelled, nil))
+		if fail("schedule"); !fail("manual").Skip {
+			s.Error("the planned skip was dropped")
+		}
+		if scheduler.RefuseRevived(s.Context(), l.Replica.Store, &u, cancelled, nil) == nil {
+			s.Error("a run that was made up can be restored")
+		}
+		u, err = l.Replica.Store.JobUnit(s.Context(), "u")
+		s.Must(err)
+		u.Name = "edited"
+		s.Must(s.Propose(&command.PutJobUnit{Unit: u}))
+		if b := fail("manual"); b.Skip || !b.Hold {
+			s.Errorf("after an edit, got %+v", b)
+		}
+	})
 }

@@ -1,0 +1,143 @@
+package scheduler
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/store"
+)
+
+// allSessions returns all sessions that a query and a function select, the newest first.
+func allSessions(ctx context.Context, db *store.Store, q futago.SessionQuery, keep func(*futago.SessionHead) bool) (list []futago.SessionHead, _ error) {
+	for q.Limit = futago.MaxPage; ; {
+		page, err := db.Sessions(ctx, q)
+		for i := range page.Sessions {
+			if keep(&page.Sessions[i]) {
+				list = append(list, page.Sessions[i])
+			}
+		}
+		if q.Before = page.Next; err != nil || page.Next == 0 {
+			return list, err
+		}
+	}
+}
+
+// attempts returns the other sessions for some of the same work that were open since a time.
+func attempts(ctx context.Context, db *store.Store, work *batch.Work, since time.Time) ([]futago.SessionHead, error) {
+	return allSessions(ctx, db, futago.SessionQuery{Unit: work.Unit, Day: work.Day, From: since}, func(h *futago.SessionHead) bool {
+		return work.Overlaps(batch.ListedWork(h))
+	})
+}
+
+func stillOpen(h *futago.SessionHead) error {
+	return futago.Errorf(futago.CodeConflict, "session %s is still open for the same run of %s", h.ID, h.Day).WithAction("wait for that session, or stop it")
+}
+
+// CheckDay refuses a session that is started with --day while another is open for the same run,
+// also of a nested unit. It takes over the run's planned skips, and returns notes for the operator.
+func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (notes string, _ error) {
+	work := batch.WorkOf(s)
+	if !work.ForDay() {
+		return "", nil
+	}
+	others, err := attempts(ctx, db, work, time.Time{})
+	if err != nil {
+		return "", err
+	}
+	top := batch.Find(&s.Unit.Job, s.Job)
+	nested, err := nestedMakeUps(ctx, db, top, work.Day, work.Trigger.Due, map[futago.JobID]bool{})
+	if err != nil {
+		return "", err
+	}
+	told := map[futago.JobID]bool{}
+	for _, h := range slices.Concat(others, nested) {
+		own := h.Unit == work.Unit
+		switch {
+		case own && batch.Find(top, h.Whole.Job) == nil && batch.Find(batch.Find(&s.Unit.Job, h.Whole.Job), work.Whole) == nil: // another part
+		case h.Whole.State != futago.JobEnded:
+			return "", stillOpen(&h)
+		case batch.Succeeded(&h.Whole) && !told[h.Whole.Job]:
+			notes, told[h.Whole.Job] = notes+"; "+string(h.Whole.Job)+" has already succeeded in session "+h.ID, true
+		}
+		if own && h.Trigger.Kind == "schedule" {
+			planned, err := readSession(ctx, db, h.ID)
+			if err != nil {
+				return "", err
+			}
+			notes += keepSkips(s, planned)
+		}
+	}
+	return notes, nil
+}
+
+// keepSkips skips the jobs that the scheduled session was to skip. After an edit of the unit, that
+// may have been its own setting, so an operator decides.
+func keepSkips(s *futago.JobSession, planned *batch.Session) (notes string) {
+	if planned == nil {
+		return ""
+	}
+	top := batch.Find(&s.Unit.Job, s.Job)
+	batch.First(&planned.Start.Unit.Job, func(was *futago.Job) bool {
+		if !was.Skip {
+			return false
+		}
+		switch j, state := batch.Find(top, was.ID), planned.Job(was.ID); {
+		case j == nil || j == top || j.Skip || !state.WasSkip && state.Reason != futago.JobSkipped:
+		case planned.Start.Unit.Revision == s.Unit.Revision:
+			j.Skip, notes = true, notes+"; job "+string(j.ID)+" is skipped, as planned for this run"
+		default:
+			j.Hold, notes = true, notes+"; job "+string(j.ID)+" is held, because session "+planned.Start.ID+" was to skip it"
+		}
+		return false
+	})
+	return notes
+}
+
+// makeUps returns a unit's sessions that were started with --day for a due time.
+func makeUps(ctx context.Context, db *store.Store, unit futago.JobID, day string, due time.Time) ([]futago.SessionHead, error) {
+	return allSessions(ctx, db, futago.SessionQuery{Unit: unit, Day: day}, func(h *futago.SessionHead) bool {
+		return batch.ListedWork(h).ForDay() && h.Trigger.Due.Equal(due)
+	})
+}
+
+// nestedMakeUps is makeUps for the units that a net starts, at any depth.
+func nestedMakeUps(ctx context.Context, db *store.Store, net *futago.Job, day string, due time.Time, seen map[futago.JobID]bool) (list []futago.SessionHead, _ error) {
+	for {
+		j := batch.First(net, func(j *futago.Job) bool { return j.Start != nil && !seen[j.Start.Unit] })
+		if j == nil {
+			return list, nil
+		}
+		seen[j.Start.Unit] = true
+		u, err := db.JobUnit(ctx, j.Start.Unit)
+		if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+			return nil, err
+		}
+		own, errOwn := makeUps(ctx, db, j.Start.Unit, day, due)
+		deeper, errDeeper := nestedMakeUps(ctx, db, &u.Job, day, due, seen)
+		if err := cmp.Or(errOwn, errDeeper); err != nil {
+			return nil, err
+		}
+		list = slices.Concat(list, own, deeper)
+	}
+}
+
+// RefuseRevived keeps a cancelled run from being planned again after it has been started with --day.
+func RefuseRevived(ctx context.Context, db *store.Store, u *futago.JobUnit, before, after []batch.Change) error {
+	home, err := zone.Load(cmp.Or(u.TimeZone, "UTC"))
+	for _, c := range before {
+		if i := batch.IndexOf(after, c.Due); err != nil || !c.Cancel || c.Done || i >= 0 && after[i].Cancel {
+			continue
+		}
+		var list []futago.SessionHead
+		if list, err = makeUps(ctx, db, u.ID, c.Due.In(home).Format(time.DateOnly), c.Due); len(list) > 0 {
+			return futago.Errorf(futago.CodeConflict, "session %s has taken the place of this run, so it would run twice", list[0].ID).
+				WithAction("to run it again, use futago jobs run %s --day %s", u.ID, list[0].Day)
+		}
+	}
+	return err
+}
