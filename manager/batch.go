@@ -141,8 +141,14 @@ func (s batchService) ChangePlannedRun(ctx context.Context, a httpapi.Actor, nam
 	}
 	before := slices.Clone(stateOf(states, name).Changes)
 	step, run, err := x.Operate(private.Key{}, stateOf(states, name), op, a.Name, s.m.now())
+	var done []futago.JobID
 	if err == nil && (op.Verb == "restore" || op.Verb == "move") {
-		err = scheduler.RefuseRevived(ctx, ses.store, u, before, step.State.Changes)
+		done, err = scheduler.CheckRevived(ctx, ses.store, u, t.Start.Job, before, step.State.Changes)
+	}
+	for i := 0; err == nil && i < len(done); i++ {
+		reports, skip := step.Reports, batch.PlanOperation{Verb: "skip", At: run.At, Job: done[i], Comment: "it has already run for this day"}
+		step, run, err = x.Operate(private.Key{}, step.State, skip, a.Name, s.m.now())
+		step.Reports = slices.Concat(reports, step.Reports)
 	}
 	if err != nil {
 		return run, err

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/batch"
+	nightly "github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -24,7 +24,7 @@ func markMadeUp(ctx context.Context, c *litedb.Conn, list []futago.SessionHead) 
 	}
 	for unit, heads := range failed {
 		kind := `"kind":"manual"`
-		if slices.ContainsFunc(heads, func(h *futago.SessionHead) bool { return h.Trigger.Run != "" || batch.ListedWork(h).ForDay() }) {
+		if slices.ContainsFunc(heads, func(h *futago.SessionHead) bool { return h.Trigger.Run != "" || nightly.ListedWork(h).ForDay() }) {
 			kind = `"kind":`
 		}
 		from, to := heads[len(heads)-1].StartedAt, heads[0].Whole.EndedAt.Add(makeUpWindow)
@@ -50,9 +50,9 @@ func markMadeUpBy(ctx context.Context, c *litedb.Conn, row litedb.Row, failed []
 	start.Unit.ID = futago.JobID(r.unit)
 	later := futago.SessionHead{SessionStart: start.Head(r.number)}
 	later.Whole, err = parseDoc[futago.SessionJob](c.Path(), classSessionJob, row[7:])
-	work := batch.ListedWork(&later)
+	work := nightly.ListedWork(&later)
 	for _, h := range failed {
-		if err == nil && h.MadeUpBy == "" && h.Day == later.Day && later.Whole.EndedAt.After(h.StartedAt) && work.Same(batch.ListedWork(h)) {
+		if err == nil && h.MadeUpBy == "" && h.Day == later.Day && later.Whole.EndedAt.After(h.StartedAt) && work.Same(nightly.ListedWork(h)) {
 			var done bool
 			if done, err = repairs(ctx, c, later.ID, h.ID); done {
 				h.MadeUpBy = later.ID
@@ -69,7 +69,7 @@ func repairs(ctx context.Context, c *litedb.Conn, laterID, failedID string) (boo
 	if err := cmp.Or(errLater, errFailed); err != nil || !foundLater || !foundFailed {
 		return false, err
 	}
-	later, failed := batch.Session(a), batch.Session(b)
+	later, failed := nightly.Session(a), nightly.Session(b)
 	states := later.States()
 	for i := range failed.Jobs {
 		was := &failed.Jobs[i]

@@ -43,6 +43,8 @@ type failure struct {
 	Day     string              `json:"day,omitempty"`
 	Status  futago.JobStatus    `json:"status"`
 	At      time.Time           `json:"at"`
+	// Origin is the job or schedule that gave its session variables, if any. See [round.otherInput].
+	Origin string `json:"origin,omitempty"`
 	// Handles lists the first jobs whose failure made it run, if it is an error handler.
 	Handles []futago.JobID `json:"handles,omitempty"`
 
@@ -150,7 +152,7 @@ func (r *round) failures(ctx context.Context, s *session, before, note *sessionN
 }
 
 func (s *session) failuresOf(j *job) (list []failure) {
-	f := failure{Job: j.Job, Session: s.id, Day: s.day, Status: j.Status, At: j.EndedAt, text: s.describe(j)}
+	f := failure{Job: j.Job, Session: s.id, Day: s.day, Status: j.Status, At: j.EndedAt, Origin: s.origin(), text: s.describe(j)}
 	if strings.Contains(j.def.On, "{{") {
 		f.NoNode = len(j.runs) == 0 && j.Reason == futago.JobFailed
 		for _, run := range j.failedRuns() {
@@ -222,7 +224,7 @@ func (r *round) raise(ctx context.Context, s *session, list []failure, notify bo
 
 // replaces is false for a later business day's failure, which a repair of f must not end.
 func (f failure) replaces(old failure) bool {
-	return f.Job == old.Job && f.Node == old.Node && f.Day >= old.Day
+	return f.Job == old.Job && f.Node == old.Node && f.Origin == old.Origin && f.Day >= old.Day
 }
 
 // add replaces the same job's earlier failure.

@@ -249,3 +249,24 @@ func TestSimParentRecoversDespiteALaterDayOfItsChild(t *testing.T) {
 		wantNotices(s, child, "job-failed", "critical critical")
 	})
 }
+
+func TestSimOtherVariablesRepairNothing(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := routeKey(s, "ops", "k")
+		setUnit(s, "{id: k, notify: [failure], variables: [{name: R, ask: Region}], jobs: [{id: a, approval: {question: A}}]}")
+		setUnit(s, "{id: u, jobs: [{id: east, start: {unit: k, variables: {R: e}}}, {id: west, start: {unit: k, variables: {R: w}}}]}")
+		time.Sleep(time.Second)
+		for _, night := range []struct {
+			east futago.JobVerb
+			want string
+		}{{"deny", "critical"}, {"approve", "critical ok"}} {
+			id := startSession(s, "u")
+			time.Sleep(time.Second)
+			operate(s, sessionRuns(s, id)[0].Child, "a", night.east)
+			time.Sleep(2 * time.Second)
+			operate(s, sessionRuns(s, id)[1].Child, "a", "approve")
+			wantNotices(s, ops, "job-failed", night.want)
+			wantNotices(s, ops, "job-result", night.want)
+		}
+	})
+}

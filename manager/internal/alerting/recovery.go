@@ -2,6 +2,7 @@ package alerting
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -72,6 +73,9 @@ func (r *round) repairs(ctx context.Context, s *session, u *unitFailures, f fail
 	if j == nil || s.day < f.Day || f.Session != s.id && j.EndedAt.Before(f.At) {
 		return false, nil
 	}
+	if other, err := r.otherInput(ctx, s, f); other || err != nil {
+		return false, err
+	}
 	if set := j.overruled(); set != nil && f.Session == s.id && !j.succeeded() {
 		u.unproven(s.title(set) + " was set to normal " + set.Detail)
 		return true, nil
@@ -108,6 +112,28 @@ func (r *round) repairs(ctx context.Context, s *session, u *unitFailures, f fail
 		u.unproven(set)
 	}
 	return true, r.noteUntried(ctx, s, u, f)
+}
+
+// origin names the job or schedule that started a session with variables, if any.
+func (s *session) origin() string {
+	switch run := strings.Split(s.work.Trigger.Run, "~"); {
+	case len(s.work.Given) == 0:
+	case len(run) > 1:
+		return "job " + run[1]
+	case s.work.Trigger.Kind == "schedule":
+		return "schedule " + s.work.Trigger.By
+	}
+	return ""
+}
+
+// otherInput reports whether a session has neither the origin nor the variables of a failure, as
+// when two jobs start one unit for two regions. One origin's variables may change with the day.
+func (r *round) otherInput(ctx context.Context, s *session, f failure) (bool, error) {
+	if f.Origin == "" || f.Origin == s.origin() || s.work.ForDay() && f.Origin == "schedule "+s.work.Trigger.Values["name"] {
+		return false, nil
+	}
+	failed, err := r.session(ctx, f.Session)
+	return failed == nil || !maps.Equal(failed.work.Given, s.work.Given), err
 }
 
 // setWithin describes the first job in j or its nested sessions that an operator ended as normal, if any.
@@ -169,7 +195,7 @@ func (r *round) stillFailing(ctx context.Context, id string) (bool, error) {
 	left, err := r.unrepaired(ctx, child, u) // a parent may be reviewed before its child
 	for _, f := range left.Failures {
 		j := child.job(f.Job)
-		if j == nil || err != nil {
+		if j == nil || err != nil || f.Origin != "" && f.Origin != child.origin() {
 			continue
 		}
 		if !j.succeeded() {

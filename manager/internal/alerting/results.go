@@ -45,9 +45,13 @@ func (r *round) superseded(ctx context.Context, s *session, j *job, subject aler
 	return r.isOpen(ctx, subject)
 }
 
-// retried reports whether a job has ended after it did in another attempt at the same run.
+// retried reports whether a job has ended after it did in another attempt at the same run, or in a
+// run for other variables, whose own failure keeps the alert open while it stands.
 func (s *session) retried(j *job, other *session) bool {
-	return other != nil && s.work.Same(other.work) && other.job(j.Job) != nil && j.EndedAt.After(other.job(j.Job).EndedAt)
+	if other == nil || other.job(j.Job) == nil || !j.EndedAt.After(other.job(j.Job).EndedAt) {
+		return false
+	}
+	return s.work.Same(other.work) || s.day == other.day && !failed(j.Status) && other.origin() != "" && other.origin() != s.origin()
 }
 
 func notifiesFailure(def *futago.Job) bool {

@@ -126,18 +126,29 @@ func nestedMakeUps(ctx context.Context, db *store.Store, net *futago.Job, day st
 	}
 }
 
-// RefuseRevived keeps a cancelled run from being planned again after it has been started with --day.
-func RefuseRevived(ctx context.Context, db *store.Store, u *futago.JobUnit, before, after []batch.Change) error {
+// CheckRevived keeps a cancelled run from being planned again after it has been started with --day.
+// If only parts of it were, it returns those that have succeeded.
+func CheckRevived(ctx context.Context, db *store.Store, u *futago.JobUnit, part futago.JobID, before, after []batch.Change) (done []futago.JobID, _ error) {
+	i := slices.IndexFunc(before, func(c batch.Change) bool {
+		k := batch.IndexOf(after, c.Due)
+		return c.Cancel && !c.Done && (k < 0 || !after[k].Cancel)
+	})
 	home, err := zone.Load(cmp.Or(u.TimeZone, "UTC"))
-	for _, c := range before {
-		if i := batch.IndexOf(after, c.Due); err != nil || !c.Cancel || c.Done || i >= 0 && after[i].Cancel {
-			continue
-		}
-		var list []futago.SessionHead
-		if list, err = makeUps(ctx, db, u.ID, c.Due.In(home).Format(time.DateOnly), c.Due); len(list) > 0 {
-			return futago.Errorf(futago.CodeConflict, "session %s has taken the place of this run, so it would run twice", list[0].ID).
-				WithAction("to run it again, use futago jobs run %s --day %s", u.ID, list[0].Day)
+	if i < 0 || err != nil {
+		return nil, err
+	}
+	list, err := makeUps(ctx, db, u.ID, before[i].Due.In(home).Format(time.DateOnly), before[i].Due)
+	for _, h := range list {
+		switch job := h.Whole.Job; {
+		case job == u.ID || job == part:
+			return nil, futago.Errorf(futago.CodeConflict, "session %s has taken the place of this run, so it would run twice", h.ID).
+				WithAction("to run it again, use futago jobs run %s --day %s", u.ID, h.Day)
+		case batch.Find(batch.Find(&u.Job, part), job) == nil:
+		case h.Whole.State != futago.JobEnded:
+			return nil, stillOpen(&h)
+		case batch.Succeeded(&h.Whole):
+			done = append(done, job)
 		}
 	}
-	return err
+	return done, err
 }

@@ -39,7 +39,7 @@ func ManualStarts(ctx context.Context, replica *task.Replica, req batch.Business
 		return nil, futago.Errorf(futago.CodeInvalid, "%q is not a valid time of day", req.Time).WithAction("write it like 23:30")
 	}
 	for _, day := range days {
-		m, err := p.nestedOrOwn(ctx, replica, day, now)
+		m, err := p.nestedOrOwn(ctx, replica, day)
 		if err == nil && !m.LeftOut {
 			err = p.refusePlanned(ctx, replica, m.Cause.Due, now)
 		}

@@ -110,7 +110,7 @@ func refuseRepeat(ctx context.Context, db *store.Store, s *batch.Session) error 
 		if job == "" && !replaces(h, other, s) {
 			continue
 		}
-		refused := futago.Errorf(futago.CodeConflict, "%s has succeeded for this run in session %s, and session %s would run it again", cmp.Or(job, work.Whole), h.ID, work.ID)
+		refused := runsAgain(cmp.Or(job, work.Whole), h.ID, work.ID)
 		if !batch.Succeeded(&h.Whole) || h.Whole.Job != work.Whole {
 			if s.Job(job).StartedAt.IsZero() {
 				return refused.WithAction("leave it out with futago session skip %s %s", work.ID, job)
@@ -119,7 +119,41 @@ func refuseRepeat(ctx context.Context, db *store.Store, s *batch.Session) error 
 		}
 		return refused.WithAction("close it with futago session end %s --value 0", work.ID)
 	}
+	return refuseUnstarted(ctx, db, s)
+}
+
+// refuseUnstarted checks the units that a session has yet to start. If several of its jobs start
+// one unit, a make-up run belongs to one that has.
+func refuseUnstarted(ctx context.Context, db *store.Store, s *batch.Session) error {
+	starters := map[futago.JobID][]futago.JobID{}
+	batch.First(batch.Find(&s.Start.Unit.Job, s.Start.Job), func(j *futago.Job) bool {
+		if j.Start != nil {
+			starters[j.Start.Unit] = append(starters[j.Start.Unit], j.ID)
+		}
+		return false
+	})
+	for unit, ids := range starters {
+		j := s.Job(ids[0])
+		if len(ids) > 1 || !owed(&j) || !j.StartedAt.IsZero() {
+			continue
+		}
+		list, err := makeUps(ctx, db, unit, s.Start.Day, s.Start.Due())
+		if err != nil {
+			return err
+		}
+		for _, h := range list {
+			if h.Whole.State != futago.JobEnded {
+				return stillOpen(&h)
+			} else if batch.Succeeded(&h.Whole) && h.Whole.Job == unit && h.Whole.EndedAt.After(s.Start.StartedAt) {
+				return runsAgain(unit, h.ID, s.Start.ID).WithAction("leave it out with futago session skip %s %s", s.Start.ID, j.Job)
+			}
+		}
+	}
 	return nil
+}
+
+func runsAgain(job futago.JobID, done, session string) *futago.Error {
+	return futago.Errorf(futago.CodeConflict, "%s has succeeded for this run in session %s, and session %s would run it again", job, done, session)
 }
 
 // repeatedJob returns a job that s still owes, and that has succeeded in another session since s began.

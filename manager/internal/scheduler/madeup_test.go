@@ -63,9 +63,11 @@ func TestSimAttemptsAtOneRun(t *testing.T) {
 		"the failure is skipped": "run S k; approve S a; deny S b; run M k; skip M b; approve M a; by S -; resume S k; approve S b",
 		"two runs of a parent": "run P p 06:00; deny P/ a; run Q p 18:00; deny Q/ a; !run K k; run K k 18:00; approve K a; approve K b; " +
 			"by P/ -; by Q/ K; !resume Q p; run L k; !run R p 06:00; approve L a; approve L b; by P/ L",
-		"the parent is yet to start it": "run S k 01:00; run P p 06:00 S; !run K k; run K k 07:00",
-		"a cancelled range":             "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
-		"a range continues":             "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
+		"the parent is yet to start it": "run S k 01:00; run P p 06:00 S; !run K k; stop P p; !run K k; !run K k 06:00; run K k 07:00",
+		"its second attempt is yet to": "run S k 01:00; run P p 06:00; deny P/ a; run Q p 06:00 S; stop Q p; run K k; !resume Q p; approve K a; approve K b; " +
+			"!resume Q p; skip Q s; resume Q p",
+		"a cancelled range": "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
+		"a range continues": "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
 	} {
 		t.Run(name, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {
@@ -154,11 +156,17 @@ func TestSimMakeUpFollowsThePlan(t *testing.T) {
 			return js.Unit.Jobs[1]
 		}
 		cancelled := []batch.Change{{Due: due, Cancel: true}}
-		s.Must(scheduler.RefuseRevived(s.Context(), l.Replica.Store, &u, cancelled, nil))
+		part, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: "u", Job: "a"}, futago.JobTrigger{Kind: "manual", Due: due})
+		s.Must(err)
+		s.Must(s.Propose(&command.StartSession{Session: part}))
+		s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: part.ID, Verb: "approve", By: "test"}}))
+		if done, err := scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, "", cancelled, nil); err != nil || len(done) != 1 || done[0] != "a" {
+			s.Errorf("after a part has run, got %v, %v", done, err)
+		}
 		if fail("schedule"); !fail("manual").Skip {
 			s.Error("the planned skip was dropped")
 		}
-		if scheduler.RefuseRevived(s.Context(), l.Replica.Store, &u, cancelled, nil) == nil {
+		if _, err := scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, "", cancelled, nil); err == nil {
 			s.Error("a run that was made up can be restored")
 		}
 		u, err = l.Replica.Store.JobUnit(s.Context(), "u")

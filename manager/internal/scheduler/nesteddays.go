@@ -3,17 +3,20 @@ package scheduler
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/triggers"
 )
 
 // nestedOrOwn returns the start that makes up a run which another unit started on a day, or else the unit's own.
-func (p *makeUp) nestedOrOwn(ctx context.Context, replica *task.Replica, day, now time.Time) (none Manual, _ error) {
+func (p *makeUp) nestedOrOwn(ctx context.Context, replica *task.Replica, day time.Time) (none Manual, _ error) {
 	if p.req.Trigger != "" {
 		return p.start(day)
 	}
@@ -26,8 +29,8 @@ func (p *makeUp) nestedOrOwn(ctx context.Context, replica *task.Replica, day, no
 	settled := func(h futago.SessionHead) bool { return h.Whole.Status == futago.JobNormal || h.MadeUpBy != "" }
 	if owing := slices.DeleteFunc(slices.Clone(runs), settled); len(owing) > 0 || scheduled {
 		runs = owing
-	} else if p.req.Time == "" {
-		if err := p.refuseCallers(ctx, replica, day, now); err != nil {
+	} else if len(runs) == 0 {
+		if err := p.refuseCallers(ctx, replica, day); err != nil {
 			return none, err
 		}
 	}
@@ -41,8 +44,7 @@ func (p *makeUp) nestedOrOwn(ctx context.Context, replica *task.Replica, day, no
 	}
 	switch {
 	case scheduled || slices.ContainsFunc(runs, other):
-		return none, futago.Errorf(futago.CodeInvalid, "unit %s has several runs on %s, such as that of %s at %s", p.unit.ID, date, by, p.clockOf(h)).
-			WithAction("choose one with --time, --set or --trigger")
+		return none, futago.Errorf(futago.CodeInvalid, "unit %s has several runs on %s", p.unit.ID, date).WithAction("choose one with %s", p.choices(runs))
 	case due.Format(time.DateOnly) != date:
 		return none, futago.Errorf(futago.CodeInvalid, "the run of %s was due on another day in the time zone of unit %s", by, p.unit.ID).
 			WithAction("resume that session, or start its job with --fresh")
@@ -55,6 +57,26 @@ func (p *makeUp) nestedOrOwn(ctx context.Context, replica *task.Replica, day, no
 	}
 	m.Note += ", for " + by
 	return m, err
+}
+
+// choices lists the flags that select each of the first runs.
+func (p *makeUp) choices(runs []futago.SessionHead) string {
+	var list []string
+	for _, x := range p.schedules {
+		list = append(list, "--trigger "+x.Name)
+	}
+	for _, h := range runs {
+		flags := "--time " + p.clockOf(&h)
+		for _, name := range slices.Sorted(maps.Keys(h.Given)) {
+			if h.Given[name] != futago.Masked {
+				flags += fmt.Sprintf(" --set %s=%.80q", name, h.Given[name])
+			}
+		}
+		if len(list) < 10 && !slices.Contains(list, flags) {
+			list = append(list, flags)
+		}
+	}
+	return strings.Join(list, ", or ")
 }
 
 func (p *makeUp) clockOf(h *futago.SessionHead) string {
@@ -71,28 +93,29 @@ func (p *makeUp) selects(h *futago.SessionHead) bool {
 	return h.Trigger.Run != "" && (p.req.Time == "" || p.clockOf(h) == p.clock.Format("15:04"))
 }
 
-// refuseCallers keeps a unit from running for a day on which another may still start it.
-func (p *makeUp) refuseCallers(ctx context.Context, replica *task.Replica, day, now time.Time) (err error) {
+// refuseCallers keeps a unit from running ahead of the run of another that starts it, which would repeat it.
+func (p *makeUp) refuseCallers(ctx context.Context, replica *task.Replica, day time.Time) (err error) {
 	if p.units == nil {
 		if p.units, err = replica.Store.JobUnits(ctx); err != nil {
 			return err
 		}
 	}
 	for _, u := range callers(p.units, p.unit) {
-		open, errOpen := replica.Store.Sessions(ctx, futago.SessionQuery{Unit: u.ID, Day: day.Format(time.DateOnly), Open: true, Limit: 1})
+		sessions, errSessions := allSessions(ctx, replica.Store, futago.SessionQuery{Unit: u.ID, Day: day.Format(time.DateOnly)}, func(h *futago.SessionHead) bool {
+			return p.req.Time == "" || p.clockOf(h) == p.clock.Format("15:04")
+		})
 		schedules, err := schedulesOf(ctx, replica, u, batch.BusinessDays{})
-		if err := cmp.Or(errOpen, err); err != nil {
+		if err := cmp.Or(errSessions, err); err != nil {
 			return err
 		}
-		if len(open.Sessions) > 0 {
-			return futago.Errorf(futago.CodeConflict, "session %s of %s is open for that day, and starts unit %s too", open.Sessions[0].ID, u.ID, p.unit.ID).
-				WithAction("wait for that session; for an additional run, choose a --time")
+		due := at(day, p.clock, p.home)
+		selected := func(x *triggers.Trigger) bool {
+			return p.req.Time == "" || len(x.Plan(due, due.Add(time.Minute), 1)) > 0
 		}
-		for _, x := range schedules {
-			due, _ := p.due(x, day)
-			if err := (&makeUp{schedules: schedules}).refusePlanned(ctx, replica, due, now); err != nil {
-				return err
-			}
+		// A unit's own schedule may be due at the same time.
+		if (sessions != nil || slices.ContainsFunc(schedules, selected)) && !slices.ContainsFunc(p.schedules, selected) {
+			return futago.Errorf(futago.CodeConflict, "unit %s runs as part of %s, which has not started it for %s", p.unit.ID, u.ID, day.Format(time.DateOnly)).
+				WithAction("run or resume %s; for an additional run, choose a --time at which that is not due", u.ID)
 		}
 	}
 	return nil
