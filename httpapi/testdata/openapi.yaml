@@ -432,6 +432,9 @@ components:
           format: int64
           minimum: 0
           type: integer
+        exact:
+          description: An exact value of a disk was beyond a threshold, so an estimate cannot end the alert.
+          type: boolean
         exceeded:
           description: The metrics of a monitor that are beyond a threshold and have not recovered.
           items:

@@ -107,8 +107,9 @@ type Signal struct {
 	Event uint64
 	// Expire resolves the alert after this long without another signal.
 	Expire time.Duration
-	// Exceeded is stored in the alert; see [Alert].
+	// Exceeded and Exact are stored in the alert; see [Alert].
 	Exceeded []string
+	Exact    bool
 	// Refresh only replaces the message of an open alert. It is not a new occurrence.
 	Refresh bool
 	// Confirm only says that the subject was checked after its alert began to await that; see [Alert.AwaitsCheck].
@@ -161,6 +162,7 @@ type Alert struct {
 	// Exceeded is absent, rather than empty, if an older release wrote the alert last. Such a
 	// leader drops the field when it rewrites the alert, so it is never out of date.
 	Exceeded []string `json:"exceeded,omitzero" doc:"The metrics of a monitor that are beyond a threshold and have not recovered."`
+	Exact    bool     `json:"exact,omitzero" since:"3" doc:"An exact value of a disk was beyond a threshold, so an estimate cannot end the alert."`
 	// Count is the number of problem signals.
 	Count   uint64       `json:"count"`
 	Detail  string       `json:"detail,omitzero" since:"3" doc:"Longer text about the problem, such as a job's last lines."`

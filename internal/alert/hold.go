@@ -63,6 +63,7 @@ func (s *State) withheld(p *policy, a *Alert) (_ Hold, reason string) {
 	case a.Stale:
 		return holdParentRecovery, "the node's parents have recovered; waiting for the next check"
 	case b.wait == 0:
+	case !a.Open() && a.Hold == "" && len(a.Notified)+len(a.Closed) > 0: // only its end is left, which does not wait
 	case !passed(p.now, a.HoldUntil, b.wait):
 		return holdParentRecovery, "the node's parents have just recovered"
 	case !passed(p.now, a.Since.Add(b.wait), b.wait):

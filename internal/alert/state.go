@@ -159,7 +159,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 	}
 	sig.Detail, sig.Unit = clipStart(sig.Detail, MaxDetail), clip(sig.Unit, maxKey)
 	if !s.v3() {
-		sig.Again, sig.Detail, sig.Unit = false, "", ""
+		sig.Again, sig.Exact, sig.Detail, sig.Unit = false, false, "", ""
 	}
 	if sig.NoData || sig.Priority.Rank() < 0 && sig.Priority != Removed && sig.Priority != Info {
 		sig.Priority = Unknown
@@ -227,7 +227,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 		}
 	}
 	a.Message, a.NoData, a.Event, a.ExpiresAt = sig.Message, sig.NoData, sig.Event, time.Time{}
-	a.Exceeded, a.Detail, a.Unit, a.Healthy = sig.Exceeded, sig.Detail, sig.Unit, false
+	a.Exceeded, a.Exact, a.Detail, a.Unit, a.Healthy = sig.Exceeded, sig.Exact, sig.Detail, sig.Unit, false
 	if a.Count++; sig.Expire > 0 {
 		a.ExpiresAt = now.Add(sig.Expire)
 	}

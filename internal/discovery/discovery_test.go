@@ -188,4 +188,8 @@ func TestHiddenReserveIsNoted(t *testing.T) {
 			t.Error(notes)
 		}
 	}
+	s.Monitors[0].SNMP.ReservePercent = new(5.0)
+	if notes := fmt.Sprint(s.accept("", hides, exact).Notes); strings.Contains(notes, "reserve") {
+		t.Error(notes)
+	}
 }

@@ -69,8 +69,9 @@ type Verdict struct {
 	NoData   bool           `json:"no_data,omitempty"`
 	Message  string         `json:"message,omitempty"`
 	Values   []Value        `json:"values,omitempty"`
-	// Exceeded is for the alert. It is set in the changes that [State.Observe] returns.
+	// Exceeded and Exact are for the alert. They are set in the changes that [State.Observe] returns.
 	Exceeded []string `json:"-"`
+	Exact    bool     `json:"-"`
 }
 
 // Measurements formats the values.

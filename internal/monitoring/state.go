@@ -29,7 +29,7 @@ type itemState struct {
 	used     bool // it has been seen other than Down; a path, as a mount point
 	idle     bool // it is Down, and has never been used; or it stands for an empty table of a device
 	estimate bool // the last result
-	exact    bool // the signalled problem was measured, not estimated
+	exact    bool // see [alert.Alert.Exact]
 	listed   bool // by the current result
 }
 
@@ -52,7 +52,7 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	if i.exceeded = a.Exceeded; a.Exceeded == nil {
 		i.exceeded = exceededInMessage(p, a)
 	}
-	i.exact = a.NoData || !strings.Contains(a.Message, "; estimated")
+	i.exact = a.Exact
 }
 
 // exceededInMessage reads an alert of an older release, which named the metrics only there.
@@ -111,6 +111,7 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 		i := s.item(item.Key)
 		if exceeded, noData := i.exceeded, i.noData; i.observe(p, item) {
 			v := i.last
+			v.Exact = i.exact
 			v.Exceeded, i.message = append([]string{}, i.exceeded...), v.Message // never nil
 			switch metric := p.unjudged(item, exceeded); {
 			case v.Priority != alert.OK:
@@ -218,10 +219,10 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	if v.NoData && i.priority != alert.OK && !i.resend {
 		v.Priority = i.priority // as in the alert, no data lowers nothing
 	}
-	if !v.NoData {
-		i.exact = !item.Estimated
-	}
-	changed = v.Priority != i.priority || v.NoData != i.noData || i.resend || i.otherRecovery(p, exceeded)
+	measured := !v.NoData && !item.Estimated && p.SNMP != nil && p.SNMP.Table == "storage"
+	exact := len(exceeded) > 0 && (measured || i.exact && !i.resend)
+	changed = v.Priority != i.priority || v.NoData != i.noData || i.resend || i.otherRecovery(p, exceeded) || exact != i.exact
+	i.exact = exact
 	i.priority, i.noData, i.exceeded, i.streak, i.resend = v.Priority, v.NoData, exceeded, 0, false
 	return changed
 }

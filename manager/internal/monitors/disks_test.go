@@ -54,6 +54,8 @@ func TestSimEstimateIsUnknownWithoutAnAlert(t *testing.T) {
 		if a := awaitAlerts(s, false, "disks")[0]; a.Priority != alert.Critical {
 			s.Errorf("got %+v", a)
 		}
+		report(monitoring.Item{Key: "/run"}.With("used_percent", 1)) // it is unmounted
+		time.Sleep(10 * time.Second)
 		s.Kill(tasktest.A)
 		report(root.With("used_percent", 20))
 		if a := awaitAlerts(s, true, "disks")[0]; a.Priority != alert.Removed || !strings.HasSuffix(a.Message, "used_percent=20; estimated") {
@@ -66,7 +68,11 @@ func TestSimEstimateIsUnknownWithoutAnAlert(t *testing.T) {
 func TestSimEstimateEndsNoMeasuredProblem(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		report := disks(s, monitoring.Item{Key: "/"}.With("used_percent", 100))
-		report(monitoring.Item{Key: "/", Estimated: true, Message: "estimated"}.With("used_percent", 70))
+		estimate := monitoring.Item{Key: "/", Estimated: true, Message: "estimated"}
+		report(estimate.With("used_percent", 94))
+		time.Sleep(10 * time.Second)
+		s.Transfer()
+		report(estimate.With("used_percent", 70))
 		var a alert.Alert
 		for range 2 {
 			time.Sleep(10 * time.Second)

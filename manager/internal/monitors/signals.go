@@ -63,7 +63,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	changes := in.state.Observe(in.policy, r)
 	for _, v := range changes {
 		message := cmp.Or(v.Message, strings.TrimSuffix("healthy: "+v.Measurements(), ": "))
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: message, Exceeded: v.Exceeded})
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: message, Exceeded: v.Exceeded, Exact: v.Exact})
 		e.notify()
 	}
 	e.satisfy(in, at, r)
