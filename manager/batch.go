@@ -48,6 +48,7 @@ func (s batchService) StartDays(ctx context.Context, a httpapi.Actor, req batch.
 			if err != nil {
 				return batch.StartedDays{}, err
 			}
+			day.Note += start.Mark(&js)
 			notes, err := scheduler.CheckDay(ctx, ses.store, &js)
 			if err != nil {
 				return batch.StartedDays{}, err
@@ -83,7 +84,7 @@ func (s batchService) checkResume(ctx context.Context, op futago.JobOperation) e
 	case err != nil:
 		return err
 	case v.Start.ClusterVersion >= clusterversion.V3:
-		return scheduler.RefuseMadeUp(ctx, ses.store, v, op)
+		return cmp.Or(scheduler.RefuseMadeUp(ctx, ses.store, v, op), scheduler.RefuseReplanned(ctx, ses.replica, v, op, s.m.now()))
 	case op.Verb == batch.Resume:
 		return futago.Errorf(futago.CodeConflict, "session %s began before cluster version 3, so it cannot be resumed", op.Session).WithAction("start its failed jobs")
 	}
@@ -139,11 +140,10 @@ func (s batchService) ChangePlannedRun(ctx context.Context, a httpapi.Actor, nam
 	if err != nil {
 		return run, err
 	}
-	before := slices.Clone(stateOf(states, name).Changes)
 	step, run, err := x.Operate(private.Key{}, stateOf(states, name), op, a.Name, s.m.now())
 	var done []futago.JobID
 	if err == nil && (op.Verb == "restore" || op.Verb == "move") {
-		done, err = scheduler.CheckRevived(ctx, ses.store, u, t.Start.Job, before, step.State.Changes)
+		done, err = scheduler.CheckRevived(ctx, ses.store, u, t.Start.Job, cmp.Or(run.Due, run.At))
 	}
 	for i := 0; err == nil && i < len(done); i++ {
 		reports, skip := step.Reports, batch.PlanOperation{Verb: "skip", At: run.At, Job: done[i], Comment: "it has already run for this day"}

@@ -4,15 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/futago/futago"
 	nightly "github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/store/internal/litedb"
 )
-
-// makeUpWindow bounds how long after a failure a list searches for the run that made it up.
-const makeUpWindow = 31 * 24 * time.Hour
 
 // markMadeUp names the successful make-up run of each failed session, with one query for each unit.
 func markMadeUp(ctx context.Context, c *litedb.Conn, list []futago.SessionHead) error {
@@ -27,7 +23,7 @@ func markMadeUp(ctx context.Context, c *litedb.Conn, list []futago.SessionHead) 
 		if slices.ContainsFunc(heads, func(h *futago.SessionHead) bool { return h.Trigger.Run != "" || nightly.ListedWork(h).ForDay() }) {
 			kind = `"kind":`
 		}
-		from, to := heads[len(heads)-1].StartedAt, heads[0].Whole.EndedAt.Add(makeUpWindow)
+		from, to := heads[len(heads)-1].StartedAt, heads[0].Whole.EndedAt.Add(nightly.MakeUpWindow)
 		err := c.Query(ctx, func(row litedb.Row) error { return markMadeUpBy(ctx, c, row, heads) },
 			sessionsListed+`WHERE s.unit = ? AND s.ended BETWEEN ? AND ? AND instr(s.doc, ?) AND `+sessionResults["succeeded"],
 			string(unit), from.UnixNano(), to.UnixNano(), kind)

@@ -104,9 +104,11 @@ func edit(c *batch.Change, op batch.PlanOperation, now time.Time) error {
 	case "release":
 		c.Hold, c.Skip = without(c.Hold, named), without(c.Skip, named)
 	case "cancel":
-		c.Cancel = true
+		c.Cancel, c.Comment = true, ""
 	case "move":
-		c.At, c.Cancel = op.To.UTC(), false
+		if c.At = op.To.UTC(); c.Cancel {
+			c.Cancel, c.Comment = false, ""
+		}
 	case "restore":
 		*c = batch.Change{Due: c.Due, At: c.Due}
 	default:

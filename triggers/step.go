@@ -74,7 +74,7 @@ func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step
 		since = lost.last // these can still be started, should the clock be set back
 	}
 	s.Seen, s.Done = until, cover(s.Done, futago.Period{From: since, Until: until})
-	s.Changes = without(s.Changes, func(c batch.Change) bool { return c.Done && !c.Due.After(until) })
+	s.Changes = without(s.Changes, func(c batch.Change) bool { return expired(c, until) })
 	step := Step{State: s}
 	if lost.count > 0 {
 		step.report(x, "it was due %s, but could not be started in time: no session was started", lost)

@@ -4,9 +4,13 @@ import (
 	"cmp"
 	"maps"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 )
+
+// MakeUpWindow is how long lists and plans expect a run to be made up.
+const MakeUpWindow = 31 * 24 * time.Hour
 
 // Work is what a session was started for.
 type Work struct {

@@ -56,7 +56,7 @@ func (x Export) Write(ctx context.Context, to io.Writer, from Source) error {
 
 func (x Export) session(ctx context.Context, w *csv.Writer, from Source, h *futago.SessionHead) error {
 	whole := futago.SessionTree{SessionJob: h.Whole}
-	whole.StartedAt = h.StartedAt
+	whole.StartedAt = cmp.Or(h.Whole.TurnAt, h.StartedAt)
 	if h.MadeUpBy != "" {
 		whole.Detail = strings.TrimPrefix(whole.Detail+"; made up by "+h.MadeUpBy, "; ")
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/store"
 )
@@ -64,7 +63,7 @@ func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (notes
 		case batch.Succeeded(&h.Whole) && !told[h.Whole.Job]:
 			notes, told[h.Whole.Job] = notes+"; "+string(h.Whole.Job)+" has already succeeded in session "+h.ID, true
 		}
-		if own && h.Trigger.Kind == "schedule" {
+		if own {
 			planned, err := readSession(ctx, db, h.ID)
 			if err != nil {
 				return "", err
@@ -75,7 +74,7 @@ func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (notes
 	return notes, nil
 }
 
-// keepSkips skips the jobs that the scheduled session was to skip. After an edit of the unit, that
+// keepSkips skips the jobs that an earlier attempt was to skip. After an edit of the unit, that
 // may have been its own setting, so an operator decides.
 func keepSkips(s *futago.JobSession, planned *batch.Session) (notes string) {
 	if planned == nil {
@@ -87,9 +86,9 @@ func keepSkips(s *futago.JobSession, planned *batch.Session) (notes string) {
 			return false
 		}
 		switch j, state := batch.Find(top, was.ID), planned.Job(was.ID); {
-		case j == nil || j == top || j.Skip || !state.WasSkip && state.Reason != futago.JobSkipped:
+		case j == nil || j == top || j.Skip || j.Hold || !state.WasSkip && state.Reason != futago.JobSkipped:
 		case planned.Start.Unit.Revision == s.Unit.Revision:
-			j.Skip, notes = true, notes+"; job "+string(j.ID)+" is skipped, as planned for this run"
+			notes += skipAsPlanned(j)
 		default:
 			j.Hold, notes = true, notes+"; job "+string(j.ID)+" is held, because session "+planned.Start.ID+" was to skip it"
 		}
@@ -124,31 +123,4 @@ func nestedMakeUps(ctx context.Context, db *store.Store, net *futago.Job, day st
 		}
 		list = slices.Concat(list, own, deeper)
 	}
-}
-
-// CheckRevived keeps a cancelled run from being planned again after it has been started with --day.
-// If only parts of it were, it returns those that have succeeded.
-func CheckRevived(ctx context.Context, db *store.Store, u *futago.JobUnit, part futago.JobID, before, after []batch.Change) (done []futago.JobID, _ error) {
-	i := slices.IndexFunc(before, func(c batch.Change) bool {
-		k := batch.IndexOf(after, c.Due)
-		return c.Cancel && !c.Done && (k < 0 || !after[k].Cancel)
-	})
-	home, err := zone.Load(cmp.Or(u.TimeZone, "UTC"))
-	if i < 0 || err != nil {
-		return nil, err
-	}
-	list, err := makeUps(ctx, db, u.ID, before[i].Due.In(home).Format(time.DateOnly), before[i].Due)
-	for _, h := range list {
-		switch job := h.Whole.Job; {
-		case job == u.ID || job == part:
-			return nil, futago.Errorf(futago.CodeConflict, "session %s has taken the place of this run, so it would run twice", h.ID).
-				WithAction("to run it again, use futago jobs run %s --day %s", u.ID, h.Day)
-		case batch.Find(batch.Find(&u.Job, part), job) == nil:
-		case h.Whole.State != futago.JobEnded:
-			return nil, stillOpen(&h)
-		case batch.Succeeded(&h.Whole):
-			done = append(done, job)
-		}
-	}
-	return done, err
 }

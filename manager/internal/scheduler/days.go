@@ -41,7 +41,7 @@ func ManualStarts(ctx context.Context, replica *task.Replica, req batch.Business
 	for _, day := range days {
 		m, err := p.nestedOrOwn(ctx, replica, day)
 		if err == nil && !m.LeftOut {
-			err = p.refusePlanned(ctx, replica, m.Cause.Due, now)
+			m.skip, err = refusePlanned(ctx, replica.Store, schedules, m.Cause.Due, now)
 		}
 		if err != nil {
 			return nil, err
@@ -94,29 +94,6 @@ type makeUp struct {
 	clock     time.Time // the requested time of day
 	usesDay   bool
 	units     []futago.JobUnit // all, once they are needed
-}
-
-// refusePlanned keeps a run from being made up while its schedule will still start it.
-func (p *makeUp) refusePlanned(ctx context.Context, replica *task.Replica, due, now time.Time) error {
-	states, err := replica.Store.TriggerStates(ctx)
-	if err != nil {
-		return err
-	}
-	for _, x := range p.schedules {
-		planned := due.After(now) && len(x.Plan(due, due.Add(time.Second), 1)) > 0
-		for _, s := range states {
-			if i := batch.IndexOf(s.Changes, due); s.Trigger == x.Name && i >= 0 {
-				planned = s.Changes[i].At.After(now) && !s.Changes[i].Cancel
-			}
-		}
-		if stored, err := replica.Store.Trigger(ctx, x.Name); err != nil {
-			return err
-		} else if planned && !stored.Disabled {
-			return futago.Errorf(futago.CodeConflict, "trigger %s has yet to start the run of %s, so it would run twice", x.Name, due.Format(dueLayout)).
-				WithAction("move that run, or use futago trigger cancel %s %s; for an additional run, choose another --time", x.Name, due.Format(time.RFC3339))
-		}
-	}
-	return nil
 }
 
 func at(day, clock time.Time, in *time.Location) time.Time {

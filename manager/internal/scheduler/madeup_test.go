@@ -155,18 +155,17 @@ func TestSimMakeUpFollowsThePlan(t *testing.T) {
 			s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: js.ID, Job: "a", Verb: "deny", By: "test"}}))
 			return js.Unit.Jobs[1]
 		}
-		cancelled := []batch.Change{{Due: due, Cancel: true}}
 		part, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: "u", Job: "a"}, futago.JobTrigger{Kind: "manual", Due: due})
 		s.Must(err)
 		s.Must(s.Propose(&command.StartSession{Session: part}))
 		s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: part.ID, Verb: "approve", By: "test"}}))
-		if done, err := scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, "", cancelled, nil); err != nil || len(done) != 1 || done[0] != "a" {
+		if done, err := scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, "", due); err != nil || len(done) != 1 || done[0] != "a" {
 			s.Errorf("after a part has run, got %v, %v", done, err)
 		}
 		if fail("schedule"); !fail("manual").Skip {
 			s.Error("the planned skip was dropped")
 		}
-		if _, err := scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, "", cancelled, nil); err == nil {
+		if _, err := scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, "", due); err == nil {
 			s.Error("a run that was made up can be restored")
 		}
 		u, err = l.Replica.Store.JobUnit(s.Context(), "u")
