@@ -198,8 +198,8 @@ func (s *State) Refresh() (changed []Verdict) {
 
 func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	v, exceeded := p.judge(item, i)
-	if item.Estimated && i.exact && len(i.exceeded) > 0 && !i.resend && v.Priority.Rank() < i.priority.Rank() {
-		v.Priority, v.NoData, v.Message, exceeded = alert.Unknown, true, "the exact value is no longer reported; "+v.Message, i.exceeded
+	if item.Estimated && i.exact && !i.resend && p.unjudged(item, i.exceeded) == "" && v.Priority.Rank() < i.priority.Rank() {
+		v.Priority, v.NoData, v.Message, exceeded = alert.Unknown, true, "the exact value is no longer reported, so check df and resolve the alert if it is over; "+v.Message, i.exceeded
 	}
 	inUse := item.Outcome != Down && item.Outcome != NoData
 	if p.measuresPath() {

@@ -87,6 +87,18 @@ func TestSimEstimateEndsNoMeasuredProblem(t *testing.T) {
 	})
 }
 
+func TestSimDeletedThresholdEndsAMeasuredProblem(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		report := disks(s, monitoring.Item{Key: "/"}.With("used_percent", 100))
+		report(monitoring.Item{Key: "/", Estimated: true}.With("used_percent", 70))
+		time.Sleep(5 * time.Second)
+		s.Set(monitoring.Monitors, `{"name":"disks","on":"linux","every":"1s","snmp":{"table":"storage"}}`)
+		if a := awaitAlerts(s, true, "disks")[0]; a.Priority != alert.Removed {
+			s.Errorf("got %+v", a)
+		}
+	})
+}
+
 func TestSimEmptyTableIsNeverDown(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		const lowest = `sum(min_over_time(monitor_up{monitor="sensors"}[1m])) or vector(7)`
