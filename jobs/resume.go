@@ -41,7 +41,7 @@ func (s *session) resume(i int) *futago.Error {
 		return s.heldOutside()
 	}
 	if s.over() && s.origin().IsZero() && cancelled(s.e.wholeOf(s.After)) {
-		return refuse("it follows session %s, which was cancelled", s.After).WithAction("resume that first, or use futago session start %s", s.ID)
+		return refuse("it follows session %s, which was cancelled", s.After).WithAction("if that day is done or not needed, use futago session start %s; otherwise resume it first", s.ID)
 	}
 	if p := s.newRetries().closedNet(i); p >= 0 && j.State == futago.JobEnded {
 		return refuse("net %s was stopped, or does not run now", s.jobs[p].Job).WithAction("%s", s.closedNetHint(p))

@@ -153,9 +153,9 @@ func (x *Trigger) Outlook(k private.Key, s futago.TriggerState, now time.Time) (
 // Zone returns the time zone of a trigger that has a schedule.
 func (x *Trigger) Zone(k private.Key) *time.Location { return x.schedule.Zone(k) }
 
-// expired reports whether a change is no longer needed. A cancelled run keeps its skips for a make-up run.
+// expired reports whether a change is no longer needed. A cancelled run keeps its skips and holds for a make-up run.
 func expired(c batch.Change, now time.Time) bool {
-	if c.Cancel && len(c.Skip) > 0 {
+	if c.Cancel && len(c.Skip)+len(c.Hold) > 0 {
 		now = now.Add(-batch.MakeUpWindow)
 	}
 	return c.Done && !c.Due.After(now)

@@ -56,7 +56,9 @@ func (x Export) Write(ctx context.Context, to io.Writer, from Source) error {
 
 func (x Export) session(ctx context.Context, w *csv.Writer, from Source, h *futago.SessionHead) error {
 	whole := futago.SessionTree{SessionJob: h.Whole}
-	whole.StartedAt = cmp.Or(h.Whole.TurnAt, h.StartedAt)
+	if h.Whole.Reason != futago.JobStopped || !h.Whole.StartedAt.IsZero() { // unless it was cancelled
+		whole.StartedAt = cmp.Or(h.Whole.TurnAt, h.StartedAt)
+	}
 	if h.MadeUpBy != "" {
 		whole.Detail = strings.TrimPrefix(whole.Detail+"; made up by "+h.MadeUpBy, "; ")
 	}

@@ -68,25 +68,28 @@ func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (notes
 			if err != nil {
 				return "", err
 			}
-			notes += keepSkips(s, planned)
+			notes += keepMarks(s, planned)
 		}
 	}
 	return notes, nil
 }
 
-// keepSkips skips the jobs that an earlier attempt was to skip. After an edit of the unit, that
+// keepMarks takes over the planned skips and unreleased holds of an earlier attempt. After an edit of the unit, a skip
 // may have been its own setting, so an operator decides.
-func keepSkips(s *futago.JobSession, planned *batch.Session) (notes string) {
+func keepMarks(s *futago.JobSession, planned *batch.Session) (notes string) {
 	if planned == nil {
 		return ""
 	}
 	top := batch.Find(&s.Unit.Job, s.Job)
 	batch.First(&planned.Start.Unit.Job, func(was *futago.Job) bool {
-		if !was.Skip {
+		if !was.Skip && !was.Hold {
 			return false
 		}
 		switch j, state := batch.Find(top, was.ID), planned.Job(was.ID); {
-		case j == nil || j == top || j.Skip || j.Hold || !state.WasSkip && state.Reason != futago.JobSkipped:
+		case j == nil || j == top || j.Skip || j.Hold:
+		case !was.Skip && state.WasHeld:
+			notes += holdAsPlanned(j)
+		case !was.Skip || !state.WasSkip && state.Reason != futago.JobSkipped:
 		case planned.Start.Unit.Revision == s.Unit.Revision:
 			notes += skipAsPlanned(j)
 		default:

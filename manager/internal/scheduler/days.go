@@ -41,7 +41,7 @@ func ManualStarts(ctx context.Context, replica *task.Replica, req batch.Business
 	for _, day := range days {
 		m, err := p.nestedOrOwn(ctx, replica, day)
 		if err == nil && !m.LeftOut {
-			m.skip, err = refusePlanned(ctx, replica.Store, schedules, m.Cause.Due, now)
+			m.change, err = refusePlanned(ctx, replica.Store, schedules, m.Cause.Due, now)
 		}
 		if err != nil {
 			return nil, err

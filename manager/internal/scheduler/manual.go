@@ -20,7 +20,7 @@ type Manual struct {
 	Cause     futago.JobTrigger
 	Day, Note string
 	LeftOut   bool
-	skip      []futago.JobID // in the cancelled run that it replaces
+	change    batch.Change // of the cancelled run that it replaces
 }
 
 // Unscheduled returns a start without a business day. Jobs that need a due time get now.

@@ -66,13 +66,13 @@ func (p *makeUp) choices(runs []futago.SessionHead) string {
 		list = append(list, "--trigger "+x.Name)
 	}
 	for _, h := range runs {
-		flags := "--time " + p.clockOf(&h)
+		words := []string{"--time", p.clockOf(&h)}
 		for _, name := range slices.Sorted(maps.Keys(h.Given)) {
 			if h.Given[name] != futago.Masked {
-				flags += fmt.Sprintf(" --set %s=%.80q", name, h.Given[name])
+				words = append(words, fmt.Sprintf("--set %s=%.80q", name, h.Given[name]))
 			}
 		}
-		if len(list) < 10 && !slices.Contains(list, flags) {
+		if flags := strings.Join(words, " "); len(list) < 10 && !slices.Contains(list, flags) {
 			list = append(list, flags)
 		}
 	}
@@ -100,7 +100,8 @@ func (p *makeUp) refuseCallers(ctx context.Context, replica *task.Replica, day t
 			return err
 		}
 	}
-	for _, u := range callers(p.units, p.unit) {
+	for _, c := range callers(p.units, p.unit) {
+		u := c.unit
 		sessions, errSessions := allSessions(ctx, replica.Store, futago.SessionQuery{Unit: u.ID, Day: day.Format(time.DateOnly)}, func(h *futago.SessionHead) bool {
 			return p.req.Time == "" || p.clockOf(h) == p.clock.Format("15:04")
 		})
@@ -115,20 +116,27 @@ func (p *makeUp) refuseCallers(ctx context.Context, replica *task.Replica, day t
 		// A unit's own schedule may be due at the same time.
 		if (sessions != nil || slices.ContainsFunc(schedules, selected)) && !slices.ContainsFunc(p.schedules, selected) {
 			return futago.Errorf(futago.CodeConflict, "unit %s runs as part of %s, which has not started it for %s", p.unit.ID, u.ID, day.Format(time.DateOnly)).
-				WithAction("run or resume %s; for an additional run, choose a --time at which that is not due", u.ID)
+				WithAction("resume %s if it has failed, or use futago jobs run %[1]s %s --day %s; for an additional run, choose a --time at which it is not due",
+					u.ID, c.job, day.Format(time.DateOnly))
 		}
 	}
 	return nil
 }
 
+// caller is a unit and its first job that starts another unit.
+type caller struct {
+	unit *futago.JobUnit
+	job  futago.JobID
+}
+
 // callers returns the units that start one, directly or through others.
-func callers(all []futago.JobUnit, first *futago.JobUnit) []*futago.JobUnit {
-	list, seen := []*futago.JobUnit{first}, map[futago.JobID]bool{first.ID: true}
+func callers(all []futago.JobUnit, first *futago.JobUnit) []caller {
+	list, seen := []caller{{unit: first}}, map[futago.JobID]bool{first.ID: true}
 	for n := 0; n < len(list); n++ {
-		starts := func(j *futago.Job) bool { return j.Start != nil && j.Start.Unit == list[n].ID }
+		starts := func(j *futago.Job) bool { return j.Start != nil && j.Start.Unit == list[n].unit.ID }
 		for i := range all {
-			if u := &all[i]; !seen[u.ID] && batch.First(&u.Job, starts) != nil {
-				list, seen[u.ID] = append(list, u), true
+			if u, j := &all[i], batch.First(&all[i].Job, starts); j != nil && !seen[u.ID] {
+				list, seen[u.ID] = append(list, caller{u, j.ID}), true
 			}
 		}
 	}

@@ -15,39 +15,49 @@ import (
 )
 
 // refusePlanned keeps a run from being made up while its schedule will still start it. Otherwise
-// it returns the jobs that the plan skips in that run.
-func refusePlanned(ctx context.Context, db *store.Store, schedules []*triggers.Trigger, due, now time.Time) (skip []futago.JobID, _ error) {
+// it returns what operators have changed about that run.
+func refusePlanned(ctx context.Context, db *store.Store, schedules []*triggers.Trigger, due, now time.Time) (change batch.Change, _ error) {
 	states, err := db.TriggerStates(ctx)
 	if err != nil {
-		return nil, err
+		return change, err
 	}
 	for _, x := range schedules {
 		planned := due.After(now) && len(x.Plan(due, due.Add(time.Second), 1)) > 0
 		for _, s := range states {
 			if i := batch.IndexOf(s.Changes, due); s.Trigger == x.Name && i >= 0 {
 				planned = s.Changes[i].At.After(now) && !s.Changes[i].Cancel
-				skip = append(skip, s.Changes[i].Skip...)
+				change = s.Changes[i]
 			}
 		}
 		if stored, err := db.Trigger(ctx, x.Name); err != nil {
-			return nil, err
+			return change, err
 		} else if planned && !stored.Disabled {
-			return nil, futago.Errorf(futago.CodeConflict, "trigger %s has yet to start the run of %s, so it would run twice", x.Name, due.Format(dueLayout)).
+			return change, futago.Errorf(futago.CodeConflict, "trigger %s has yet to start the run of %s, so it would run twice", x.Name, due.Format(dueLayout)).
 				WithAction("move that run, or use futago trigger cancel %s %s; for an additional run, choose another --time", x.Name, due.Format(time.RFC3339))
 		}
 	}
-	return skip, nil
+	return change, nil
 }
 
-// Mark skips the jobs in a session that the plan skipped, and returns notes for the operator.
+// Mark skips and holds jobs within a session as the plan did, and returns notes for the operator.
 func (m *Manual) Mark(s *futago.JobSession) (notes string) {
 	top := batch.Find(&s.Unit.Job, s.Job)
-	for _, id := range m.skip {
+	for _, id := range m.change.Skip {
 		if j := batch.Find(top, id); j != nil && j != top {
 			notes += skipAsPlanned(j)
 		}
 	}
+	for _, id := range m.change.Hold {
+		if j := batch.Find(top, id); j != nil && j != top {
+			notes += holdAsPlanned(j)
+		}
+	}
 	return notes
+}
+
+func holdAsPlanned(j *futago.Job) (note string) {
+	j.Hold = true
+	return "; job " + string(j.ID) + " is held, as planned for this run"
 }
 
 func skipAsPlanned(j *futago.Job) (note string) {
