@@ -164,7 +164,12 @@ func (q *queue) backlog() (n int) {
 // owes reports whether a channel has a message about a subject that no recipient has.
 func (s *State) owes(channel string, subject Subject) bool {
 	q := s.outbox[channel]
-	return q != nil && slices.ContainsFunc(q.waiting[subject.strand()], func(d *Delivery) bool { return d.recipients() == nil })
+	return q != nil && slices.ContainsFunc(q.waiting[subject.strand()], func(d *Delivery) bool { return d.recipients() == nil && d.about(subject) })
+}
+
+// about reports whether a message has a pending notice of a subject, and not just of its strand.
+func (d *Delivery) about(subject Subject) bool {
+	return slices.ContainsFunc(d.Alerts, func(n Notice) bool { return n.Subject == subject && !slices.Contains(d.Parts, n.Part()) })
 }
 
 // before returns, for each subject of d that has one, the message that precedes d.

@@ -124,7 +124,8 @@ func (s *State) routineMessage(now time.Time, channel string) (d Delivery, due b
 	}
 	for t.Renew && len(r.alerts) > 0 {
 		for _, id := range r.alerts[:min(len(r.alerts), maxNotices)] {
-			if a := s.live[id]; a != nil && a.Open() && a.notified(channel) >= 0 && len(q.waiting[a.strand()]) == 0 {
+			if a := s.live[id]; a != nil && a.Open() && a.notified(channel) >= 0 &&
+				!slices.ContainsFunc(q.waiting[a.strand()], func(d *Delivery) bool { return d.about(a.Subject) }) {
 				d.Alerts = append(d.Alerts, Notice{
 					ID: a.ID, Subject: a.Subject, Priority: a.Notified[a.notified(channel)].Priority, Message: a.Message, Since: a.Since,
 					Reason: "reminder", NoData: a.NoData, Flapping: a.Flapping, Detail: a.Detail, Unit: a.Unit,

@@ -1,0 +1,38 @@
+package alert_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/futago/futago/internal/alert"
+)
+
+const jobsOnly = "routes: [{name: r, alerts: 'job-*', priorities: [info, critical], channels: ops, group_wait: 0s}]"
+
+func (w *world) job(name string, p alert.Priority) {
+	w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Subject: alert.Subject{Source: alert.FromSystem, Name: name, Key: "load"}, Priority: p}}})
+}
+
+func TestJobMessagesKeepTheirOrderInAnOutage(t *testing.T) {
+	w := newWorld(t, jobsOnly)
+	w.Version, w.broken = 3, map[string]alert.Attempt{"ops": {Error: "503"}}
+	w.job("job-started", alert.Info)
+	w.play("1s; 1m", true)
+	w.job("job-result", alert.Critical)
+	w.play("1s", true)
+	w.broken = nil
+	w.play("10m > ops:load=info ops:load=critical", true)
+}
+
+func TestQueuedStartDoesNotHideALostFailure(t *testing.T) {
+	w := newWorld(t, jobsOnly)
+	w.Version, w.broken = 3, map[string]alert.Attempt{"ops": {Error: "400", Permanent: true}}
+	w.config.Traits = map[string]alert.Traits{"ops": {Revision: "1"}}
+	w.job("job-result", alert.Critical)
+	w.step("0s")
+	w.job("job-started", alert.Info)
+	w.play("1s"+strings.Repeat("; 10s", 8), false)
+	w.shows(1, "not delivered on ops: 400")
+	w.broken, w.config.Traits["ops"] = nil, alert.Traits{Revision: "2"}
+	w.play("1s > ops:load=critical", true)
+}
