@@ -48,7 +48,7 @@ func markMadeUpBy(ctx context.Context, c *litedb.Conn, row litedb.Row, failed []
 	later.Whole, err = parseDoc[futago.SessionJob](c.Path(), classSessionJob, row[7:])
 	work := nightly.ListedWork(&later)
 	for _, h := range failed {
-		if err == nil && h.MadeUpBy == "" && h.Day == later.Day && later.Whole.EndedAt.After(h.StartedAt) && work.Same(nightly.ListedWork(h)) {
+		if err == nil && h.MadeUpBy == "" && h.Day == later.Day && later.Whole.EndedAt.After(h.StartedAt) && work.Overlaps(nightly.ListedWork(h)) {
 			var done bool
 			if done, err = repairs(ctx, c, later.ID, h.ID); done {
 				h.MadeUpBy = later.ID
@@ -67,6 +67,9 @@ func repairs(ctx context.Context, c *litedb.Conn, laterID, failedID string) (boo
 	}
 	later, failed := nightly.Session(a), nightly.Session(b)
 	states := later.States()
+	if whole := states[nightly.WorkOf(&failed.Start).Whole]; whole == nil || !nightly.Succeeded(whole) {
+		return false, nil
+	}
 	for i := range failed.Jobs {
 		was := &failed.Jobs[i]
 		j := states[was.Job]

@@ -55,21 +55,24 @@ func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (notes
 	}
 	told := map[futago.JobID]bool{}
 	for _, h := range slices.Concat(others, nested) {
-		own := h.Unit == work.Unit
-		switch {
-		case own && batch.Find(top, h.Whole.Job) == nil && batch.Find(batch.Find(&s.Unit.Job, h.Whole.Job), work.Whole) == nil: // another part
-		case h.Whole.State != futago.JobEnded:
+		own, done := h.Unit == work.Unit, h.Whole
+		within := !own || batch.Find(top, done.Job) != nil
+		if h.Whole.State != futago.JobEnded && (within || batch.Find(batch.Find(&s.Unit.Job, done.Job), work.Whole) != nil) {
 			return "", stillOpen(&h)
-		case batch.Succeeded(&h.Whole) && !told[h.Whole.Job]:
-			notes, told[h.Whole.Job] = notes+"; "+string(h.Whole.Job)+" has already succeeded in session "+h.ID, true
 		}
+		var earlier *batch.Session
 		if own {
-			planned, err := readSession(ctx, db, h.ID)
-			if err != nil {
+			if earlier, err = readSession(ctx, db, h.ID); err != nil {
 				return "", err
 			}
-			notes += keepMarks(s, planned)
 		}
+		if !within && earlier != nil {
+			done = earlier.Job(work.Whole)
+		}
+		if batch.Succeeded(&done) && !told[done.Job] {
+			notes, told[done.Job] = notes+"; "+string(done.Job)+" has already succeeded in session "+h.ID, true
+		}
+		notes += keepMarks(s, earlier)
 	}
 	return notes, nil
 }

@@ -41,7 +41,7 @@ func ManualStarts(ctx context.Context, replica *task.Replica, req batch.Business
 	for _, day := range days {
 		m, err := p.nestedOrOwn(ctx, replica, day)
 		if err == nil && !m.LeftOut {
-			m.change, err = refusePlanned(ctx, replica.Store, schedules, m.Cause.Due, now)
+			err = m.refusePlanned(ctx, replica.Store, schedules, now, "; for an additional run, choose another --time")
 		}
 		if err != nil {
 			return nil, err

@@ -50,7 +50,7 @@ func TestSimMadeUpRunIsNotResumed(t *testing.T) {
 	})
 }
 
-// Each step is "run NAME UNIT [TIME] [AFTER]", "VERB SESSION JOB", "state SESSION STATE" or "by SESSION OTHER",
+// Each step is "run NAME UNIT[/JOB] [TIME] [AFTER]", "revive SKIPPED", "VERB SESSION JOB", "state SESSION STATE" or "by SESSION OTHER",
 // which names the session that made it up. A leading ! expects a refusal. The child of P is P/.
 func TestSimAttemptsAtOneRun(t *testing.T) {
 	const parentTwice = "run P p; deny P/ a; run Q p; approve Q/ a; approve Q/ b; approve Q z; "
@@ -66,8 +66,12 @@ func TestSimAttemptsAtOneRun(t *testing.T) {
 		"the parent is yet to start it": "run S k 01:00; run P p 06:00 S; !run K k; stop P p; !run K k; !run K k 06:00; run K k 07:00",
 		"its second attempt is yet to": "run S k 01:00; run P p 06:00; deny P/ a; run Q p 06:00 S; stop Q p; run K k; !resume Q p; approve K a; approve K b; " +
 			"!resume Q p; skip Q s; resume Q p",
-		"a cancelled range": "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
-		"a range continues": "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
+		"a part with a failed child":    "run P p/s; !revive -; approve P/ a; deny P/ b; !revive -; resume P s; approve P/ b; revive s",
+		"a part whose child is made up": "run P p/s; deny P/ a; run K k; approve K a; approve K b; !revive -; end P s; revive s",
+		"a part and the whole":          "run P p/z; deny P z; revive -; run Q p; !revive -; approve Q/ a; approve Q/ b; approve Q z; by P Q",
+		"the whole and a part":          "run P p; deny P/ a; run Q p/z; approve Q z; by P -",
+		"a cancelled range":             "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
+		"a range continues":             "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
 	} {
 		t.Run(name, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {
@@ -107,7 +111,8 @@ func playAttempt(s *tasktest.Sim, ids map[string]string, w []string) (refused er
 	}
 	switch h := find(w[1]); w[0] {
 	case "run":
-		req := batch.BusinessDays{JobStart: futago.JobStart{Unit: futago.JobID(w[2])}}
+		unit, job, _ := strings.Cut(w[2], "/")
+		req := batch.BusinessDays{JobStart: futago.JobStart{Unit: futago.JobID(unit), Job: futago.JobID(job)}}
 		if req.Day = "2026-12-20"; len(w) > 3 {
 			req.Time = w[3]
 		}
@@ -120,6 +125,14 @@ func playAttempt(s *tasktest.Sim, ids map[string]string, w []string) (refused er
 		js.After, ids[w[1]] = ids[w[len(w)-1]], js.ID
 		if _, refused = scheduler.CheckDay(s.Context(), l.Replica.Store, &js); refused == nil {
 			s.Must(s.Propose(&command.StartSession{Session: js}))
+		}
+	case "revive":
+		u, err := l.Replica.Store.JobUnit(s.Context(), "p")
+		s.Must(err)
+		var done []futago.JobID
+		done, refused = scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, "", find("P").Trigger.Due)
+		if string(append(done, "-")[0]) != w[1] {
+			s.Fatalf("%s: got %v, %v", w, done, refused)
 		}
 	case "by", "state":
 		if w[0] == "by" && h.MadeUpBy != find(w[2]).ID || w[0] == "state" && string(h.Whole.State) != w[2] {
