@@ -21,6 +21,7 @@ import (
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/agent/task"
 	"github.com/futago/futago/internal/runoutput"
+	"github.com/futago/futago/internal/unixscript"
 )
 
 const (
@@ -178,6 +179,7 @@ func (h *holder) execute(line string, env []string) (pid int, end <-chan process
 	if cmd.Dir == "" {
 		cmd.Dir = h.user.directory()
 	}
+	unixscript.Conceal(cmd)
 	var readers, writers []*os.File
 	defer func() {
 		for _, w := range writers {

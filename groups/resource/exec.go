@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/unixscript"
 )
 
 // execution is an exec resource: scripts, and what they leave running.
@@ -153,6 +154,7 @@ func (x *execution) run(ctx context.Context, line string) (cmd *exec.Cmd, end <-
 		Path: "/bin/sh", Args: []string{"sh", "-c", line}, Dir: "/", Env: append(x.env.environment(), env...), Stdout: out, Stderr: out,
 		SysProcAttr: &syscall.SysProcAttr{Setsid: true, Credential: cred},
 	}
+	unixscript.Conceal(cmd)
 	if err := x.family.start(cmd); err != nil {
 		return nil, nil, futago.Errorf(futago.CodeInternal, "its script cannot be started").Wrap(err).WithAction("check that host's process limit, memory and permissions")
 	}

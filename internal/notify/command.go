@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/runstate"
+	"github.com/futago/futago/internal/unixscript"
 )
 
 // Command runs a shell command on the leader. The message is on its standard input and in
@@ -57,6 +58,7 @@ func (c *Command) send(ctx context.Context, _ *Sender, l *letter) error {
 	}
 	cmd.SysProcAttr, cmd.WaitDelay = &syscall.SysProcAttr{Setpgid: true}, time.Second
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+	unixscript.Conceal(cmd)
 	if err = cmd.Start(); err == nil {
 		runstate.Deprioritize(cmd.Process.Pid)
 		err = cmd.Wait()

@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago/internal/charset"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/unixscript"
 )
 
 // maxOutput is how much of each stream is kept.
@@ -83,6 +84,7 @@ func execute(ctx context.Context, c *monitoring.Command, setting string) (output
 	for name, value := range c.Env {
 		cmd.Env = append(cmd.Environ(), name+"="+string(value))
 	}
+	unixscript.Conceal(cmd)
 	switch err := cmd.Run(); {
 	case ctx.Err() != nil:
 		return output{stdout: stdout.text(setting)}, fmt.Errorf("%s %w", c.Run[0], errTimeout)

@@ -97,14 +97,15 @@ func (h *sshHost) start(ctx context.Context, o *futago.RunOrder) error {
 		h.preamble += "export FUTAGO_SCRIPT=" + h.session.Script + "\n"
 		line = cmp.Or(o.Command, interpreter, shell) + ` "$FUTAGO_SCRIPT"`
 	}
+	command := unixscript.Through("exec "+shell, line)
 	if o.Login {
-		shell = `"$SHELL" -l`
+		command = `exec "$SHELL" -l -c ` + quote(line)
 	}
 	if err := h.startShell(); err != nil {
 		return err
 	}
 	// The braces keep sh from running a truncated line. After an error, wait finds out.
-	_, _ = fmt.Fprintf(h.channel, "{ exec %s -c %s </dev/null; }\n", shell, quote(line))
+	_, _ = fmt.Fprintf(h.channel, "{ %s </dev/null; }\n", command)
 	return nil
 }
 
