@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/unixscript"
 )
 
 var checkTypes = map[string]string{
@@ -68,8 +67,8 @@ func (c *converter) check(v *futago.GroupVirtualService, defaults, server *state
 	case "command":
 		retries, check.Port = 0, 0
 		check.Command = withBash(forAnyServer(commandLine(s.last("misc_path")), server.arg(0)))
-		if user := cmp.Or(s.last("user").arg(0), c.scriptUser, "root"); user != "root" && check.Command != "" {
-			check.Command = "/sbin/runuser -u " + unixscript.Quote(user) + " -- " + check.Command
+		if user := cmp.Or(c.userOf(s.last("user")), "root"); user != "root" && check.Command != "" {
+			check.Command = asUser(user, check.Command)
 		}
 		check.Timeout = seconds(s.last("misc_timeout"), min(check.Interval.D(), time.Hour))
 	}

@@ -33,7 +33,7 @@ func commandLine(s *statement) string {
 func withBash(line string) string {
 	if strings.Contains(line, "[[ ") || strings.Contains(line, "&>") || strings.Contains(line, "/dev/tcp/") {
 		if program, _, _ := strings.Cut(line, " "); !strings.HasSuffix(program, "bash") {
-			return "bash -c " + unixscript.Quote(line)
+			return unixscript.Through("bash", line)
 		}
 	}
 	return line
@@ -103,4 +103,21 @@ func commandOfAll(servers []realServer, port int) string {
 		line = fmt.Appendf(line, " %s/%s) %s;;", s.Address, at, cmp.Or(s.command, "true"))
 	}
 	return string(line) + " *) echo the command has no case for this server; false;; esac"
+}
+
+// userOf returns the user that a statement names, and reports its group.
+func (c *converter) userOf(s *statement) string {
+	if group := s.arg(1); group != "" && group != s.arg(0) {
+		c.note(s.line, "group %s is not converted: the script has the groups of user %s", group, s.arg(0))
+	}
+	return cmp.Or(s.arg(0), c.scriptUser)
+}
+
+// asUser runs all of a line as another user.
+func asUser(user, line string) string {
+	runuser := "/sbin/runuser -u " + unixscript.Quote(user) + " -- "
+	if unixscript.Searches(line) || strings.ContainsAny(line, "|&;<>") {
+		return unixscript.Through(runuser+"sh", line)
+	}
+	return runuser + line
 }

@@ -66,7 +66,7 @@ virtual_server 192.0.2.20 80
 }
 virtual_server_group marks {
   fwmark 3
-  192.0.2.1-9 80
+  192.0.2.9-1 80
 }
 virtual_server group marks {
   lvs_method DR
@@ -107,7 +107,7 @@ func TestConvert(t *testing.T) {
 - {name: ip-192.0.2.20, after: [tcp-192.0.2.20-80, fwmark-3], address: {address: 192.0.2.20/24, interface: eth2}}
 `, []string{
 			"line 3: router_id lb1 is not", "line 9: authentication is not", "line 11: address option label", "line 19: quorum 2 is not",
-			"line 29: digest 00 is not", "line 34: a service has one health check", "line 40: 192.0.2.1-9 80 is not", "line 46: include more.conf is not", "fwmark-3: both hosts",
+			"line 29: digest 00 is not", "line 34: a service has one health check", "line 40: 192.0.2.9-1 80 is not", "line 46: include more.conf is not", "fwmark-3: both hosts",
 		}},
 	} {
 		want, err := yamljson.ReadOne[futago.Group]([]byte("name: web\nresources:" + tt.resources))
@@ -149,6 +149,10 @@ func TestConvert_KeepsTheMeaning(t *testing.T) {
 		{address + "track_interface { eth1 }; track_script { s } }", `"interface":{"name":"eth1"}`, "s is not defined"},
 		{scripts(`"c 192.0.2.3 192.0.2.30"; user nobody`, `"c 192.0.2.4 192.0.2.30"; user nobody`), `"/sbin/runuser -u 'nobody' -- c $FUTAGO_SERVER 192.0.2.30"`, ""},
 		{scripts(`"c 'h=192.0.2.3:80'"`, `"c 'h=192.0.2.4:80'"`), `"c 'h='$FUTAGO_SERVER':80'"`, ""},
+		{"vrrp_track_process p { process java -jar a }; " + address + "track_process { p } }", `"pgrep -f '^java -jar a$'"`, ""},
+		{"vrrp_track_process p { process java -jar a; param_match initial }; " + address + "track_process { p } }", `"pgrep -f '^java -jar a'"`, ""},
+		{"vrrp_track_process p { process /opt/a; full_command }; " + address + "track_process { p } }", `"pgrep -f '^/opt/a( |$)'"`, ""},
+		{scripts(`"a | b"; user nobody www`, `"a | b"; user nobody`), `"/sbin/runuser -u 'nobody' -- sh -c 'a | b'"`, "group www is not converted"},
 		{scripts("c db1", "c db2"), "in 192.0.2.3/*) c db1;; 192.0.2.4/*) c db2;;", ""},
 		{service + "real_server 192.0.2.3 80 { SMTP_CHECK {} } }", `"type":"tcp"`, "greeting"},
 		{service + "sorry_server 192.0.2.3 80; real_server 192.0.2.3 80 { TCP_CHECK {} } }", `"type":"tcp"`, "sorry server is left out"},
@@ -158,6 +162,21 @@ func TestConvert_KeepsTheMeaning(t *testing.T) {
 		r, err := Convert([]byte(strings.ReplaceAll(c.file, ";", "\n")), "web")
 		if got, _ := json.Marshal(r.Group); err != nil || !strings.Contains(string(got), c.want) || !strings.Contains(fmt.Sprint(r.Notes), c.note) {
 			t.Errorf("%s: %v\n%s\n%v", c.file, err, got, r.Notes)
+		}
+	}
+}
+
+func TestConvert_Ranges(t *testing.T) {
+	for text, want := range map[string]string{
+		"192.0.2.9-10": "192.0.2.9 192.0.2.10", "10.0.0.255-10.0.1.0": "10.0.0.255 10.0.1.0", "192.0.2.8/31": "192.0.2.8 192.0.2.9", "10.0.0.0/8": "",
+	} {
+		r, _ := Convert([]byte("virtual_server_group g { "+text+" 25 }\nvirtual_server group g { real_server 192.0.2.31 25 {} }"), "web")
+		var got []string
+		for _, res := range r.Group.Resources {
+			got = append(got, res.VirtualService.Address.String())
+		}
+		if strings.Join(got, " ") != want || strings.Contains(fmt.Sprint(r.Notes), "a range has at most") != (want == "") {
+			t.Errorf("%s: got %v, %v", text, got, r.Notes)
 		}
 	}
 }

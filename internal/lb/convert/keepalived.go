@@ -20,7 +20,7 @@ func (c *converter) keepalived(lines []string) error {
 	}
 	for _, global := range file.find("global_defs") {
 		global.find("enable_script_security")
-		c.scriptUser = cmp.Or(global.last("script_user").arg(0), c.scriptUser)
+		c.scriptUser = c.userOf(global.last("script_user"))
 	}
 	// More could not fit a group, and each costs a pass over its block.
 	budget := 4 * futago.MaxGroupResources
@@ -36,8 +36,13 @@ func (c *converter) keepalived(lines []string) error {
 		}
 		s.used, budget = false, budget-1
 		for _, at := range selectors {
-			if budget--; budget > 0 && c.virtualServer(s, at) {
-				s.used, at.used = true, true
+			if budget <= 0 {
+				break
+			}
+			for _, one := range c.expand(at) {
+				budget--
+				at.used = budget > 0 && c.virtualServer(s, one)
+				s.used = s.used || at.used
 			}
 		}
 	}

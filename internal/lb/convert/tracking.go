@@ -3,10 +3,13 @@ package convert
 import (
 	"cmp"
 	"reflect"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/unixscript"
 )
 
 // maxTracked bounds the passes over the file.
@@ -53,9 +56,9 @@ func (c *converter) track(file *statement, kind string, s *statement) {
 		c.note(s.line, "left out: %s is not defined in this file", s.name)
 		return
 	case kind == "track_process":
-		m.Process = &futago.MonitorProcess{Name: definition.last("process").arg(0)}
+		trackProcess(&m, definition)
 	default:
-		m.Command = &futago.MonitorCommand{Command: withBash(commandLine(definition.last("script"))), User: cmp.Or(definition.last("user").arg(0), c.scriptUser)}
+		m.Command = &futago.MonitorCommand{Command: withBash(commandLine(definition.last("script"))), User: c.userOf(definition.last("user"))}
 		m.Interval, m.Timeout = seconds(definition.last("interval"), time.Second), seconds(definition.last("timeout"), 0)
 		m.Retries = max(integer(definition.last("fall"), 1)-1, 0)
 	}
@@ -65,6 +68,24 @@ func (c *converter) track(file *statement, kind string, s *statement) {
 		m.Moves = nil
 	}
 	c.addMonitor(s.line, m)
+}
+
+// trackProcess watches a program by its name, or with pgrep if its path or arguments matter.
+func trackProcess(m *futago.GroupMonitor, definition *statement) {
+	process, match, full := definition.last("process"), definition.last("param_match"), definition.last("full_command")
+	if process.arg(0) == "" || len(process.args) == 1 && match == nil && full == nil {
+		m.Process = &futago.MonitorProcess{Name: process.arg(0)}
+		return
+	}
+	end := "$"
+	switch one := len(process.args) == 1; {
+	case one && match == nil, !one && match.arg(0) == "partial":
+		end = "( |$)"
+	case !one && match.arg(0) == "initial":
+		end = ""
+	}
+	m.Command = &futago.MonitorCommand{Command: "pgrep -f " + unixscript.Quote("^"+regexp.QuoteMeta(strings.Join(process.args, " "))+end)}
+	m.Interval = futago.Duration(time.Second)
 }
 
 func (c *converter) addMonitor(line int, m futago.GroupMonitor) {
