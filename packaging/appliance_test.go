@@ -171,6 +171,8 @@ const applianceHost = ovfDisc + `
 	qemu-img create -q -f qcow2 -F qcow2 -b "$IMAGE" a.qcow2
 	qemu-img create -q -f qcow2 -F vmdk -b "$DIR/futago.vmdk" b.qcow2
 	ovf_disc empty.iso '' '' ''
+	ovf_disc damaged.iso d 'not base64' ''
+	qemu-img create -q -f qcow2 -F qcow2 -b "$IMAGE" d.qcow2
 	qemu-img convert -O vhdx -o subformat=dynamic,block_size=1M "$IMAGE" c.vhdx
 	qemu-img create -q -f qcow2 -F vhdx -b "$DIR/c.vhdx" c.qcow2
 	invitation=$("$FUTAGO_BIN" witness invite --data witness --cluster plant1 --url https://192.168.56.1:7702)
@@ -212,12 +214,16 @@ func TestAppliance(t *testing.T) {
 	c := newGuest(t, dir, "c", 12) // the VHDX, with no disc
 	c.expect("press Enter to set up")
 	c.powerOff()
+	d := newGuest(t, dir, "d", 13, "-cdrom", dir+"/damaged.iso")
+	d.expect("user-data is unreadable")
+	d.powerOff()
 	const admin = "admin:" + adminPassword
 	b.expect("press Enter to set up")
 	awaitStatus(t, admin, "NO-SPARE", "a")
 	ssh := "ssh -i " + dir + "/key -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=" + dir + "/hosts -o LogLevel=ERROR root@192.168.56.10 "
 	fingerprint := strings.TrimSpace(eventually(t, "a's banner", ssh+"grep Fingerprint /etc/issue.d/futago.issue"))
 	shell(t, ssh+"bash -eux <<'E'"+freshMachine+"E")
+	shell(t, ssh+"'command -v curl && ! id debian && ! grep Invalid /var/log/cloud-init-output.log'")
 
 	b.answer("", "", "New password", "root of b", "Retype", "root of b", "Host name", "b", "Network interface", "")
 	b.expect(`192.168.56.2\d\d is a DHCP`)

@@ -52,7 +52,7 @@ apt-config dump --format '%F "%v";%n' Acquire >"$work/apt.conf" # this host's wa
 base=${BASE:-$work/base.tar}
 if [ ! -e "$base" ]; then
 	INITRD=No mmdebstrap --quiet --variant=apt --aptopt="$work/apt.conf" "${exclude[@]}" \
-		--include=linux-image-amd64,grub-cloud-amd64,systemd-sysv,systemd-resolved,systemd-timesyncd,dbus,libpam-systemd,openssh-server,ca-certificates,e2fsprogs,iproute2,iputils-ping,less,nano,zstd,sudo,cloud-init,bash-completion,fence-agents,ipmitool \
+		--include=linux-image-amd64,grub-cloud-amd64,systemd-sysv,systemd-resolved,systemd-timesyncd,dbus,libpam-systemd,openssh-server,ca-certificates,curl,e2fsprogs,iproute2,iputils-ping,less,nano,zstd,sudo,cloud-init,bash-completion,fence-agents,ipmitool \
 		bookworm "$work/new.tar" ${MIRROR:+"$MIRROR"}
 	mv "$work/new.tar" "$base"
 fi
@@ -89,10 +89,22 @@ put etc/systemd/network/10-cloud-init-eth0.network.d/futago.conf <<<$'[Network]\
 put etc/cloud/cloud.cfg.d/99_futago.cfg <packaging/image/cloud.cfg
 put etc/futago/futago.toml <<<$'[timing]\nprofile = "vm"'
 put etc/issue.d/futago.issue <<'E'
-Futago on \4{eth0}. To set up this host, log in as root and run: futago setup
+Futago is not set up yet. Wait if the setup is unattended, or log in as root and run: futago setup
+\4{eth0}
 
 E
 install -D -m 755 packaging/image/console.sh "$root/usr/lib/futago/console"
+install -m 755 packaging/image/seed-report.sh "$root/usr/lib/futago/seed-report"
+put etc/systemd/system/futago-seed-report.service <<E
+[Unit]
+Description=Show the errors of an unattended first boot
+After=cloud-final.service
+ConditionFirstBoot=yes
+[Service]
+Type=oneshot
+ExecStart=/usr/lib/futago/seed-report
+E
+put etc/systemd/system/cloud-final.service.d/futago.conf <<<$'[Unit]\nWants=futago-seed-report.service'
 put var/lib/futago-unowned </dev/null
 for getty in getty serial-getty; do
 	put "etc/systemd/system/$getty@.service.d/futago.conf" <<<$'[Service]\nExecStart=\nExecStart=-/usr/lib/futago/console'

@@ -221,7 +221,7 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 	if c.Fence {
 		fmt.Fprintln(e.out, "Add a fence device for each host, in the console under Settings or with futago fence-device set.")
 	}
-	return announce(e, cfg, address)
+	return c.announce(e, cfg, address)
 }
 
 func (c *setupCmd) addAdmin(e *env) error {
@@ -254,7 +254,7 @@ func (c *setupCmd) addAdmin(e *env) error {
 }
 
 // announce prints where to sign in, and keeps that on the image's login screen.
-func announce(e *env, cfg config.Config, address netip.Addr) error {
+func (c *setupCmd) announce(e *env, cfg config.Config, address netip.Addr) error {
 	d, err := cluster.OpenShared(cfg.DataDir)
 	if err != nil {
 		return err
@@ -268,7 +268,7 @@ func announce(e *env, cfg config.Config, address netip.Addr) error {
 		text += fmt.Sprintf("Console:     https://%s/\nFingerprint: %s\n", net.JoinHostPort(host, port), d.Keys().Pin())
 	}
 	fmt.Fprint(e.out, text)
-	if n.Founder && n.ThirdVote == cluster.ThirdVoteRegister {
+	if n.Founder && c.seal == nil && n.ThirdVote == cluster.ThirdVoteRegister {
 		fmt.Fprintf(e.out, "Next: run futago setup on the second host, and join %s.\n", address)
 	}
 	return setBanner(text + dynamicAddressWarning(e.ctx, address.String()))

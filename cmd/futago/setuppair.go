@@ -63,7 +63,9 @@ func (c *setupCmd) startPaired(e *env, cfg config.Config) (err error) {
 		err = c.start(e, cfg)
 	}
 	if err == nil && c.seal != nil && c.Mode == modeCreate {
-		err = c.offerToken(e)
+		if err = c.offerToken(e); err == nil {
+			fmt.Fprintln(e.out, "The second manager has joined.")
+		}
 	}
 	return err
 }

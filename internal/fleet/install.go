@@ -21,7 +21,7 @@ var (
 )
 
 // shellCommand trusts nothing that it downloads until the CA has its checksum. The token is in no process's arguments.
-const shellCommand = `(t=@TOKEN; c=$(mktemp) || exit; trap 'rm -f "$c"' EXIT; for u in @MANAGERS; do u=https://$u` + InstallPath + `;
+const shellCommand = `(t=@TOKEN; command -v curl >/dev/null || { echo 'Install curl first.' >&2; exit 1; }; c=$(mktemp) || exit; trap 'rm -f "$c"' EXIT; for u in @MANAGERS; do u=https://$u` + InstallPath + `;
 curl -gfsSk -m 10 -o "$c" "$u/ca.pem" && echo "@CA  $c" | sha256sum -c --quiet && s=$(curl -gfsS --cacert "$c" "$u/install.sh") && { eval "$s"; exit; }; done;
 echo 'No manager of this cluster answered.' >&2; exit 1)`
 
