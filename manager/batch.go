@@ -140,19 +140,9 @@ func (s batchService) ChangePlannedRun(ctx context.Context, a httpapi.Actor, nam
 	if err != nil {
 		return run, err
 	}
-	state := stateOf(states, name)
-	step, run, err := x.Operate(private.Key{}, state, op, a.Name, s.m.now())
-	var done []futago.JobID
+	step, run, err := x.Operate(private.Key{}, stateOf(states, name), op, a.Name, s.m.now())
 	if err == nil && (op.Verb == "restore" || op.Verb == "move") {
-		done, err = scheduler.CheckRevived(ctx, ses.store, u, t.Start.Job, cmp.Or(run.Due, run.At))
-	}
-	if i := batch.IndexOf(state.Changes, cmp.Or(run.Due, run.At)); op.Verb == "move" && (i < 0 || !state.Changes[i].Cancel) {
-		done = nil // an operator may have released them
-	}
-	for i := 0; err == nil && i < len(done); i++ {
-		reports, skip := step.Reports, batch.PlanOperation{Verb: "skip", At: run.At, Job: done[i], Comment: "it has already run for this day"}
-		step, run, err = x.Operate(private.Key{}, step.State, skip, a.Name, s.m.now())
-		step.Reports = slices.Concat(reports, step.Reports)
+		err = scheduler.CheckRevived(ctx, ses.store, u, &t, cmp.Or(run.Due, run.At))
 	}
 	if err != nil {
 		return run, err

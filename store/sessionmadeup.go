@@ -58,7 +58,7 @@ func markMadeUpBy(ctx context.Context, c *litedb.Conn, row litedb.Row, failed []
 	return err
 }
 
-// repairs reports whether each job that failed in one session has ended normally in another, or was not needed there.
+// repairs reports whether each job that failed in one session has since ended normally in another, or was not needed there.
 func repairs(ctx context.Context, c *litedb.Conn, laterID, failedID string) (bool, error) {
 	a, foundLater, errLater := getSession(ctx, c, laterID)
 	b, foundFailed, errFailed := getSession(ctx, c, failedID)
@@ -76,7 +76,7 @@ func repairs(ctx context.Context, c *litedb.Conn, laterID, failedID string) (boo
 		if j == nil || j.Reason == futago.JobUnmet || was.Status == futago.JobNormal || was.Status == "" || was.Reason == futago.JobSkipped {
 			continue
 		}
-		if j.Reason != futago.JobRan || j.Status != futago.JobNormal {
+		if j.Reason != futago.JobRan || j.Status != futago.JobNormal || j.EndedAt.Before(was.EndedAt) {
 			return false, nil
 		}
 		if child := failed.Child(j.Job); child != "" {

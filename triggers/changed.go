@@ -75,17 +75,18 @@ func (x *Trigger) changedRun(s futago.TriggerState, i int, now Now) Step {
 // describe says what a change does, or "" if it does nothing.
 func (x *Trigger) describe(c batch.Change) string {
 	var parts []string
-	if moved(c) {
+	if c.Cancel {
+		parts = []string{"cancelled"}
+	} else if moved(c) {
 		parts = append(parts, "moved from "+clock(x.local(c.Due))+" to "+clock(x.local(c.At)))
 	}
 	for _, id := range c.Hold {
-		parts = append(parts, strings.TrimSpace(string(id)+" held"))
+		if id != "" || !c.Cancel {
+			parts = append(parts, strings.TrimSpace(string(id)+" held"))
+		}
 	}
 	for _, id := range c.Skip {
 		parts = append(parts, string(id)+" skipped")
-	}
-	if c.Cancel {
-		parts = []string{"cancelled"}
 	}
 	if parts == nil {
 		return ""

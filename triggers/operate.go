@@ -79,7 +79,7 @@ func checkOperation(c *batch.Change, op batch.PlanOperation, now time.Time) erro
 		return invalid("job is only for hold, skip and release, and to only for move")
 	case op.Verb == "move" && (!op.To.After(now) || op.To.Sub(now) > batch.MaxAhead):
 		return invalid("the new time must be within the next 400 days")
-	case c.Cancel && !slices.Contains([]string{"cancel", "restore", "move"}, op.Verb):
+	case c.Cancel && op.Job == "" && !slices.Contains([]string{"cancel", "restore", "move"}, op.Verb):
 		return invalid("this run is cancelled").WithAction("restore it first")
 	case op.Verb == "restore" && !c.Due.After(now):
 		return invalid("the original time of this run has passed").WithAction("move it again, or cancel it")
@@ -102,7 +102,10 @@ func edit(c *batch.Change, op batch.PlanOperation, now time.Time) error {
 	case "skip":
 		c.Skip = append(without(c.Skip, named), op.Job)
 	case "release":
-		c.Hold, c.Skip = without(c.Hold, named), without(c.Skip, named)
+		if !slices.Contains(c.Hold, op.Job) {
+			c.Skip = without(c.Skip, named)
+		}
+		c.Hold = without(c.Hold, named)
 	case "cancel":
 		c.Cancel, c.Comment = true, ""
 	case "move":

@@ -108,6 +108,10 @@ func refuseRepeat(ctx context.Context, db *store.Store, s *batch.Session) error 
 		}
 		job := repeatedJob(s, other)
 		if job == "" && !replaces(h, other, s) {
+			if r := repeatedNode(s, other); r != nil {
+				return futago.Errorf(futago.CodeConflict, "%s has succeeded on node %s in session %s, and session %s would run it there again", r.Job, r.Node, h.ID, work.ID).
+					WithAction("finish it with futago session resume %s", h.ID)
+			}
 			continue
 		}
 		refused := runsAgain(cmp.Or(job, work.Whole), h.ID, work.ID)
@@ -172,6 +176,29 @@ func repeatedJob(s, other *batch.Session) (id futago.JobID) {
 		}
 	}
 	return id
+}
+
+// repeatedNode is repeatedJob for a job that has succeeded on only some of its nodes.
+func repeatedNode(s, other *batch.Session) *futago.SessionRun {
+	if other == nil {
+		return nil
+	}
+	type place struct {
+		job  futago.JobID
+		node futago.FacilityID
+	}
+	succeeded := func(r *futago.SessionRun) bool { return r.Status == futago.JobNormal || r.Status == futago.JobWarning }
+	mine, done := s.States(), map[place]bool{}
+	for i := range s.Runs {
+		done[place{s.Runs[i].Job, s.Runs[i].Node}] = succeeded(&s.Runs[i])
+	}
+	for i := range other.Runs {
+		r := &other.Runs[i]
+		if j := mine[r.Job]; j != nil && owed(j) && r.Node != "" && succeeded(r) && !done[place{r.Job, r.Node}] && r.EndedAt.After(s.Start.StartedAt) {
+			return r
+		}
+	}
+	return nil
 }
 
 // replaces reports whether a session has succeeded with an edited unit that lacks a job which s still owes.

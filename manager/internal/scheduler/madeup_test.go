@@ -50,7 +50,7 @@ func TestSimMadeUpRunIsNotResumed(t *testing.T) {
 	})
 }
 
-// Each step is "run NAME UNIT[/JOB] [TIME] [AFTER]", "revive SKIPPED", "VERB SESSION JOB", "state SESSION STATE" or "by SESSION OTHER",
+// Each step is "run NAME UNIT[/JOB] [TIME] [AFTER]", "revive -", "VERB SESSION JOB", "state SESSION STATE" or "by SESSION OTHER",
 // which names the session that made it up. A leading ! expects a refusal. The child of P is P/.
 func TestSimAttemptsAtOneRun(t *testing.T) {
 	const parentTwice = "run P p; deny P/ a; run Q p; approve Q/ a; approve Q/ b; approve Q z; "
@@ -66,10 +66,12 @@ func TestSimAttemptsAtOneRun(t *testing.T) {
 		"the parent is yet to start it": "run S k 01:00; run P p 06:00 S; !run K k; stop P p; !run K k; !run K k 06:00; run K k 07:00",
 		"its second attempt is yet to": "run S k 01:00; run P p 06:00; deny P/ a; run Q p 06:00 S; stop Q p; run K k; !resume Q p; approve K a; approve K b; " +
 			"!resume Q p; skip Q s; resume Q p",
-		"a part with a failed child":    "run P p/s; !revive -; approve P/ a; deny P/ b; !revive -; resume P s; approve P/ b; revive s",
-		"a part whose child is made up": "run P p/s; deny P/ a; run K k; approve K a; approve K b; !revive -; end P s; revive s",
-		"a part and the whole":          "run P p/z; deny P z; revive -; run Q p; !revive -; approve Q/ a; approve Q/ b; approve Q z; by P Q",
+		"a part with a failed child":    "run P p/s; !revive -; approve P/ a; deny P/ b; !revive -; resume P s; approve P/ b; !revive -",
+		"a part whose child is made up": "run P p/s; deny P/ a; run K k; approve K a; approve K b; !revive -; end P s; !revive -",
+		"a part and the whole":          "run P p/z; deny P z; !revive -; run Q p; !revive -; approve Q/ a; approve Q/ b; approve Q z; by P Q",
 		"the whole and a part":          "run P p; deny P/ a; run Q p/z; approve Q z; by P -",
+		"a run that never began":        "run S k 01:00; run P p 06:00 S; !revive -; stop P p; revive -",
+		"a success before the failure":  "run S k; approve S a; deny S b; run M k; deny M a; resume S k; approve S b; by M -",
 		"a cancelled range":             "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
 		"a range continues":             "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
 	} {
@@ -129,11 +131,7 @@ func playAttempt(s *tasktest.Sim, ids map[string]string, w []string) (refused er
 	case "revive":
 		u, err := l.Replica.Store.JobUnit(s.Context(), "p")
 		s.Must(err)
-		var done []futago.JobID
-		done, refused = scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, "", find("P").Trigger.Due)
-		if string(append(done, "-")[0]) != w[1] {
-			s.Fatalf("%s: got %v, %v", w, done, refused)
-		}
+		refused = scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, &futago.Trigger{}, find("P").Trigger.Due)
 	case "by", "state":
 		if w[0] == "by" && h.MadeUpBy != find(w[2]).ID || w[0] == "state" && string(h.Whole.State) != w[2] {
 			s.Fatalf("%s: got %+v", w, h)
@@ -168,17 +166,10 @@ func TestSimMakeUpFollowsThePlan(t *testing.T) {
 			s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: js.ID, Job: "a", Verb: "deny", By: "test"}}))
 			return js.Unit.Jobs[1]
 		}
-		part, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: "u", Job: "a"}, futago.JobTrigger{Kind: "manual", Due: due})
-		s.Must(err)
-		s.Must(s.Propose(&command.StartSession{Session: part}))
-		s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: part.ID, Verb: "approve", By: "test"}}))
-		if done, err := scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, "", due); err != nil || len(done) != 1 || done[0] != "a" {
-			s.Errorf("after a part has run, got %v, %v", done, err)
-		}
 		if fail("schedule"); !fail("manual").Skip {
 			s.Error("the planned skip was dropped")
 		}
-		if _, err := scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, "", due); err == nil {
+		if err := scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, &futago.Trigger{}, due); err == nil {
 			s.Error("a run that was made up can be restored")
 		}
 		u, err = l.Replica.Store.JobUnit(s.Context(), "u")
