@@ -48,7 +48,11 @@ func (s batchService) StartDays(ctx context.Context, a httpapi.Actor, req batch.
 			if err != nil {
 				return batch.StartedDays{}, err
 			}
-			day.Note += start.Mark(&js)
+			skipped, err := scheduler.SkipJobs(&js, req.Skip, a.Name)
+			if err != nil {
+				return batch.StartedDays{}, err
+			}
+			day.Note += skipped + start.Mark(&js)
 			notes, err := scheduler.CheckDay(ctx, ses.store, &js)
 			if err != nil {
 				return batch.StartedDays{}, err

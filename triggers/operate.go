@@ -10,6 +10,8 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
+const makeUpAdvice = "to make up a cancelled run, use futago jobs run with --day, and --skip to leave out jobs"
+
 // Operate changes one planned run. It returns the transition to commit, and the run as it is planned then.
 func (x *Trigger) Operate(_ private.Key, s futago.TriggerState, op batch.PlanOperation, by string, now time.Time) (step Step, run futago.PlannedStart, _ error) {
 	if x.schedule == nil || x.Disabled {
@@ -60,7 +62,7 @@ func (x *Trigger) selectRun(s futago.TriggerState, op batch.PlanOperation, now t
 	switch {
 	case len(runs) == 0:
 		return none, futago.Errorf(futago.CodeNotFound, "trigger %s has no run to come at that time, within 400 days", x.Name).
-			WithAction("see futago trigger plan; for a run that has started, use futago session")
+			WithAction("see futago trigger plan; for a run that has started, use futago session; %s", makeUpAdvice)
 	case len(runs) > 1 && !op.At.IsZero():
 		return none, invalid("trigger %s has several runs then", x.Name).WithAction("give the date and time from futago trigger plan")
 	}
@@ -79,8 +81,10 @@ func checkOperation(c *batch.Change, op batch.PlanOperation, now time.Time) erro
 		return invalid("job is only for hold, skip and release, and to only for move")
 	case op.Verb == "move" && (!op.To.After(now) || op.To.Sub(now) > batch.MaxAhead):
 		return invalid("the new time must be within the next 400 days")
-	case c.Cancel && op.Job == "" && !slices.Contains([]string{"cancel", "restore", "move"}, op.Verb):
-		return invalid("this run is cancelled").WithAction("restore it first")
+	case c.Cancel && !slices.Contains([]string{"cancel", "restore", "move"}, op.Verb):
+		return invalid("this run is cancelled").WithAction("restore it first; %s", makeUpAdvice)
+	case op.Verb == "restore" && !c.Due.After(now) && c.Cancel:
+		return invalid("the original time of this run has passed").WithAction(makeUpAdvice)
 	case op.Verb == "restore" && !c.Due.After(now):
 		return invalid("the original time of this run has passed").WithAction("move it again, or cancel it")
 	case op.Verb == "restore" && c.By == "":

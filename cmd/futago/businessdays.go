@@ -30,7 +30,7 @@ func businessDay(text string) (string, error) {
 
 // runDays starts a session for each day of --day.
 func (c *jobsRunCmd) runDays(e *env, cl *client.Client) (err error) {
-	req := batch.BusinessDays{JobStart: futago.JobStart{Unit: c.Unit, Job: c.Job, Variables: c.Set}, Time: c.Time, Trigger: c.Trigger}
+	req := batch.BusinessDays{JobStart: futago.JobStart{Unit: c.Unit, Job: c.Job, Variables: c.Set}, Time: c.Time, Trigger: c.Trigger, Skip: c.Skip}
 	first, last, several := strings.Cut(*c.Day, "..")
 	if req.Day, err = businessDay(first); err == nil && several {
 		req.LastDay, err = businessDay(last)

@@ -201,6 +201,8 @@ type jobsRunCmd struct {
 	Day     *string `help:"Run for this business day, with its variables and calendars. FIRST..LAST runs several in order." placeholder:"YYYY-MM-DD"`
 	Time    string  `help:"With --day: the due time. The default is the schedule's first of that day, or 12:00." placeholder:"HH:MM"`
 	Trigger string  `help:"With --day: the schedule whose run is made up, if the unit has several." placeholder:"NAME"`
+
+	Skip []futago.JobID `help:"With --day: jobs to skip, such as those that have already run." placeholder:"JOB"`
 }
 
 // Help shows examples.
@@ -221,6 +223,8 @@ func (c *jobsRunCmd) Run(e *env) error {
 		return c.runDays(e, cl)
 	} else if c.Time != "" || c.Trigger != "" {
 		return futago.Errorf(futago.CodeInvalid, "--time and --trigger need --day")
+	} else if len(c.Skip) > 0 {
+		return futago.Errorf(futago.CodeInvalid, "--skip needs --day")
 	}
 	if err := c.complete(e, cl); err != nil {
 		return err

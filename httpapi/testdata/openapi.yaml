@@ -1160,6 +1160,17 @@ components:
           description: The last day of a range of up to 100 days.
           format: date
           type: string
+        skip:
+          description: Jobs to skip in these sessions.
+          items:
+            description: ID of a job or a job unit.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+          maxItems: 1000
+          type:
+            - array
+            - "null"
         time:
           description: "The due time, HH:MM. Default: the schedule's first of the day, or 12:00."
           maxLength: 5

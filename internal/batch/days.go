@@ -16,6 +16,8 @@ type BusinessDays struct {
 	LastDay string `json:"last_day,omitempty" format:"date" doc:"The last day of a range of up to 100 days."`
 	Time    string `json:"time,omitempty" maxLength:"5" doc:"The due time, HH:MM. Default: the schedule's first of the day, or 12:00."`
 	Trigger string `json:"trigger,omitempty" maxLength:"64" doc:"The schedule that supplies due times and variables, if the unit has several."`
+
+	Skip []futago.JobID `json:"skip,omitempty" maxItems:"1000" doc:"Jobs to skip in these sessions."`
 }
 
 // Days returns the requested days, each as its midnight in UTC.

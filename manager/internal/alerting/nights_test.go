@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/record"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 
@@ -267,6 +268,23 @@ func TestSimOtherVariablesRepairNothing(t *testing.T) {
 			operate(s, sessionRuns(s, id)[1].Child, "a", "approve")
 			wantNotices(s, ops, "job-failed", night.want)
 			wantNotices(s, ops, "job-result", night.want)
+		}
+	})
+}
+
+func TestSimAlertLeadsWithAFailureThatRemains(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("n1")
+		setUnit(s, "{id: u, jobs: [{id: a"+onN1+", {id: b, when: {job: a}"+onN1+"]}")
+		time.Sleep(time.Second)
+		first, second := runUnit(s, "u", "b n1"), runUnit(s, "u", "a n1")
+		operate(s, second, "b", "skip")
+		operate(s, second, "u", "resume")
+		playSession(s, second)
+		time.Sleep(time.Minute)
+		live, err := alert.Live.Scan(s.Context(), s.Leader().Replica.Records(), record.Range{})
+		if s.Must(err); !slices.ContainsFunc(live, func(a alert.Alert) bool { return a.Message == "job b of u failed"+alert.SessionPointer+first }) {
+			s.Errorf("got %+v", live)
 		}
 	})
 }

@@ -265,7 +265,7 @@ func (r *round) unrepaired(ctx context.Context, s *session, u *unitFailures) (le
 	return left, nil
 }
 
-// refreshEarlier keeps an open alert from naming earlier failures that have been repaired.
+// refreshEarlier keeps an open alert from naming failures that have been repaired.
 func (r *round) refreshEarlier(ctx context.Context, unit futago.JobID, u *unitFailures) error {
 	live, err := alert.Live.Scan(ctx, r.replica.Records(), record.Range{})
 	subject, message := failedSubject(unit), ""
@@ -281,6 +281,10 @@ func (r *round) refreshEarlier(ctx context.Context, unit futago.JobID, u *unitFa
 	}
 	head, rest, _ := strings.Cut(message, earlierText)
 	if _, session, found := strings.Cut(rest, pointerText); found {
+		if !slices.ContainsFunc(u.Failures, func(f failure) bool { return f.Session == session }) {
+			last := u.Failures[len(u.Failures)-1]
+			head, session = "job "+string(last.Job)+" of "+string(unit)+" failed", last.Session
+		}
 		s := jobSignal(jobFailed, string(unit), unit, u.priority(), head+u.earlier(session)+pointerText+session)
 		s.Refresh = true
 		r.signals = append(r.signals, s)

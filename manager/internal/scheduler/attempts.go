@@ -69,7 +69,7 @@ func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (notes
 		if !within && earlier != nil {
 			done = earlier.Job(work.Whole)
 		}
-		if batch.Succeeded(&done) && !told[done.Job] {
+		if batch.Succeeded(&done) && (!own || !skips(top, done.Job)) && !told[done.Job] {
 			notes, told[done.Job] = notes+"; "+string(done.Job)+" has already succeeded in session "+h.ID, true
 		}
 		notes += keepMarks(s, earlier)
@@ -77,10 +77,15 @@ func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (notes
 	return notes, nil
 }
 
-// keepMarks takes over the planned skips and unreleased holds of an earlier attempt. After an edit of the unit, a skip
+// skips reports whether a job, or a net around it, is marked to be skipped.
+func skips(top *futago.Job, id futago.JobID) bool {
+	return batch.First(top, func(j *futago.Job) bool { return j.Skip && batch.Find(j, id) != nil }) != nil
+}
+
+// keepMarks takes over the planned skips and unreleased holds of the run's own session. After an edit of the unit, a skip
 // may have been its own setting, so an operator decides.
 func keepMarks(s *futago.JobSession, planned *batch.Session) (notes string) {
-	if planned == nil {
+	if planned == nil || batch.WorkOf(&planned.Start).ForDay() { // --skip is for one session
 		return ""
 	}
 	top := batch.Find(&s.Unit.Job, s.Job)

@@ -35,7 +35,9 @@ func RefuseMadeUp(ctx context.Context, db *store.Store, stored store.Session, op
 		err = refuseRepeat(ctx, db, &s)
 	}
 	if err == nil && (resumes || starts && !op.Fresh && s.Child(id) != "") {
-		err = refuseWithin(ctx, db, &s, id)
+		if err = refuseWithin(ctx, db, &s, id); err != nil {
+			err = cmp.Or(refuseRepeat(ctx, db, &s), err) // the outer session's advice comes first
+		}
 	}
 	return err
 }
@@ -106,8 +108,12 @@ func refuseRepeat(ctx context.Context, db *store.Store, s *batch.Session) error 
 		if err != nil {
 			return err
 		}
-		job := repeatedJob(s, other)
-		if job == "" && !replaces(h, other, s) {
+		left, err := leftOut(ctx, db, s, other)
+		if err != nil {
+			return err
+		}
+		job := repeatedJob(s, other, left)
+		if job == "" && (len(left) > 0 || !replaces(h, other, s)) {
 			if r := repeatedNode(s, other); r != nil {
 				return futago.Errorf(futago.CodeConflict, "%s has succeeded on node %s in session %s, and session %s would run it there again", r.Job, r.Node, h.ID, work.ID).
 					WithAction("finish it with futago session resume %s", h.ID)
@@ -115,7 +121,7 @@ func refuseRepeat(ctx context.Context, db *store.Store, s *batch.Session) error 
 			continue
 		}
 		refused := runsAgain(cmp.Or(job, work.Whole), h.ID, work.ID)
-		if !batch.Succeeded(&h.Whole) || h.Whole.Job != work.Whole {
+		if !batch.Succeeded(&h.Whole) || h.Whole.Job != work.Whole || len(left) > 0 {
 			if s.Job(job).StartedAt.IsZero() {
 				return refused.WithAction("leave it out with futago session skip %s %s", work.ID, job)
 			}
@@ -160,16 +166,42 @@ func runsAgain(job futago.JobID, done, session string) *futago.Error {
 	return futago.Errorf(futago.CodeConflict, "%s has succeeded for this run in session %s, and session %s would run it again", job, done, session)
 }
 
+// leftOut returns the jobs that s still owes, and that another session has skipped or had ended by
+// an operator, wholly or within their nested session.
+func leftOut(ctx context.Context, db *store.Store, s, other *batch.Session) (list []futago.JobID, _ error) {
+	if s == nil || other == nil {
+		return nil, nil
+	}
+	theirs := other.States()
+	for i := range s.Jobs {
+		switch j, done := &s.Jobs[i], theirs[s.Jobs[i].Job]; {
+		case done == nil || !owed(j):
+		case done.Reason == futago.JobSkipped || done.Reason == futago.JobSet:
+			list = append(list, j.Job)
+		case !j.StartedAt.IsZero() && s.Child(j.Job) != "":
+			child, errChild := readSession(ctx, db, s.Child(j.Job))
+			twin, errTwin := readSession(ctx, db, other.Child(j.Job))
+			inner, err := leftOut(ctx, db, child, twin)
+			if err := cmp.Or(errChild, errTwin, err); err != nil {
+				return nil, err
+			} else if len(inner) > 0 {
+				list = append(list, j.Job)
+			}
+		}
+	}
+	return list, nil
+}
+
 // repeatedJob returns a job that s still owes, and that has succeeded in another session since s began.
 // One that has not had its turn comes first, because it must be skipped before the others are ended.
-func repeatedJob(s, other *batch.Session) (id futago.JobID) {
+func repeatedJob(s, other *batch.Session, except []futago.JobID) (id futago.JobID) {
 	if other == nil {
 		return ""
 	}
 	mine, theirs := s.States(), other.States()
 	for i := range other.Runs {
 		j, done := mine[other.Runs[i].Job], theirs[other.Runs[i].Job]
-		if j != nil && done != nil && owed(j) && batch.Succeeded(done) && done.EndedAt.After(s.Start.StartedAt) {
+		if j != nil && done != nil && owed(j) && batch.Succeeded(done) && done.EndedAt.After(s.Start.StartedAt) && !slices.Contains(except, j.Job) {
 			if id = j.Job; j.StartedAt.IsZero() {
 				break
 			}

@@ -1,6 +1,7 @@
 package scheduler_test
 
 import (
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -51,11 +52,11 @@ func TestSimMadeUpRunIsNotResumed(t *testing.T) {
 }
 
 // Each step is "run NAME UNIT[/JOB] [TIME] [AFTER]", "revive -", "VERB SESSION JOB", "state SESSION STATE" or "by SESSION OTHER",
-// which names the session that made it up. A leading ! expects a refusal. The child of P is P/.
+// which names the session that made it up. A leading ! expects a refusal, with the text after >. The child of P is P/.
 func TestSimAttemptsAtOneRun(t *testing.T) {
 	const parentTwice = "run P p; deny P/ a; run Q p; approve Q/ a; approve Q/ b; approve Q z; "
 	for name, script := range map[string]string{
-		"the parent is made up": parentTwice + "by P Q; by P/ Q/; !end P/ k; !end P s; !start P/ a; !resume P/ k; !resume P p; end P p; end P/ k; state P ended",
+		"the parent is made up": parentTwice + "by P Q; by P/ Q/; !end P/ k; !end P s; !start P s > session end $P --value; !start P/ a; !resume P/ k; !resume P p; end P p; end P/ k; state P ended",
 		"the child is made up":  "run P p; deny P/ a; run K k; approve K a; approve K b; !resume P p; !resume P/ k; !start P s; end P/ k; approve P z",
 		"the older one succeeds": "run S k; deny S a; run M k; !run N k; !resume S k; deny M a; resume S k; !resume M k; approve S a; approve S b; " +
 			"by M S; !resume M k; !end M a; start M a",
@@ -72,8 +73,11 @@ func TestSimAttemptsAtOneRun(t *testing.T) {
 		"the whole and a part":          "run P p; deny P/ a; run Q p/z; approve Q z; by P -",
 		"a run that never began":        "run S k 01:00; run P p 06:00 S; !revive -; stop P p; revive -",
 		"a success before the failure":  "run S k; approve S a; deny S b; run M k; deny M a; resume S k; approve S b; by M -",
-		"a cancelled range":             "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
-		"a range continues":             "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
+		"its successor is made up": "run P p; approve P/ a; deny P/ b; run Q p; skip Q/ b; approve Q/ a; approve Q z; by P -; " +
+			"!resume P p > session skip $P z; skip P z; resume P p; approve P/ b; state P ended",
+		"the failure is overruled": "run S k; deny S a; run M k; deny M a; end M a; approve M b; !resume S k > session skip $S b; skip S b; resume S k",
+		"a cancelled range":        "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
+		"a range continues":        "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
 	} {
 		t.Run(name, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {
@@ -89,7 +93,8 @@ func TestSimAttemptsAtOneRun(t *testing.T) {
 				ids := map[string]string{}
 				for step := range strings.SplitSeq(script, "; ") {
 					words, refused := strings.CutPrefix(step, "!")
-					if err := playAttempt(s, ids, strings.Fields(words)); (err != nil) != refused {
+					words, advice, _ := strings.Cut(words, " > ")
+					if err := playAttempt(s, ids, strings.Fields(words)); (err != nil) != refused || refused && !strings.Contains(err.Error(), os.Expand(advice, func(name string) string { return ids[name] })) {
 						s.Fatalf("%s: %v", step, err)
 					}
 					time.Sleep(time.Second)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/batch"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/store"
@@ -45,7 +46,7 @@ func (m *Manual) refusePlanned(ctx context.Context, db *store.Store, schedules [
 func (m *Manual) Mark(s *futago.JobSession) (notes string) {
 	top := batch.Find(&s.Unit.Job, s.Job)
 	for _, id := range m.change.Skip {
-		if j := batch.Find(top, id); j != nil && j != top {
+		if j := batch.Find(top, id); j != nil && j != top && !j.Skip {
 			notes += skipAsPlanned(j)
 		}
 	}
@@ -55,6 +56,22 @@ func (m *Manual) Mark(s *futago.JobSession) (notes string) {
 		}
 	}
 	return notes
+}
+
+// SkipJobs skips the jobs that a user has named for one session, and returns a note.
+func SkipJobs(s *futago.JobSession, ids []futago.JobID, user string) (note string, _ error) {
+	if len(ids) == 0 {
+		return "", nil
+	}
+	top := batch.Find(&s.Unit.Job, s.Job)
+	for _, id := range ids {
+		j := batch.Find(top, id)
+		if j == nil || j == top {
+			return "", futago.Errorf(futago.CodeInvalid, "%s contains no job %.80q to skip", top.ID, id)
+		}
+		j.Skip, note = true, note+"; job "+string(id)+" is skipped"
+	}
+	return note, access.CheckApprover(&s.Unit, user, "skip a job")
 }
 
 func holdAsPlanned(j *futago.Job) (note string) {

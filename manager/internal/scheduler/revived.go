@@ -29,8 +29,8 @@ func CheckRevived(ctx context.Context, db *store.Store, u *futago.JobUnit, t *fu
 			return tookThePlace(&h)
 		case begun:
 			err = futago.Errorf(futago.CodeConflict, "session %s has begun job %s of this run, so it would run twice", h.ID, h.Whole.Job).
-				WithAction("finish that session if it has failed; mark each job that has run with futago trigger skip %s %s JOB; run the other jobs with futago jobs run %s and the same --day",
-					t.Name, due.Format(time.RFC3339), strings.TrimSpace(string(u.ID+" "+t.Start.Job)))
+				WithAction("finish that session if it has failed; run the other jobs with futago jobs run %s, the same --day, and --skip for each job that has run",
+					strings.TrimSpace(string(u.ID+" "+t.Start.Job)))
 		case h.Whole.State != futago.JobEnded && err == nil:
 			err = stillOpen(&h)
 		}
