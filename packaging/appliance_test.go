@@ -178,7 +178,8 @@ const applianceHost = ovfDisc + `
 	invitation=$("$FUTAGO_BIN" witness invite --data witness --cluster plant1 --url https://192.168.56.1:7702)
 	"$FUTAGO_BIN" witness run --data witness --listen 192.168.56.1:7702 >witness.log 2>&1 &
 	echo $! >witness.pid
-	dnsmasq --conf-file=/dev/null --port=0 --interface=br0 --bind-interfaces --dhcp-range=192.168.56.200,192.168.56.220 --leasefile-ro --pid-file="$DIR/dnsmasq.pid"
+	dnsmasq --conf-file=/dev/null --port=0 --interface=br0 --bind-interfaces --dhcp-range=192.168.56.200,192.168.56.220 --leasefile-ro \
+		--dhcp-option=option:dns-server,192.168.56.1 --pid-file="$DIR/dnsmasq.pid"
 	ssh-keygen -q -t ed25519 -N '' -f key
 	printf 'instance-id: a\nlocal-hostname: a\n' >meta-data
 	cat >user-data <<E
@@ -216,6 +217,7 @@ func TestAppliance(t *testing.T) {
 	c.powerOff()
 	d := newGuest(t, dir, "d", 13, "-cdrom", dir+"/damaged.iso")
 	d.expect("user-data is unreadable")
+	d.expect("The user-data has not set it up")
 	d.powerOff()
 	const admin = "admin:" + adminPassword
 	b.expect("press Enter to set up")
@@ -223,7 +225,7 @@ func TestAppliance(t *testing.T) {
 	ssh := "ssh -i " + dir + "/key -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=" + dir + "/hosts -o LogLevel=ERROR root@192.168.56.10 "
 	fingerprint := strings.TrimSpace(eventually(t, "a's banner", ssh+"grep Fingerprint /etc/issue.d/futago.issue"))
 	shell(t, ssh+"bash -eux <<'E'"+freshMachine+"E")
-	shell(t, ssh+"'command -v curl && ! id debian && ! grep Invalid /var/log/cloud-init-output.log'")
+	shell(t, ssh+"'command -v curl && command -v killall && resolvectl dns eth0 | grep 192.168.56.1 && ! id debian && ! grep Invalid /var/log/cloud-init-output.log'")
 
 	b.answer("", "", "New password", "root of b", "Retype", "root of b", "Host name", "b", "Network interface", "")
 	b.expect(`192.168.56.2\d\d is a DHCP`)

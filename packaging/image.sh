@@ -52,7 +52,7 @@ apt-config dump --format '%F "%v";%n' Acquire >"$work/apt.conf" # this host's wa
 base=${BASE:-$work/base.tar}
 if [ ! -e "$base" ]; then
 	INITRD=No mmdebstrap --quiet --variant=apt --aptopt="$work/apt.conf" "${exclude[@]}" \
-		--include=linux-image-amd64,grub-cloud-amd64,systemd-sysv,systemd-resolved,systemd-timesyncd,dbus,libpam-systemd,openssh-server,ca-certificates,curl,e2fsprogs,iproute2,iputils-ping,less,nano,zstd,sudo,cloud-init,bash-completion,fence-agents,ipmitool \
+		--include=linux-image-amd64,grub-cloud-amd64,systemd-sysv,systemd-resolved,systemd-timesyncd,dbus,libpam-systemd,openssh-server,ca-certificates,curl,psmisc,e2fsprogs,iproute2,iputils-ping,less,nano,zstd,sudo,cloud-init,bash-completion,fence-agents,ipmitool \
 		bookworm "$work/new.tar" ${MIRROR:+"$MIRROR"}
 	mv "$work/new.tar" "$base"
 fi

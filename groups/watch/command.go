@@ -41,7 +41,7 @@ func (c command) look(ctx context.Context) error {
 	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = "/", &out, &out, drainTime
 	cmd.Env = append(append(os.Environ(), env...), "FUTAGO_GROUP="+c.group, "FUTAGO_MONITOR="+c.monitor)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Credential: credential}
-	unixscript.Conceal(cmd)
+	unixscript.ConcealAny(cmd)
 	if err := cmd.Start(); err != nil {
 		return futago.Errorf(futago.CodeInternal, "the command cannot be started").Wrap(err).WithAction("check this host's process limit, memory and permissions")
 	}

@@ -226,6 +226,7 @@ func TestCommand(t *testing.T) {
 		{line: `test "$FUTAGO_GROUP $FUTAGO_MONITOR" = "files look"`},
 		{line: "echo one; echo the disk is sick; exit 3", says: []string{"the command exited with status 3: the disk is sick; "}},
 		{line: "pgrep -f futago-absent.jar", says: []string{"status 1: it produced no output"}},
+		{line: "grep -c futago-absent /proc/$$/cmdline", says: []string{"status 1: 0"}},
 		{line: "exit 4", says: []string{"status 4: it produced no output"}},
 		{line: "kill -9 $$", says: []string{"was killed by SIGKILL"}},
 		{line: "sleep 60 & echo $! >" + left + "; echo waiting; wait", says: []string{"did not exit within", "was killed: waiting"}},

@@ -21,8 +21,13 @@ func Searches(line string) bool {
 // Conceal moves such a line from "sh -c LINE" to the command's environment, which must be complete.
 func Conceal(cmd *exec.Cmd) {
 	if a := cmd.Args; slices.Contains([]string{"sh", "dash", "bash"}, path.Base(cmd.Path)) && len(a) == 3 && a[1] == "-c" && Searches(a[2]) {
-		cmd.Env, a[2] = append(cmd.Environ(), lineVariable+"="+a[2]), evalLine
+		ConcealAny(cmd)
 	}
+}
+
+// ConcealAny is Conceal for any line, since a health check's script may search for its argument.
+func ConcealAny(cmd *exec.Cmd) {
+	cmd.Env, cmd.Args[2] = append(cmd.Environ(), lineVariable+"="+cmd.Args[2]), evalLine
 }
 
 // Through returns a command for sh that runs a line in another Bourne shell, concealed if necessary.

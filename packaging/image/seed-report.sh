@@ -12,4 +12,7 @@ problems=$(
 if [ -n "$problems" ]; then
 	printf 'The unattended first boot had errors:\n%s\nSee %s. To remove this notice, delete %s.\n\n' "$problems" $log $report | tr -d '\134' | cut -c-300 >$report
 fi
+if [ -s /var/lib/cloud/instance/user-data.txt ]; then
+	sed -i "s/Wait if the setup is unattended, or/The user-data has not set it up.\\nCheck its runcmd, or/" /etc/issue.d/futago.issue
+fi
 agetty --reload || true

@@ -153,6 +153,7 @@ func TestConvert_KeepsTheMeaning(t *testing.T) {
 		{"vrrp_track_process p { process java -jar a; param_match initial }; " + address + "track_process { p } }", `"pgrep -f '^java -jar a'"`, ""},
 		{"vrrp_track_process p { process /opt/a; full_command }; " + address + "track_process { p } }", `"pgrep -f '^/opt/a( |$)'"`, ""},
 		{scripts(`"a | b"; user nobody www`, `"a | b"; user nobody`), `"/sbin/runuser -u 'nobody' -- sh -c 'a | b'"`, "group www is not converted"},
+		{"vrrp_track_process p { process dump; quorum_max 0 }; " + address + "track_process { p }; track_interface { e } }", `"monitors":[{"name":"e"`, "p is reversed"},
 		{scripts("c db1", "c db2"), "in 192.0.2.3/*) c db1;; 192.0.2.4/*) c db2;;", ""},
 		{service + "real_server 192.0.2.3 80 { SMTP_CHECK {} } }", `"type":"tcp"`, "greeting"},
 		{service + "sorry_server 192.0.2.3 80; real_server 192.0.2.3 80 { TCP_CHECK {} } }", `"type":"tcp"`, "sorry server is left out"},

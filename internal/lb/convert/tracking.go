@@ -47,7 +47,7 @@ func (c *converter) track(file *statement, kind string, s *statement) {
 		weight = s.args[1:]
 	}
 	switch {
-	case slices.Contains(weight, "reverse"):
+	case slices.Contains(weight, "reverse"), slices.ContainsFunc(definition.block, func(d *statement) bool { return d.name == "quorum_max" && d.arg(0) == "0" }):
 		c.note(s.line, "left out: %s is reversed; write a command monitor that negates it", s.name)
 		return
 	case kind == "track_interface":

@@ -1,0 +1,58 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/netip"
+	"os/exec"
+
+	"github.com/vishvananda/netlink"
+)
+
+// linkSettings are what DHCP or a seed has given an interface, as networkctl reports it.
+type linkSettings struct {
+	DNS, NTP []struct {
+		Address []byte
+		Server  string
+	}
+	SearchDomains []struct{ Domain string }
+}
+
+// inherited returns the lines of a .network file that keep an interface's settings, except those
+// that the options replace. They continue the section [Network].
+func (h *hostNetwork) inherited(ctx context.Context, l netlink.Link) ([]string, error) {
+	var have linkSettings
+	out, err := exec.CommandContext(ctx, "networkctl", "--json=short", "status", l.Attrs().Name).Output() //nolint:gosec // the kernel's name
+	routes, errRoutes := netlink.RouteList(l, netlink.FAMILY_ALL)
+	err = cmp.Or(err, errRoutes, json.Unmarshal(out, &have))
+	return append(h.keep(have, routes), "[Link]", fmt.Sprint("MTUBytes=", l.Attrs().MTU)), err
+}
+
+func (h *hostNetwork) keep(have linkSettings, routes []netlink.Route) (lines []string) {
+	for _, s := range have.DNS {
+		if len(h.DNS) == 0 {
+			lines = append(lines, "DNS="+net.IP(s.Address).String())
+		}
+	}
+	for _, s := range have.NTP {
+		if len(h.NTP) == 0 {
+			lines = append(lines, "NTP="+cmp.Or(s.Server, net.IP(s.Address).String()))
+		}
+	}
+	for _, d := range have.SearchDomains {
+		lines = append(lines, "Domains="+d.Domain)
+	}
+	for _, r := range routes {
+		switch gateway, _ := netip.AddrFromSlice(r.Gw); {
+		case !h.Static.Contains(gateway.Unmap()):
+		case r.Dst != nil && !r.Dst.IP.IsUnspecified():
+			lines = append(lines, "[Route]", "Gateway="+r.Gw.String(), "Destination="+r.Dst.String())
+		case !h.Gateway.IsValid():
+			lines = append(lines, "[Route]", "Gateway="+r.Gw.String())
+		}
+	}
+	return lines
+}
