@@ -73,6 +73,9 @@ func repairs(ctx context.Context, c *litedb.Conn, laterID, failedID string) (boo
 	for i := range failed.Jobs {
 		was := &failed.Jobs[i]
 		j := states[was.Job]
+		if omits(&later, was, j) {
+			return false, nil
+		}
 		if j == nil || j.Reason == futago.JobUnmet || was.Status == futago.JobNormal || was.Status == "" || was.Reason == futago.JobSkipped {
 			continue
 		}
@@ -86,4 +89,13 @@ func repairs(ctx context.Context, c *litedb.Conn, laterID, failedID string) (boo
 		}
 	}
 	return len(later.Runs) > 0, nil
+}
+
+// omits reports whether a later session has skipped a job that had no turn, other than by its calendar.
+func omits(later *nightly.Session, was, j *futago.SessionJob) bool {
+	if j == nil || j.Reason != futago.JobSkipped || !was.StartedAt.IsZero() || was.WasSkip || was.Reason == futago.JobSkipped {
+		return false
+	}
+	def := nightly.Find(&later.Start.Unit.Job, j.Job)
+	return def != nil && (def.Skip || def.Calendar == "")
 }

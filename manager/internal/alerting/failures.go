@@ -2,6 +2,7 @@ package alerting
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -47,6 +48,8 @@ type failure struct {
 	Origin string `json:"origin,omitempty"`
 	// Handles lists the first jobs whose failure made it run, if it is an error handler.
 	Handles []futago.JobID `json:"handles,omitempty"`
+	// Earlier lists the sessions of replaced failures that blocked jobs which Session omits.
+	Earlier []string `json:"earlier,omitempty"`
 
 	text string // only while it is raised
 }
@@ -184,8 +187,8 @@ func (r *round) raise(ctx context.Context, s *session, list []failure, notify bo
 		}
 	}
 	for _, f := range u.Failures {
-		if slices.ContainsFunc(list, func(next failure) bool { return next.replaces(f) }) {
-			if err := r.noteUntried(ctx, s, u, f); err != nil {
+		if i := slices.IndexFunc(list, func(next failure) bool { return next.replaces(f) }); i >= 0 {
+			if err := cmp.Or(r.noteUntried(ctx, s, u, f), r.inherit(ctx, s, f, &list[i])); err != nil {
 				return err
 			}
 		}

@@ -100,7 +100,7 @@ func (r *round) repairs(ctx context.Context, s *session, u *unitFailures, f fail
 	if older, err := r.precedes(ctx, s, j, f); older || err != nil {
 		return false, err
 	}
-	if left, err := r.leavesWork(ctx, s, f); left || err != nil {
+	if left, err := r.leavesWork(ctx, s, u, f); left || err != nil {
 		return false, err
 	}
 	for _, run := range j.runs {
@@ -165,18 +165,7 @@ func (r *round) precedes(ctx context.Context, s *session, j *job, f failure) (bo
 	if failed == nil { // it has expired
 		return j.StartedAt.Before(f.At), err
 	}
-	return s.number < failed.number && !s.work.Same(failed.work), nil
-}
-
-// leavesWork reports whether a session runs only a part of its unit, and lacks a job that a failure kept from running.
-func (r *round) leavesWork(ctx context.Context, s *session, f failure) (bool, error) {
-	if s.whole.Job == s.unit || f.Session == s.id {
-		return false, nil
-	}
-	old, err := r.session(ctx, f.Session)
-	return old != nil && slices.ContainsFunc(old.jobs, func(j *job) bool {
-		return j.StartedAt.IsZero() && j.Reason != futago.JobSkipped && j.def.When != nil && old.blocks(*j.def.When) && s.job(j.Job) == nil
-	}), err
+	return s.number < failed.number && !s.work.Overlaps(failed.work), nil
 }
 
 // stillFailing reports whether a nested session ended with a job that has not succeeded since it failed.
@@ -225,7 +214,7 @@ func (r *round) resolve(ctx context.Context, s *session) error {
 	names, before := u.jobs(""), u.priority()
 	dropped := r.drop(s.unit, u, func(f failure) (repaired bool) {
 		if err == nil {
-			repaired, err = r.repairs(ctx, s, u, f)
+			repaired, err = r.completes(ctx, s, u, f)
 		}
 		return repaired
 	})

@@ -53,28 +53,45 @@ func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (notes
 	if err != nil {
 		return "", err
 	}
+	const maxTold = 5
 	told := map[futago.JobID]bool{}
 	for _, h := range slices.Concat(others, nested) {
-		own, done := h.Unit == work.Unit, h.Whole
-		within := !own || batch.Find(top, done.Job) != nil
-		if h.Whole.State != futago.JobEnded && (within || batch.Find(batch.Find(&s.Unit.Job, done.Job), work.Whole) != nil) {
+		own := h.Unit == work.Unit
+		overlaps := !own || batch.Find(top, h.Whole.Job) != nil || batch.Find(batch.Find(&s.Unit.Job, h.Whole.Job), work.Whole) != nil
+		if h.Whole.State != futago.JobEnded && overlaps {
 			return "", stillOpen(&h)
 		}
-		var earlier *batch.Session
+		earlier, err := readSession(ctx, db, h.ID)
+		if err != nil {
+			return "", err
+		} else if earlier == nil {
+			continue
+		}
+		def := &earlier.Start.Unit.Job
 		if own {
-			if earlier, err = readSession(ctx, db, h.ID); err != nil {
-				return "", err
+			def, notes = top, notes+keepMarks(s, earlier)
+		}
+		for _, id := range repeats(def, earlier.States()) {
+			if !told[id] && len(told) < maxTold {
+				notes, told[id] = notes+"; "+string(id)+" has already succeeded in session "+h.ID, true
 			}
 		}
-		if !within && earlier != nil {
-			done = earlier.Job(work.Whole)
-		}
-		if batch.Succeeded(&done) && (!own || !skips(top, done.Job)) && !told[done.Job] {
-			notes, told[done.Job] = notes+"; "+string(done.Job)+" has already succeeded in session "+h.ID, true
-		}
-		notes += keepMarks(s, earlier)
 	}
 	return notes, nil
+}
+
+// repeats returns the outermost jobs that are to run, and of which all has succeeded in an earlier attempt.
+func repeats(def *futago.Job, earlier map[futago.JobID]*futago.SessionJob) (list []futago.JobID) {
+	skipped := func(j *futago.Job) bool {
+		return j.Skip || earlier[j.ID] != nil && earlier[j.ID].Reason == futago.JobSkipped
+	}
+	if j := earlier[def.ID]; j != nil && batch.Succeeded(j) && batch.First(def, skipped) == nil {
+		return []futago.JobID{def.ID}
+	}
+	for i := 0; !def.Skip && i < len(def.Jobs); i++ {
+		list = append(list, repeats(&def.Jobs[i], earlier)...)
+	}
+	return list
 }
 
 // skips reports whether a job, or a net around it, is marked to be skipped.
@@ -85,7 +102,7 @@ func skips(top *futago.Job, id futago.JobID) bool {
 // keepMarks takes over the planned skips and unreleased holds of the run's own session. After an edit of the unit, a skip
 // may have been its own setting, so an operator decides.
 func keepMarks(s *futago.JobSession, planned *batch.Session) (notes string) {
-	if planned == nil || batch.WorkOf(&planned.Start).ForDay() { // --skip is for one session
+	if batch.WorkOf(&planned.Start).ForDay() { // --skip is for one session
 		return ""
 	}
 	top := batch.Find(&s.Unit.Job, s.Job)
@@ -118,7 +135,7 @@ func makeUps(ctx context.Context, db *store.Store, unit futago.JobID, day string
 // nestedMakeUps is makeUps for the units that a net starts, at any depth.
 func nestedMakeUps(ctx context.Context, db *store.Store, net *futago.Job, day string, due time.Time, seen map[futago.JobID]bool) (list []futago.SessionHead, _ error) {
 	for {
-		j := batch.First(net, func(j *futago.Job) bool { return j.Start != nil && !seen[j.Start.Unit] })
+		j := batch.First(net, func(j *futago.Job) bool { return j.Start != nil && !seen[j.Start.Unit] && !skips(net, j.ID) })
 		if j == nil {
 			return list, nil
 		}
