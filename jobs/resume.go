@@ -50,7 +50,11 @@ func (s *session) resume(i int) *futago.Error {
 		return refused
 	}
 	if plan.empty() && !j.Held {
-		return refuse("%s has nothing to resume: no job that it depends on ended abnormal or was stopped", s.title(i)).
+		title := s.title(i)
+		if j.def.ID != s.Unit.ID { // also if the session runs only this job
+			title = "job " + string(j.def.ID) + " of session " + s.ID
+		}
+		return refuse("%s has nothing to resume: no job that it depends on ended abnormal or was stopped", title).
 			WithAction("%s", s.insteadOfResume(i))
 	}
 	plan.apply()

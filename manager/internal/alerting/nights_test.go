@@ -283,7 +283,9 @@ func TestSimAlertLeadsWithAFailureThatRemains(t *testing.T) {
 		playSession(s, second)
 		time.Sleep(time.Minute)
 		live, err := alert.Live.Scan(s.Context(), s.Leader().Replica.Records(), record.Range{})
-		if s.Must(err); !slices.ContainsFunc(live, func(a alert.Alert) bool { return a.Message == "job b of u failed"+alert.SessionPointer+first }) {
+		if s.Must(err); !slices.ContainsFunc(live, func(a alert.Alert) bool {
+			return a.Message == "job b of u failed on n1 with exit code 3"+alert.SessionPointer+first
+		}) {
 			s.Errorf("got %+v", live)
 		}
 	})

@@ -273,6 +273,11 @@ func (r *round) refreshEarlier(ctx context.Context, unit futago.JobID, u *unitFa
 		if !slices.ContainsFunc(u.Failures, func(f failure) bool { return f.Session == session }) {
 			last := u.Failures[len(u.Failures)-1]
 			head, session = "job "+string(last.Job)+" of "+string(unit)+" failed", last.Session
+			if old, err := r.session(ctx, session); err != nil {
+				return err
+			} else if old != nil && old.job(last.Job) != nil {
+				head = old.describe(old.job(last.Job))
+			}
 		}
 		s := jobSignal(jobFailed, string(unit), unit, u.priority(), head+u.earlier(session)+pointerText+session)
 		s.Refresh = true

@@ -55,6 +55,11 @@ func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (notes
 	}
 	const maxTold = 5
 	told := map[futago.JobID]bool{}
+	tell := func(prefix string, id futago.JobID, session string) {
+		if !told[id] && len(told) < maxTold {
+			notes, told[id] = notes+"; "+prefix+string(id)+" has already succeeded in session "+session, true
+		}
+	}
 	for _, h := range slices.Concat(others, nested) {
 		own := h.Unit == work.Unit
 		overlaps := !own || batch.Find(top, h.Whole.Job) != nil || batch.Find(batch.Find(&s.Unit.Job, h.Whole.Job), work.Whole) != nil
@@ -72,8 +77,15 @@ func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (notes
 			def, notes = top, notes+keepMarks(s, earlier)
 		}
 		for _, id := range repeats(def, earlier.States()) {
-			if !told[id] && len(told) < maxTold {
-				notes, told[id] = notes+"; "+string(id)+" has already succeeded in session "+h.ID, true
+			tell("", id, h.ID)
+		}
+		partly, err := partlyDone(ctx, db, earlier, time.Time{})
+		if err != nil {
+			return "", err
+		}
+		for _, id := range partly {
+			if batch.Find(def, id) != nil && !skips(def, id) {
+				tell("part of ", id, h.ID)
 			}
 		}
 	}

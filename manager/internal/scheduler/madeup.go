@@ -113,6 +113,11 @@ func refuseRepeat(ctx context.Context, db *store.Store, s *batch.Session) error 
 			return err
 		}
 		job := repeatedJob(s, other, left)
+		if job == "" || !s.Job(job).StartedAt.IsZero() { // a skip must precede the end of a failed job
+			if err := refusePartly(ctx, db, s, other); err != nil {
+				return err
+			}
+		}
 		if job == "" && (len(left) > 0 || !replaces(h, other, s)) {
 			if r := repeatedNode(s, other); r != nil {
 				return futago.Errorf(futago.CodeConflict, "%s has succeeded on node %s in session %s, and session %s would run it there again", r.Job, r.Node, h.ID, work.ID).
@@ -147,7 +152,7 @@ func refuseUnstarted(ctx context.Context, db *store.Store, s *batch.Session) err
 		if len(ids) > 1 || !owed(&j) || !j.StartedAt.IsZero() {
 			continue
 		}
-		list, err := makeUps(ctx, db, unit, s.Start.Day, s.Start.Due())
+		list, err := nestedMakeUps(ctx, db, batch.Find(&s.Start.Unit.Job, j.Job), s.Start.Day, s.Start.Due(), map[futago.JobID]bool{})
 		if err != nil {
 			return err
 		}
@@ -156,6 +161,9 @@ func refuseUnstarted(ctx context.Context, db *store.Store, s *batch.Session) err
 				return stillOpen(&h)
 			} else if batch.Succeeded(&h.Whole) && h.Whole.Job == unit && h.Whole.EndedAt.After(s.Start.StartedAt) {
 				return runsAgain(unit, h.ID, s.Start.ID).WithAction("leave it out with futago session skip %s %s", s.Start.ID, j.Job)
+			}
+			if did, err := didWork(ctx, db, h.ID, s.Start.StartedAt); did || err != nil {
+				return cmp.Or(err, partRunsAgain(j.Job, h.ID, s.Start.ID))
 			}
 		}
 	}
@@ -208,29 +216,6 @@ func repeatedJob(s, other *batch.Session, except []futago.JobID) (id futago.JobI
 		}
 	}
 	return id
-}
-
-// repeatedNode is repeatedJob for a job that has succeeded on only some of its nodes.
-func repeatedNode(s, other *batch.Session) *futago.SessionRun {
-	if other == nil {
-		return nil
-	}
-	type place struct {
-		job  futago.JobID
-		node futago.FacilityID
-	}
-	succeeded := func(r *futago.SessionRun) bool { return r.Status == futago.JobNormal || r.Status == futago.JobWarning }
-	mine, done := s.States(), map[place]bool{}
-	for i := range s.Runs {
-		done[place{s.Runs[i].Job, s.Runs[i].Node}] = succeeded(&s.Runs[i])
-	}
-	for i := range other.Runs {
-		r := &other.Runs[i]
-		if j := mine[r.Job]; j != nil && owed(j) && r.Node != "" && succeeded(r) && !done[place{r.Job, r.Node}] && r.EndedAt.After(s.Start.StartedAt) {
-			return r
-		}
-	}
-	return nil
 }
 
 // replaces reports whether a session has succeeded with an edited unit that lacks a job which s still owes.

@@ -1,6 +1,7 @@
 package scheduler_test
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -52,7 +53,7 @@ func TestSimMadeUpRunIsNotResumed(t *testing.T) {
 }
 
 // Each step is "run NAME UNIT[/JOB] [TIME] [AFTER]", "revive -", "VERB SESSION JOB", "state SESSION STATE" or "by SESSION OTHER",
-// which names the session that made it up. A leading ! expects a refusal, with the text after >. The child of P is P/.
+// which names the session that made it up. A leading ! expects a refusal, and > a text. The child of P is P/.
 func TestSimAttemptsAtOneRun(t *testing.T) {
 	const parentTwice = "run P p; deny P/ a; run Q p; approve Q/ a; approve Q/ b; approve Q z; "
 	for name, script := range map[string]string{
@@ -76,14 +77,21 @@ func TestSimAttemptsAtOneRun(t *testing.T) {
 		"its successor is made up": "run P p; approve P/ a; deny P/ b; run Q p; skip Q/ b; approve Q/ a; approve Q z; by P -; " +
 			"!resume P p > session skip $P z; skip P z; resume P p; approve P/ b; state P ended",
 		"the failure is overruled": "run S k; deny S a; run M k; deny M a; end M a; approve M b; !resume S k > session skip $S b; skip S b; resume S k",
-		"a cancelled range":        "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
-		"a range continues":        "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
+		"only the second reaches the child": "run P q; deny P first; run Q q; approve Q first; approve Q/ a; deny Q/ b; !resume P q > session resume $Q; !end P first; " +
+			"resume Q q; approve Q/ b; by P Q",
+		"a part reaches the child":       "run P q; deny P first; run Q q/s; approve Q/ a; deny Q/ b; !resume P q; resume Q s; approve Q/ b; !resume P q; skip P s; resume P q",
+		"the child does nothing":         "run P q; deny P first; run Q q/s; deny Q/ a; resume P q",
+		"a part of the child is made up": "run P q; deny P first; run Q q/s; deny Q/ a; run K k/a; approve K a; !resume P q > $K has done a part",
+		"a repeated part is named":       "run P p; approve P/ a; deny P/ b; run Q p > part of s has already succeeded in session $P",
+		"a cancelled range":              "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
+		"a range continues":              "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
 	} {
 		t.Run(name, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {
 				const ask = "approval: {question: q}}"
 				for _, text := range []string{
 					"{id: k, jobs: [{id: a, " + ask + ", {id: b, when: {job: a}, " + ask + "]}",
+					"{id: q, jobs: [{id: first, " + ask + ", {id: s, when: {job: first}, start: {unit: k}}]}",
 					"{id: p, jobs: [{id: s, start: {unit: k}}, {id: z, when: {job: s}, " + ask + "]}",
 				} {
 					u, err := yamljson.ReadOne[futago.JobUnit]([]byte(text))
@@ -94,7 +102,8 @@ func TestSimAttemptsAtOneRun(t *testing.T) {
 				for step := range strings.SplitSeq(script, "; ") {
 					words, refused := strings.CutPrefix(step, "!")
 					words, advice, _ := strings.Cut(words, " > ")
-					if err := playAttempt(s, ids, strings.Fields(words)); (err != nil) != refused || refused && !strings.Contains(err.Error(), os.Expand(advice, func(name string) string { return ids[name] })) {
+					err := playAttempt(s, ids, strings.Fields(words))
+					if (err != nil) != refused || !strings.Contains(fmt.Sprint(err, ids["notes"]), os.Expand(advice, func(name string) string { return ids[name] })) {
 						s.Fatalf("%s: %v", step, err)
 					}
 					time.Sleep(time.Second)
@@ -130,7 +139,7 @@ func playAttempt(s *tasktest.Sim, ids map[string]string, w []string) (refused er
 		js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), starts[0].JobStart, starts[0].Cause)
 		s.Must(err)
 		js.After, ids[w[1]] = ids[w[len(w)-1]], js.ID
-		if _, refused = scheduler.CheckDay(s.Context(), l.Replica.Store, &js); refused == nil {
+		if ids["notes"], refused = scheduler.CheckDay(s.Context(), l.Replica.Store, &js); refused == nil {
 			s.Must(s.Propose(&command.StartSession{Session: js}))
 		}
 	case "revive":
