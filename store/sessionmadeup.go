@@ -88,7 +88,7 @@ func repairs(ctx context.Context, c *litedb.Conn, laterID, failedID string) (boo
 			}
 		}
 	}
-	return len(later.Runs) > 0, nil
+	return len(later.Runs) > 0 && !dropsNode(&later, &failed), nil
 }
 
 // omits reports whether a later session has skipped a job that had no turn, other than by its calendar.
@@ -98,4 +98,18 @@ func omits(later *nightly.Session, was, j *futago.SessionJob) bool {
 	}
 	def := nightly.Find(&later.Start.Unit.Job, j.Job)
 	return def != nil && (def.Skip || def.Calendar == "")
+}
+
+// dropsNode reports whether a later session ran a job without a node on which it had failed.
+func dropsNode(later, failed *nightly.Session) bool {
+	nodes := map[futago.JobID]map[futago.FacilityID]bool{}
+	for _, r := range later.Runs {
+		if nodes[r.Job] == nil {
+			nodes[r.Job] = map[futago.FacilityID]bool{}
+		}
+		nodes[r.Job][r.Node] = true
+	}
+	return slices.ContainsFunc(failed.Runs, func(r futago.SessionRun) bool {
+		return r.Status == futago.JobAbnormal && nodes[r.Job] != nil && !nodes[r.Job][r.Node]
+	})
 }

@@ -109,15 +109,18 @@ func (r *round) attempts(ctx context.Context, s *session) (list []*session, _ er
 	return list, err
 }
 
-// completes is repairs, but also if s runs the blocked jobs after another attempt has repaired the failed one.
-func (r *round) completes(ctx context.Context, s *session, u *unitFailures, f failure) (bool, error) {
-	repaired, err := r.repairs(ctx, s, u, f)
-	if repaired || err != nil || s.work == nil || s.day != f.Day || !s.work.ForDay() && len(f.Earlier) == 0 {
-		return repaired, err
+// repairer returns the session that has repaired a failure, if any: s, or another attempt whose blocked jobs s has run.
+func (r *round) repairer(ctx context.Context, s *session, u *unitFailures, f failure) (*session, error) {
+	if repaired, err := r.repairs(ctx, s, u, f); repaired {
+		return s, err
+	} else if err != nil || s.work == nil || s.day != f.Day || !s.work.ForDay() && len(f.Earlier) == 0 {
+		return nil, err
 	}
 	others, err := r.attempts(ctx, s)
-	for i := 0; err == nil && !repaired && i < len(others); i++ {
-		repaired, err = r.repairs(ctx, others[i], u, f)
+	for _, o := range others {
+		if repaired, err := r.repairs(ctx, o, u, f); repaired || err != nil {
+			return o, err
+		}
 	}
-	return repaired, err
+	return nil, err
 }

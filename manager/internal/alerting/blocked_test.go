@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
@@ -60,6 +61,36 @@ func TestSimBlockedJobKeepsTheAlertOpen(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestSimDroppedNodeIsNotMadeUp(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("n1", "n2")
+		cause := futago.JobTrigger{Kind: "manual", Due: time.Now()}
+		for _, node := range []string{"n1", "n2"} {
+			setUnit(s, "{id: u, jobs: [{id: a, on: "+node+", run: {command: x}}]}")
+			playSession(s, startAttempt(s, cause, "u"), "a n1")
+		}
+		page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{Result: "failed"})
+		if s.Must(err); len(page.Sessions) != 1 || page.Sessions[0].MadeUpBy != "" {
+			s.Errorf("got %+v", page.Sessions)
+		}
+	})
+}
+
+func TestSimRecoveryNamesTheSessionOfTheFailedJob(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("n1")
+		setUnit(s, "{id: u, jobs: [{id: a"+onN1+", {id: b, when: {job: a}"+onN1+"]}")
+		time.Sleep(time.Second)
+		cause := futago.JobTrigger{Kind: "manual", Due: time.Now()}
+		playSession(s, startAttempt(s, cause, "u"), "a n1")
+		repair := playSession(s, startAttempt(s, cause, "a"))
+		playSession(s, startAttempt(s, cause, "b"))
+		if a, err := alert.Get(s.Context(), s.Replica().Records(), 1); err != nil || a.Message != "a succeeded"+alert.SessionPointer+repair {
+			s.Errorf("got %+v, %v", a, err)
+		}
+	})
 }
 
 func startAttempt(s *tasktest.Sim, cause futago.JobTrigger, words string) string {

@@ -1,6 +1,7 @@
 package alerting
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -211,12 +212,14 @@ func (r *round) resolve(ctx context.Context, s *session) error {
 		}
 		return nil
 	}
-	names, before := u.jobs(""), u.priority()
-	dropped := r.drop(s.unit, u, func(f failure) (repaired bool) {
+	names, before, last := u.jobs(""), u.priority(), s
+	dropped := r.drop(s.unit, u, func(f failure) bool {
+		var by *session
 		if err == nil {
-			repaired, err = r.completes(ctx, s, u, f)
+			by, err = r.repairer(ctx, s, u, f)
 		}
-		return repaired
+		last = cmp.Or(by, last)
+		return by != nil
 	})
 	if err != nil || !dropped {
 		return err
@@ -236,7 +239,7 @@ func (r *round) resolve(ctx context.Context, s *session) error {
 	} else if len(u.Failures) > 0 {
 		return r.refreshEarlier(ctx, s.unit, u)
 	}
-	r.end(s.unit, u, few(u.Repaired, ", ")+" succeeded", s.pointer())
+	r.end(s.unit, u, few(u.Repaired, ", ")+" succeeded", last.pointer())
 	return nil
 }
 

@@ -89,7 +89,30 @@ func CheckDay(ctx context.Context, db *store.Store, s *futago.JobSession) (notes
 			}
 		}
 	}
-	return notes, nil
+	waiting, err := stillWaiting(ctx, db, work, others)
+	return notes + waiting, err
+}
+
+// stillWaiting names the next day of a range, if it waits for an attempt of which work is only a part.
+func stillWaiting(ctx context.Context, db *store.Store, work *batch.Work, others []futago.SessionHead) (note string, _ error) {
+	for _, failed := range others {
+		if failed.Whole.Job == work.Whole || failed.Whole.Status != futago.JobAbnormal || !batch.ListedWork(&failed).ForDay() {
+			continue
+		}
+		list, err := allSessions(ctx, db, futago.SessionQuery{Unit: work.Unit, From: failed.Whole.EndedAt}, func(h *futago.SessionHead) bool {
+			return h.Whole.State == futago.JobWaiting
+		})
+		for i := 0; err == nil && i < len(list); i++ {
+			var next *batch.Session
+			if next, err = readSession(ctx, db, list[i].ID); next != nil && next.Start.After == failed.ID {
+				note += "; " + list[i].Day + " keeps waiting: when this day is complete, use futago session start " + list[i].ID
+			}
+		}
+		if err != nil {
+			return "", err
+		}
+	}
+	return note, nil
 }
 
 // repeats returns the outermost jobs that are to run, and of which all has succeeded in an earlier attempt.

@@ -99,42 +99,48 @@ func refuseRepeat(ctx context.Context, db *store.Store, s *batch.Session) error 
 	if err != nil {
 		return err
 	}
+	var toEnd error // comes last, because the successors must be skipped first
 	for i := range others {
-		h := &others[i]
-		if h.Whole.State != futago.JobEnded && s.Job(work.Whole).State == futago.JobEnded {
-			return stillOpen(h)
-		}
-		other, err := readSession(ctx, db, h.ID)
-		if err != nil {
+		if last, err := refuseAttempt(ctx, db, s, &others[i]); last {
+			toEnd = cmp.Or(toEnd, err)
+		} else if err != nil {
 			return err
 		}
-		left, err := leftOut(ctx, db, s, other)
-		if err != nil {
-			return err
-		}
-		job := repeatedJob(s, other, left)
-		if job == "" || !s.Job(job).StartedAt.IsZero() { // a skip must precede the end of a failed job
-			if err := refusePartly(ctx, db, s, other); err != nil {
-				return err
-			}
-		}
-		if job == "" && (len(left) > 0 || !replaces(h, other, s)) {
-			if r := repeatedNode(s, other); r != nil {
-				return futago.Errorf(futago.CodeConflict, "%s has succeeded on node %s in session %s, and session %s would run it there again", r.Job, r.Node, h.ID, work.ID).
-					WithAction("finish it with futago session resume %s", h.ID)
-			}
-			continue
-		}
-		refused := runsAgain(cmp.Or(job, work.Whole), h.ID, work.ID)
-		if !batch.Succeeded(&h.Whole) || h.Whole.Job != work.Whole || len(left) > 0 {
-			if s.Job(job).StartedAt.IsZero() {
-				return refused.WithAction("leave it out with futago session skip %s %s", work.ID, job)
-			}
-			return refused.WithAction("to continue without it, use futago session end %s %s --value 0", work.ID, job)
-		}
-		return refused.WithAction("close it with futago session end %s --value 0", work.ID)
 	}
-	return refuseUnstarted(ctx, db, s)
+	return cmp.Or(refuseUnstarted(ctx, db, s), toEnd)
+}
+
+// refuseAttempt checks a session against one other attempt. It also reports whether its advice concerns a job that failed.
+func refuseAttempt(ctx context.Context, db *store.Store, s *batch.Session, h *futago.SessionHead) (failed bool, _ error) {
+	id, whole := s.Start.ID, s.Job(batch.WorkOf(&s.Start).Whole)
+	if h.Whole.State != futago.JobEnded && whole.State == futago.JobEnded {
+		return false, stillOpen(h)
+	}
+	other, errOther := readSession(ctx, db, h.ID)
+	left, err := leftOut(ctx, db, s, other)
+	if err := cmp.Or(errOther, err); err != nil {
+		return false, err
+	}
+	job := repeatedJob(s, other, left)
+	complete := batch.Succeeded(&h.Whole) && h.Whole.Job == whole.Job && len(left) == 0 && (job != "" || replaces(h, other, s))
+	switch refused := runsAgain(cmp.Or(job, whole.Job), h.ID, id); {
+	case complete && whole.Reason == futago.JobSet:
+		return false, refused.WithAction("it is already closed")
+	case complete:
+		return false, refused.WithAction("close it with futago session end %s --value 0", id)
+	case job != "" && s.Job(job).StartedAt.IsZero():
+		return false, refused.WithAction("leave it out with futago session skip %s %s", id, job)
+	}
+	if err := refusePartly(ctx, db, s, other); err != nil {
+		return false, err
+	} else if job != "" {
+		return true, runsAgain(job, h.ID, id).WithAction("to continue without it, use futago session end %s %s --value 0", id, job)
+	}
+	if r := repeatedNode(s, other); r != nil {
+		return true, futago.Errorf(futago.CodeConflict, "%s has succeeded on node %s in session %s, and session %s would run it there again", r.Job, r.Node, h.ID, id).
+			WithAction("finish it with futago session resume %s", h.ID)
+	}
+	return false, nil
 }
 
 // refuseUnstarted checks the units that a session has yet to start. If several of its jobs start

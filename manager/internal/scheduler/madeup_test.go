@@ -57,7 +57,7 @@ func TestSimMadeUpRunIsNotResumed(t *testing.T) {
 func TestSimAttemptsAtOneRun(t *testing.T) {
 	const parentTwice = "run P p; deny P/ a; run Q p; approve Q/ a; approve Q/ b; approve Q z; "
 	for name, script := range map[string]string{
-		"the parent is made up": parentTwice + "by P Q; by P/ Q/; !end P/ k; !end P s; !start P s > session end $P --value; !start P/ a; !resume P/ k; !resume P p; end P p; end P/ k; state P ended",
+		"the parent is made up": parentTwice + "by P Q; by P/ Q/; !end P/ k; !end P s; !start P s > session end $P --value; !start P/ a; !resume P/ k; !resume P p; end P p; !resume P p > already closed; end P/ k; state P ended",
 		"the child is made up":  "run P p; deny P/ a; run K k; approve K a; approve K b; !resume P p; !resume P/ k; !start P s; end P/ k; approve P z",
 		"the older one succeeds": "run S k; deny S a; run M k; !run N k; !resume S k; deny M a; resume S k; !resume M k; approve S a; approve S b; " +
 			"by M S; !resume M k; !end M a; start M a",
@@ -65,7 +65,7 @@ func TestSimAttemptsAtOneRun(t *testing.T) {
 		"the failure is skipped": "run S k; approve S a; deny S b; run M k; skip M b; approve M a; by S -; resume S k; approve S b",
 		"two runs of a parent": "run P p 06:00; deny P/ a; run Q p 18:00; deny Q/ a; !run K k; run K k 18:00; approve K a; approve K b; " +
 			"by P/ -; by Q/ K; !resume Q p; run L k; !run R p 06:00; approve L a; approve L b; by P/ L",
-		"the parent is yet to start it": "run S k 01:00; run P p 06:00 S; !run K k; stop P p; !run K k; !run K k 06:00; run K k 07:00",
+		"the parent is yet to start it": "run S k 01:00; run P p 06:00 S; !run K k > $P is still open; stop P p; !run K k; !run K k 06:00; run K k 07:00",
 		"its second attempt is yet to": "run S k 01:00; run P p 06:00; deny P/ a; run Q p 06:00 S; stop Q p; run K k; !resume Q p; approve K a; approve K b; " +
 			"!resume Q p; skip Q s; resume Q p",
 		"a part with a failed child":    "run P p/s; !revive -; approve P/ a; deny P/ b; !revive -; resume P s; approve P/ b; !revive -",
@@ -79,12 +79,14 @@ func TestSimAttemptsAtOneRun(t *testing.T) {
 		"the failure is overruled": "run S k; deny S a; run M k; deny M a; end M a; approve M b; !resume S k > session skip $S b; skip S b; resume S k",
 		"only the second reaches the child": "run P q; deny P first; run Q q; approve Q first; approve Q/ a; deny Q/ b; !resume P q > session resume $Q; !end P first; " +
 			"resume Q q; approve Q/ b; by P Q",
-		"a part reaches the child":       "run P q; deny P first; run Q q/s; approve Q/ a; deny Q/ b; !resume P q; resume Q s; approve Q/ b; !resume P q; skip P s; resume P q",
-		"the child does nothing":         "run P q; deny P first; run Q q/s; deny Q/ a; resume P q",
-		"a part of the child is made up": "run P q; deny P first; run Q q/s; deny Q/ a; run K k/a; approve K a; !resume P q > $K has done a part",
-		"a repeated part is named":       "run P p; approve P/ a; deny P/ b; run Q p > part of s has already succeeded in session $P",
-		"a cancelled range":              "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
-		"a range continues":              "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
+		"a part reaches the child":        "run P q; deny P first; run Q q/s; approve Q/ a; deny Q/ b; !resume P q; resume Q s; approve Q/ b; !resume P q; skip P s; resume P q",
+		"the child does nothing":          "run P q; deny P first; run Q q/s; deny Q/ a; resume P q",
+		"a part of the child is made up":  "run P q; deny P first; run Q q/s; deny Q/ a; run K k/a; approve K a; !resume P q > $K has done a part",
+		"a repeated part is named":        "run P p; approve P/ a; deny P/ b; run Q p > part of s has already succeeded in session $P",
+		"a part leaves the range waiting": "run S k; run T k 13:00 S; deny S a; run M k/a > futago session start $T; approve M a; start T k; state T running",
+		"skips come before ends":          "run S k; deny S a; run M k/b; approve M b; run N k/a; approve N a; !resume S k > session skip $S b; skip S b; end S a",
+		"a cancelled range":               "run S k; run T k 13:00 S; run U k 14:00 T; stop T k; !resume U k; resume T k; resume U k; state U waiting",
+		"a range continues":               "run S k; run T k 13:00 S; deny S a; run M k; approve M a; state T waiting; approve M b; state T running",
 	} {
 		t.Run(name, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {

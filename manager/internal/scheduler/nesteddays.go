@@ -115,6 +115,9 @@ func (p *makeUp) refuseCallers(ctx context.Context, replica *task.Replica, day t
 		}
 		// A unit's own schedule may be due at the same time.
 		if (sessions != nil || slices.ContainsFunc(schedules, selected)) && !slices.ContainsFunc(p.schedules, selected) {
+			if i := slices.IndexFunc(sessions, func(h futago.SessionHead) bool { return h.Whole.State != futago.JobEnded }); i >= 0 {
+				return stillOpen(&sessions[i])
+			}
 			return futago.Errorf(futago.CodeConflict, "unit %s runs as part of %s, which has not started it for %s", p.unit.ID, u.ID, day.Format(time.DateOnly)).
 				WithAction("resume %s if it has failed, or use futago jobs run %[1]s %s --day %s; for an additional run, choose a --time at which it is not due",
 					u.ID, c.job, day.Format(time.DateOnly))
