@@ -345,6 +345,9 @@ func (s service) SwitchLeader(ctx context.Context, a httpapi.Actor) error {
 	err := s.m.handOver(ctx, futago.CausePlanned, "asked by "+a.Name)
 	if e, ok := errors.AsType[*futago.Error](err); ok && e.Code == futago.CodeNotLeader && e.Action == "" {
 		id, api := s.Leader()
+		if id == "" {
+			return e.WithAction("see futago status")
+		}
 		return e.WithAction("ask the leader: futago switch on the host of manager %s, or with --api %s", id, api)
 	}
 	return err

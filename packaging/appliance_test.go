@@ -269,6 +269,37 @@ func TestAppliance(t *testing.T) {
 	if strings.Contains(read(t, a.prefix+".log"), "press Enter") {
 		t.Error("the machine with a seed offered its setup without a login")
 	}
+	trackApplication(t, ssh, b)
+}
+
+const trackedGroup = `
+	systemd-run --unit app sleep 86400
+	printf '%s\n' 'vrrp_script app {' 'script "pgrep -f sleep.86400"' 'interval 8' '}' \
+		'vrrp_instance V {' 'interface eth0' 'virtual_ipaddress { 192.168.56.21/24 }' 'track_script { app }' '}' >keepalived.conf
+	futago lb import keepalived.conf --name web >web.yaml
+`
+
+// trackApplication stops and starts an application on host a while the other host is lost.
+// An imported monitor follows it, and host a does not reset.
+func trackApplication(t *testing.T, ssh string, other *guest) {
+	const bootID = "cat /proc/sys/kernel/random/boot_id"
+	shows := func(pattern string) {
+		t.Helper()
+		eventually(t, pattern, "{ "+ssh+"futago groups show web || true; } | sed '/^HOST B/,$d' | grep -E '"+pattern+"'")
+	}
+	shell(t, ssh+"bash -eux <<'E'"+trackedGroup+"E")
+	before := shell(t, ssh+bootID)
+	eventually(t, "the group", ssh+"futago groups set web.yaml")
+	shows("running on a")
+	shows("monitor app +ok")
+	other.powerOff()
+	shell(t, ssh+"systemctl stop app")
+	shows("monitor app +failing")
+	shell(t, ssh+"systemd-run sleep 86400")
+	shows("monitor app +ok")
+	if shell(t, ssh+bootID) != before {
+		t.Error("host a was reset")
+	}
 }
 
 const libvirtDirs = "/etc/libvirt /var/lib/libvirt /var/log/libvirt /var/cache/libvirt /run"

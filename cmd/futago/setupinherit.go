@@ -10,6 +10,7 @@ import (
 	"os/exec"
 
 	"github.com/vishvananda/netlink"
+	"golang.org/x/sys/unix"
 )
 
 // linkSettings are what DHCP or a seed has given an interface, as networkctl reports it.
@@ -28,10 +29,16 @@ func (h *hostNetwork) inherited(ctx context.Context, l netlink.Link) ([]string, 
 	out, err := exec.CommandContext(ctx, "networkctl", "--json=short", "status", l.Attrs().Name).Output() //nolint:gosec // the kernel's name
 	routes, errRoutes := netlink.RouteList(l, netlink.FAMILY_ALL)
 	err = cmp.Or(err, errRoutes, json.Unmarshal(out, &have))
-	return append(h.keep(have, routes), "[Link]", fmt.Sprint("MTUBytes=", l.Attrs().MTU)), err
+	return append(h.keep(have, addressesOf(l), routes), "[Link]", fmt.Sprint("MTUBytes=", l.Attrs().MTU)), err
 }
 
-func (h *hostNetwork) keep(have linkSettings, routes []netlink.Route) (lines []string) {
+func (h *hostNetwork) keep(have linkSettings, addresses []hostAddress, routes []netlink.Route) (lines []string) {
+	otherFamily := func(a netip.Addr) bool { return a.IsValid() && a.Unmap().Is4() != h.Static.Addr().Is4() }
+	for _, a := range addresses {
+		if !a.dynamic && otherFamily(a.Addr()) {
+			lines = append(lines, "Address="+a.String())
+		}
+	}
 	for _, s := range have.DNS {
 		if len(h.DNS) == 0 {
 			lines = append(lines, "DNS="+net.IP(s.Address).String())
@@ -46,12 +53,12 @@ func (h *hostNetwork) keep(have linkSettings, routes []netlink.Route) (lines []s
 		lines = append(lines, "Domains="+d.Domain)
 	}
 	for _, r := range routes {
-		switch gateway, _ := netip.AddrFromSlice(r.Gw); {
-		case !h.Static.Contains(gateway.Unmap()):
-		case r.Dst != nil && !r.Dst.IP.IsUnspecified():
-			lines = append(lines, "[Route]", "Gateway="+r.Gw.String(), "Destination="+r.Dst.String())
-		case !h.Gateway.IsValid():
-			lines = append(lines, "[Route]", "Gateway="+r.Gw.String())
+		gateway, _ := netip.AddrFromSlice(r.Gw)
+		isDefault := r.Dst == nil || r.Dst.IP.IsUnspecified()
+		if h.Static.Contains(gateway.Unmap()) && (!isDefault || !h.Gateway.IsValid()) || otherFamily(gateway) && r.Protocol == unix.RTPROT_STATIC {
+			if lines = append(lines, "[Route]", "Gateway="+r.Gw.String(), fmt.Sprint("Metric=", r.Priority)); !isDefault {
+				lines = append(lines, "Destination="+r.Dst.String())
+			}
 		}
 	}
 	return lines

@@ -66,7 +66,7 @@ func (g *guardian) start() error {
 			}
 			return futago.Errorf(futago.CodeInternal, "the guard of the groups exited immediately").Wrap(err).WithAction("see journalctl -u futago-groups")
 		case <-late:
-			return futago.Errorf(futago.CodeUnavailable, "the guard of the groups does not start").WithAction("see journalctl -u futago-groups")
+			return futago.Errorf(futago.CodeUnavailable, "the guard of the groups did not start within %s", guardTime).WithAction("check this host's load and disk")
 		case <-time.After(firstLook):
 			if g.runs() {
 				return nil
