@@ -36,14 +36,26 @@ func (g *guardian) keep(workers *sync.WaitGroup) {
 	})
 }
 
-// ensure starts the guard unless it runs. Nothing is started without one.
-func (g *guardian) ensure() error {
+// ensure starts the guard unless it runs. Nothing is started without one. It stops waiting when
+// ctx ends, because a start that outlasts the lease resets the host.
+func (g *guardian) ensure(ctx context.Context, workers *sync.WaitGroup) error {
 	if g.command == nil {
 		return nil
 	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.start()
+	started := make(chan error, 1)
+	workers.Go(func() {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		if ctx.Err() == nil {
+			started <- g.start()
+		}
+	})
+	select {
+	case err := <-started:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }
 
 // start returns when a guard runs. The caller holds mu.
@@ -58,7 +70,7 @@ func (g *guardian) start() error {
 	}
 	end := make(chan error, 1)
 	go func() { end <- cmd.Wait() }()
-	for late := time.After(guardTime); ; {
+	for late, poll := time.After(guardTime), firstLook; ; poll = min(poll+poll/4, slowestPoll) {
 		select {
 		case err := <-end:
 			if g.runs() { // another one was faster
@@ -66,8 +78,11 @@ func (g *guardian) start() error {
 			}
 			return futago.Errorf(futago.CodeInternal, "the guard of the groups exited immediately").Wrap(err).WithAction("see journalctl -u futago-groups")
 		case <-late:
+			if g.runs() { // this process was the slow one
+				return nil
+			}
 			return futago.Errorf(futago.CodeUnavailable, "the guard of the groups did not start within %s", guardTime).WithAction("check this host's load and disk")
-		case <-time.After(firstLook):
+		case <-time.After(poll):
 			if g.runs() {
 				return nil
 			}
@@ -79,6 +94,8 @@ func (g *guardian) start() error {
 const (
 	guardTime = 10 * time.Second
 	firstLook = 5 * time.Millisecond
+	// slowestPoll leaves a busy host's CPU to the starting guard.
+	slowestPoll = 200 * time.Millisecond
 )
 
 // runs reports whether a guard has its lock.

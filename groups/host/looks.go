@@ -63,7 +63,8 @@ func (l *looks) stop() {
 // checkResults are monitors that also know of the failed checks which they still tolerate.
 type checkResults interface{ Statuses() []futago.CheckStatus }
 
-// monitorResults gives a healthy monitor a Detail while it uses up its retries. The caller holds mu.
+// monitorResults gives each monitor the Detail of its latest failed check, including a healthy one
+// that is using up its retries. The caller holds mu.
 func (g *group) monitorResults() []futago.CheckStatus {
 	list := slices.Clone(g.monitors)
 	if g.checks == nil {
@@ -71,7 +72,7 @@ func (g *group) monitorResults() []futago.CheckStatus {
 	}
 	for _, latest := range g.checks.Statuses() {
 		for i, s := range list {
-			if s.Name == latest.Name && s.State == futago.CheckOK {
+			if s.Name == latest.Name && (s.State == futago.CheckOK || s.State == latest.State) {
 				list[i].Detail = latest.Detail
 			}
 		}

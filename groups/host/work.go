@@ -215,13 +215,16 @@ func (g *group) start(parent context.Context) bool {
 	if err == nil {
 		err = g.h.save()
 	}
-	if err == nil {
-		err = g.h.guard.ensure()
+	if err == nil && !changed {
+		if err = g.h.guard.ensure(ctx, &g.h.workers); ctx.Err() != nil {
+			changed, err = true, nil
+		}
 	}
 	if changed || err != nil {
 		for _, m := range missing {
 			g.member(m, futago.GroupStopped, nil) // it was not begun
 		}
+		g.h.changed() // or the guard would find them in the journal
 		if err != nil {
 			g.giveUp(err.Error())
 		}
