@@ -43,7 +43,15 @@ resources:
     start: |
       set -eu
       exportfs -o 'rw,sync,no_subtree_check,fsid=1' '{{.Client}}:{{.Directory}}'
-      exec unshare --uts sh -c 'hostname {{.Name}} && exec rpc.nfsd --grace-time 30 --lease-time 15 8'
+      until rpcinfo -T udp 127.0.0.1 status >/dev/null; do sleep 0.2; done # statd, for the locks of NFS 3
+      while :; do
+        unshare --uts sh -c 'hostname {{.Name}} && exec rpc.nfsd --grace-time 30 --lease-time 15 8'
+        # If nfsdcld is late, the kernel removes this pipe and serves without it. Locks would be lost.
+        test -e /run/rpc_pipefs/nfsd/cld && break
+        echo 'waiting for nfsdcld'
+        rpc.nfsd 0
+        sleep 1
+      done
     stop: |
       rpc.nfsd 0
       exportfs -u '{{.Client}}:{{.Directory}}'

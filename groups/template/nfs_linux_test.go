@@ -45,7 +45,7 @@ func TestNFS_Moves(t *testing.T) {
 		vm.Run(t, vm.Options{
 			Run: "^TestNFS_Moves$", Files: files, Roots: []string{nfsPackages}, Modules: []string{"loop", "nfsd", "nfsv4", "nfsv3"},
 			Programs: strings.Fields("sh mkdir chown chmod touch mount umount mountpoint unshare nsenter sleep hostname flock date ip cat dd " +
-				"mkfs.ext4 losetup mount.nfs rpcbind exportfs rpc.nfsd rpc.mountd rpc.statd sm-notify nfsdcld"), //nolint:misspell // a program
+				"mkfs.ext4 losetup mount.nfs rpcbind rpcinfo exportfs rpc.nfsd rpc.mountd rpc.statd sm-notify nfsdcld"), //nolint:misspell // a program
 		})
 		return
 	}
@@ -60,6 +60,9 @@ func TestNFS_Moves(t *testing.T) {
 	for _, r := range g.Resources {
 		if r.Name == "nfsd" {
 			r.Exec.Start = strings.ReplaceAll(r.Exec.Start, "--grace-time 30", "--grace-time 90") // all is slower here
+		}
+		if r.Name == "nfsdcld" {
+			r.Exec.Start = "sleep 5; " + r.Exec.Start // as on a slow disk: the kernel waits only a second for it
 		}
 	}
 	client := newMachine(t, l.Host("c"))
