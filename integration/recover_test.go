@@ -139,7 +139,7 @@ func TestDrill(t *testing.T) {
 		l := s.leads()
 		out := ""
 		s.Await(30*time.Second, "the last switch is long enough ago", func() error {
-			out = s.begin(l, "drill", kind, "--dir", s.Path(l))()
+			out = s.begin(l, "drill", kind, "-v", "--dir", s.Path(l))()
 			if strings.Contains(out, "the last switch was") {
 				time.Sleep(time.Second)
 				return os.ErrDeadlineExceeded

@@ -17,7 +17,7 @@ func managersGroup(st *futago.ClusterStatus) futago.GroupStatus {
 	}}
 	g.State = futago.GroupState{Group: g.Name, Wanted: true, Step: st.Term, Grant: st.Term, Since: st.LeaderSince, By: string(st.Leader)}
 	if w := st.LastSwitch; w != nil && w.Term == st.Term {
-		g.State.Why = w.String()
+		g.State.Why = futago.Switch{From: w.From, To: w.To, Cause: w.Cause, Detail: w.Detail}.String()
 	}
 	for i := range st.Members {
 		ms := &st.Members[i]

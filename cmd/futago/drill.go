@@ -15,10 +15,11 @@ import (
 )
 
 type drillCmd struct {
-	Kind   string `arg:"" optional:"" enum:"planned,process,freeze,fence" default:"planned" help:"Fault to inject: a switchover (planned), a killed manager (process), a frozen manager (freeze), or a power cycle of the standby's host (fence)."`
-	Back   bool   `help:"Transfer leadership back afterwards."`
-	Force  bool   `help:"Run even if redundancy is not FULL; the service may stop."`
-	Device string `help:"fence: the device to test. Default: the standby's first."`
+	Kind    string `arg:"" optional:"" enum:"planned,process,freeze,fence" default:"planned" help:"Fault to inject: a switchover (planned), a killed manager (process), a frozen manager (freeze), or a power cycle of the standby's host (fence)."`
+	Back    bool   `help:"Transfer leadership back afterwards."`
+	Force   bool   `help:"Run even if redundancy is not FULL; the service may stop."`
+	Device  string `help:"fence: the device to test. Default: the standby's first."`
+	Verbose bool   `short:"v" help:"Add the phases of the failover."`
 }
 
 // Help shows how.
@@ -50,7 +51,7 @@ func (c *drillCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	if err := e.print(r, func(t *tabwriter.Writer) { showDrill(t, r) }); err != nil || r.Pass() {
+	if err := e.print(r, func(t *tabwriter.Writer) { showDrill(t, r, c.Verbose) }); err != nil || r.Pass() {
 		return err
 	}
 	return futago.Errorf(futago.CodeInternal, "the drill failed").WithAction("see futago why, futago diag --timeline, and docs/drill.md")
@@ -118,8 +119,8 @@ func (e *env) awaitToken(cfg client.Config, address string) {
 	}
 }
 
-func showDrill(t *tabwriter.Writer, r drill.Report) {
-	fmt.Fprintf(t, "%s\n\n", printable(r.Switch.String()))
+func showDrill(t *tabwriter.Writer, r drill.Report, verbose bool) {
+	fmt.Fprintf(t, "%s\n\n", describeSwitch(r.Switch, verbose))
 	row(t, "MEASURED FROM HERE", "LONGEST PAUSE", "TARGET", "")
 	promised := "none"
 	if r.Drill.Promise > 0 {
@@ -135,7 +136,7 @@ func showDrill(t *tabwriter.Writer, r drill.Report) {
 	}
 	row(t, "redundancy FULL again", full, "", verdict(r.Redundant > 0))
 	if r.Back != nil {
-		fmt.Fprintf(t, "\n%s\n", printable(r.Back.String()))
+		fmt.Fprintf(t, "\n%s\n", describeSwitch(*r.Back, verbose))
 	}
 	fmt.Fprintf(t, "\n%s\n", verdict(r.Pass()))
 }

@@ -163,7 +163,7 @@ func (c *groupsWhyCmd) Run(e *env) error {
 		if c.Name == futago.ManagersGroup {
 			list, err := cl.Switches(e.ctx, 0, c.Limit)
 			for _, s := range list {
-				*out = append(*out, groupStep{At: s.At, What: s.String()})
+				*out = append(*out, groupStep{At: s.At, What: describeSwitch(s, false)})
 			}
 			return err
 		}

@@ -118,10 +118,10 @@ func TestWhy(t *testing.T) {
 TIME(UTC)            TERM  WHAT HAPPENED
 2026-11-22 02:00:00  12    manager a took over from b, whose process died (killed by signal 9): detect 3.0 + elect 160.0 + barrier 12.0 + address 7.0 = 182.0 ms
 2026-11-19 03:00:00  7     manager b took over from a as planned (asked by ␛[2Jmai): elect 40.0 + barrier 5.0 = 45.0 ms
-`, "why", "--dir", dir, "-n", "2")
+`, "why", "--dir", dir, "-n", "2", "-v")
 	futagoPrints(t, 0, `
 TIME(UTC)            TERM  WHAT HAPPENED
-2026-11-18 03:00:00  2     manager a leads since the cluster started: elect 400.0 + barrier 5.0 = 405.0 ms
+2026-11-18 03:00:00  2     manager a leads since the cluster started; that took 405ms
 `, "why", "--dir", dir, "--term", "2")
 	futagoPrints(t, 0, `
 [

@@ -54,6 +54,9 @@ func repairAdvice(s *futago.ClusterStatus) string {
 			return "Wait for it to catch up. If it does not, run futago recover on its host."
 		}
 	}
+	if len(s.Findings) == 1 && strings.HasPrefix(s.Findings[0], "the third vote does not answer:") {
+		return "Start the witness, or check the network to it. If it is lost for good, run futago recover on a manager's host."
+	}
 	return recoverAdvice
 }
 

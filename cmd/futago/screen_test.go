@@ -27,6 +27,7 @@ func TestRepairAdvice(t *testing.T) {
 		{futago.RedundancyStoppedSafe, "corrupt", "manager b does not answer: check its host", recoverAdvice},
 		{futago.RedundancyNoSpare, "running", "manager b does not answer, but its host does", recoverAdvice},
 		{futago.RedundancySurvivesOne, "running", "only manager a has the latest data until the other one has rejoined", "Wait"},
+		{futago.RedundancyNoSpare, "running", "the third vote does not answer: check the witness at w:7702", "Start the witness"},
 	} {
 		st := futago.ClusterStatus{ReportedBy: "a", Redundancy: c.is, Findings: []string{c.finding}, Members: []futago.MemberStatus{{Member: "a", Local: futago.LocalStatus{State: c.state}}}}
 		if got := repairAdvice(&st); !strings.HasPrefix(got, c.want) || c.want == "" && got != "" {

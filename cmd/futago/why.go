@@ -9,13 +9,14 @@ import (
 )
 
 type whyCmd struct {
-	Limit int    `short:"n" default:"10" help:"Maximum number of entries."`
-	Term  uint64 `help:"Only the change of leader in this term."`
+	Limit   int    `short:"n" default:"10" help:"Maximum number of entries."`
+	Term    uint64 `help:"Only the change of leader in this term."`
+	Verbose bool   `short:"v" help:"Add the phases of each failover."`
 }
 
 // Help shows examples.
 func (*whyCmd) Help() string {
-	return "Each entry shows the old and new leader, the cause, and the time from the fault to the start of the election (detect), until " +
+	return "Each entry shows the old and new leader, the cause and the duration. With -v, it shows the time from the fault to the start of the election (detect), until " +
 		"it was won (elect), until writes were accepted (barrier), and until the floating address had moved (address).\n\n" +
 		examples("futago why", "futago why -n 100 -o json", "futago why --term 7")
 }
@@ -39,7 +40,17 @@ func (c *whyCmd) Run(e *env) error {
 		}
 		row(t, zoned("TIME"), "TERM", "WHAT HAPPENED")
 		for _, s := range list {
-			row(t, s.At.Local().Format(time.DateTime), s.Term, printable(s.String()))
+			row(t, s.At.Local().Format(time.DateTime), s.Term, describeSwitch(s, c.Verbose))
 		}
 	})
+}
+
+// describeSwitch explains a change of leader, with its phases only if verbose.
+func describeSwitch(s futago.Switch, verbose bool) string {
+	total := s.Total().D()
+	if verbose || total == 0 {
+		return printable(s.String())
+	}
+	s.Detect, s.Elect, s.Barrier, s.Address = 0, 0, 0, 0
+	return printable(s.String()) + "; that took " + max(total.Round(time.Millisecond), time.Millisecond).String()
 }
