@@ -148,7 +148,7 @@ func renderExporters(b *bytes.Buffer, o *options) error {
 	}
 	r := s.Results
 	b.WriteString(s.Heading("A thousand exporters"))
-	b.WriteString("| series created in | measured for | samples stored / dropped | missed scrapes | CPU cores, both hosts | peak own memory of the leader's host | PromQL over one metric of one exporter | load after |\n|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("| series created in | measured for | samples stored / dropped, including that creation | missed scrapes | CPU cores, both hosts | peak own memory of the leader's host | PromQL over one metric of one exporter | load after |\n|---|---|---|---|---|---|---|---|\n")
 	fmt.Fprintf(b, "| %.0f s | %.0f s | %.0f / %.0f | %.0f | %.2f | %s MiB | %.0f ms | %.1f |\n\n", r.Created, r.Seconds, r.Stored, r.Dropped, r.Missed, r.Cores, mib(r.Memory.Anonymous), r.Query, r.Load)
 	return nil
 }

@@ -44,7 +44,7 @@ func render(o *options) error {
 		}
 	}
 	if fi, err := os.Stat(o.bin); err == nil {
-		fmt.Fprintf(&b, "### Binary size\n\n%.1f MB.\n", float64(fi.Size())/1e6)
+		fmt.Fprintf(&b, "### Binary size\n\n`make build` produces %.1f MB.\n", float64(fi.Size())/1e6)
 	}
 	return report.Replace(o.doc, "make bench", b.String())
 }
