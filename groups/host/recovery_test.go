@@ -3,6 +3,7 @@ package host
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/watch"
@@ -68,4 +69,23 @@ func TestHost_ReportsAToleratedFailure(t *testing.T) {
 		m := s.on("files").Monitors
 		return len(m) == 1 && m[0].State == futago.CheckOK && m[0].Detail != ""
 	})
+}
+
+func TestHost_LeaseReturnsWhileBrokenGroupStops(t *testing.T) {
+	s, c := newSite(t), &scenes{}
+	s.start(func(o *Options) { o.Watch = c.open })
+	slow := s.script("app")
+	slow.Exec.Stop += "; until test -e " + s.path("proceed") + "; do sleep 0.02; done"
+	g := files(time.Minute, slow)
+	g.Monitors = []futago.GroupMonitor{{Name: "check"}}
+	s.orders(run(1, g))
+	s.phase("files", 1, futago.GroupRunning)
+	c.say(t, "check", futago.CheckFailing)
+	s.phase("files", 1, futago.GroupBroken)
+	s.silence()
+	s.until("the stop has begun", func() bool { return len(s.log()) == 2 })
+	s.orders(run(1, g))
+	s.until("the lease is back", func() bool { return s.report().Seen == "2" })
+	note(s.dir, "proceed", "")
+	s.phase("files", 1, futago.GroupRunning)
 }

@@ -71,6 +71,9 @@ func (g *group) step(ctx context.Context) bool {
 	switch {
 	case !run && alive, run && again:
 		g.look.stop()
+		g.mu.Lock()
+		g.gaveUp = false // the lease may return before the stop ends
+		g.mu.Unlock()
 		g.phase(futago.GroupStopping, "", "")
 		return g.stop(ctx, nil) == nil
 	case !run:
