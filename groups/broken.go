@@ -56,7 +56,7 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 			p.problem(g, "it waits briefly for another host (%s), because %s", none, why)
 			return
 		}
-		no = none
+		no = strings.Replace(none, ": "+o.Problem+")", ")", 1) // why quotes it too
 	} else if moves == 0 {
 		no = limited + " allows no failover"
 	}

@@ -41,7 +41,7 @@ func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberI
 		return fmt.Sprintf("host %s is barred from running groups (%s)", h, host.Why), false
 	}
 	for _, f := range recent(s.Failed, p.now) {
-		if f.Host == h && !f.Lost {
+		if f.Host == h && !f.Lost && !p.recovered(g, f) {
 			p.again(f.At.Add(futago.GroupCalm))
 			return fmt.Sprintf("it failed on %s at %s UTC (%s)", h, f.At.UTC().Format(time.TimeOnly), f.Why), false
 		}
@@ -61,6 +61,16 @@ func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberI
 		}
 	}
 	return "", false
+}
+
+// recovered reports whether the monitor behind a failure passes again on the host that the group
+// has left. Only a monitor with Always runs there.
+func (p *planner) recovered(g *futago.Group, f futago.GroupFailure) bool {
+	on := p.on(f.Host, g.Name)
+	return !live(on) && slices.ContainsFunc(on.Monitors, func(c futago.CheckStatus) bool {
+		always := slices.ContainsFunc(g.Monitors, func(m futago.GroupMonitor) bool { return m.Name == c.Name && m.Always })
+		return always && c.State == futago.CheckOK && c.Detail == "" && strings.HasPrefix(f.Why, failure(futago.GroupOnHost{Monitor: c.Name}))
+	})
 }
 
 // maxFailures bounds what a state remembers.

@@ -375,6 +375,9 @@ func (p *planner) failback(g *futago.Group, s futago.GroupState, runs bool) {
 	for _, f := range recent(s.Failed, p.now) {
 		if f.Host == home && f.Lost {
 			losses++
+		} else if f.Host == home { // even if it has recovered, because the group is healthy where it is
+			p.again(f.At.Add(futago.GroupCalm))
+			return
 		}
 	}
 	if losses > 1 {

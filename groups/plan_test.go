@@ -21,6 +21,7 @@ type story struct {
 	silent map[futago.MemberID]bool
 	broken map[futago.MemberID]string // the monitor by which the group "files" fails there
 	unfit  map[futago.MemberID]string
+	checks map[futago.MemberID][]futago.CheckStatus
 	told   []string
 }
 
@@ -76,6 +77,7 @@ func (s *story) report(h futago.MemberID) futago.GroupReport {
 				on.Phase, on.Monitor, on.Problem, on.Restarts = futago.GroupBroken, s.broken[h], "smbd ended", 2
 			}
 		}
+		on.Monitors = s.checks[h]
 		r.Groups = append(r.Groups, on)
 	}
 	return r

@@ -202,6 +202,9 @@ func (c *converter) noteGaps() {
 		if v == nil {
 			continue
 		}
+		if v.Forwarding == futago.ForwardNAT {
+			c.note(0, "%s: both hosts need IP forwarding for NAT", r.Name)
+		}
 		if v.FirewallMark != 0 {
 			c.note(0, "%s: both hosts need the firewall rule that sets the mark", r.Name)
 		}

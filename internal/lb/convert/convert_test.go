@@ -96,7 +96,7 @@ func TestConvert(t *testing.T) {
 - {name: fwmark-7-IPv6, virtual_service: {address: "::", firewall_mark: 7, scheduler: sh, forwarding: tun, real_servers: [{address: "2001:db8::31"}]}}
 `, []string{
 			"line 1: option -M 255.255.255.0", "line 3: option -x 100", "line 4: left out", "line 5: scheduler mh", "line 9: left out", "line 10: left out",
-			"192.0.2.20 is not a floating", "tcp-192.0.2.20-80 has no health", "2001:db8::20 is not", "udp-2001-db8--20-53 has no", "fwmark-7-IPv6: both hosts", "fwmark-7-IPv6 has no",
+			"192.0.2.20 is not a floating", "tcp-192.0.2.20-80 has no health", "udp-2001-db8--20-53: both hosts need IP forwarding", "2001:db8::20 is not", "udp-2001-db8--20-53 has no", "fwmark-7-IPv6: both hosts", "fwmark-7-IPv6 has no",
 		}},
 		{conf, `
 - {name: tcp-192.0.2.20-80, virtual_service: {address: 192.0.2.20, port: 80, scheduler: rr, forwarding: nat, persistence_timeout: 6m,
@@ -107,7 +107,7 @@ func TestConvert(t *testing.T) {
 - {name: ip-192.0.2.20, after: [tcp-192.0.2.20-80, fwmark-3], address: {address: 192.0.2.20/24, interface: eth2}}
 `, []string{
 			"line 3: router_id lb1 is not", "line 9: authentication is not", "line 11: address option label", "line 19: quorum 2 is not",
-			"line 29: digest 00 is not", "line 34: a service has one health check", "line 40: 192.0.2.9-1 80 is not", "line 46: include more.conf is not", "fwmark-3: both hosts",
+			"line 29: digest 00 is not", "line 34: a service has one health check", "line 40: 192.0.2.9-1 80 is not", "line 46: include more.conf is not", "tcp-192.0.2.20-80: both hosts need IP forwarding", "fwmark-3: both hosts",
 		}},
 	} {
 		want, err := yamljson.ReadOne[futago.Group]([]byte("name: web\nresources:" + tt.resources))

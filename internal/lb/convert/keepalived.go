@@ -205,7 +205,7 @@ func (c *converter) floatingAddresses(file *statement) {
 				p, err := netip.ParsePrefix(s.name)
 				if a, bare := netip.ParseAddr(s.name); bare == nil {
 					p, err = a.Prefix(a.BitLen())
-					c.note(s.line, "%s has no prefix length; add that of its network", a)
+					c.note(s.line, "%s has no prefix length, so it becomes %s, as in keepalived", a, p)
 				}
 				if s.used = err == nil; !s.used {
 					continue

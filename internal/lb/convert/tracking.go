@@ -64,7 +64,7 @@ func (c *converter) track(file *statement, kind string, s *statement) {
 	}
 	// With a weight, a host keeps the addresses if both fail. A monitor of both hosts would keep them off.
 	if m.Always = len(weight) == 0 || weight[0] == "0"; !m.Always {
-		c.note(s.line, "a failure of %s moves the group once, whatever its weight; always: true would also check the other host", s.name)
+		c.note(s.line, "a failure of %s moves the group once, whatever its weight; to move it back too, add always: true and moves: 100, provided that the check can pass on the inactive host", s.name)
 		m.Moves = nil
 	}
 	c.addMonitor(s.line, m)
