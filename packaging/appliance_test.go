@@ -201,7 +201,7 @@ const freshMachine = `
 	test -z "$(find /etc/machine-id /etc/ssh/ssh_host_* ! -newermt "$(uptime -s)")"
 	test ! -e /var/lib/futago-unowned
 	systemctl is-active systemd-timesyncd
-	test "$(cd /sys/fs/cgroup && cat {user.slice,system.slice/futago{,-groups}.service}/cpu.weight | xargs)" = "20 1000 1000"
+	test "$(cd /sys/fs/cgroup && cat system.slice{,/futago{,-groups}.service}/cpu.weight | xargs)" = "500 1000 1000"
 `
 
 // TestAppliance sets up the qcow2 image with cloud-init and the OVA's disk by dialogue. The

@@ -105,8 +105,8 @@ Type=oneshot
 ExecStart=/usr/lib/futago/seed-report
 E
 put etc/systemd/system/cloud-final.service.d/futago.conf <<<$'[Unit]\nWants=futago-seed-report.service'
-# By default, one busy login session gets as much CPU time as all services together.
-put etc/systemd/system/user.slice.d/futago.conf <<<$'[Slice]\nCPUWeight=20'
+# By default, a busy login session or a systemd reload gets as much CPU time as all services together.
+put etc/systemd/system/system.slice.d/futago.conf <<<$'[Slice]\nCPUWeight=500'
 put var/lib/futago-unowned </dev/null
 for getty in getty serial-getty; do
 	put "etc/systemd/system/$getty@.service.d/futago.conf" <<<$'[Service]\nExecStart=\nExecStart=-/usr/lib/futago/console'
