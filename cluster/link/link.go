@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"io"
 	"log/slog"
 	"maps"
 	"net"
@@ -150,7 +151,9 @@ func (l *Link) handshake(c *tls.Conn) {
 	stop()
 	if err != nil {
 		remote := c.RemoteAddr().String()
-		if left, ok := l.refused.Due(remote + err.Error()); ok {
+		if errors.Is(err, io.EOF) { // a TCP check, such as the other manager's
+			l.log.Debug("member link closed without a handshake", "remote", remote)
+		} else if left, ok := l.refused.Due(remote + err.Error()); ok {
 			l.log.Warn("member link refused", "remote", remote, "err", err, "repeated", left)
 		}
 		_ = c.Close()

@@ -63,7 +63,7 @@ func (*groupsListCmd) Run(e *env) error {
 		row(t, "GROUP", "STATE", "HOST", zoned("SINCE"), "WHY")
 		for i := range l.Groups {
 			g := &l.Groups[i]
-			row(t, g.Name, g.Whole(), dash(string(g.State.Host)), since(g.State.Since), printable(cmp.Or(g.Problem, g.State.Why)))
+			row(t, g.Name, g.Whole(), dash(string(g.State.Host)), since(stateSince(g)), printable(cmp.Or(g.Problem, g.State.Why)))
 		}
 		if !slices.ContainsFunc(l.Groups, func(g futago.GroupStatus) bool { return !g.BuiltIn }) {
 			fmt.Fprintln(t, "There is no other group. Create one with futago groups set.")
@@ -74,6 +74,14 @@ func (*groupsListCmd) Run(e *env) error {
 			}
 		}
 	})
+}
+
+// stateSince is when a group entered its state. The leader records no restart on the same host.
+func stateSince(g *futago.GroupStatus) time.Time {
+	if on, _ := g.There(); on.Phase == g.Whole() && on.Since.After(g.State.Since) {
+		return on.Since
+	}
+	return g.State.Since
 }
 
 // groupArg names a group.
@@ -187,6 +195,7 @@ func (c *groupsWhyCmd) Run(e *env) error {
 		if len(steps) == 0 {
 			row(t, "No history is recorded for group "+c.Name+".")
 		}
+		slices.SortStableFunc(steps, func(a, b groupStep) int { return b.At.Compare(a.At) }) // a host's events may be recorded late
 		for _, s := range steps {
 			row(t, s.At.Local().Format(time.DateTime), printable(s.What))
 		}

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 	"text/tabwriter"
+	"time"
 
 	"github.com/futago/futago"
 )
@@ -20,5 +21,19 @@ func TestHeadlineQualifiesFull(t *testing.T) {
 		if headline, _, _ := strings.Cut(out.String(), "\n"); !strings.Contains(headline, want) {
 			t.Errorf("%q lacks %q", headline, want)
 		}
+	}
+}
+
+func TestStateSinceIncludesARestart(t *testing.T) {
+	granted, restarted := time.Unix(100, 0), time.Unix(200, 0)
+	g := futago.GroupStatus{
+		State: futago.GroupState{Host: "a", Wanted: true, Since: granted},
+		On:    []futago.GroupOnHostStatus{{Host: "a", HeardAt: restarted, GroupOnHost: futago.GroupOnHost{Phase: futago.GroupRunning, Since: restarted}}},
+	}
+	if got := stateSince(&g); !got.Equal(restarted) {
+		t.Errorf("running since %v", got)
+	}
+	if g.State.Leaving = true; !stateSince(&g).Equal(granted) {
+		t.Errorf("moving since %v", stateSince(&g))
 	}
 }

@@ -68,7 +68,7 @@ func openCell(path string, disk *atomicfile.Disk, now func() time.Time) (*cell, 
 }
 
 // errHangs: the copy is being written, for longer than the caller waits.
-var errHangs = errors.New("the disk does not answer")
+var errHangs = errors.New("the disk does not answer, or the host is overloaded")
 
 // get returns the copy, once it is certain.
 func (c *cell) get(ctx context.Context) (rules.Copy, error) {
