@@ -148,7 +148,7 @@ func TestDrill(t *testing.T) {
 		})
 		t.Logf("%s:\n%s", kind, out)
 		for _, want := range []string{
-			`manager ` + peer(l) + ` took over from ` + l + `.*(` + why + ` \(drill by token local operator|which fell silent).*address [0-9.]+ = [0-9.]+ ms`,
+			`manager ` + peer(l) + ` took over from ` + l + `.*(` + why + ` \(drill by token of the local operator|which fell silent).*address [0-9.]+ = [0-9.]+ ms`,
 			`\nwrites +[0-9.]+m?s +[0-9]+ms +(PASS|FAIL)\n`, `\naddress 10.77.0.100 +[0-9.]+m?s +[0-9]+ms +(PASS|FAIL)\n`,
 			`\nspooled traps +peak \d+, 0 now .*PASS\n`, `\nredundancy FULL again +after [0-9.]+s +PASS\n`,
 		} {

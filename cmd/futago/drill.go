@@ -73,7 +73,7 @@ func (c *drillCmd) credentials(e *env) (cfg client.Config, done func(), err erro
 		return cfg, nil, err
 	}
 	var made httpapi.CreatedToken
-	req := httpapi.NewToken{Name: "local operator", Role: futago.RoleAdmin, ExpiresIn: futago.Duration(drillLife)}
+	req := httpapi.NewToken{Name: "of the local operator", Role: futago.RoleAdmin, ExpiresIn: futago.Duration(drillLife)}
 	if err := local.Do(e.ctx, http.MethodPost, "/api/v1/tokens", newKey(), req, &made); err != nil {
 		local.Close()
 		return cfg, nil, err

@@ -11,7 +11,7 @@ import (
 type whyCmd struct {
 	Limit   int    `short:"n" default:"10" help:"Maximum number of entries."`
 	Term    uint64 `help:"Only the change of leader in this term."`
-	Verbose bool   `short:"v" help:"Add the phases of each failover."`
+	Verbose bool   `short:"v" help:"Add the Raft term and the phases of each failover."`
 }
 
 // Help shows examples.
@@ -38,9 +38,16 @@ func (c *whyCmd) Run(e *env) error {
 			row(t, "No change of leader is recorded yet.")
 			return
 		}
+		if !c.Verbose {
+			row(t, zoned("TIME"), "WHAT HAPPENED")
+			for _, s := range list {
+				row(t, s.At.Local().Format(time.DateTime), describeSwitch(s, false))
+			}
+			return
+		}
 		row(t, zoned("TIME"), "TERM", "WHAT HAPPENED")
 		for _, s := range list {
-			row(t, s.At.Local().Format(time.DateTime), s.Term, describeSwitch(s, c.Verbose))
+			row(t, s.At.Local().Format(time.DateTime), s.Term, describeSwitch(s, true))
 		}
 	})
 }
