@@ -135,7 +135,8 @@ type GroupOnHost struct {
 	Resources []ResourceOnHost `json:"resources,omitempty"`
 	Monitors  []CheckStatus    `json:"monitors,omitempty"`
 	// Unfit: a monitor with Always fails, or a unit of the group is enabled, so that the group must
-	// not be started here.
+	// not be started here. In a status, the leader also sets it for a standby that is silent or barred,
+	// or where the group has recently failed.
 	Unfit string `json:"unfit,omitempty"`
 	// Stray: the host runs a part of the group by itself, or will from its next start on.
 	Stray string `json:"stray,omitempty"`

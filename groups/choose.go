@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 )
 
 // choose returns the first host that can run a group, beside one that is left out: the one
@@ -37,14 +38,8 @@ func (p *planner) choose(g *futago.Group, s *futago.GroupState, but futago.Membe
 // unable says why a host cannot run a group now; "" when it can. unheard: that may change
 // every moment.
 func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberID) (why string, unheard bool) {
-	if host := p.host(h); host.Barred {
-		return fmt.Sprintf("host %s is barred from running groups (%s)", h, host.Why), false
-	}
-	for _, f := range recent(s.Failed, p.now) {
-		if f.Host == h && !f.Lost && !p.recovered(g, f) {
-			p.again(f.At.Add(futago.GroupCalm))
-			return fmt.Sprintf("it failed on %s at %s UTC (%s)", h, f.At.UTC().Format(time.TimeOnly), f.Why), false
-		}
+	if why = p.excluded(g, s, h); why != "" {
+		return why, false
 	}
 	if !p.well(h, p.now) {
 		return fmt.Sprintf("host %s is silent", h), true
@@ -61,6 +56,36 @@ func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberI
 		}
 	}
 	return "", false
+}
+
+// excluded returns the bar or the recent failure that keeps a group off a host, if any.
+func (p *planner) excluded(g *futago.Group, s *futago.GroupState, h futago.MemberID) string {
+	if host := p.host(h); host.Barred {
+		return fmt.Sprintf("host %s is barred from running groups (%s)", h, host.Why)
+	}
+	for _, f := range recent(s.Failed, p.now) {
+		if f.Host == h && !f.Lost && !p.recovered(g, f) {
+			p.again(f.At.Add(futago.GroupCalm))
+			return fmt.Sprintf("it failed on %s at %s UTC (%s)", h, f.At.UTC().Format(time.TimeOnly), f.Why)
+		}
+	}
+	return ""
+}
+
+// Exclusions returns, by group, why a host would not be chosen even if it reports no problem.
+func Exclusions(_ private.Key, w *World, h futago.MemberID, now time.Time) map[string]string {
+	p, reasons := newPlanner(w, now), map[string]string{}
+	for i := range p.Groups {
+		g := &p.Groups[i]
+		if s := p.state(g.Name); s != nil {
+			if why := p.excluded(g, s, h); why != "" && !p.host(h).Barred {
+				reasons[g.Name] = why + "; after the repair, run futago groups clear " + g.Name
+			} else if why != "" {
+				reasons[g.Name] = why
+			}
+		}
+	}
+	return reasons
 }
 
 // recovered reports whether the monitor behind a failure passes again on the host that the group

@@ -31,6 +31,7 @@ type groupWatch struct {
 }
 
 type standbyProblem struct {
+	message string
 	monitor string    // empty for another cause
 	ready   time.Time // of the first report without the problem
 }
@@ -48,7 +49,7 @@ func (x *groupWatch) load(live []alert.Alert, now time.Time) {
 		case a.Name == "group-down":
 			x.messages[a.Key] = a.Message
 		case a.Name == "group-standby":
-			x.standby[a.Key] = standbyProblem{monitor: standbyMonitor(a.Message)}
+			x.standby[a.Key] = standbyProblem{message: a.Message, monitor: standbyMonitor(a.Message)}
 		case a.Name == "group-monitor":
 			x.aged[a.Subject] = now.Sub(a.Since).Abs() >= occurrenceLife
 		}
@@ -78,7 +79,7 @@ func (w *watch) groups(ctx context.Context) error {
 		defined[g.Name] = true
 		w.groupDown(g, recovered)
 		w.groupMonitors(g, recovered)
-		w.groupStandby(g)
+		w.groupStandby(g, list)
 	}
 	w.group.healthy = healthy
 	for _, name := range []string{"group-down", "group-monitor", "group-standby"} {
@@ -172,15 +173,17 @@ func hasMonitor(g *futago.GroupStatus, name string) bool {
 
 // groupStandby reports a group that could not fail over. A host that has just started reports no
 // problem because it has checked nothing, so a recovery needs two reports with passing monitors.
-func (w *watch) groupStandby(g *futago.GroupStatus) {
+func (w *watch) groupStandby(g *futago.GroupStatus, all []futago.GroupStatus) {
 	s, last := system("group-standby", g.Name, alert.Warning, ""), w.group.standby[g.Name]
 	for _, on := range g.On {
 		if on.Unfit != "" && on.Host != g.State.Host && g.State.Wanted {
 			s.Message = fmt.Sprintf("host %s cannot take over group %s: %s", on.Host, g.Name, on.Unfit)
-			if s.Refresh = w.open[s.Subject] != ""; !s.Refresh || standbyMonitor(s.Message) != last.monitor {
+			// A monitor's own text may change with every check.
+			changed := standbyMonitor(s.Message) != last.monitor || last.monitor == "" && s.Message != last.message
+			if s.Refresh = w.open[s.Subject] != ""; !s.Refresh || changed {
 				w.emit(s)
 			}
-			w.group.standby[g.Name] = standbyProblem{monitor: standbyMonitor(s.Message)}
+			w.group.standby[g.Name] = standbyProblem{message: s.Message, monitor: standbyMonitor(s.Message)}
 			return
 		}
 	}
@@ -192,12 +195,19 @@ func (w *watch) groupStandby(g *futago.GroupStatus) {
 	case len(g.HostList()) < 2:
 		w.retireOne(s.Subject, "the group has only one host")
 	case on.HeardAt.IsZero() || last.ready.IsZero() || on.HeardAt.Equal(last.ready):
-		w.group.standby[g.Name] = standbyProblem{last.monitor, on.HeardAt}
-	case last.monitor != "" && !slices.Contains(standbyMonitors(g), last.monitor):
+		w.group.standby[g.Name] = standbyProblem{last.message, last.monitor, on.HeardAt}
+	case last.monitor != "" && !slices.Contains(standbyMonitors(g), last.monitor), keptApart(g, all, on.Host):
 		w.retireOne(s.Subject, "the other host no longer reports a failure")
 	default:
 		w.emit(system(s.Name, g.Name, alert.OK, fmt.Sprintf("host %s can take over the group", on.Host)))
 	}
+}
+
+// keptApart reports whether a host runs a group that g must not join.
+func keptApart(g *futago.GroupStatus, all []futago.GroupStatus, h futago.MemberID) bool {
+	return slices.ContainsFunc(all, func(o futago.GroupStatus) bool {
+		return o.State.Host == h && (slices.Contains(g.Apart, o.Name) || slices.Contains(o.Apart, g.Name))
+	})
 }
 
 // standbyMonitor returns the monitor that a group-standby message blames, if any.

@@ -257,9 +257,9 @@ func TestGroupAlertsSurviveALeaderChangeAndAClear(t *testing.T) {
 	w := watch{open: map[alert.Subject]alert.Priority{}}
 	w.group.load(nil, time.Time{})
 	g := futago.GroupStatus{State: futago.GroupState{Wanted: true, Host: "a"}, On: []futago.GroupOnHostStatus{{Host: "b", GroupOnHost: futago.GroupOnHost{Unfit: "no link"}}}}
-	w.groupStandby(&g)
+	w.groupStandby(&g, nil)
 	g.On = nil
-	w.groupStandby(&g)
+	w.groupStandby(&g, nil)
 	g.State = futago.GroupState{Awaits: true, Failed: []futago.GroupFailure{{Why: "no disk"}}}
 	w.groupDown(&g, false)
 	g.State.Failed = nil
@@ -298,6 +298,7 @@ func TestGroupStandbyRecoversOnlyOnEvidence(t *testing.T) {
 	}{
 		{"it does not report", pass, alert.OK},
 		{"link: down", pass, alert.OK},
+		{"link: down", func(g *futago.GroupStatus) { pass(g); g.Apart = []string{"db"} }, alert.Removed},
 		{"link: down", func(g *futago.GroupStatus) { g.State.Paused = []string{"link"} }, alert.Removed},
 		{"link: down", func(g *futago.GroupStatus) { g.Monitors = nil }, alert.Removed},
 	} {
@@ -308,7 +309,7 @@ func TestGroupStandbyRecoversOnlyOnEvidence(t *testing.T) {
 		read := func(unfit string, reports ...int64) {
 			for _, at := range reports {
 				g.On[0].Unfit, g.On[0].HeardAt = unfit, time.Unix(at, 0)
-				w.groupStandby(&g)
+				w.groupStandby(&g, []futago.GroupStatus{{Group: futago.Group{Name: "db"}, State: futago.GroupState{Host: "b"}}})
 			}
 		}
 		read(c.unfit, 1, 2)
@@ -320,5 +321,17 @@ func TestGroupStandbyRecoversOnlyOnEvidence(t *testing.T) {
 		if read("", 7, 8); len(w.signals) != 2 || w.signals[1].Priority != c.want {
 			t.Errorf("%s: want %s, got %+v", c.unfit, c.want, w.signals)
 		}
+	}
+}
+
+func TestGroupStandbyNamesTheCurrentCause(t *testing.T) {
+	w := watch{open: map[alert.Subject]alert.Priority{}}
+	w.group.load(nil, time.Time{})
+	g := futago.GroupStatus{State: futago.GroupState{Wanted: true, Host: "a"}, On: []futago.GroupOnHostStatus{{Host: "b"}}}
+	for _, g.On[0].Unfit = range []string{"link: 1 ms", "link: 2 ms", "it does not report", "host b is barred", "host b is barred"} {
+		w.groupStandby(&g, nil)
+	}
+	if len(w.signals) != 3 || !w.signals[2].Refresh || !strings.HasSuffix(w.signals[2].Message, "is barred") {
+		t.Errorf("got %+v", w.signals)
 	}
 }

@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -21,6 +22,8 @@ type Status struct {
 	Problems map[string]string `json:"problems,omitempty"`
 	// Fates predicts what happens to each host's groups if the host fails.
 	Fates map[futago.MemberID][]futago.GroupFate `json:"fates,omitempty"`
+	// Excluded has, by host and group, the bar or recent failure that prevents a failover.
+	Excluded map[futago.MemberID]map[string]string `json:"excluded,omitempty"`
 }
 
 // silenceGrace lets futago-groups restart, or find a new leader, without an alert.
@@ -37,8 +40,10 @@ func (c *Coordinator) Status() (g Status) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	g.Fates = map[futago.MemberID][]futago.GroupFate{}
+	g.Excluded = map[futago.MemberID]map[string]string{}
 	for _, h := range []futago.MemberID{futago.MemberA, futago.MemberB} {
 		g.Fates[h] = groups.IfLost(&c.world, h, time.Now())
+		g.Excluded[h] = groups.Exclusions(private.Key{}, &c.world, h, time.Now())
 		last := c.world.Heard(h)
 		if min(time.Since(last.At), time.Since(c.world.Elected)) > c.world.Lease+silenceGrace {
 			g.Silent = append(g.Silent, h)
@@ -64,6 +69,9 @@ func (s *Status) Fill(st *futago.GroupStatus) {
 		i := slices.IndexFunc(s.On, func(o futago.GroupOnHostStatus) bool { return o.Host == h.Host && o.Group == st.Name })
 		if i >= 0 {
 			on = s.On[i]
+		}
+		if st.State.Host != "" && h.Host != st.State.Host && slices.Contains(st.HostList(), h.Host) {
+			on.Unfit = cmp.Or(on.Unfit, s.Excluded[h.Host][st.Name])
 		}
 		if i >= 0 || slices.Contains(st.HostList(), h.Host) {
 			st.On = append(st.On, on)

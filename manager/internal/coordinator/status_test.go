@@ -51,3 +51,36 @@ func TestReasonFollowsTheHostsReport(t *testing.T) {
 		}
 	}
 }
+
+func TestExcludedStandbyIsUnfit(t *testing.T) {
+	now := time.Now()
+	for name, x := range map[string]struct {
+		failure futago.GroupFailure
+		barred  bool
+		want    string
+	}{
+		"healthy":     {},
+		"barred":      {barred: true, want: "host b is barred from running groups (repair)"},
+		"old failure": {failure: futago.GroupFailure{Host: "b", At: now.Add(-futago.GroupCalm)}},
+		"was lost":    {failure: futago.GroupFailure{Host: "b", At: now, Lost: true}},
+		"active host": {failure: futago.GroupFailure{Host: "a", At: now}},
+		"failed": {
+			failure: futago.GroupFailure{Host: "b", At: now, Why: "no disk"},
+			want:    "it failed on b at " + now.UTC().Format(time.TimeOnly) + " UTC (no disk); after the repair, run futago groups clear files",
+		},
+	} {
+		st := futago.GroupStatus{
+			Group: futago.Group{Name: "files"},
+			State: futago.GroupState{Group: "files", Wanted: true, Host: "a", Failed: []futago.GroupFailure{x.failure}},
+		}
+		var c Coordinator
+		c.world.Lease, c.world.Groups, c.world.States = time.Hour, []futago.Group{st.Group}, []futago.GroupState{st.State}
+		c.world.Hosts = []futago.GroupHostState{{Host: "b", Barred: x.barred, Why: "repair"}}
+		c.world.Hear(futago.GroupReport{Host: "a"}, now)
+		c.world.Hear(futago.GroupReport{Host: "b"}, now)
+		status := c.Status()
+		if status.Fill(&st); st.On[0].Unfit != "" || st.On[1].Unfit != x.want {
+			t.Errorf("%s: got %q and %q", name, st.On[0].Unfit, st.On[1].Unfit)
+		}
+	}
+}
