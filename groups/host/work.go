@@ -98,7 +98,7 @@ func (g *group) reportExpiry(ctx context.Context, o *futago.GroupOrder, run, ali
 		g.expired = o.Grant
 	case run && g.expired != 0:
 		if g.expired == o.Grant {
-			g.report(ctx, "it restarts on %s. Cause: the host stopped it, because no leader renewed its lease in time; see futago why", g.h.o.Host)
+			g.report(ctx, "it restarts on %s. Cause: the host stopped it, because no leader renewed its lease in time; if futago why shows no failover then, check the hosts' load and network", g.h.o.Host)
 		}
 		g.expired = 0
 	}

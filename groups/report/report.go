@@ -67,44 +67,27 @@ func (c *Client) Close() {
 // the lease otherwise. An error means that no manager has answered as the leader; the caller
 // tries again after a short pause, for a new one may be elected.
 func (c *Client) Report(ctx context.Context, r futago.GroupReport) (o futago.GroupOrders, sent control.Instant, err error) {
-	body, err := json.Marshal(r)
+	// The previous answer's lease lasts at least this long if that answer was on time.
+	ctx, cancel := context.WithTimeout(ctx, c.o.Timers.Groups()-c.o.Timers.GroupsHold())
+	defer cancel()
+	a, err := (&round{Client: c, done: make(chan *attempt)}).deliver(ctx, r)
 	if err != nil {
 		return o, 0, err
 	}
-	for range len(c.clients) {
-		sent = control.Now()
-		o, answered, err := c.ask(ctx, body)
-		if err == nil {
-			c.led, c.refused = true, time.Time{}
-			return o, sent, nil
-		}
-		if ctx.Err() != nil { // it says nothing about the manager
-			return o, 0, err
-		}
-		if c.led = false; !c.turn(err, answered) {
-			return o, 0, err
-		}
-	}
-	return o, 0, futago.Errorf(futago.CodeUnavailable, "no manager answers as the leader").WithAction("see futago status")
+	c.to, c.led, c.refused = a.to, true, time.Time{}
+	return a.orders, a.sent, nil
 }
 
 // ask makes one try. answered tells that the manager itself has said no.
-func (c *Client) ask(ctx context.Context, body []byte) (o futago.GroupOrders, answered bool, err error) {
-	// Whoever led a moment ago may keep the answer back. Another one is there, or is not.
-	patience := c.o.Timers.Groups() / 6
-	if c.led {
-		patience += c.o.Timers.GroupsHold()
-	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
+func (c *Client) ask(ctx context.Context, to futago.MemberID, body []byte) (o futago.GroupOrders, answered bool, err error) {
 	// The scheme is nominal: the transport's dialler does mutual TLS.
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://member"+Path, bytes.NewReader(body))
 	if err != nil {
 		return o, false, err
 	}
-	res, err := c.clients[c.to].Do(req)
+	res, err := c.clients[to].Do(req)
 	if err != nil {
-		return o, false, futago.Errorf(futago.CodeUnavailable, "manager %s does not answer", c.to).Wrap(err)
+		return o, false, futago.Errorf(futago.CodeUnavailable, "manager %s does not answer", to).Wrap(err)
 	}
 	defer res.Body.Close()
 	// To its end, for else the next report would need another connection.
@@ -114,13 +97,13 @@ func (c *Client) ask(ctx context.Context, body []byte) (o futago.GroupOrders, an
 		err = json.Unmarshal(b, &a)
 	}
 	if err != nil {
-		return o, false, futago.Errorf(futago.CodeUnavailable, "manager %s answered %s", c.to, res.Status).Wrap(err)
+		return o, false, futago.Errorf(futago.CodeUnavailable, "manager %s answered %s", to, res.Status).Wrap(err)
 	}
 	switch {
 	case a.Error != nil:
 		return o, true, a.Error.Err()
 	case a.Orders == nil:
-		return o, false, futago.Errorf(futago.CodeUnavailable, "manager %s sent an empty response", c.to)
+		return o, false, futago.Errorf(futago.CodeUnavailable, "manager %s sent an empty response", to)
 	}
 	return *a.Orders, true, nil
 }

@@ -1,0 +1,96 @@
+package report
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/controller/control"
+)
+
+// refusalPause limits the rate of requests while managers refuse them.
+const refusalPause = 20 * time.Millisecond
+
+// attempt is one request to one manager. Its results are valid once it has been received from round.done.
+type attempt struct {
+	to   futago.MemberID
+	sent control.Instant
+
+	orders   futago.GroupOrders
+	answered bool
+	err      error
+}
+
+// round delivers one report. An overdue attempt stays open beside the later ones, because a slow
+// leader cannot be told from a lost one. Its answer is safe to use: a lease counts from the
+// sending of its own attempt, and a round accepts only one answer.
+type round struct {
+	*Client
+	done chan *attempt
+	open int
+}
+
+// deliver returns the first attempt that a leader answers. ctx must end afterwards.
+func (x *round) deliver(ctx context.Context, r futago.GroupReport) (*attempt, error) {
+	for tries := 1; ctx.Err() == nil; tries++ {
+		body, err := json.Marshal(r)
+		if err != nil {
+			return nil, err
+		}
+		patience := x.o.Timers.Groups() / 6
+		if x.led {
+			patience += x.o.Timers.GroupsHold()
+		}
+		a := x.await(ctx, x.send(ctx, body), patience)
+		if a.err == nil {
+			return a, nil
+		}
+		if ctx.Err() != nil { // this says nothing about the manager
+			break
+		}
+		x.led, r.Seen = false, "" // a leader does not hold a report without Seen
+		turned := x.turn(a.err, a.answered)
+		if x.open == 0 && !turned {
+			return nil, a.err
+		}
+		if x.open == 0 && tries >= len(x.clients) {
+			break
+		}
+		if tries >= len(x.clients) {
+			if a = x.await(ctx, nil, refusalPause); a.err == nil {
+				return a, nil
+			}
+		}
+	}
+	return nil, futago.Errorf(futago.CodeUnavailable, "no manager answers as the leader").WithAction("see futago status").Wrap(ctx.Err())
+}
+
+func (x *round) send(ctx context.Context, body []byte) *attempt {
+	a := &attempt{to: x.to, sent: control.Now()}
+	x.open++
+	go func() {
+		a.orders, a.answered, a.err = x.ask(ctx, a.to, body)
+		select {
+		case x.done <- a:
+		case <-ctx.Done():
+		}
+	}()
+	return a
+}
+
+// await returns any successful attempt, or current if it fails, or a timeout.
+func (x *round) await(ctx context.Context, current *attempt, timeout time.Duration) *attempt {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	for {
+		select {
+		case a := <-x.done:
+			if x.open--; a.err == nil || a == current {
+				return a
+			}
+		case <-ctx.Done():
+			return &attempt{err: ctx.Err()}
+		}
+	}
+}
