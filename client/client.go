@@ -166,16 +166,15 @@ func (c *Client) do(ctx context.Context, method, path string, body content, key 
 		defer func() { err = c.settle(&o, err) }()
 	}
 	var errs []error
-	order := c.base
-	if took, ok := c.took.Load().(string); ok {
-		order = append([]string{took}, order...)
-	}
-	for _, base := range order {
+	for _, base := range c.order() {
 		err := c.once(ctx, method, base, path, body, key, out)
 		if err == nil {
+			if len(errs) > 0 { // do not wait for a lost manager with every request
+				c.took.Store(base)
+			}
 			return nil
 		}
-		if p, ok := errors.AsType[*problemError](err); ok {
+		if p, ok := errors.AsType[*problemError](err); ok && !starting(err) {
 			if p.Code == futago.CodeNotLeader && p.LeaderAddress != "" && c.cfg.Socket == "" && !c.cfg.StayPut {
 				leader := "https://" + p.LeaderAddress
 				if err = c.once(ctx, method, leader, path, body, key, out); err == nil {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/futago/futago"
@@ -19,12 +20,12 @@ const problemTrailer = "Futago-Problem"
 // with the manager's own reason when it had to give up midway. The caller closes it.
 func (c *Client) Download(ctx context.Context, path string, header http.Header) (io.ReadCloser, error) {
 	var errs []error
-	for _, base := range c.base {
+	for _, base := range c.order() {
 		body, err := c.download(ctx, base, path, header)
 		if err == nil {
 			return body, nil
 		}
-		if p, ok := errors.AsType[*problemError](err); ok {
+		if p, ok := errors.AsType[*problemError](err); ok && !starting(err) {
 			return nil, p.err()
 		}
 		errs = append(errs, err)
@@ -78,6 +79,9 @@ func (d *download) Close() error { return d.res.Body.Close() }
 
 // silent is the error when no manager has answered.
 func (c *Client) silent(errs []error) error {
+	if i := slices.IndexFunc(errs, starting); i >= 0 {
+		return unwrapProblem(errs[i])
+	}
 	c.cutOff.Store(c.changed.Load())
 	where := strings.Join(c.cfg.Addresses, ", ")
 	if c.cfg.Socket != "" {

@@ -294,6 +294,7 @@ func (m *Manager) session() (*session, error) {
 		return nil, futago.Errorf(futago.CodeUnavailable, "this member does not take part now").
 			WithAction("see futago status").Wrap(m.reason)
 	}
+	// Package client recognises this text, and tries the other manager.
 	return nil, futago.Errorf(futago.CodeUnavailable, "this member is starting").WithAction("try again in a moment")
 }
 
