@@ -63,7 +63,7 @@ func (*groupsListCmd) Run(e *env) error {
 		row(t, "GROUP", "STATE", "HOST", zoned("SINCE"), "WHY")
 		for i := range l.Groups {
 			g := &l.Groups[i]
-			row(t, g.Name, g.Whole(), dash(string(g.State.Host)), since(stateSince(g)), printable(cmp.Or(g.Problem, g.State.Why)))
+			row(t, g.Name, g.Whole(), dash(string(g.State.Host)), since(stateSince(g)), printable(cmp.Or(g.Problem, stateReason(g))))
 		}
 		if !slices.ContainsFunc(l.Groups, func(g futago.GroupStatus) bool { return !g.BuiltIn }) {
 			fmt.Fprintln(t, "There is no other group. Create one with futago groups set.")
@@ -78,10 +78,18 @@ func (*groupsListCmd) Run(e *env) error {
 
 // stateSince is when a group entered its state. The leader records no restart on the same host.
 func stateSince(g *futago.GroupStatus) time.Time {
-	if on, _ := g.There(); on.Phase == g.Whole() && on.Since.After(g.State.Since) {
+	if on, _ := g.There(); !g.BuiltIn && on.Phase == g.Whole() && on.Since.After(g.State.Since) {
 		return on.Since
 	}
 	return g.State.Since
+}
+
+// stateReason explains the state. It dates a reason that is clearly older than the state.
+func stateReason(g *futago.GroupStatus) string {
+	if stateSince(g).Sub(g.State.Since) > 10*time.Second {
+		return fmt.Sprintf("%s (%s); for later events, see futago groups why %s", g.State.Why, since(g.State.Since), g.Name)
+	}
+	return g.State.Why
 }
 
 // groupArg names a group.

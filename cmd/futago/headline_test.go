@@ -13,6 +13,7 @@ func TestHeadlineQualifiesFull(t *testing.T) {
 	for want, st := range map[string]futago.ClusterStatus{
 		"UNTESTED":         {UntestedFenceDevices: []string{"bmc"}},
 		"CANNOT FAIL OVER": {Groups: []futago.GroupPlace{{Group: "files", Unfit: "it does not report"}}},
+		"NEEDS ATTENTION":  {Groups: []futago.GroupPlace{{Group: "files", Needs: "it has failed", Unfit: "it does not report"}}},
 		"SECRETS ARE LOST": {UnreadableSecrets: []string{"channels/ops"}},
 	} {
 		var out strings.Builder
@@ -33,7 +34,13 @@ func TestStateSinceIncludesARestart(t *testing.T) {
 	if got := stateSince(&g); !got.Equal(restarted) {
 		t.Errorf("running since %v", got)
 	}
-	if g.State.Leaving = true; !stateSince(&g).Equal(granted) {
+	if got := stateReason(&g); !strings.Contains(got, since(granted)) {
+		t.Errorf("the earlier reason has no date: %s", got)
+	}
+	if g.BuiltIn = true; !stateSince(&g).Equal(granted) {
+		t.Errorf("leading since %v", stateSince(&g))
+	}
+	if g.BuiltIn, g.State.Leaving = false, true; !stateSince(&g).Equal(granted) {
 		t.Errorf("moving since %v", stateSince(&g))
 	}
 }

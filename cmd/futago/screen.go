@@ -69,7 +69,9 @@ func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 	if s.Redundancy == futago.RedundancyFull && len(s.UntestedFenceDevices) > 0 {
 		meaning += ", if the UNTESTED fence devices work"
 	}
-	if slices.ContainsFunc(s.Groups, func(g futago.GroupPlace) bool { return g.Unfit != "" }) {
+	if slices.ContainsFunc(s.Groups, func(g futago.GroupPlace) bool { return g.Needs != "" }) {
+		meaning += ", but A GROUP NEEDS ATTENTION"
+	} else if slices.ContainsFunc(s.Groups, func(g futago.GroupPlace) bool { return g.Unfit != "" }) {
 		meaning += ", but A GROUP CANNOT FAIL OVER"
 	}
 	if len(s.UnreadableSecrets) > 0 {

@@ -252,7 +252,7 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 	}
 }
 
-// failoverMessage gives the cause and the total time. The phases are left to futago why.
+// failoverMessage gives the cause and the time until writes were accepted. The floating address may not have moved yet.
 func failoverMessage(s futago.Switch) string {
 	text := futago.Switch{From: s.From, To: s.To, Cause: s.Cause, Detail: s.Detail}.String()
 	if strings.Contains(s.Detail, "drill by ") {
@@ -260,8 +260,8 @@ func failoverMessage(s futago.Switch) string {
 	}
 	// A manager that started during the outage has measured only its election.
 	partial := s.Cause == futago.CauseSilent && s.Detect == 0
-	if total := s.Total().D().Round(time.Millisecond); total > 0 && !partial {
-		text += ", in " + total.String()
+	if total := s.Writes().D().Round(time.Millisecond); total > 0 && !partial {
+		text += "; changes were accepted again after " + total.String()
 	}
 	return text + "; see futago why"
 }
