@@ -104,9 +104,8 @@ func (s *State) Reconcile(open func(key string) bool) {
 func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	renumbered := s.renumbered(r)
 	r = s.withUnmounted(p, s.withVanishedParts(p, s.withVanishedUsage(p, r)))
-	complete := r.complete()
 	r = p.orEmpty(r)
-	complete = complete || r.complete()
+	complete := r.complete()
 	for _, item := range r {
 		i := s.item(item.Key)
 		if exceeded, noData := i.exceeded, i.noData; i.observe(p, item) {

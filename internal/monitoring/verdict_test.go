@@ -60,7 +60,7 @@ func TestOnlyARecoveryIsOK(t *testing.T) {
 		first, second monitoring.Result
 		want          alert.Priority
 	}{
-		"last item gone":    {limited, limited, high, nil, alert.Removed},
+		"last item gone":    {limited, limited + ", allow_empty: true", high, nil, alert.Removed},
 		"excluded":          {limited, limited + ", exclude: a", high, high, alert.Removed},
 		"threshold deleted": {limited, "command: {run: [x]}", high, high, alert.Removed},
 		"threshold raised":  {limited, strings.Replace(limited, "80", "90", 1), high, high, alert.OK},
@@ -72,6 +72,20 @@ func TestOnlyARecoveryIsOK(t *testing.T) {
 		changes := s.Observe(p, p.Select(append(monitoring.Result{}, c.second...)))
 		if n := len(changes); n == 0 || changes[n-1].Key != "a" || changes[n-1].Priority != c.want {
 			t.Errorf("%s: got %+v, want %s", name, changes, c.want)
+		}
+	}
+}
+
+func TestEmptyResultClosesNothing(t *testing.T) {
+	p := monitoring.NewPolicy(monitoringtest.Parse(t, "command: {run: [x]}, include: ^orders$, thresholds: {value: {critical: 1000}}"))
+	for _, unreadable := range []monitoring.Result{nil, {monitoring.Item{Key: "orders,5"}.With("value", 0)}} {
+		var s monitoring.State
+		s.Observe(p, monitoring.Result{monitoring.Item{Key: "orders"}.With("value", 5000)})
+		if got := s.Observe(p, p.Select(unreadable)); len(got) != 1 || got[0].Key != "" || !got[0].NoData {
+			t.Errorf("%v: got %+v", unreadable, got)
+		}
+		if got := s.Observe(p, monitoring.Result{monitoring.Item{Key: "orders"}.With("value", 5)}); len(got) != 2 || got[0].Key != "orders" || got[0].Priority != alert.OK {
+			t.Errorf("the recovery: got %+v", got)
 		}
 	}
 }
