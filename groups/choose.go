@@ -61,11 +61,14 @@ func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberI
 // excluded returns the bar or the recent failure that keeps a group off a host, if any.
 func (p *planner) excluded(g *futago.Group, s *futago.GroupState, h futago.MemberID) string {
 	if host := p.host(h); host.Barred {
-		return fmt.Sprintf("host %s is barred from running groups (%s)", h, host.Why)
+		return fmt.Sprintf("host %s is barred from running groups (%s)", h, strings.Replace(host.Why, " barred it from running groups", "", 1))
 	}
 	for _, f := range recent(s.Failed, p.now) {
 		if f.Host == h && !f.Lost && !p.recovered(g, f) {
 			p.again(f.At.Add(futago.GroupCalm))
+			if unfit := p.on(h, g.Name).Unfit; unfit != "" { // the recorded failure may be repaired
+				return fmt.Sprintf("host %s is not eligible (%s)", h, unfit)
+			}
 			return fmt.Sprintf("it failed on %s at %s UTC (%s)", h, f.At.UTC().Format(time.TimeOnly), f.Why)
 		}
 	}
@@ -78,7 +81,10 @@ func Exclusions(_ private.Key, w *World, h futago.MemberID, now time.Time) map[s
 	for i := range p.Groups {
 		g := &p.Groups[i]
 		if s := p.state(g.Name); s != nil {
-			if why := p.excluded(g, s, h); why != "" && !p.host(h).Barred {
+			manual := slices.ContainsFunc(recent(s.Failed, now), func(f futago.GroupFailure) bool {
+				return f.Host == h && !f.Lost && recheck(g, f) == ""
+			})
+			if why := p.excluded(g, s, h); manual && !p.host(h).Barred {
 				reasons[g.Name] = why + "; after the repair, run futago groups clear " + g.Name
 			} else if why != "" {
 				reasons[g.Name] = why
@@ -91,11 +97,20 @@ func Exclusions(_ private.Key, w *World, h futago.MemberID, now time.Time) map[s
 // recovered reports whether the monitor behind a failure passes again on the host that the group
 // has left. Only a monitor with Always runs there.
 func (p *planner) recovered(g *futago.Group, f futago.GroupFailure) bool {
-	on := p.on(f.Host, g.Name)
+	on, monitor := p.on(f.Host, g.Name), recheck(g, f)
 	return !live(on) && slices.ContainsFunc(on.Monitors, func(c futago.CheckStatus) bool {
-		always := slices.ContainsFunc(g.Monitors, func(m futago.GroupMonitor) bool { return m.Name == c.Name && m.Always })
-		return always && c.State == futago.CheckOK && c.Detail == "" && strings.HasPrefix(f.Why, failure(futago.GroupOnHost{Monitor: c.Name}))
+		return c.Name == monitor && c.State == futago.CheckOK && c.Detail == ""
 	})
+}
+
+// recheck names the monitor behind a failure, if it has Always.
+func recheck(g *futago.Group, f futago.GroupFailure) string {
+	for _, m := range g.Monitors {
+		if m.Always && strings.HasPrefix(f.Why, failure(futago.GroupOnHost{Monitor: m.Name})) {
+			return m.Name
+		}
+	}
+	return ""
 }
 
 // maxFailures bounds what a state remembers.

@@ -18,8 +18,8 @@ func (w *watch) addresses(st futago.ClusterStatus) {
 		}
 		for _, a := range host.Addresses {
 			switch s := system(addressTaken, a.Address.Addr().String(), alert.Critical, a.Problem); {
-			case a.Contested && w.open[s.Subject] == "":
-				w.emit(s)
+			case a.Contested:
+				w.report(s)
 			case a.Held && !a.Contested:
 				w.emit(system(addressTaken, s.Key, alert.OK, "the leader holds the address"))
 			}

@@ -69,6 +69,7 @@ type watch struct {
 	replica   *task.Replica
 	cursor    cursor
 	open      map[alert.Subject]alert.Priority
+	stored    map[alert.Subject]string // the messages of open alerts, if unchanged since readOpen
 	jobs      jobWatch
 	late      map[alert.Subject]lateJob
 	conflicts map[futago.FacilityID]string // as last read
@@ -145,11 +146,12 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 func (w *watch) readOpen(ctx context.Context) error {
 	live, err := alert.Live.Scan(ctx, w.replica.Records(), record.Range{})
 	w.open, w.late = map[alert.Subject]alert.Priority{}, map[alert.Subject]lateJob{}
+	w.stored = map[alert.Subject]string{}
 	w.group.load(live, w.Env.Now())
 	for _, a := range live {
 		w.noteLate(&a)
 		if a.Source == alert.FromSystem && a.Open() && a.ExpiresAt.IsZero() {
-			w.open[a.Subject] = a.Priority
+			w.open[a.Subject], w.stored[a.Subject] = a.Priority, a.Message
 		}
 	}
 	return err
@@ -199,7 +201,17 @@ func (w *watch) emit(s alert.Signal) {
 	if w.open[s.Subject] = s.Priority; s.Priority == alert.OK {
 		delete(w.open, s.Subject)
 	}
+	delete(w.stored, s.Subject)
 	w.signals = append(w.signals, s)
+}
+
+// report emits a signal that changes a priority. Otherwise it corrects an outdated message,
+// at most once in rereadInterval. An empty message means that nothing new is known.
+func (w *watch) report(s alert.Signal) {
+	stored, found := w.stored[s.Subject]
+	if s.Refresh = w.open[s.Subject] == s.Priority; !s.Refresh || found && s.Message != "" && s.Message != stored {
+		w.emit(s)
+	}
 }
 
 // occurred raises an alert that expires. A separate occurrence is notified even if that is open.
@@ -213,9 +225,8 @@ func (w *watch) occurred(name, key, message string, separate bool) {
 func (w *watch) reconcile(name, recovery string, problems ...alert.Signal) {
 	over := maps.Clone(w.open)
 	for _, s := range problems {
-		if delete(over, s.Subject); w.open[s.Subject] != s.Priority {
-			w.emit(s)
-		}
+		delete(over, s.Subject)
+		w.report(s)
 	}
 	for s := range over {
 		if s.Name == name {

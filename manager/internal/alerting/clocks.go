@@ -71,7 +71,7 @@ func (w *watch) clocks(st futago.ClusterStatus, now time.Time) {
 		case ms.Member == w.Env.Member:
 			continue
 		case !ms.Reachable: // nothing new is known
-			s.Priority = w.open[s.Subject]
+			s.Priority, s.Message = w.open[s.Subject], ""
 		case offset.Abs() > managerclock.Tolerance:
 			s.Priority = alert.Critical
 		case offset.Abs() <= MaxSkew:
@@ -115,12 +115,14 @@ func (w *watch) agentClocks(ctx context.Context) error {
 		problems = slices.DeleteFunc(problems, func(s alert.Signal) bool { return w.open[s.Subject] == "" })
 	}
 	for name, offset := range offsets {
-		if offset == 0 || len(problems) >= maxAgentClocks {
+		if offset == 0 {
 			continue
 		}
 		s := system(agentClock, name, alert.Warning,
 			fmt.Sprintf("the clock of agent %s is %s the leader's: synchronise it with NTP; the times of its results are corrected meanwhile", name, direction(offset)))
-		if w.open[s.Subject] == "" {
+		if w.open[s.Subject] != "" {
+			w.report(s)
+		} else if len(problems) < maxAgentClocks {
 			problems = append(problems, s)
 		}
 	}

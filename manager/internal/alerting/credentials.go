@@ -25,9 +25,8 @@ func (w *watch) rejectedAccounts(gate *signin.Gate, watched time.Duration) {
 		if s.Subject = s.Clipped(); problem == "" {
 			s.Priority, s.Message = alert.OK, "the account signs in again"
 		}
-		if delete(unused, s.Subject); w.open[s.Subject] != s.Priority {
-			w.emit(s)
-		}
+		delete(unused, s.Subject)
+		w.report(s)
 	}
 	for s := range unused {
 		if s.Name == credentialsRejected && watched > signin.Memory { // earlier, it may be the previous leader's

@@ -178,10 +178,10 @@ func (w *watch) groupStandby(g *futago.GroupStatus, all []futago.GroupStatus) {
 	for _, on := range g.On {
 		if on.Unfit != "" && on.Host != g.State.Host && g.State.Wanted {
 			s.Message = fmt.Sprintf("host %s cannot take over group %s: %s", on.Host, g.Name, on.Unfit)
-			// A monitor's own text may change with every check.
-			changed := standbyMonitor(s.Message) != last.monitor || last.monitor == "" && s.Message != last.message
-			if s.Refresh = w.open[s.Subject] != ""; !s.Refresh || changed {
+			if s.Refresh = w.open[s.Subject] != ""; standbyCause(s.Message) != standbyCause(last.message) {
 				w.emit(s)
+			} else {
+				w.report(s)
 			}
 			w.group.standby[g.Name] = standbyProblem{message: s.Message, monitor: standbyMonitor(s.Message)}
 			return
@@ -194,6 +194,10 @@ func (w *watch) groupStandby(g *futago.GroupStatus, all []futago.GroupStatus) {
 		w.retireOne(s.Subject, "the group is stopped")
 	case len(g.HostList()) < 2:
 		w.retireOne(s.Subject, "the group has only one host")
+	case strings.HasPrefix(last.message, "host "+string(g.State.Host)+" ") && on.HeardAt.IsZero():
+		s.Refresh, s.Message = true, fmt.Sprintf("group %s has moved to host %s, and the other host has not passed its checks yet", g.Name, g.State.Host)
+		w.group.standby[g.Name] = standbyProblem{message: s.Message, monitor: last.monitor}
+		w.emit(s)
 	case on.HeardAt.IsZero() || last.ready.IsZero() || on.HeardAt.Equal(last.ready):
 		w.group.standby[g.Name] = standbyProblem{last.message, last.monitor, on.HeardAt}
 	case last.monitor != "" && !slices.Contains(standbyMonitors(g), last.monitor), keptApart(g, all, on.Host):
@@ -216,6 +220,15 @@ func standbyMonitor(message string) string {
 		return parts[1]
 	}
 	return ""
+}
+
+// standbyCause omits a monitor's own text, which may change with every check.
+func standbyCause(message string) string {
+	if monitor := standbyMonitor(message); monitor != "" {
+		host, _, _ := strings.Cut(message, ": ")
+		return host + ": " + monitor
+	}
+	return message
 }
 
 // standbyMonitors names the monitors that also run where the group does not.

@@ -335,3 +335,20 @@ func TestGroupStandbyNamesTheCurrentCause(t *testing.T) {
 		t.Errorf("got %+v", w.signals)
 	}
 }
+
+func TestGroupStandbyFollowsASwapOfRoles(t *testing.T) {
+	w := watch{open: map[alert.Subject]alert.Priority{}}
+	w.group.load(nil, time.Time{})
+	g := futago.GroupStatus{Group: futago.Group{Name: "g", Monitors: []futago.GroupMonitor{{Name: "app", Always: true}}}}
+	for i, step := range []struct {
+		active      futago.MemberID
+		unfit, want string
+	}{{"b", "app: down", "host a cannot"}, {"a", "app: down", "host b cannot"}, {"b", "", "group g has moved to host b"}} {
+		g.State = futago.GroupState{Wanted: true, Host: step.active}
+		g.On = []futago.GroupOnHostStatus{{Host: step.active.Peer(), HeardAt: time.Now(), GroupOnHost: futago.GroupOnHost{Unfit: step.unfit}}}
+		w.groupStandby(&g, nil)
+		if w.groupStandby(&g, nil); len(w.signals) != i+1 || !strings.HasPrefix(w.signals[i].Message, step.want) {
+			t.Fatalf("want %q, got %+v", step.want, w.signals)
+		}
+	}
+}

@@ -56,3 +56,18 @@ func TestFailoverMessage(t *testing.T) {
 		t.Errorf("a drill: %s", got)
 	}
 }
+
+func TestOpenAlertKeepsACurrentMessage(t *testing.T) {
+	s := system("disk-space", "b", "", "").Subject
+	w := &watch{open: map[alert.Subject]alert.Priority{s: alert.Critical}, stored: map[alert.Subject]string{s: "200 MiB"}}
+	for _, ms := range []futago.MemberStatus{
+		{Member: "b"},
+		{Member: "b", Reachable: true, Local: futago.LocalStatus{LowSpace: true, FreeBytes: 9 << 20}},
+		{Member: "b", Reachable: true, Local: futago.LocalStatus{LowSpace: true, FreeBytes: 8 << 20}},
+	} {
+		w.storage(futago.ClusterStatus{Members: []futago.MemberStatus{ms}})
+	}
+	if len(w.signals) != 1 || !w.signals[0].Refresh || !strings.Contains(w.signals[0].Message, " 9 MiB") {
+		t.Errorf("got %+v", w.signals)
+	}
+}

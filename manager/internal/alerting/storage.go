@@ -19,7 +19,7 @@ func (w *watch) storage(st futago.ClusterStatus) {
 		s := system("disk-space", string(ms.Member), alert.Critical, fmt.Sprintf("manager %s has %d MiB of disk space left", ms.Member, l.FreeBytes>>20))
 		switch {
 		case !ms.Reachable: // nothing new is known
-			s.Priority = w.open[s.Subject]
+			s.Priority, s.Message = w.open[s.Subject], ""
 		case l.LowSpace:
 			s.Message += "; free some, or run futago purge"
 		case l.RecentLowSpace:
