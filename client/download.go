@@ -92,5 +92,5 @@ func (c *Client) silent(errs []error) error {
 			WithAction("pass --ca with a copy of pki/ca.crt from a manager's data directory, and use a name or address that the certificate covers").Wrap(err)
 	}
 	return futago.Errorf(futago.CodeUnavailable, "no manager answers at %s", where).
-		WithAction("check that futago manager runs there and that the port is open").Wrap(errors.Join(errs...))
+		WithAction("check that the futago service runs there and that the port is open").Wrap(errors.Join(errs...))
 }

@@ -64,7 +64,7 @@ func (s service) mayDrill(ctx context.Context, force bool) error {
 	}
 	if st.Redundancy != futago.RedundancyFull && !force {
 		e := futago.Errorf(futago.CodeConflict, "the redundancy is %s, and a drill could stop the service", st.Redundancy).
-			WithAction("run futago recover first, or override this (--force)")
+			WithAction("see futago status for what is missing, or override this (--force)")
 		if len(st.Findings) > 0 {
 			e.Message += ": " + st.Findings[0]
 		}

@@ -46,7 +46,7 @@ func (c *drillCmd) Run(e *env) error {
 		return err
 	}
 	defer done()
-	fmt.Fprintln(e.err, "Test clients are writing; injecting the fault …")
+	fmt.Fprintln(e.err, "Starting the test clients and requesting the drill …")
 	r, err := drill.Run(e.ctx, drill.Options{Kind: futago.DrillKind(c.Kind), Force: c.Force, Back: c.Back, API: api})
 	if err != nil {
 		return err

@@ -78,16 +78,16 @@ func (*groupsListCmd) Run(e *env) error {
 
 // stateSince is when a group entered its state. The leader records no restart on the same host.
 func stateSince(g *futago.GroupStatus) time.Time {
-	if on, _ := g.There(); !g.BuiltIn && on.Phase == g.Whole() && on.Since.After(g.State.Since) {
+	if on, _ := g.There(); !g.BuiltIn && on.Phase == g.Whole() && !on.Since.IsZero() {
 		return on.Since
 	}
 	return g.State.Since
 }
 
-// stateReason explains the state. It dates a reason that is clearly older than the state.
+// stateReason explains the state. It dates a reason that is from another time.
 func stateReason(g *futago.GroupStatus) string {
-	if stateSince(g).Sub(g.State.Since) > 10*time.Second {
-		return fmt.Sprintf("%s (%s); for later events, see futago groups why %s", g.State.Why, since(g.State.Since), g.Name)
+	if stateSince(g).Sub(g.State.Since).Abs() > 10*time.Second {
+		return fmt.Sprintf("%s (%s); see futago groups why %s", g.State.Why, since(g.State.Since), g.Name)
 	}
 	return g.State.Why
 }
@@ -129,7 +129,7 @@ func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
 		state += ", moving to " + string(s.To)
 	}
 	row(t, "State", state)
-	row(t, "Since", since(s.Since)+": "+printable(s.Why))
+	row(t, "Since", since(stateSince(&g))+": "+printable(stateReason(&g)))
 	if g.Problem != "" {
 		row(t, "Problem", printable(g.Problem))
 	}

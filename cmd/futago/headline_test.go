@@ -14,6 +14,7 @@ func TestHeadlineQualifiesFull(t *testing.T) {
 		"UNTESTED":         {UntestedFenceDevices: []string{"bmc"}},
 		"CANNOT FAIL OVER": {Groups: []futago.GroupPlace{{Group: "files", Unfit: "it does not report"}}},
 		"NEEDS ATTENTION":  {Groups: []futago.GroupPlace{{Group: "files", Needs: "it has failed", Unfit: "it does not report"}}},
+		"MAY BE DOWN":      {Groups: []futago.GroupPlace{{Group: "files", Phase: futago.GroupMoving}}},
 		"SECRETS ARE LOST": {UnreadableSecrets: []string{"channels/ops"}},
 	} {
 		var out strings.Builder

@@ -62,6 +62,11 @@ func repairAdvice(s *futago.ClusterStatus) string {
 
 const recoverAdvice = "To repair it, run futago recover on the host with the fault."
 
+// inTransition reports whether a group should run, but is not known to.
+func inTransition(g futago.GroupPlace) bool {
+	return g.Phase == futago.GroupMoving || g.Phase == futago.GroupStarting || g.Phase == futago.GroupUnheard
+}
+
 // show writes the screen that an operator looks at first: how redundant the
 // cluster is, what is wrong and what to do, who leads and why, and each host.
 func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
@@ -71,6 +76,8 @@ func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 	}
 	if slices.ContainsFunc(s.Groups, func(g futago.GroupPlace) bool { return g.Needs != "" }) {
 		meaning += ", but A GROUP NEEDS ATTENTION"
+	} else if slices.ContainsFunc(s.Groups, inTransition) {
+		meaning += ", but A GROUP MAY BE DOWN"
 	} else if slices.ContainsFunc(s.Groups, func(g futago.GroupPlace) bool { return g.Unfit != "" }) {
 		meaning += ", but A GROUP CANNOT FAIL OVER"
 	}

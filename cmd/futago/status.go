@@ -89,7 +89,7 @@ func (c *statusCmd) thirdVote(v futago.ThirdVoteStatus) string {
 	if v.Address != "" {
 		s += " at " + v.Address
 	}
-	good, bad := ": answers", ": NO ANSWER, "+v.Problem
+	good, bad := ": answers", ": NO ANSWER, "+strings.TrimPrefix(v.Problem, "register unavailable: ")
 	if v.Kind == rule.Kind { // its problem is a finding
 		good, bad = ": ready", ": NOT READY"
 	}

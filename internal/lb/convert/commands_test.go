@@ -1,7 +1,9 @@
 package convert
 
 import (
+	"fmt"
 	"os/exec"
+	"strings"
 	"testing"
 )
 
@@ -31,5 +33,22 @@ func TestBashSyntaxKeepsItsResult(t *testing.T) {
 		if err := exec.CommandContext(t.Context(), "sh", "-c", line).Run(); (err == nil) != healthy {
 			t.Errorf("%s: got %v, want healthy = %t", line, err, healthy)
 		}
+	}
+}
+
+func TestSystemctlScriptGetsAWarning(t *testing.T) {
+	r, err := Convert([]byte(`vrrp_script app {
+  script "/usr/bin/systemctl is-active app"
+}
+vrrp_instance web {
+  virtual_ipaddress {
+    192.0.2.20/24
+  }
+  track_script {
+    app
+  }
+}`), "web")
+	if err != nil || len(r.Group.Monitors) != 1 || !strings.Contains(fmt.Sprint(r.Notes), "daemon-reload") {
+		t.Errorf("got %+v, %v", r, err)
 	}
 }

@@ -61,6 +61,9 @@ func (c *converter) track(file *statement, kind string, s *statement) {
 		m.Command = &futago.MonitorCommand{Command: withBash(commandLine(definition.last("script"))), User: c.userOf(definition.last("user"))}
 		m.Interval, m.Timeout = seconds(definition.last("interval"), time.Second), seconds(definition.last("timeout"), 0)
 		m.Retries = max(integer(definition.last("fall"), 1)-1, 0)
+		if strings.Contains(m.Command.Command, "systemctl ") {
+			c.note(s.line, "systemctl does not respond during a daemon-reload; give %s a longer timeout than that takes, or check the service's port", s.name)
+		}
 	}
 	// With a weight, a host keeps the addresses if both fail. A monitor of both hosts would keep them off.
 	if m.Always = len(weight) == 0 || weight[0] == "0"; !m.Always {
