@@ -25,7 +25,8 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 	if m.Moves != nil {
 		moves = *m.Moves
 	}
-	why, dealt := failure(o), failedUnder(&s)
+	same := func(f futago.GroupFailure) bool { return sameFailure(f, &s, o.Monitor) }
+	why, dealt := failure(o), slices.ContainsFunc(s.Failed, same)
 	if !dealt {
 		s.Failed = recent(s.Failed, p.now)
 		if p.now.Sub(s.Since) >= futago.GroupCalm {
@@ -43,6 +44,8 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 		if h != "" {
 			if o.Monitor != "" {
 				s.Moves++
+				// The record may be of an earlier failure, from which the group had recovered.
+				s.Failed = append(slices.DeleteFunc(slices.Clone(s.Failed), same), futago.GroupFailure{Host: s.Host, At: p.now.UTC(), Why: why, Grant: s.Grant})
 			}
 			p.goes(s, h, futago.GroupFailover, "it moves to %s, because %s", h, why)
 			return

@@ -23,6 +23,9 @@ func lastFailure(s *futago.GroupState) string {
 
 // cause says why the leader took a group off its host.
 func (p *planner) cause(s *futago.GroupState) string {
+	if _, why, found := strings.Cut(s.Why, ". Cause: "); found && s.Host == "" {
+		return why
+	}
 	if !strings.HasPrefix(s.Why, "host ") { // the transitions that a host causes start with that
 		return cmp.Or(lastFailure(s), "see futago groups why "+s.Group)
 	}
@@ -32,9 +35,19 @@ func (p *planner) cause(s *futago.GroupState) string {
 		return p.silence(s.Host)
 	}
 	if h := p.host(s.Host); h.Barred && strings.Contains(why, " is barred ") {
-		why += " (" + h.Why + ")"
+		why += " (" + barReason(h) + ")"
 	}
 	return why
+}
+
+// barReason says who or what barred a host, for a sentence that already mentions the bar.
+func barReason(h futago.GroupHostState) string {
+	return strings.Replace(h.Why, " barred it from running groups", "", 1)
+}
+
+// sameFailure reports whether a record is of the current grant and of the monitor that fails now.
+func sameFailure(f futago.GroupFailure, s *futago.GroupState, monitor string) bool {
+	return f.Grant == s.Grant && !f.Lost && (monitor == "" || strings.HasPrefix(f.Why, failure(futago.GroupOnHost{Monitor: monitor})))
 }
 
 // arrival describes a group's start on a host. The group-failover alert is raised from this text.

@@ -61,7 +61,7 @@ func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberI
 // excluded returns the bar or the recent failure that keeps a group off a host, if any.
 func (p *planner) excluded(g *futago.Group, s *futago.GroupState, h futago.MemberID) string {
 	if host := p.host(h); host.Barred {
-		return fmt.Sprintf("host %s is barred from running groups (%s)", h, strings.Replace(host.Why, " barred it from running groups", "", 1))
+		return fmt.Sprintf("host %s is barred from running groups (%s)", h, barReason(host))
 	}
 	for _, f := range recent(s.Failed, p.now) {
 		if f.Host == h && !f.Lost && !p.recovered(g, f) {

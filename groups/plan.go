@@ -219,6 +219,9 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 	if s.Awaits {
 		how += ". Cause: " + p.cause(&s)
 	}
+	if s.Event == futago.GroupFailover && strings.HasPrefix(s.Why, "host ") {
+		why += ". Cause: " + p.cause(&s) // for the later start, since no recorded failure may explain it
+	}
 	s.Host, s.Leaving = "", false
 	if !s.Wanted {
 		s.To = ""
@@ -334,7 +337,7 @@ func (p *planner) barred(g *futago.Group, s futago.GroupState) {
 	switch {
 	case h != "":
 		p.goes(s, h, futago.GroupFailover, "%s; it moves to %s", why, h)
-	case failedUnder(&s):
+	case failedUnder(&s) && (p.on(s.Host, g.Name).Phase == futago.GroupBroken || p.host(s.Host).Final != futago.FinalNone):
 		p.goes(s, "", futago.GroupFailover, "%s, and no other can run it: %s", why, no)
 	default:
 		p.problem(g, "%s, but no other can run it: %s", why, no)

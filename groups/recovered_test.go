@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -39,5 +40,34 @@ func TestPlan_RecoveredHost(t *testing.T) {
 				t.Errorf("the group is on %q, want %q: %q", got, c.want, s.told)
 			}
 		})
+	}
+}
+
+// Monitor app has failed on host a while b was unfit, and passes again.
+func TestPlan_RepairedFailureDecidesNothing(t *testing.T) {
+	bar := func(s *story) { s.Hosts = []futago.GroupHostState{{Host: "a", Barred: true, Why: "disks"}} }
+	for name, c := range map[string]struct {
+		play func(*story)
+		host futago.MemberID
+		told string
+	}{
+		"barred":               {bar, "a", "it stays on a"},
+		"barred and failing":   {func(s *story) { bar(s); s.broken["a"] = "app" }, "", "no host can run it"},
+		"another final action": {func(s *story) { s.broken["a"] = "disk" }, "", "Cause: on host a, monitor disk failed"},
+		"another cause":        {func(s *story) { s.broken["a"], s.unfit["b"] = "disk", "" }, "b", "Cause: on host a, monitor disk failed"},
+		"an interrupted move": {func(s *story) {
+			bar(s)
+			s.unfit["b"] = ""
+			s.pass(s.tick).unfit["b"] = "down"
+			s.pass(time.Minute).unfit["b"] = ""
+		}, "b", "it restarts on b. Cause: host a is barred from running groups (disks)"},
+	} {
+		s := newStory(futago.Group{Name: "files", Monitors: []futago.GroupMonitor{{Name: "app"}, {Name: "disk", Final: futago.FinalStop}}}).pass(time.Minute)
+		s.broken["a"], s.unfit["b"] = "app", "down"
+		s.pass(time.Minute).broken["a"] = ""
+		c.play(s.pass(time.Minute))
+		if got := s.pass(time.Minute).States[0]; got.Host != c.host || !strings.Contains(got.Why, c.told) {
+			t.Errorf("%s: on %q: %s", name, got.Host, got.Why)
+		}
 	}
 }

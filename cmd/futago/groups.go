@@ -458,5 +458,5 @@ type groupsBarCmd struct {
 
 // Run bars the host.
 func (c *groupsBarCmd) Run(e *env) error {
-	return c.say(e, futago.GroupHostWord{Barred: true, Why: c.Why}, "is barred from running groups; its groups move to the other host if that can run them")
+	return c.say(e, futago.GroupHostWord{Barred: true, Why: c.Why}, "is barred from running groups; its groups move to the other host if that can run them. Until then, healthy groups stay and failed ones stop")
 }

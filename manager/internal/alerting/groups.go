@@ -32,8 +32,9 @@ type groupWatch struct {
 
 type standbyProblem struct {
 	message string
-	monitor string    // empty for another cause
-	ready   time.Time // of the first report without the problem
+	monitor string          // empty for another cause
+	ready   time.Time       // of the first report without the problem
+	host    futago.MemberID // that sent that report
 }
 
 type healthyReport struct {
@@ -198,8 +199,8 @@ func (w *watch) groupStandby(g *futago.GroupStatus, all []futago.GroupStatus) {
 		s.Refresh, s.Message = true, fmt.Sprintf("group %s has moved to host %s, and the other host has not passed its checks yet", g.Name, g.State.Host)
 		w.group.standby[g.Name] = standbyProblem{message: s.Message, monitor: last.monitor}
 		w.emit(s)
-	case on.HeardAt.IsZero() || last.ready.IsZero() || on.HeardAt.Equal(last.ready):
-		w.group.standby[g.Name] = standbyProblem{last.message, last.monitor, on.HeardAt}
+	case on.HeardAt.IsZero() || last.ready.IsZero() || on.Host != last.host || on.HeardAt.Equal(last.ready):
+		w.group.standby[g.Name] = standbyProblem{last.message, last.monitor, on.HeardAt, on.Host}
 	case last.monitor != "" && !slices.Contains(standbyMonitors(g), last.monitor), keptApart(g, all, on.Host):
 		w.retireOne(s.Subject, "the other host no longer reports a failure")
 	default:
