@@ -66,11 +66,11 @@ func (d *demo) supervise(ctx context.Context, name string, args ...string) {
 			if ctx.Err() != nil {
 				return nil
 			}
-			if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.Exited() && time.Since(started) < startLimit {
-				return fmt.Errorf("%s exited during startup (%w): %s", name, cmp.Or(err, errors.New("exit status 0")), lastLine(log))
+			if exit, ok := errors.AsType[*exec.ExitError](err); err != nil && (!ok || exit.Exited() && time.Since(started) < startLimit) {
+				return fmt.Errorf("%s exited during startup (%w): %s", name, err, lastLine(log))
 			}
 			fmt.Fprintf(d.o.Out, "%s %s exited (%v); it restarts in %s. Watch the console and futago status meanwhile.\n",
-				time.Now().Format(time.TimeOnly), name, err, d.o.Restart)
+				time.Now().Format(time.TimeOnly), name, cmp.Or(err, errors.New("exit status 0")), d.o.Restart)
 			select {
 			case <-ctx.Done():
 				return nil

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -31,6 +32,10 @@ func (*agentsListCmd) Run(e *env) error {
 			row(t, "No agent is enrolled. Start with futago token agent.")
 			return
 		}
+		named := map[string]int{}
+		for i := range all {
+			named[all[i].Name]++
+		}
 		row(t, "AGENT", "SERVES", zoned("SINCE"), "VERSION", "PROBLEM")
 		for i := range all {
 			a := &all[i]
@@ -38,7 +43,11 @@ func (*agentsListCmd) Run(e *env) error {
 			if !a.Since.IsZero() {
 				since = a.Since.Local().Format(time.DateTime)
 			}
-			row(t, a.Name, dash(nodes(a.Serves)), since, dash(a.Version), a.Problem)
+			name := a.Name
+			if named[name] > 1 {
+				name += fmt.Sprintf(" (%s)", a.ID)
+			}
+			row(t, name, dash(nodes(a.Serves)), since, dash(a.Version), a.Problem)
 		}
 	})
 }
