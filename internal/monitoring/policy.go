@@ -160,7 +160,10 @@ func (p *Policy) profiled() bool { return p.SNMP != nil && p.SNMP.Profiled() }
 
 // orEmpty gives a result without items its one verdict.
 func (p *Policy) orEmpty(r Result) Result {
-	const hint = "; allow_empty makes that healthy"
+	hint := "; allow_empty makes that healthy"
+	if len(r) == 0 && p.Include != "" {
+		hint = "; test the monitor without include to see its items"
+	}
 	r = r.OrUnknown("the check found no items, or all are excluded" + hint)
 	if p.AllowEmpty && len(r) == 1 && r[0].Empty {
 		if p.profiled() {

@@ -32,7 +32,9 @@ func (s selector) selects(search *compiled.Search, key string) bool {
 	if enabled, overridden := s.keys[key]; overridden || key == "" {
 		return enabled || key == ""
 	}
-	return (s.include == nil || search.Match(s.include, key)) && (s.exclude == nil || !search.Match(s.exclude, key))
+	name := unnumbered(key) // including a name includes its repetitions
+	included := s.include == nil || search.Match(s.include, key) || name != key && search.Match(s.include, name)
+	return included && (s.exclude == nil || !search.Match(s.exclude, key))
 }
 
 // keeps is selects for callers that must not wait. If the patterns are too slow, the item stays.

@@ -136,7 +136,7 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 			kept = append(kept, i)
 		case i.priority == alert.OK:
 		case key == "" && len(i.exceeded) == 0: // the whole check had failed, and works again
-			changes = append(changes, Verdict{Priority: alert.OK})
+			changes = append(changes, Verdict{Priority: alert.OK, Message: "the check has data again; its items have their own alerts"})
 		case key != "" && p.lists(key):
 			changes = append(changes, Verdict{Key: key, Priority: alert.OK, Message: "the query no longer matches"})
 		default:

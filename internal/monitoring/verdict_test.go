@@ -76,6 +76,15 @@ func TestOnlyARecoveryIsOK(t *testing.T) {
 	}
 }
 
+func TestIncludeKeepsARepeatedName(t *testing.T) {
+	for selection, want := range map[string]int{"include: ^orders$": 2, "include: '#2'": 1, "include: ^orders$, exclude: '#2'": 1} {
+		p := monitoring.NewPolicy(monitoringtest.Parse(t, "command: {run: [x]}, "+selection))
+		if got := p.Select(monitoring.Result{{Key: "orders"}, {Key: "orders"}, {Key: "other"}}.Bounded()); len(got) != want {
+			t.Errorf("%s: got %+v", selection, got)
+		}
+	}
+}
+
 func TestEmptyResultClosesNothing(t *testing.T) {
 	p := monitoring.NewPolicy(monitoringtest.Parse(t, "command: {run: [x]}, include: ^orders$, thresholds: {value: {critical: 1000}}"))
 	for _, unreadable := range []monitoring.Result{nil, {monitoring.Item{Key: "orders,5"}.With("value", 0)}} {

@@ -30,6 +30,9 @@ const maxUnit = 16 // bytes
 // perfDatum matches 'label'=value[unit];warning;critical;min;max.
 var perfDatum = regexp.MustCompile(`(?:'((?:[^']|'')+)'|([^\s'=][^=\n]*))=([-+]?[0-9.,]+(?:[eE][-+]?[0-9]+)?)?([^\s;]*)\S*`)
 
+// numberTail matches what follows the first digits of 1m30s, 0xFF, 1:30 or 1'000, which is no unit.
+var numberTail = regexp.MustCompile(`^(?:[dhm][0-9.]+[hms]|[xX][0-9a-fA-F]+$|[:'_][0-9])`)
+
 // parseNagios reads a plugin's output. Performance data follows a | in the first line, and
 // the first | of the later lines.
 func parseNagios(out output) monitoring.Item {
@@ -41,7 +44,7 @@ func parseNagios(out output) monitoring.Item {
 	unread := map[string]bool{}
 	for _, m := range perfDatum.FindAllStringSubmatch(data+"\n"+more, -1) {
 		label := strings.ReplaceAll(m[1], "''", "'") + m[2]
-		if v, ok := monitoring.ParseNumber(strings.Replace(m[3], ",", ".", 1)); !ok {
+		if v, ok := monitoring.ParseNumber(strings.Replace(m[3], ",", ".", 1)); !ok || numberTail.MatchString(m[4]) {
 			unread[label] = true
 		} else {
 			item = item.With(label, v)
