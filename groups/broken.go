@@ -74,6 +74,15 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 	p.final(g, s, m.Final, why, no)
 }
 
+// repaired returns the index of a failure whose monitor passes again on the active host, or -1.
+func repaired(s *futago.GroupState, o futago.GroupOnHost) int {
+	return slices.IndexFunc(s.Failed, func(f futago.GroupFailure) bool {
+		return o.Phase == futago.GroupRunning && slices.ContainsFunc(o.Monitors, func(c futago.CheckStatus) bool {
+			return c.State == futago.CheckOK && c.Detail == "" && sameFailure(f, s, c.Name)
+		})
+	})
+}
+
 const startFailure = "it could not be started"
 
 // failedStarts counts the earlier starts that failed. They have a limit apart from the monitors'.
@@ -90,6 +99,10 @@ func failedStarts(s *futago.GroupState) (n int) {
 func (p *planner) final(g *futago.Group, s futago.GroupState, f futago.GroupFinal, why, no string) {
 	switch f {
 	case futago.FinalNone:
+		if h, _, _ := p.choose(g, &s, s.Host); h == "" && p.host(s.Host).Barred {
+			p.barred(g, s)
+			return
+		}
 		p.step(s, "it stays on %s as it is (%s), though %s", s.Host, no, why)
 	case futago.FinalStop:
 		s.Wanted, s.Leaving, s.To = false, true, ""

@@ -247,6 +247,11 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 		p.wish(g, s)
 	case mine && o.Phase == futago.GroupBroken && !slices.Contains(s.Paused, o.Monitor):
 		p.broken(g, s, o)
+	case mine && p.host(s.Host).Final == futago.FinalNone && repaired(&s, o) >= 0:
+		i := repaired(&s, o)
+		why := s.Failed[i].Why
+		s.Failed = slices.Delete(slices.Clone(s.Failed), i, i+1) // so that the next failure is recorded
+		p.step(s, "it runs again; earlier, %s", why)
 	case p.host(s.Host).Barred:
 		p.barred(g, s)
 	case p.beside(g, s) != "":
@@ -334,10 +339,12 @@ func (p *planner) wish(g *futago.Group, s futago.GroupState) {
 func (p *planner) barred(g *futago.Group, s futago.GroupState) {
 	why := fmt.Sprintf("host %s is barred from running groups", s.Host)
 	h, no, _ := p.choose(g, &s, s.Host)
-	switch {
+	switch o := p.on(s.Host, g.Name); {
 	case h != "":
 		p.goes(s, h, futago.GroupFailover, "%s; it moves to %s", why, h)
-	case failedUnder(&s) && (p.on(s.Host, g.Name).Phase == futago.GroupBroken || p.host(s.Host).Final != futago.FinalNone):
+	case failedUnder(&s) && o.Phase == futago.GroupBroken:
+		p.goes(s, "", futago.GroupFailover, "it stops (%s, and no other can run it: %s), because %s", why, no, failure(o))
+	case failedUnder(&s) && p.host(s.Host).Final != futago.FinalNone:
 		p.goes(s, "", futago.GroupFailover, "%s, and no other can run it: %s", why, no)
 	default:
 		p.problem(g, "%s, but no other can run it: %s", why, no)

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -69,5 +70,26 @@ func TestPlan_RepairedFailureDecidesNothing(t *testing.T) {
 		if got := s.pass(time.Minute).States[0]; got.Host != c.host || !strings.Contains(got.Why, c.told) {
 			t.Errorf("%s: on %q: %s", name, got.Host, got.Why)
 		}
+	}
+}
+
+func TestPlan_RecordsEachFailureAndRecovery(t *testing.T) {
+	s := newStory(futago.Group{Name: "files", Monitors: []futago.GroupMonitor{{Name: "app"}}}).pass(time.Minute)
+	s.unfit["b"], s.told = "down", nil
+	s.checks = map[futago.MemberID][]futago.CheckStatus{"a": {{Name: "app", State: futago.CheckOK}}}
+	for _, s.broken["a"] = range []string{"app", "", "app", ""} {
+		s.pass(time.Minute)
+	}
+	barred := s.now
+	s.Hosts, s.broken["a"] = []futago.GroupHostState{{Host: "a", Barred: true}}, "app"
+	s.pass(time.Minute).unfit["b"] = ""
+	s.pass(time.Minute)
+	const want = `^(it stays on a .*, though monitor app failed.*\nit runs again.*\n){2}` +
+		`it stops .*, because monitor app failed.*\na has stopped it.*\nit restarts on b. Cause: on host a, monitor app failed.*$`
+	if got := strings.Join(s.told, "\n"); !regexp.MustCompile(want).MatchString(got) {
+		t.Error(got)
+	}
+	if f := s.States[0].Failed; len(f) != 1 || f[0].At.Before(barred) {
+		t.Errorf("got %+v", f)
 	}
 }
