@@ -358,7 +358,7 @@ func TestCheck(t *testing.T) {
 	s.offset = time.Hour
 	s.mu.Unlock()
 	out := h.futago("agent", "check", "--config", h.config)
-	for _, want := range []string{"ok      facilities: [N]", "FAILED  clock: this host's clock is 1h0m0s behind", "ok      agent: not running"} {
+	for _, want := range []string{"ok      facilities: [N]", "FAILED  clock: this host's clock is 1h0m0s behind", "note    agent: not running"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in:\n%s", want, out)
 		}

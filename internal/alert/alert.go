@@ -301,6 +301,10 @@ func (a *Alert) Status() string {
 	if delivery != "" && (parts == nil || delivery != StateNotified) {
 		parts = append(parts, delivery)
 	}
+	current := func(n Notified) bool { return n.Priority == a.Priority }
+	if a.Open() && len(parts) > 0 && parts[0] == StateNotified && len(a.Notified) > 0 && !slices.ContainsFunc(a.Notified, current) {
+		parts[0] += " as " + string(a.Notified[0].Priority)
+	}
 	if a.Delayed != "" {
 		parts = append(parts, "delayed: "+a.Delayed)
 	}

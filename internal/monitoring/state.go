@@ -246,6 +246,8 @@ func (s *State) Verdicts() []Verdict {
 	for i := range s.items {
 		if list[i] = s.items[i].last; s.items[i].missed && list[i].Priority == alert.OK {
 			list[i] = Verdict{Key: list[i].Key, Priority: alert.Unknown, NoData: true, Message: "the latest check did not reach it"}
+		} else if s.items[i].missed {
+			list[i].Message = strings.TrimPrefix(list[i].Message+"; the latest check did not reach it", "; ")
 		} else if s.items[i].idle && list[i].Priority == alert.OK {
 			list[i].Priority = alert.NotMonitored
 		} else if s.items[i].estimate && list[i].Priority == alert.OK {

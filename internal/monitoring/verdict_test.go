@@ -93,6 +93,9 @@ func TestEmptyResultClosesNothing(t *testing.T) {
 		if got := s.Observe(p, p.Select(unreadable)); len(got) != 1 || got[0].Key != "" || !got[0].NoData {
 			t.Errorf("%v: got %+v", unreadable, got)
 		}
+		if got := fmt.Sprint(s.Verdicts()); !strings.Contains(got, "(above 1000); the latest check did not reach it") {
+			t.Errorf("the old value looks current: %s", got)
+		}
 		if got := s.Observe(p, monitoring.Result{monitoring.Item{Key: "orders"}.With("value", 5)}); len(got) != 2 || got[0].Key != "orders" || got[0].Priority != alert.OK {
 			t.Errorf("the recovery: got %+v", got)
 		}

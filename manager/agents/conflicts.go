@@ -47,7 +47,7 @@ func (l *List) Conflicts(private.Key) (nodes map[futago.FacilityID]string, compl
 	for n := range l.doubled {
 		var names []string
 		for _, s := range l.serving[n] {
-			names = append(names, fmt.Sprintf("%s (%s)", s.agent.Name, s.from))
+			names = append(names, fmt.Sprintf("%s (%s, ID %s)", s.agent.Name, s.from, s.agent.ID))
 		}
 		slices.Sort(names)
 		nodes[n] = fmt.Sprintf("agents %s all serve node %s, and whichever polls first runs its jobs; give each host's node its own names and addresses", some(names), n)

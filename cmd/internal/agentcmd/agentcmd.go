@@ -206,6 +206,8 @@ func (c *checkCmd) Run(e *Env) error {
 		state := "ok    "
 		if s.Err != nil {
 			state, s.Detail = "FAILED", s.Err.Error()
+		} else if strings.HasPrefix(s.Detail, "not running") { // normal before the installation
+			state = "note  "
 		}
 		fmt.Fprintf(e.Out, "%s  %s: %s\n", state, s.Name, s.Detail)
 	})
