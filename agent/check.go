@@ -146,7 +146,7 @@ func (k *check) authenticate(ctx context.Context, manager string) (string, error
 	err := up.Try(ctx, "/agent/v1/runs/output", []futago.OutputPart{}, nil, 0)
 	if futago.CodeOf(err) == futago.CodeNotLeader {
 		k.named = up.Manager()
-		return "it knows this agent; it is the standby", nil
+		return "the certificate is valid; it is the standby, and only the leader checks the enrolment", nil
 	}
 	if err != nil {
 		return "", err

@@ -66,13 +66,23 @@ func (p *planner) excluded(g *futago.Group, s *futago.GroupState, h futago.Membe
 	for _, f := range recent(s.Failed, p.now) {
 		if f.Host == h && !f.Lost && !p.recovered(g, f) {
 			p.again(f.At.Add(futago.GroupCalm))
-			if unfit := p.on(h, g.Name).Unfit; unfit != "" { // the recorded failure may be repaired
+			if unfit := currentFault(p.on(h, g.Name), recheck(g, f)); unfit != "" { // the recorded failure may be repaired
 				return fmt.Sprintf("host %s is not eligible (%s)", h, unfit)
 			}
 			return fmt.Sprintf("it failed on %s at %s UTC (%s)", h, f.At.UTC().Format(time.TimeOnly), f.Why)
 		}
 	}
 	return ""
+}
+
+// currentFault returns why a host is unfit, or else a failed check of one monitor that is still being retried.
+func currentFault(on futago.GroupOnHost, monitor string) string {
+	for _, c := range on.Monitors {
+		if on.Unfit == "" && c.Name == monitor && c.Detail != "" {
+			return c.Name + ": " + c.Detail
+		}
+	}
+	return on.Unfit
 }
 
 // Exclusions returns, by group, why a host would not be chosen even if it reports no problem.

@@ -40,6 +40,9 @@ func TestPlan_RecoveredHost(t *testing.T) {
 			if got := s.pass(2 * FailbackCalm).States[0].Host; got != c.want {
 				t.Errorf("the group is on %q, want %q: %q", got, c.want, s.told)
 			}
+			if got := Problems(s.World, s.now)["files"]; !strings.Contains(got, c.onA.Detail) {
+				t.Errorf("the current fault of host a is missing: %s", got)
+			}
 		})
 	}
 }
