@@ -43,11 +43,11 @@ func (*agentsListCmd) Run(e *env) error {
 			if !a.Since.IsZero() {
 				since = a.Since.Local().Format(time.DateTime)
 			}
-			name := a.Name
-			if named[name] > 1 {
-				name += fmt.Sprintf(" (%s)", a.ID)
+			problem := a.Problem
+			if named[a.Name] > 1 && problem != "" {
+				problem += fmt.Sprintf(" (this agent's ID: %s)", a.ID)
 			}
-			row(t, name, dash(nodes(a.Serves)), since, dash(a.Version), a.Problem)
+			row(t, a.Name, dash(nodes(a.Serves)), since, dash(a.Version), problem)
 		}
 	})
 }
