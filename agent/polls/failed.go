@@ -22,8 +22,11 @@ const (
 // failed takes note of a poll that failed, and returns how long to wait.
 func (l *loop) failed(err error) time.Duration {
 	others := l.fell(err)
+	l.mu.Lock()
+	refused := l.leads == l && !uplink.Passing(err) // a poll that waits at the standby brings no orders
+	l.mu.Unlock()
 	l.turn.Lock()
-	l.Agent.Fail(err, !others)
+	l.Agent.Fail(err, !others || refused)
 	l.turn.Unlock()
 	l.mu.Lock()
 	defer l.mu.Unlock()

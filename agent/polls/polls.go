@@ -37,7 +37,7 @@ type Agent interface {
 	Take(ctx context.Context, manager string, said *futago.AgentPoll, in *Answer) Taken
 	// Settle waits for orders that end soon. The connection that brought them is free for that.
 	Settle(ctx context.Context)
-	// Fail is told why a poll has no answer, and whether no manager answers now.
+	// Fail is told why a poll has no answer, and whether no manager gives orders now.
 	Fail(err error, alone bool)
 }
 

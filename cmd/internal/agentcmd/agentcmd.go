@@ -119,6 +119,9 @@ func (c *enrolCmd) Run(e *Env) error {
 		where = " --config " + c.Config
 	}
 	fmt.Fprintf(e.Out, "This host is agent %s of the managers at %v.\nStart it with: futago agent install%s\n", id.Name(), id.Managers(), where)
+	if _, running, _ := agent.ReadStatus(cfg.DataDir); running {
+		fmt.Fprintln(e.Out, "The running agent still has its old identity: restart it.")
+	}
 	if former != nil && former.Name() == id.Name() {
 		fmt.Fprintf(e.Out, "It had the same name before. If futago agents lists %s twice and no other host uses the older one, remove that by its ID.\n", id.Name())
 	} else if former != nil {
