@@ -127,6 +127,9 @@ func TestRecover_ThirdMember(t *testing.T) {
 	s.AwaitFull(20 * time.Second)
 }
 
+// drillRefused matches the errors of a drill that has not started, and can start later.
+var drillRefused = regexp.MustCompile(`the last switch was|a drill could stop the service|is not the leader`)
+
 // A drill of each kind with its report, by clients of the managers and of the floating
 // address. How long the pauses are is for a quiet machine to say.
 func TestDrill(t *testing.T) {
@@ -136,13 +139,14 @@ func TestDrill(t *testing.T) {
 		c.Floating.Addresses = []netip.Prefix{netip.MustParsePrefix("10.77.0.100/24")}
 	}})
 	for kind, why := range map[string]string{"planned": "as planned", "process": "whose process died", "freeze": "whose process hung"} {
-		l := s.leads()
-		out := ""
-		s.Await(30*time.Second, "the last switch is long enough ago", func() error {
+		var l, out string
+		// On the fast profile, a busy machine may change the leader or lose redundancy between attempts.
+		s.Await(30*time.Second, "the cluster accepts a drill", func() error {
+			l = s.leads()
 			out = s.begin(l, "drill", kind, "-v", "--dir", s.Path(l))()
-			if strings.Contains(out, "the last switch was") {
+			if drillRefused.MatchString(out) {
 				time.Sleep(time.Second)
-				return os.ErrDeadlineExceeded
+				return errors.New(out)
 			}
 			return nil
 		})
