@@ -24,6 +24,7 @@ import (
 	"github.com/futago/futago/agent/watch"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/capability"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/quiet"
 	"github.com/futago/futago/version"
 )
@@ -62,13 +63,22 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	defer j.Close()
+	for {
+		if err := serve(ctx, o, j); err != nil || ctx.Err() != nil {
+			return err
+		}
+	}
+}
+
+// serve runs the agent under one identity, until ctx ends or the host is enrolled again.
+func serve(ctx context.Context, o Options, j *journal.Journal) (err error) {
 	a := &agent{cfg: o.Config, log: o.Logger.With("component", "agent"), quiet: quiet.New(time.Now)}
 	if a.id, a.up, err = connect(o.Config); err != nil {
 		return err
 	}
 	defer a.up.Close()
 	a.status = newStatus(rand.Text(), a.id.Name())
-	a.status.DenyUpgrade = o.Config.Runs.DenyUpgrade
+	a.status.ID, a.status.DenyUpgrade = a.id.ID(private.Key{}), o.Config.Runs.DenyUpgrade
 	if a.awake, err = listenAwake(o.Config); err != nil {
 		// Orders only come later without it.
 		a.log.Warn("cannot listen for wake-up datagrams; orders wait for the next poll", "err", err)
@@ -88,6 +98,7 @@ func Run(ctx context.Context, o Options) error {
 	if a.files, err = watch.New(ctx, watch.Options{Dir: o.Config.DataDir, Managers: a.up, Logger: a.log}); err != nil {
 		return err
 	}
+	a.status.save(o.Config.DataDir, a.runs, a.files, a.awake) // the previous one is of another process or identity
 	a.log.Info("agent started", "version", version.String(), "name", a.id.Name(), "managers", a.up.Manager(), "runs", len(a.runs.Names()))
 	a.monitors = monitors.New(o.Config.DataDir, a.up, a.warn)
 	a.monitors.Policy = limits
@@ -96,6 +107,10 @@ func Run(ctx context.Context, o Options) error {
 	monitoring.Go(func() { a.serveGuests(ctx) })
 	a.server = realserver.New(o.Config.DataDir, a.up, a.warn)
 	monitoring.Go(func() { a.server.Run(ctx) })
+	monitoring.Go(func() {
+		a.awaitReenrolment(ctx)
+		cancel()
+	})
 	polls.Run(ctx, polls.Options{Agent: a, Managers: a.up, Hold: a.cfg.Hold.D(), Interval: a.cfg.Interval.D(), Awake: a.awake.C()})
 	monitoring.Wait()
 	a.files.Wait()

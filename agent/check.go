@@ -2,7 +2,6 @@ package agent
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -15,9 +14,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/identity"
-	"github.com/futago/futago/agent/polls"
+	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/private"
 )
 
 // checkTimeout bounds each step of a check.
@@ -27,7 +27,11 @@ const checkTimeout = 10 * time.Second
 type Step struct {
 	Name, Detail string
 	Err          error
+	note         bool
 }
+
+// Note reports whether a step that has not failed needs the reader's attention.
+func (s Step) Note(private.Key) bool { return s.note }
 
 // Check walks the agent's way to its orders, manager by manager, and reports each step. The
 // error is the first one that keeps the agent from its work; that one manager of several
@@ -38,8 +42,8 @@ func Check(ctx context.Context, c config.Agent, report func(Step)) error {
 		report(Step{Name: "enrolled", Err: err})
 		return err
 	}
+	report(enrolled(ctx, id, up))
 	up.Close()
-	report(Step{Name: "enrolled", Detail: fmt.Sprintf("as %s, until %s", id.Name(), id.Until().Local().Format(time.DateOnly))})
 	k := &check{c: c, id: id, report: report}
 	managers := c.Managers
 	if len(managers) == 0 {
@@ -59,9 +63,30 @@ func Check(ctx context.Context, c config.Agent, report func(Step)) error {
 	k.failed = nil
 	k.facilities(ctx)
 	s, running, _ := ReadStatus(c.DataDir) // one that cannot be read does not run
+	running = running || journal.InUse(private.Key{}, c.DataDir)
 	k.running(ctx, &s, running)
 	k.awake(ctx, s, running)
 	return k.failed
+}
+
+// enrolled briefly asks the leader whether it still accepts the identity. Later steps explain a missing reply.
+func enrolled(ctx context.Context, id *identity.Identity, up *uplink.Uplink) Step {
+	const attempts, timeout = 3, time.Second
+	s := Step{Name: "enrolled", Detail: fmt.Sprintf("as %s, until %s", id.Name(), id.Until().Local().Format(time.DateOnly))}
+	for range attempts {
+		ctx, cancel := context.WithTimeout(ctx, timeout)
+		s.Err = probe(ctx, up)
+		cancel()
+		if s.Err == nil || futago.CodeOf(s.Err) == futago.CodeUnauthorized {
+			return s
+		}
+	}
+	return Step{Name: s.Name, Detail: s.Detail + "; no leader has confirmed that yet", note: true}
+}
+
+// probe sends no output of no run, which changes nothing.
+func probe(ctx context.Context, up *uplink.Uplink) error {
+	return up.Try(ctx, "/agent/v1/runs/output", []futago.OutputPart{}, nil, 0)
 }
 
 type check struct {
@@ -78,7 +103,7 @@ func (k *check) step(ctx context.Context, name string, do func(context.Context) 
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	detail, err := do(ctx)
-	k.report(Step{name, detail, err})
+	k.report(Step{Name: name, Detail: detail, Err: err})
 	if k.failed == nil {
 		k.failed = err
 	}
@@ -139,11 +164,10 @@ func (k *check) tls(ctx context.Context, conn net.Conn, manager string) (string,
 		WithAction("check that this is the managers' API port, and that no proxy intercepts TLS").Wrap(err)
 }
 
-// authenticate sends no output of no run, which changes nothing.
 func (k *check) authenticate(ctx context.Context, manager string) (string, error) {
 	up := k.uplink(manager)
 	defer up.Close()
-	err := up.Try(ctx, "/agent/v1/runs/output", []futago.OutputPart{}, nil, 0)
+	err := probe(ctx, up)
 	if futago.CodeOf(err) == futago.CodeNotLeader {
 		k.named = up.Manager()
 		return "the certificate is valid; it is the standby, and only the leader checks the enrolment", nil
@@ -163,21 +187,20 @@ func (k *check) uplink(manager string) *uplink.Uplink {
 // facilities looks which nodes the agent serves, and at the clock.
 func (k *check) facilities(ctx context.Context) {
 	var o futago.AgentOrders
-	k.step(ctx, "facilities", func(ctx context.Context) (string, error) {
-		now := newStatus(rand.Text(), k.id.Name())
-		p := introduce(k.c, &now, lookAtHost(k.c.HostName))
-		p.Trial = true
+	k.step(ctx, "facilities", func(ctx context.Context) (_ string, err error) {
 		up := k.uplink(k.leader)
 		defer up.Close()
-		if err := up.Try(ctx, polls.Path, p, &o, 0); err != nil {
+		if o, err = trial(ctx, k.c, up); err != nil {
 			return "", err
 		}
 		if len(o.Facilities) == 0 {
-			return "", futago.Errorf(futago.CodeNotFound, "this agent serves no node: %s", o.Problem).
-				WithAction("give a node this host's name and address, or name nodes in the configuration (facilities)")
+			return "", futago.Errorf(futago.CodeNotFound, "this agent serves no node: %s", o.Problem)
 		}
-		return strings.TrimSuffix(fmt.Sprintf("%v; %s", o.Facilities, o.Problem), "; "), nil
+		return fmt.Sprint(o.Facilities), nil
 	})
+	if len(o.Facilities) > 0 && o.Problem != "" {
+		k.report(Step{Name: "facilities", Detail: o.Problem, note: true})
+	}
 	if o.Now.IsZero() {
 		return
 	}
@@ -200,14 +223,15 @@ const clockTolerance = 10 * time.Second
 // running looks whether the agent itself gets its orders: it may have begun with another
 // configuration or certificate. A poll may fail now and then.
 func (k *check) running(ctx context.Context, s *Status, running bool) {
+	if !running { // normal before the installation
+		k.report(Step{Name: "agent", Detail: "not running; start it with futago agent install", note: true})
+		return
+	}
 	k.step(ctx, "agent", func(ctx context.Context) (string, error) {
-		if !running {
-			return "not running; start it with futago agent install", nil
-		}
-		for s.Error != "" {
+		for k.trouble(s) != "" {
 			select {
 			case <-ctx.Done():
-				return "", futago.Errorf(futago.CodeUnavailable, "running, but its polls fail: %s", s.Error).WithAction("restart it")
+				return "", futago.Errorf(futago.CodeUnavailable, "running, but %s", k.trouble(s)).WithAction("restart it")
 			case <-time.After(lookAgain):
 			}
 			if now, _, err := ReadStatus(k.c.DataDir); err == nil {
@@ -216,6 +240,19 @@ func (k *check) running(ctx context.Context, s *Status, running bool) {
 		}
 		return "running; its last poll was answered at " + s.PolledAt.Local().Format(time.TimeOnly), nil
 	})
+}
+
+// trouble says why the running agent gets no orders, "" if it does.
+func (k *check) trouble(s *Status) string {
+	switch {
+	case s.ID != "" && s.ID != k.id.ID(private.Key{}):
+		return "with the identity of an earlier enrolment"
+	case s.Error != "":
+		return "its polls fail: " + s.Error
+	case s.PolledAt.IsZero():
+		return "no leader has answered its polls"
+	}
+	return ""
 }
 
 // lookAgain is the time between two looks at the agent's status.
@@ -228,7 +265,7 @@ func (k *check) awake(ctx context.Context, s Status, running bool) {
 		k.report(Step{Name: "awake", Detail: "not needed with long polls"})
 		return
 	case !running:
-		k.report(Step{Name: "awake", Detail: "skipped: the agent is not running"})
+		k.report(Step{Name: "awake", Detail: "skipped: the agent is not running", note: true})
 		return
 	}
 	k.step(ctx, "awake", func(ctx context.Context) (string, error) {

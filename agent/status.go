@@ -21,6 +21,7 @@ const statusFile = "status.json"
 type Status struct {
 	Process   process.ID `json:"process"`
 	Name      string     `json:"name"`
+	ID        string     `json:"id,omitempty"`
 	Instance  string     `json:"instance"`
 	Version   string     `json:"version"`
 	StartedAt time.Time  `json:"started_at"`

@@ -86,7 +86,7 @@ func (s fleetService) RevokeEnrolmentToken(ctx context.Context, a httpapi.Actor,
 	}
 	return s.base.writeRecords(ctx, a, tokenSequence, func(b *record.Batch) error {
 		if _, found, err := fleet.Tokens.Get(ctx, ses.replica.Records(), id); !found {
-			return cmp.Or[error](err, futago.Errorf(futago.CodeNotFound, "enrolment token %q does not exist", id).WithAction("see futago agent tokens"))
+			return cmp.Or[error](err, futago.Errorf(futago.CodeNotFound, "enrolment token %q does not exist, or is already revoked or expired", id).WithAction("see futago agent tokens"))
 		}
 		fleet.Tokens.Delete(b, id)
 		return nil

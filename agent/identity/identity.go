@@ -46,6 +46,7 @@ type record struct {
 // Identity is safe for concurrent use.
 type Identity struct {
 	dir, name string
+	agent     string // its ID
 	pin       string // of the cluster's CA
 	tls       *tls.Config
 
@@ -81,7 +82,7 @@ func Load(dir string) (*Identity, error) {
 }
 
 func open(dir string, r record) (*Identity, error) {
-	id := &Identity{dir: dir, name: r.Name, rec: r}
+	id := &Identity{dir: dir, name: r.Name, agent: r.ID, rec: r}
 	ca, err := parseCertificate(r.CA)
 	if err != nil {
 		return nil, err
@@ -124,7 +125,7 @@ func (id *Identity) SetManagers(all []string) error {
 		return nil
 	}
 	id.rec.Managers = all
-	return id.save()
+	return id.update()
 }
 
 // Until is when the certificate runs out.
@@ -253,7 +254,7 @@ func (id *Identity) Renew(ctx context.Context, up *uplink.Uplink, now time.Time)
 	if err != nil {
 		return false, err
 	}
-	if err := next.save(); err != nil {
+	if err := next.update(); err != nil {
 		return false, err
 	}
 	id.mu.Lock()

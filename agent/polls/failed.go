@@ -22,11 +22,8 @@ const (
 // failed takes note of a poll that failed, and returns how long to wait.
 func (l *loop) failed(err error) time.Duration {
 	others := l.fell(err)
-	l.mu.Lock()
-	refused := l.leads == l && !uplink.Passing(err) // a poll that waits at the standby brings no orders
-	l.mu.Unlock()
 	l.turn.Lock()
-	l.Agent.Fail(err, !others || refused)
+	l.Agent.Fail(err, l.stranded(err))
 	l.turn.Unlock()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -46,6 +43,21 @@ func (l *loop) failed(err error) time.Duration {
 	return l.Managers.Pause(l.failures)
 }
 
+// stranded reports whether the agent gets no orders after a failed poll. A poll that waits at the standby brings
+// none, but the first failure may be a failover. The caller holds turn, so later orders are taken after the verdict.
+func (l *loop) stranded(err error) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return !l.others() || l.gives == nil && (l.failures > 1 || !uplink.Passing(err))
+}
+
+// withdraw notes that this loop's manager gives no orders. The caller holds mu.
+func (l *loop) withdraw() {
+	if l.gives == l {
+		l.gives = nil
+	}
+}
+
 // cutOff notes that a poll broke off. When that happens twice after the same time, it is no manager that ends them, but
 // somebody on the way who does not let a connection be quiet for so long.
 func (l *loop) cutOff(after time.Duration) {
@@ -62,6 +74,7 @@ func (l *loop) fell(err error) (others bool) {
 	defer l.mu.Unlock()
 	did := l.stands
 	l.stands = false
+	l.withdraw()
 	l.failures++
 	if l.hints++; futago.CodeOf(err) != futago.CodeNotLeader {
 		l.hints = 0

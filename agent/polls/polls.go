@@ -69,6 +69,7 @@ type keeper struct {
 	mu    sync.Mutex // guards what follows, and the state of each loop
 	all   map[string]*loop
 	leads *loop  // who gave the last orders, or is said to lead
+	gives *loop  // who gave the last orders, until it fails or stops leading
 	named string // as the leader, by another manager, when none of those that the agent knows gave orders
 }
 
@@ -273,6 +274,9 @@ func (l *loop) answered(keeps bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.stands, l.spare, l.failures, l.hints, l.came = keeps, !keeps, 0, 0, true
+	if keeps {
+		l.withdraw()
+	}
 }
 
 // ordered notes that a manager leads.
@@ -280,7 +284,7 @@ func (l *loop) ordered() {
 	l.answered(true)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.leads = l; l.manager != l.named {
+	if l.leads, l.gives = l, l; l.manager != l.named {
 		l.named = ""
 	}
 	if l.manager != "" {

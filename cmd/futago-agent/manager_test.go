@@ -279,7 +279,9 @@ func (m *siteManager) park(ctx context.Context, p futago.AgentPoll) futago.Agent
 // poll holds the request until there is something to do. The caller holds mu.
 func (m *siteManager) poll(ctx context.Context, p futago.AgentPoll) futago.AgentOrders {
 	s := m.site
-	s.polls = append(s.polls, p)
+	if !p.Trial {
+		s.polls = append(s.polls, p)
+	}
 	s.news.Broadcast()
 	ctx, cancel := context.WithTimeout(ctx, p.Hold.D())
 	defer cancel()

@@ -13,7 +13,7 @@ try {
     # The served program enrols, because an older one would do so a second time.
     $enrolled = @(& $new agent enrol $t)
     if ($LASTEXITCODE) { throw 'The enrolment failed.' }
-    $enrolled -notmatch '^Start it with'
+    $enrolled -notmatch '^(Start it with|The running agent)'
     if (!(Test-Path $program)) { Copy-Item $new $program }
 } finally {
     Remove-Item $new -ErrorAction Continue

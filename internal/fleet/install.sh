@@ -23,7 +23,7 @@ trap 'root rm -f "$c" "$download" "$new"' EXIT
 curl -gfsS --retry 3 --cacert "$c" -o "$download" "$u/$name" || fail "cannot download $name; see futago agent packages on a manager"
 root install -m 755 "$download" "$new" || exit
 enrolled=$(echo "$t" | root "$new" agent enrol -) || exit
-echo "$enrolled" | grep -v '^Start it with'
+echo "$enrolled" | grep -Ev '^(Start it with|The running agent)'
 [ -e $program ] || root mv "$new" $program || exit
 
 state() { root $program agent status | grep -q "$1"; }

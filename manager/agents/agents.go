@@ -261,6 +261,7 @@ func (l *List) try(a futago.Agent, p futago.AgentPoll) (o futago.AgentOrders, er
 	}
 	o.Now, o.Managers = time.Now().UTC(), l.ways
 	o.Facilities, o.Problem = l.mayServe(a, p)
+	o.Problem = join(o.Problem, l.rivals(a, p, o.Facilities))
 	return o, nil
 }
 

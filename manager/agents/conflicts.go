@@ -61,3 +61,28 @@ func (l *List) Conflicts(private.Key) (nodes map[futago.FacilityID]string, compl
 	}
 	return nodes, l.leads && l.counted
 }
+
+// alsoServes describes another agent's claim on a node.
+func (s *session) alsoServes(n futago.FacilityID, beside futago.Agent) string {
+	name := s.agent.Name
+	if name == beside.Name {
+		name += fmt.Sprintf(" (%s, ID %s)", s.from, s.agent.ID)
+	}
+	return "agent " + name + " serves " + string(n) + ", too"
+}
+
+// rivals names the other connected agents of the nodes that a trial poll would serve. The caller holds mu.
+func (l *List) rivals(a futago.Agent, p futago.AgentPoll, nodes []futago.FacilityID) string {
+	var found []string
+	for _, n := range nodes {
+		for _, o := range l.serving[n] {
+			if o.agent.ID != a.ID && o.poll.Instance != p.Instance && o.left == "" {
+				found = append(found, o.alsoServes(n, a))
+			}
+		}
+	}
+	if s := l.all[a.ID]; s != nil && s.twin.IsValid() && time.Now().Before(l.clones[a.ID]) {
+		found = append(found, fmt.Sprintf("its certificate is used at both %s and %s", s.from, s.twin))
+	}
+	return join(found...)
+}

@@ -212,10 +212,13 @@ func (l *List) status(a futago.Agent) futago.AgentStatus {
 		return st
 	}
 	problems := []string{s.problem, l.wrongPlatform(s)}
+	if s.left != "" {
+		problems = append(problems, "it has not reconnected yet: "+s.left)
+	}
 	for _, n := range s.serves {
 		for _, o := range l.serving[n] {
 			if o != s && l.doubled[n] {
-				problems = append(problems, "agent "+o.agent.Name+" serves "+string(n)+", too")
+				problems = append(problems, o.alsoServes(n, a))
 			}
 		}
 	}

@@ -118,9 +118,16 @@ func (c *enrolCmd) Run(e *Env) error {
 	if c.Config != DefaultConfig() {
 		where = " --config " + c.Config
 	}
-	fmt.Fprintf(e.Out, "This host is agent %s of the managers at %v.\nStart it with: futago agent install%s\n", id.Name(), id.Managers(), where)
-	if _, running, _ := agent.ReadStatus(cfg.DataDir); running {
-		fmt.Fprintln(e.Out, "The running agent still has its old identity: restart it.")
+	fmt.Fprintf(e.Out, "This host is agent %s of the managers at %v.\n", id.Name(), id.Managers())
+	if s, _, _ := agent.ReadStatus(cfg.DataDir); !journal.InUse(private.Key{}, cfg.DataDir) {
+		fmt.Fprintf(e.Out, "Start it with: futago agent install%s\n", where)
+	} else if s.ID != "" {
+		fmt.Fprintf(e.Out, "The running agent switches to this identity within seconds. Verify with: futago agent check%s\n", where)
+	} else { // an older release
+		fmt.Fprintf(e.Out, "The running agent still has its old identity. Restart it with: futago agent install%s\n", where)
+	}
+	if problem := agent.Problem(e.Ctx, private.Key{}, cfg); problem != "" {
+		fmt.Fprintf(e.Out, "Note: %s\n", problem)
 	}
 	if former != nil && former.Name() == id.Name() {
 		fmt.Fprintf(e.Out, "It had the same name before. If futago agents lists %s twice and no other host uses the older one, remove that by its ID.\n", id.Name())
@@ -209,7 +216,7 @@ func (c *checkCmd) Run(e *Env) error {
 		state := "ok    "
 		if s.Err != nil {
 			state, s.Detail = "FAILED", s.Err.Error()
-		} else if strings.HasPrefix(s.Detail, "not running") { // normal before the installation
+		} else if s.Note(private.Key{}) {
 			state = "note  "
 		}
 		fmt.Fprintf(e.Out, "%s  %s: %s\n", state, s.Name, s.Detail)
@@ -275,6 +282,7 @@ func (c *statusCmd) Run(e *Env) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return futago.Errorf(futago.CodeForbidden, "the agent's status cannot be read").WithAction("run this as root").Wrap(err)
 	}
+	s.Running = s.Running || journal.InUse(private.Key{}, cfg.DataDir)
 	records, err := journal.Runs(cfg.DataDir) // those that can be read
 	for _, r := range records {
 		s.InHand = append(s.InHand, runOutput{r.Run.Run, r.Run.Job, r.Start.Facility, state(r), r.Start.At})

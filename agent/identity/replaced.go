@@ -1,0 +1,30 @@
+package identity
+
+import (
+	"encoding/json"
+	"errors"
+	"path/filepath"
+
+	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/private"
+)
+
+var errReplaced = errors.New("the host was enrolled again")
+
+// ID is how the managers know the agent.
+func (id *Identity) ID(private.Key) string { return id.agent }
+
+// Replaced reports whether the data directory holds the identity of a later enrolment.
+func (id *Identity) Replaced(private.Key) bool {
+	var r record
+	b, err := atomicfile.ReadSummed(filepath.Join(id.dir, file))
+	return err == nil && json.Unmarshal(b, &r) == nil && r.ID != id.agent
+}
+
+// update saves a change, unless that would undo a later enrolment.
+func (id *Identity) update() error {
+	if id.Replaced(private.Key{}) {
+		return errReplaced
+	}
+	return id.save()
+}

@@ -1,0 +1,18 @@
+package journal
+
+import (
+	"os"
+	"path/filepath"
+
+	"github.com/futago/futago/internal/private"
+)
+
+// InUse reports whether an agent has the directory open, even one in another PID namespace.
+func InUse(_ private.Key, dir string) bool {
+	f, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_RDWR, 0)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	return lock(f) != nil // an agent that starts now retries
+}

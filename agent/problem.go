@@ -1,0 +1,41 @@
+package agent
+
+import (
+	"context"
+	"crypto/rand"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/agent/polls"
+	"github.com/futago/futago/agent/uplink"
+	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/private"
+)
+
+// trial asks which nodes the agent would serve, without taking orders.
+func trial(ctx context.Context, c config.Agent, up *uplink.Uplink) (o futago.AgentOrders, err error) {
+	s, _, _ := ReadStatus(c.DataDir) // the leader must not count the running process as a rival
+	if s.Instance == "" {
+		s = newStatus(rand.Text(), "")
+	}
+	p := introduce(c, &s, lookAtHost(c.HostName))
+	p.Trial = true
+	err = up.Try(ctx, polls.Path, p, &o, 0)
+	return o, err
+}
+
+// Problem returns what the leader finds wrong with the agent's nodes, if it replies promptly.
+func Problem(ctx context.Context, _ private.Key, c config.Agent) string {
+	_, up, err := connect(c)
+	if err != nil {
+		return ""
+	}
+	defer up.Close()
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	o, err := trial(ctx, c, up)
+	if err != nil { // the uplink has moved on to the other manager
+		o, _ = trial(ctx, c, up)
+	}
+	return o.Problem
+}
