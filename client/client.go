@@ -66,7 +66,7 @@ func New(cfg Config) (*Client, error) {
 	c := &Client{cfg: cfg}
 	tr := &http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute, ForceAttemptHTTP2: true, DialContext: cfg.Dial}
 	if cfg.Dial == nil { // a dial must fail before its request does, to be recognised
-		tr.DialContext = (&net.Dialer{Timeout: cfg.Timeout * 2 / 3}).DialContext
+		tr.DialContext = hurried((&net.Dialer{Timeout: cfg.Timeout * 2 / 3}).DialContext)
 	}
 	// A stream from a host that has died would stand still for a quarter of an hour.
 	tr.HTTP2 = &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingAfter}
@@ -166,8 +166,8 @@ func (c *Client) do(ctx context.Context, method, path string, body content, key 
 		defer func() { err = c.settle(&o, err) }()
 	}
 	var errs []error
-	for _, base := range c.order() {
-		err := c.once(ctx, method, base, path, body, key, out)
+	for attempt, base := range c.attempts(ctx) {
+		err := c.once(attempt, method, base, path, body, key, out)
 		if err == nil {
 			if len(errs) > 0 { // do not wait for a lost manager with every request
 				c.took.Store(base)

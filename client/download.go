@@ -20,8 +20,8 @@ const problemTrailer = "Futago-Problem"
 // with the manager's own reason when it had to give up midway. The caller closes it.
 func (c *Client) Download(ctx context.Context, path string, header http.Header) (io.ReadCloser, error) {
 	var errs []error
-	for _, base := range c.order() {
-		body, err := c.download(ctx, base, path, header)
+	for attempt, base := range c.attempts(ctx) {
+		body, err := c.download(attempt, base, path, header)
 		if err == nil {
 			return body, nil
 		}
@@ -79,10 +79,14 @@ func (d *download) Close() error { return d.res.Body.Close() }
 
 // silent is the error when no manager has answered.
 func (c *Client) silent(errs []error) error {
-	if i := slices.IndexFunc(errs, starting); i >= 0 {
-		return unwrapProblem(errs[i])
-	}
 	c.cutOff.Store(c.changed.Load())
+	if i := slices.IndexFunc(errs, starting); i >= 0 {
+		err := unwrapProblem(errs[i])
+		if others := errors.Join(slices.DeleteFunc(errs, starting)...); others != nil {
+			return futago.Errorf(futago.CodeUnavailable, "one manager is starting, and no other answers").WithAction("try again in a moment").Wrap(others)
+		}
+		return err
+	}
 	where := strings.Join(c.cfg.Addresses, ", ")
 	if c.cfg.Socket != "" {
 		where = c.cfg.Socket

@@ -1,12 +1,19 @@
 package client
 
 import (
+	"context"
+	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/futago/futago"
 )
 
 func TestStartingManagerIsSkipped(t *testing.T) {
@@ -35,5 +42,48 @@ func TestStartingManagerIsSkipped(t *testing.T) {
 			}
 		}
 		c.Close()
+	}
+}
+
+func TestSlowManagerIsTriedLast(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var dials []string
+		began := time.Now()
+		c, err := New(Config{Addresses: []string{"off:1", "refuses:1"}, Dial: hurried(func(ctx context.Context, _, address string) (net.Conn, error) {
+			if dials = append(dials, fmt.Sprint(address, " ", time.Since(began))); address == "off:1" {
+				select {
+				case <-ctx.Done():
+				case <-time.After(10 * time.Second):
+				}
+			}
+			return nil, io.ErrClosedPipe
+		})})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		err = c.Do(t.Context(), http.MethodPost, "/", "", nil, nil)
+		if got := fmt.Sprint(dials, time.Since(began)); futago.CodeOf(err) != futago.CodeUnavailable || got != "[off:1 0s refuses:1 1.5s off:1 1.5s] 11.5s" {
+			t.Errorf("%s: %v", got, err)
+		}
+	})
+}
+
+// A starting manager must not hide that the other one may have taken a change.
+func TestStartingManagerHidesNothing(t *testing.T) {
+	a := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
+	defer a.Close()
+	b := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, `{"status":503,"code":"unavailable","detail":"this member is starting"}`, http.StatusServiceUnavailable)
+	}))
+	defer b.Close()
+	c, err := New(Config{Addresses: []string{"a"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	c.base = []string{a.URL, b.URL}
+	if err := c.Do(t.Context(), http.MethodPost, "/", "", nil, nil); futago.CodeOf(err) != futago.CodeUnknown || !strings.Contains(err.Error(), a.URL) {
+		t.Error(err)
 	}
 }
