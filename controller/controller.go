@@ -176,7 +176,7 @@ func (c *Controller) openAddresses(ctx context.Context) error {
 	}
 	c.reign.log, c.reign.claim = c.log, c.claim
 	if len(f.Addresses) > 0 {
-		c.clients = c.newTickler()
+		c.clients, c.reign.lapsed = c.newTickler(), c.reportLapse
 	}
 	c.reign.taken = func(t control.Taken) {
 		if c.clients != nil {

@@ -34,6 +34,8 @@ type reign struct {
 	// not take them all. Both return at once.
 	taken  func(control.Taken)
 	failed func(error)
+	// lapsed is told of a gap in the lease; may be nil.
+	lapsed func(time.Duration)
 
 	// until is the end of the lease as the kernel may know it. It is 0 before
 	// anybody is told that this host does not answer.
@@ -42,6 +44,7 @@ type reign struct {
 
 	mu      sync.Mutex // guards what follows, and is held while the kernel is silenced
 	lease   lease.Holder
+	lapses  lapses
 	claimed uint64 // the term for which the other host was asked to give way
 	wake    *time.Timer
 	tasks   sync.WaitGroup
@@ -115,6 +118,9 @@ func (r *reign) settle() (ok bool) {
 			r.kick()
 		}
 		r.addrs.Hold(until)
+		if gap := r.lapses.renewed(r.lease.Term(), now, until); gap > 0 && r.lapsed != nil {
+			r.tasks.Go(func() { r.lapsed(gap) })
+		}
 		return true
 	}
 	if from := r.lease.From(); from > now {
