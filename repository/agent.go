@@ -79,7 +79,7 @@ func (x *Index) why(p *futago.AgentPoll, called, at idList) string {
 	case len(called) == 1 && len(at) == 0 && len(x.node(called[0]).Addresses) == 0:
 		advice += giving(called[0], p)
 	}
-	return some(parts, "; ") + ": " + advice + ", or name the facility in the agent's configuration"
+	return some(parts, "; ") + ": " + advice + ", or name the facility in the agent's configuration and in its enrolment token (--facility)"
 }
 
 // adding is the command that makes a node of an agent's host, "" when a person has to

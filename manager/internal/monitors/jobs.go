@@ -43,7 +43,7 @@ func (e *Engine) runJob(ctx context.Context, _ *task.Replica, t futago.Topic) *f
 		check, cancel := context.WithTimeout(ctx, 2*d.TimeLimit()+agentDelay)
 		defer cancel()
 		start := time.Now()
-		s := e.once(check, c, d, &node)
+		s := e.once(check, c, d, &node, true)
 		r.End, r.ExitCode, r.Stdout = futago.RunExited, endValues[s.Worst()], jobOutput(s.Items)
 		r.StartedAt, r.EndedAt, r.Elapsed = s.At, e.env.Now().UTC(), futago.Duration(time.Since(start))
 	}

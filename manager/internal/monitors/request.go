@@ -1,7 +1,6 @@
 package monitors
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -73,7 +72,8 @@ func (q *requests) answer(nodes []futago.FacilityID, entry *monitoring.Entry) {
 }
 
 // once runs a monitor on one node now. It changes no state and raises no alert.
-func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.Node) monitoring.Status {
+// A patient caller waits for an agent that may yet reconnect, even if another one resembles the node.
+func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.Node, patient bool) monitoring.Status {
 	policy, _ := d.ForNode(c.nodes, n.ID)
 	in, status := c.newInstance(d, policy, n), monitoring.Status{Monitor: d.Name, Node: n.ID, At: e.env.Now().UTC()}
 	switch {
@@ -82,7 +82,7 @@ func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.N
 	case in.assignment != nil && in.via != "":
 		status.Items = policy.Judge(resultOf(e.askRelay(ctx, c, in.via, *in.assignment)))
 	case in.assignment != nil:
-		status.Items = policy.Judge(e.ask(ctx, *in.assignment))
+		status.Items = policy.Judge(e.ask(ctx, *in.assignment, patient))
 	default:
 		cpuqueue.AwaitTurn()
 		status.Items = policy.Judge(e.checker(in).RunOnce(ctx, d.TimeLimit()))
@@ -90,14 +90,25 @@ func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.N
 	return status
 }
 
-func (e *Engine) ask(ctx context.Context, a monitoring.Assignment) monitoring.Result {
+func (e *Engine) ask(ctx context.Context, a monitoring.Assignment, patient bool) monitoring.Result {
 	switch p := e.o.Agents.Presence(a.Node); {
-	case !p.Connected && !p.Expected:
-		return monitoring.Unknown(cmp.Or(p.Mismatch, "no agent is connected; see futago agents"))
+	case !p.Connected && (!p.Expected || p.Mismatch != "" && !patient):
+		return unserved(p)
 	case p.Connected && !p.Capable:
 		return monitoring.Unknown("the agent is too old to run monitors; upgrade it")
 	}
-	return resultOf(e.await(ctx, a.Node, a))
+	reply, err := e.await(ctx, a.Node, a)
+	if p := e.o.Agents.Presence(a.Node); err != nil && !p.Connected {
+		return unserved(p)
+	}
+	return resultOf(reply, err)
+}
+
+func unserved(p monitoring.Presence) monitoring.Result {
+	if p.Mismatch != "" {
+		return monitoring.Unknown("no agent serves the node: " + p.Mismatch)
+	}
+	return monitoring.Unknown("no agent is connected; see futago agents")
 }
 
 func resultOf(reply monitoring.Entry, err error) monitoring.Result {
@@ -145,7 +156,7 @@ func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.
 	d, list := &definition{Policy: monitoring.NewPolicy(m)}, make([]monitoring.Status, len(nodes))
 	var running sync.WaitGroup
 	for i, n := range nodes {
-		running.Go(func() { list[i] = e.once(ctx, c, d, n) })
+		running.Go(func() { list[i] = e.once(ctx, c, d, n, false) })
 	}
 	running.Wait()
 	return list, nil
