@@ -298,12 +298,9 @@ func (a *Alert) Status() string {
 	case a.Withheld != "":
 		parts = []string{"withheld: " + a.Withheld}
 	}
-	if delivery != "" && (parts == nil || delivery != StateNotified) {
+	unsent := slices.ContainsFunc(a.Outcomes, func(o Outcome) bool { return o.State != StateNotified })
+	if delivery != "" && (parts == nil || unsent) {
 		parts = append(parts, delivery)
-	}
-	current := func(n Notified) bool { return n.Priority == a.Priority }
-	if a.Open() && len(parts) > 0 && parts[0] == StateNotified && len(a.Notified) > 0 && !slices.ContainsFunc(a.Notified, current) {
-		parts[0] += " as " + string(a.Notified[0].Priority)
 	}
 	if a.Delayed != "" {
 		parts = append(parts, "delayed: "+a.Delayed)

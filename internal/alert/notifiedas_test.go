@@ -10,3 +10,25 @@ func TestStatusNamesAnOutdatedNotification(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusNamesChannelsThatDiffer(t *testing.T) {
+	for want, c := range map[string]struct {
+		ops, pager   Priority
+		state, cause string // of pager
+	}{
+		"notified":                                                 {Critical, Critical, StateNotified, ""},
+		"notified as warning":                                      {Warning, Warning, StateNotified, ""},
+		"notified on ops, failing on pager: 403":                   {Critical, Critical, StateFailing, "403"},
+		"notified as warning on pager, notified on ops":            {Critical, Warning, StateNotified, ""},
+		"notified as warning on ops, queued on pager":              {Warning, Critical, StateQueued, ""},
+		"notified as unknown on pager, notified as warning on ops": {Warning, Unknown, StateNotified, ""},
+	} {
+		a := Alert{
+			Priority: Critical, Notified: []Notified{{Channel: "pager", Priority: c.pager}, {Channel: "ops", Priority: c.ops}},
+			Outcomes: []Outcome{{"pager", c.state, c.cause}, {"ops", StateNotified, ""}},
+		}
+		if got := a.Status(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

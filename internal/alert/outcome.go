@@ -28,19 +28,33 @@ type Outcome struct {
 	Error   string `json:"error,omitempty"`
 }
 
-// deliveryStatus summarises the outcomes, or returns "" without any.
+// deliveryStatus summarises the outcomes, or returns "" without any. It names the channels unless all
+// have the same state and no error.
 func (a *Alert) deliveryStatus() string {
+	if len(a.Outcomes) == 0 {
+		return ""
+	}
+	first := a.stateText(a.Outcomes[0])
+	if !slices.ContainsFunc(a.Outcomes, func(o Outcome) bool { return o.Error != "" || a.stateText(o) != first }) {
+		return first
+	}
 	var parts []string
 	for _, state := range []string{StateNotified, StateSkipped, StateQueued, StatePartial, StateFailing, StateLost} {
-		switch i := slices.IndexFunc(a.Outcomes, func(o Outcome) bool { return o.State == state }); {
-		case i < 0:
-		case state == StateNotified || len(parts) == 0 && a.Outcomes[i].Error == "":
-			parts = append(parts, state)
-		default:
-			parts = append(parts, strings.TrimSuffix(state+" on "+a.Outcomes[i].Channel+": "+a.Outcomes[i].Error, ": "))
+		for _, o := range a.Outcomes {
+			if o.State == state {
+				parts = append(parts, strings.TrimSuffix(a.stateText(o)+" on "+o.Channel+": "+o.Error, ": "))
+			}
 		}
 	}
 	return strings.Join(parts, ", ")
+}
+
+// stateText adds the priority that a channel was notified of, if the open alert has another now.
+func (a *Alert) stateText(o Outcome) string {
+	if i := a.notified(o.Channel); i >= 0 && o.State == StateNotified && a.Open() && a.Notified[i].Priority != a.Priority {
+		return o.State + " as " + string(a.Notified[i].Priority)
+	}
+	return o.State
 }
 
 // deliveries reads each message once. Read the alerts before, so that their messages exist.
