@@ -67,7 +67,7 @@ func (a *API) alertOperations(api huma.API) {
 		if err != nil {
 			return nil, err
 		}
-		return nil, b.TestChannel(ctx, in.Name, nil)
+		return nil, b.TestChannel(withWarningHeaders(ctx), in.Name, nil)
 	})
 	change(a, api, huma.Operation{
 		OperationID: "operate-alerts", Method: http.MethodPost, Path: path + "/operations", Tags: tags, Summary: "Acknowledge, comment on, silence or resolve alerts",

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/warning"
 )
 
 func (a *API) channelTestOperation(api huma.API) {
@@ -28,6 +29,11 @@ func (a *API) channelTestOperation(api huma.API) {
 			return nil, err
 		}
 		draftOf(ctx).Detail = string(masked[0].Value)
-		return nil, b.TestChannel(ctx, masked[0].Name, in.Body)
+		return nil, b.TestChannel(withWarningHeaders(ctx), masked[0].Name, in.Body)
 	})
+}
+
+// withWarningHeaders adds the warnings of a delivery to the response.
+func withWarningHeaders(ctx context.Context) context.Context {
+	return warning.WithReceiver(ctx, func(w string) { exchangeOf(ctx).AppendHeader(warning.Header, w) })
 }

@@ -9,10 +9,13 @@ import (
 	"net/netip"
 	"net/textproto"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/wneessen/go-mail"
 	"github.com/wneessen/go-mail/smtp"
+
+	"github.com/futago/futago/internal/warning"
 )
 
 // mailing is one attempt to deliver a mail, over all servers.
@@ -27,16 +30,26 @@ type mailing struct {
 	loginRefused bool
 }
 
+// maxServerError lets the errors of all servers fit in one warning.
+const maxServerError = 400
+
 // deliver tries one server after another, each with the recipients that are left.
+// A success after a failed server comes with a warning.
 func (m *mailing) deliver(ctx context.Context) error {
 	failure := &Failure{Permanent: true}
 	deadline, _ := ctx.Deadline()
+	var report []string
 	for i := 0; i < len(m.Servers) && len(m.pending) > 0 && !failure.Partial; i++ {
 		// A server that hangs leaves time for the next.
 		share, cancel := context.WithTimeout(ctx, time.Until(deadline)/time.Duration(len(m.Servers)-i))
 		r := m.sendAroundStalls(share, m.Servers[i])
 		if cancel(); r.err != nil {
 			failure.Err = errors.Join(failure.Err, fmt.Errorf("%s: %w", m.Servers[i], r.err))
+			cause := cut(oneLine(m.letter.channel.masker().Err(r.err).Error()), maxServerError)
+			report = append(report, fmt.Sprintf("mail server %s failed: %s", m.Servers[i], cause))
+		} else if report != nil {
+			report = append(report, fmt.Sprintf("mail server %s accepted the message", m.Servers[i]))
+			warning.Add(ctx, strings.Join(report, "; "))
 		}
 		// If every recipient is refused, the cause is more likely the sender's set-up.
 		failure.Permanent, failure.Partial = failure.Permanent && r.contentRefused, r.recipientsRefused && len(m.done) > 0

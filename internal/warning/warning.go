@@ -32,6 +32,9 @@ func WithReceiver(ctx context.Context, receive func(string)) context.Context {
 	return context.WithValue(ctx, receiverKey{}, receive)
 }
 
+// Add passes one warning to the context's receiver, if it has one.
+func Add(ctx context.Context, text string) { Deliver(ctx, http.Header{Header: {text}}) }
+
 // Deliver passes the warnings of a response to the context's receiver, if it has one.
 func Deliver(ctx context.Context, h http.Header) {
 	if receive, ok := ctx.Value(receiverKey{}).(func(string)); ok {

@@ -15,7 +15,7 @@
     },
     async channels(channel) {
       await call("POST", "channel-tests", channel);
-      return [note("good", t("The test message was accepted. Check that it arrived, then save."))];
+      return [note("good", t("The test message was accepted. Check that it arrived, then save.")), ...page.warnings.map((w) => note("poor", page.message(w)))];
     },
   };
 
