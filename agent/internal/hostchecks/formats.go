@@ -28,10 +28,43 @@ func parseValues(text string) (r monitoring.Result, _ error) {
 const maxUnit = 16 // bytes
 
 // perfDatum matches 'label'=value[unit];warning;critical;min;max.
-var perfDatum = regexp.MustCompile(`(?:'((?:[^']|'')+)'|([^\s'=][^=\n]*))=([-+]?[0-9.,]+(?:[eE][-+]?[0-9]+)?)?([^\s;]*)\S*`)
+var perfDatum = regexp.MustCompile(`(?:'((?:[^']|'')+)'|([^\s'=][^=\n]*))=([-+]?[0-9.,]+(?:[eE][-+]?[0-9]+)?)?([^\s;]*)(\S*)`)
 
 // numberTail matches what follows the first digits of 1m30s, 0xFF, 1:30 or 1'000, which is no unit.
-var numberTail = regexp.MustCompile(`^(?:[dhm][0-9.]+[hms]|[xX][0-9a-fA-F]+$|[:'_][0-9])`)
+var numberTail = regexp.MustCompile(`^(?:[dhm][0-9.]+[hms]|[xX][0-9a-fA-F]+$|[:'’_\p{Zs}][0-9])`)
+
+var (
+	// strayText matches what follows a value and belongs to no label, and any thresholds after that.
+	strayText = regexp.MustCompile(`^([ \t][^=\n]*?)??(?:(;[^\s=]*)(?:\s|$)|\s'(?:[^']|'')+'=|\n|$)`)
+	// detachedUnit matches stray text that leaves a number whole: a standard unit, or punctuation.
+	detachedUnit = regexp.MustCompile(`^\s*(?i:[mun]?s|(?:[kmgt]i?)?b|c)?[^\pL\pN]*$`)
+	// splitNumber matches 1 000 and 1m 30s, whose second part could also begin an unquoted label.
+	splitNumber = regexp.MustCompile(`^[-+]?(?:[0-9]{1,3}[ \t]+[0-9]{3}(?:[.,][0-9]+)?[\pL%]*|[0-9]+[dhm][ \t]+[0-9.]+[hms])\s`)
+)
+
+type datum struct {
+	label, number, unit string
+	// partial says that the text after the number may be part of it.
+	partial bool
+}
+
+// perfData splits performance data. If that was cut off, its last words may be part of a label.
+func perfData(text string, cut bool) (list []datum) {
+	for at := perfDatum.FindStringSubmatchIndex(text); at != nil; at = perfDatum.FindStringSubmatchIndex(text) {
+		group := func(n int) string { return text[max(0, at[2*n]):max(0, at[2*n+1])] }
+		d := datum{strings.ReplaceAll(group(1), "''", "'") + group(2), group(3), group(4), numberTail.MatchString(group(4))}
+		rest := text[at[1]:]
+		if d.number != "" && group(5) == "" { // no semicolon ends the value
+			d.partial = d.partial || splitNumber.MatchString(text[at[6]:])
+			if stray := strayText.FindStringSubmatch(rest); stray != nil && (!cut || stray[0] != rest) {
+				d.partial = d.partial || strings.ContainsAny(stray[1], "0123456789") || d.unit == "" && !detachedUnit.MatchString(stray[1])
+				rest = rest[len(stray[1])+len(stray[2]):]
+			}
+		}
+		list, text = append(list, d), rest
+	}
+	return list
+}
 
 // parseNagios reads a plugin's output. Performance data follows a | in the first line, and
 // the first | of the later lines.
@@ -42,18 +75,17 @@ func parseNagios(out output) monitoring.Item {
 	item := monitoring.Item{Message: cmp.Or(strings.TrimSpace(strings.TrimSpace(summary)+"\n"+details), out.stderr, fmt.Sprint("exit code ", out.code))}
 	item.Outcome = []monitoring.Outcome{"", monitoring.Degraded, monitoring.Failed, monitoring.NoData}[min(out.code, 3)]
 	unread := map[string]bool{}
-	for _, m := range perfDatum.FindAllStringSubmatch(data+"\n"+more, -1) {
-		label := strings.ReplaceAll(m[1], "''", "'") + m[2]
-		if v, ok := monitoring.ParseNumber(strings.Replace(m[3], ",", ".", 1)); !ok || numberTail.MatchString(m[4]) {
-			unread[label] = true
+	cut := out.truncated && (more != "" || rest == "") // within the performance data
+	for _, d := range perfData(data+"\n"+more, cut) {
+		if v, ok := monitoring.ParseNumber(strings.Replace(d.number, ",", ".", 1)); !ok || d.partial {
+			unread[d.label] = true
 		} else {
-			item = item.With(label, v)
-			if m[4] != "c" { // a counter
-				item.Values[len(item.Values)-1].Unit = monitoring.Clip(m[4], maxUnit)
+			item = item.With(d.label, v)
+			if d.unit != "c" { // a counter
+				item.Values[len(item.Values)-1].Unit = monitoring.Clip(d.unit, maxUnit)
 			}
 		}
 	}
-	cut := out.truncated && (more != "" || rest == "") // within the performance data
 	for _, v := range item.Values {
 		if cut || unread[v.Metric] {
 			item.Incomplete = append(item.Incomplete, v.Metric)
