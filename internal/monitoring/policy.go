@@ -47,16 +47,23 @@ func (p *Policy) ForNode(nodes *repository.Index, id futago.FacilityID) (_ *Poli
 	return &own, enabled
 }
 
-// ThresholdsOf returns an item's thresholds after overrides.
+// ThresholdsOf returns an item's thresholds after overrides. Those for a name cover its
+// repetitions, except in the metrics that a repetition overrides itself.
 func (p *Policy) ThresholdsOf(key string) Thresholds {
 	if len(p.overrides) == 0 {
 		return p.Thresholds
 	}
 	all := Thresholds{}
 	maps.Copy(all, p.Thresholds)
+	name, own := unnumbered(key), map[string]bool{}
 	for _, o := range p.overrides {
-		if o.Key == "" || o.Key == key {
-			maps.Copy(all, o.Thresholds)
+		if o.Key != "" && o.Key != key && o.Key != name {
+			continue
+		}
+		for metric, t := range o.Thresholds {
+			if o.Key == "" || o.Key == key || !own[metric] {
+				all[metric], own[metric] = t, o.Key == key
+			}
 		}
 	}
 	return all

@@ -19,10 +19,11 @@ import (
 
 // Limits of one result.
 const (
-	MaxItems   = 2000
-	MaxValues  = 100 // of one item
-	maxName    = 200 // bytes of a key or metric name
-	maxMessage = 900
+	MaxItems    = 2000
+	MaxValues   = 100  // of one item
+	maxName     = 200  // bytes of a key or metric name
+	maxLongName = 4096 // bytes of a name that patterns see
+	maxMessage  = 900
 )
 
 // Value is one measurement.
@@ -96,6 +97,8 @@ type Item struct {
 	Outcome Outcome `json:"outcome,omitempty"`
 	Message string  `json:"message,omitempty"`
 	Values  []Value `json:"values,omitempty"`
+	// LongName is the name that Key abbreviates, for include and exclude. An older agent omits it.
+	LongName string `json:"long_name,omitempty"`
 	// Empty says that the check ran and has no data because it found no items.
 	Empty bool `json:"empty,omitempty"`
 	// Incomplete lists the metrics in Values of which another value was unreadable or cut off.
@@ -160,7 +163,9 @@ func (r Result) Bounded() Result {
 		key := alert.Subject{Key: Clip(item.Key, maxName)}.Clipped().Key
 		if key != item.Key {
 			key = fmt.Sprintf("%s~%016x", Clip(key, 36), hash(item.Key))
+			item.LongName = item.Key
 		}
+		item.LongName = Clip(item.LongName, maxLongName)
 		for item.Key = key; seen[item.Key] > 0; item.Key = fmt.Sprintf("%s #%d", key, seen[key]) {
 			seen[key]++
 		}
@@ -170,6 +175,15 @@ func (r Result) Bounded() Result {
 		item.Message = Clip(item.Message, maxMessage)
 	}
 	return r
+}
+
+// hashIn returns the hash in a key that [Result.Bounded] has abbreviated, or "".
+func hashIn(key string) string {
+	key = unnumbered(key)
+	if i := len(key) - 16; i > 0 && key[i-1] == '~' {
+		return key[i:]
+	}
+	return ""
 }
 
 // boundValues drops the values that cannot be kept, and notes which metrics that leaves incomplete.

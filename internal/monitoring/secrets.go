@@ -98,6 +98,7 @@ func (m *Mask) Result(r Result) Result {
 	}
 	for i := range r {
 		item := &r[i]
+		item.LongName = m.names.Text(item.LongName)
 		if item.Key = m.names.Text(item.Key); len(item.Message) > maxMessage-utf8Slack {
 			item.Message = m.messages.Cut(item.Message)
 		} else {

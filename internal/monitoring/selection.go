@@ -3,6 +3,7 @@ package monitoring
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/compiled"
@@ -22,25 +23,49 @@ const selectTime = 2 * time.Second
 type selector struct {
 	include, exclude *compiled.Pattern
 	keys             map[string]bool
+	excludeText      string
 }
 
 func (s Selection) compile() selector {
-	return selector{s.Include.Regexp(), s.Exclude.Regexp(), s.Keys}
+	return selector{s.Include.Regexp(), s.Exclude.Regexp(), s.Keys, string(s.Exclude)}
 }
 
-func (s selector) selects(search *compiled.Search, key string) bool {
+func (s selector) selects(search *compiled.Search, key, longName string) bool {
 	if enabled, overridden := s.keys[key]; overridden || key == "" {
 		return enabled || key == ""
 	}
 	name := unnumbered(key) // including a name includes its repetitions
-	included := s.include == nil || search.Match(s.include, key) || name != key && search.Match(s.include, name)
-	return included && (s.exclude == nil || !search.Match(s.exclude, key))
+	full := key
+	if longName != "" {
+		full = longName + key[len(name):]
+	}
+	matches := func(text string) bool {
+		return search.Match(s.include, text) || unnumbered(text) != text && search.Match(s.include, unnumbered(text))
+	}
+	if included := s.include == nil || s.keys[name] || matches(key) || full != key && matches(full); !included || s.exclude == nil {
+		return included
+	}
+	// Only a pattern that spells out the hash sees it, so that none excludes an item by chance.
+	byHash := full != key && strings.Contains(s.excludeText, hashIn(key)) && search.Match(s.exclude, key)
+	return !byHash && !search.Match(s.exclude, full)
 }
 
-// keeps is selects for callers that must not wait. If the patterns are too slow, the item stays.
-func (s selector) keeps(brief *compiled.Search, key string) bool {
+// keeps is selects for callers that must not wait. The item stays if the patterns are too slow,
+// or if this leader has not seen its long name.
+func (s selector) keeps(brief *compiled.Search, i *itemState) bool {
+	key := i.last.Key
 	_, overridden := s.keys[key]
-	return s.selects(brief, key) || !overridden && brief.Err() != nil
+	return s.selects(brief, key, i.longName) || !overridden && (brief.Err() != nil || i.longName == "" && hashIn(key) != "")
+}
+
+// Compact removes what the leader does not need from a bounded result, in place.
+func (s Selection) Compact(r Result) Result {
+	if s.Include == "" && s.Exclude == "" {
+		for i := range r {
+			r[i].LongName = ""
+		}
+	}
+	return s.compile().Select(r)
 }
 
 // Select removes the excluded items from a result, in place. It can wait for other patterns.
@@ -54,7 +79,7 @@ func (s selector) Select(r Result) Result {
 		defer cancel()
 	}
 	search := compiled.NewSearch(ctx)
-	if r = slices.DeleteFunc(r, func(i Item) bool { return !s.selects(search, i.Key) }); search.Err() != nil {
+	if r = slices.DeleteFunc(r, func(i Item) bool { return !s.selects(search, i.Key, i.LongName) }); search.Err() != nil {
 		return Unknown("include and exclude took more than " + selectTime.String() + " for the items; simplify the patterns")
 	}
 	return r

@@ -18,6 +18,7 @@ type State struct {
 
 type itemState struct {
 	last     Verdict
+	longName string         // see [Item.LongName]
 	priority alert.Priority // as signalled
 	message  string         // as signalled
 	exceeded []string       // metrics that keep the alert open until they recover
@@ -108,6 +109,7 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	complete := r.complete()
 	for _, item := range r {
 		i := s.item(item.Key)
+		i.longName = cmp.Or(item.LongName, i.longName)
 		if exceeded, noData := i.exceeded, i.noData; i.observe(p, item) {
 			v := i.last
 			v.Exact = i.exact
@@ -131,13 +133,13 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	kept, brief := s.items[:0], compiled.Brief()
 	for _, i := range s.items {
 		switch key := i.last.Key; {
-		case i.listed || !complete && p.keeps(brief, key):
+		case i.listed || !complete && p.keeps(brief, &i):
 			i.missed, i.listed = !i.listed, false
 			kept = append(kept, i)
 		case i.priority == alert.OK:
 		case key == "" && len(i.exceeded) == 0: // the whole check had failed, and works again
 			changes = append(changes, Verdict{Priority: alert.OK, Message: "the check has data again; its items have their own alerts"})
-		case key != "" && p.lists(key):
+		case key != "" && p.lists(&i):
 			changes = append(changes, Verdict{Key: key, Priority: alert.OK, Message: "the query no longer matches"})
 		default:
 			changes = append(changes, Verdict{Key: key, Priority: alert.Removed, Message: "the item no longer exists or is excluded"})
@@ -159,8 +161,8 @@ func (p *Policy) unjudged(item Item, metrics []string) string {
 
 // lists reports whether the check returns an item only while it is a problem, so that its
 // absence is the recovery.
-func (p *Policy) lists(key string) bool {
-	return p.PromQL != nil && len(p.ThresholdsOf(key)) == 0 && p.keeps(compiled.Brief(), key)
+func (p *Policy) lists(i *itemState) bool {
+	return p.PromQL != nil && len(p.ThresholdsOf(i.last.Key)) == 0 && p.keeps(compiled.Brief(), i)
 }
 
 // Problems returns the items that have an open warning or critical alert, as they were signalled.

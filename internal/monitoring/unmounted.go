@@ -55,7 +55,7 @@ func (s *State) withUnmounted(p *Policy, r Result) Result {
 		for k := range s.items {
 			i := &s.items[k]
 			key, resolved := i.last.Key, i.noData && i.resend
-			if i.last.NoData == earlier && i.used && !resolved && len(gone) < maxVanished && !mounted[mountOf(key)] && fixedDisk(key) && p.keeps(brief, key) {
+			if i.last.NoData == earlier && i.used && !resolved && len(gone) < maxVanished && !mounted[mountOf(key)] && fixedDisk(key) && p.keeps(brief, i) {
 				gone = append(gone, unmountedItem(key))
 			}
 		}

@@ -46,7 +46,7 @@ func (s *State) withVanishedParts(p *Policy, r Result) Result {
 	for _, i := range s.items {
 		switch n, listed := at[i.last.Key]; {
 		case i.last.Key == "" || i.noData && i.resend:
-		case !listed && i.used && p.keeps(brief, i.last.Key):
+		case !listed && i.used && p.keeps(brief, &i):
 			if !i.last.NoData {
 				if room--; room < 0 {
 					continue

@@ -88,7 +88,7 @@ func (w *worker) run(ctx context.Context, due time.Time) {
 	if ctx.Err() != nil || !isLog && !w.operates(due) {
 		return
 	}
-	r := sendable(w.check.Run(ctx, w.Timeout.D()))
+	r := sendable(w.Selection, w.check.Run(ctx, w.Timeout.D()))
 	if ctx.Err() != nil || isLog && (!w.operates(due) || reflect.DeepEqual(r, w.last) && due.Sub(w.reported) < monitoring.LogHeartbeat) {
 		return
 	}
@@ -120,11 +120,16 @@ func (m *Monitors) answer(ctx context.Context, a *monitoring.Assignment) {
 	if a.Check.Log != nil {
 		check = preview(a.Check.Log, a.Charset)
 	}
-	m.sendDirectly(ctx, a, monitoring.Entry{Request: a.Request, Result: sendable(abandonable(check).RunOnce(ctx, a.Timeout.D()))})
+	m.sendDirectly(ctx, a, monitoring.Entry{Request: a.Request, Result: sendable(a.Selection, abandonable(check).RunOnce(ctx, a.Timeout.D()))})
 }
 
-func sendable(r monitoring.Result) monitoring.Result {
-	if doc, _ := json.Marshal(r); len(doc) > maxReport {
+func sendable(selection monitoring.Selection, r monitoring.Result) monitoring.Result {
+	doc, _ := json.Marshal(r)
+	if len(doc) > maxReport {
+		r = selection.Compact(r)
+		doc, _ = json.Marshal(r)
+	}
+	if len(doc) > maxReport {
 		if s := r[0].Samples; s != nil { // a failed scrape stores up
 			message := fmt.Sprintf("%d samples exceed a relay's limit of 1 MiB; reduce them with keep or drop", s.Kept)
 			return monitoring.Result{{Outcome: monitoring.Failed, Message: message, Samples: &monitoring.Samples{Seconds: s.Seconds, Scraped: s.Scraped, Kept: s.Kept}}}
