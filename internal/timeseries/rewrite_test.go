@@ -3,6 +3,9 @@ package timeseries
 import (
 	"cmp"
 	"testing"
+	"time"
+
+	"github.com/prometheus/prometheus/promql"
 )
 
 func TestHideNode(t *testing.T) {
@@ -22,6 +25,20 @@ func TestHideNode(t *testing.T) {
 		}
 		if changed := hideNode(expr); changed != (want != "") || expr.String() != cmp.Or(want, query) {
 			t.Errorf("%s becomes %s (%v)", query, expr, changed)
+		}
+	}
+}
+
+// docs/upgrade.md relies on this.
+func TestEmptyWithoutKeepsNodesApart(t *testing.T) {
+	const x = `(label_replace(vector(1), "node", "a", "", "") or label_replace(vector(2), "node", "b", "", ""))`
+	for query, want := range map[string]string{
+		"sum without (instance) " + x:    "{} => 3 @[0]",
+		"sort(sum without () " + x + ")": `{node="a"} => 1 @[0]` + "\n" + `{node="b"} => 2 @[0]`,
+	} {
+		got, at := "", time.Unix(0, 0)
+		if err := (Source{}).evaluate(t.Context(), &pool{limit: 32 << 20}, query, at, at, 0, func(r *promql.Result) { got = r.String() }); err != nil || got != want {
+			t.Errorf("%s: got %s, %v", query, got, err)
 		}
 	}
 }
