@@ -59,6 +59,10 @@ func (x *Index) alike(hostNames []string, addresses []netip.Addr) (called, at id
 // why says which of name and address differ, and from which node.
 func (x *Index) why(p *futago.AgentPoll, called, at idList) string {
 	names, addresses := some(p.HostNames, ", "), some(outward(p.Addresses), ", ")
+	const otherwise = ", or name the facility in the agent's configuration and in its enrolment token (--facility)"
+	if len(p.HostNames) > 0 && len(at) == 0 && len(outward(p.Addresses)) == 0 {
+		return fmt.Sprintf("host %s has only loopback or link-local addresses, which match no node: give it another", names) + otherwise
+	}
 	var parts []string
 	for _, i := range called {
 		n := x.node(i)
@@ -79,7 +83,7 @@ func (x *Index) why(p *futago.AgentPoll, called, at idList) string {
 	case len(called) == 1 && len(at) == 0 && len(x.node(called[0]).Addresses) == 0:
 		advice += giving(called[0], p)
 	}
-	return some(parts, "; ") + ": " + advice + ", or name the facility in the agent's configuration and in its enrolment token (--facility)"
+	return some(parts, "; ") + ": " + advice + otherwise
 }
 
 // adding is the command that makes a node of an agent's host, "" when a person has to

@@ -215,6 +215,7 @@ func TestIndex_Agent(t *testing.T) {
 			nil,
 			[]string{"add one, or"},
 		},
+		{"loopback only", futago.AgentPoll{HostNames: []string{"web1"}}, nil, []string{"host web1 has only loopback or link-local addresses"}},
 		{"says nothing of itself", futago.AgentPoll{}, nil, []string{"no node is called none", "enrolment token (--facility)"}},
 		{"named", futago.AgentPoll{HostNames: []string{"x"}, Facilities: ids{"web2", "core", "web2"}}, ids{"core", "web2"}, nil},
 		{

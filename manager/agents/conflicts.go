@@ -55,7 +55,7 @@ func (l *List) Conflicts(private.Key) (nodes map[futago.FacilityID]string, compl
 	for id, until := range l.clones {
 		if s := l.all[id]; s != nil && s.twin.IsValid() && time.Now().Before(until) {
 			for _, n := range s.serves {
-				nodes[n] = fmt.Sprintf("agent %s of node %s runs twice with one certificate, at %s and %s; on the clone, run futago agent enrol --force and restart the agent", s.agent.Name, n, s.from, s.twin)
+				nodes[n] = fmt.Sprintf("agent %s of node %s runs twice with one certificate, at %s and %s; on the clone, run futago agent enrol --force", s.agent.Name, n, s.from, s.twin)
 			}
 		}
 	}

@@ -61,3 +61,22 @@ func TestConflictEndsWhenACloneIsEnrolled(t *testing.T) {
 		})
 	}
 }
+
+func TestTrialNamesRivalsUntilTheyLeave(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld()
+		l := w.list()
+		l.Begin()
+		a, b := newHost(t, w, l, "hosta", "192.0.2.1", "192.0.2.9"), newHost(t, w, l, "hostb", "192.0.2.2", "192.0.2.9")
+		a.must()
+		a.begin()
+		b.poll.Trial, b.poll.Instance = true, "check"
+		o, _ := b.must()
+		want(t, o.Problem, "agent hosta serves X, too")
+		a.leave(false)
+		want(t, l.Status(w.enrolled)[0].Problem, "it has not reconnected yet: its connection was closed")
+		if o, _ = b.must(); o.Problem != "" {
+			t.Error(o.Problem)
+		}
+	})
+}
