@@ -55,7 +55,9 @@ func (p *planner) arrival(s *futago.GroupState, h futago.MemberID) string {
 	switch {
 	case s.Event != futago.GroupFailover:
 		return fmt.Sprintf("it starts on %s", h)
-	case s.Host == h || s.Host == "":
+	case s.Host == "":
+		return fmt.Sprintf("it resumes on %s. Cause: %s", h, p.cause(s))
+	case s.Host == h:
 		return fmt.Sprintf("it restarts on %s. Cause: %s", h, p.cause(s))
 	}
 	return fmt.Sprintf("it fails over to %s. Cause: %s", h, p.cause(s))

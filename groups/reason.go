@@ -32,6 +32,9 @@ func Reason(_ private.Key, g *futago.GroupStatus) string {
 	if cause, found := strings.CutPrefix(arrival, "it restarts on "+host+". Cause: "); found {
 		return departure + fmt.Sprintf("it was restarted on %s. Cause: %s", host, cause)
 	}
+	if cause, found := strings.CutPrefix(arrival, "it resumes on "+host+". Cause: "); found {
+		return departure + fmt.Sprintf("it resumed on %s. Cause: %s", host, cause)
+	}
 	if cause, found := strings.CutPrefix(arrival, "it fails over to "+host+". Cause: "); found {
 		return departure + fmt.Sprintf("it failed over to %s. Cause: %s", host, cause)
 	}

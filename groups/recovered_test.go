@@ -64,7 +64,7 @@ func TestPlan_RepairedFailureDecidesNothing(t *testing.T) {
 			s.unfit["b"] = ""
 			s.pass(s.tick).unfit["b"] = "down"
 			s.pass(time.Minute).unfit["b"] = ""
-		}, "b", "it restarts on b. Cause: host a is barred from running groups (disks)"},
+		}, "b", "it resumes on b. Cause: host a is barred from running groups (disks)"},
 	} {
 		s := newStory(futago.Group{Name: "files", Monitors: []futago.GroupMonitor{{Name: "app"}, {Name: "disk", Final: futago.FinalStop}}}).pass(time.Minute)
 		s.broken["a"], s.unfit["b"] = "app", "down"
@@ -88,7 +88,7 @@ func TestPlan_RecordsEachFailureAndRecovery(t *testing.T) {
 	s.pass(time.Minute).unfit["b"] = ""
 	s.pass(time.Minute)
 	const want = `^(it stays on a .*, though monitor app failed.*\nit runs again.*\n){2}` +
-		`it stops .*, because monitor app failed.*\na has stopped it.*\nit restarts on b. Cause: on host a, monitor app failed.*$`
+		`it stops .*, because monitor app failed.*\na has stopped it.*\nit resumes on b. Cause: on host a, monitor app failed.*$`
 	if got := strings.Join(s.told, "\n"); !regexp.MustCompile(want).MatchString(got) {
 		t.Error(got)
 	}

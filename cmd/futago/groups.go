@@ -160,56 +160,6 @@ func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
 	}
 }
 
-type groupsWhyCmd struct {
-	groupArg
-	Limit int `short:"n" default:"20" help:"Maximum number of state transitions."`
-}
-
-// groupStep is a step of a group as people read it.
-type groupStep struct {
-	At    time.Time `json:"at"`
-	Event uint64    `json:"event,omitempty"`
-	What  string    `json:"what"`
-}
-
-// Run lists the steps. Those of the managers' own group are the switches, as futago why has them.
-func (c *groupsWhyCmd) Run(e *env) error {
-	return call(e, func(cl *client.Client, out *[]groupStep) error {
-		*out = []groupStep{}
-		if c.Name == futago.ManagersGroup {
-			list, err := cl.Switches(e.ctx, 0, c.Limit)
-			for _, s := range list {
-				*out = append(*out, groupStep{At: s.At, What: describeSwitch(s, false)})
-			}
-			return err
-		}
-		q := futago.GroupHistory(c.Name)
-		q.Limit = min(2*c.Limit, futago.MaxPage)
-		for {
-			p, err := cl.Events(e.ctx, q)
-			if err != nil {
-				return err
-			}
-			for i := range p.Events {
-				if what, ok := futago.GroupNews(&p.Events[i], c.Name); ok && len(*out) < c.Limit {
-					*out = append(*out, groupStep{p.Events[i].At, p.Events[i].ID, what})
-				}
-			}
-			if q.Before = p.Next; p.Next == 0 || len(*out) >= c.Limit {
-				return nil
-			}
-		}
-	}, func(t *tabwriter.Writer, steps []groupStep) {
-		if len(steps) == 0 {
-			row(t, "No history is recorded for group "+c.Name+".")
-		}
-		slices.SortStableFunc(steps, func(a, b groupStep) int { return b.At.Compare(a.At) }) // a host's events may be recorded late
-		for _, s := range steps {
-			row(t, s.At.Local().Format(time.DateTime), printable(s.What))
-		}
-	})
-}
-
 // groupWait is for commands that can wait until it is done.
 type groupWait struct {
 	Wait bool `short:"w" help:"Wait for completion and show progress."`
@@ -294,7 +244,7 @@ const (
 func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, w futago.GroupWord) error {
 	said, verb := before, w.Verb
 	began := time.Now()
-	waiting := began
+	waiting, started := began, began
 	for {
 		g, err := c.status(e, cl)
 		if err != nil {
@@ -307,6 +257,9 @@ func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, w
 		}
 		if phase != futago.GroupWaiting {
 			waiting = time.Now()
+		}
+		if phase != futago.GroupRunning {
+			started = time.Now()
 		}
 		under := s.To != "" && s.Host != "" || s.Leaving
 		switch {
@@ -321,6 +274,11 @@ func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, w
 			if !reachedHost(w, before.Host, s.Host) {
 				return futago.Errorf(futago.CodeConflict, "group %s runs on host %s instead of %s: %s", c.Name, s.Host, s.Host.Peer(), s.Why).WithAction("see futago groups why %s", c.Name)
 			}
+			if pending := unprovenMonitors(&g); len(pending) > 0 && time.Since(started) < groupPatience {
+				break
+			} else if len(pending) > 0 {
+				fmt.Fprintf(e.err, "Warning: these monitors have not passed yet: %s. See futago groups show %s.\n", strings.Join(pending, ", "), c.Name)
+			}
 			return e.print(g, func(t *tabwriter.Writer) { row(t, fmt.Sprintf("Group %s runs on host %s.", c.Name, s.Host)) })
 		}
 		select {
@@ -329,6 +287,20 @@ func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, w
 			return e.ctx.Err()
 		}
 	}
+}
+
+// unprovenMonitors names the active monitors whose latest check on the group's host has not passed.
+func unprovenMonitors(g *futago.GroupStatus) (names []string) {
+	on, _ := g.There()
+	for _, m := range g.Monitors {
+		passed := slices.ContainsFunc(on.Monitors, func(c futago.CheckStatus) bool {
+			return c.Name == m.Name && c.State == futago.CheckOK && c.Detail == ""
+		})
+		if !passed && !g.BuiltIn && !slices.Contains(g.State.Paused, m.Name) {
+			names = append(names, m.Name)
+		}
+	}
+	return names
 }
 
 // reachedHost reports whether a group is where an operation was to put it. After a failed start, it may run elsewhere.

@@ -6,7 +6,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/yamljson"
@@ -55,6 +57,40 @@ func TestReachedHost(t *testing.T) {
 		}
 		if got != want {
 			t.Errorf("%+v from a succeeds on %q, want %q", w, got, want)
+		}
+	}
+}
+
+func TestUnprovenMonitors(t *testing.T) {
+	on := futago.GroupOnHostStatus{Host: "b", HeardAt: time.Now()}
+	on.Monitors = []futago.CheckStatus{{Name: "good", State: futago.CheckOK}, {Name: "retrying", State: futago.CheckOK, Detail: "refused"}}
+	g := futago.GroupStatus{State: futago.GroupState{Host: "b", Paused: []string{"paused"}}, On: []futago.GroupOnHostStatus{on}}
+	g.Monitors = []futago.GroupMonitor{{Name: "good"}, {Name: "retrying"}, {Name: "paused"}, {Name: "new"}}
+	if got := fmt.Sprint(unprovenMonitors(&g)); got != "[retrying new]" {
+		t.Error(got)
+	}
+}
+
+func TestGroupProblem(t *testing.T) {
+	for want, st := range map[string]futago.ClusterStatus{
+		"":      {Groups: []futago.GroupPlace{{Group: "web"}}},
+		"down":  {Groups: []futago.GroupPlace{{Group: "web"}, {Needs: "down"}}},
+		"unfit": {Groups: []futago.GroupPlace{{Unfit: "unfit"}}},
+
+		"host a is barred from running groups": {BarredHosts: []futago.GroupHostState{{Host: "a"}}},
+	} {
+		if got := groupProblem(&st); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestWitnessWarnsOfDir(t *testing.T) {
+	for data, want := range map[string]bool{"/var/lib/futago-witness": true, "/srv/w": false} {
+		var out strings.Builder
+		witnessDir{data}.warnOfDir(&env{err: &out, global: &globals{Dir: "w"}})
+		if strings.Contains(out.String(), "pass --data") != want {
+			t.Errorf("with %s: %q", data, &out)
 		}
 	}
 }

@@ -120,8 +120,8 @@ TIME(UTC)            TERM  WHAT HAPPENED
 2026-11-19 03:00:00  7     manager b took over from a as planned (asked by ␛[2Jmai): elect 40.0 + barrier 5.0 = 45.0 ms
 `, "why", "--dir", dir, "-n", "2", "-v")
 	futagoPrints(t, 0, `
-TIME(UTC)            WHAT HAPPENED
-2026-11-18 03:00:00  manager a leads since the cluster started; that took 405ms
+TIME(UTC)            TERM  WHAT HAPPENED
+2026-11-18 03:00:00  2     manager a leads since the cluster started; that took 405ms
 `, "why", "--dir", dir, "--term", "2")
 	futagoPrints(t, 0, `
 [

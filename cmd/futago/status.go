@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -16,6 +17,7 @@ import (
 
 type statusCmd struct {
 	Check   bool `help:"Exit with 1 unless the redundancy is FULL, or only a manager in maintenance is missing, the databases are equal, all secrets can be opened, no other host has a floating address, and nothing is in safe mode; for monitoring."`
+	Groups  bool `help:"Like --check, but also exit with 1 if a failover group needs an operator, or its standby host cannot take it over."`
 	Verbose bool `short:"v" help:"Add the Raft term, the log position, the third vote's record and the phases of the last failover."`
 }
 
@@ -39,7 +41,7 @@ func (c *statusCmd) Run(e *env) error {
 	if futago.CodeOf(err) == futago.CodeUnavailable && len(e.global.API) == 0 {
 		return c.hostAlone(e, err)
 	}
-	if err != nil || !c.Check {
+	if err != nil || !c.Check && !c.Groups {
 		return err
 	}
 	if st.Redundancy != futago.RedundancyFull && !announced(&st) || st.Equality.State == "different" {
@@ -56,7 +58,23 @@ func (c *statusCmd) Run(e *env) error {
 	if len(st.Suspended) > 0 {
 		return futago.Errorf(futago.CodeInternal, "safe mode: the leader runs without %s", strings.Join(st.Suspended, ", "))
 	}
+	if problem := groupProblem(&st); c.Groups && problem != "" {
+		return futago.Errorf(futago.CodeInternal, "%s", problem)
+	}
 	return nil
+}
+
+// groupProblem returns the first reason why a group is down or unprotected.
+func groupProblem(st *futago.ClusterStatus) string {
+	for _, g := range st.Groups {
+		if problem := cmp.Or(g.Needs, g.Unfit); problem != "" {
+			return problem
+		}
+	}
+	if len(st.BarredHosts) > 0 {
+		return fmt.Sprintf("host %s is barred from running groups", st.BarredHosts[0].Host)
+	}
+	return ""
 }
 
 // hostAlone shows what the controller of this host knows while its manager does not

@@ -11,12 +11,12 @@ import (
 type whyCmd struct {
 	Limit   int    `short:"n" default:"10" help:"Maximum number of entries."`
 	Term    uint64 `help:"Only the change of leader in this term."`
-	Verbose bool   `short:"v" help:"Add the Raft term and the phases of each failover."`
+	Verbose bool   `short:"v" help:"Add the phases of each failover."`
 }
 
 // Help shows examples.
 func (*whyCmd) Help() string {
-	return "Each entry shows the old and new leader, the cause and the duration. With -v, it shows the time from the fault to the start of the election (detect), until " +
+	return "Each entry shows the old and new leader, the cause and the duration. TERM numbers the elections, for --term. With -v, it shows the time from the fault to the start of the election (detect), until " +
 		"it was won (elect), until writes were accepted (barrier), and until the floating address had moved (address).\n\n" +
 		examples("futago why", "futago why -n 100 -o json", "futago why --term 7")
 }
@@ -38,16 +38,9 @@ func (c *whyCmd) Run(e *env) error {
 			row(t, "No change of leader is recorded yet.")
 			return
 		}
-		if !c.Verbose {
-			row(t, zoned("TIME"), "WHAT HAPPENED")
-			for _, s := range list {
-				row(t, s.At.Local().Format(time.DateTime), describeSwitch(s, false))
-			}
-			return
-		}
 		row(t, zoned("TIME"), "TERM", "WHAT HAPPENED")
 		for _, s := range list {
-			row(t, s.At.Local().Format(time.DateTime), s.Term, describeSwitch(s, true))
+			row(t, s.At.Local().Format(time.DateTime), s.Term, describeSwitch(s, c.Verbose))
 		}
 	})
 }

@@ -3,11 +3,13 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
+	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/runstate"
 	"github.com/futago/futago/raftfsm/thirdvote/witness"
 )
@@ -21,6 +23,13 @@ type witnessCmd struct {
 // witnessDir is the flag that both have.
 type witnessDir struct {
 	Data string `help:"Data directory of the witness. Never restore it from a backup." default:"/var/lib/futago-witness" type:"path"`
+}
+
+// warnOfDir tells a user who passed --dir that the witness does not use it.
+func (w witnessDir) warnOfDir(e *env) {
+	if dir := e.global.Dir; w.Data == "/var/lib/futago-witness" && dir != config.Default().DataDir && dir != os.Getenv("FUTAGO_DIR") {
+		fmt.Fprintf(e.err, "Warning: --dir names a manager's directory. The witness uses %s; to change that, pass --data.\n", w.Data)
+	}
 }
 
 type witnessRunCmd struct {
@@ -38,6 +47,7 @@ func (*witnessRunCmd) Help() string {
 
 // Run serves until a signal ends it.
 func (c *witnessRunCmd) Run(e *env) error {
+	c.warnOfDir(e)
 	runstate.Prioritize()
 	metrics := prometheus.NewRegistry()
 	metrics.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
@@ -59,6 +69,7 @@ type witnessInviteCmd struct {
 
 // Run prints the invitation alone, so that it can be piped.
 func (c *witnessInviteCmd) Run(e *env) error {
+	c.warnOfDir(e)
 	inv, err := witness.NewInvitation(witness.InvitationOptions{
 		Dir: c.Data, Cluster: c.Cluster, URL: c.URL, Replace: c.Replace, Now: time.Now,
 	})

@@ -261,7 +261,7 @@ func passes(results []futago.CheckStatus, name string) bool {
 }
 
 // failoverReport matches the event of an unplanned start.
-var failoverReport = regexp.MustCompile(`(?s)^group (\S+): (?:[^;:]*; )?it (fails over to|restarts on) (\S+\. Cause: .*)`)
+var failoverReport = regexp.MustCompile(`(?s)^group (\S+): (?:[^;:]*; )?it (fails over to|restarts on|resumes on) (\S+\. Cause: .*)`)
 
 // monitorReport matches the events of a host that restarts a monitor's target, and of the leader's reactions.
 var monitorReport = regexp.MustCompile(`(?s)^group (\S+): (?:|.*?, because |.*?, though )monitor (\S+) (?:has )?failed|^host \S+: it is barred .*?: group (\S+): monitor (\S+) failed`)
