@@ -191,6 +191,7 @@ type Alert struct {
 	HoldUntil time.Time `json:"hold_until,omitzero"`
 	Stale     bool      `json:"stale,omitzero" since:"3" doc:"Its monitor has had no result since the node's parents were down."`
 	Delayed   string    `json:"delayed,omitzero" since:"3" doc:"Why a notification that is due waits, such as a route's limit."`
+	Pending   []string  `json:"pending,omitzero" since:"3" doc:"The channels whose first message about the latest occurrence is not queued yet."`
 	Clocks    []Clock   `json:"clocks,omitzero" since:"3" doc:"The time that counts for each route's escalation."`
 	// Outcomes is never stored; see [List] and [Explain].
 	Outcomes []Outcome `json:"outcomes,omitzero" doc:"What became of the latest message on each channel."`
@@ -305,7 +306,7 @@ func (a *Alert) Status() string {
 	if a.Delayed != "" {
 		parts = append(parts, "delayed: "+a.Delayed)
 	}
-	status := cmp.Or(strings.Join(parts, ", "), "pending")
+	status := cmp.Or(strings.Join(parts, ", "), StatePending)
 	if !a.Open() {
 		return status
 	}

@@ -15,6 +15,7 @@ import (
 const (
 	StateNotified = "notified"
 	StateSkipped  = "did not run"
+	StatePending  = "pending"
 	StateQueued   = "queued"
 	StatePartial  = "partly notified"
 	StateFailing  = "failing"
@@ -24,7 +25,7 @@ const (
 // Outcome is what became of an alert's latest message on one channel.
 type Outcome struct {
 	Channel string `json:"channel"`
-	State   string `json:"state" enum:"notified,did not run,queued,partly notified,failing,not delivered"`
+	State   string `json:"state" enum:"notified,did not run,pending,queued,partly notified,failing,not delivered"`
 	Error   string `json:"error,omitempty"`
 }
 
@@ -39,7 +40,7 @@ func (a *Alert) deliveryStatus() string {
 		return first
 	}
 	var parts []string
-	for _, state := range []string{StateNotified, StateSkipped, StateQueued, StatePartial, StateFailing, StateLost} {
+	for _, state := range []string{StateNotified, StateSkipped, StatePending, StateQueued, StatePartial, StateFailing, StateLost} {
 		for _, o := range a.Outcomes {
 			if o.State == state {
 				parts = append(parts, strings.TrimSuffix(a.stateText(o)+" on "+o.Channel+": "+o.Error, ": "))
@@ -134,6 +135,7 @@ func (ds deliveries) assess(ctx context.Context, a *Alert) error {
 		}
 		return known && o.State != StateNotified && o.State != StatePartial
 	})
+	a.addPending()
 	return nil
 }
 

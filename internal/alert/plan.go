@@ -53,6 +53,7 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 		s.followNode(now, a, c.Nodes)
 		s.expire(a, now)
 		list, waiting := s.evaluate(p, a)
+		s.notePending(a, list)
 		for _, d := range s.unlimitedFirst(now, list) {
 			// A channel hears of one incident's end before the next one's start.
 			if t := (turn{a.Subject, d.channel}); !taken[t] {

@@ -211,6 +211,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			n.ChangedAt = at
 		}
 		m.Alerts, a.Delayed = append(m.Alerts, n), ""
+		a.dropPending(m.Channel)
 		s.log(a, now, fmt.Sprintf("notification (%s) to channel %s by route %s", d.reason, m.Channel, m.Route)).Delivery = m.Number
 	}
 	slices.SortStableFunc(m.Alerts, func(x, y Notice) int { return y.Priority.Rank() - x.Priority.Rank() })

@@ -124,7 +124,7 @@ func (s *State) Flush() (b record.Batch, changed bool, err error) {
 // storable leaves out what a leader below version 3 knows only until a failover.
 func (s *State) storable(a Alert) Alert {
 	if !s.v3() {
-		a.Delayed, a.Clocks, a.Notified = "", nil, slices.Clone(a.Notified)
+		a.Delayed, a.Pending, a.Clocks, a.Notified = "", nil, nil, slices.Clone(a.Notified)
 		a.Peak, a.Hold, a.Ending, a.Healthy, a.Partial = nil, "", "", false, false
 		for i := range a.Notified {
 			a.Notified[i].Delivery, a.Notified[i].Lost, a.Notified[i].Resent, a.Notified[i].State = 0, nil, false, ""
