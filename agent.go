@@ -80,6 +80,10 @@ type AgentOrders struct {
 	Spread Duration `json:"spread,omitempty"`
 	// Instead of orders, an agent with [AgentPoll.Park] may hear that there are none from here.
 	Instead PollEnd `json:"instead,omitempty"`
+	// Prompted tells a trial poll that the running agent's own poll is answered without delay.
+	Prompted bool `json:"prompted,omitempty"`
+	// Registers tells a trial poll which node a registration rule will add for the host.
+	Registers FacilityID `json:"registers,omitempty"`
 }
 
 // PollEnd is how a poll ends without orders.

@@ -61,7 +61,10 @@ func Check(ctx context.Context, c config.Agent, report func(Step)) error {
 		return k.failed
 	}
 	k.failed = nil
-	k.facilities(ctx)
+	before, _, _ := ReadStatus(c.DataDir)
+	if k.facilities(ctx) && c.Hold > 0 {
+		k.stale = before.PolledAt
+	}
 	s, running, _ := ReadStatus(c.DataDir) // one that cannot be read does not run
 	running = running || journal.InUse(private.Key{}, c.DataDir)
 	k.running(ctx, &s, running)
@@ -96,6 +99,8 @@ type check struct {
 	leader string
 	named  string // as the leader, by a standby
 	failed error  // the first
+	// stale is the time of the last answered poll, if the leader has since answered any that it held.
+	stale time.Time
 }
 
 // step does one thing within its time, reports it, and returns whether it worked.
@@ -184,14 +189,18 @@ func (k *check) uplink(manager string) *uplink.Uplink {
 	return uplink.New(uplink.Options{Managers: []string{manager}, TLS: k.id.TLS(), Proxy: proxy})
 }
 
-// facilities looks which nodes the agent serves, and at the clock.
-func (k *check) facilities(ctx context.Context) {
+// facilities looks which nodes the agent serves, and at the clock. It reports whether the leader
+// has prompted the running agent.
+func (k *check) facilities(ctx context.Context) bool {
 	var o futago.AgentOrders
 	k.step(ctx, "facilities", func(ctx context.Context) (_ string, err error) {
 		up := k.uplink(k.leader)
 		defer up.Close()
 		if o, err = trial(ctx, k.c, up); err != nil {
 			return "", err
+		}
+		if o.Registers != "" {
+			return o.Problem, nil
 		}
 		if len(o.Facilities) == 0 {
 			return "", futago.Errorf(futago.CodeNotFound, "this agent serves no node: %s", o.Problem)
@@ -202,7 +211,7 @@ func (k *check) facilities(ctx context.Context) {
 		k.report(Step{Name: "facilities", Detail: o.Problem, note: true})
 	}
 	if o.Now.IsZero() {
-		return
+		return false
 	}
 	s := Step{Name: "clock", Detail: "in sync with the managers"}
 	if off := time.Since(o.Now); off.Abs() > clockTolerance {
@@ -215,6 +224,7 @@ func (k *check) facilities(ctx context.Context) {
 			WithAction("synchronise it (NTP): times in results are wrong")
 	}
 	k.report(s)
+	return o.Prompted
 }
 
 // clockTolerance is how wrong a clock may be before somebody should set it.
@@ -251,6 +261,8 @@ func (k *check) trouble(s *Status) string {
 		return "its polls fail: " + s.Error
 	case s.PolledAt.IsZero():
 		return "no leader has answered its polls"
+	case s.PolledAt.Equal(k.stale):
+		return "it does not respond to the leader: it hangs, has lost its connection or uses an earlier enrolment"
 	}
 	return ""
 }

@@ -116,10 +116,12 @@ func (s service) ofLeader(err error) error {
 // PollAgent asks twice whether there is such an agent: it may be removed while its poll is
 // held, at the other manager too, or parked here.
 func (s service) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, answer func(futago.AgentOrders, error)) (left func(silent bool)) {
-	if host, _ := agents.Host(a, p); !p.Trial && s.m.agents.Leads() && len(a.Facilities) == 0 && len(host.HostNames) > 0 {
+	var registers futago.FacilityID
+	if host, _ := agents.Host(a, p); s.m.agents.Leads() && len(a.Facilities) == 0 && len(host.HostNames) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), proposeTimeout)
 		defer cancel()
-		if err := s.registerHost(ctx, host); err != nil {
+		var err error
+		if registers, err = s.registerHost(ctx, host); err != nil {
 			answer(futago.AgentOrders{}, s.ofLeader(err))
 			return func(bool) {}
 		}
@@ -127,7 +129,12 @@ func (s service) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, 
 	classifyNodes(s, a, p)
 	return s.m.agents.Poll(a, p, from, func(o futago.AgentOrders, err error) {
 		if err == nil {
-			_, err = s.enrolled(a.ID)
+			if _, err = s.enrolled(a.ID); futago.CodeOf(err) == futago.CodeUnauthorized {
+				s.m.agents.Remove(a.ID)
+			}
+		}
+		if registers != "" {
+			o.Registers, o.Problem = registers, "a registration rule adds node "+string(registers)+" when the agent starts"
 		}
 		if leader, address := s.Leader(); o.Instead != "" && leader != s.m.node.Member && address != "" {
 			o.Managers = []string{address}

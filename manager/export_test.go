@@ -26,7 +26,7 @@ func (m *Manager) Orders() agents.Runs { return orders{service{m}} }
 
 // AgentFacilities has the host of an agent registered, and returns what it serves then.
 func (m *Manager) AgentFacilities(ctx context.Context, p futago.AgentPoll) (served []futago.FacilityID, problem string, err error) {
-	err = service{m}.registerHost(ctx, p)
+	_, err = service{m}.registerHost(ctx, p)
 	served, problem = roster{m}.Agent(p)
 	return served, problem, err
 }

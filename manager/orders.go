@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/runs"
@@ -223,9 +224,16 @@ func (m *Manager) tellOf(ctx context.Context, ses *session) {
 	sub := ses.machine.Subscribe(followDepth)
 	defer sub.Close()
 	var known *repository.Index
-	room := 0
+	room, enrolled := 0, 0
 	for missed := uint64(0); ; {
-		if steps := (ses.machine.Enrolled() + roomStep - 1) / roomStep; steps != room {
+		before := enrolled
+		if enrolled = ses.machine.Enrolled(); enrolled < before {
+			m.agents.Prune(private.Key{}, func(id string) bool {
+				_, ok := ses.machine.Agent(id)
+				return ok
+			})
+		}
+		if steps := (enrolled + roomStep - 1) / roomStep; steps != room {
 			room = steps
 			m.room.setAgents(steps * roomStep)
 		}

@@ -13,22 +13,25 @@ import (
 
 // registerHost makes a node of the host of an agent that fits none, where a rule of
 // registration says so.
-func (s service) registerHost(ctx context.Context, p futago.AgentPoll) error {
+// For a trial poll, it only returns the node that it would add.
+func (s service) registerHost(ctx context.Context, p futago.AgentPoll) (futago.FacilityID, error) {
 	x, err := s.Repository(ctx)
 	if err != nil {
-		return err
+		return "", err
 	}
 	if served, _ := x.Agent(p); len(served) > 0 || len(p.Facilities) > 0 {
-		return nil
+		return "", nil
 	}
 	rules, err := s.Registration(ctx)
 	if err != nil {
-		return err
+		return "", err
 	}
 	if id, err := x.Edit().Registrar(rules.Rules).Add(&p); err != nil || id == "" {
-		return nil //nolint:nilerr // the agent's problem, not this manager's: repository.Index.Agent tells it
+		return "", nil //nolint:nilerr // the agent's problem, not this manager's: repository.Index.Agent tells it
+	} else if p.Trial {
+		return id, nil
 	}
-	return s.m.registrations.add(ctx, &p, func(polls []*futago.AgentPoll) error {
+	return "", s.m.registrations.add(ctx, &p, func(polls []*futago.AgentPoll) error {
 		return s.register(context.WithoutCancel(ctx), rules.Rules, polls)
 	})
 }

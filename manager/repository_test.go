@@ -131,7 +131,7 @@ func TestManager_RegistrationOnTrial(t *testing.T) {
 	for _, p.Trial = range []bool{true, false} {
 		var o futago.AgentOrders
 		s.must(a.Call(t.Context(), "/agent/v1/poll", p, &o))
-		if p.Trial != (len(o.Facilities) == 0) {
+		if p.Trial != (len(o.Facilities) == 0) || p.Trial != (o.Registers == "new") {
 			t.Errorf("on trial %v, it serves %v: %s", p.Trial, o.Facilities, o.Problem)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/uplink"
@@ -22,12 +21,7 @@ func (id *Identity) Covers(ctx context.Context, _ private.Key, e Enrolment) (boo
 	up := uplink.New(uplink.Options{Managers: t.Managers, TLS: id.tls, Proxy: e.Proxy})
 	defer up.Close()
 	var known futago.Agent
-	for n := range tries {
-		if err = up.Try(ctx, "/agent/v1/self", struct{}{}, &known, 0); !uplink.Passing(err) || ctx.Err() != nil {
-			break
-		}
-		time.Sleep(up.Pause(n))
-	}
+	err = retry(ctx, up, func() error { return up.Try(ctx, "/agent/v1/self", struct{}{}, &known, 0) })
 	if uplink.Passing(err) {
 		return false, err
 	}

@@ -149,9 +149,6 @@ type Enrolment struct {
 	Proxy     *url.URL // see [uplink.Options]
 }
 
-// tries is how often managers are asked before a person hears that they do not answer.
-const tries = 4
-
 // Enrol makes this host an agent, and keeps its identity in the data directory. It can be
 // repeated with the same token when it was interrupted.
 func Enrol(ctx context.Context, e Enrolment) (*Identity, error) {
@@ -167,16 +164,10 @@ func Enrol(ctx context.Context, e Enrolment) (*Identity, error) {
 	up := uplink.New(uplink.Options{Managers: t.Managers, TLS: enrol.PinnedTLS(t.Pin), Proxy: e.Proxy})
 	defer up.Close()
 	var id *Identity
-	for n := range tries {
-		if id, err = ask(ctx, up, e.Dir, key, futago.Enrolment{Token: e.Token, Name: e.Name, HostNames: e.HostNames}); !uplink.Passing(err) {
-			break
-		}
-		select {
-		case <-ctx.Done():
-			return nil, context.Cause(ctx)
-		case <-time.After(up.Pause(n)):
-		}
-	}
+	err = retry(ctx, up, func() (err error) {
+		id, err = ask(ctx, up, e.Dir, key, futago.Enrolment{Token: e.Token, Name: e.Name, HostNames: e.HostNames})
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -50,3 +50,15 @@ func TestCheck_Enrolment(t *testing.T) {
 		t.Errorf("%v: %s", err, out)
 	}
 }
+
+func TestEnrol_LeaderUnreachable(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	h, token := newHost(t, s, ""), s.token(s.leader, s.manager())
+	s.leader.Close()
+	for _, force := range []string{"--force=false", "--force"} {
+		if out, err := h.command("agent", "enrol", force, "--config", h.config, token).CombinedOutput(); err == nil || !strings.Contains(string(out), "no answer from "+s.leader.address()) {
+			t.Errorf("%s: %v: %s", force, err, out)
+		}
+	}
+}

@@ -116,6 +116,9 @@ func (*tokenAgentCmd) Help() string {
 
 // Run prints the token alone, so that it can be piped.
 func (c *tokenAgentCmd) Run(e *env) error {
+	if c.Agents == 0 {
+		fmt.Fprintln(e.err, "Warning: --agents 0 means the default: the token is for one agent.")
+	}
 	in := httpapi.NewAgentToken{Agents: c.Agents, Facilities: c.Facility, Valid: futago.Duration(c.Valid)}
 	return call(e, func(cl *client.Client, out *httpapi.JoinToken) error {
 		err := cl.Do(e.ctx, http.MethodPost, agentfleet.TokensPath, newKey(), in, out)

@@ -99,6 +99,11 @@ func (c *agentUpgradeCmd) hosts(ctx context.Context, cl *client.Client) ([]*agen
 	if len(hosts) == 0 {
 		return nil, futago.Errorf(futago.CodeNotFound, "no managed node of %s has an agent", nodes(c.Nodes)).WithAction("see futago agents")
 	}
+	for _, id := range c.Nodes { // a scope may have nodes without agents, but a named node must not go unmentioned
+		if n, named := x.Node(id); named && len(agentfleet.Hosts(agents, []futago.Node{n})) == 0 {
+			hosts = append(hosts, &agentfleet.Host{Agent: string(id), Node: id, Outcome: agentfleet.Unreachable, Detail: "no agent serves this node, or it is unmanaged"})
+		}
+	}
 	return hosts, nil
 }
 

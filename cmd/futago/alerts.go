@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -111,11 +112,16 @@ func (c *alertListCmd) Run(e *env) error {
 // briefState keeps a receiver's long reply from widening the table. The alert's details have all of it.
 func briefState(state string) string {
 	const width = 80
+	if len([]rune(state)) > width { // the channels that were not notified come last, and matter most
+		state = notifiedChannels.ReplaceAllString(state, "${1}notified on …, ")
+	}
 	if r := []rune(state); len(r) > width {
 		return string(r[:width-1]) + "…"
 	}
 	return state
 }
+
+var notifiedChannels = regexp.MustCompile(`(^|, )(?:notified on [^\s:,]+, ){2,}`)
 
 type alertScopesCmd struct{}
 

@@ -67,6 +67,8 @@ func Hosts(agents []futago.AgentStatus, nodes []futago.Node) (hosts []*Host) {
 			if wanted[id] && h.Outcome == Unreachable {
 				if h.Node = id; servers[id] == 1 {
 					h.Outcome, h.Detail = Outdated, ""
+				} else if h.Detail == "" {
+					h.Detail = "another agent serves " + string(id) + ", too"
 				}
 			}
 		}

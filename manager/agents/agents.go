@@ -262,6 +262,9 @@ func (l *List) try(a futago.Agent, p futago.AgentPoll) (o futago.AgentOrders, er
 	o.Now, o.Managers = time.Now().UTC(), l.ways
 	o.Facilities, o.Problem = l.mayServe(a, p)
 	o.Problem = join(o.Problem, l.rivals(a, p, o.Facilities))
+	if o.Prompted = true; l.all[a.ID] != nil {
+		l.all[a.ID].askAgain()
+	}
 	return o, nil
 }
 
@@ -286,6 +289,7 @@ func (l *List) arrive(v *visit, a futago.Agent, p futago.AgentPoll, from netip.A
 		s = &session{since: now}
 		l.all[a.ID] = s
 		l.endClone(a, from)
+		defer l.succeed(s)
 	} else if err := l.again(s, p, from, now); err != nil {
 		return err
 	}
@@ -324,12 +328,12 @@ func (l *List) again(s *session, p futago.AgentPoll, from netip.Addr, now time.T
 		// A restarted process does not come back, so there are two.
 		if !s.twin.IsValid() {
 			l.report("agent-twice", s.agent.ID, "agent "+s.agent.Name+" runs twice with one certificate, at "+s.from.String()+" and "+from.String()+
-				": re-enrol the cloned host (futago token agent)")
+				": re-enrol the cloned host (futago agent enrol --force)")
 		}
 		if !l.isOriginal(s, p) {
 			s.twin = from
 			return futago.Errorf(futago.CodeConflict, "another process uses this agent's certificate, at %s", s.from).
-				WithAction("if this host is a copy of that one, re-enrol it (futago token agent)")
+				WithAction("if this host is a copy of that one, re-enrol it (futago agent enrol --force)")
 		}
 		twin = s.from
 	}

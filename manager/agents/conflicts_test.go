@@ -80,3 +80,21 @@ func TestTrialNamesRivalsUntilTheyLeave(t *testing.T) {
 		}
 	})
 }
+
+func TestNewIdentityTakesOverAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld()
+		l := w.list()
+		l.Begin()
+		old := newHost(t, w, l, "hosta", "192.0.2.1")
+		old.must()
+		old.begin()
+		old.leave(false)
+		next := *old
+		next.ID, next.poll.Instance = old.ID+"2", "next"
+		next.must()
+		if got := l.Status([]futago.Agent{old.Agent, next.Agent}); len(got[0].Serves) != 0 || len(got[1].Serves) != 1 {
+			t.Errorf("%+v", got)
+		}
+	})
+}

@@ -282,10 +282,11 @@ func (c *statusCmd) Run(e *Env) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return futago.Errorf(futago.CodeForbidden, "the agent's status cannot be read").WithAction("run this as root").Wrap(err)
 	}
-	s.Running = s.Running || journal.InUse(private.Key{}, cfg.DataDir)
+	hidden := !s.Running && journal.InUse(private.Key{}, cfg.DataDir) // in another PID namespace
+	s.Running = s.Running || hidden
 	records, err := journal.Runs(cfg.DataDir) // those that can be read
 	for _, r := range records {
-		s.InHand = append(s.InHand, runOutput{r.Run.Run, r.Run.Job, r.Start.Facility, state(r), r.Start.At})
+		s.InHand = append(s.InHand, runOutput{r.Run.Run, r.Run.Job, r.Start.Facility, state(r, hidden), r.Start.At})
 	}
 	if e.Output == "json" || e.Output == "yaml" { // JSON is valid YAML, and the agent has no YAML writer
 		enc := json.NewEncoder(e.Out)
@@ -296,11 +297,14 @@ func (c *statusCmd) Run(e *Env) error {
 	return err
 }
 
-func state(r *journal.Run) string {
+func state(r *journal.Run, hidden bool) string {
 	if _, ended, _ := r.End(); ended {
 		return "reporting result"
 	}
-	if _, claimed, _ := r.Holder(); claimed {
+	if holder, claimed, _ := r.Holder(); claimed {
+		if command, noted, _ := r.Command(); !hidden && !holder.Alive() && (!noted || !command.Alive()) {
+			return "reporting result" // which is indeterminate
+		}
 		return "running"
 	}
 	return "ordered"
@@ -321,7 +325,11 @@ func (s *statusOutput) print(w io.Writer) {
 	if s.Error != "" {
 		line("Error", "%s", s.Error)
 	}
-	line("Serves", "%v %s", s.Facilities, s.Problem)
+	if s.Running && s.Error == "" {
+		line("Serves", "%v %s", s.Facilities, s.Problem)
+	} else {
+		line("Serves", "nothing now; at the last contact: %v %s", s.Facilities, s.Problem)
+	}
 	if d := s.ClockOffset.D(); d.Abs() > time.Second {
 		line("Clock", "%s off the manager's", d.Round(time.Millisecond))
 	}
