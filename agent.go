@@ -264,7 +264,7 @@ type Enrolled struct {
 type AgentStatus struct {
 	Agent
 	Connected bool `json:"connected"`
-	// Since is when it came, or when it came last if it is not connected; zero when it
+	// Since is when it came, or when its last poll ended if it is not connected; zero when it
 	// has not come since that manager leads.
 	Since time.Time `json:"since,omitzero"`
 	// Address is where its connection comes from: behind NAT, not the host's own.

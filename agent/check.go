@@ -241,7 +241,7 @@ func (k *check) running(ctx context.Context, s *Status, running bool) {
 		for k.trouble(s) != "" {
 			select {
 			case <-ctx.Done():
-				return "", futago.Errorf(futago.CodeUnavailable, "running, but %s", k.trouble(s)).WithAction("restart it")
+				return "", futago.Errorf(futago.CodeUnavailable, "running, but %s", k.trouble(s)).WithAction("if the problem remains, restart it")
 			case <-time.After(lookAgain):
 			}
 			if now, _, err := ReadStatus(k.c.DataDir); err == nil {

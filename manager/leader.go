@@ -55,7 +55,8 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 		{run: alerting.Builtin{Env: m.taskEnv(), Sink: l.alerts, Status: m.status, PeerLost: m.fence.Lost, Groups: service{m}.definedGroups, OpenOrder: m.openOrder, Conflicts: func() (map[futago.FacilityID]string, bool) {
 			return m.agents.Conflicts(private.Key{})
 		}, AgentClocks: func() map[string]time.Duration { return m.agents.Skews(private.Key{}) }, Connected: func(node futago.FacilityID) bool {
-			return m.agents.Monitored(private.Key{}).Presence(node).Connected
+			p := m.agents.Monitored(private.Key{}).Presence(node)
+			return p.Connected && !p.Unconfirmed
 		}}.Run},
 		{run: m.resealStarts},
 		{run: catalog.SecretKeeper{Env: m.taskEnv(), Keys: m.dir.Keys(), Alerts: l.alerts}.Run},

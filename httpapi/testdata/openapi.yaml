@@ -502,6 +502,13 @@ components:
         peak:
           $ref: "#/components/schemas/AlertPeak"
           description: A worse state that has passed, and whose notifications are still due.
+        pending:
+          description: The channels whose first message about the latest occurrence is not queued yet.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         priority:
           enum:
             - critical
@@ -794,6 +801,7 @@ components:
           enum:
             - notified
             - did not run
+            - pending
             - queued
             - partly notified
             - failing

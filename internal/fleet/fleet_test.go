@@ -67,3 +67,21 @@ func TestOnlyPackagesAreServed(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+type interrupted struct {
+	script
+	cancel func()
+}
+
+func (c interrupted) Script(context.Context, futago.FacilityID, string, map[string]string) (string, error) {
+	c.cancel()
+	return "", errors.New("its outcome is not known yet")
+}
+
+func TestInterruptedInspectionIsNoFailure(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	h, u := &Host{Outcome: Outdated}, Upgrade{Cluster: interrupted{cancel: cancel}, Done: func(*Host) {}}
+	if u.Inspect(ctx, []*Host{h}); h.Outcome != Unreachable {
+		t.Errorf("%+v", h)
+	}
+}

@@ -205,6 +205,9 @@ func (u *Upgrade) ask(ctx context.Context, h *Host, limit time.Duration, linux, 
 
 func (u *Upgrade) inspect(ctx context.Context, h *Host) error {
 	facts, err := u.ask(ctx, h, runTimeout, inspectLinux, inspectWindows)
+	if err != nil && ctx.Err() != nil {
+		err = futago.Errorf(futago.CodeUnavailable, "it had not replied when the command was interrupted; nothing was changed")
+	}
 	if futago.CodeOf(err) == futago.CodeUnavailable {
 		h.Outcome, h.Detail, err = Unreachable, err.Error(), nil
 	}

@@ -183,6 +183,7 @@ type session struct {
 	from    netip.Addr
 	since   time.Time // it has come without a gap, and as the same process
 	last    time.Time // it came last
+	replied time.Time // its last poll was answered, or broke off
 	due     time.Time // it is missed, unless it is here
 	missed  bool
 	left    string        // how its last poll ended when it was not answered

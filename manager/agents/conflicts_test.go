@@ -98,3 +98,21 @@ func TestNewIdentityTakesOverAtOnce(t *testing.T) {
 		}
 	})
 }
+
+func TestParkedPollIsNoSignOfLife(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld()
+		l := w.list()
+		h := newParker(t, w, l)
+		h.later()
+		l.Begin()
+		time.Sleep(patience)
+		want(t, l.Status(w.enrolled)[0].Problem, "it has not responded to the leader yet")
+		before := l.Monitored(private.Key{}).Presence("A")
+		h.poll.Hold = 0
+		h.must()
+		if after := l.Monitored(private.Key{}).Presence("A"); !before.Unconfirmed || after.Unconfirmed || l.Status(w.enrolled)[0].Problem != "" {
+			t.Errorf("%+v, then %+v", before, after)
+		}
+	})
+}

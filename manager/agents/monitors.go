@@ -37,7 +37,8 @@ func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
 	if list := l.serving[node]; len(list) > 0 {
 		// Each agent of the node gets its plan, so all must be able to relay.
 		relays := !slices.ContainsFunc(list, func(s *session) bool { return !slices.Contains(s.poll.Capabilities, capability.Relay) })
-		return monitoring.Presence{Connected: true, Capable: list[0].monitors(), Relays: relays, Since: list[0].since, Polled: list[0].last}
+		confirmed := slices.ContainsFunc(list, func(s *session) bool { return s.timed })
+		return monitoring.Presence{Connected: true, Unconfirmed: !confirmed, Capable: list[0].monitors(), Relays: relays, Since: list[0].since, Polled: list[0].last}
 	}
 	return monitoring.Presence{Expected: !l.counted && !l.lost[node], Mismatch: l.mismatch(node), Unmatched: l.mismatched().idle}
 }

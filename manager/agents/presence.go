@@ -205,7 +205,7 @@ func (l *List) status(a futago.Agent) futago.AgentStatus {
 	st.HostNames, st.Addresses, st.Version, st.Platform, st.StartedAt = p.HostNames, p.Addresses, p.Version, p.Platform, p.StartedAt
 	st.Serves, st.Capabilities = s.serves, capability.Of(p)
 	if s.missed {
-		st.Since, st.Problem = s.last.UTC(), "it stopped polling"
+		st.Since, st.Problem = cmp.Or(s.replied, s.last).UTC(), "it stopped polling"
 		if s.left != "" {
 			st.Problem += ": " + s.left
 		}
@@ -214,6 +214,8 @@ func (l *List) status(a futago.Agent) futago.AgentStatus {
 	problems := []string{s.problem, l.wrongPlatform(s)}
 	if s.left != "" {
 		problems = append(problems, "it has not reconnected yet: "+s.left)
+	} else if s.here == nil && s.poll.Hold > 0 && time.Since(s.replied) > patience/2 {
+		problems = append(problems, "it has not responded to the leader yet")
 	}
 	for _, n := range s.serves {
 		for _, o := range l.serving[n] {

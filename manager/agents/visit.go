@@ -122,7 +122,8 @@ func (v *visit) depart() {
 	v.list.mu.Lock()
 	defer v.list.mu.Unlock()
 	s := v.session
-	s.due = time.Now().Add(s.poll.Interval.D() + patience)
+	s.replied = time.Now()
+	s.due = s.replied.Add(s.poll.Interval.D() + patience)
 	if s.poll.Hold == 0 { // the next one may get lost
 		s.due = s.due.Add(s.poll.Interval.D())
 	}
@@ -165,6 +166,7 @@ func (v *visit) leave(silent bool) {
 	if s.here == v {
 		s.here = nil
 	}
+	s.replied = time.Now()
 	s.left, s.due = leftClosed, time.Now().Add(s.poll.Interval.D()+patience)
 	if silent { // if it were there, it would have come again: it notices silence earlier than we do
 		s.left, s.due = leftSilent, time.Now().Add(patience)

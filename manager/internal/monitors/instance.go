@@ -153,7 +153,7 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 		return monitoring.Constant(err)
 	}
 	if check.Agent != nil {
-		return e.agentChecker(in.node)
+		return e.agentChecker(in.node, in.policy.Name != monitoring.AgentConnection)
 	}
 	if check.PromQL != nil && (check.PromQL.Record != "" || check.PromQL.Alerting()) {
 		return e.afterFirstSamples(in, e.ruleChecker(check.PromQL, in))
@@ -180,12 +180,21 @@ func (e *Engine) networkChecker(c *monitoring.Check, n *futago.Node) monitoring.
 	return checks.New(c, n, e.o.Keys)
 }
 
-func (e *Engine) agentChecker(node futago.FacilityID) monitoring.Checker {
+// quietAgent is the age of a long poll from which an agent monitor asks for a new one.
+const quietAgent = 30 * time.Second
+
+// agentChecker checks a node's agent. With probe, it finds a hung one even if no results are overdue.
+func (e *Engine) agentChecker(node futago.FacilityID, probe bool) monitoring.Checker {
 	seen := false
 	return func(ctx context.Context) monitoring.Result {
 		p := e.o.Agents.Presence(node)
 		seen = seen || p.Connected
+		if probe && p.Connected && time.Since(p.Polled) >= quietAgent {
+			e.o.Agents.Prod(node)
+		}
 		switch fault := e.relayFault(node, p); {
+		case p.Unconfirmed:
+			return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for the agent to connect to this leader"}}
 		case fault != "":
 			return monitoring.Unknown(fault)
 		case p.Connected && !p.Capable && len(e.config.Load().plans[node].assignments) > 0:
