@@ -46,10 +46,11 @@ type child struct {
 	beaten            control.Instant // when the last pulse came in; 0 before the first
 	led               control.Instant // the last heartbeat as leader, kept across restarts
 	pulse             control.Pulse
-	killed            string // why the controller killed it
-	drill             string // who has ordered its end, to practise
-	hasLed            bool   // the current process
-	crash             string // of the last process, if it had led
+	hungSince         control.Instant // of a process that was killed for that
+	killed            string          // why the controller killed it
+	drill             string          // who has ordered its end, to practise
+	hasLed            bool            // the current process
+	crash             string          // of the last process, if it had led
 	status            futago.ProcessStatus
 
 	held    bool               // a process runs, or what it holds is not free yet
@@ -132,7 +133,7 @@ func (m *child) hangs(hang time.Duration, led bool) bool {
 	}
 	m.watch.SetLimit(m.limit(hang, led))
 	if since, hung := m.watch.Hung(now); hung && !m.slow(now, hang, led) {
-		m.killed = fmt.Sprintf("it sent no heartbeat for %s", now.Sub(since).Round(time.Millisecond))
+		m.hungSince, m.killed = since, fmt.Sprintf("it sent no heartbeat for %s", now.Sub(since).Round(time.Millisecond))
 		return true
 	}
 	for _, w := range []struct {
@@ -140,7 +141,7 @@ func (m *child) hangs(hang time.Duration, led bool) bool {
 		what  string
 	}{{m.writing, "a log write"}, {m.applying, "a database transaction"}} {
 		if since, hung := w.watch.Hung(now); hung {
-			m.killed = fmt.Sprintf("%s has taken longer than %s: check the disk", w.what, now.Sub(since).Round(time.Second/10))
+			m.hungSince, m.killed = since, fmt.Sprintf("%s has taken longer than %s: check the disk", w.what, now.Sub(since).Round(time.Second/10))
 			return true
 		}
 	}
@@ -164,15 +165,16 @@ type ending struct {
 	cause    futago.Cause
 	how      string
 	severity futago.Severity
+	fault    control.Instant // when it stopped working
 }
 
 // ended notes the end of the process.
 func (m *child) ended(e supervise.Exit) ending {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	end := ending{m.pulse, futago.CauseDied, e.String(), futago.SeverityError}
+	end := ending{m.pulse, futago.CauseDied, e.String(), futago.SeverityError, e.At}
 	if m.killed != "" {
-		end.cause, end.how = futago.CauseHung, m.killed
+		end.cause, end.how, end.fault = futago.CauseHung, m.killed, m.hungSince
 	}
 	if m.drill != "" {
 		end.how, end.severity = fmt.Sprintf("drill by %s: %s", m.drill, end.how), futago.SeverityNotice
@@ -341,7 +343,7 @@ func (c *Controller) buried(ctx context.Context, e supervise.Exit) {
 	}
 	if other := c.peer.Load(); other != nil {
 		o := peer.Obituary{
-			Member: c.node.Member, Term: end.last.Term, Led: end.last.Leader == c.node.Member, Cause: end.cause, Detail: end.how, Ago: control.Now().Sub(e.At),
+			Member: c.node.Member, Term: end.last.Term, Led: end.last.Leader == c.node.Member, Cause: end.cause, Detail: end.how, Ago: control.Now().Sub(end.fault),
 			Instance: end.last.Instance,
 		}
 		if err := other.Tell(ctx, o); err != nil {

@@ -151,6 +151,9 @@ func TestDrill(t *testing.T) {
 			return nil
 		})
 		t.Logf("%s:\n%s", kind, out)
+		if regexp.MustCompile(`sent no heartbeat for .*: detect \d\d?\.\d .* ms`).MatchString(out) {
+			t.Error("the failover's time omits the hang")
+		}
 		for _, want := range []string{
 			`manager ` + peer(l) + ` took over from ` + l + `.*(` + why + ` \(drill by token of the local operator|which fell silent).*address [0-9.]+ = [0-9.]+ ms`,
 			`\nwrites +[0-9.]+m?s +[0-9]+ms +(PASS|FAIL)\n`, `\naddress 10.77.0.100 +[0-9.]+m?s +[0-9]+ms +(PASS|FAIL)\n`,

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -101,7 +100,7 @@ func (c *alertListCmd) Run(e *env) error {
 		row(t, "ID", "PRIORITY", zoned("SINCE"), "ALERT", "STATE", "MESSAGE")
 		for _, a := range page.Alerts {
 			p := a.LastProblem()
-			row(t, a.ID, p.Priority, a.Since.Local().Format(time.DateTime), printable(a.Title()), printable(briefState(a.Status())), printable(p.Message))
+			row(t, a.ID, p.Priority, a.Since.Local().Format(time.DateTime), printable(a.Title()), printable(briefState(a)), printable(p.Message))
 		}
 		if page.Next != 0 {
 			row(t, "There are more; raise --limit or add a filter.")
@@ -110,18 +109,19 @@ func (c *alertListCmd) Run(e *env) error {
 }
 
 // briefState keeps a receiver's long reply from widening the table. The alert's details have all of it.
-func briefState(state string) string {
-	const width = 80
-	if len([]rune(state)) > width { // the channels that were not notified come last, and matter most
-		state = notifiedChannels.ReplaceAllString(state, "${1}notified on …, ")
+func briefState(a alert.Alert) string {
+	clip := func(text string, width int) string {
+		if r := []rune(text); len(r) > width {
+			return string(r[:width-1]) + "…"
+		}
+		return text
 	}
-	if r := []rune(state); len(r) > width {
-		return string(r[:width-1]) + "…"
+	a.Withheld, a.Delayed, a.Outcomes = clip(a.Withheld, 70), clip(a.Delayed, 70), slices.Clone(a.Outcomes)
+	for i, o := range a.Outcomes {
+		a.Outcomes[i].Error = clip(o.Error, max(25, 64/len(a.Outcomes)))
 	}
-	return state
+	return a.Status()
 }
-
-var notifiedChannels = regexp.MustCompile(`(^|, )(?:notified on [^\s:,]+, ){2,}`)
 
 type alertScopesCmd struct{}
 

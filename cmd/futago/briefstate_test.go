@@ -3,10 +3,17 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/futago/futago/internal/alert"
 )
 
-func TestBriefStateKeepsTheFailingChannel(t *testing.T) {
-	if got := briefState(strings.Repeat("notified on team, ", 5) + "failing on pager: 403"); got != "notified on …, failing on pager: 403" {
+func TestBriefStateNamesEveryChannel(t *testing.T) {
+	a := alert.Alert{Priority: alert.Critical, Outcomes: []alert.Outcome{
+		{Channel: "chat", State: alert.StateNotified},
+		{Channel: "team", State: alert.StatePartial, Error: strings.Repeat("x", 200)},
+		{Channel: "pager", State: alert.StateFailing, Error: "403"},
+	}}
+	if got := briefState(a); got != "notified on chat, partly notified on team: "+strings.Repeat("x", 24)+"…, failing on pager: 403" {
 		t.Error(got)
 	}
 }

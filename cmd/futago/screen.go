@@ -16,7 +16,7 @@ import (
 var survives = map[futago.Redundancy]string{
 	futago.RedundancyFull:        "any one part may fail",
 	futago.RedundancySurvivesOne: "the service is running, but a part needs attention or is catching up",
-	futago.RedundancyNoSpare:     "the service is running, and the next failure stops it",
+	futago.RedundancyNoSpare:     "the service is running, and the next failure can stop it",
 	futago.RedundancyStoppedSafe: "writes are suspended until a member returns; traps are spooled",
 }
 

@@ -53,7 +53,7 @@ func (s statusBody) Meaning() string {
 	case futago.RedundancySurvivesOne:
 		return "A part is missing, but the service would survive one more failure."
 	case futago.RedundancyNoSpare:
-		return "The service is running. The next failure stops it."
+		return "The service is running. The next failure can stop it."
 	case futago.RedundancyStoppedSafe:
 		return "This manager sees no leader. Unless the other manager leads, nothing is written. Traps wait in the spools."
 	}

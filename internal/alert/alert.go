@@ -300,8 +300,13 @@ func (a *Alert) Status() string {
 		parts = []string{"withheld: " + a.Withheld}
 	}
 	unsent := slices.ContainsFunc(a.Outcomes, func(o Outcome) bool { return o.State != StateNotified })
-	if delivery != "" && (parts == nil || unsent) {
+	switch {
+	case delivery != "" && (parts == nil || unsent):
 		parts = append(parts, delivery)
+	case delivery != "" && a.Open() && a.Ack == nil:
+		parts = append(parts, "notified earlier")
+	case delivery == "" && a.Priority.Closes() && a.Withheld != "" && len(a.Notified)+len(a.Closed) == 0:
+		parts = append(parts, "not notified")
 	}
 	if a.Delayed != "" {
 		parts = append(parts, "delayed: "+a.Delayed)

@@ -32,3 +32,17 @@ func TestStatusNamesChannelsThatDiffer(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusSaysWhetherAWithheldAlertWasSent(t *testing.T) {
+	sent := []Outcome{{State: StateNotified}}
+	for want, a := range map[string]Alert{
+		"withheld: silence":                   {Priority: Critical},
+		"withheld: silence, notified earlier": {Priority: Critical, Outcomes: sent},
+		"resolved after 0s":                   {Priority: OK, Outcomes: sent},
+		"resolved after 0s, not notified":     {Priority: OK},
+	} {
+		if a.Withheld = "silence"; a.Status() != want {
+			t.Errorf("got %q, want %q", a.Status(), want)
+		}
+	}
+}

@@ -152,7 +152,10 @@ func (s *State) recordRoutine(now time.Time, q *queue, result Attempt) {
 		}
 		return
 	case t.Heartbeat > 0:
-		r.running, r.at = false, now.Add(t.Heartbeat)
+		if late := now.Sub(r.at); late < 0 || late > t.Heartbeat/2 { // otherwise the schedule stays, so that delays do not add up
+			r.at = now
+		}
+		r.running, r.at = false, r.at.Add(t.Heartbeat)
 	default:
 		r.alerts = r.alerts[min(len(r.alerts), maxNotices):]
 	}

@@ -229,9 +229,9 @@ func (p *planner) addScope(id futago.FacilityID) error {
 // lack describes a node for which lacksAgent is true.
 func (p *planner) lack() string {
 	if slices.ContainsFunc(p.Template.Monitors, func(m Member) bool { return m.Type().OnAgent }) {
-		return "no agent, which this template needs"
+		return "no agent connected, which this template needs"
 	}
-	return "neither an agent nor WinRM credentials, and this template needs one of them"
+	return "neither a connected agent nor WinRM credentials, and this template needs one of them"
 }
 
 func (p *planner) lacksAgent(n futago.Node) bool {
@@ -270,7 +270,7 @@ func (p *planner) node(name string) (futago.Node, error) {
 	id := futago.FacilityID(name)
 	if n, found := p.Index.Node(id); found {
 		if !n.Unmanaged && p.lacksAgent(n) {
-			p.warnf("node %s has %s; see futago token agent --help", id, p.lack())
+			p.warnf("node %s has %s; start its agent if futago agents lists one, or see futago token agent --help", id, p.lack())
 		}
 		return n, nil
 	}
