@@ -56,7 +56,7 @@ func (m *Manager) leaderTasks(l *leadership) []leaderTask {
 			return m.agents.Conflicts(private.Key{})
 		}, AgentClocks: func() map[string]time.Duration { return m.agents.Skews(private.Key{}) }, Connected: func(node futago.FacilityID) bool {
 			p := m.agents.Monitored(private.Key{}).Presence(node)
-			return p.Connected && !p.Unconfirmed
+			return p.Connected && p.Doubt == ""
 		}}.Run},
 		{run: m.resealStarts},
 		{run: catalog.SecretKeeper{Env: m.taskEnv(), Keys: m.dir.Keys(), Alerts: l.alerts}.Run},

@@ -48,7 +48,13 @@ func (l *loop) failed(err error) time.Duration {
 func (l *loop) stranded(err error) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return !l.others() || l.gives == nil && (l.failures > 1 || !uplink.Passing(err))
+	l.refused = l.gives == nil && !uplink.Passing(err)
+	for _, o := range l.all {
+		if o.refused && !l.refused { // that remains the better explanation
+			return false
+		}
+	}
+	return !l.others() || l.gives == nil && (l.failures > 1 || l.refused)
 }
 
 // withdraw notes that this loop's manager gives no orders. The caller holds mu.

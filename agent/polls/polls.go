@@ -138,6 +138,7 @@ type loop struct {
 	stands   bool // its last poll was answered
 	led      bool // it gave the last orders when it failed
 	spare    bool // the manager has another one's poll, under another address
+	refused  bool // its last poll failed for a lasting reason, and no orders have come since
 	failures int  // polls in a row
 	hints    int  // how many of the last of these said who leads
 }
@@ -274,7 +275,7 @@ func (l *loop) answered(keeps bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.stands, l.spare, l.failures, l.hints, l.came = keeps, !keeps, 0, 0, true
-	if keeps {
+	if l.refused = false; keeps {
 		l.withdraw()
 	}
 }
@@ -284,6 +285,9 @@ func (l *loop) ordered() {
 	l.answered(true)
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	for _, o := range l.all {
+		o.refused = false
+	}
 	if l.leads, l.gives = l, l; l.manager != l.named {
 		l.named = ""
 	}

@@ -17,6 +17,7 @@ func TestFailed_Stranded(t *testing.T) {
 		"the leader is unreachable":     {func(a, _ *loop) { a.failed(errSilence); a.failed(errSilence) }, 1},
 		"the new leader is unreachable": {func(a, b *loop) { b.failed(errSilence); a.answered(true); b.failed(errSilence) }, 1},
 		"the standby is unreachable":    {func(_, b *loop) { b.failed(errSilence); b.failed(refused) }, 0},
+		"a refusal outlasts silence":    {func(a, b *loop) { a.failed(refused); b.failed(errSilence) }, 1},
 		"a failover":                    {func(a, b *loop) { a.failed(errSilence); b.ordered(); a.failed(errSilence) }, 0},
 	} {
 		k, all := newKeeper(t, "a:7700", "b:7700")

@@ -108,8 +108,8 @@ type Line struct {
 // Presence is what the leader knows about a node's agent.
 type Presence struct {
 	Connected bool
-	// Unconfirmed says that the connection is a poll from before this leadership, which a hung agent has too.
-	Unconfirmed bool
+	// Doubt says why an agent that still counts as connected may be gone.
+	Doubt string
 	// Capable says that the agent can run monitors.
 	Capable bool
 	// Relays says that it is connected, and can run the checks of other nodes.

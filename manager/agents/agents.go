@@ -291,6 +291,9 @@ func (l *List) arrive(v *visit, a futago.Agent, p futago.AgentPoll, from netip.A
 		l.all[a.ID] = s
 		l.endClone(a, from)
 		defer l.succeed(s)
+		if l.counted && a.EnrolledAt.Before(l.began) { // it was reported as not connected
+			l.back = append(l.back, a.Name)
+		}
 	} else if err := l.again(s, p, from, now); err != nil {
 		return err
 	}

@@ -75,6 +75,7 @@ func TestTrialNamesRivalsUntilTheyLeave(t *testing.T) {
 		want(t, o.Problem, "agent hosta serves X, too")
 		a.leave(false)
 		want(t, l.Status(w.enrolled)[0].Problem, "it has not reconnected yet: its connection was closed")
+		want(t, l.Monitored(private.Key{}).Presence("A").Doubt, "its connection was closed")
 		if o, _ = b.must(); o.Problem != "" {
 			t.Error(o.Problem)
 		}
@@ -106,13 +107,28 @@ func TestParkedPollIsNoSignOfLife(t *testing.T) {
 		h := newParker(t, w, l)
 		h.later()
 		l.Begin()
-		time.Sleep(patience)
+		time.Sleep(time.Millisecond)
 		want(t, l.Status(w.enrolled)[0].Problem, "it has not responded to the leader yet")
 		before := l.Monitored(private.Key{}).Presence("A")
 		h.poll.Hold = 0
 		h.must()
-		if after := l.Monitored(private.Key{}).Presence("A"); !before.Unconfirmed || after.Unconfirmed || l.Status(w.enrolled)[0].Problem != "" {
+		if after := l.Monitored(private.Key{}).Presence("A"); before.Doubt == "" || after.Doubt != "" || l.Status(w.enrolled)[0].Problem != "" {
 			t.Errorf("%+v, then %+v", before, after)
 		}
+	})
+}
+
+func TestLateAgentIsReportedBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld()
+		l := w.list()
+		h := newHost(t, w, l, "hosta", "192.0.2.1")
+		time.Sleep(time.Second)
+		l.Begin()
+		time.Sleep(2 * comeBack)
+		l.look(t.Context())
+		h.must()
+		l.look(t.Context())
+		wantReports(t, w, "have not connected", "reconnected: hosta")
 	})
 }

@@ -37,8 +37,11 @@ func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
 	if list := l.serving[node]; len(list) > 0 {
 		// Each agent of the node gets its plan, so all must be able to relay.
 		relays := !slices.ContainsFunc(list, func(s *session) bool { return !slices.Contains(s.poll.Capabilities, capability.Relay) })
-		confirmed := slices.ContainsFunc(list, func(s *session) bool { return s.timed })
-		return monitoring.Presence{Connected: true, Unconfirmed: !confirmed, Capable: list[0].monitors(), Relays: relays, Since: list[0].since, Polled: list[0].last}
+		doubt := list[0].doubt()
+		if slices.ContainsFunc(list, func(s *session) bool { return s.doubt() == "" }) {
+			doubt = ""
+		}
+		return monitoring.Presence{Connected: true, Doubt: doubt, Capable: list[0].monitors(), Relays: relays, Since: list[0].since, Polled: list[0].last}
 	}
 	return monitoring.Presence{Expected: !l.counted && !l.lost[node], Mismatch: l.mismatch(node), Unmatched: l.mismatched().idle}
 }

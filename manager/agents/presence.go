@@ -211,12 +211,7 @@ func (l *List) status(a futago.Agent) futago.AgentStatus {
 		}
 		return st
 	}
-	problems := []string{s.problem, l.wrongPlatform(s)}
-	if s.left != "" {
-		problems = append(problems, "it has not reconnected yet: "+s.left)
-	} else if s.here == nil && s.poll.Hold > 0 && time.Since(s.replied) > patience/2 {
-		problems = append(problems, "it has not responded to the leader yet")
-	}
+	problems := []string{s.problem, l.wrongPlatform(s), s.doubt()}
 	for _, n := range s.serves {
 		for _, o := range l.serving[n] {
 			if o != s && l.doubled[n] {
@@ -232,4 +227,16 @@ func (l *List) status(a futago.Agent) futago.AgentStatus {
 	}
 	st.Problem = join(problems...)
 	return st
+}
+
+// doubt says why an agent that is not missed yet may be gone. A poll that was parked is no sign of
+// life, because a hung agent has one too. The caller holds mu.
+func (s *session) doubt() string {
+	switch silence := time.Since(s.replied); {
+	case s.left != "":
+		return "it has not reconnected yet: " + s.left
+	case !s.timed && silence > 0, s.here == nil && s.poll.Hold > 0 && silence > patience:
+		return "it has not responded to the leader yet"
+	}
+	return ""
 }

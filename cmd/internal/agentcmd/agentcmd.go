@@ -336,7 +336,11 @@ func (s *statusOutput) print(w io.Writer) {
 	line("Runs", "%d active, %d queued, %d refused, %d results dropped", len(s.InHand), s.Waiting, s.Refused, s.Dropped)
 	line("Files", "%d paths watched, %d reports queued, %d refused", s.Files.Paths, s.Files.Waiting, s.Files.Refused)
 	for _, r := range s.InHand {
-		line("", "%s\t%s\t%s since %s", r.Run, r.Facility, r.State, when(r.Since))
+		since := " since "
+		if r.State == "reporting result" {
+			since = "; ordered at "
+		}
+		line("", "%s\t%s\t%s", r.Run, r.Facility, r.State+since+when(r.Since))
 	}
 }
 

@@ -18,14 +18,14 @@ func (a *proddedAgent) Presence(futago.FacilityID) monitoring.Presence { return 
 func (a *proddedAgent) Prod(...futago.FacilityID)                      { a.prods++ }
 
 func TestAgentCheckNeedsASignOfLife(t *testing.T) {
-	agent := &proddedAgent{presence: monitoring.Presence{Connected: true, Capable: true, Unconfirmed: true, Polled: time.Now()}}
+	agent := &proddedAgent{presence: monitoring.Presence{Connected: true, Capable: true, Doubt: "silent", Polled: time.Now()}}
 	e := &Engine{o: Options{Agents: agent}}
 	e.config.Store(&config{})
 	check := e.agentChecker("n1", true)
 	if r := check(t.Context()); r[0].Outcome != monitoring.Pending || agent.prods != 0 {
 		t.Errorf("with a poll from before the failover: %+v after %d requests", r, agent.prods)
 	}
-	agent.presence.Unconfirmed, agent.presence.Polled = false, time.Now().Add(-quietAgent)
+	agent.presence.Doubt, agent.presence.Polled = "", time.Now().Add(-quietAgent)
 	if r := check(t.Context()); r[0].Outcome != "" || agent.prods != 1 {
 		t.Errorf("with an old poll: %+v after %d requests", r, agent.prods)
 	}

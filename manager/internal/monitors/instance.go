@@ -193,8 +193,8 @@ func (e *Engine) agentChecker(node futago.FacilityID, probe bool) monitoring.Che
 			e.o.Agents.Prod(node)
 		}
 		switch fault := e.relayFault(node, p); {
-		case p.Unconfirmed:
-			return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for the agent to connect to this leader"}}
+		case p.Doubt != "":
+			return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for the agent: " + p.Doubt}}
 		case fault != "":
 			return monitoring.Unknown(fault)
 		case p.Connected && !p.Capable && len(e.config.Load().plans[node].assignments) > 0:
@@ -206,7 +206,7 @@ func (e *Engine) agentChecker(node futago.FacilityID, probe bool) monitoring.Che
 		case p.Expected && !seen:
 			return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for the agent to connect to this leader"}}
 		}
-		message := cmp.Or(p.Mismatch, "no agent is connected: it is down, hung or unreachable; see futago agents")
+		message := cmp.Or(p.Mismatch, "no agent is connected: it is down, hung, unreachable or not enrolled; see futago agents")
 		return monitoring.Result{monitoring.Item{Outcome: monitoring.Failed, Message: message}.With("connected", 0)}
 	}
 }
