@@ -22,7 +22,7 @@ func TestEnrol_WhileRunning(t *testing.T) {
 	if out := h.futago("agent", "enrol", "--force", "--config", h.config, s.token(s.leader)); !strings.Contains(out, "switches to this identity") {
 		t.Error(out)
 	}
-	h.futago("agent", "check", "--config", h.config) // waits for the switch
+	h.futago("agent", "check", "--running", "--config", h.config) // waits for the switch
 	if out := h.futago("agent", "status", "-o", "json", "--config", h.config); !strings.Contains(out, `"id": "`+s.enrolled[1]) {
 		t.Errorf("not agent %s: %s", s.enrolled[1], out)
 	}
@@ -42,6 +42,9 @@ func TestCheck_Enrolment(t *testing.T) {
 	out := h.futago("agent", "check", "--config", h.config)
 	if !strings.HasPrefix(out, "ok      enrolled") || !strings.Contains(out, "only the leader checks the enrolment") || !strings.Contains(out, "note    agent: not running") {
 		t.Error(out)
+	}
+	if out, err := h.command("agent", "check", "--running", "--config", h.config).CombinedOutput(); err == nil {
+		t.Errorf("a stopped agent passes: %s", out)
 	}
 	s.mu.Lock()
 	s.leader.lags = true

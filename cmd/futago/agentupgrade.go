@@ -60,7 +60,7 @@ func (c *agentUpgradeCmd) Run(e *env) error {
 	}
 	count := map[agentfleet.Outcome]int{}
 	for _, h := range hosts {
-		if count[h.Outcome]++; h.Outcome == agentfleet.Outdated && c.DryRun {
+		if count[h.Outcome]++; h.Outcome == agentfleet.Outdated {
 			u.Done(h)
 		}
 	}

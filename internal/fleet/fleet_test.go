@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -83,5 +84,17 @@ func TestInterruptedInspectionIsNoFailure(t *testing.T) {
 	h, u := &Host{Outcome: Outdated}, Upgrade{Cluster: interrupted{cancel: cancel}, Done: func(*Host) {}}
 	if u.Inspect(ctx, []*Host{h}); h.Outcome != Unreachable {
 		t.Errorf("%+v", h)
+	}
+}
+
+func TestOldAgentSaysThatACrashChangedNothing(t *testing.T) {
+	program := filepath.Join(t.TempDir(), "new")
+	if err := os.WriteFile(program, []byte("#!/bin/sh\nkill -KILL $$\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", replaceLinux)
+	cmd.Env = append(os.Environ(), "FUTAGO_PROGRAM=", "FUTAGO_UPGRADE="+program)
+	if out, err := cmd.CombinedOutput(); err == nil || !strings.Contains(string(out), "nothing was changed") {
+		t.Errorf("%v: %s", err, out)
 	}
 }

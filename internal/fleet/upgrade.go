@@ -114,10 +114,13 @@ echo machine=x86_64
 if defined FUTAGO_PROGRAM "%FUTAGO_PROGRAM%" agent replace
 `
 	replaceLinux = `trap 'rm -f "$FUTAGO_UPGRADE"' EXIT
+[ -n "$FUTAGO_PROGRAM" ] || "$FUTAGO_UPGRADE" --version >/dev/null || { echo "(the new program does not run here; nothing was changed)" >&2; exit 1; }
 "${FUTAGO_PROGRAM:-$FUTAGO_UPGRADE}" agent replace --timeout "$FUTAGO_WAIT" "$FUTAGO_UPGRADE"
 `
 	replaceWindows = `@echo off
 if not defined FUTAGO_PROGRAM set "FUTAGO_PROGRAM=%FUTAGO_UPGRADE%"
+"%FUTAGO_PROGRAM%" --version >nul
+if not %ERRORLEVEL%==0 echo the new program does not run here; nothing was changed 1>&2
 "%FUTAGO_PROGRAM%" agent replace --timeout %FUTAGO_WAIT% "%FUTAGO_UPGRADE%"
 set code=%ERRORLEVEL%
 del "%FUTAGO_UPGRADE%"

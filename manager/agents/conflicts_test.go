@@ -97,6 +97,11 @@ func TestNewIdentityTakesOverAtOnce(t *testing.T) {
 		if got := l.Status([]futago.Agent{old.Agent, next.Agent}); len(got[0].Serves) != 0 || len(got[1].Serves) != 1 {
 			t.Errorf("%+v", got)
 		}
+		next.begin()
+		time.Sleep(time.Minute)
+		l.look(t.Context())
+		wantReports(t, w)
+		want(t, l.Status(w.enrolled)[0].Problem, "its host was enrolled again")
 	})
 }
 

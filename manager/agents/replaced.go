@@ -22,6 +22,7 @@ func (l *List) succeed(s *session) {
 	for _, n := range s.serves {
 		for _, o := range slices.Clone(l.serving[n]) {
 			if o.left != "" && o.from == s.from && o.agent.Name == s.agent.Name {
+				o.missed, o.left = true, leftSucceeded // without an event, because the host is there
 				l.assign(o, nil, "")
 			}
 		}

@@ -139,6 +139,8 @@ var errLeft = futago.Errorf(futago.CodeUnavailable, "the agent disconnected")
 const (
 	leftClosed = "its connection was closed"
 	leftSilent = "its host does not answer"
+
+	leftSucceeded = "its host was enrolled again"
 )
 
 // leave ends a poll whose agent has left before it had the answer.

@@ -204,7 +204,10 @@ func (c *execCmd) Run(*Env) error {
 	return err
 }
 
-type checkCmd struct{ configFlag }
+type checkCmd struct {
+	configFlag
+	Running bool `help:"Also fail if the agent is not running; for monitoring."`
+}
 
 // Run prints the steps as they are made.
 func (c *checkCmd) Run(e *Env) error {
@@ -212,7 +215,7 @@ func (c *checkCmd) Run(e *Env) error {
 	if err != nil {
 		return err
 	}
-	return agent.Check(e.Ctx, cfg, func(s agent.Step) {
+	err = agent.Check(e.Ctx, cfg, func(s agent.Step) {
 		state := "ok    "
 		if s.Err != nil {
 			state, s.Detail = "FAILED", s.Err.Error()
@@ -221,6 +224,10 @@ func (c *checkCmd) Run(e *Env) error {
 		}
 		fmt.Fprintf(e.Out, "%s  %s: %s\n", state, s.Name, s.Detail)
 	})
+	if err == nil && c.Running && !journal.InUse(private.Key{}, cfg.DataDir) {
+		return futago.Errorf(futago.CodeUnavailable, "the agent is not running").WithAction("start it with futago agent install, or see its log")
+	}
+	return err
 }
 
 type installCmd struct {
