@@ -91,16 +91,18 @@ func (m *Manager) Reseal(ctx context.Context) ([]futago.JobUnit, []futago.Trigge
 // Store commits an audit entry and objects as they are, as an earlier release would have.
 func (m *Manager) Store(ctx context.Context, e access.Entry, docs ...record.Doc) error {
 	m.trail.Add(e)
-	for _, d := range docs {
+	for len(docs) > 0 {
 		editor, err := service{m}.editor(httpapi.Actor{Name: "eve", Local: true, Proposal: newProposalID()})
 		if err != nil {
 			return err
 		}
 		b, err := record.Begin(ctx, editor.Replica.Records(), record.Configuration)
-		if b.Writes = []record.Doc{d}; err == nil {
+		if b.Writes = docs[:1:1]; err == nil {
 			err = editor.Rewrite(ctx, &b)
 		}
-		if err != nil {
+		if err == nil {
+			docs = docs[1:]
+		} else if futago.CodeOf(err) != futago.CodeConflict { // the leader may be rewriting the previous object
 			return err
 		}
 	}

@@ -168,6 +168,8 @@ func TestGroups_HostSilent(t *testing.T) {
 	a, b := s.run(futago.MemberA), s.run(futago.MemberB)
 	s.putGroup(futago.MemberA, "files")
 	first := s.awaitGroup(futago.MemberA, "files", a, futago.MemberA)
+	before, err := s.status(futago.MemberA)
+	s.must(err)
 	a.end()
 	begun := time.Now()
 	now := s.awaitGroup(futago.MemberA, "files", b, futago.MemberB)
@@ -177,6 +179,9 @@ func TestGroups_HostSilent(t *testing.T) {
 	s.recorded(futago.MemberA, "group files: host a is silent (the host is reachable: check futago-groups there); it moves to b")
 	standby := s.leader(futago.MemberA).Peer()
 	if on, _, err := s.manager(standby).GroupReports(t.Context()); err != nil || len(on) != 2 {
+		if st, err := s.status(standby); err == nil && st.Term != before.Term {
+			tier.Missedf(t, "missed heartbeats caused an election, and a new leader has no report of the silent host")
+		}
 		t.Errorf("the standby knows %+v, %v", on, err)
 	}
 }
