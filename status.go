@@ -44,6 +44,8 @@ type ClusterStatus struct {
 	// BarredHosts those hosts that are to run none.
 	Groups      []GroupPlace     `json:"groups,omitempty"`
 	BarredHosts []GroupHostState `json:"barred_hosts,omitempty"`
+	// GroupsUnknown says why Groups and BarredHosts may be incomplete.
+	GroupsUnknown string `json:"groups_unknown,omitempty"`
 	// Budget is what the configuration uses and may use; nil while it is not known.
 	Budget *Budget `json:"budget,omitempty"`
 	// ReportedBy is the member that answered, at its time Now.

@@ -262,7 +262,7 @@ func (k *check) trouble(s *Status) string {
 	case s.PolledAt.IsZero():
 		return "no leader has answered its polls"
 	case s.PolledAt.Equal(k.stale):
-		return "it does not respond to the leader: it hangs, has lost its connection or uses an earlier enrolment"
+		return "it does not respond to the leader: it hangs, has lost its connection, uses an earlier enrolment or cannot write to " + k.c.DataDir
 	}
 	return ""
 }

@@ -2,7 +2,6 @@ package manager
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -52,7 +51,7 @@ func (s service) definedGroups(ctx context.Context) (list []futago.GroupStatus, 
 		}
 		heard.Fill(&st)
 		if unheard != nil {
-			st.Problem = "the status of its hosts is unknown: " + unheard.Error()
+			st.Problem = hostsUnknown + unheard.Error()
 		}
 		list = append(list, st)
 	}
@@ -189,40 +188,6 @@ func (s service) stepOn(ctx context.Context, a httpapi.Actor, next func(context.
 		case <-time.After(changePause):
 		case <-ctx.Done():
 			return err
-		}
-	}
-}
-
-// placeGroups fills in what a status says of groups.
-func (m *Manager) placeGroups(ctx context.Context, st *futago.ClusterStatus) {
-	ses, err := m.session()
-	if err != nil {
-		return // this member's own state says why
-	}
-	list, err := service{m}.definedGroups(ctx)
-	if err != nil {
-		m.log.Debug("cannot read the groups for the status", "err", err)
-	}
-	for i := range list {
-		g := &list[i]
-		place := futago.GroupPlace{Group: g.Name, Host: g.State.Host, Phase: g.Whole(), Needs: g.Needs()}
-		for _, on := range g.On {
-			if on.Unfit != "" && on.Host != place.Host && g.State.Wanted {
-				place.Unfit = fmt.Sprintf("host %s cannot take over group %s: %s", on.Host, g.Name, on.Unfit)
-				st.Advice = append(st.Advice, place.Unfit)
-			}
-		}
-		if st.Groups = append(st.Groups, place); len(g.State.Paused) > 0 {
-			st.Advice = append(st.Advice, fmt.Sprintf("group %s has paused monitors: run futago groups continue %[1]s after the maintenance", g.Name))
-		}
-	}
-	hosts, err := ses.groupHosts(ctx)
-	if err != nil {
-		m.log.Debug("cannot read the group hosts for the status", "err", err)
-	}
-	for _, h := range hosts {
-		if h.Barred {
-			st.BarredHosts = append(st.BarredHosts, h)
 		}
 	}
 }

@@ -77,6 +77,7 @@ func TestGroupProblem(t *testing.T) {
 		"down":  {Groups: []futago.GroupPlace{{Group: "web"}, {Needs: "down"}}},
 		"unfit": {Groups: []futago.GroupPlace{{Unfit: "unfit"}}},
 
+		"cannot read the failover groups":      {GroupsUnknown: "cannot read the failover groups"},
 		"host a is barred from running groups": {BarredHosts: []futago.GroupHostState{{Host: "a"}}},
 	} {
 		if got := groupProblem(&st); got != want {

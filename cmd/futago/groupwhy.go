@@ -55,9 +55,9 @@ func (c *groupsWhyCmd) history(e *env, cl *client.Client) ([]groupStep, error) {
 		return steps, err
 	}
 	oldest := steps[len(steps)-1].Event
-	bars, err := c.search(e, cl, futago.EventQuery{Kinds: []futago.Kind{futago.KindInternal}, Text: "host groups"}, func(ev *futago.Event) (string, bool) {
+	bars, err := c.search(e, cl, futago.EventQuery{Kinds: []futago.Kind{futago.KindInternal}, Text: "host groups", After: oldest}, func(ev *futago.Event) (string, bool) {
 		t := &ev.Trap
-		return t.Message, ev.ID > oldest && t.Own != nil && t.Own.Topic == futago.GroupTopic && strings.HasPrefix(t.Message, "host ")
+		return t.Message, t.Own != nil && t.Own.Topic == futago.GroupTopic && strings.HasPrefix(t.Message, "host ")
 	})
 	steps = append(steps, bars...)
 	slices.SortFunc(steps, func(a, b groupStep) int { return cmp.Compare(b.Event, a.Event) })

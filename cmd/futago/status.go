@@ -64,7 +64,7 @@ func (c *statusCmd) Run(e *env) error {
 	return nil
 }
 
-// groupProblem returns the first reason why a group is down or unprotected.
+// groupProblem returns the first reason why a group is, or may be, down or unprotected.
 func groupProblem(st *futago.ClusterStatus) string {
 	for _, g := range st.Groups {
 		if problem := cmp.Or(g.Needs, g.Unfit); problem != "" {
@@ -74,7 +74,7 @@ func groupProblem(st *futago.ClusterStatus) string {
 	if len(st.BarredHosts) > 0 {
 		return fmt.Sprintf("host %s is barred from running groups", st.BarredHosts[0].Host)
 	}
-	return ""
+	return st.GroupsUnknown
 }
 
 // hostAlone shows what the controller of this host knows while its manager does not
