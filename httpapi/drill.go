@@ -9,6 +9,9 @@ import (
 	"github.com/futago/futago"
 )
 
+// drillProbe is the nonexistent token that a drill deletes to measure the write pause.
+const drillProbe = "drill"
+
 // DrillRequest orders a drill.
 type DrillRequest struct {
 	Kind  futago.DrillKind `json:"kind"`

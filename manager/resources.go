@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
@@ -34,7 +35,24 @@ func (s service) editor(a httpapi.Actor) (catalog.Editor, error) {
 		Propose: func(ctx context.Context, id command.ID, p command.Proposal) error {
 			return s.propose(ctx, p, httpapi.Actor{Name: a.Name, Local: a.Local, Proposal: id})
 		},
+		AwaitLeader: func(ctx context.Context) error { return awaitCurrent(ctx, ses) },
 	}, nil
+}
+
+// awaitCurrent waits, for as long as a proposal would, until the replica leads or follows a leader.
+func awaitCurrent(ctx context.Context, ses *session) error {
+	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
+	defer cancel()
+	for ; ctx.Err() == nil; sleep(ctx, 2*time.Millisecond) {
+		if halted := ses.halted.Load(); halted != nil {
+			return haltedError(halted)
+		}
+		if leader, known := ses.raft.Leader(); ses.raft.Acting() || known && leader != ses.raft.Member() {
+			return nil
+		}
+	}
+	return futago.Errorf(futago.CodeUnavailable, "no leader accepted the change in time; nothing was changed").
+		WithAction("see futago status for what is missing, then repeat")
 }
 
 func (s service) ListObjects(ctx context.Context, k resource.Kind, r record.Range) ([]resource.Object, error) {

@@ -301,7 +301,12 @@ func (s service) PutToken(ctx context.Context, a httpapi.Actor, t futago.Token) 
 }
 
 func (s service) DeleteToken(ctx context.Context, a httpapi.Actor, id string) error {
-	return removeObject(ctx, s, a, kinds.Tokens, id)
+	err := removeObject(ctx, s, a, kinds.Tokens, id)
+	if futago.CodeOf(err) == futago.CodeNotFound && !resource.RequestOf(ctx).DryRun {
+		// The drill of every release counts this reply as a committed write, so it must come from the log.
+		return s.propose(ctx, &command.DeleteToken{TokenID: id}, a)
+	}
+	return err
 }
 
 func (s service) IssueJoinToken(ctx context.Context, id futago.MemberID, ttl time.Duration) (string, error) {

@@ -127,7 +127,11 @@ func showDrill(t *tabwriter.Writer, r drill.Report, verbose bool) {
 		promised = r.Drill.Promise.D().String()
 	}
 	for _, m := range r.Measures {
-		row(t, m.What, m.Pause.D().Round(time.Millisecond), promised, verdict(r.Passed(m)))
+		result := "not judged"
+		if r.Drill.Promise > 0 {
+			result = verdict(r.Passed(m))
+		}
+		row(t, m.What, m.Pause.D().Round(time.Millisecond), promised, result)
 	}
 	row(t, "spooled traps", fmt.Sprintf("peak %d, %d now", r.Spooled, r.Waiting), "0 now", verdict(r.Waiting == 0))
 	full := "not yet"

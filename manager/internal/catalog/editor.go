@@ -55,6 +55,9 @@ type Editor struct {
 	ID command.ID
 	// Propose returns once the entry is applied here, also if apply refused it.
 	Propose func(context.Context, command.ID, command.Proposal) error
+	// AwaitLeader, if set, returns once the replica has a leader. Without one it may be outdated,
+	// and "not found" or "nothing to change" would be a guess.
+	AwaitLeader func(context.Context) error
 	// Require fails, naming the manager to upgrade, unless the cluster has a version.
 	Require func(context.Context, clusterversion.Version) error
 }
@@ -114,13 +117,18 @@ func (e Editor) edit(ctx context.Context, prepare func(ctx context.Context, repe
 func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, repeated bool) (plan, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, editTimeout)
 	defer cancel()
+	request := resource.RequestOf(ctx)
+	if e.AwaitLeader != nil && !request.DryRun {
+		if err := e.AwaitLeader(ctx); err != nil {
+			return err
+		}
+	}
 	select {
 	case e.Turn <- struct{}{}:
 		defer func() { <-e.Turn }()
 	case <-ctx.Done():
 		return futago.Errorf(futago.CodeUnavailable, "too many configuration changes are waiting").WithAction("try again")
 	}
-	request := resource.RequestOf(ctx)
 	repeated, err := e.Replica.Store.Remembered(ctx, private.Key{}, e.ID)
 	if err != nil {
 		return err
