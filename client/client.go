@@ -65,6 +65,7 @@ func New(cfg Config) (*Client, error) {
 	}
 	c := &Client{cfg: cfg}
 	tr := &http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute, ForceAttemptHTTP2: true, DialContext: cfg.Dial}
+	tr.TLSHandshakeTimeout = 2 * cfg.Timeout // a handshake outlives a request that has timed out
 	if cfg.Dial == nil { // a dial must fail before its request does, to be recognised
 		tr.DialContext = hurried((&net.Dialer{Timeout: cfg.Timeout * 2 / 3}).DialContext)
 	}

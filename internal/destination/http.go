@@ -42,6 +42,7 @@ type Client struct {
 // dial may be nil.
 func NewClient(d *Destination, dial Dial) *Client {
 	transport := &http.Transport{DialContext: dial, TLSClientConfig: d.Config(""), IdleConnTimeout: 2 * time.Second}
+	transport.TLSHandshakeTimeout = sendTimeout + time.Second // a handshake outlives a request that has timed out
 	if dial == nil {
 		transport.Proxy = http.ProxyFromEnvironment
 	}

@@ -48,6 +48,7 @@ func (e Endpoint) validate() error {
 // httpClient follows no redirect: that would turn a POST into a GET and report success.
 func (s *Sender) httpClient(c *Channel) *http.Client {
 	transport := &http.Transport{DialContext: s.Dial, TLSClientConfig: c.tlsConfig(""), DisableKeepAlives: true}
+	transport.TLSHandshakeTimeout = c.timeout() + time.Second // a handshake outlives a request that has timed out
 	if s.Dial == nil {
 		transport.Proxy = http.ProxyFromEnvironment
 	}

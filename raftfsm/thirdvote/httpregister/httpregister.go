@@ -79,7 +79,7 @@ func New(o Options) (*Register, error) {
 		dial = (&net.Dialer{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: keepAlive, Interval: keepAlive, Count: 3}}).DialContext
 	}
 	tr := &http.Transport{
-		DialTLSContext:         dialTLS(dial, pin),
+		DialTLSContext:         dialTLS(dial, pin, max(o.Timeout, DefaultTimeout)),
 		TLSNextProto:           map[string]func(string, *tls.Conn) http.RoundTripper{},
 		MaxIdleConnsPerHost:    maxIdleConns,
 		IdleConnTimeout:        idleTimeout,
@@ -111,8 +111,10 @@ func (r *Register) Close() error {
 // dialTLS connects and checks that the other end has the key that the pin
 // names. Name and dates in the certificate do not matter: the key alone is
 // the identity of a witness.
-func dialTLS(dial func(ctx context.Context, network, address string) (net.Conn, error), pin [sha256.Size]byte) func(ctx context.Context, network, address string) (net.Conn, error) {
+func dialTLS(dial func(ctx context.Context, network, address string) (net.Conn, error), pin [sha256.Size]byte, timeout time.Duration) func(ctx context.Context, network, address string) (net.Conn, error) {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		ctx, cancel := context.WithTimeout(ctx, timeout) // the transport does not pass on the request's deadline
+		defer cancel()
 		raw, err := dial(ctx, network, address)
 		if err != nil {
 			return nil, err
