@@ -59,6 +59,26 @@ used_percent is 40%
 	}
 }
 
+func TestSubjectOfMixedMessage(t *testing.T) {
+	notice := func(name string, p alert.Priority) alert.Notice {
+		return alert.Notice{Subject: alert.Subject{Name: name}, Priority: p}
+	}
+	over, ok := notice("over", alert.Critical), notice("ok", alert.OK)
+	over.EndedAt = recovery().Alerts[0].EndedAt
+	for want, list := range map[string][]alert.Notice{
+		"[CRITICAL] load and 2 more":       {over, notice("load", alert.Critical), notice("disk", alert.Warning)},
+		"[WARNING] disk and 1 more":        {over, notice("disk", alert.Warning)},
+		"[CRITICAL, OVER] over and 1 more": {over, ok},
+		"[REMOVED] gone and 1 more":        {ok, notice("gone", alert.Removed)},
+		"[INFO] news and 1 more":           {ok, notice("news", alert.Info)},
+		"[OK] ok and 1 more":               {ok, ok},
+	} {
+		if l := must(new(Channel).compose(alert.Message{Alerts: list})); l.Subject != want || l.Alert.Name != list[0].Name {
+			t.Errorf("subject %q, want %q; the worst alert is %s", l.Subject, want, l.Alert.Name)
+		}
+	}
+}
+
 func TestMailHeaders(t *testing.T) {
 	c := channel(t, "{time_zone: Asia/Tokyo, mail: {servers: 'x:25', from: f@example.com, to: a@example.com, cc: b@example.com}}")
 	var out strings.Builder

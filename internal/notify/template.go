@@ -37,13 +37,27 @@ type letter struct {
 
 func (c *Channel) compose(m alert.Message) (*letter, error) {
 	l := &letter{Message: m, Alert: m.Alerts[0], channel: c}
-	subject, err := l.render("subject", cmp.Or(c.Subject, l.language().subject))
+	head := *l
+	if c.Subject == "" {
+		head.Alert = headline(m.Alerts)
+	}
+	subject, err := head.render("subject", cmp.Or(c.Subject, l.language().subject))
 	if err != nil {
 		return nil, err
 	}
 	l.Subject = cut(oneLine(subject), maxSubject)
 	l.Text, err = l.render("text", cmp.Or(c.Text, l.language().text))
 	return l, err
+}
+
+// headline chooses the alert for the default subject from a list that starts with the worst.
+// The subject must not say OVER while a problem is open, or OK unless everything has recovered.
+func headline(list []alert.Notice) alert.Notice {
+	i := slices.IndexFunc(list, func(n alert.Notice) bool { return n.Priority.Rank() > 0 && !n.Over() })
+	if i < 0 {
+		i = slices.IndexFunc(list, func(n alert.Notice) bool { return n.Priority != alert.OK })
+	}
+	return list[max(i, 0)]
 }
 
 func (l *letter) language() language {
