@@ -1493,6 +1493,8 @@ components:
           type:
             - array
             - "null"
+        groups_unknown:
+          type: string
         last_switch:
           $ref: "#/components/schemas/Switch"
         leader:

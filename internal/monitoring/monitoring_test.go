@@ -86,6 +86,7 @@ func TestStateChanges(t *testing.T) {
 		"recovery threshold":          {"", "80 81 85 91 75 70 75", "- warning - critical warning ok -"},
 		"a failure has no hysteresis": {"", "failed 75", "critical ok"},
 		"confirmation":                {"confirm: 3", "95 95 75 95 85 95 10", "- - - - - critical ok"},
+		"confirmation across gaps":    {"confirm: 2", "95 no-data 95 no-data 95 no-data 1", "- unknown - - critical - ok"},
 		"no data is not a recovery":   {"", "95 no-data no-data pending 75 1", "critical unknown - - warning ok"},
 		"an outage keeps items":       {"", "a:95,b:1 failed a:95,b:1 b:1", "a:critical critical ok a:removed"},
 		"unused ports":                {"failure: warning", "a:down,b:pending a:down,b:down a:1,b:1 a:down,b:1", "- b:warning b:ok a:warning"},

@@ -224,7 +224,10 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	exact := len(exceeded) > 0 && (measured || i.exact && !i.resend)
 	changed = v.Priority != i.priority || v.NoData != i.noData || i.resend || i.otherRecovery(p, exceeded) || exact != i.exact
 	i.exact = exact
-	i.priority, i.noData, i.exceeded, i.streak, i.resend = v.Priority, v.NoData, exceeded, 0, false
+	if !v.NoData || !i.noData { // more missing data does not refute the bad results in between
+		i.streak = 0
+	}
+	i.priority, i.noData, i.exceeded, i.resend = v.Priority, v.NoData, exceeded, false
 	return changed
 }
 

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os/exec"
 	"strings"
+	"syscall"
 	"time"
 
 	"golang.org/x/text/encoding/unicode"
@@ -88,6 +89,8 @@ func execute(ctx context.Context, c *monitoring.Command, setting string) (output
 	switch err := cmd.Run(); {
 	case ctx.Err() != nil:
 		return output{stdout: stdout.text(setting)}, fmt.Errorf("%s %w", c.Run[0], errTimeout)
+	case errors.Is(err, syscall.ENOEXEC):
+		return output{}, fmt.Errorf("%s is not a program for this host; a script must start with a line such as #!/bin/sh", c.Run[0])
 	case cmd.ProcessState.ExitCode() < 0:
 		return output{}, fmt.Errorf("%s failed: %w", c.Run[0], err)
 	}
@@ -127,8 +130,21 @@ func measureCommand(c *monitoring.Command, setting string, mask *monitoring.Mask
 		if err == nil && c.Delta {
 			previous = subtract(r, previous)
 		}
-		return r.OrUnknown(c.Run[0] + " printed no values"), err
+		return withStderr(r.OrUnknown(c.Run[0]+" printed no values"), mask, out.stderr), err
 	}
+}
+
+// withStderr shows what a program complained of although it exited with 0, as a pipeline does whose first command fails.
+func withStderr(r monitoring.Result, mask *monitoring.Mask, stderr string) monitoring.Result {
+	const limit = 200 // bytes, for each item
+	if stderr == "" {
+		return r
+	}
+	note := "stderr: " + monitoring.Clip(mask.Err(errors.New(stderr)).Error(), limit)
+	for i := range r {
+		r[i].Message = strings.TrimPrefix(r[i].Message+"; "+note, "; ")
+	}
+	return r
 }
 
 // subtract replaces values with their differences, and returns the original ones.

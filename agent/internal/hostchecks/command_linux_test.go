@@ -15,6 +15,8 @@ func TestCommand_MasksItsEnvironment(t *testing.T) {
 		{"", `echo "login with $PASSWORD" >&2; exit 3`},
 		{"values", `echo "login with $PASSWORD" >&2; exit 1`},
 		{"values", `echo "login with $PASSWORD"`},
+		{"values", `echo "login with $PASSWORD" >&2; echo a,1`},
+		{"values", `echo "login with $PASSWORD" >&2`},
 	} {
 		r, err := command(&monitoring.Command{
 			Run: []string{"/bin/sh", "-c", c.script}, Format: c.format,
