@@ -44,6 +44,10 @@ type Report struct {
 	Redundant futago.Duration `json:"redundant"`
 	// Back is the switch back to the first leader.
 	Back *futago.Switch `json:"back,omitempty"`
+	// BackMeasures are the pauses of that switch.
+	BackMeasures []Measure `json:"back_measures,omitempty"`
+	// Unavailable names the measures whose last pause had not ended when the drill gave up.
+	Unavailable []string `json:"unavailable,omitempty"`
 }
 
 // Passed reports whether a pause was as short as promised; always when nothing is.
@@ -51,7 +55,8 @@ func (r Report) Passed(m Measure) bool { return r.Drill.Promise == 0 || m.Pause 
 
 // Pass reports whether the cluster has kept its promise, and is what it was before.
 func (r Report) Pass() bool {
-	return r.Redundant > 0 && r.Waiting == 0 && !slices.ContainsFunc(r.Measures, func(m Measure) bool { return !r.Passed(m) })
+	return r.Redundant > 0 && r.Waiting == 0 && len(r.Unavailable) == 0 &&
+		!slices.ContainsFunc(slices.Concat(r.Measures, r.BackMeasures), func(m Measure) bool { return !r.Passed(m) })
 }
 
 // How long is waited, at the most.
@@ -59,6 +64,7 @@ const (
 	warmUp     = 10 * time.Second // for the first acknowledged writes
 	takeover   = 30 * time.Second // for the other manager to lead
 	redundancy = 2 * time.Minute  // for the struck one to be taken back
+	resumption = 10 * time.Second // after that, for the clients to be served
 )
 
 // after is for how long the service is watched once it is back.
@@ -92,19 +98,34 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 		return r, err
 	}
 	sleep(ctx, after)
-	r.Measures = w.measures(ordered, time.Now())
-	w.stop()
 	if w.full(ctx) {
 		r.Redundant = futago.Duration(time.Since(ordered))
 	}
 	r.Spooled, r.Waiting = w.spooled, w.waiting
+	r.Measures, r.Unavailable = w.measures(ctx, ordered)
 	if !o.Back || r.Redundant == 0 {
-		return r, nil
+		return r, ctx.Err()
 	}
+	ordered = time.Now()
 	if err := api.Do(ctx, http.MethodPost, "/api/v1/switch", "", nil, nil); err != nil {
 		return r, err
 	}
 	back, err := w.successor(ctx, r.Switch.Term)
-	r.Back = &back
-	return r, err
+	if r.Back = &back; err != nil {
+		return r, err
+	}
+	sleep(ctx, after)
+	r.measureBack(ctx, w, ordered)
+	return r, ctx.Err()
+}
+
+func (r *Report) measureBack(ctx context.Context, w *watcher, ordered time.Time) {
+	const suffix = ", switching back"
+	list, unavailable := w.measures(ctx, ordered)
+	for _, m := range list {
+		r.BackMeasures = append(r.BackMeasures, Measure{m.What + suffix, m.Pause})
+	}
+	for _, what := range unavailable {
+		r.Unavailable = append(r.Unavailable, what+suffix)
+	}
 }

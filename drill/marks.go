@@ -24,6 +24,13 @@ func (m *marks) count() int {
 	return len(m.at)
 }
 
+// after reports whether there is a mark later than t.
+func (m *marks) after(t time.Time) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.ContainsFunc(m.at, t.Before)
+}
+
 // pause returns the longest time between two moments, of those in order and the ends of
 // the time that was looked at.
 func (m *marks) pause(from, to time.Time) (longest time.Duration) {

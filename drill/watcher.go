@@ -106,13 +106,23 @@ func (w *watcher) served(ctx context.Context) error {
 	return futago.Errorf(futago.CodeUnavailable, "%s, as seen from here", missing).WithAction("see futago status, and check the network from this host")
 }
 
-// measures are the pauses between two moments.
-func (w *watcher) measures(from, to time.Time) []Measure {
-	list := []Measure{{"writes", futago.Duration(w.writes.pause(from, to))}}
+// measures waits until every client is served once more, and returns the longest pauses since a
+// moment. It also names the clients that it waited for in vain.
+func (w *watcher) measures(ctx context.Context, from time.Time) (list []Measure, unavailable []string) {
+	names, clients := []string{"writes"}, []*marks{&w.writes}
 	for _, a := range slices.Sorted(maps.Keys(w.floating)) {
-		list = append(list, Measure{"address " + a, futago.Duration(w.floating[a].pause(from, to))})
+		names, clients = append(names, "address "+a), append(clients, w.floating[a])
 	}
-	return list
+	asked := time.Now()
+	waits := func(m *marks) bool { return !m.after(asked) }
+	await(ctx, resumption, func() bool { return !slices.ContainsFunc(clients, waits) })
+	for i, m := range clients {
+		if waits(m) {
+			unavailable = append(unavailable, names[i])
+		}
+		list = append(list, Measure{names[i], futago.Duration(m.pause(from, time.Now()))})
+	}
+	return list, unavailable
 }
 
 // look asks both managers, and reports whether each sees full redundancy.

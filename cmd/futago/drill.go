@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -46,15 +48,27 @@ func (c *drillCmd) Run(e *env) error {
 		return err
 	}
 	defer done()
-	fmt.Fprintln(e.err, "Starting the test clients and requesting the drill …")
+	fmt.Fprintln(e.err, "Requesting the drill …")
 	r, err := drill.Run(e.ctx, drill.Options{Kind: futago.DrillKind(c.Kind), Force: c.Force, Back: c.Back, API: api})
 	if err != nil {
 		return err
 	}
-	if err := e.print(r, func(t *tabwriter.Writer) { showDrill(t, r, c.Verbose) }); err != nil || r.Pass() {
+	if err := e.print(r, func(t *tabwriter.Writer) { showDrill(t, r, c.Verbose, len(e.global.API) == 0) }); err != nil || r.Pass() {
 		return err
 	}
-	return futago.Errorf(futago.CodeInternal, "the drill failed").WithAction("see futago why, futago diag --timeline, and docs/drill.md")
+	return drillFailure(r)
+}
+
+// drillFailure gives the gravest reason why a drill has not passed.
+func drillFailure(r drill.Report) error {
+	cause, action := "a pause exceeded its target", "futago why -v shows the takeover's part in it; for the rest, check the hosts' load, disks and network"
+	switch {
+	case len(r.Unavailable) > 0:
+		cause, action = "no service after the switch: "+strings.Join(r.Unavailable, "; "), "check futago status, and the firewalls and routes from here to each manager"
+	case r.Redundant == 0 || r.Waiting > 0:
+		cause, action = "the cluster has not fully recovered", "see futago status and futago diag --timeline"
+	}
+	return futago.Errorf(futago.CodeInternal, "the drill failed: %s", cause).WithAction("%s", action)
 }
 
 // drillLife bounds the life of a drill's own token.
@@ -119,19 +133,21 @@ func (e *env) awaitToken(cfg client.Config, address string) {
 	}
 }
 
-func showDrill(t *tabwriter.Writer, r drill.Report, verbose bool) {
+func showDrill(t *tabwriter.Writer, r drill.Report, verbose, onManager bool) {
 	fmt.Fprintf(t, "%s\n\n", describeSwitch(r.Switch, verbose))
 	row(t, "MEASURED FROM HERE", "LONGEST PAUSE", "TARGET", "")
 	promised := "none"
 	if r.Drill.Promise > 0 {
 		promised = r.Drill.Promise.D().String()
 	}
-	for _, m := range r.Measures {
-		result := "not judged"
-		if r.Drill.Promise > 0 {
+	for _, m := range slices.Concat(r.Measures, r.BackMeasures) {
+		pause, result := m.Pause.D().Round(time.Millisecond).String(), "not judged"
+		if slices.Contains(r.Unavailable, m.What) {
+			pause, result = "still down after "+pause, verdict(false)
+		} else if r.Drill.Promise > 0 {
 			result = verdict(r.Passed(m))
 		}
-		row(t, m.What, m.Pause.D().Round(time.Millisecond), promised, result)
+		row(t, m.What, pause, promised, result)
 	}
 	row(t, "spooled traps", fmt.Sprintf("peak %d, %d now", r.Spooled, r.Waiting), "0 now", verdict(r.Waiting == 0))
 	full := "not yet"
@@ -139,6 +155,12 @@ func showDrill(t *tabwriter.Writer, r drill.Report, verbose bool) {
 		full = "after " + r.Redundant.D().Round(100*time.Millisecond).String()
 	}
 	row(t, "redundancy FULL again", full, "", verdict(r.Redundant > 0))
+	if len(r.Measures) > 1 {
+		fmt.Fprintln(t, "\nAn address row counts TCP connections. A client of that address also waits for writes.")
+	}
+	if onManager {
+		fmt.Fprintln(t, "\nThis ran on a manager's host. To test your clients' network, run it there with --api.")
+	}
 	if r.Back != nil {
 		fmt.Fprintf(t, "\n%s\n", describeSwitch(*r.Back, verbose))
 	}

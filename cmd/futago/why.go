@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -50,6 +51,9 @@ func describeSwitch(s futago.Switch, verbose bool) string {
 	total := s.Total().D()
 	if verbose || total == 0 {
 		return printable(s.String())
+	}
+	if strings.HasPrefix(s.Detail, "drill by ") && s.Cause != futago.CauseSilent {
+		s.Detail = "drill"
 	}
 	s.Detect, s.Elect, s.Barrier, s.Address = 0, 0, 0, 0
 	return printable(s.String()) + "; that took " + max(total.Round(time.Millisecond), time.Millisecond).String()
