@@ -3,6 +3,7 @@ package alert
 import (
 	"slices"
 	"strings"
+	"time"
 )
 
 // occurrence returns the oldest occurrence from a number on that a route owes a channel, or else
@@ -15,6 +16,19 @@ func (p *policy) occurrence(a *Alert, from uint64, r *Route, channel string) Occ
 		}
 	}
 	return Occurrence{Problem: a.LastProblem(), Detail: a.Detail, Repeats: a.Repeats}
+}
+
+// owedSince returns when the wait for a follow-up began. Later occurrences must not restart it,
+// or an alert that repeats within group_wait would never be sent.
+func (p *policy) owedSince(a *Alert, n Notified, r *Route) time.Time {
+	times := []time.Time{a.ChangedAt}
+	if o := p.occurrence(a, n.Repeats+1, r, n.Channel); !o.At.IsZero() {
+		times = append(times, o.At)
+	}
+	if len(a.Earlier) > 0 && a.Earlier[0].Repeats > n.Repeats+1 || a.Flapping && p.Traits[n.Channel].Job {
+		times = append(times, n.At) // the time of the first unsent one is not kept
+	}
+	return slices.MinFunc(times, time.Time.Compare)
 }
 
 // leads reports whether any route to a channel selects an occurrence.

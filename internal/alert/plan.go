@@ -211,7 +211,7 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 	}
 	for _, r := range routes {
 		if reason != "" {
-			list = append(list, due{alert: a, route: r, channel: n.Channel, reason: reason, at: a.ChangedAt.Add(r.wait())})
+			list = append(list, due{alert: a, route: r, channel: n.Channel, reason: reason, at: p.owedSince(a, n, r).Add(r.wait())})
 		} else if a.Open() && !withheld && a.Ack == nil && r.Repeat > 0 && p.now.Sub(n.At).Abs() >= r.Repeat.D() && !traits.Job && !s.owes(n.Channel, a.Subject) {
 			list = append(list, due{alert: a, route: r, channel: n.Channel, reason: "reminder", at: p.now})
 		}
