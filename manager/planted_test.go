@@ -223,7 +223,7 @@ func TestPlantedSecrets(t *testing.T) {
 	}
 	s.monitorAlerts(at, false, "basic", "http", "nagios", "prometheus", "samba", "scrape", "sql", "steps", "values")
 	admin.await("alerts?name=job-failed", "stdout")
-	admin.await("status", "the latest backup is")
+	admin.await("status", "the latest backup was written")
 	s.require("messages", func() error {
 		if text := inbox.String(); !strings.Contains(text, "nagios") || !strings.Contains(text, "job-failed") || !strings.Contains(received.String(), "INSERT INTO") {
 			return fmt.Errorf("got %s", text)

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/fence/rule"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/memlimit"
+	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 	"github.com/futago/futago/version"
 )
@@ -201,9 +202,14 @@ func (m *Manager) registerStatus(s *session) *futago.ThirdVoteStatus {
 		tv.Holders = string(b)
 	}
 	if !tv.Reachable {
-		tv.Problem = v.LastError
+		tv.Problem = plainVoteError(v.LastError)
 	}
 	return tv
+}
+
+// plainVoteError words an error of the register for operators. The log has the original.
+func plainVoteError(text string) string {
+	return strings.NewReplacer(register.ErrUnavailable.Error()+": ", "", context.DeadlineExceeded.Error(), "timed out").Replace(text)
 }
 
 // The words of futago.Equality.

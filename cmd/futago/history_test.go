@@ -160,11 +160,11 @@ third vote            continues on a       none                nothing  bring ba
 
 If a second part fails before the first one is repaired:
 AFTER                 IT SURVIVES  IT STOPS WITH               LOST
-disk of a             third vote   manager b                   everything, with disk of b
-host or process of a  third vote   manager b                   writes acknowledged by one manager, with disk of b
-link                  third vote   manager a, manager b        writes acknowledged by one manager, with disk of a, disk of b
-disk of b             third vote   manager a                   everything, with disk of a
-host or process of b  third vote   manager a                   writes acknowledged by one manager, with disk of a
+disk of a             third vote   manager b                   everything, if disk of b fails
+host or process of a  third vote   manager b                   writes acknowledged by one manager, if disk of b fails
+link                  third vote   manager a, manager b        writes acknowledged by one manager, if disk of a or disk of b fails
+disk of b             third vote   manager a                   everything, if disk of a fails
+host or process of b  third vote   manager a                   writes acknowledged by one manager, if disk of a fails
 third vote            nothing      manager a, manager b, link  nothing
 `, "what-if", "--dir", dir)
 	p.fates = map[futago.MemberID][]futago.GroupFate{"a": {{Group: "files", To: "b"}, {Group: "db", Why: "no other can run it"}, {Group: "web", To: "b"}}}

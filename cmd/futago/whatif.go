@@ -120,7 +120,7 @@ func seconds(outcomes []futago.Outcome) (list []second) {
 		}
 		s := second{first: []futago.Fault{o.Fault}, survives: named(survives), stops: named(stops), lost: lost(worst)}
 		if loses != nil {
-			s.lost += ", with " + named(loses)
+			s.lost += ", if " + strings.ReplaceAll(named(loses), ", ", " or ") + " fails"
 		}
 		list = merged(list, s)
 	}

@@ -24,7 +24,8 @@ var languages = map[string]language{
 {{with .Detail}}{{.}}
 {{end}}{{with .Where}}Node: {{.}}
 {{end}}Since: {{time .Since}}
-{{if not .EndedAt.IsZero}}Ended: {{time .EndedAt}}, after {{duration .Lasted}}
+{{if eq .Reason "again"}}Again: {{time .At}}
+{{end}}{{if not .EndedAt.IsZero}}Ended: {{time .EndedAt}}, after {{duration .Lasted}}
 {{end}}{{with .Description}}About: {{.}}
 {{end}}{{with .Runbook}}Runbook: {{.}}
 {{end}}{{if .ID}}Alert {{.ID}}, {{.Reason}}{{else if .Link}}Console{{end}}{{with .Link}}: {{.}}{{end}}
@@ -39,7 +40,8 @@ var languages = map[string]language{
 {{with .Detail}}{{.}}
 {{end}}{{with .Where}}ノード: {{.}}
 {{end}}発生: {{time .Since}}
-{{if not .EndedAt.IsZero}}終了: {{time .EndedAt}}（継続時間 {{duration .Lasted}}）
+{{if eq .Reason "again"}}再発: {{time .At}}
+{{end}}{{if not .EndedAt.IsZero}}終了: {{time .EndedAt}}（継続時間 {{duration .Lasted}}）
 {{end}}{{with .Description}}説明: {{.}}
 {{end}}{{with .Runbook}}対応手順: {{.}}
 {{end}}{{if .ID}}アラート {{.ID}}、{{word .Reason}}{{else if .Link}}コンソール{{end}}{{with .Link}}: {{.}}{{end}}

@@ -59,6 +59,14 @@ used_percent is 40%
 	}
 }
 
+func TestRepeatHasItsOwnTime(t *testing.T) {
+	m := recovery()
+	m.Alerts[0].Reason, m.Alerts[0].ChangedAt = "again", m.Alerts[0].EndedAt
+	if l := must((&Channel{TimeZone: "UTC"}).compose(m)); !strings.Contains(l.Text, "08:00:00 UTC\nAgain: 2027-01-04 09:35:00 UTC\n") {
+		t.Error(l.Text)
+	}
+}
+
 func TestSubjectOfMixedMessage(t *testing.T) {
 	notice := func(name string, p alert.Priority) alert.Notice {
 		return alert.Notice{Subject: alert.Subject{Name: name}, Priority: p}

@@ -245,8 +245,8 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 		if w.degraded = (time.Time{}); w.open[system("redundancy", "", "", "").Subject] != "" {
 			w.recovered = now
 		}
-		// A route may delay this message until after the next fault.
-		w.reconcile("redundancy", "redundancy returned to FULL at "+now.UTC().Format(time.DateTime)+" UTC")
+		// The past tense, because a route may delay this message until after the next fault.
+		w.reconcile("redundancy", "redundancy returned to FULL")
 	case w.degraded.IsZero() && !relapse && !lost || len(st.Maintenance) > 0:
 		w.degraded = now
 	case relapse || lost || now.Sub(w.degraded) >= redundancyGrace:
@@ -263,16 +263,24 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 	}
 }
 
-// failoverMessage gives the cause and the time until writes were accepted. The floating address may not have moved yet.
+// failoverKey keeps drills apart from real failovers, so that neither is taken for a repeat of the other.
+func failoverKey(s futago.Switch) string {
+	if strings.Contains(s.Detail, "drill by ") {
+		return "drill"
+	}
+	return ""
+}
+
+// failoverMessage gives the cause and the time until the new leader could commit. The floating address may not have moved yet.
 func failoverMessage(s futago.Switch) string {
 	text := futago.Switch{From: s.From, To: s.To, Cause: s.Cause, Detail: s.Detail}.String()
-	if strings.Contains(s.Detail, "drill by ") {
-		text = "this was a drill: " + text
+	if failoverKey(s) != "" {
+		text = "this was a drill: " + futago.Switch{From: s.From, To: s.To, Cause: s.Cause}.String()
 	}
 	// A manager that started during the outage has measured only its election.
 	partial := s.Cause == futago.CauseSilent && s.Detect == 0
 	if total := s.Writes().D().Round(time.Millisecond); total > 0 && !partial {
-		text += "; changes were accepted again after " + total.String()
+		text += "; the new leader was ready after " + total.String()
 	}
 	return text + "; see futago why"
 }
@@ -285,7 +293,7 @@ func (w *watch) failovers(ctx context.Context) error {
 	}
 	for _, s := range slices.Backward(switches) {
 		if s.Term > w.cursor.Term && s.Cause != futago.CausePlanned && s.Cause != futago.CauseStarted {
-			w.occurred("failover", "", failoverMessage(s), true)
+			w.occurred("failover", failoverKey(s), failoverMessage(s), true)
 		}
 		w.cursor.Term = max(w.cursor.Term, s.Term)
 	}

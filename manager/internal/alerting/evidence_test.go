@@ -108,7 +108,7 @@ func TestSimFailoverAlertOmitsPhases(t *testing.T) {
 			Detect: futago.Duration(200 * time.Millisecond), Barrier: futago.Duration(25300 * time.Microsecond),
 		}}))
 		wantNotices(s, ops, "failover", "warning")
-		const want = "manager a took over from b, whose process died; changes were accepted again after 225ms; see futago why"
+		const want = "manager a took over from b, whose process died; the new leader was ready after 225ms; see futago why"
 		if list := s.Alerts(alert.Query{Name: "failover"}); len(list) != 1 || list[0].Message != want {
 			s.Errorf("got %+v", list)
 		}

@@ -52,7 +52,7 @@ func TestFailoverMessage(t *testing.T) {
 		t.Errorf("an outage of unknown length: %s", got)
 	}
 	s.Detect, s.Detail = s.Elect, "it lost contact with manager a; drill by mai: fence device x powered host a off"
-	if got := failoverMessage(s); !strings.HasPrefix(got, "this was a drill: ") || !strings.Contains(got, "; changes were accepted again after 2s;") {
+	if got := failoverMessage(s); failoverKey(s) != "drill" || !strings.HasPrefix(got, "this was a drill: ") || !strings.Contains(got, "; the new leader was ready after 2s;") {
 		t.Errorf("a drill: %s", got)
 	}
 }

@@ -74,7 +74,7 @@ func (s *state) latest() string {
 	if s.Last.File == "" {
 		return "no backup has been written yet"
 	}
-	return fmt.Sprintf("the latest backup is %s on %s, of %s", s.Last.File, s.Last.Place, stamp(s.Last.At))
+	return fmt.Sprintf("the latest backup was written to %s on %s, at %s", s.Last.File, s.Last.Place, stamp(s.Last.At))
 }
 
 // problem is empty while the schedule is kept.
