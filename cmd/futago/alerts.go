@@ -99,8 +99,11 @@ func (c *alertListCmd) Run(e *env) error {
 		}
 		row(t, "ID", "PRIORITY", zoned("SINCE"), "ALERT", "STATE", "MESSAGE")
 		for _, a := range page.Alerts {
-			p := a.LastProblem()
-			row(t, a.ID, p.Priority, a.Since.Local().Format(time.DateTime), printable(a.Title()), printable(briefState(a)), printable(p.Message))
+			p, state := a.LastProblem(), briefState(a)
+			if a.Worst.Rank() > p.Priority.Rank() {
+				state += ", was " + string(a.Worst)
+			}
+			row(t, a.ID, p.Priority, a.Since.Local().Format(time.DateTime), printable(a.Title()), printable(state), printable(p.Message))
 		}
 		if page.Next != 0 {
 			row(t, "There are more; raise --limit or add a filter.")

@@ -546,6 +546,9 @@ components:
           type: string
         withheld:
           type: string
+        worst:
+          description: The worst priority that the alert has left for a better one while it was open.
+          type: string
       required:
         - id
         - priority
@@ -5446,7 +5449,7 @@ components:
       additionalProperties: false
       properties:
         delta:
-          description: "With format values: use the difference from the previous check."
+          description: "With format number or values: use the difference from the previous check."
           type: boolean
         env:
           additionalProperties:
@@ -5455,7 +5458,7 @@ components:
             type: string
           type: object
         format:
-          description: nagios (default), or values for lines of name,value.
+          description: nagios (default), number for one bare number, or values for lines of name,value.
           type: string
         run:
           description: The program and its arguments.

@@ -177,6 +177,7 @@ type Alert struct {
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
 	// Problem is the last state before the recovery.
 	Problem    *Problem `json:"problem,omitempty"`
+	Worst      Priority `json:"worst,omitzero" since:"3" doc:"The worst priority that the alert has left for a better one while it was open."`
 	Flapping   bool     `json:"flapping,omitempty"`
 	Healthy    bool     `json:"healthy,omitzero" since:"3" doc:"The subject has recovered, and the alert stays open only because it flaps."`
 	Ending     string   `json:"ending,omitzero" since:"3" enum:"resolved,expired,closed,removed" doc:"How the alert ended."`
@@ -318,7 +319,9 @@ func (a *Alert) Status() string {
 	if a.Flapping {
 		status = "flapping, " + status
 	}
-	if a.NoData {
+	if a.NoData && a.Priority != Unknown { // what was notified is the earlier problem
+		status += ", no data now"
+	} else if a.NoData {
 		status = "no data, " + status
 	}
 	return status
@@ -418,10 +421,16 @@ func (n Notice) Session() (id string) {
 	return id
 }
 
+// PartlyOKText is the message that ends the outage of a whole check while some of its items have problems.
+const PartlyOKText = "the check has data again; some of its items are not healthy, and have their own alerts"
+
 // Label is the priority as people read it: an alert that expired or was closed by hand says so.
 func (n Notice) Label() Priority {
 	if n.Reason == Expired || n.Reason == Closed {
 		return Priority(n.Reason)
+	}
+	if n.Priority == OK && strings.Contains(n.Message, PartlyOKText) {
+		return "partly ok"
 	}
 	return n.Priority
 }

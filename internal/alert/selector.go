@@ -140,7 +140,17 @@ func alertRefs(field string, patterns []string) []resource.Ref {
 
 // routes reports whether a route selects an alert, whatever its calendar.
 func (p *policy) routes(r *Route, a *Alert) bool {
-	return (a.Priority != Info || len(r.Priorities) > 0) && p.selects(&r.Selector, a)
+	return (a.Priority != Info || len(r.Priorities) > 0) && p.selects(&r.Selector, a) || p.routesAsUnknown(r, a)
+}
+
+// routesAsUnknown lets a route for unknown select an open problem that has lost its data, and so kept its priority.
+func (p *policy) routesAsUnknown(r *Route, a *Alert) bool {
+	if !a.NoData || a.Problem != nil || r.Strict || !slices.Contains(r.Priorities, Unknown) {
+		return false
+	}
+	unknown := *a
+	unknown.Priority = Unknown
+	return p.selects(&r.Selector, &unknown)
 }
 
 // selects ignores the selector's calendar.

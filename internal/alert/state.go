@@ -206,6 +206,9 @@ func (s *State) signal(now time.Time, sig Signal) {
 	worse := sig.Priority.Rank() > a.Priority.Rank()
 	if worse || sig.Priority != a.Priority && !sig.NoData && (!a.Flapping || sig.Again) {
 		s.notePeak(a, sig.Priority)
+		if !worse && s.v3() && a.Priority.Rank() > a.Worst.Rank() {
+			a.Worst = a.Priority
+		}
 		a.Priority, a.ChangedAt = sig.Priority, now
 		s.log(a, now, string(sig.Priority)+": "+sig.Message)
 		s.index(a)

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -49,15 +50,25 @@ func (l *Log) validate() error {
 // Command runs a program without a shell.
 type Command struct {
 	Run    []string                   `json:"run" vars:"text" doc:"The program and its arguments."`
-	Format string                     `json:"format,omitempty" doc:"nagios (default), or values for lines of name,value."`
-	Delta  bool                       `json:"delta,omitempty" doc:"With format values: use the difference from the previous check."`
+	Format string                     `json:"format,omitempty" doc:"nagios (default), number for one bare number, or values for lines of name,value."`
+	Delta  bool                       `json:"delta,omitempty" doc:"With format number or values: use the difference from the previous check."`
 	User   string                     `json:"user,omitempty" doc:"Default: the agent's."`
 	Env    map[string]resource.Secret `json:"env,omitempty"`
 }
 
 func (c *Command) validate() error {
-	return cmp.Or(require(len(c.Run) > 0 && c.Run[0] != "", "run: needs a program"), oneOf("format", c.Format, "nagios", "values"),
-		require(!c.Delta || c.Format == "values", "delta: needs format: values"))
+	return cmp.Or(require(len(c.Run) > 0 && c.Run[0] != "", "run: needs a program"), oneOf("format", c.Format, "nagios", "number", "values"),
+		require(!c.Delta || c.Format == "values" || c.printsNumber(), "delta: needs format: values or number"))
+}
+
+func (c *Command) printsNumber() bool { return c != nil && c.Format == "number" }
+
+// MinVersion keeps the format number from a leader that would judge only the exit code.
+func (c *Command) MinVersion() clusterversion.Version {
+	if c.printsNumber() {
+		return clusterversion.V3
+	}
+	return clusterversion.V1
 }
 
 var absolutePath = regexp.MustCompile(`^(/|\\\\|[A-Za-z]:[/\\]|\{\{)`)

@@ -216,3 +216,22 @@ func TestSchedulesAreSpreadAndIndependent(t *testing.T) {
 		}
 	})
 }
+
+func TestEndOfAnOutageMentionsFailingItems(t *testing.T) {
+	for value, want := range map[float64]alert.Priority{95: "partly ok", 1: alert.OK} {
+		p, s := policy(t, ""), &monitoring.State{}
+		observe(s, p, "a:95 no-data")
+		changes := s.Observe(p, monitoring.Result{monitoring.Item{Key: "a:"}.With("value", value)})
+		end := changes[len(changes)-1]
+		if got := (alert.Notice{Priority: end.Priority, Message: end.Message}).Label(); end.Key != "" || got != want {
+			t.Errorf("at %v: %s of %+v", value, got, end)
+		}
+	}
+}
+
+func TestFormatNumberOnAnOldAgent(t *testing.T) {
+	p := monitoring.NewPolicy(monitoringtest.Parse(t, "command: {run: [x], format: number}"))
+	if v := p.Judge(monitoring.Result{{Message: "5000"}})[0]; !v.NoData || p.Command.MinVersion() != 3 {
+		t.Errorf("%+v", v)
+	}
+}

@@ -130,6 +130,10 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 			changes = append(changes, v)
 		}
 	}
+	recovery := "the check has data again"
+	if slices.ContainsFunc(s.items, func(i itemState) bool { return i.listed && (i.priority != alert.OK || i.streak > 0) }) {
+		recovery = alert.PartlyOKText
+	}
 	kept, brief := s.items[:0], compiled.Brief()
 	for _, i := range s.items {
 		switch key := i.last.Key; {
@@ -138,7 +142,7 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 			kept = append(kept, i)
 		case i.priority == alert.OK:
 		case key == "" && len(i.exceeded) == 0: // the whole check had failed, and works again
-			changes = append(changes, Verdict{Priority: alert.OK, Message: "the check has data again; its items have their own alerts"})
+			changes = append(changes, Verdict{Priority: alert.OK, Message: recovery})
 		case key != "" && p.lists(&i):
 			changes = append(changes, Verdict{Key: key, Priority: alert.OK, Message: "the query no longer matches"})
 		default:

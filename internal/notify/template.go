@@ -55,7 +55,7 @@ func (c *Channel) compose(m alert.Message) (*letter, error) {
 func headline(list []alert.Notice) alert.Notice {
 	i := slices.IndexFunc(list, func(n alert.Notice) bool { return n.Priority.Rank() > 0 && !n.Over() })
 	if i < 0 {
-		i = slices.IndexFunc(list, func(n alert.Notice) bool { return n.Priority != alert.OK })
+		i = slices.IndexFunc(list, func(n alert.Notice) bool { return n.Label() != alert.OK })
 	}
 	return list[max(i, 0)]
 }

@@ -119,14 +119,19 @@ func measureCommand(c *monitoring.Command, setting string, mask *monitoring.Mask
 			return monitoring.Result{{Outcome: monitoring.Failed, Message: strings.TrimSpace(err.Error() + "\n" + out.stdout)}}, nil
 		case err != nil:
 			return nil, err
-		case c.Format != "values":
+		case c.Format != "values" && c.Format != "number":
 			return monitoring.Result{parseNagios(out)}, nil
 		case out.code != 0:
 			return monitoring.Failure(fmt.Errorf("%s exited with %d: %s", c.Run[0], out.code, cmp.Or(out.stderr, out.stdout))), nil
 		case out.truncated:
 			return nil, fmt.Errorf("%s printed more than %d bytes", c.Run[0], maxOutput)
 		}
-		r, err := parseValues(out.stdout)
+		var r monitoring.Result
+		if c.Format == "number" {
+			r, err = parseBareNumber(out)
+		} else {
+			r, err = parseValues(out.stdout)
+		}
 		if err == nil && c.Delta {
 			previous = subtract(r, previous)
 		}

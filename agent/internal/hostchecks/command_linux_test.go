@@ -16,6 +16,8 @@ func TestCommand_MasksItsEnvironment(t *testing.T) {
 		{"values", `echo "login with $PASSWORD" >&2; exit 1`},
 		{"values", `echo "login with $PASSWORD"`},
 		{"values", `echo "login with $PASSWORD" >&2; echo a,1`},
+		{"number", `echo "login with $PASSWORD" >&2; echo 1`},
+		{"number", `echo "login with $PASSWORD"`},
 		{"values", `echo "login with $PASSWORD" >&2`},
 	} {
 		r, err := command(&monitoring.Command{

@@ -25,6 +25,20 @@ func parseValues(text string) (r monitoring.Result, _ error) {
 	return r, nil
 }
 
+// parseBareNumber reads the output of a Zabbix UserParameter: one decimal number, perhaps in quotes.
+// An error message spoils it, because a pipeline whose first command fails still prints 0.
+func parseBareNumber(out output) (monitoring.Result, error) {
+	if out.stderr != "" {
+		return nil, fmt.Errorf("stderr: %s", out.stderr)
+	}
+	text := strings.TrimSpace(out.stdout)
+	v, numeric := monitoring.ParseNumber(strings.Trim(text, `"`))
+	if !numeric || strings.ContainsAny(text, "_xX") {
+		return nil, fmt.Errorf("the output is not one number: %.100q", text)
+	}
+	return monitoring.Result{monitoring.Item{}.With("value", v)}, nil
+}
+
 const maxUnit = 16 // bytes
 
 // perfDatum matches 'label'=value[unit];warning;critical;min;max.
