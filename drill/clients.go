@@ -4,6 +4,8 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/futago/futago"
@@ -11,13 +13,10 @@ import (
 )
 
 const (
-	// every is the pause between two writes, and between two connections.
+	// every is the pause between two writes.
 	every = 5 * time.Millisecond
 	// writePatience is how long a write may take before its connection is given up.
 	writePatience = time.Second
-	// callPatience is less than a second: so long a lost packet that opens a
-	// connection is not repeated (RFC 6298), and the answer belongs to the moment.
-	callPatience = 900 * time.Millisecond
 )
 
 // nothing is a token that does not exist. Its removal goes through the log of both
@@ -47,22 +46,28 @@ func write(ctx context.Context, cfg client.Config, acked *marks) {
 	}
 }
 
-// call opens connections to an address until ctx ends, and notes the beginning of each
-// that came to be. They do not wait for each other.
-func call(ctx context.Context, address string, answered *marks) {
+// writeFloating is write at a floating address. It reconnects when the address comes to this host
+// or leaves it: nothing resets a connection within one host, as the controller does for other clients.
+func writeFloating(ctx context.Context, cfg client.Config, address net.IP, acked *marks) {
+	var writers sync.WaitGroup
+	defer writers.Wait()
 	for ctx.Err() == nil {
-		go func() { // ends within callPatience
-			begun := time.Now()
-			d := net.Dialer{Timeout: callPatience}
-			c, err := d.DialContext(ctx, "tcp", address)
-			if err != nil {
-				return
-			}
-			answered.add(begun)
-			_ = c.Close()
-		}()
-		sleep(ctx, every)
+		here := isLocal(address)
+		current, cancel := context.WithCancel(ctx)
+		writers.Go(func() { write(current, cfg, acked) })
+		for ctx.Err() == nil && isLocal(address) == here {
+			sleep(ctx, 2*every)
+		}
+		cancel()
 	}
+}
+
+func isLocal(address net.IP) bool {
+	all, _ := net.InterfaceAddrs() // if they are unknown, a pause can only be overstated
+	return slices.ContainsFunc(all, func(a net.Addr) bool {
+		n, ok := a.(*net.IPNet)
+		return ok && n.IP.Equal(address)
+	})
 }
 
 func sleep(ctx context.Context, d time.Duration) {

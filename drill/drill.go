@@ -1,5 +1,5 @@
 // Package drill practises a failover on a running cluster, and measures it as its clients
-// feel it: from outside, by writes and connections.
+// feel it: from outside, by writes.
 package drill
 
 import (
@@ -99,7 +99,7 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 	}
 	sleep(ctx, after)
 	if w.full(ctx) {
-		r.Redundant = futago.Duration(time.Since(ordered))
+		r.Redundant = futago.Duration(w.fullSince.Sub(ordered))
 	}
 	r.Spooled, r.Waiting = w.spooled, w.waiting
 	r.Measures, r.Unavailable = w.measures(ctx, ordered)

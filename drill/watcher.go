@@ -15,11 +15,12 @@ import (
 // watcher is the clients of the service, and a look at both managers.
 type watcher struct {
 	writes   marks
-	floating map[string]*marks // connections, by address
+	floating map[string]*marks // writes, by address
 
-	managers []*client.Client // each at its own address
-	spooled  uint64           // the most traps that waited
-	waiting  uint64           // those that do now
+	managers  []*client.Client // each at its own address
+	spooled   uint64           // the most traps that waited
+	waiting   uint64           // those that do now
+	fullSince time.Time        // under the new leader; zero while redundancy is not FULL
 
 	cancel context.CancelFunc // of the clients
 	wg     sync.WaitGroup
@@ -44,6 +45,13 @@ func watch(ctx context.Context, api client.Config, st *futago.ClusterStatus) (*w
 			return nil, err
 		}
 		w.managers = append(w.managers, c)
+		if m.Reachable && m.Member.Peer() != "" && m.Local.State == "running" {
+			if _, err := c.Switches(ctx, 0, 1); futago.CodeOf(err) == futago.CodeUnavailable {
+				w.close()
+				return nil, futago.Errorf(futago.CodeUnavailable, "the drill was not started: manager %s does not answer this host at %s", m.Member, m.Address).
+					WithAction("check the firewalls and routes from here")
+			}
+		}
 		cfg := api
 		w.wg.Go(func() { write(ctx, cfg, &w.writes) })
 		for _, a := range m.Local.Host.Addresses {
@@ -53,7 +61,9 @@ func watch(ctx context.Context, api client.Config, st *futago.ClusterStatus) (*w
 			}
 			answered := &marks{}
 			w.floating[address] = answered
-			w.wg.Go(func() { call(ctx, net.JoinHostPort(address, port), answered) })
+			at := cfg
+			at.Addresses = []string{net.JoinHostPort(address, port)}
+			w.wg.Go(func() { writeFloating(ctx, at, a.Address.Addr().AsSlice(), answered) })
 		}
 	}
 	return w, nil
@@ -143,6 +153,11 @@ func (w *watcher) look(ctx context.Context) (full bool) {
 		}
 	}
 	w.spooled, w.waiting = max(w.spooled, waiting), waiting
+	if !full {
+		w.fullSince = time.Time{}
+	} else if w.fullSince.IsZero() {
+		w.fullSince = time.Now()
+	}
 	return full
 }
 
@@ -150,7 +165,9 @@ func (w *watcher) look(ctx context.Context) (full bool) {
 // came to that.
 func (w *watcher) successor(ctx context.Context, term uint64) (s futago.Switch, err error) {
 	if await(ctx, takeover, func() bool {
-		w.look(ctx)
+		if w.look(ctx); s.Term == 0 {
+			w.fullSince = time.Time{}
+		}
 		for _, c := range w.managers {
 			list, err := c.Switches(ctx, 0, 10)
 			if err != nil {

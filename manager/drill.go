@@ -76,7 +76,7 @@ func (s service) mayDrill(ctx context.Context, force bool) error {
 	}
 	// So long, no failing check of a host leads to the next switch.
 	if ago := s.m.now().Sub(list[0].At); ago < governor.FirstHold {
-		return futago.Errorf(futago.CodeConflict, "the last switch was %s ago", ago.Round(time.Second)).
+		return futago.Errorf(futago.CodeConflict, "the drill was refused: the last switch was %s ago", ago.Round(time.Second)).
 			WithAction("wait until %s have passed", governor.FirstHold)
 	}
 	return nil

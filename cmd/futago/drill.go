@@ -53,6 +53,9 @@ func (c *drillCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
+	if c.Back && r.Back == nil {
+		fmt.Fprintf(e.err, "Not switching back, because the cluster has not fully recovered: manager %s still leads.\n", r.Switch.To)
+	}
 	if err := e.print(r, func(t *tabwriter.Writer) { showDrill(t, r, c.Verbose, len(e.global.API) == 0) }); err != nil || r.Pass() {
 		return err
 	}
@@ -71,6 +74,9 @@ func drillFailure(r drill.Report) error {
 	return futago.Errorf(futago.CodeInternal, "the drill failed: %s", cause).WithAction("%s", action)
 }
 
+// drillToken is the name of a drill's own token.
+const drillToken = "of the local operator" //nolint:gosec // a name, not a secret
+
 // drillLife bounds the life of a drill's own token.
 const drillLife = 15 * time.Minute
 
@@ -87,7 +93,7 @@ func (c *drillCmd) credentials(e *env) (cfg client.Config, done func(), err erro
 		return cfg, nil, err
 	}
 	var made httpapi.CreatedToken
-	req := httpapi.NewToken{Name: "of the local operator", Role: futago.RoleAdmin, ExpiresIn: futago.Duration(drillLife)}
+	req := httpapi.NewToken{Name: drillToken, Role: futago.RoleAdmin, ExpiresIn: futago.Duration(drillLife)}
 	if err := local.Do(e.ctx, http.MethodPost, "/api/v1/tokens", newKey(), req, &made); err != nil {
 		local.Close()
 		return cfg, nil, err
@@ -152,12 +158,9 @@ func showDrill(t *tabwriter.Writer, r drill.Report, verbose, onManager bool) {
 	row(t, "spooled traps", fmt.Sprintf("peak %d, %d now", r.Spooled, r.Waiting), "0 now", verdict(r.Waiting == 0))
 	full := "not yet"
 	if r.Redundant > 0 {
-		full = "after " + r.Redundant.D().Round(100*time.Millisecond).String()
+		full = fmt.Sprintf("after %.1fs", r.Redundant.D().Seconds())
 	}
 	row(t, "redundancy FULL again", full, "", verdict(r.Redundant > 0))
-	if len(r.Measures) > 1 {
-		fmt.Fprintln(t, "\nAn address row counts TCP connections. A client of that address also waits for writes.")
-	}
 	if onManager {
 		fmt.Fprintln(t, "\nThis ran on a manager's host. To test your clients' network, run it there with --api.")
 	}

@@ -52,9 +52,15 @@ func describeSwitch(s futago.Switch, verbose bool) string {
 	if verbose || total == 0 {
 		return printable(s.String())
 	}
-	if strings.HasPrefix(s.Detail, "drill by ") && s.Cause != futago.CauseSilent {
-		s.Detail = "drill"
-	}
+	s.Detail = briefDetail(s)
 	s.Detect, s.Elect, s.Barrier, s.Address = 0, 0, 0, 0
 	return printable(s.String()) + "; that took " + max(total.Round(time.Millisecond), time.Millisecond).String()
+}
+
+// briefDetail leaves out the mechanics of a drill.
+func briefDetail(s futago.Switch) string {
+	if strings.HasPrefix(s.Detail, "drill by ") && s.Cause != futago.CauseSilent {
+		return "drill"
+	}
+	return strings.Replace(s.Detail, "token "+drillToken, "a drill", 1)
 }
