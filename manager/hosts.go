@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/finding"
 )
 
 // hosts finds what the controllers know to be wrong on their hosts.
@@ -27,6 +28,27 @@ func (j *judgement) hosts() {
 			}
 		}
 	}
+}
+
+// floating reports whether a host could not take the floating addresses, which a failover would then lose.
+func (j *judgement) floating() (atRisk bool) {
+	for _, ms := range j.st.Members {
+		h := ms.Local.Host
+		atRisk = atRisk || len(h.Addresses) > 0 && slices.ContainsFunc(h.Checks, func(c futago.CheckStatus) bool {
+			return c.State == futago.CheckFailing && (c.Name == "interface" || c.Name == "address")
+		})
+		peer := slices.IndexFunc(j.st.Members, func(o futago.MemberStatus) bool { return o.Member == ms.Member.Peer() })
+		if peer < 0 || h.StartedAt.IsZero() { // its controller has not reported
+			continue
+		}
+		for _, a := range j.st.Members[peer].Local.Host.Addresses {
+			if !slices.ContainsFunc(h.Addresses, func(own futago.AddressStatus) bool { return own.Address.Addr() == a.Address.Addr() }) {
+				atRisk = true
+				j.find("floating address %s is down whenever manager %s leads: "+finding.FloatingDiffers, a.Address.Addr(), ms.Member)
+			}
+		}
+	}
+	return atRisk
 }
 
 func up(p futago.PathStatus) bool { return p.Up }

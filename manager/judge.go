@@ -32,6 +32,7 @@ func judge(st *futago.ClusterStatus) {
 	managers, behind := j.members()
 	vote := j.vote()
 	short := j.holders(managers)
+	floating := j.floating()
 	j.hosts()
 	j.groups()
 	j.versions()
@@ -41,7 +42,7 @@ func judge(st *futago.ClusterStatus) {
 		st.Redundancy = futago.RedundancyStoppedSafe
 	case managers < 2 || !vote || differ:
 		st.Redundancy = futago.RedundancyNoSpare
-	case behind || short:
+	case behind || short || floating:
 		st.Redundancy = futago.RedundancySurvivesOne
 	default:
 		st.Redundancy = futago.RedundancyFull

@@ -57,10 +57,18 @@ func repairAdvice(s *futago.ClusterStatus) string {
 	if len(s.Findings) == 1 && strings.HasPrefix(s.Findings[0], "the third vote does not answer:") {
 		return "Start the witness, or check the network to it. If it is lost for good, run futago recover on a manager's host."
 	}
+	if len(s.Findings) > 0 && strings.HasSuffix(s.Findings[0], finding.FloatingDiffers) {
+		return ""
+	}
 	return recoverAdvice
 }
 
 const recoverAdvice = "To repair it, run futago recover on the host with the fault."
+
+// unhealthy reports whether a member fails a health check that would make a leader hand over.
+func unhealthy(m futago.MemberStatus) bool {
+	return slices.ContainsFunc(m.Local.Host.Checks, func(c futago.CheckStatus) bool { return c.Switch && c.State == futago.CheckFailing })
+}
 
 // inTransition reports whether a group should run, but is not known to.
 func inTransition(g futago.GroupPlace) bool {
@@ -80,6 +88,9 @@ func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 		meaning += ", but A GROUP MAY BE DOWN"
 	} else if slices.ContainsFunc(s.Groups, func(g futago.GroupPlace) bool { return g.Unfit != "" }) {
 		meaning += ", but A GROUP CANNOT FAIL OVER"
+	}
+	if s.Redundancy == futago.RedundancyFull && slices.ContainsFunc(s.Members, unhealthy) {
+		meaning += ", but A HOST IS UNHEALTHY"
 	}
 	if len(s.UnreadableSecrets) > 0 {
 		meaning += ", but SECRETS ARE LOST"
@@ -184,7 +195,7 @@ func (c *statusCmd) leader(s futago.ClusterStatus) string {
 	}
 	if w := s.LastSwitch; w != nil && w.Term == s.Term {
 		if !c.Verbose {
-			w = &futago.Switch{From: w.From, To: w.To, Cause: w.Cause, Detail: w.Detail}
+			w = &futago.Switch{From: w.From, To: w.To, Cause: w.Cause, Detail: briefDetail(*w)}
 		}
 		text += ": " + w.String()
 	}

@@ -29,6 +29,9 @@ func (*whatIfCmd) Run(e *env) error {
 
 func showForecast(t *tabwriter.Writer, f futago.Forecast) {
 	fmt.Fprintf(t, "%s  cluster %s, as manager %s sees it at %s\n", f.Redundancy, f.ClusterName, f.ReportedBy, f.Now.Format(time.RFC3339))
+	if f.Redundancy == futago.RedundancySurvivesOne {
+		fmt.Fprintln(t, "A part needs attention, so a failover may not go as shown: see futago status.")
+	}
 	if f.PeerMayLead {
 		fmt.Fprintf(t, "Manager %s does not answer and may be leading: run futago what-if there. The rest assumes that it has stopped.\n", f.ReportedBy.Peer())
 	}
@@ -45,7 +48,7 @@ func showForecast(t *tabwriter.Writer, f futago.Forecast) {
 		row(t, o.Fault, o, pause, lost(o.Lost), o.Action)
 	}
 	showFates(t, f.Outcomes)
-	if f.Action != "" {
+	if f.Action != "" || len(seconds(f.Outcomes)) == 0 {
 		return // it cannot stop twice
 	}
 	fmt.Fprintln(t, "\nIf a second part fails before the first one is repaired:")

@@ -14,3 +14,6 @@ const (
 
 // FenceUnchecked follows the name of a fence device.
 const FenceUnchecked = "has not been checked yet"
+
+// FloatingDiffers is the advice for a floating address that only one host is configured with.
+const FloatingDiffers = "set the same floating.addresses in futago.toml on both hosts, and restart the one that you change"

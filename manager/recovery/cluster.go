@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -51,9 +52,19 @@ func (f *Facts) cluster() Plan {
 		return f.unlessPasses(f.vote())
 	case f.reported("fence device ") != "":
 		return f.unlessPasses(brokenFence(f.reported("fence device ")))
+	case f.floatingFault() != "":
+		return f.unlessPasses(Plan{Pattern: unreachable, Found: "A host cannot take the floating address.", Person: sentence(f.floatingFault())})
 	default:
 		return f.behind()
 	}
+}
+
+// floatingFault returns the finding that keeps a floating address from a host, if any.
+func (f *Facts) floatingFault() string {
+	if !slices.ContainsFunc(f.Status.Members, func(m futago.MemberStatus) bool { return len(m.Local.Host.Addresses) > 0 }) {
+		return ""
+	}
+	return cmp.Or(f.reported(finding.FloatingDiffers), f.reported("check interface fails"), f.reported("check address fails"))
 }
 
 func member(st *futago.ClusterStatus, id futago.MemberID) futago.MemberStatus {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
@@ -26,7 +27,7 @@ func attempt(ctx context.Context, courier Courier, cfg *config, d alert.Delivery
 		return a
 	}
 	if err := courier.send(ctx, channel, d.Message); err != nil {
-		a.Error = err.Error()
+		a.Error = strings.ReplaceAll(err.Error(), "\n", "; ") // one line for each server
 		if f, ok := errors.AsType[*notify.Failure](err); ok {
 			a.Permanent, a.Partial, a.RetryAfter, a.Done = f.Permanent, f.Partial, f.RetryAfter, f.Done
 			a.Crashed = f.Status == http.StatusInternalServerError
