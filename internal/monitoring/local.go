@@ -3,6 +3,7 @@ package monitoring
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/futago/futago/internal/clusterversion"
@@ -59,6 +60,19 @@ type Command struct {
 func (c *Command) validate() error {
 	return cmp.Or(require(len(c.Run) > 0 && c.Run[0] != "", "run: needs a program"), oneOf("format", c.Format, "nagios", "number", "values"),
 		require(!c.Delta || c.Format == "values" || c.printsNumber(), "delta: needs format: values or number"))
+}
+
+// warning points out a shell operator, which the program would get as an argument and may ignore.
+func (c *Command) warning() string {
+	if c == nil {
+		return ""
+	}
+	for _, operator := range []string{"|", "||", "&&", ">", "2>&1"} {
+		if slices.Contains(c.Run, operator) {
+			return "run has no shell, so " + operator + " is only an argument; use [sh, -c, COMMAND]"
+		}
+	}
+	return ""
 }
 
 func (c *Command) printsNumber() bool { return c != nil && c.Format == "number" }

@@ -108,6 +108,7 @@ var Monitors = &resource.Declaration[Monitor]{
 		Example: "name: shop\non: web1\nevery: 30s\nhttp: {url: \"http://{{node.address}}/\"}\nthresholds:\n  latency_ms: {warning: 500, critical: 2000}",
 	},
 	Validate:    (*Monitor).Validate,
+	Warn:        func(m *Monitor) string { return m.Command.warning() },
 	Estimate:    (*Monitor).estimate,
 	FixedTarget: (*Monitor).fixedTarget,
 	References: func(m *Monitor) []resource.Ref {

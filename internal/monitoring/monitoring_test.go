@@ -85,6 +85,7 @@ func TestStateChanges(t *testing.T) {
 	for name, c := range map[string]struct{ fields, results, want string }{
 		"recovery threshold":          {"", "80 81 85 91 75 70 75", "- warning - critical warning ok -"},
 		"a failure has no hysteresis": {"", "failed 75", "critical ok"},
+		"a failure is not a recovery": {"", "95 failed failed 75 70", "critical - - warning ok"},
 		"confirmation":                {"confirm: 3", "95 95 75 95 85 95 10", "- - - - - critical ok"},
 		"confirmation across gaps":    {"confirm: 2", "95 no-data 95 no-data 95 no-data 1", "- unknown - - critical - ok"},
 		"no data is not a recovery":   {"", "95 no-data no-data pending 75 1", "critical unknown - - warning ok"},

@@ -123,7 +123,9 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 				priority, reason = low, why
 			}
 		}
-		if priority != alert.OK {
+		// A failed check has not measured a recovery.
+		awaited := item.Outcome != "" && !found && t.Recover != nil && slices.Contains(before.exceeded, metric)
+		if priority != alert.OK || awaited {
 			exceeded = append(exceeded, metric)
 		} else if item.Outcome == "" && t != (Threshold{}) && (!found && !p.optional(metric, thresholds) || slices.Contains(item.Incomplete, metric)) {
 			if priority, reason = alert.Unknown, "there is no numeric value for "+metric; found {

@@ -18,7 +18,7 @@ type language struct {
 
 var languages = map[string]language{
 	"en": {
-		subject: `[{{upper .Alert.Label}}{{if .Alert.Over}}, OVER{{end}}] {{.Alert.Title}}{{with slice .Alerts 1}} and {{len .}} more{{end}}`,
+		subject: `[{{upper .Alert.Label}}{{if .Alert.Over}}, OVER{{else if and .Alert.NoData (ne .Alert.Priority "unknown")}}, NO DATA{{end}}] {{.Alert.Title}}{{with slice .Alerts 1}} and {{len .}} more{{end}}`,
 		text: `{{range .Alerts}}{{upper .Label}}{{if .Over}} (already over){{end}}: {{.Title}}{{if .Flapping}} (flapping){{end}}{{if .NoData}} (no data){{end}}
 {{.Message}}
 {{with .Detail}}{{.}}
@@ -34,7 +34,7 @@ var languages = map[string]language{
 		units: [4]string{"d ", "h ", "m ", "s "},
 	},
 	"ja": {
-		subject: `【{{word .Alert.Label}}{{if .Alert.Over}}・終了済み{{end}}】{{with .Alert.Node}}{{.}}: {{end}}{{.Alert.Name}}{{with .Alert.Key}} [{{.}}]{{end}}{{with slice .Alerts 1}} ほか{{len .}}件{{end}}`,
+		subject: `【{{word .Alert.Label}}{{if .Alert.Over}}・終了済み{{else if and .Alert.NoData (ne .Alert.Priority "unknown")}}・データなし{{end}}】{{with .Alert.Node}}{{.}}: {{end}}{{.Alert.Name}}{{with .Alert.Key}} [{{.}}]{{end}}{{with slice .Alerts 1}} ほか{{len .}}件{{end}}`,
 		text: `{{range .Alerts}}{{word .Label}}{{if .Over}}（すでに終了）{{end}}: {{.Name}}{{with .Key}} [{{.}}]{{end}}{{if .Flapping}}（状態が不安定）{{end}}{{if .NoData}}（データなし）{{end}}
 {{.Message}}
 {{with .Detail}}{{.}}

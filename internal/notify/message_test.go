@@ -73,7 +73,10 @@ func TestSubjectOfMixedMessage(t *testing.T) {
 	}
 	over, ok := notice("over", alert.Critical), notice("ok", alert.OK)
 	over.EndedAt = recovery().Alerts[0].EndedAt
+	lost := notice("lost", alert.Warning)
+	lost.NoData = true
 	for want, list := range map[string][]alert.Notice{
+		"[WARNING, NO DATA] lost":          {lost},
 		"[CRITICAL] load and 2 more":       {over, notice("load", alert.Critical), notice("disk", alert.Warning)},
 		"[WARNING] disk and 1 more":        {over, notice("disk", alert.Warning)},
 		"[CRITICAL, OVER] over and 1 more": {over, ok},

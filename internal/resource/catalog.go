@@ -191,6 +191,9 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 		} else if !active && before[name] == nil {
 			out.Notes = append(out.Notes, fmt.Sprintf("%s %q has already ended", info.Name, name))
 		}
+		if warning := k.warning(doc); warning != "" {
+			out.Notes = append(out.Notes, fmt.Sprintf("%s %q: %s", info.Name, name, warning))
+		}
 		writes, out.Objects = append(writes, record.Doc{Class: info.Class, Name: name, Value: doc}), append(out.Objects, o)
 	}
 	after := c.view(writes...)

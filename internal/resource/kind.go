@@ -130,6 +130,8 @@ type Declaration[T any] struct {
 	Patterns func(*T) []string
 	// Ended reports whether an object has no further effect. It does not count towards Limit.
 	Ended func(v *T, now time.Time) bool
+	// Warn returns a warning about an object that is valid but probably mistaken, or "".
+	Warn func(*T) string
 	// FixedTarget reports whether an object sends its secrets to the same place whatever its
 	// field "on" is. Otherwise a masked secret is not kept for other nodes.
 	FixedTarget func(*T) bool
@@ -153,6 +155,7 @@ type Kind interface {
 
 	checkPatterns(doc, stored json.RawMessage, used *PatternBudget) error
 	counts(doc json.RawMessage, now time.Time) bool
+	warning(doc json.RawMessage) string
 	prepare(doc, stored json.RawMessage, x vault) (json.RawMessage, error)
 	sealStored(doc json.RawMessage, x vault) (json.RawMessage, error)
 	validateAll(docs []record.Doc) error
@@ -240,6 +243,17 @@ func (d *Declaration[T]) validateAll(docs []record.Doc) error {
 }
 
 func (d *Declaration[T]) validatesAll() bool { return d.ValidateAll != nil }
+
+func (d *Declaration[T]) warning(doc json.RawMessage) string {
+	if d.Warn == nil {
+		return ""
+	}
+	v, err := decode[T](doc)
+	if err != nil {
+		return err.Error()
+	}
+	return d.Warn(v)
+}
 
 // counts reports whether a document is an object that counts towards the limit.
 func (d *Declaration[T]) counts(doc json.RawMessage, now time.Time) bool {

@@ -88,6 +88,9 @@ func parseNagios(out output) monitoring.Item {
 	details, more, _ := strings.Cut(rest, "|")
 	item := monitoring.Item{Message: cmp.Or(strings.TrimSpace(strings.TrimSpace(summary)+"\n"+details), out.stderr, fmt.Sprint("exit code ", out.code))}
 	item.Outcome = []monitoring.Outcome{"", monitoring.Degraded, monitoring.Failed, monitoring.NoData}[min(out.code, 3)]
+	if code := fmt.Sprint("exit code ", out.code); out.code > 3 && item.Message != code { // not a plugin's verdict, whatever it printed
+		item.Message = code + ": " + item.Message
+	}
 	unread := map[string]bool{}
 	cut := out.truncated && (more != "" || rest == "") // within the performance data
 	for _, d := range perfData(data+"\n"+more, cut) {

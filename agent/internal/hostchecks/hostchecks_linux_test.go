@@ -47,7 +47,7 @@ func TestCommands(t *testing.T) {
 	expectAll(t, map[string]string{
 		`command: {run: [printf, "OK | 'a ''b'=1,5s;2;3 u=U\nmore\nend | c=-2e1%%\nd=4c"]}`:                                     `^ok a 'b=1.5 c=-20 d=4 OK\nmore\nend$`,
 		`command: {run: [echo, "$(id); x"]}`:                                                                                    `^ok +\$\(id\); x$`,
-		`command: {run: [sh, -c, "echo $V >&2; exit 9"], env: {V: hi}}`:                                                         `^unknown +hi$`,
+		`command: {run: [sh, -c, "echo $V >&2; exit 9"], env: {V: hi}}`:                                                         `^unknown +exit code 9: hi$`,
 		`command: {run: [printf, '\203|\201[\203g\217\341\212Q | \203f\203B\203X\203N=7MB']}, thresholds: {ディスク: {warning: 5}}`: `^warning ディスク=7 ディスク is 7 MB \(above 5 MB\); ポート障害$`,
 		`command: {run: [printf, '\377\376O\0K\0|\0a\0=\0001\0']}`:                                                              `^ok a=1 OK$`,
 

@@ -4,11 +4,13 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/signin"
@@ -152,11 +154,17 @@ func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.
 		purpose = signin.Retry
 	}
 	ctx = signin.GateOf(e.term).With(ctx, purpose) //nolint:contextcheck // only the gate is the term's
+	shortened, began := m.TimeLimit() > testCheckLimit, time.Now()
 	m.Timeout = futago.Duration(min(m.TimeLimit(), testCheckLimit))
 	d, list := &definition{Policy: monitoring.NewPolicy(m)}, make([]monitoring.Status, len(nodes))
 	var running sync.WaitGroup
 	for i, n := range nodes {
-		running.Go(func() { list[i] = e.once(ctx, c, d, n, false) })
+		running.Go(func() {
+			list[i] = e.once(ctx, c, d, n, false)
+			if items := list[i].Items; shortened && time.Since(began) >= testCheckLimit && len(items) == 1 && items[0].Priority != alert.OK {
+				items[0].Message += fmt.Sprintf("; a test allows only %s, unlike the stored monitor", testCheckLimit)
+			}
+		})
 	}
 	running.Wait()
 	return list, nil

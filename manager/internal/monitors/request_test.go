@@ -1,6 +1,7 @@
 package monitors_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -31,6 +32,12 @@ func TestSimTestOfANodeWithoutAgent(t *testing.T) {
 			if got, took := list[0].Items[0].Message, time.Since(start).Round(time.Second); got != c.want || took != c.after {
 				s.Errorf("%+v: got %q after %s", c.presence, got, took)
 			}
+		}
+		slow := monitoringtest.Parse(t, "cpu: {}, timeout: 30s")
+		slow.On = m.On
+		list, err := s.Leader().Monitors.Test(s.Context(), slow)
+		if s.Must(err); !strings.Contains(list[0].Items[0].Message, "a test allows only 10s") {
+			s.Errorf("a longer timeout: %+v", list)
 		}
 	})
 }
