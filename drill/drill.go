@@ -44,8 +44,9 @@ type Report struct {
 	Redundant futago.Duration `json:"redundant"`
 	// Back is the switch back to the first leader.
 	Back *futago.Switch `json:"back,omitempty"`
-	// BackMeasures are the pauses of that switch.
-	BackMeasures []Measure `json:"back_measures,omitempty"`
+	// BackMeasures are the pauses of that switch, and BackPromise is their target; 0 for none.
+	BackPromise  futago.Duration `json:"back_promise,omitempty"`
+	BackMeasures []Measure       `json:"back_measures,omitempty"`
 	// Unavailable names the measures whose last pause had not ended when the drill gave up.
 	Unavailable []string `json:"unavailable,omitempty"`
 }
@@ -55,9 +56,13 @@ func (r Report) Passed(m Measure) bool { return r.Drill.Promise == 0 || m.Pause 
 
 // Pass reports whether the cluster has kept its promise, and is what it was before.
 func (r Report) Pass() bool {
-	return r.Redundant > 0 && r.Waiting == 0 && len(r.Unavailable) == 0 &&
-		!slices.ContainsFunc(slices.Concat(r.Measures, r.BackMeasures), func(m Measure) bool { return !r.Passed(m) })
+	return r.Redundant > 0 && r.Waiting == 0 && len(r.Unavailable) == 0 && !r.sameLeader() &&
+		!slices.ContainsFunc(r.Measures, func(m Measure) bool { return !r.Passed(m) }) &&
+		!slices.ContainsFunc(r.BackMeasures, func(m Measure) bool { return r.BackPromise > 0 && m.Pause > r.BackPromise })
 }
+
+// sameLeader reports whether the struck manager came back before the other one took over.
+func (r Report) sameLeader() bool { return r.Switch.To != "" && r.Switch.To == r.Drill.Leader }
 
 // How long is waited, at the most.
 const (
@@ -103,8 +108,11 @@ func Run(ctx context.Context, o Options) (r Report, err error) {
 	}
 	r.Spooled, r.Waiting = w.spooled, w.waiting
 	r.Measures, r.Unavailable = w.measures(ctx, ordered)
-	if !o.Back || r.Redundant == 0 {
+	if !o.Back || r.Redundant == 0 || r.sameLeader() {
 		return r, ctx.Err()
+	}
+	if st.Promise != nil {
+		r.BackPromise = st.Promise.Planned
 	}
 	ordered = time.Now()
 	if err := api.Do(ctx, http.MethodPost, "/api/v1/switch", "", nil, nil); err != nil {

@@ -41,6 +41,7 @@ func TestReport_Pass(t *testing.T) {
 		"as promised":           {func(*Report) {}, true},
 		"too long":              {func(r *Report) { r.Measures = []Measure{{"writes", ms(10)}, {"address", ms(301)}} }, false},
 		"nothing is promised":   {func(r *Report) { r.Drill.Promise = 0 }, true},
+		"nobody took over":      {func(r *Report) { r.Drill.Leader, r.Switch.To = "a", "a" }, false},
 		"a trap waits":          {func(r *Report) { r.Waiting = 1 }, false},
 		"no redundancy is left": {func(r *Report) { r.Redundant = 0 }, false},
 	} {

@@ -29,7 +29,7 @@ func TestPauseIsMeasuredToItsEnd(t *testing.T) {
 				}
 			}()
 			time.Sleep(after)
-			r := Report{Drill: futago.Drill{Promise: futago.Duration(c.target)}, Redundant: 1}
+			r := Report{BackPromise: futago.Duration(c.target), Redundant: 1}
 			r.measureBack(t.Context(), w, start)
 			if got := fmt.Sprint(r.BackMeasures[1].Pause.D(), r.Unavailable, r.Pass()); got != c.want {
 				t.Errorf("an outage of %s: %s, want %s", c.outage, got, c.want)

@@ -49,12 +49,19 @@ func (c *drillCmd) Run(e *env) error {
 	}
 	defer done()
 	fmt.Fprintln(e.err, "Requesting the drill …")
+	slow := time.AfterFunc(15*time.Second, func() {
+		fmt.Fprintln(e.err, "Still waiting for the cluster to recover, for up to 3 minutes. futago status says what is missing.")
+	})
 	r, err := drill.Run(e.ctx, drill.Options{Kind: futago.DrillKind(c.Kind), Force: c.Force, Back: c.Back, API: api})
+	slow.Stop()
 	if err != nil {
+		if r.Drill.Leader != "" {
+			fmt.Fprintln(e.err, "The drill ended after the fault was ordered, without a verdict. Check who leads with futago status.")
+		}
 		return err
 	}
 	if c.Back && r.Back == nil {
-		fmt.Fprintf(e.err, "Not switching back, because the cluster has not fully recovered: manager %s still leads.\n", r.Switch.To)
+		fmt.Fprintf(e.err, "Not switching back, because the drill failed: manager %s leads.\n", r.Switch.To)
 	}
 	if err := e.print(r, func(t *tabwriter.Writer) { showDrill(t, r, c.Verbose, len(e.global.API) == 0) }); err != nil || r.Pass() {
 		return err
@@ -68,6 +75,8 @@ func drillFailure(r drill.Report) error {
 	switch {
 	case len(r.Unavailable) > 0:
 		cause, action = "no service after the switch: "+strings.Join(r.Unavailable, "; "), "check futago status, and the firewalls and routes from here to each manager"
+	case r.Switch.To == r.Drill.Leader:
+		cause, action = "the standby did not take over", "see futago status on its host"
 	case r.Redundant == 0 || r.Waiting > 0:
 		cause, action = "the cluster has not fully recovered", "see futago status and futago diag --timeline"
 	}
@@ -142,19 +151,8 @@ func (e *env) awaitToken(cfg client.Config, address string) {
 func showDrill(t *tabwriter.Writer, r drill.Report, verbose, onManager bool) {
 	fmt.Fprintf(t, "%s\n\n", describeSwitch(r.Switch, verbose))
 	row(t, "MEASURED FROM HERE", "LONGEST PAUSE", "TARGET", "")
-	promised := "none"
-	if r.Drill.Promise > 0 {
-		promised = r.Drill.Promise.D().String()
-	}
-	for _, m := range slices.Concat(r.Measures, r.BackMeasures) {
-		pause, result := m.Pause.D().Round(time.Millisecond).String(), "not judged"
-		if slices.Contains(r.Unavailable, m.What) {
-			pause, result = "still down after "+pause, verdict(false)
-		} else if r.Drill.Promise > 0 {
-			result = verdict(r.Passed(m))
-		}
-		row(t, m.What, pause, promised, result)
-	}
+	showPauses(t, r.Measures, r.Drill.Promise, r.Unavailable)
+	showPauses(t, r.BackMeasures, r.BackPromise, r.Unavailable)
 	row(t, "spooled traps", fmt.Sprintf("peak %d, %d now", r.Spooled, r.Waiting), "0 now", verdict(r.Waiting == 0))
 	full := "not yet"
 	if r.Redundant > 0 {
@@ -168,6 +166,19 @@ func showDrill(t *tabwriter.Writer, r drill.Report, verbose, onManager bool) {
 		fmt.Fprintf(t, "\n%s\n", describeSwitch(*r.Back, verbose))
 	}
 	fmt.Fprintf(t, "\n%s\n", verdict(r.Pass()))
+}
+
+func showPauses(t *tabwriter.Writer, list []drill.Measure, promise futago.Duration, unavailable []string) {
+	for _, m := range list {
+		pause, target, result := m.Pause.D().Round(time.Millisecond).String(), "none", "not judged"
+		if promise > 0 {
+			target, result = promise.D().String(), verdict(m.Pause <= promise)
+		}
+		if slices.Contains(unavailable, m.What) {
+			pause, result = "still down after "+pause, verdict(false)
+		}
+		row(t, m.What, pause, target, result)
+	}
 }
 
 func verdict(pass bool) string {
