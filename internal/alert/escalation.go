@@ -47,6 +47,9 @@ func (s *State) count(p *policy, a *Alert, routes []*Route, quiet bool) {
 				c.Since = a.toldAt
 			}
 			a.Clocks = append(a.Clocks, c)
+			if step := r.Escalate[0]; s.v3() && len(a.Clocks) == 1 {
+				s.log(a, p.now, "route "+r.Name+" escalates to "+cell(step.Channels)+" after "+step.After.D().String()+" unless the alert is acknowledged")
+			}
 			s.touch(a)
 		}
 	}

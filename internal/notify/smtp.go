@@ -121,6 +121,9 @@ func (m *mailing) sendTo(ctx context.Context, server string, recipients []string
 		return outcome{err: err}
 	}
 	session, err := client.DialToSMTPClientWithContext(ctx)
+	if err != nil && strings.Contains(err.Error(), "does not support STARTTLS") { // go-mail has no error value for it
+		err = errors.New("the server does not offer STARTTLS; enable it there, or set the channel's security to none to send unencrypted")
+	}
 	if err != nil {
 		m.loginRefused = m.loginRefused || replyCode(err) >= 400
 		return outcome{err: err}
