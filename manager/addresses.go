@@ -101,6 +101,10 @@ func (c *addressChecker) check(ctx context.Context, answers map[futago.MemberID]
 			}
 		}
 	}
+	if w, asked := answers[futago.MemberW]; asked && w.err != nil {
+		next[reachedThird] = addressCheck{failures: c.last[reachedThird].failures + 1}
+		reached[reachedThird] = next[reachedThird].failures == 1
+	}
 	c.last = next
 	c.m.mu.Lock()
 	defer c.m.mu.Unlock()

@@ -51,6 +51,22 @@ func (j *judgement) floating() (atRisk bool) {
 	return atRisk
 }
 
+// controllersApart reports whether a controller has no path to the other, although both run.
+func (j *judgement) controllersApart() (apart bool) {
+	if slices.ContainsFunc(j.st.Members, func(ms futago.MemberStatus) bool { return ms.Member.Peer() != "" && ms.Local.Host.StartedAt.IsZero() }) {
+		return false
+	}
+	for _, ms := range j.st.Members {
+		paths, now := ms.Local.Host.Paths, j.st.Now.Add(ms.ClockOffset.D())
+		mayWork := func(p futago.PathStatus) bool { return p.Up || p.Since.IsZero() || now.Sub(p.Since) < blockedAfter }
+		if len(paths) > 0 && !slices.ContainsFunc(paths, mayWork) {
+			apart = true
+			j.find("the controller of host %s cannot reach %s, so failovers are slow: "+finding.ControllerBlocked, ms.Member, paths[0].Address)
+		}
+	}
+	return apart
+}
+
 func up(p futago.PathStatus) bool { return p.Up }
 
 // hostAnswers reports whether the controller of a manager that does not answer is there.

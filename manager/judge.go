@@ -2,6 +2,7 @@ package manager
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -32,7 +33,7 @@ func judge(st *futago.ClusterStatus) {
 	managers, behind := j.members()
 	vote := j.vote()
 	short := j.holders(managers)
-	floating := j.floating()
+	floating, apart := j.floating(), managers == 2 && j.controllersApart()
 	j.hosts()
 	j.groups()
 	j.versions()
@@ -42,7 +43,7 @@ func judge(st *futago.ClusterStatus) {
 		st.Redundancy = futago.RedundancyStoppedSafe
 	case managers < 2 || !vote || differ:
 		st.Redundancy = futago.RedundancyNoSpare
-	case behind || short || floating:
+	case behind || short || floating || apart:
 		st.Redundancy = futago.RedundancySurvivesOne
 	default:
 		st.Redundancy = futago.RedundancyFull
@@ -112,7 +113,7 @@ func (j *judgement) vote() bool {
 	v := j.st.ThirdVote
 	switch {
 	case v.Reachable:
-	case v.Kind == rule.Kind:
+	case v.Kind == rule.Kind, strings.Contains(v.Problem, finding.VoteBlocked):
 		j.find("%s", v.Problem)
 	case v.Kind == futago.ThirdVoteIsolation:
 		j.find("the managers' own record of the third vote does not count: %s", v.Problem)

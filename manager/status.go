@@ -116,6 +116,7 @@ func (m *Manager) members(ctx context.Context) futago.ClusterStatus {
 		st.Term = answers[m.node.Member].Term
 	}
 	st.ThirdVote = m.thirdVote(&st, answers)
+	requirePeerVote(&st, answers[m.node.Member.Peer()])
 	st.Findings = placementFindings(answers)
 	m.fence.view(ctx, answers).describe(&st)
 	st.Maintenance = m.maintenance(ctx)

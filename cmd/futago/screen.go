@@ -57,8 +57,10 @@ func repairAdvice(s *futago.ClusterStatus) string {
 	if len(s.Findings) == 1 && strings.HasPrefix(s.Findings[0], "the third vote does not answer:") {
 		return "Start the witness, or check the network to it. If it is lost for good, run futago recover on a manager's host."
 	}
-	if len(s.Findings) > 0 && strings.HasSuffix(s.Findings[0], finding.FloatingDiffers) {
-		return ""
+	for _, complete := range []string{finding.FloatingDiffers, finding.VoteBlocked, finding.ControllerBlocked} {
+		if len(s.Findings) > 0 && strings.Contains(s.Findings[0], complete) { // it has its own advice
+			return ""
+		}
 	}
 	return recoverAdvice
 }

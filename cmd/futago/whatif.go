@@ -21,16 +21,22 @@ func (*whatIfCmd) Help() string {
 
 // Run prints one screen.
 func (*whatIfCmd) Run(e *env) error {
+	var st futago.ClusterStatus
 	return call(e, func(c *client.Client, out *futago.Forecast) (err error) {
-		*out, err = c.WhatIf(e.ctx)
+		if *out, err = c.WhatIf(e.ctx); err == nil && out.Redundancy == futago.RedundancySurvivesOne {
+			st, _ = c.Status(e.ctx) // without it, the warning only lacks its reasons
+		}
 		return err
-	}, showForecast)
+	}, func(t *tabwriter.Writer, f futago.Forecast) { showForecast(t, f, st.Findings) })
 }
 
-func showForecast(t *tabwriter.Writer, f futago.Forecast) {
+func showForecast(t *tabwriter.Writer, f futago.Forecast, findings []string) {
 	fmt.Fprintf(t, "%s  cluster %s, as manager %s sees it at %s\n", f.Redundancy, f.ClusterName, f.ReportedBy, f.Now.Format(time.RFC3339))
 	if f.Redundancy == futago.RedundancySurvivesOne {
-		fmt.Fprintln(t, "A part needs attention, so a failover may not go as shown: see futago status.")
+		fmt.Fprintln(t, "A part needs attention, so a failover may not go as shown.")
+	}
+	for _, text := range findings {
+		fmt.Fprintf(t, "  ! %s\n", printable(text))
 	}
 	if f.PeerMayLead {
 		fmt.Fprintf(t, "Manager %s does not answer and may be leading: run futago what-if there. The rest assumes that it has stopped.\n", f.ReportedBy.Peer())

@@ -48,15 +48,24 @@ func (f *Facts) cluster() Plan {
 		return f.unlessPasses(f.elsewhere(other))
 	case st.ThirdVote.Kind == rule.Kind && st.ThirdVote.Solo: // the standby may not have received the devices yet
 		return f.behind()
+	case f.reported(finding.VoteBlocked) != "" && !f.Register:
+		return f.blocked(finding.VoteBlocked)
 	case !st.ThirdVote.Reachable:
 		return f.unlessPasses(f.vote())
 	case f.reported("fence device ") != "":
 		return f.unlessPasses(brokenFence(f.reported("fence device ")))
+	case f.reported(finding.ControllerBlocked) != "":
+		return f.blocked(finding.ControllerBlocked)
 	case f.floatingFault() != "":
 		return f.unlessPasses(Plan{Pattern: unreachable, Found: "A host cannot take the floating address.", Person: sentence(f.floatingFault())})
 	default:
 		return f.behind()
 	}
+}
+
+// blocked is a connection that only an operator can open.
+func (f *Facts) blocked(words string) Plan {
+	return f.unlessPasses(Plan{Pattern: unreachable, Found: "A connection within the cluster is blocked.", Person: sentence(f.reported(words))})
 }
 
 // floatingFault returns the finding that keeps a floating address from a host, if any.
