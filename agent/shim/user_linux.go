@@ -51,7 +51,7 @@ func findUser(name string) (*user, error) {
 	case errors.Is(err, exec.ErrNotFound):
 		return nil, futago.Errorf(futago.CodeInvalid, "user %s cannot be looked up", name).WithAction("install getent on this host").Wrap(err)
 	case err != nil || len(f) < 7:
-		return nil, futago.Errorf(futago.CodeNotFound, "there is no user %s on this host", name).WithAction("create it, or name another one in the job")
+		return nil, futago.Errorf(futago.CodeNotFound, "there is no user %s on this host", name).WithAction("create it, or name another one")
 	}
 	u := &user{home: f[5], login: cmp.Or(f[6], "/bin/sh")}
 	u.env = []string{"HOME=" + u.home, "USER=" + f[0], "LOGNAME=" + f[0], "SHELL=" + u.login}

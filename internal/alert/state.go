@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/clusterversion"
@@ -220,6 +221,8 @@ func (s *State) signal(now time.Time, sig Signal) {
 		s.log(a, now, "failing again: "+sig.Message)
 	} else if sig.NoData && !a.NoData {
 		s.log(a, now, "no data: "+sig.Message)
+	} else if a.NoData && !sig.NoData {
+		s.log(a, now, string(sig.Priority)+": "+sig.Message)
 	}
 	if worse {
 		s.countFlap(a, now)
@@ -311,10 +314,22 @@ func (s *State) close(a *Alert, now time.Time, ending, message string) {
 	}
 	s.notePeak(a, as)
 	a.Exceeded, a.Clocks, a.Healthy, a.Ending = nil, nil, false, ending
-	a.Problem = &Problem{a.Priority, a.Message}
+	a.Problem = &Problem{a.Priority, a.measuredMessage()}
 	a.Priority, a.Message, a.NoData, a.ChangedAt, a.ExpiresAt = as, message, false, now, time.Time{}
 	s.index(a)
 	s.log(a, now, string(as)+": "+message)
+}
+
+// measuredMessage returns the message that belongs to the alert's priority, which missing data has replaced.
+func (a *Alert) measuredMessage() string {
+	if a.NoData && a.Priority != Unknown {
+		for _, e := range slices.Backward(a.History) {
+			if text, found := strings.CutPrefix(e.Text, string(a.Priority)+": "); found {
+				return text
+			}
+		}
+	}
+	return a.Message
 }
 
 // index updates the look-up tables for a subject's newest alert.

@@ -23,6 +23,7 @@ type itemState struct {
 	message  string         // as signalled
 	exceeded []string       // metrics that keep the alert open until they recover
 	streak   int            // consecutive results that were worse than signalled
+	bad      uint8          // those of them that had data
 	noData   bool           // as signalled
 	resend   bool
 	pending  bool // the last result
@@ -217,6 +218,9 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 		return false
 	}
 	if v.Priority.Rank() > i.priority.Rank() || v.NoData && !i.noData {
+		if !v.NoData {
+			i.bad++
+		}
 		if i.streak++; i.streak < p.Confirm {
 			return false
 		}
@@ -228,10 +232,10 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	exact := len(exceeded) > 0 && (measured || i.exact && !i.resend)
 	changed = v.Priority != i.priority || v.NoData != i.noData || i.resend || i.otherRecovery(p, exceeded) || exact != i.exact
 	i.exact = exact
-	if !v.NoData || !i.noData { // more missing data does not refute the bad results in between
-		i.streak = 0
+	if !v.NoData { // missing data does not refute the bad results before it
+		i.bad = 0
 	}
-	i.priority, i.noData, i.exceeded, i.resend = v.Priority, v.NoData, exceeded, false
+	i.priority, i.noData, i.exceeded, i.streak, i.resend = v.Priority, v.NoData, exceeded, int(i.bad), false
 	return changed
 }
 

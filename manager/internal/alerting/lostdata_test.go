@@ -13,14 +13,16 @@ func TestSimWarningWithoutDataReachesARouteForUnknown(t *testing.T) {
 		ops, pager := s.RouteAll(), s.Channel("pager")
 		s.Set(alert.Routes, `{"name":"pager","channels":["pager"],"priorities":["unknown"],"group_wait":"0s"}`)
 		for _, p := range []alert.Priority{alert.Critical, alert.Warning} {
-			raise(s, problem("1", p))
+			measured := problem("1", p)
+			measured.Message = "slow"
+			raise(s, measured)
 			ops.Await("port", p)
 		}
 		if time.Sleep(time.Minute); len(pager.Notices("port")) != 0 {
 			s.Errorf("paged with data: %+v", pager.Notices("port"))
 		}
 		lost := problem("1", alert.Unknown)
-		lost.NoData = true
+		lost.NoData, lost.Message = true, "no such file"
 		raise(s, lost)
 		n := pager.Await("port", alert.Warning)
 		time.Sleep(time.Minute)
@@ -29,5 +31,9 @@ func TestSimWarningWithoutDataReachesARouteForUnknown(t *testing.T) {
 		}
 		raise(s, problem("1", alert.OK))
 		pager.Await("port", alert.OK)
+		time.Sleep(time.Minute)
+		if got := s.Alerts(alert.Query{Name: "port", Resolved: true})[0].LastProblem(); got.Message != "slow" {
+			s.Errorf("the resolved problem is %+v", got)
+		}
 	})
 }

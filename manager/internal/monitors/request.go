@@ -162,6 +162,7 @@ func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.
 		running.Go(func() {
 			list[i] = e.once(ctx, c, d, n, false)
 			if items := list[i].Items; shortened && time.Since(began) >= testCheckLimit && len(items) == 1 && items[0].Priority != alert.OK {
+				items[0].Priority, items[0].NoData = alert.Unknown, true
 				items[0].Message += fmt.Sprintf("; a test allows only %s, unlike the stored monitor", testCheckLimit)
 			}
 		})
