@@ -424,10 +424,16 @@ func (n Notice) Session() (id string) {
 // PartlyOKText is the message that ends the outage of a whole check while some of its items have problems.
 const PartlyOKText = "the check has data again; some of its items are not healthy, and have their own alerts"
 
+// failedAgainText is added to a recovery that a new alert of the same subject has overtaken.
+const failedAgainText = "it has since failed again, as alert"
+
 // Label is the priority as people read it: an alert that expired or was closed by hand says so.
 func (n Notice) Label() Priority {
 	if n.Reason == Expired || n.Reason == Closed {
 		return Priority(n.Reason)
+	}
+	if n.Priority == OK && strings.Contains(n.Message, failedAgainText) {
+		return "failed again"
 	}
 	if n.Priority == OK && strings.Contains(n.Message, PartlyOKText) {
 		return "partly ok"

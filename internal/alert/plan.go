@@ -287,7 +287,7 @@ func (p *policy) firstNotices(a *Alert, routes []*Route, withheld string) (list 
 				switch {
 				case a.notified(d.channel) >= 0 || slices.Contains(a.Closed, d.channel):
 				case !p.tells(a, d.channel):
-					withheld = "channel " + d.channel + " cannot carry this alert"
+					withheld = "channel " + d.channel + " cannot carry this alert, so it waits for another route or an escalation"
 				case p.Traits[d.channel].Job && a.Priority.Closes():
 					withheld = "the problem was over before channel " + d.channel + " started its job"
 				default:

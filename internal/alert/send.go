@@ -195,6 +195,9 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			a.Closed, n.Detail = append(a.Closed, m.Channel), a.Detail
 		case d.ends():
 			a.Closed = append(a.Closed, m.Channel)
+			if again := s.open[a.Subject]; again != nil && !again.Quiet() {
+				n.Message += fmt.Sprintf("; %s %d", failedAgainText, again.ID)
+			}
 		default:
 			o := s.policy.occurrence(a, next, d.route, m.Channel)
 			if d.peak {

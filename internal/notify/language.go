@@ -50,7 +50,7 @@ var languages = map[string]language{
 		words: map[string]string{
 			"critical": "危険", "warning": "警告", "unknown": "不明", "info": "情報", "ok": "復旧", "removed": "監視終了",
 			"new": "新規", "changed": "重要度の変更", "reminder": "再通知", "escalation": "エスカレーション", "resolved": "復旧", "again": "再発",
-			"expired": "期限切れ", "closed": "手動で終了", "partly ok": "一部復旧",
+			"expired": "期限切れ", "closed": "手動で終了", "partly ok": "一部復旧", "failed again": "復旧後に再発",
 		},
 		units: [4]string{"日", "時間", "分", "秒"},
 	},

@@ -30,3 +30,24 @@ func TestSimRepeatsDoNotRestartTheGroupWait(t *testing.T) {
 		})
 	}
 }
+
+func TestSimOvertakenRecoveryIsNotCalledOK(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.Channel("ops")
+		s.Set(alert.Routes, `{"name":"all","channels":["ops"],"group_wait":"30s"}`)
+		for _, step := range [][]alert.Priority{{alert.Critical}, {alert.OK, alert.Critical}, {alert.OK}} {
+			for _, p := range step {
+				raise(s, problem("1", p))
+				time.Sleep(5 * time.Second)
+			}
+			time.Sleep(time.Minute)
+		}
+		got := ""
+		for _, n := range ops.Notices("port") {
+			got += string(n.Label()) + ","
+		}
+		if got != "critical,failed again,critical,ok," {
+			s.Errorf("got %s", got)
+		}
+	})
+}
