@@ -191,6 +191,8 @@ type ThirdVoteStatus struct {
 	Holders  string   `json:"holders,omitempty"` // "a,b", "a" or "b"
 	// Solo is whether this leader acknowledges writes alone.
 	Solo bool `json:"solo"`
+	// CutOff is the manager that cannot reach the third vote, if the other one can. Reachable is false then.
+	CutOff MemberID `json:"cut_off,omitempty"`
 	// OnlyFencer is the manager that can still fence its peer, if just one can.
 	OnlyFencer MemberID `json:"only_fencer,omitempty"`
 	// Fencing is whether this manager continues as soon as its peer is confirmed off.

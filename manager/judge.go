@@ -2,7 +2,6 @@ package manager
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -113,7 +112,7 @@ func (j *judgement) vote() bool {
 	v := j.st.ThirdVote
 	switch {
 	case v.Reachable:
-	case v.Kind == rule.Kind, strings.Contains(v.Problem, finding.VoteBlocked):
+	case v.Kind == rule.Kind, v.CutOff != "":
 		j.find("%s", v.Problem)
 	case v.Kind == futago.ThirdVoteIsolation:
 		j.find("the managers' own record of the third vote does not count: %s", v.Problem)

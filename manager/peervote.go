@@ -16,19 +16,27 @@ const blockedAfter = 3 * time.Second
 // reachedThird is the key of a member's address checks that says whether the third member answers it.
 const reachedThird = "member w"
 
-// requirePeerVote discounts a third vote that the other manager cannot reach, because that one needs it to take over.
+// requirePeerVote discounts a third vote that only one manager reaches, because either needs it to continue alone.
 func requirePeerVote(st *futago.ClusterStatus, peer answer) {
-	v := &st.ThirdVote
-	if !v.Reachable || peer.err != nil || peer.local.State != stateRunning {
+	if peer.err != nil || peer.local.State != stateRunning {
 		return
 	}
+	blocked := func(v *futago.ThirdVoteStatus, now time.Time) bool {
+		return !v.Reachable && v.Problem != "" && now.Sub(v.ReadAt) > blockedAfter
+	}
+	own, other := &st.ThirdVote, peer.local.ThirdVote
 	reached, checked := peer.local.Reached[reachedThird]
-	blocked := checked && !reached
-	if seen := peer.local.ThirdVote; seen != nil && v.Kind == string(cluster.ThirdVoteRegister) {
-		blocked = !seen.Reachable && seen.Problem != "" && st.Now.Add(peer.offset).Sub(seen.ReadAt) > blockedAfter
+	register, cause := other != nil && own.Kind == string(cluster.ThirdVoteRegister), ""
+	switch {
+	case own.Reachable && checked && !reached:
+		own.CutOff = st.ReportedBy.Peer()
+	case register && own.Reachable && blocked(other, st.Now.Add(peer.offset)):
+		own.CutOff, cause = st.ReportedBy.Peer(), " ("+other.Problem+")"
+	case register && other.Reachable && blocked(own, st.Now):
+		own.CutOff, own.Holders, cause = st.ReportedBy, other.Holders, " ("+own.Problem+")"
+	default:
+		return
 	}
-	if blocked {
-		v.Reachable = false
-		v.Problem = fmt.Sprintf("manager %s "+finding.VoteBlocked+": check the firewalls and routes from its host to %s", st.ReportedBy.Peer(), cmp.Or(v.Address, "w"))
-	}
+	own.Reachable = false
+	own.Problem = fmt.Sprintf("manager %s "+finding.VoteBlocked+": check the firewalls and routes from its host to %s", own.CutOff, cmp.Or(own.Address, "w")) + cause
 }

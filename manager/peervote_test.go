@@ -32,6 +32,10 @@ func TestFullNeedsEveryConnection(t *testing.T) {
 			third(st)
 			b.local.Reached = map[string]bool{reachedThird: false}
 		}, "NO-SPARE manager b cannot reach the third vote"},
+		{func(st *futago.ClusterStatus, b *answer) {
+			b.local.ThirdVote = new(st.ThirdVote)
+			st.ThirdVote.Reachable, st.ThirdVote.Problem = false, "timed out"
+		}, "NO-SPARE manager a cannot reach the third vote"},
 		{controllerLost(now.Add(-time.Second)), "FULL"},
 		{controllerLost(now.Add(-time.Minute)), "SURVIVES-ONE the controller of host b cannot reach a:7704"},
 	} {

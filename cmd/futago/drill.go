@@ -71,7 +71,7 @@ func (c *drillCmd) Run(e *env) error {
 
 // drillFailure gives the gravest reason why a drill has not passed.
 func drillFailure(r drill.Report) error {
-	cause, action := "a pause exceeded its target", "futago why -v shows the takeover's part in it; for the rest, check the hosts' load, disks and network"
+	cause, action := "a pause exceeded its target", "futago why -v shows the takeover's part in it; for the rest, check futago status and the hosts' load, disks and network"
 	switch {
 	case len(r.Unavailable) > 0:
 		cause, action = "no service after the switch: "+strings.Join(r.Unavailable, "; "), "check futago status, and the firewalls and routes from here to each manager"

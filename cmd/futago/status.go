@@ -111,6 +111,9 @@ func (c *statusCmd) thirdVote(v futago.ThirdVoteStatus) string {
 	if v.Kind == rule.Kind { // its problem is a finding
 		good, bad = ": ready", ": NOT READY"
 	}
+	if v.CutOff != "" {
+		bad = ": answers ONLY manager " + string(v.CutOff.Peer())
+	}
 	if !v.Reachable {
 		return s + bad
 	}

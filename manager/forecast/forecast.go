@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fence/rule"
+	"github.com/futago/futago/internal/finding"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 )
 
@@ -73,6 +74,10 @@ func worldOf(st *futago.ClusterStatus) world {
 	if w.fence = tv.Kind == rule.Kind; tv.Reachable {
 		w.up |= thirdVote
 	}
+	if tv.CutOff != "" {
+		w.up, w.cutOff = w.up|thirdVote, partOf(tv.CutOff)
+	}
+	w.apart = slices.ContainsFunc(st.Findings, func(f string) bool { return strings.HasSuffix(f, finding.ControllerBlocked) })
 	if !w.register {
 		w.intact |= thirdVote
 	}
@@ -216,6 +221,9 @@ func (o Options) outcome(f futago.Fault, steps []step) futago.Outcome {
 		}
 	}
 	out.Action = repair(f, steps[0].to)
+	if f.Part == futago.PartProcess && steps[0].from.apart {
+		f.Part = futago.PartHost // it is noticed as late
+	}
 	out.Writes, out.Address = o.pauses(f, steps)
 	return out
 }
@@ -265,6 +273,13 @@ func revives(stopped []world, p parts) bool {
 // revival is what a person does in worlds where the service has stopped: the
 // least that has to come back.
 func revival(stopped []world) string {
+	staysStopped := func(w world) bool {
+		w.cutOff = 0
+		return w.settle()[0].leader == 0
+	}
+	if w := stopped[0]; w.cutOff != 0 && !slices.ContainsFunc(stopped, staysStopped) {
+		return fmt.Sprintf("fix the network from %s to the third vote", w.names(w.cutOff))
+	}
 	missing, intact := managers|thirdVote|link, managers
 	for _, w := range stopped {
 		missing &^= w.up

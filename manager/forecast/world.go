@@ -52,6 +52,10 @@ type world struct {
 	fence, reported bool
 	// fences is the manager that can still fence its peer although the other's devices fail.
 	fences parts
+	// cutOff is the manager that cannot reach the third vote although that is up.
+	cutOff parts
+	// apart: the controllers cannot report a dead process to each other.
+	apart bool
 	// restarted managers have not met their peer since, so they may not fence it.
 	restarted parts
 	// unsure is a silent manager that may have continued alone.
@@ -126,6 +130,9 @@ func (w world) settle() (to []world) {
 	return to
 }
 
+// reaches reports whether a manager can have the third vote.
+func (w world) reaches(m parts) bool { return w.up.has(thirdVote) && m != w.cutOff }
+
 // keeps reports whether the leader certainly stays: the other manager follows it,
 // or could not be elected.
 func (w world) keeps() bool {
@@ -136,9 +143,9 @@ func (w world) keeps() bool {
 		return w.elects(w.leader) // it fences first
 	case w.register:
 		// It has to ask the register, and the other one may be the first to.
-		return w.up.has(thirdVote) && w.up&w.holders&managers&^w.leader == 0
+		return w.reaches(w.leader) && w.up&w.holders&managers&^w.leader&^w.cutOff == 0
 	default:
-		return w.up.has(thirdVote) // which hears it, and votes for nobody else
+		return w.reaches(w.leader) // which hears it, and votes for nobody else
 	}
 }
 
@@ -148,7 +155,7 @@ func (w world) elects(m parts) bool {
 	switch {
 	case !w.register:
 		// Whatever was acknowledged is on two of the three, so that any two have it.
-		return w.up.has(thirdVote) || w.up.has(together)
+		return w.reaches(m) || w.up.has(together)
 	case w.up.has(together):
 		return w.holders.has(m)
 	case w.fence && w.restarted.has(m):
@@ -156,7 +163,7 @@ func (w world) elects(m parts) bool {
 	case w.fence && (w.reported || w.holders == m):
 		return w.holders.has(m)
 	default:
-		return (w.up.has(thirdVote) || w.fences == m) && (w.holders.has(m) || w.leader == m)
+		return (w.reaches(m) || w.fences == m) && (w.holders.has(m) || w.leader == m)
 	}
 }
 
@@ -171,7 +178,7 @@ func (w world) ledBy(m parts) world {
 		}
 	case !w.up.has(together):
 		w.holders, w.alone = m, true
-	case w.up.has(thirdVote), w.fence:
+	case w.reaches(m), w.fence:
 		w.holders, w.alone = managers, false
 	}
 	return w

@@ -1,4 +1,3 @@
-// Package hungpeer_test checks HTTP clients against a server that accepts connections and never answers.
 package hungpeer_test
 
 import (

@@ -1,0 +1,2 @@
+// Package hungpeer tests HTTP clients against a server that accepts connections and never answers.
+package hungpeer
