@@ -38,5 +38,5 @@ func requirePeerVote(st *futago.ClusterStatus, peer answer) {
 		return
 	}
 	own.Reachable = false
-	own.Problem = fmt.Sprintf("manager %s "+finding.VoteBlocked+": check the firewalls and routes from its host to %s", own.CutOff, cmp.Or(own.Address, "w")) + cause
+	own.Problem = fmt.Sprintf("the third vote does not answer manager %s, "+finding.VoteBlocked+": check the firewalls and routes from its host to %s", own.CutOff, cmp.Or(own.Address, "w")) + cause
 }

@@ -26,16 +26,16 @@ func TestFullNeedsEveryConnection(t *testing.T) {
 		want  string
 	}{
 		{witnessLost(now.Add(-time.Second)), "FULL"},
-		{witnessLost(now.Add(-time.Minute)), "NO-SPARE manager b cannot reach the third vote"},
-		{witnessLost(time.Time{}), "NO-SPARE manager b cannot reach the third vote"},
+		{witnessLost(now.Add(-time.Minute)), "NO-SPARE the third vote does not answer manager b,"},
+		{witnessLost(time.Time{}), "NO-SPARE the third vote does not answer manager b,"},
 		{func(st *futago.ClusterStatus, b *answer) {
 			third(st)
 			b.local.Reached = map[string]bool{reachedThird: false}
-		}, "NO-SPARE manager b cannot reach the third vote"},
+		}, "NO-SPARE the third vote does not answer manager b,"},
 		{func(st *futago.ClusterStatus, b *answer) {
 			b.local.ThirdVote = new(st.ThirdVote)
 			st.ThirdVote.Reachable, st.ThirdVote.Problem = false, "timed out"
-		}, "NO-SPARE manager a cannot reach the third vote"},
+		}, "NO-SPARE the third vote does not answer manager a,"},
 		{controllerLost(now.Add(-time.Second)), "FULL"},
 		{controllerLost(now.Add(-time.Minute)), "SURVIVES-ONE the controller of host b cannot reach a:7704"},
 	} {

@@ -9749,6 +9749,13 @@ components:
       properties:
         address:
           type: string
+        cut_off:
+          description: "Member of the cluster: managers a and b, third vote w."
+          enum:
+            - a
+            - b
+            - w
+          type: string
         fencing:
           type: boolean
         holders:

@@ -19,7 +19,7 @@ const FenceUnchecked = "has not been checked yet"
 const FloatingDiffers = "set the same floating.addresses in futago.toml on both hosts, and restart the one that you change"
 
 // VoteBlocked follows the name of a manager that cannot reach a third vote which the other one reaches.
-const VoteBlocked = "cannot reach the third vote, so it could not continue alone"
+const VoteBlocked = "so that manager could not continue alone"
 
 // ControllerBlocked ends the finding of a controller that has no path to the other.
 const ControllerBlocked = "allow the controllers' port between both hosts"

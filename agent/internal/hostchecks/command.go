@@ -122,7 +122,7 @@ func measureCommand(c *monitoring.Command, setting string, mask *monitoring.Mask
 		case c.Format != "values" && c.Format != "number":
 			return monitoring.Result{parseNagios(out)}, nil
 		case out.code != 0:
-			return monitoring.Failure(fmt.Errorf("%s exited with %d: %s", c.Run[0], out.code, cmp.Or(out.stderr, out.stdout, "no output"))), nil
+			return monitoring.Failure(fmt.Errorf("%s exited with %d: %s", c.Run[0], out.code, cmp.Or(out.stderr, strings.TrimSpace(out.stdout), "no output"))), nil
 		case out.truncated:
 			return nil, fmt.Errorf("%s printed more than %d bytes", c.Run[0], maxOutput)
 		}
