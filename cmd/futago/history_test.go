@@ -188,8 +188,8 @@ The service has stopped: bring back manager b, or the third vote.
 IF THIS FAILS NOW     THE SERVICE  PAUSE  LOST                                WHAT TO DO
 disk of manager b     stops        -      writes acknowledged by one manager  bring back the third vote
 disk of manager a     stops        -      nothing                             bring back manager b and the third vote
-host of manager a     stops        -      nothing                             bring back manager a and manager b, or manager a and the third vote, or manager b and the third vote
-process of manager a  stops        -      nothing                             bring back manager a and manager b, or manager a and the third vote, or manager b and the third vote
+host of manager a     stops        -      nothing                             bring back any two of manager a, manager b and the third vote
+process of manager a  stops        -      nothing                             bring back any two of manager a, manager b and the third vote
 `, "what-if", "--dir", dir)
 }
 

@@ -56,6 +56,21 @@ func (s *State) count(p *policy, a *Alert, routes []*Route, quiet bool) {
 	a.toldAt = time.Time{}
 }
 
+// resumeEscalation advances a new alert to the step at which its predecessor reached a channel.
+// That channel is being sent a recovery that no longer holds, and must not wait for the step again.
+func (s *State) resumeEscalation(a *Alert, r *Route, channel string) {
+	step := slices.IndexFunc(r.Escalate, func(e Step) bool { return slices.Contains(e.Channels, channel) })
+	if step < 0 || slices.Contains(r.Channels, channel) {
+		return
+	}
+	if a.clock(r.Name) < 0 {
+		a.Clocks = append(a.Clocks, Clock{Route: r.Name})
+	}
+	c := &a.Clocks[a.clock(r.Name)]
+	c.Counted = max(c.Counted, r.Escalate[step].After.D())
+	s.touch(a)
+}
+
 // begun reports whether a route has notified its first channels, or cannot.
 func (s *State) begun(p *policy, a *Alert, r *Route) bool {
 	possible := false

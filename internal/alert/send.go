@@ -196,7 +196,11 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		case d.ends():
 			a.Closed = append(a.Closed, m.Channel)
 			if again := s.open[a.Subject]; again != nil && !again.Quiet() {
-				n.Message += fmt.Sprintf("; %s %d", failedAgainText, again.ID)
+				relapse := fmt.Sprintf("%s %d", failedAgainText, again.ID)
+				if n.Message = relapse + "; before that: " + n.Message; len(a.Closed) == 1 {
+					s.log(a, now, relapse)
+				}
+				s.resumeEscalation(again, d.route, m.Channel)
 			}
 		default:
 			o := s.policy.occurrence(a, next, d.route, m.Channel)

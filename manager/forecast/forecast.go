@@ -306,6 +306,8 @@ func revival(stopped []world) string {
 			}
 		}
 		return "make sure that one host is off, and run futago fence confirm on the other before it restarts"
+	case missing == managers|thirdVote && len(ways) == 3 && !revives(stopped, thirdVote):
+		return "bring back any two of manager a, manager b and " + stopped[0].names(thirdVote)
 	case ways != nil:
 		return "bring back " + strings.Join(ways, ", or ")
 	case intact == 0:

@@ -51,3 +51,24 @@ func TestSimOvertakenRecoveryIsNotCalledOK(t *testing.T) {
 		}
 	})
 }
+
+func TestSimRelapseIsEscalatedAtOnce(t *testing.T) {
+	for healthy, want := range map[time.Duration]alert.Priority{2 * time.Second: alert.Critical, 25 * time.Second: alert.Critical, 32 * time.Second: alert.OK} {
+		t.Run(healthy.String(), func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				s.Channel("ops")
+				pager := s.Channel("pager")
+				s.Set(alert.Routes, `{"name":"all","channels":["ops"],"escalate":[{"after":"2m","channels":["pager"]}]}`)
+				raise(s, problem("1", alert.Critical))
+				time.Sleep(3 * time.Minute)
+				raise(s, problem("1", alert.OK))
+				time.Sleep(healthy)
+				raise(s, problem("1", alert.Critical))
+				time.Sleep(35*time.Second - healthy)
+				if got := pager.Notices("port"); len(got) < 2 || got[len(got)-1].Priority != want {
+					s.Errorf("the pager got %+v", got)
+				}
+			})
+		})
+	}
+}
