@@ -67,6 +67,8 @@ func (d *auditDraft) outcome(r *http.Request) string {
 		return ""
 	case d.Outcome == access.Refused || d.Status == http.StatusUnauthorized || d.Status == http.StatusForbidden || d.Status == http.StatusTooManyRequests:
 		return access.Refused
+	case r.URL.Path == tokensPath+"/"+drillProbe: // hundreds of them would crowd out real failures
+		return ""
 	case d.Who == "" || reads && !download || r.URL.Path == "/sign-in":
 		return d.Outcome
 	case d.Status == 0 || d.Status == http.StatusGatewayTimeout:

@@ -97,11 +97,7 @@ func (a *API) tokenOperations(api huma.API) {
 		ID string `path:"id" maxLength:"64"`
 	},
 	) (*nothing, error) {
-		err := a.o.Backend.DeleteToken(ctx, who, in.ID)
-		if in.ID == drillProbe && err != nil { // hundreds of them would crowd real failures out of the audit trail
-			draftOf(ctx).skip = true
-		}
-		return nil, err
+		return nil, a.o.Backend.DeleteToken(ctx, who, in.ID)
 	})
 	op := huma.Operation{
 		OperationID: "create-join-token", Method: http.MethodPost, Path: "/api/v1/join-tokens", Tags: []string{"cluster"}, Summary: "Create a join token",

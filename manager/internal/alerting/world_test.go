@@ -197,7 +197,14 @@ func follow(list []incident, faults []*fault, n alert.Notice, at time.Time) (_ [
 	if n.Priority == alert.OK {
 		format = "up after fault %d"
 	}
+	_, recovery, relapse := strings.Cut(n.Message, "; before that: ")
+	if relapse {
+		n.Message = recovery
+	}
 	if _, err := fmt.Sscanf(n.Message, format, &number); err != nil || number < 1 || number > len(faults) {
+		return list, false
+	}
+	if relapse && (number == len(faults) || at.Before(faults[number].start)) { // no later fault has begun
 		return list, false
 	}
 	f, previous := faults[number-1], &incident{last: -1}
