@@ -84,7 +84,7 @@ func TestVerify_Damage(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range file {
-		if _, err := backup.Verify(bytes.NewReader(file[:i])); futago.CodeOf(err) != futago.CodeCorrupt {
+		if _, err := backup.Verify(bytes.NewReader(file[:i])); futago.CodeOf(err) != futago.CodeCorrupt || strings.Contains(err.Error(), "trailing") {
 			t.Fatalf("cut at byte %d: %v", i, err)
 		}
 		bad := bytes.Clone(file)

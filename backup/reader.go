@@ -140,8 +140,10 @@ func (b *Reader) Database(w io.Writer) error {
 	if string(got) != want {
 		return b.fault(nil, "the backup fails its checksums")
 	}
-	if _, err := b.tar.Next(); !errors.Is(err, io.EOF) {
-		return b.fault(err, "the backup has trailing data")
+	if _, err := b.tar.Next(); err == nil {
+		return b.fault(nil, "the backup has trailing data")
+	} else if !errors.Is(err, io.EOF) {
+		return b.fault(err, "the backup is truncated or damaged")
 	}
 	// Up to gzip's own end, whose checksum is looked at there.
 	if _, err := io.Copy(io.Discard, b.gzip); err != nil {

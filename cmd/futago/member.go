@@ -129,7 +129,7 @@ type initCmd struct {
 
 // Help shows examples.
 func (*initCmd) Help() string {
-	return examples(
+	return "Give exactly one of --witness, --third, --fence and --isolation.\n\n" + examples(
 		"witness$  futago witness invite --cluster plant1 --url https://witness.example:7702",
 		"hostA#    futago init --name plant1 --cluster hostA:7701 --witness fgw1.…",
 		"hostA#    futago controller",

@@ -84,7 +84,7 @@ func TestSubjectOfMixedMessage(t *testing.T) {
 		"[INFO] news and 1 more":           {ok, notice("news", alert.Info)},
 		"[OK] ok and 1 more":               {ok, ok},
 	} {
-		if l := must(new(Channel).compose(alert.Message{Alerts: list})); l.Subject != want || l.Alert.Name != list[0].Name {
+		if l := must(new(Channel).compose(alert.Message{Alerts: list})); l.Subject != want || l.Text[:2] != want[1:3] || l.Alert.Name != list[0].Name {
 			t.Errorf("subject %q, want %q; the worst alert is %s", l.Subject, want, l.Alert.Name)
 		}
 	}

@@ -37,27 +37,31 @@ type letter struct {
 
 func (c *Channel) compose(m alert.Message) (*letter, error) {
 	l := &letter{Message: m, Alert: m.Alerts[0], channel: c}
-	head := *l
-	if c.Subject == "" {
-		head.Alert = headline(m.Alerts)
+	// The default templates start with the headline; a user's own see the worst alert first.
+	view := func(own string) *letter {
+		v, i := *l, headline(m.Alerts)
+		if own == "" {
+			v.Alert, v.Alerts = m.Alerts[i], slices.Concat(m.Alerts[i:i+1], m.Alerts[:i], m.Alerts[i+1:])
+		}
+		return &v
 	}
-	subject, err := head.render("subject", cmp.Or(c.Subject, l.language().subject))
+	subject, err := view(c.Subject).render("subject", cmp.Or(c.Subject, l.language().subject))
 	if err != nil {
 		return nil, err
 	}
 	l.Subject = cut(oneLine(subject), maxSubject)
-	l.Text, err = l.render("text", cmp.Or(c.Text, l.language().text))
+	l.Text, err = view(c.Text).render("text", cmp.Or(c.Text, l.language().text))
 	return l, err
 }
 
 // headline chooses the alert for the default subject from a list that starts with the worst.
 // The subject must not say OVER while a problem is open, or OK unless everything has recovered.
-func headline(list []alert.Notice) alert.Notice {
+func headline(list []alert.Notice) int {
 	i := slices.IndexFunc(list, func(n alert.Notice) bool { return n.Priority.Rank() > 0 && !n.Over() })
 	if i < 0 {
 		i = slices.IndexFunc(list, func(n alert.Notice) bool { return n.Label() != alert.OK })
 	}
-	return list[max(i, 0)]
+	return max(i, 0)
 }
 
 func (l *letter) language() language {

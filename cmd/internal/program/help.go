@@ -20,6 +20,11 @@ func (l Line) help(options kong.HelpOptions, k *kong.Context) error {
 		return err
 	}
 	hideAliases(k.Model.Node)
+	if n := k.Selected(); n != nil {
+		for _, f := range n.Flags {
+			f.Required = f.Required && len(f.Xor) == 0 // the usage line would list all alternatives as required
+		}
+	}
 	global := &kong.Group{Key: "global", Title: "Global flags:"} // groups follow the command's own flags
 	for _, f := range k.Model.Flags {
 		f.Group = global

@@ -107,6 +107,9 @@ func Run(ctx context.Context, l Line, command func(*kong.Context) error) int {
 		return ExitFailed
 	}
 	acceptDelete(p.Model.Node)
+	if len(l.Args) == 0 && l.Overview != nil {
+		fmt.Fprintln(l.Err, l.Overview(p.Model.Node))
+	}
 	k, err := p.Parse(l.Args)
 	if printed >= 0 { // help or version
 		return printed
