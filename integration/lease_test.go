@@ -44,8 +44,14 @@ func TestControl_MissingLeaseRule_IsSeen(t *testing.T) {
 				}
 			}
 			s := newSite(t, o)
+			// A handover exposes ProofByAnswer only if the reply to the last heartbeat arrives before
+			// the cut. Raft randomizes heartbeats, so one in six does not, and most with a slow disk.
+			handovers := 4
+			if c.off != "" {
+				handovers = 20 // the first overlap ends them
+			}
 			var err error
-			for range 4 {
+			for range handovers {
 				w := watchAddresses(s.Rig)
 				s.deafHandover("a", c.apart)
 				if err = w.end(); err != nil {
