@@ -41,14 +41,7 @@ func (s *site) run(id futago.MemberID) *runner {
 	r.done.Go(func() {
 		defer c.Close()
 		for ctx.Err() == nil {
-			said := futago.GroupReport{Host: id, Instance: "1"}
-			r.mu.Lock()
-			said.Seen = r.tenure.Orders().Revision
-			for _, o := range r.on {
-				said.Groups = append(said.Groups, o)
-			}
-			r.mu.Unlock()
-			o, sent, err := c.Report(ctx, said)
+			o, sent, err := c.Report(ctx, r.report(id))
 			r.obey(o, sent, err)
 			if err != nil {
 				time.Sleep(20 * time.Millisecond)
@@ -57,6 +50,16 @@ func (s *site) run(id futago.MemberID) *runner {
 	})
 	s.t.Cleanup(r.end)
 	return r
+}
+
+func (r *runner) report(id futago.MemberID) futago.GroupReport {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	said := futago.GroupReport{Host: id, Instance: "1", Seen: r.tenure.Orders().Revision}
+	for _, o := range r.on {
+		said.Groups = append(said.Groups, o)
+	}
+	return said
 }
 
 // end has the host fall silent.
@@ -171,7 +174,13 @@ func TestGroups_HostSilent(t *testing.T) {
 	before, err := s.status(futago.MemberA)
 	s.must(err)
 	a.end()
+	// The lease counts from the last report, so the test sends that one itself.
+	last := report.New(report.Options{Dialer: a.dialer, Member: futago.MemberA, Timers: s.config(futago.MemberA).Timing.Timers()})
+	defer last.Close()
 	begun := time.Now()
+	if _, _, err := last.Report(t.Context(), a.report(futago.MemberA)); err != nil {
+		tier.Missedf(t, "the last report: %v", err)
+	}
 	now := s.awaitGroup(futago.MemberA, "files", b, futago.MemberB)
 	if d := time.Since(begun); d < 4*time.Second || now.Grant != first.Grant+1 || now.Event != futago.GroupFailover {
 		t.Errorf("after %s: %+v", d, now)
