@@ -77,12 +77,15 @@ func TestSetupPair(t *testing.T) {
 	run("a", 1, create+"20/24", "member a.*exit 0")
 	second.Wait()
 
-	for _, host := range []string{"b", "a"} {
-		await(t.Context(), t, "the cluster is FULL", func() bool {
-			out, _ := inHost(t, bin, host, "futago status", "")
-			return strings.Contains(out, "FULL")
+	for _, step := range []struct{ host, status string }{
+		{"b", `FULL`},
+		{"a", `(?s)SURVIVES-ONE.*192\.168\.56\.20 is down whenever manager b leads`},
+	} {
+		await(t.Context(), t, "the status is "+step.status, func() bool {
+			out, _ := inHost(t, bin, step.host, "futago status", "")
+			return regexp.MustCompile(step.status).MatchString(out)
 		})
-		run(host, 1, "sed -i s/56.20/56.1/ /etc/futago/futago.toml && systemctl restart futago", "exit 0")
+		run(step.host, 1, "sed -i s/56.20/56.1/ /etc/futago/futago.toml && systemctl restart futago", "exit 0")
 	}
 	await(t.Context(), t, "the taken address is reported", func() bool {
 		_, err := inHost(t, bin, "a", "futago alerts | grep address-taken && futago status --check 2>&1 >/dev/null | grep 'another host has'", "")
