@@ -111,13 +111,6 @@ func (r *results) report(out io.Writer) int {
 	for _, p := range r.packages[:min(5, len(r.packages))] {
 		fmt.Fprintf(out, "slowest: %s %.1fs\n", p.Package, p.Elapsed)
 	}
-	failed := 0
-	for _, n := range r.failed {
-		fmt.Fprintf(out, "FAIL  %s\n", n)
-		if n.Test != "" {
-			failed++
-		}
-	}
 	could := 0
 	slices.SortFunc(r.skipped, func(a, b name) int { return strings.Compare(a.String(), b.String()) })
 	for _, n := range r.skipped {
@@ -126,6 +119,14 @@ func (r *results) report(out io.Writer) int {
 		if word := couldRun(reason); word != "" {
 			fmt.Fprintf(out, "FAIL  this machine could have run it: %q is there\n", word)
 			could++
+		}
+	}
+	// Failures come last, where a truncated log still has them.
+	failed := 0
+	for _, n := range r.failed {
+		fmt.Fprintf(out, "FAIL  %s\n", n)
+		if n.Test != "" {
+			failed++
 		}
 	}
 	fmt.Fprintf(out, "\n%d passed, %d failed, %d skipped, %d late, %d left to make test-lab\n",

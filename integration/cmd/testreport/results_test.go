@@ -93,3 +93,11 @@ func TestReport_TruncatedLog(t *testing.T) {
 		t.Errorf("an unfinished package is accepted: %v", err)
 	}
 }
+
+func TestReport_FailuresLast(t *testing.T) {
+	r := &results{failed: []name{{"p", "A"}}, skipped: []name{{"p", "B"}}}
+	var out strings.Builder
+	if r.report(&out); !strings.Contains(out.String(), "FAIL  p A\n\n0 passed, 1 failed") {
+		t.Error(&out)
+	}
+}
