@@ -10,7 +10,10 @@ import (
 )
 
 func TestHeadlineQualifiesFull(t *testing.T) {
+	var failing futago.MemberStatus
+	failing.Local.Host.Checks = []futago.CheckStatus{{Name: "disk", Switch: true, State: futago.CheckFailing}}
 	for want, st := range map[string]futago.ClusterStatus{
+		"IS UNHEALTHY":     {Members: []futago.MemberStatus{failing}},
 		"UNTESTED":         {UntestedFenceDevices: []string{"bmc"}},
 		"CANNOT FAIL OVER": {Groups: []futago.GroupPlace{{Group: "files", Unfit: "it does not report"}}},
 		"NEEDS ATTENTION":  {Groups: []futago.GroupPlace{{Group: "files", Needs: "it has failed", Unfit: "it does not report"}}},
