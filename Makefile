@@ -21,7 +21,7 @@ PROFILE_OF := cmd/futago/managers.pgo
 
 # Inlining would only enlarge the commands, the importers and the generic handlers of httpapi.
 build: ## bin/futago, one static binary
-	$(GO) build -trimpath -pgo $(PROFILE_OF) -gcflags=./httpapi=-l -gcflags=./cmd/...=-l -gcflags=./internal/importer/...=-l -ldflags '$(LDFLAGS)' -o $(BIN)/futago ./cmd/futago
+	$(GO) build -trimpath -pgo $(PROFILE_OF) -gcflags=./httpapi=-l -gcflags=./cmd/...=-l -gcflags=./internal/site/importer/...=-l -ldflags '$(LDFLAGS)' -o $(BIN)/futago ./cmd/futago
 
 PLATFORMS := linux-amd64 linux-arm64 windows-amd64.exe
 

@@ -73,15 +73,15 @@ var owners = map[string][]string{
 	"github.com/jackc/pgx/v5":                        {module + "/probes/sql"},
 	"github.com/go-sql-driver/mysql":                 {module + "/probes/sql"},
 	"github.com/microsoft/go-mssqldb":                {module + "/probes/sql"},
-	"github.com/prometheus/prometheus/promql":        {module + "/internal/timeseries"},
-	"github.com/prometheus/prometheus/tsdb/chunkenc": {module + "/internal/timeseries"},
-	"go.yaml.in/yaml/v3":                             {module + "/yamljson", module + "/internal/importer/prometheus"},
+	"github.com/prometheus/prometheus/promql":        {module + "/internal/metric/timeseries"},
+	"github.com/prometheus/prometheus/tsdb/chunkenc": {module + "/internal/metric/timeseries"},
+	"go.yaml.in/yaml/v3":                             {module + "/yamljson", module + "/internal/site/importer/prometheus"},
 }
 
 // exceptions within a denied prefix.
 var exceptions = map[string][]string{
 	module + "/httpapi":    {module + "/raftfsm/command"},
-	module + "/probes/...": {module, module + "/probes/network", module + "/internal/private", module + "/internal/legacytls", module + "/internal/webpage", module + "/internal/charset", module + "/internal/device/snmpagent"},
+	module + "/probes/...": {module, module + "/probes/network", module + "/internal/private", module + "/internal/host/legacytls", module + "/internal/text/webpage", module + "/internal/text/charset", module + "/internal/monitoring/device/snmpagent"},
 }
 
 type goPackage struct {
@@ -143,19 +143,52 @@ func TestArchitecture(t *testing.T) {
 	}
 }
 
+// subjects are the entries of internal/. Each may import only those after it.
+var subjects = []string{
+	"site", "access", "monitoring", "alert", "trap", "failover", "metric", "run", "job",
+	"resource", "replica", "text", "host", "test", "fact", "limits", "private",
+}
+
+// subjectOf returns the entry of internal/ that holds a package.
+func subjectOf(pkg string) (subject string, ok bool) {
+	below, ok := strings.CutPrefix(pkg, module+"/internal/")
+	subject, _, _ = strings.Cut(below, "/")
+	return subject, ok
+}
+
+func TestSubjectsAreOrdered(t *testing.T) {
+	for _, p := range listPackages(t) {
+		subject, ok := subjectOf(p.ImportPath)
+		if !ok {
+			continue
+		}
+		place := slices.Index(subjects, subject)
+		if place < 0 {
+			t.Errorf("%s is under no subject: move it into one of %v", p.ImportPath, subjects)
+			continue
+		}
+		for _, imported := range p.Imports {
+			other, ok := subjectOf(imported)
+			if ok && slices.Contains(subjects[:place], other) {
+				t.Errorf("%s imports %s, but %s may use only %v", p.ImportPath, imported, subject, subjects[place+1:])
+			}
+		}
+	}
+}
+
 // unrepeatable matches what differs between two members that apply one entry.
 var unrepeatable = regexp.MustCompile(`^(time\.(Now|Since|Until|After|AfterFunc|Tick|NewTimer|NewTicker|Sleep|Local)` +
 	`|context\.With(Timeout|Deadline).*|hash/maphash\.(MakeSeed|Hash)|(math/rand|math/rand/v2|crypto/rand|.*/uuid)\..*)$`)
 
 // outsideApply are the uses that cannot change the result of an entry.
 var outsideApply = map[string]string{
-	"store/checkpoint.go time.NewTicker":        "checkpoints move pages, not content",
-	"store/query.go context.WithTimeout":        "the budget of a client's query",
-	"repository/table.go hash/maphash.MakeSeed": "selects the shard of a map in memory",
-	"internal/compiled/queue.go time.Now":       "ranks the searches of checks; apply runs no Search",
-	"internal/compiled/queue.go time.Since":     "ranks the searches of checks; apply runs no Search",
-	"internal/compiled/search.go time.Since":    "ranks the searches of checks; apply runs no Search",
-	"yamljson/scalar.go time.Local":             "reads an operator's file; entries are JSON",
+	"store/checkpoint.go time.NewTicker":          "checkpoints move pages, not content",
+	"store/query.go context.WithTimeout":          "the budget of a client's query",
+	"repository/table.go hash/maphash.MakeSeed":   "selects the shard of a map in memory",
+	"internal/text/compiled/queue.go time.Now":    "ranks the searches of checks; apply runs no Search",
+	"internal/text/compiled/queue.go time.Since":  "ranks the searches of checks; apply runs no Search",
+	"internal/text/compiled/search.go time.Since": "ranks the searches of checks; apply runs no Search",
+	"yamljson/scalar.go time.Local":               "reads an operator's file; entries are JSON",
 }
 
 // unrepeatableUses lists the clocks and random numbers that a source file names.

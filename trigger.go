@@ -103,7 +103,7 @@ type TriggerState struct {
 	Changes []plannedChange `json:"changes,omitzero" since:"3"`
 }
 
-// plannedChange is identical to Change in internal/batch, which documents it.
+// plannedChange is identical to Change in internal/job/batch, which documents it.
 type plannedChange = struct {
 	Due     time.Time `json:"due"`
 	At      time.Time `json:"at"`

@@ -23,8 +23,8 @@ import (
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/agent/watch"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/capability"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/run/capability"
 	"github.com/futago/futago/quiet"
 	"github.com/futago/futago/version"
 )

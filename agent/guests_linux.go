@@ -4,9 +4,9 @@ import (
 	"context"
 	"path/filepath"
 
-	"github.com/futago/futago/internal/guest"
-	"github.com/futago/futago/internal/guest/listener"
-	"github.com/futago/futago/internal/guest/qemu"
+	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/failover/guest/listener"
+	"github.com/futago/futago/internal/failover/guest/qemu"
 )
 
 // serveGuests listens to the virtual machines of this host until ctx is done.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/agent/uplink"
-	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/private"
 )
 

@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/warning"
+	"github.com/futago/futago/internal/resource/warning"
 )
 
 // Config says where the API is and who asks.
@@ -66,7 +66,7 @@ func New(cfg Config) (*Client, error) {
 	c := &Client{cfg: cfg}
 	tr := &http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: time.Minute, ForceAttemptHTTP2: true, DialContext: cfg.Dial}
 	tr.TLSHandshakeTimeout = 2 * cfg.Timeout // a handshake outlives a request that has timed out
-	if cfg.Dial == nil { // a dial must fail before its request does, to be recognised
+	if cfg.Dial == nil {                     // a dial must fail before its request does, to be recognised
 		tr.DialContext = hurried((&net.Dialer{Timeout: cfg.Timeout * 2 / 3}).DialContext)
 	}
 	// A stream from a host that has died would stand still for a quarter of an hour.

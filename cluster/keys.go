@@ -27,7 +27,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/cluster/enrol"
-	"github.com/futago/futago/internal/keyring"
+	"github.com/futago/futago/internal/replica/keyring"
 )
 
 // Keys are a member's certificates and keys. Both managers hold the CA's key,

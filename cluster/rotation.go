@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/keyring"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/keyring"
 )
 
 // ringFile holds the rotated keys. It exists after the first rotation.

@@ -17,7 +17,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/textfile"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 // Config is the content of the file. Listen addresses that are empty are not opened.

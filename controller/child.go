@@ -15,7 +15,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/peer"
 	"github.com/futago/futago/controller/supervise"
-	"github.com/futago/futago/internal/runstate"
+	"github.com/futago/futago/internal/host/runstate"
 )
 
 // StartFunc starts a manager process that holds the given end of the control link.

@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/supervise"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // A write that does not end kills the manager; one that went on while the controller

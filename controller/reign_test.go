@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/peer"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

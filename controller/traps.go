@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago/intake/forward"
 	"github.com/futago/futago/intake/stream"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/trapblock"
+	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -11,9 +11,9 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/device/simulator"
-	"github.com/futago/futago/internal/discovery"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/device/simulator"
+	"github.com/futago/futago/internal/monitoring/discovery"
 )
 
 // The devices have consecutive addresses, and a port that needs no root.

@@ -10,8 +10,8 @@ import (
 	"github.com/futago/futago/agent"
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/agent/uplink"
-	"github.com/futago/futago/internal/capability"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/run/capability"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fence/rule"
+	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/private"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/enrol"
-	"github.com/futago/futago/internal/cpuqueue"
-	"github.com/futago/futago/internal/fleet"
+	"github.com/futago/futago/internal/host/cpuqueue"
+	"github.com/futago/futago/internal/run/fleet"
 )
 
 // Bounds of the agents' requests. None of them is believed: a host may have been taken over.

@@ -12,7 +12,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fleet"
+	"github.com/futago/futago/internal/run/fleet"
 )
 
 // AgentBackend is what the API needs of the manager for agents and for those who look

@@ -13,9 +13,9 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/eventnote"
-	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 // withAudit adds a change's objects and arguments to its audit entry. Objects are read back

@@ -9,8 +9,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/batch"
-	"github.com/futago/futago/internal/batch/sessioncsv"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/batch/sessioncsv"
 )
 
 type batchBackend interface {

@@ -18,7 +18,7 @@ import (
 	"golang.org/x/net/websocket"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // browser is a real one, steered over its debugging protocol.

@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 // calendarBackend keeps the calendar routes working with another program's Backend,

@@ -9,9 +9,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/browsertest"
-	"github.com/futago/futago/internal/guest"
-	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/test/browsertest"
 )
 
 // stillCluster has a virtual service and a guest whose counters stand still.

@@ -7,7 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/eventnote"
+	"github.com/futago/futago/internal/alert/eventnote"
 )
 
 type noteBackend interface {

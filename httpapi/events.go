@@ -8,7 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/community"
+	"github.com/futago/futago/internal/trap/community"
 )
 
 const (

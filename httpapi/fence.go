@@ -7,7 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fence"
+	"github.com/futago/futago/internal/failover/fence"
 )
 
 type fenceBackend interface{ Fencing() fence.Service }

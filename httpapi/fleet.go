@@ -12,8 +12,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/cpuqueue"
-	"github.com/futago/futago/internal/fleet"
+	"github.com/futago/futago/internal/host/cpuqueue"
+	"github.com/futago/futago/internal/run/fleet"
 )
 
 type fleetBackend interface {

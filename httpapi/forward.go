@@ -10,8 +10,8 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/device"
 )
 
 // forwardHeader chooses between forwarding (true) and 421 (false) on a standby.

@@ -11,9 +11,9 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/guest"
-	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 type guestBackend interface {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 type monitorBackend interface {

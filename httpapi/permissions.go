@@ -5,7 +5,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 // permission is what a custom role needs for a route. An empty kind needs nothing.

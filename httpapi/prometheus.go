@@ -7,7 +7,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/metric/timeseries"
 )
 
 // promQLRoute names all routes of the Prometheus API in permissions and admission.

@@ -12,8 +12,8 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/promalert"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/monitoring/promalert"
 )
 
 // The names of the receiving routes in permissions and admission.

@@ -7,7 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/resource/retention"
 )
 
 type purgeBackend interface {

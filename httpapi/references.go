@@ -9,8 +9,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 type referenceBackend interface {

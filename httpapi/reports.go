@@ -9,7 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
-	"github.com/futago/futago/internal/report"
+	"github.com/futago/futago/internal/monitoring/report"
 )
 
 type availabilityInput struct {

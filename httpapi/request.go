@@ -14,9 +14,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/warning"
+	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 // configures reports whether an operation changes configuration objects.

@@ -9,11 +9,11 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/community"
-	"github.com/futago/futago/internal/eventnote"
+	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/trap/community"
 )
 
 func (v *roleView) Events(ctx context.Context, q futago.EventQuery) (futago.EventPage, error) {

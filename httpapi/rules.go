@@ -7,8 +7,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/trap/mib"
 )
 
 const maxMIBUploadBytes = 16 << 20

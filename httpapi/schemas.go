@@ -6,7 +6,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"

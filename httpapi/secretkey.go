@@ -7,7 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/keyring"
+	"github.com/futago/futago/internal/replica/keyring"
 )
 
 type secretKeyBackend interface {

@@ -14,7 +14,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/community"
+	"github.com/futago/futago/internal/trap/community"
 )
 
 // Bounds of live streams. A stream holds no queue: it reads the database from

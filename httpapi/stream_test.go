@@ -23,7 +23,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/account"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 const streamURL = "/api/v1/events/stream"

@@ -7,7 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/winrm"
+	"github.com/futago/futago/internal/run/winrm"
 )
 
 type winrmBackend interface {

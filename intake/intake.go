@@ -24,8 +24,8 @@ import (
 	"github.com/futago/futago/intake/spool"
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/intake/udp"
+	"github.com/futago/futago/internal/host/reserve"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/reserve"
 	"github.com/futago/futago/raftfsm/command"
 )
 

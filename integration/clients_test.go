@@ -24,7 +24,7 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/realclient"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // The programs that send traps in real life, to both managers.

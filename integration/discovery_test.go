@@ -20,8 +20,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/device/simulator"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/device/simulator"
 )
 
 var shippedIntervals = flag.Bool("shippedintervals", false, "TestFirstDay keeps the templates' intervals and waits, and takes minutes")

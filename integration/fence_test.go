@@ -14,8 +14,8 @@ import (
 	"github.com/futago/futago/integration/internal/bmc"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/fence"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // fencedSite has a BMC for each host, which the real fence_ipmilan talks to.

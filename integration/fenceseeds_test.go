@@ -13,8 +13,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/internal/bmc"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/fence"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 var fenceSeeds = flag.Int("fenceseeds", 1, "how many seeds of faults with fencing")

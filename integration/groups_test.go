@@ -21,7 +21,7 @@ import (
 	"github.com/futago/futago/integration/nfs"
 	"github.com/futago/futago/integration/samba"
 	"github.com/futago/futago/integration/sampler"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 var (

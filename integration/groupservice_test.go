@@ -19,7 +19,7 @@ import (
 	"github.com/futago/futago/groups/template"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/sampler"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/yamljson"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // A start is not complete while a slow monitor has no result.

@@ -16,7 +16,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 var jobSeeds = flag.Int("jobseeds", 1, "how many seeds of the nets of jobs")

@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 // The innermost of three nested sessions fails four times. It is repaired in a different way each

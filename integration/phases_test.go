@@ -14,7 +14,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // phases are those of a job's life. Each has its own host, where it is reached, and held by

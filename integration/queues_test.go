@@ -17,7 +17,7 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/realclient"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // The destination is the one in docs/intake-syslog.md.

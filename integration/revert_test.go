@@ -16,7 +16,7 @@ import (
 	"github.com/futago/futago"
 	agentid "github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 var revertSeeds = flag.Int("revertseeds", 1, "number of seeds of TestRevertsAndRenumbering")

@@ -10,7 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/realclient"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestClients_SNMPLevels(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 // overlap refuses to start or resume a session of a unit that must run alone while another is open.

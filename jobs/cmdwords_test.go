@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/wincmd"
+	"github.com/futago/futago/internal/run/wincmd"
 )
 
 func TestPlainValuesStayArgumentsOnWindows(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // Each input has a budget, in units of about one database row. A job that exhausts it is

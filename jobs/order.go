@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/lb"
-	"github.com/futago/futago/internal/runoutput"
+	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/run/runoutput"
 )
 
 // order orders runs of a job that have their places. Nodes for which the order is the

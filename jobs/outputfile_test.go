@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/runoutput"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/run/runoutput"
 )
 
 func TestEngine_LostOutputIsAbnormal(t *testing.T) {

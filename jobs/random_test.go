@@ -14,8 +14,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/batch"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/yamljson"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // maxChecked bounds the jobs and runs of nested sessions that a resume checks in advance.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 // nestedUnits returns units u0 to u2, each of which may start the next, and how many runs u0 needs.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // These values decide what an entry does: changing one needs a new cluster version.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/runoutput"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/jobs"
 )
 

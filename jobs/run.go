@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/runoutput"
+	"github.com/futago/futago/internal/run/runoutput"
 )
 
 // spread lays down where a job runs: one run for each node, or a single one without a node.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/compiled"
-	"github.com/futago/futago/internal/wincmd"
+	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // maxForeign bounds what a variable takes from elsewhere, in bytes.

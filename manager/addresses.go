@@ -16,7 +16,7 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/cluster/enrol"
 	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 // peerAddresses is where a member announces that its own addresses have changed.

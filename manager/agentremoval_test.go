@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/simagent"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestRemovalAtTheStandbyEndsTheLeadersPoll(t *testing.T) {

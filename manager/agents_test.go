@@ -18,7 +18,7 @@ import (
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/simagent"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // agentToken issues one at a manager.

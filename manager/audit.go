@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 const (

@@ -17,7 +17,7 @@ import (
 	"github.com/futago/futago/backup"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/manager"
 )
 

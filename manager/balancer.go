@@ -8,9 +8,9 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/balancer"
 )

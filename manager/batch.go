@@ -11,9 +11,9 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/batch"
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/raftfsm/command"
 )

@@ -6,7 +6,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 func (s service) Calendars(ctx context.Context) (states []futago.CalendarState, err error) {

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // selfSigned returns a certificate for console.example and an address, and its key.

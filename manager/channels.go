@@ -9,7 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/catalog"
 )

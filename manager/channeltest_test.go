@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/warning"
+	"github.com/futago/futago/internal/resource/warning"
 )
 
 // mailServer accepts every mail after its greeting, and returns its address.

@@ -12,8 +12,8 @@ import (
 	"github.com/futago/futago/agent"
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/kinds/forms"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/internal/site/kinds/forms"
 )
 
 // stores checks that an object's JSON contains each text.

@@ -14,8 +14,8 @@ import (
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/capability"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/run/capability"
 )
 
 // usageAgent connects one agent for up to 100 nodes. The function that it returns

@@ -7,7 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/browsertest"
+	"github.com/futago/futago/internal/test/browsertest"
 )
 
 // TestConsoleInTokyo follows a failed job, a schedule and a template in a browser that is not in UTC.

@@ -12,7 +12,7 @@ import (
 )
 
 // TestConsoleNumbers compares the numbers of each page in the menu, and of the pages below
-// them, with the API. A new page or number fails it until internal/browsertest/pages.js claims it.
+// them, with the API. A new page or number fails it until internal/test/browsertest/pages.js claims it.
 func TestConsoleNumbers(t *testing.T) {
 	c := newConsoleSite(t)
 	details := slices.Concat(c.addJobHistory(), c.addMonitoringHistory())

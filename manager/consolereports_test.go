@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/internal/report"
+	"github.com/futago/futago/internal/monitoring/report"
 )
 
 func TestConsoleReportTasks(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/browsertest"
+	"github.com/futago/futago/internal/test/browsertest"
 )
 
 // consoleSite is a browser in Tokyo, in which an admin is signed in to the standby of a

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/browsertest"
+	"github.com/futago/futago/internal/test/browsertest"
 )
 
 // addSampleSite gives the pages that a shift does not visit something to show.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago/internal/device/simulator"
+	"github.com/futago/futago/internal/monitoring/device/simulator"
 )
 
 func TestCredentialsAndInventory(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/limits"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestDefine_Limits(t *testing.T) {

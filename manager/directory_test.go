@@ -14,7 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 const slapdConfig = `include /etc/ldap/schema/core.schema

@@ -12,7 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 var allDamage = flag.Bool("alldamage", false, "TestManager_EachFileDamaged damages each file in all three ways, not one")

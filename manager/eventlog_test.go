@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago/internal/winrm/winrmtest"
+	"github.com/futago/futago/internal/run/winrm/winrmtest"
 )
 
 func TestWinRM_EventLog(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/eventnote"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // EventNotes returns one view for each event.

@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/triggerrunner"
 	"github.com/futago/futago/raftfsm/command"

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fence"
-	"github.com/futago/futago/internal/fence/rule"
+	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/fencing"

@@ -8,10 +8,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/fleet"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/run/fleet"
 )
 
 // fleetService serves the agents' packages and keeps their enrolment tokens.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // TestManager_AnotherCluster puts a manager of another cluster at a's address:

@@ -21,7 +21,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // smallDisk puts a member's data directory on a file system of its own.

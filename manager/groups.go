@@ -9,8 +9,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/groups/report"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/raftfsm/command"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/internal/guest"
+	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/guests"
 )

@@ -11,8 +11,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/guest"
-	"github.com/futago/futago/internal/guest/wire"
+	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/failover/guest/wire"
 )
 
 // fakeGuest loads whatever it is sent, and raises one record for each probe.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/applyfault"
+	"github.com/futago/futago/internal/replica/applyfault"
 )
 
 // skipInterval is how often a halted member checks for a decision to skip its entry.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/applyfault"
+	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/manager/recovery"
 	"github.com/futago/futago/manager/repair"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // TestHandshakes: clients that say nothing, little or nonsense keep nobody from a turn.

@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestManager_Switches(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 // hosts finds what the controllers know to be wrong on their hosts.

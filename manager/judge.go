@@ -6,8 +6,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/fence/rule"
-	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/manager/forecast"
 )
 

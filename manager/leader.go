@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/monitoring/signin"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/balancer"
 	"github.com/futago/futago/manager/internal/catalog"

@@ -10,9 +10,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/credential"
-	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/text/credential"
 )
 
 // maskOrder hides the credentials of an order that a client reads. That includes sealed ones,

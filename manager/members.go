@@ -12,8 +12,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/applyfault"
-	"github.com/futago/futago/internal/fence"
+	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/raftfsm"
 )
 

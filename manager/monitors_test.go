@@ -23,7 +23,7 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // awaitReply polls until a pattern matches the reply to a GET.

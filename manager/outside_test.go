@@ -14,7 +14,7 @@ import (
 	"github.com/futago/futago/controller"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/local"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/manager"
 )
 

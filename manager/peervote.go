@@ -7,7 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 // blockedAfter is how long a connection has failed before it counts as blocked. One timeout may be load.

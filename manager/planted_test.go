@@ -34,13 +34,13 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/groups/report"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/configdir"
-	"github.com/futago/futago/internal/credential"
-	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/site/configdir"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/test/tier"
+	"github.com/futago/futago/internal/text/credential"
 	"github.com/futago/futago/manager"
 )
 

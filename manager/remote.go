@@ -11,11 +11,11 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/signin"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/wincmd"
-	"github.com/futago/futago/internal/winrm"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/run/signin"
+	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/manager/internal/remote"
 )
 

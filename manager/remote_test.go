@@ -14,7 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/winrm/winrmtest"
+	"github.com/futago/futago/internal/run/winrm/winrmtest"
 )
 
 // windowsSite has the simulated host as node web1.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"

@@ -9,8 +9,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/entry"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/task"

@@ -22,7 +22,7 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/resource/retention"
 )
 
 const policyPath = "/retention-policies/default"

@@ -10,9 +10,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/keyring"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/keyring"
 )
 
 // peerKeys is where members exchange their rotated keys.

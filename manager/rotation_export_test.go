@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/internal/alert/notify"
 )
 
 // StoredConfiguration returns nodes, units, triggers, channels and settings with their sealed secrets.

@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/manager/internal/rules"
 )
 

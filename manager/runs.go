@@ -8,9 +8,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/expiry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"

@@ -3,9 +3,9 @@ package manager
 import (
 	"context"
 
-	"github.com/futago/futago/internal/destination"
+	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/timeseries"
 	"github.com/futago/futago/manager/internal/history"
 	"github.com/futago/futago/manager/internal/task"
 )

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/discovery"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 )
 

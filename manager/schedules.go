@@ -12,10 +12,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/tzdata"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/resource/tzdata"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/bytetext"
-	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/runoutput"
+	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/text/bytetext"
 )
 
 // ofJobs stands before what is sealed for jobs. Whoever may define them could else have the

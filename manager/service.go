@@ -9,9 +9,9 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/fence/rule"
-	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )

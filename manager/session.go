@@ -13,10 +13,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/applyfault"
-	"github.com/futago/futago/internal/fence/rule"
-	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/applyfault"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/expiry"
 	"github.com/futago/futago/manager/internal/rules"

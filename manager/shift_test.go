@@ -15,8 +15,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/shim"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/browsertest"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/internal/test/browsertest"
 )
 
 const shimVariable = "FUTAGO_TEST_SHIM"

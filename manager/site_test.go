@@ -27,7 +27,7 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/controller"
 	"github.com/futago/futago/integration/room"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/httpregister"

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/reserve"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/reserve"
 )
 
 // freeBytes is the room that an ordinary user has on dir's file system.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // startSSHD serves each connection with sshd -i. It returns the fingerprints of the host's

@@ -15,7 +15,7 @@ import (
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/supervise"
-	"github.com/futago/futago/internal/runstate"
+	"github.com/futago/futago/internal/host/runstate"
 )
 
 // tether is this manager's end of the link to the controller that started it. It

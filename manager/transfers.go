@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fleet"
+	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/files"
 	"github.com/futago/futago/manager/internal/transfer"

@@ -19,7 +19,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/integration/simagent"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // carrier is the agent of db1 and web1, and does the transfers that are ordered there as a

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // versions reports members that run different builds, and which to upgrade.

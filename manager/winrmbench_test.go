@@ -17,8 +17,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/winrm"
-	"github.com/futago/futago/internal/winrm/winrmtest"
+	"github.com/futago/futago/internal/run/winrm"
+	"github.com/futago/futago/internal/run/winrm/winrmtest"
 )
 
 var winrmHosts = flag.Int("winrmhosts", 0, "simulated hosts of make bench-winrm")

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 const (

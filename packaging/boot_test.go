@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // session is what an operator does on a host that is witness and manager, after

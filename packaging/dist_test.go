@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // shell runs a script in the repository's root and returns its output.
@@ -236,5 +236,5 @@ func TestVagrantfile(t *testing.T) {
 
 func TestScripts(t *testing.T) {
 	tier.Lab(t)
-	shell(t, "shellcheck --severity=warning packaging/*.sh packaging/*/*.sh internal/fleet/*.sh")
+	shell(t, "shellcheck --severity=warning packaging/*.sh packaging/*/*.sh internal/run/fleet/*.sh")
 }

@@ -18,7 +18,7 @@ import (
 
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // vagrant stands for the program of that name: HOST is a container in place of a virtual machine, where

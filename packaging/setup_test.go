@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // TestSetupDialogue forms a cluster by dialogue, with wrong answers on the way.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // site is a cluster with further hosts, on which scripts run.

@@ -15,7 +15,7 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -3,9 +3,9 @@ package raftfsm
 import (
 	"sync"
 
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
 )

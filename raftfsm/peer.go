@@ -14,7 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -8,10 +8,10 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/intake/stream"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/pairing"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/trapblock"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/trap/pairing"
+	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/futago/futago/intake/snmptrap"
 	"github.com/futago/futago/intake/spool"
 	"github.com/futago/futago/intake/syslog"
-	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"

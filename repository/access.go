@@ -8,7 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/wincmd"
+	"github.com/futago/futago/internal/run/wincmd"
 )
 
 const maxCA = 16 << 10

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/text/width"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/textfile"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 // row is a node as a line of a table.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // digestOf returns how far the log is applied and the digest of all content.

@@ -15,9 +15,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/syslog"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/retention"
-	"github.com/futago/futago/internal/trapblock"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store/internal/litedb"
 )

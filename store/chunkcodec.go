@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trapblock"
+	"github.com/futago/futago/internal/trap/trapblock"
 )
 
 // A chunk is a block with the events of one log entry: a version byte, the first ID, a

@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/trapblock"
+	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

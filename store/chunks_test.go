@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trapblock"
+	"github.com/futago/futago/internal/trap/trapblock"
 )
 
 func sampleChunk() (rows []EventRow, data, receipts []byte) {

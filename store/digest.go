@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

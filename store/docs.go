@@ -7,7 +7,7 @@ import (
 	"hash/crc32"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // newestFormat is the highest user_version that this build opens. Each cluster

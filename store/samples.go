@@ -6,7 +6,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/samples"
+	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

@@ -7,7 +7,7 @@ import (
 	"hash/crc32"
 
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/samples"
+	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

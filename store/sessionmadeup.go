@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	nightly "github.com/futago/futago/internal/batch"
+	nightly "github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

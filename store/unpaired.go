@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/pairing"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trap/pairing"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/store/internal/litedb"
 )
 

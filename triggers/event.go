@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/trapview"
+	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/internal/trap/trapview"
 	"github.com/futago/futago/jobs"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/internal/compiled"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // Trigger is ready to be asked, by one goroutine at a time. [New] makes it.

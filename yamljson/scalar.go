@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/textfile"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 func isNull(n *yaml.Node) bool { return n.ShortTag() == "!!null" }

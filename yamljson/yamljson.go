@@ -20,7 +20,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/textfile"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 // maxAliased bounds the values that come from aliases: a few aliases of aliases can stand

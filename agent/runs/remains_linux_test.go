@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago/agent/journal"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // What cannot be removed keeps no agent from its work.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestUnit(t *testing.T) {

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/bytetext"
-	"github.com/futago/futago/internal/unixscript"
-	"github.com/futago/futago/internal/wincmd"
+	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/text/bytetext"
 )
 
 // restoreBytes decodes the strings of an order, except its task.

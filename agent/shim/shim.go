@@ -20,8 +20,8 @@ import (
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/agent/task"
-	"github.com/futago/futago/internal/runoutput"
-	"github.com/futago/futago/internal/unixscript"
+	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/run/unixscript"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/output"
-	"github.com/futago/futago/internal/runoutput"
-	"github.com/futago/futago/internal/wincmd"
+	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/run/wincmd"
 )
 
 // stream masks secrets, then keeps and searches the output. It is safe for concurrent use.

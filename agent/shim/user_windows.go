@@ -10,7 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
-	"github.com/futago/futago/internal/wincmd"
+	"github.com/futago/futago/internal/run/wincmd"
 )
 
 // user is who runs a command: always that of this process, for Windows wants a password

@@ -16,7 +16,7 @@ import (
 	"path/filepath"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/bytetext"
+	"github.com/futago/futago/internal/text/bytetext"
 	"github.com/futago/futago/version"
 )
 

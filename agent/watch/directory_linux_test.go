@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/futago/futago/agent/watch"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // TestTracker_Unmounted: a share that was unmounted comes back with its files, and these are not new. A link stands for the

@@ -16,7 +16,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/watch"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

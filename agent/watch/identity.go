@@ -3,7 +3,7 @@ package watch
 import (
 	"strings"
 
-	"github.com/futago/futago/internal/bytetext"
+	"github.com/futago/futago/internal/text/bytetext"
 )
 
 // replaced compares two results of fileIdentity, which are "FILE CHANGE-TIME" or empty. Both

@@ -11,7 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/glob"
-	"github.com/futago/futago/internal/bytetext"
+	"github.com/futago/futago/internal/text/bytetext"
 )
 
 // Stamp tells one state of a file from another.

@@ -9,7 +9,7 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/futago/futago/internal/tzdata"
+	"github.com/futago/futago/internal/resource/tzdata"
 )
 
 var from = flag.String("from", "", "replace zoneinfo.zip with the zones in this directory")

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/tzdata"
+	"github.com/futago/futago/internal/resource/tzdata"
 )
 
 // The file is packed from Debian's tzdata (IANA, public domain). Each release takes the newest.

@@ -25,7 +25,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/cluster/enrol"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // site is a cluster whose managers speak the agents' protocol and keep runs as the log

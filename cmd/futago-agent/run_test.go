@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 const counted = `echo "$FUTAGO_RUN" >> "$COUNT"; `

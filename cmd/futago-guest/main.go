@@ -15,8 +15,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/futago/futago/internal/guest/loader"
-	"github.com/futago/futago/internal/guest/qemu"
+	"github.com/futago/futago/internal/failover/guest/loader"
+	"github.com/futago/futago/internal/failover/guest/qemu"
 	"github.com/futago/futago/version"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
-	agentfleet "github.com/futago/futago/internal/fleet"
+	agentfleet "github.com/futago/futago/internal/run/fleet"
 )
 
 type agentsCmd struct {

@@ -5,7 +5,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/configdir"
+	"github.com/futago/futago/internal/site/configdir"
 )
 
 type exportCmd struct {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/batch"
-	"github.com/futago/futago/internal/textfile"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 // parseDay returns the local midnight of a date.

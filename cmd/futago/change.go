@@ -10,7 +10,7 @@ import (
 
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/warning"
+	"github.com/futago/futago/internal/resource/warning"
 )
 
 type dryRunFlag struct {

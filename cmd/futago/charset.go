@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/charset"
+	"github.com/futago/futago/internal/text/charset"
 )
 
 // runPen returns a writer that displays a run's output in its node's character set.

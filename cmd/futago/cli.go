@@ -12,9 +12,9 @@ import (
 	"github.com/futago/futago/cmd/internal/agentcmd"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/dashboard"
-	"github.com/futago/futago/internal/discovery"
+	"github.com/futago/futago/internal/metric/dashboard"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/version"
 )
 

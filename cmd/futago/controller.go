@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/futago/futago/controller"
-	"github.com/futago/futago/internal/runstate"
+	"github.com/futago/futago/internal/host/runstate"
 	"github.com/futago/futago/memlimit"
 )
 

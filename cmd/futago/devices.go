@@ -10,10 +10,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/device"
-	"github.com/futago/futago/internal/device/snmpagent"
-	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/monitoring/device/snmpagent"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/yamljson"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/discovery"
+	"github.com/futago/futago/internal/monitoring/discovery"
 )
 
 type discoverCmd struct {

@@ -21,11 +21,11 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/textfile"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/yamljson"
 )
 

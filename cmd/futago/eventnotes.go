@@ -11,8 +11,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/eventnote"
-	"github.com/futago/futago/internal/trapview"
+	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/trap/trapview"
 )
 
 const eventNotesPath = "/api/v1/event-notes"

@@ -11,8 +11,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/textfile"
-	"github.com/futago/futago/internal/trapview"
+	"github.com/futago/futago/internal/text/textfile"
+	"github.com/futago/futago/internal/trap/trapview"
 )
 
 type eventsCmd struct {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/fence"
+	"github.com/futago/futago/internal/failover/fence"
 )
 
 const (

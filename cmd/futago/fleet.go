@@ -10,8 +10,8 @@ import (
 
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cluster/enrol"
-	agentfleet "github.com/futago/futago/internal/fleet"
 	"github.com/futago/futago/internal/private"
+	agentfleet "github.com/futago/futago/internal/run/fleet"
 )
 
 func agentSetup(ctx context.Context, c *client.Client) (s agentfleet.AgentSetup, err error) {

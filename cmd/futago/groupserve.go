@@ -18,7 +18,7 @@ import (
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/groups/host"
 	"github.com/futago/futago/groups/report"
-	"github.com/futago/futago/internal/runstate"
+	"github.com/futago/futago/internal/host/runstate"
 	"github.com/futago/futago/memlimit"
 )
 

@@ -14,10 +14,10 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/guest"
-	"github.com/futago/futago/internal/guest/qemu"
-	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/unixscript"
+	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/failover/guest/qemu"
+	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 type guestCmds struct {

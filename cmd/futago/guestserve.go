@@ -13,9 +13,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
-	"github.com/futago/futago/internal/guest"
-	guesthost "github.com/futago/futago/internal/guest/listener"
-	"github.com/futago/futago/internal/guest/qemu"
+	"github.com/futago/futago/internal/failover/guest"
+	guesthost "github.com/futago/futago/internal/failover/guest/listener"
+	"github.com/futago/futago/internal/failover/guest/qemu"
 )
 
 // listenToGuests serves the guests of a manager's host until stop is called, because groups

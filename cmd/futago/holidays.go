@@ -9,7 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/holidays"
+	"github.com/futago/futago/internal/job/holidays"
 )
 
 type calendarImportCmd struct {

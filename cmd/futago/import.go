@@ -10,10 +10,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/configdir"
-	"github.com/futago/futago/internal/importer/prometheus"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/configdir"
+	"github.com/futago/futago/internal/site/importer/prometheus"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/yamljson"
 )

@@ -16,10 +16,10 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/configdir"
-	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/importer"
-	"github.com/futago/futago/internal/importer/hinemos"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/site/configdir"
+	"github.com/futago/futago/internal/site/importer"
+	"github.com/futago/futago/internal/site/importer/hinemos"
 	"github.com/futago/futago/repository"
 )
 

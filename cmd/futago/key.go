@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/keyring"
+	"github.com/futago/futago/internal/replica/keyring"
 )
 
 type keyCmd struct {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/lb"
-	"github.com/futago/futago/internal/lb/convert"
+	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/failover/lb/convert"
 	"github.com/futago/futago/yamljson"
 )
 

@@ -18,7 +18,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cmd/internal/agentcmd"
 	"github.com/futago/futago/cmd/internal/program"
-	"github.com/futago/futago/internal/warning"
+	"github.com/futago/futago/internal/resource/warning"
 )
 
 func main() {

@@ -19,7 +19,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/controller/supervise"
-	"github.com/futago/futago/internal/fence/rule"
+	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/repair"
 	"github.com/futago/futago/memlimit"

@@ -12,8 +12,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/batch"
-	"github.com/futago/futago/internal/textfile"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 // plannedRunCmd changes one planned run. The command's name is the operation.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/destination"
-	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/monitoring/destination"
+	"github.com/futago/futago/internal/resource/retention"
 )
 
 // retentionCmds are the commands that delete history.

@@ -11,8 +11,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/fence/rule"
-	"github.com/futago/futago/internal/textfile"
+	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )
 

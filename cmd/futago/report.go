@@ -8,7 +8,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/futago/futago/internal/report"
+	"github.com/futago/futago/internal/monitoring/report"
 )
 
 type reportCmd struct {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/eventrule/packs"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule/packs"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/yamljson"
 )

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/yamljson"
 )
 

@@ -22,8 +22,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/bytetext"
-	"github.com/futago/futago/internal/wincmd"
+	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/text/bytetext"
 )
 
 type runCmd struct {

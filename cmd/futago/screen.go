@@ -9,7 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 // survives says what each redundancy word means.

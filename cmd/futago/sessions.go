@@ -16,8 +16,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/batch"
-	"github.com/futago/futago/internal/batch/sessioncsv"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/batch/sessioncsv"
 )
 
 type sessionsCmd struct {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/textfile"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 const settingsPath = "/api/v1/settings/intake"

@@ -10,7 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/textfile"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 type silenceCmd struct {

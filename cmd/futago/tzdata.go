@@ -7,7 +7,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/tzdata"
+	"github.com/futago/futago/internal/resource/tzdata"
 )
 
 type tzdataCmd struct {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/winrm"
+	"github.com/futago/futago/internal/run/winrm"
 )
 
 type winrmCmd struct {

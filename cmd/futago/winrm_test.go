@@ -7,7 +7,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/futago/futago/internal/winrm/winrmtest"
+	"github.com/futago/futago/internal/run/winrm/winrmtest"
 )
 
 // cmdWindows starts a simulated Windows host on the port WINRM.

@@ -19,7 +19,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // lease is how long a test's holder has the right to the addresses at a time.

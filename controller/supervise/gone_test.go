@@ -12,7 +12,7 @@ import (
 
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // A process that waits for a disk cannot be ended, but it is harmless once it was

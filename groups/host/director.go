@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/internal/connsync"
 	"github.com/futago/futago/groups/resource"
-	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/failover/lb"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/watch"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // scenes are monitors that find what the test says.

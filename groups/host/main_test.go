@@ -22,7 +22,7 @@ import (
 	"github.com/futago/futago/controller/notify"
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/integration/vm"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // roleVar makes the test binary the process that runs the groups of a directory, or its

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // session is what happens to the service on a host with systemd. What it prints is checked.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // At the end of the tenure a group is stopped in order, then by force, and at last the host

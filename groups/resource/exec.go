@@ -19,7 +19,7 @@ import (
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/controller/supervise"
-	"github.com/futago/futago/internal/unixscript"
+	"github.com/futago/futago/internal/run/unixscript"
 )
 
 // execution is an exec resource: scripts, and what they leave running.

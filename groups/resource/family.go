@@ -17,7 +17,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/supervise"
-	"github.com/futago/futago/internal/runstate"
+	"github.com/futago/futago/internal/host/runstate"
 )
 
 // family is all processes that a resource has started, whatever they did to leave each

@@ -14,7 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestMain(m *testing.M) { lab.Main(m, goleak.Find) }

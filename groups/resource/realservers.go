@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/internal/connsync"
 	"github.com/futago/futago/groups/internal/pool"
-	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/failover/lb"
 )
 
 // revisitDelay is the interval of retries, and of polling servers that are about to leave the table.

@@ -20,7 +20,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/groups/internal/pool"
-	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/failover/lb"
 )
 
 // virtualService is a service in the kernel's IPVS table, with its real servers. The table does

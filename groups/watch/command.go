@@ -14,8 +14,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/supervise"
-	"github.com/futago/futago/internal/runstate"
-	"github.com/futago/futago/internal/unixscript"
+	"github.com/futago/futago/internal/host/runstate"
+	"github.com/futago/futago/internal/run/unixscript"
 )
 
 // command looks by a command line of the operator's.

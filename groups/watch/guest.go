@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/guest/listener"
+	"github.com/futago/futago/internal/failover/guest/listener"
 )
 
 // watchGuest returns the check of a guest_probe monitor. A record triggers it immediately.

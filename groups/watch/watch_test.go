@@ -22,7 +22,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/watch"
 	"github.com/futago/futago/integration/samba"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

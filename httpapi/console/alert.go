@@ -15,11 +15,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/community"
-	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/trapview"
+	"github.com/futago/futago/internal/trap/community"
+	"github.com/futago/futago/internal/trap/trapview"
 )
 
 // alertBody is one alert, with as much of its context as the reader may see.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/failover/lb"
 )
 
 // balancerReader is an optional part of Backend.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/charset"
+	"github.com/futago/futago/internal/text/charset"
 )
 
 // shownRun is a run with the character set of its node.

@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 const checklistCookie = "futago-checklist"

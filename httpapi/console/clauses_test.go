@@ -25,10 +25,10 @@ groups/*.go
 groups/host/group.go
 groups/host/looks.go
 groups/host/stray.go
-internal/finding/*.go
-internal/fence/status.go
-internal/fence/rule/*.go
-internal/fence/agent.go Call
+internal/fact/finding/*.go
+internal/failover/fence/status.go
+internal/failover/fence/rule/*.go
+internal/failover/fence/agent.go Call
 internal/alert/*.go withheld dependency ownDependency
 internal/monitoring/policy.go
 internal/monitoring/state.go
@@ -234,7 +234,7 @@ func TestFormErrorsAreTranslated(t *testing.T) {
 		}
 	}
 	validates := func(name string, _ []byte) bool { return strings.Contains(strings.ToLower(name), "valid") }
-	for _, pattern := range []string{"*.go", "internal/*/*.go", "internal/monitoring/*/*.go"} {
+	for _, pattern := range []string{"*.go", "internal/*/*.go", "internal/*/*/*.go"} {
 		eachText(t, pattern, validates, check)
 	}
 	refuses := func(_ string, code []byte) bool {
@@ -244,7 +244,7 @@ func TestFormErrorsAreTranslated(t *testing.T) {
 		eachText(t, pattern, refuses, check)
 	}
 	remark := regexp.MustCompile(`^(have|are|answered|stay|get|show) `)
-	eachText(t, "internal/discovery/*.go", func(_ string, code []byte) bool { return strings.Contains(string(code), "p.note(") }, func(file, text string) {
+	eachText(t, "internal/monitoring/discovery/*.go", func(_ string, code []byte) bool { return strings.Contains(string(code), "p.note(") }, func(file, text string) {
 		if remark.MatchString(text) {
 			check(file, "These hosts "+text)
 		}

@@ -12,10 +12,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/kinds/forms"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/kinds/forms"
 	"github.com/futago/futago/yamljson"
 )
 

@@ -7,8 +7,8 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/dashboard"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/metric/dashboard"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 func (c *console) dashboardsPage(w http.ResponseWriter, r *http.Request, who Caller) error {

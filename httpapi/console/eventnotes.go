@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/community"
-	"github.com/futago/futago/internal/eventnote"
+	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/trap/community"
 )
 
 // noteReader and noteWriter are optional parts of Backend and Changes.

@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/community"
-	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/outline"
-	"github.com/futago/futago/internal/textfile"
-	"github.com/futago/futago/internal/trapview"
+	"github.com/futago/futago/internal/text/textfile"
+	"github.com/futago/futago/internal/trap/community"
+	"github.com/futago/futago/internal/trap/outline"
+	"github.com/futago/futago/internal/trap/trapview"
 )
 
 // The histogram and the CSV file cover the newest events of a search, up to these limits.

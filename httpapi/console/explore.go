@@ -9,8 +9,8 @@ import (
 	"strconv"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/dashboard"
-	"github.com/futago/futago/internal/samples"
+	"github.com/futago/futago/internal/metric/dashboard"
+	"github.com/futago/futago/internal/replica/samples"
 )
 
 func (c *console) explorePage(w http.ResponseWriter, r *http.Request, who Caller) error {

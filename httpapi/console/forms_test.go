@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago/internal/kinds/forms"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/site/kinds/forms"
 )
 
 func TestEveryFormIsListedAndTranslated(t *testing.T) {

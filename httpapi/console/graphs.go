@@ -16,10 +16,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/samples"
-	"github.com/futago/futago/internal/timeseries"
 )
 
 // monitorReader is an optional part of Backend.

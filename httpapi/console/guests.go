@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/guest"
+	"github.com/futago/futago/internal/failover/guest"
 )
 
 // guestReader is an optional part of Backend.

@@ -12,7 +12,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/eventnote"
+	"github.com/futago/futago/internal/alert/eventnote"
 )
 
 // pageSize is how many events a page of the console shows.

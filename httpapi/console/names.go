@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
 // objectLister is an optional part of Backend. It does not check that the role may read the kind.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/community"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/trap/community"
 	"github.com/futago/futago/repository"
 )
 

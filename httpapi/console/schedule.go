@@ -12,7 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
-	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 // triggerReader is an optional part of Backend.

@@ -10,7 +10,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 // unitReader is an optional part of Backend.

@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago/internal/textfile"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 // column describes one column of a [table]. Without a Title it is only searched and exported.

@@ -10,8 +10,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/batch"
-	"github.com/futago/futago/internal/trapview"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/trap/trapview"
 )
 
 // funcs are what the templates call.

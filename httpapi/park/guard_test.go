@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/httpapi/park"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // hall is a server whose requests wait until they are told to be answered.

@@ -2,7 +2,7 @@
 // UTF-8, Shift_JIS (code page 932), EUC-JP, ISO-2022-JP and ISO-8859-1 (as Windows-1252).
 package charset
 
-import "github.com/futago/futago/internal/charset"
+import "github.com/futago/futago/internal/text/charset"
 
 // The names of character sets, as settings and traps have them.
 const (

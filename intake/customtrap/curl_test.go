@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func discard() *slog.Logger { return slog.New(slog.DiscardHandler) }

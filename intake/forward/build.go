@@ -9,7 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/spool"
-	"github.com/futago/futago/internal/trapblock"
+	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -19,7 +19,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/spool"
 	"github.com/futago/futago/intake/udp"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 var (

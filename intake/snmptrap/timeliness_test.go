@@ -7,7 +7,7 @@ import (
 	"github.com/gosnmp/gosnmp"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trapview"
+	"github.com/futago/futago/internal/trap/trapview"
 )
 
 func TestDecode_Timeliness(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/reserve"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/reserve"
 )
 
 // Guard makes the spool respect the reserve and share its last space between sources.

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/reserve"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/reserve"
 )
 
 func TestGuard_FloodLeavesSpaceForOthers(t *testing.T) {

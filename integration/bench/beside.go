@@ -15,7 +15,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/report"
-	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule"
 )
 
 // cost is what storing one message takes, on both hosts together. Stored is for one database.

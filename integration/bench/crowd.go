@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/simagent"
-	"github.com/futago/futago/internal/runstate"
+	"github.com/futago/futago/internal/host/runstate"
 )
 
 // crowd is the process that plays the agents, apart from the one that measures. They talk

@@ -25,7 +25,7 @@ import (
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/integration/generate"
 	"github.com/futago/futago/integration/report"
-	"github.com/futago/futago/internal/runstate"
+	"github.com/futago/futago/internal/host/runstate"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/memlimit"
 )

@@ -25,7 +25,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/simagent"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 var (

@@ -13,7 +13,7 @@ import (
 
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/sampler"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // keepalivedKilled is the end of all its processes by kill -9. Debian's unit

@@ -7,7 +7,7 @@ import (
 
 	"github.com/futago/futago/integration/report"
 	"github.com/futago/futago/integration/sampler"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // subject is a pair of hosts that back each other up.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // traces lists what is left on the machine of labs in this scratch directory.

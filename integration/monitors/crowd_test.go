@@ -22,7 +22,7 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/nfs"
 	"github.com/futago/futago/integration/samba"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 var (

@@ -18,7 +18,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/watch"
 	"github.com/futago/futago/integration/report"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // latency is how soon the ends of processes were heard of.

@@ -30,7 +30,7 @@ import (
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/realclient"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestMain(m *testing.M) { lab.Main(m, goleak.Find) }

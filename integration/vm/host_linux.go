@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // KernelDir is where integration/deps.sh unpacks Debian's kernel, in the module's directory.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 const (

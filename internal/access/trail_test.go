@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/record/recordtest"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/replica/record/recordtest"
 )
 
 // lostReply applies batches and reports a failure.

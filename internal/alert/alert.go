@@ -13,8 +13,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // Priority is how bad a state is.

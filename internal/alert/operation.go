@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // The actions of an Operation.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 const pingOnly = "routes: [{name: r, alerts: ping, channels: ops, group_wait: 0s}]"

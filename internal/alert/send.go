@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // usage is when a rate-limited route last sent on a channel.

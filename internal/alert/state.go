@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/record/recordtest"
+	"github.com/futago/futago/internal/replica/record/recordtest"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/yamljson"
 )

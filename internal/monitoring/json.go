@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/metric/exposition"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 )
 

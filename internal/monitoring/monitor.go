@@ -10,8 +10,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // AgentConnection names the built-in monitor of nodes that have monitors on their agent.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/metric/exposition"
 )
 
 const maxAnnotationBytes = 4096

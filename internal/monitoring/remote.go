@@ -14,10 +14,10 @@ import (
 	"golang.org/x/net/http/httpguts"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/compiled"
-	"github.com/futago/futago/internal/legacytls"
+	"github.com/futago/futago/internal/host/legacytls"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // Endpoint is the server that the leader checks.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/compiled"
-	"github.com/futago/futago/internal/monitoring/signin"
+	"github.com/futago/futago/internal/run/signin"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // Limits of one result.

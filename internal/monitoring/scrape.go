@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/resource"
 )
 

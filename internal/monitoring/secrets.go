@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago/internal/credential"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/runoutput"
+	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/text/credential"
 )
 
 // minToken is the length from which a value that may be an ordinary word is masked everywhere.

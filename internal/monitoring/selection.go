@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago/internal/compiled"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // Selection says which discovered items a monitor has on one node.

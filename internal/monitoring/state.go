@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/compiled"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // State is what the leader remembers about one monitor on one node. The zero value is healthy.

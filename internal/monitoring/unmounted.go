@@ -3,7 +3,7 @@ package monitoring
 import (
 	"slices"
 
-	"github.com/futago/futago/internal/compiled"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 const unmounted = " is no longer mounted; mount it, or resolve the alert if that is intended"

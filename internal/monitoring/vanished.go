@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/compiled"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // maxVanished bounds the vanished sensors or disks of a node, whose keys may never stop changing.

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 func TestOKNeedsEvidence(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // Object is an object as clients see it, with masked secrets.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/compiled"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // Cost estimates what an object takes from a leader.

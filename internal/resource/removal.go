@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 const (

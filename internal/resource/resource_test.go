@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/record/recordtest"
+	"github.com/futago/futago/internal/replica/record/recordtest"
 	"github.com/futago/futago/internal/resource"
 )
 

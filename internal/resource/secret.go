@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/credential"
+	"github.com/futago/futago/internal/text/credential"
 )
 
 // Secret marks a field that is sealed in the log and masked in replies. A client that

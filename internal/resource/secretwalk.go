@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/futago/futago/internal/credential"
+	"github.com/futago/futago/internal/text/credential"
 )
 
 // slot is the place of one secret in an object.

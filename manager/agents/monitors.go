@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/capability"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/run/capability"
 )
 
 // Monitored returns the agents as monitors see them.

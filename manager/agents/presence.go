@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/capability"
+	"github.com/futago/futago/internal/run/capability"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/capability"
-	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/run/capability"
 )
 
 // realServerPlanner is implemented by a [Runs] that has a load balancer. It answers from memory.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 func TestOneManagerIsCutOffFromTheVote(t *testing.T) {

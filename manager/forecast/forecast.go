@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fence/rule"
-	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 )
 

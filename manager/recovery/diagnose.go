@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 // What a manager says about its state when it takes part, or is about to; otherwise it

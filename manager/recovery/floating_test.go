@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/finding"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 func TestMissingFloatingAddressNeedsAnOperator(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/applyfault"
+	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/recovery"
 )

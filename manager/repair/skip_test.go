@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/applyfault"
+	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/manager/recovery"
 )
 

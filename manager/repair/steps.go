@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/applyfault"
+	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/fencing"

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago/internal/legacytls"
+	"github.com/futago/futago/internal/host/legacytls"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/webpage"
+	"github.com/futago/futago/internal/text/webpage"
 )
 
 // Request customises a check. The zero value is the request of [Probe.Look].

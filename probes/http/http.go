@@ -22,7 +22,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/webpage"
+	"github.com/futago/futago/internal/text/webpage"
 	"github.com/futago/futago/probes/network"
 )
 

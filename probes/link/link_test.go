@@ -11,7 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/probes/link"
 	"github.com/futago/futago/probes/probetest"
 )

@@ -16,7 +16,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
 	server "github.com/futago/futago/integration/nfs"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/probes/nfs"
 	"github.com/futago/futago/probes/probetest"
 )

@@ -15,7 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	server "github.com/futago/futago/integration/samba"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/probes/probetest"
 	"github.com/futago/futago/probes/samba"
 )

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trapblock"
+	"github.com/futago/futago/internal/trap/trapblock"
 )
 
 // Payload of a TrapBatch, version 2: that of version 1, followed by

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trapblock"
+	"github.com/futago/futago/internal/trap/trapblock"
 )
 
 // Type numbers the kinds of entries.

@@ -3,8 +3,8 @@ package command
 import (
 	"reflect"
 
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/entry"
 )
 
 // of is a JSON entry whose payload type is internal to Futago.

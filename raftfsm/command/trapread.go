@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trapview"
+	"github.com/futago/futago/internal/trap/trapview"
 )
 
 type trapReader struct {

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/applyfault"
-	"github.com/futago/futago/internal/entry"
-	"github.com/futago/futago/internal/tzdata"
+	"github.com/futago/futago/internal/replica/applyfault"
+	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/resource/tzdata"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/runs"
 	"github.com/futago/futago/store"

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/dedup"
 	"github.com/futago/futago/store"

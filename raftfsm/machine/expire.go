@@ -2,8 +2,8 @@ package machine
 
 import (
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/entry"
 )
 
 // expire deletes history. Deleted events are closed for deduplication, so a late copy

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/batch"
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/runs"

@@ -6,7 +6,7 @@ import (
 	"net/netip"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/pairing"
+	"github.com/futago/futago/internal/trap/pairing"
 	"github.com/futago/futago/raftfsm/dedup"
 	"github.com/futago/futago/store"
 )

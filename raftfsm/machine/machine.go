@@ -17,8 +17,8 @@ import (
 	"sync/atomic"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/applyfault"
-	"github.com/futago/futago/internal/clusterversion"
+	"github.com/futago/futago/internal/replica/applyfault"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/dedup"

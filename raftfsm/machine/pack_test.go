@@ -9,9 +9,9 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/applyfault"
-	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/applyfault"
+	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
 )
 

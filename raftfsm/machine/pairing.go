@@ -5,10 +5,10 @@ import (
 	"net/netip"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/pairing"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/trapblock"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/trap/pairing"
+	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/dedup"
 	"github.com/futago/futago/store"

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/applyfault"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -5,9 +5,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/tzdata"
+	"github.com/futago/futago/internal/resource/tzdata"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -2,8 +2,8 @@ package machine
 
 import (
 	"github.com/futago/futago"
-	payload "github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
+	payload "github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/store"

@@ -1,10 +1,10 @@
 package machine
 
 import (
-	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/tzdata"
+	"github.com/futago/futago/internal/resource/tzdata"
 	"github.com/futago/futago/raftfsm/command"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	payload "github.com/futago/futago/internal/entry"
+	payload "github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/triggers"
 )

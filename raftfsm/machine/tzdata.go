@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/tzdata"
+	"github.com/futago/futago/internal/resource/tzdata"
 )
 
 // publishZones hands the stored time zone rules to the schedulers. Apply never uses them.

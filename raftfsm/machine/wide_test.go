@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
 )
 

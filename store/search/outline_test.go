@@ -13,10 +13,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/outline"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/trapblock"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/trap/outline"
+	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )

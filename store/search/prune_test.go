@@ -13,8 +13,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/syslog"
-	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )

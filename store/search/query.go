@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/outline"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trap/outline"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/store/internal/litedb"
 )

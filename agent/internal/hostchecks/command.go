@@ -14,9 +14,9 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"github.com/futago/futago/internal/charset"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/unixscript"
+	"github.com/futago/futago/internal/run/unixscript"
+	"github.com/futago/futago/internal/text/charset"
 )
 
 // maxOutput is how much of each stream is kept.

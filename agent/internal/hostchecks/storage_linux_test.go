@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/timeseries"
 )
 
 // BenchmarkStoredSize checks this host with the template linux-host once a second, and

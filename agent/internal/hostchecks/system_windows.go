@@ -14,8 +14,8 @@ import (
 	"golang.org/x/sys/windows"
 
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/wincmd"
-	"github.com/futago/futago/internal/winrm"
+	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/run/winrm"
 )
 
 // sameProgram also accepts the name as Get-Process shows it.

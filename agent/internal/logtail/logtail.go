@@ -18,9 +18,9 @@ import (
 	"golang.org/x/text/encoding/japanese"
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/futago/futago/internal/charset"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/text/charset"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 const (

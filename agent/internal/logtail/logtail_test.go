@@ -14,9 +14,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // rig keeps only the stored state between reads, as if the agent restarted each time.

@@ -17,7 +17,7 @@ import (
 	"github.com/futago/futago/agent/internal/policy"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/signin"
+	"github.com/futago/futago/internal/run/signin"
 )
 
 const (

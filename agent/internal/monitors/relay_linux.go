@@ -8,11 +8,11 @@ import (
 	"sync"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/device"
-	"github.com/futago/futago/internal/discovery/prober"
-	"github.com/futago/futago/internal/discovery/sweep"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
+	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/monitoring/discovery/prober"
+	"github.com/futago/futago/internal/monitoring/discovery/sweep"
 	"github.com/futago/futago/internal/monitoring/eventlog"
 )
 

@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/failover/lb"
 )
 
 // inspect checks what a role needs of the host. It changes nothing and sends no packet.

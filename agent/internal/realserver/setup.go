@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/failover/lb"
 )
 
 const commandTime = 20 * time.Second

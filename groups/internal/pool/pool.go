@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/failover/lb"
 )
 
 const (

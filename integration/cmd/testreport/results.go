@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // event is one line of go test -json (see go doc test2json).

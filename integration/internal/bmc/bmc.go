@@ -18,7 +18,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/fence"
+	"github.com/futago/futago/internal/failover/fence"
 )
 
 // Password is that of each BMC's user.

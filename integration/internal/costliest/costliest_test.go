@@ -12,9 +12,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 var alone = flag.Bool("alone", false, "also give each kind a cluster and the whole budget for itself")

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/yamljson"
 )
 

@@ -11,9 +11,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/internal/guest"
-	"github.com/futago/futago/internal/guest/listener"
-	"github.com/futago/futago/internal/guest/qemu"
+	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/failover/guest/listener"
+	"github.com/futago/futago/internal/failover/guest/qemu"
 )
 
 func median(values []float64) float64 {

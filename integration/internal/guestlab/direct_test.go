@@ -15,10 +15,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/resource"
-	"github.com/futago/futago/internal/guest"
-	"github.com/futago/futago/internal/guest/listener"
-	"github.com/futago/futago/internal/guest/qemu"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/failover/guest/listener"
+	"github.com/futago/futago/internal/failover/guest/qemu"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // direct is a listener whose leader is the test. It has one guest, g.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/internal/guest/qemu"
+	"github.com/futago/futago/internal/failover/guest/qemu"
 )
 
 // Both groups are one floating address. Group alive has the check of a conventional cluster

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/futago/futago/internal/guest/qemu"
+	"github.com/futago/futago/internal/failover/guest/qemu"
 )
 
 // probedHost runs futago-guest on this machine as the guest node, beside a service with a unique name.

@@ -21,9 +21,9 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/vm"
-	"github.com/futago/futago/internal/guest/qemu"
+	"github.com/futago/futago/internal/failover/guest/qemu"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // patience is for anything that a guest does, on a loaded machine without KVM.

@@ -11,14 +11,14 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/internal/vmimage"
-	"github.com/futago/futago/internal/guest/qemu"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/failover/guest/qemu"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // buildObjects compiles the shipped examples and the sources in testdata.
 func buildObjects(t *testing.T, release string) (dir string) {
 	dir = t.TempDir()
-	must(t, os.CopyFS(dir, os.DirFS("../../../internal/guest/examples")))
+	must(t, os.CopyFS(dir, os.DirFS("../../../internal/failover/guest/examples")))
 	must(t, os.CopyFS(dir, os.DirFS("testdata")))
 	must(t, write(dir+"/Kbuild", read(dir+"/Kbuild")+"\nobj-m += faults.o\n"))
 	run(t, "make", "-j2", "-C", "/usr/src/linux-headers-"+release, "M="+dir)

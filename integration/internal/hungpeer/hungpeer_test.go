@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/destination"
-	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/raftfsm/thirdvote/httpregister"
 	"github.com/futago/futago/raftfsm/thirdvote/witness"
 )

@@ -20,7 +20,7 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/vm"
-	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/yamljson"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/internal/release"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // sendBursts sends numbered lines to both hosts, in bursts that are large enough for blocks. A

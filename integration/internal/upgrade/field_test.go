@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/futago/futago/integration/internal/release"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // withNewField builds the working tree with one more field in silences, added the way

@@ -17,7 +17,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/internal/release"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // A history written by the first release is compressed online, and stays whole although

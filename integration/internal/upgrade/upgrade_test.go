@@ -8,8 +8,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/internal/release"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/version"
 )

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // New returns the checker of a valid check whose node variables are filled in.

@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/compiled"
-	"github.com/futago/futago/internal/device"
-	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
+	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/probes/snmp"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/futago/futago/internal/webpage"
+	"github.com/futago/futago/internal/text/webpage"
 )
 
 func FuzzResponse(f *testing.F) {

@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/runoutput"
-	"github.com/futago/futago/internal/webpage"
+	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/internal/text/webpage"
 	httpprobe "github.com/futago/futago/probes/http"
 )
 

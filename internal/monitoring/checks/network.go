@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/probes/dns"
 	"github.com/futago/futago/probes/icmp"
 	"github.com/futago/futago/probes/nfs"

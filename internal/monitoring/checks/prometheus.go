@@ -10,8 +10,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/futago/futago/internal/cpuqueue"
-	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/host/cpuqueue"
+	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	httpprobe "github.com/futago/futago/probes/http"

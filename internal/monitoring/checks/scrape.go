@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/compiled"
-	"github.com/futago/futago/internal/cpuqueue"
-	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/host/cpuqueue"
+	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/webpage"
+	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/internal/text/webpage"
 	httpprobe "github.com/futago/futago/probes/http"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/internal/cpuqueue"
+	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 )
 

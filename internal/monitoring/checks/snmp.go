@@ -14,11 +14,11 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/charset"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/charset"
+	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/probes/snmp"
 )
 

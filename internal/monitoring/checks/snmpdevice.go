@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/charset"
-	"github.com/futago/futago/internal/device"
-	"github.com/futago/futago/internal/device/snmpagent"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/monitoring/device/snmpagent"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/charset"
 	"github.com/futago/futago/probes/snmp"
 )
 

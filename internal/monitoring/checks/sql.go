@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // QuerySQL is set at startup by the programs that link the database drivers.

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/charset"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/text/charset"
+	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/probes/network"
 	"github.com/futago/futago/probes/tcp"
 )

@@ -9,10 +9,10 @@ import (
 	"strconv"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/winrm"
+	"github.com/futago/futago/internal/run/winrm"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // wmiCheck is a query and what its instances mean.

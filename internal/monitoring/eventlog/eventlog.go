@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/compiled"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/winrm"
+	"github.com/futago/futago/internal/run/winrm"
+	"github.com/futago/futago/internal/text/compiled"
 )
 
 // Bookmark is a position in a Windows event log.

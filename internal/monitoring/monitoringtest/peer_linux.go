@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 const nobody = 65534

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/internal/alert/notify"
 	managerclock "github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/task"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"

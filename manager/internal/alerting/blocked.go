@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 // maxAttempts bounds the sessions that are remembered or read for one run.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/monitoring/signin"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/manager/internal/task"
 )
 

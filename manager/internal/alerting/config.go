@@ -8,8 +8,8 @@ import (
 	"errors"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/notify"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/notify"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"

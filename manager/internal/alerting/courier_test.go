@@ -8,7 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/repository"
 )

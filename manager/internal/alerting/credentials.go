@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/monitoring/signin"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/run/signin"
 )
 
 const credentialsRejected = "credentials-rejected"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/signin"
+	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 

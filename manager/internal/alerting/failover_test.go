@@ -11,10 +11,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/notify"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/runoutput"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/run/runoutput"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/batch"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/triggers"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 

@@ -15,9 +15,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/task"
 )
 

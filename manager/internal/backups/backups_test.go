@@ -15,7 +15,7 @@ import (
 	"github.com/futago/futago/account"
 	"github.com/futago/futago/backup"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/backups"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"

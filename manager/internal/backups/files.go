@@ -17,7 +17,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/backup"
-	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/task"
 )
 

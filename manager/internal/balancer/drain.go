@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/lb"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 )
 

@@ -3,7 +3,7 @@ package balancer
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/futago/futago/internal/lb"
+	"github.com/futago/futago/internal/failover/lb"
 )
 
 func serverDesc(name, help string, more ...string) *prometheus.Desc {

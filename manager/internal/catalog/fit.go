@@ -7,9 +7,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/triggers"
 )

@@ -7,10 +7,10 @@ import (
 	"maps"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
 )

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/repository"

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource/retention"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/runoutput"
+	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/manager/internal/balancer"
 	"github.com/futago/futago/manager/internal/fencing"
 	"github.com/futago/futago/manager/internal/task"

@@ -3,7 +3,7 @@ package coordinator
 import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/runoutput"
+	"github.com/futago/futago/internal/run/runoutput"
 )
 
 // open opens the credentials that the hosts need, and returns what masks them in their reports.

@@ -8,11 +8,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/retention"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )

@@ -5,7 +5,7 @@ import (
 	"reflect"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/task"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/eventnote"
-	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/report"
-	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource/retention"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fence"
+	"github.com/futago/futago/internal/failover/fence"
 )
 
 // drillPrefix starts the description of a fencing that a drill caused.

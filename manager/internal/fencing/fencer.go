@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fence"
-	"github.com/futago/futago/internal/fence/rule"
+	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/failover/fence/rule"
 )
 
 // Situation is what decides how long a manager waits before it fences.

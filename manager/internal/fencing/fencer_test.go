@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fence"
-	"github.com/futago/futago/internal/fence/rule"
+	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/failover/fence/rule"
 )
 
 // site is manager a's surroundings. A device's name says how it behaves; each call takes a second.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/destination"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/monitoring/destination"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/task"

@@ -10,12 +10,12 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/community"
-	"github.com/futago/futago/internal/destination"
+	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/trap/community"
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/task"
 )

@@ -14,8 +14,8 @@ import (
 	"github.com/klauspost/compress/snappy"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/destination"
-	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/monitoring/destination"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 

@@ -13,9 +13,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/guest"
-	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
 )

@@ -10,10 +10,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/samples"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/replica/samples"
 )
 
 const (

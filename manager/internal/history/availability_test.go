@@ -9,13 +9,13 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/kinds"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/report"
+	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/retention"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/repository"
 )
 

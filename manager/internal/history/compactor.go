@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/samples"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/manager/internal/task"
 )
 

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/futago/futago/internal/retention"
-	"github.com/futago/futago/internal/samples"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/replica/samples"
+	"github.com/futago/futago/internal/resource/retention"
 )
 
 // expire deletes sealed batches, and at most a few blocks, so that a corrected policy applies soon.

@@ -8,11 +8,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/futago/futago/internal/entry"
-	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/retention"
-	"github.com/futago/futago/internal/samples"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/replica/samples"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )

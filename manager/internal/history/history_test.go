@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/retention"
-	"github.com/futago/futago/internal/samples"
+	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/replica/samples"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/task"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/exposition"
-	"github.com/futago/futago/internal/samples"
+	"github.com/futago/futago/internal/metric/exposition"
+	"github.com/futago/futago/internal/replica/samples"
 )
 
 // inheritance has the active series of earlier leaders by target, so that a target's first scrape

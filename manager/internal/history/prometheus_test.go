@@ -16,10 +16,10 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/destination"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
-	"github.com/futago/futago/internal/timeseries"
 )
 
 // TestSameAsPrometheus gives a real Prometheus the same samples by remote write, and has

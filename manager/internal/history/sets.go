@@ -12,11 +12,11 @@ import (
 	"github.com/klauspost/compress/s2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/metric/exposition"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/samples"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/memlimit"
 )
 

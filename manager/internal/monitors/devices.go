@@ -6,10 +6,10 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/device"
-	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
+	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/manager/internal/task"
 )
 

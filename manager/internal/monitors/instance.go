@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/charset"
-	"github.com/futago/futago/internal/cpuqueue"
+	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/text/charset"
 	"github.com/futago/futago/memlimit"
 )
 

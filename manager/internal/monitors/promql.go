@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/timeseries"
 )
 
 // maxQueries is how many PromQL monitors are evaluated at once.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/device"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/repository"
 )

@@ -11,11 +11,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/charset"
-	"github.com/futago/futago/internal/device"
-	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/charset"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/manager/internal/task"
 )
 

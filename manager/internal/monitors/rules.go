@@ -7,10 +7,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/metric/exposition"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/promalert"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/monitoring/promalert"
 )
 
 // alertsOnOtherNodes reports whether the instance is the only one of an alerting rule over all

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/promalert"
+	"github.com/futago/futago/internal/monitoring/promalert"
 )
 
 // storesSeries reports whether the instance's results have labelled samples.

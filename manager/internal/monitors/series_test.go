@@ -11,11 +11,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/exposition"
+	"github.com/futago/futago/internal/metric/exposition"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/retention"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/device"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/kinds"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 

@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/mib"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/manager/internal/task"
 )
 

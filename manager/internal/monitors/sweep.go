@@ -7,10 +7,10 @@ import (
 	"errors"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/device"
-	"github.com/futago/futago/internal/discovery/prober"
-	"github.com/futago/futago/internal/discovery/sweep"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/monitoring/discovery/prober"
+	"github.com/futago/futago/internal/monitoring/discovery/sweep"
 	"github.com/futago/futago/manager/internal/task"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/bytetext"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/bytetext"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // sessions has a document for each run from before its grant until its shell is deleted.

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/runoutput"
+	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/manager/internal/task"
 )
 

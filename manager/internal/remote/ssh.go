@@ -20,7 +20,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/unixscript"
+	"github.com/futago/futago/internal/run/unixscript"
 )
 
 // drainTime is how long output is read after an exit, because a daemon may keep the streams open.

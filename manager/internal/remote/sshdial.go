@@ -16,7 +16,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/signin"
+	"github.com/futago/futago/internal/run/signin"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/monitoring/signin"
+	"github.com/futago/futago/internal/run/signin"
 )
 
 func TestRejectedSSHPasswordRests(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/bytetext"
+	"github.com/futago/futago/internal/text/bytetext"
 )
 
 // file is an item of the list that a sending agent stores with the parts of a transfer.

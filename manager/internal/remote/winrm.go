@@ -13,8 +13,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/wincmd"
-	"github.com/futago/futago/internal/winrm"
+	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/manager/internal/task"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/runoutput"
-	"github.com/futago/futago/internal/winrm"
+	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )

@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/mib"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/task"
 )

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/kinds"
-	"github.com/futago/futago/internal/mib"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/trap/mib"
 )
 
 func TestOnlyAChangedRuleIsCompiled(t *testing.T) {

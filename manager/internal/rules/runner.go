@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/compiled"
-	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/manager/internal/task"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/eventrule"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/store"
 )

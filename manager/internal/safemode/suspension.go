@@ -14,11 +14,11 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/destination"
-	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/record"
-	"github.com/futago/futago/internal/retention"
+	"github.com/futago/futago/internal/monitoring/destination"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource/retention"
 )
 
 // Task is a leader task that the cluster can run without.

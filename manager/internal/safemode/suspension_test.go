@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 func TestResealingKeepsTheRevision(t *testing.T) {

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/discovery"
-	"github.com/futago/futago/internal/discovery/sweep"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/monitoring/discovery/sweep"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )

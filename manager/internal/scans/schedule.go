@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/discovery"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 )
 

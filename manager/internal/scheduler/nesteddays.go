@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/triggers"
 )

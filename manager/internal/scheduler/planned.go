@@ -7,7 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/triggers"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
-	"github.com/futago/futago/internal/batch"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/store"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/jobtext"
+	"github.com/futago/futago/internal/job/jobtext"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"

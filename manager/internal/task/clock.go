@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/manager/internal/clock"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // Reconcile makes problems the only open built-in alerts of a name. end says how the alert with

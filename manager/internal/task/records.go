@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/raftfsm/command"
 )
 

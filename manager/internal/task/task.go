@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/timeseries"
 	"github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/raftfsm/command"

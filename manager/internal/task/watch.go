@@ -9,11 +9,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
-	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/record"
+	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/tzdata"
+	"github.com/futago/futago/internal/resource/tzdata"
 )
 
 // Revision identifies a state of some classes on one replica. It is comparable, and the

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/triggers"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/batch"
-	patterns "github.com/futago/futago/internal/compiled"
+	"github.com/futago/futago/internal/job/batch"
+	patterns "github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/futago/futago/internal/fence/rule"
+	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"

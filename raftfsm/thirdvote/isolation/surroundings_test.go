@@ -15,7 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // lookVar has the test binary look around and print what it sees: a look uses many

@@ -4,8 +4,8 @@ import (
 	"hash/maphash"
 	"testing"
 
-	"github.com/futago/futago/internal/fence/rule"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 

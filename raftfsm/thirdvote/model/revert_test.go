@@ -4,7 +4,7 @@ import (
 	"hash/maphash"
 	"testing"
 
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/internal/revert"
 )
 

@@ -10,7 +10,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/futago/futago/integration/samba"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )

@@ -22,7 +22,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/internal/tier"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // sick is a disk with faults to order.

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/signin"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/probes/sql"
 )
 

@@ -24,9 +24,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/entry"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/reserve"
+	"github.com/futago/futago/internal/host/reserve"
 )
 
 // minFree is the managers' min_free. Space is low below 448 MiB.

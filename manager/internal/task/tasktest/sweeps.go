@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/discovery/sweep"
+	"github.com/futago/futago/internal/monitoring/discovery/sweep"
 )
 
 // SweepFunc stands in for the leader's probes of discovery.

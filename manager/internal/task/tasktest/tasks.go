@@ -9,10 +9,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/destination"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/signin"
-	"github.com/futago/futago/internal/notify"
+	"github.com/futago/futago/internal/monitoring/destination"
+	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/expiry"
 	"github.com/futago/futago/manager/internal/forwarding"

@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/clusterversion"
-	"github.com/futago/futago/internal/entry"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/timeseries"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"

@@ -1,0 +1,317 @@
+package eventrule
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/replica/record"
+)
+
+const (
+	maxTallies = 100_000
+	// A stored time that is farAhead was written by a wrong clock.
+	farAhead = time.Hour
+	// maxBuckets is the resolution of a window that counts more events than this.
+	maxBuckets = 60
+	// maxSeparate bounds the notified matches of one subject in one flush.
+	maxSeparate = 10
+	// fullAt leaves capacity in an alert.Input for the hits of one more event.
+	fullAt = alert.MaxSignals * 3 / 4
+)
+
+// tally is what a counting or absence rule remembers of one subject.
+type tally struct {
+	alert.Subject
+	Buckets []bucket `json:"buckets,omitempty"` // oldest first
+	// Waiting is since when an absence rule has waited, and Overdue that it has raised its alert.
+	Waiting time.Time `json:"waiting,omitzero"`
+	Overdue bool      `json:"overdue,omitempty"`
+}
+
+type bucket struct {
+	At    int64  `json:"at"` // Unix milliseconds
+	Count uint64 `json:"n"`
+}
+
+const classTally record.Class[tally] = "event rule tally"
+
+// add counts occurrences and reports whether the window has enough of them.
+func (t *tally) add(c *Count, at time.Time, n uint64) bool {
+	ms, window := at.UnixMilli(), c.Within.D().Milliseconds()
+	if c.Events > maxBuckets {
+		ms -= ms % (window / maxBuckets)
+	}
+	t.Buckets = slices.DeleteFunc(t.Buckets, func(b bucket) bool { return b.At-ms > window+farAhead.Milliseconds() })
+	i, found := slices.BinarySearchFunc(t.Buckets, ms, func(b bucket, ms int64) int { return cmp.Compare(b.At, ms) })
+	if !found {
+		t.Buckets = slices.Insert(t.Buckets, i, bucket{At: ms})
+	}
+	t.Buckets[i].Count += n
+	keep, sum := len(t.Buckets), uint64(0)
+	for newest := t.Buckets[keep-1].At; keep > 0 && sum < c.Events && newest-t.Buckets[keep-1].At <= window; keep-- {
+		sum += t.Buckets[keep-1].Count
+	}
+	t.Buckets = t.Buckets[keep:]
+	return sum >= c.Events
+}
+
+// State turns hits into signals. If what [State.Flush] returns is not committed, the state
+// must be loaded again.
+type State struct {
+	tallies map[alert.Subject]*tally
+	// open is by subject without its key, then by key. It still lists alerts that expired,
+	// or that an operator resolved, after the state was loaded.
+	open   map[alert.Subject]map[string]alert.Priority
+	raised int
+	folded lastHits
+	skips  map[string]skips // by the key of the alert
+
+	signals  []alert.Signal
+	last     map[alert.Subject]int // position in signals
+	separate map[alert.Subject]int // how many of the signals
+	dirty    map[alert.Subject]bool
+	urgent   bool
+}
+
+func newState() *State {
+	return &State{
+		tallies: map[alert.Subject]*tally{}, open: map[alert.Subject]map[string]alert.Priority{},
+		last: map[alert.Subject]int{}, separate: map[alert.Subject]int{}, dirty: map[alert.Subject]bool{},
+		skips: map[string]skips{},
+	}
+}
+
+// Load reads the tallies and the rules' open alerts.
+func Load(ctx context.Context, r record.Reader) (*State, error) {
+	s := newState()
+	tallies, errTallies := classTally.Scan(ctx, r, record.Range{})
+	for _, t := range tallies {
+		s.tallies[t.Subject] = &t
+	}
+	live, err := alert.Live.Scan(ctx, r, record.Range{})
+	for _, a := range live {
+		if a.Source == alert.FromRule && a.Open() {
+			s.setPriority(a.Subject, a.Priority)
+		}
+	}
+	return s, errors.Join(err, errTallies)
+}
+
+// Pending reports whether there is anything to flush.
+func (s *State) Pending() bool { return len(s.signals)+len(s.dirty) > 0 }
+
+// Urgent reports whether a pending signal changes an alert's priority.
+func (s *State) Urgent() bool { return s.urgent }
+
+// Full reports whether the state must be flushed before the next event.
+func (s *State) Full() bool { return max(len(s.signals), len(s.dirty)) >= fullAt }
+
+// Bloated reports whether loading the state again would free much memory.
+func (s *State) Bloated() bool { return s.raised > 4*alert.MaxLive }
+
+// Flush returns the changes since the last call.
+func (s *State) Flush() (in alert.Input, err error) {
+	var b record.Batch
+	for subject := range s.dirty {
+		name := fmt.Sprintf("%s %q %q", subject.Name, subject.Node, subject.Key)
+		if t := s.tallies[subject]; t != nil {
+			err = errors.Join(err, classTally.Put(&b, name, *t))
+		} else {
+			classTally.Delete(&b, name)
+		}
+	}
+	in = alert.Input{Signals: s.signals, Writes: b.Writes}
+	s.discard()
+	return in, err
+}
+
+func (s *State) discard() {
+	s.signals, s.urgent = nil, false
+	clear(s.last)
+	clear(s.separate)
+	clear(s.dirty)
+}
+
+func (s *State) setPriority(subject alert.Subject, p alert.Priority) (changed bool) {
+	key := subject.Key
+	subject.Key = ""
+	old := cmp.Or(s.open[subject][key], alert.OK)
+	switch {
+	case old == p || old == alert.OK && p.Closes():
+		return false
+	case p.Closes():
+		s.raised--
+		if delete(s.open[subject], key); len(s.open[subject]) == 0 {
+			delete(s.open, subject)
+		}
+		return true
+	case s.open[subject] == nil:
+		s.open[subject] = map[string]alert.Priority{}
+	}
+	if s.open[subject][key] = p; old == alert.OK {
+		s.raised++
+	}
+	return true
+}
+
+// emit queues a signal. One that changes nothing replaces the subject's previous one.
+func (s *State) emit(sig alert.Signal) {
+	changed := sig.Priority != alert.Info && s.setPriority(sig.Subject, sig.Priority)
+	eachNotified := sig.Again || sig.Priority == alert.Info
+	switch i, queued := s.last[sig.Subject]; {
+	case !changed && sig.Priority.Closes():
+	case !changed && queued && (!eachNotified || s.signals[i].Message == sig.Message || s.separate[sig.Subject] >= maxSeparate):
+		if eachNotified && s.separate[sig.Subject] >= maxSeparate && s.signals[i].Message != sig.Message {
+			s.separate[sig.Subject]++
+			sig.Message = fmt.Sprintf("%d matches, the last: %s", s.separate[sig.Subject]-maxSeparate+1, sig.Message)
+		}
+		sig.Again = sig.Again || s.signals[i].Again
+		s.signals[i] = sig
+	default:
+		s.separate[sig.Subject]++
+		s.last[sig.Subject] = len(s.signals)
+		s.signals, s.urgent = append(s.signals, sig), s.urgent || changed
+	}
+}
+
+// edit returns a subject's tally for a change. Over the limit it is a temporary one.
+func (s *State) edit(subject alert.Subject) *tally {
+	if s.tallies[subject] == nil {
+		t := &tally{Subject: subject}
+		if len(s.tallies) >= maxTallies {
+			s.emit(alert.Signal{
+				Subject: alert.Subject{Source: alert.FromSystem, Name: "too-many-rule-keys"}, Priority: alert.Warning, Expire: time.Hour,
+				Message: fmt.Sprintf("rules track %d nodes and keys, so %s is not tracked", maxTallies, subject.Title()),
+			})
+			return t
+		}
+		s.tallies[subject] = t
+	}
+	s.dirty[subject] = true
+	return s.tallies[subject]
+}
+
+func (s *State) forget(subject alert.Subject) {
+	if s.tallies[subject] != nil {
+		delete(s.tallies, subject)
+		s.dirty[subject] = true
+	}
+}
+
+// resolveAll resolves every key of the signal's rule and node.
+func (s *State) resolveAll(sig alert.Signal) {
+	for _, key := range slices.Sorted(maps.Keys(s.open[sig.Subject])) {
+		sig.Key = key
+		s.forget(sig.Subject)
+		s.emit(sig)
+	}
+}
+
+// apply processes a hit and names its effect.
+func (s *State) apply(h Hit) (effect string) {
+	switch r := h.rule; {
+	case r.Ignore:
+		return "ignored"
+	case r.Absent != 0:
+		t := s.edit(h.Subject)
+		if !h.at.After(t.Waiting) {
+			return string(alert.OK)
+		}
+		t.Waiting, t.Overdue = h.at, false
+	case h.Priority == alert.OK:
+		if s.forget(h.Subject); h.clears && h.Key == "" {
+			s.resolveAll(h.Signal)
+		}
+	case r.Count != nil:
+		if !s.edit(h.Subject).add(r.Count, h.at, h.count) {
+			return "counted"
+		}
+		if r.Message == "" {
+			h.Message = fmt.Sprintf("%d or more in %s: %s", r.Count.Events, r.Count.Within.D(), h.Message)
+		}
+		if r.Clear == nil && r.Threshold == nil {
+			h.Expire = cmp.Or(h.Expire, r.Count.Within.D())
+		}
+	}
+	s.emit(h.Signal)
+	return string(h.Priority)
+}
+
+// Sweep raises the alerts of absence rules and drops what no rule needs any more. Call it
+// only when all events up to now are applied, and again if the state is full afterwards.
+func (s *State) Sweep(set *Set, now time.Time) {
+	obsolete := func(subject alert.Subject) alert.Signal {
+		return alert.Signal{Subject: subject, Priority: alert.Removed, Message: "the rule no longer applies"}
+	}
+	for subject := range s.open {
+		if r := set.byName[subject.Name]; subject.Source == alert.FromRule && (r == nil || r.Ignore || r.Priority == alert.Info || set.left(r, subject.Node)) && !set.suspended[subject.Name] && !s.Full() {
+			s.resolveAll(obsolete(subject))
+		}
+	}
+	for subject, t := range s.tallies {
+		if !t.needed(set.byName[subject.Name], now) && !set.suspended[subject.Name] && !s.Full() {
+			if s.forget(subject); t.Overdue {
+				s.emit(obsolete(subject))
+			}
+		}
+	}
+	s.awaitAll(set, now)
+}
+
+// left reports whether a node is no longer among the rule's, so that its clearing event would not match.
+func (s *Set) left(r *Compiled, node string) bool {
+	_, registered := s.config.Nodes.Node(futago.FacilityID(node))
+	return registered && r.nodes != nil && !r.nodes[futago.FacilityID(node)]
+}
+
+func (t *tally) needed(r *Compiled, now time.Time) bool {
+	switch {
+	case r == nil:
+		return false
+	case len(t.Buckets) > 0: // the extra minute is for events that are still in a spool
+		return r.Count != nil && now.Sub(time.UnixMilli(t.Buckets[len(t.Buckets)-1].At)) < r.Count.Within.D()+time.Minute
+	}
+	return r.Absent != 0 && (r.On == "" && t.Node == "" || r.nodes[futago.FacilityID(t.Node)])
+}
+
+func (s *State) awaitAll(set *Set, now time.Time) {
+	for _, r := range set.rules {
+		if r.Absent == 0 {
+			continue
+		}
+		operates := set.operates(r, now)
+		if r.On == "" {
+			s.await(r, "", now, operates)
+		}
+		for node := range r.nodes {
+			s.await(r, node, now, operates)
+		}
+	}
+}
+
+func (s *State) await(r *Compiled, node futago.FacilityID, now time.Time, operates bool) {
+	subject := alert.Subject{Source: alert.FromRule, Name: r.Name, Node: string(node)}
+	switch t := s.tallies[subject]; {
+	case s.Full():
+	case t != nil && t.Waiting.Sub(now) > farAhead:
+		s.edit(subject).Waiting = now
+	case t != nil && t.Overdue:
+	case !operates: // the wait restarts when the calendar operates again
+		s.forget(subject)
+	case t == nil:
+		s.edit(subject).Waiting = now
+	case now.Sub(t.Waiting) > r.Absent.D():
+		s.edit(subject).Overdue = true
+		s.emit(alert.Signal{
+			Subject: subject, Priority: r.priority(),
+			Message: cmp.Or(r.Message, "no matching event since "+t.Waiting.UTC().Format(time.RFC3339)),
+		})
+	}
+}

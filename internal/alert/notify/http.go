@@ -1,0 +1,138 @@
+package notify
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"golang.org/x/net/http/httpguts"
+
+	"github.com/futago/futago/internal/host/proxyerr"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/run/runoutput"
+)
+
+// Endpoint is an HTTP receiver. Its URL is a secret, because many contain a token.
+type Endpoint struct {
+	URL     resource.Secret            `json:"url"`
+	Headers map[string]resource.Secret `json:"headers,omitempty"`
+}
+
+func validURL(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
+}
+
+func (e Endpoint) validate() error {
+	if !validURL(string(e.URL)) {
+		return errors.New("url: is not a valid http or https URL")
+	}
+	for name, value := range e.Headers {
+		if !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(string(value)) {
+			return fmt.Errorf("headers: %q has an invalid name or value", name)
+		}
+	}
+	return nil
+}
+
+// httpClient follows no redirect: that would turn a POST into a GET and report success.
+func (s *Sender) httpClient(c *Channel) *http.Client {
+	transport := &http.Transport{DialContext: s.Dial, TLSClientConfig: c.tlsConfig(""), DisableKeepAlives: true}
+	transport.TLSHandshakeTimeout = c.timeout() + time.Second // a handshake outlives a request that has timed out
+	if s.Dial == nil {
+		transport.Proxy = http.ProxyFromEnvironment
+	}
+	return &http.Client{
+		Transport:     transport,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
+}
+
+func post[T any](ctx context.Context, e Endpoint, l *letter, payload T) error {
+	body, err := json.Marshal(payload)
+	if err != nil {
+		return err
+	}
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, string(e.URL), bytes.NewReader(body))
+	if err != nil {
+		return errors.New("the URL is not valid")
+	}
+	req.Header = http.Header{"Content-Type": {"application/json"}, "User-Agent": {"Futago"}, "Futago-Message-Id": {l.ID}}
+	for name, value := range e.Headers {
+		req.Header.Set(name, string(value))
+	}
+	client := l.sender.httpClient(l.channel)
+	res, err := client.Do(req)
+	if err != nil {
+		return proxyerr.Wrap(client, req, errors.Unwrap(err)) // the *url.Error quotes the URL
+	}
+	defer res.Body.Close()
+	code := res.StatusCode
+	if code/100 == 2 {
+		return nil
+	}
+	reply, _ := io.ReadAll(io.LimitReader(res.Body, maxReply)) // the status decides
+	return &Failure{
+		Err:        proxyerr.Wrap(client, req, fmt.Errorf("the receiver replied %d %s%s", code, http.StatusText(code), causeOf(string(reply), l.channel.masker()))),
+		Permanent:  code == http.StatusBadRequest || code == http.StatusRequestEntityTooLarge || code == http.StatusUnprocessableEntity,
+		Status:     code,
+		RetryAfter: retryAfter(res.Header.Get("Retry-After")),
+	}
+}
+
+const (
+	maxReply = 16 << 10
+	maxCause = 300
+	// minToken is the length from which a part of a URL or header is taken for a credential.
+	minToken = 10
+)
+
+// secrets returns what a reply must not repeat.
+func (e Endpoint) secrets() []string {
+	u, err := url.Parse(string(e.URL))
+	if err != nil {
+		return nil
+	}
+	password, _ := u.User.Password()
+	list := append(runoutput.BasicAuth(u.User.Username(), password), u.RawQuery, password)
+	if len(u.Path) > 1 {
+		list = append(list, u.Path, u.EscapedPath())
+	}
+	parts := strings.Split(u.Path, "/")
+	for _, values := range u.Query() {
+		parts = append(parts, values...)
+	}
+	for _, value := range e.Headers {
+		words := strings.Fields(string(value))
+		list = append(append(list, string(value)), words[min(1, len(words)):]...) // without a scheme such as Bearer
+	}
+	return append(list, slices.DeleteFunc(parts, func(s string) bool { return len(s) < minToken })...)
+}
+
+// causeOf returns the start of an error reply for a message. Chat services and PagerDuty give
+// the cause only there. Pages are left out, because they repeat the request in unknown encodings.
+func causeOf(reply string, m *runoutput.Masker) string {
+	reply = strings.TrimSpace(reply)
+	if reply == "" || reply[0] == '<' || !utf8.ValidString(reply) {
+		return ""
+	}
+	return ": " + cut(oneLine(m.Text(strings.ReplaceAll(reply, `\/`, "/"))), maxCause)
+}
+
+func retryAfter(header string) time.Duration {
+	if at, err := http.ParseTime(header); err == nil {
+		return time.Until(at)
+	}
+	seconds, _ := strconv.ParseInt(header, 10, 32)
+	return time.Duration(seconds) * time.Second
+}

@@ -1,0 +1,73 @@
+package notify
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"reflect"
+	"strings"
+
+	"golang.org/x/oauth2"
+	"golang.org/x/oauth2/clientcredentials"
+
+	"github.com/futago/futago/internal/host/proxyerr"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/run/runoutput"
+)
+
+// OAuth2 gets access tokens by the client credentials grant, or with a refresh token.
+type OAuth2 struct {
+	TokenURL     string          `json:"token_url"`
+	ClientID     string          `json:"client_id"`
+	ClientSecret resource.Secret `json:"client_secret,omitempty"`
+	RefreshToken resource.Secret `json:"refresh_token,omitempty"`
+	Scopes       []string        `json:"scopes,omitempty"`
+}
+
+type cachedToken struct {
+	settings *OAuth2
+	token    *oauth2.Token
+}
+
+// token returns a valid access token, from the cache if possible.
+func (s *Sender) token(ctx context.Context, c *Channel, o *OAuth2) (string, error) {
+	s.mu.Lock()
+	cached := s.tokens[c.Name]
+	s.mu.Unlock()
+	if !reflect.DeepEqual(cached.settings, o) {
+		cached.token = &oauth2.Token{RefreshToken: string(o.RefreshToken)}
+	}
+	ctx = context.WithValue(ctx, oauth2.HTTPClient, s.httpClient(c))
+	id, secret := o.ClientID, string(o.ClientSecret)
+	source := oauth2.ReuseTokenSource(cached.token, (&clientcredentials.Config{ClientID: id, ClientSecret: secret, TokenURL: o.TokenURL, Scopes: o.Scopes}).TokenSource(ctx))
+	if o.RefreshToken != "" {
+		source = (&oauth2.Config{ClientID: id, ClientSecret: secret, Endpoint: oauth2.Endpoint{TokenURL: o.TokenURL}}).TokenSource(ctx, cached.token)
+	}
+	token, err := source.Token()
+	if e, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
+		cause := cmp.Or(strings.TrimSuffix(e.ErrorCode+": "+e.ErrorDescription, ": "), string(e.Body))
+		err = fmt.Errorf("the OAuth2 server replied %d%s", e.Response.StatusCode, causeOf(cause, c.masker(append(runoutput.BasicAuth(id, secret), cached.token.RefreshToken)...)))
+	}
+	if err != nil {
+		req, _ := http.NewRequestWithContext(ctx, http.MethodPost, o.TokenURL, nil) // the URL is valid
+		return "", proxyerr.Wrap(s.httpClient(c), req, err)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.tokens == nil {
+		s.tokens = map[string]cachedToken{}
+	}
+	s.tokens[c.Name] = cachedToken{o, token}
+	return token.AccessToken, nil
+}
+
+// dropToken forgets an access token that a server has refused. A rotated refresh token stays.
+func (s *Sender) dropToken(c *Channel) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if cached, ok := s.tokens[c.Name]; ok {
+		s.tokens[c.Name] = cachedToken{cached.settings, &oauth2.Token{RefreshToken: cached.token.RefreshToken}}
+	}
+}

@@ -1,0 +1,179 @@
+package notify
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"net/textproto"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/wneessen/go-mail"
+	"github.com/wneessen/go-mail/smtp"
+
+	"github.com/futago/futago/internal/resource/warning"
+)
+
+// mailing is one attempt to deliver a mail, over all servers.
+type mailing struct {
+	*Mail
+	letter  *letter
+	msg     *mail.Msg
+	options []mail.Option
+	// pending are the recipients that no server has accepted yet, and done the others.
+	pending, done []string
+	// loginRefused says that a server refused the greeting or the credentials.
+	loginRefused bool
+}
+
+// maxServerError lets the errors of all servers fit in one warning.
+const maxServerError = 400
+
+// deliver tries one server after another, each with the recipients that are left.
+// A success after a failed server comes with a warning.
+func (m *mailing) deliver(ctx context.Context) error {
+	failure := &Failure{Permanent: true}
+	deadline, _ := ctx.Deadline()
+	var report []string
+	for i := 0; i < len(m.Servers) && len(m.pending) > 0 && !failure.Partial; i++ {
+		// A server that hangs leaves time for the next.
+		share, cancel := context.WithTimeout(ctx, time.Until(deadline)/time.Duration(len(m.Servers)-i))
+		r := m.sendAroundStalls(share, m.Servers[i])
+		if cancel(); r.err != nil {
+			failure.Err = errors.Join(failure.Err, fmt.Errorf("%s: %w", m.Servers[i], r.err))
+			cause := cut(oneLine(m.letter.channel.masker().Err(r.err).Error()), maxServerError)
+			report = append(report, fmt.Sprintf("mail server %s failed: %s", m.Servers[i], cause))
+		} else if report != nil {
+			report = append(report, fmt.Sprintf("mail server %s accepted the message", m.Servers[i]))
+			warning.Add(ctx, strings.Join(report, "; "))
+		}
+		// If every recipient is refused, the cause is more likely the sender's set-up.
+		failure.Permanent, failure.Partial = failure.Permanent && r.contentRefused, r.recipientsRefused && len(m.done) > 0
+	}
+	if failure.Done = m.done; len(m.pending) == 0 {
+		return nil
+	}
+	return failure
+}
+
+// outcome is what one server said.
+type outcome struct {
+	err error
+	// These say that it refused the mail, or each pending recipient, permanently.
+	contentRefused, recipientsRefused bool
+	// stalled is the recipient whose RCPT got no reply in time, which ended the connection.
+	stalled string
+}
+
+// sendAroundStalls reconnects without each recipient that the server does not answer for, as
+// when its address verification hangs.
+func (m *mailing) sendAroundStalls(ctx context.Context, server string) outcome {
+	var stalls error
+	for recipients := slices.Clone(m.pending); ; {
+		r := m.sendTo(ctx, server, recipients)
+		if r.err != nil && ctx.Err() != nil {
+			r = outcome{err: errors.New("timed out")}
+		}
+		if r.stalled == "" {
+			r.err, r.recipientsRefused = errors.Join(stalls, r.err), r.recipientsRefused && stalls == nil
+			return r
+		}
+		stalls, recipients = errors.Join(stalls, r.err), slices.DeleteFunc(recipients, func(to string) bool { return to == r.stalled })
+	}
+}
+
+func replyCode(err error) int {
+	if e, ok := errors.AsType[*textproto.Error](err); ok {
+		return e.Code
+	}
+	return 0
+}
+
+func (m *Mail) security(host string, port int) string {
+	if port == 465 {
+		return cmp.Or(m.Security, "tls")
+	}
+	if a, _ := netip.ParseAddr(host); m.User == "" && (a.IsLoopback() || host == "localhost") {
+		return cmp.Or(m.Security, "none")
+	}
+	return cmp.Or(m.Security, "starttls")
+}
+
+func (m *mailing) sendTo(ctx context.Context, server string, recipients []string) outcome {
+	ctx, hangUp := context.WithCancel(ctx)
+	defer hangUp()
+	host, port, _ := hostPort(server)
+	protocol, policy := "tcp", mail.NoTLS
+	switch m.security(host, port) {
+	case "tls":
+		protocol = "tls"
+	case "starttls":
+		policy = mail.TLSMandatory
+	}
+	// go-mail applies its context only to dialling, so the connection is tied to ours.
+	dial := func(context.Context, string, string) (net.Conn, error) { return m.letter.dial(ctx, protocol, server) }
+	client, err := mail.NewClient(host, append(m.options, mail.WithTLSPolicy(policy), mail.WithTLSConfig(m.letter.channel.tlsConfig(host)), mail.WithDialContextFunc(dial))...)
+	if err != nil {
+		return outcome{err: err}
+	}
+	session, err := client.DialToSMTPClientWithContext(ctx)
+	if err != nil && strings.Contains(err.Error(), "does not support STARTTLS") { // go-mail has no error value for it
+		err = errors.New("the server does not offer STARTTLS; enable it there, or set the channel's security to none to send unencrypted")
+	}
+	if err != nil {
+		m.loginRefused = m.loginRefused || replyCode(err) >= 400
+		return outcome{err: err}
+	}
+	defer func() { _ = client.CloseWithSMTPClient(session) }() // the mail's fate is known by then
+	return m.transact(session, recipients, func() (inTime func() bool) {
+		if len(recipients) == 1 {
+			return func() bool { return true }
+		}
+		deadline, _ := ctx.Deadline()
+		return time.AfterFunc(time.Until(deadline)/3, hangUp).Stop
+	})
+}
+
+// transact sends the mail to those recipients that the server takes. go-mail's own Send
+// gives up on all of them if one is refused. Limit starts the time for one recipient.
+func (m *mailing) transact(session *smtp.Client, recipients []string, limit func() (inTime func() bool)) outcome {
+	from, err := m.msg.GetSender(false)
+	if err == nil {
+		err = session.Mail(from)
+	}
+	if err != nil {
+		return outcome{err: err}
+	}
+	var accepted []string
+	r := outcome{recipientsRefused: true}
+	for _, to := range recipients {
+		inTime := limit()
+		if err := session.Rcpt(to); !inTime() {
+			return outcome{err: fmt.Errorf("%s: the server did not answer for this recipient", to), stalled: to}
+		} else if err != nil {
+			r.err, r.recipientsRefused = errors.Join(r.err, fmt.Errorf("%s: %w", to, err)), r.recipientsRefused && replyCode(err) >= 500
+		} else {
+			accepted = append(accepted, to)
+		}
+	}
+	if len(accepted) == 0 {
+		return r
+	}
+	w, err := session.Data()
+	if err == nil {
+		_, err = m.msg.WriteTo(w)
+	}
+	if err != nil {
+		return outcome{err: err}
+	}
+	if err := w.Close(); err != nil {
+		return outcome{err: err, contentRefused: replyCode(err) >= 500}
+	}
+	m.done = append(m.done, accepted...)
+	m.pending = slices.DeleteFunc(m.pending, func(to string) bool { return slices.Contains(accepted, to) })
+	return r
+}

@@ -1,0 +1,165 @@
+// Package fence declares the devices that power a manager's host off, and runs their fence agents.
+package fence
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/credential"
+)
+
+const (
+	defaultTimeout = time.Minute
+	defaultDelay   = 5 * time.Second
+	maxWait        = 15 * time.Minute
+	maxParams      = 32
+	maxValue       = 4096
+)
+
+// Device can power off the host of one manager. The other manager uses it.
+type Device struct {
+	Name     string                     `json:"name"`
+	Host     string                     `json:"host" enum:"a,b" doc:"The manager whose host this device powers off."`
+	Agent    string                     `json:"agent" doc:"The fence agent, such as fence_ipmilan. It must be installed on the other manager's host."`
+	Address  string                     `json:"address,omitempty" doc:"Of the BMC, hypervisor or power switch, without a port."`
+	User     string                     `json:"user,omitempty"`
+	Password resource.Secret            `json:"password,omitempty"`
+	Plug     string                     `json:"plug,omitempty" doc:"The virtual machine, instance or outlet."`
+	Params   map[string]string          `json:"params,omitempty" doc:"Further parameters from the agent's manual page."`
+	Secrets  map[string]resource.Secret `json:"secrets,omitempty" doc:"Further parameters that are credentials."`
+	Order    int                        `json:"order,omitempty" doc:"A host's devices are tried by ascending order, then by name."`
+	Timeout  futago.Duration            `json:"timeout,omitempty" doc:"For one call of the agent. Default 1m."`
+	Delay    futago.Duration            `json:"delay,omitempty" doc:"How much longer a standby waits before it powers off a running leader. Default 5s."`
+	StayOff  bool                       `json:"stay_off,omitempty" doc:"Do not power the host on again after fencing it."`
+}
+
+// Devices is the declared kind.
+var Devices = &resource.Declaration[Device]{
+	Info: resource.Info{
+		Name: "fence-device", Plural: "fence-devices", Class: "fence device", Write: futago.RoleAdmin, Limit: 8, Since: clusterversion.V3,
+		Doc:     "A fence device lets a manager power off the other manager's host.",
+		Example: "name: bmc-a\nhost: a\nagent: fence_ipmilan\naddress: 192.0.2.21\nuser: futago\npassword: secret\nparams: {lanplus: \"1\"}",
+	},
+	Validate:    (*Device).validate,
+	ValidateAll: distinct,
+	Columns:     []string{"host", "agent", "address", "plug", "order"},
+	Row:         func(d *Device) []string { return []string{d.Host, d.Agent, d.Address, d.Plug, strconv.Itoa(d.Order)} },
+}
+
+// Of returns the devices of a host in the order in which they are tried.
+func Of(all []Device, host futago.MemberID) []Device {
+	list := slices.DeleteFunc(slices.Clone(all), func(d Device) bool { return d.Host != string(host) })
+	slices.SortFunc(list, func(x, y Device) int { return cmp.Or(cmp.Compare(x.Order, y.Order), cmp.Compare(x.Name, y.Name)) })
+	return list
+}
+
+// StandbyDelay is Delay with its default.
+func (d *Device) StandbyDelay() time.Duration { return cmp.Or(d.Delay.D(), defaultDelay) }
+
+// powerless agents report "off" for a host that keeps running: most only cut it from storage.
+const powerless = "ack_manual aws_vpc_net brocade cisco_mds compute dummy evacuate heuristics_ping ifmib kdump mpath sanbox2 sbd scsi"
+
+func (d *Device) validate() error {
+	kind, named := strings.CutPrefix(d.Agent, "fence_")
+	switch {
+	case futago.MemberID(d.Host).Peer() == "":
+		return errors.New("host: must be a or b")
+	case !named || !isWord(kind):
+		return errors.New("agent: must be the name of a fence agent, such as fence_ipmilan, without a directory")
+	case slices.Contains(strings.Fields(powerless), kind):
+		return fmt.Errorf("agent: %s does not confirm that a host is powered off", d.Agent)
+	case d.Timeout != 0 && (d.Timeout.D() < time.Second || d.Timeout.D() > maxWait):
+		return errors.New("timeout: must be 1s to 15m")
+	case d.Delay < 0 || d.Delay.D() > maxWait:
+		return errors.New("delay: must be at most 15m")
+	case len(d.Params)+len(d.Secrets) > maxParams:
+		return fmt.Errorf("params: at most %d, including secrets", maxParams)
+	}
+	// Agents insert these into command lines without quoting.
+	for field, value := range map[string]string{"address": d.Address, "plug": d.Plug} {
+		if strings.ContainsAny(value, ";&|`$<>\\\"'") || strings.HasPrefix(value, "-") || field == "address" && strings.Contains(value, " ") {
+			return fmt.Errorf("%s: %q has characters that the agent could take for a command", field, value)
+		}
+	}
+	return d.validateParams()
+}
+
+func (d *Device) validateParams() error {
+	for key := range d.Params {
+		if err := checkKey("params", key); err != nil {
+			return err
+		}
+		_, twice := d.Secrets[key]
+		if twice || key == "hexadecimal_kg" || key == "community" || credential.Named(key) && !strings.HasSuffix(key, "_script") {
+			return fmt.Errorf("params.%s: is a credential, and belongs only in secrets", key)
+		}
+	}
+	for key := range d.Secrets {
+		if err := checkKey("secrets", key); err != nil {
+			return err
+		}
+	}
+	for key, value := range d.parameters() {
+		if len(value) > maxValue || strings.ContainsFunc(value, unicode.IsControl) {
+			return fmt.Errorf("%s: must be one line of at most %d bytes", key, maxValue)
+		}
+	}
+	return nil
+}
+
+func checkKey(field, key string) error {
+	own := map[string]string{
+		"ip": "address", "ipaddr": "address", "username": "user", "login": "user",
+		"password": "password", "passwd": "password", "plug": "plug", "port": "plug", "delay": "delay",
+	}
+	switch {
+	case !isWord(key):
+		return fmt.Errorf("%s: %q is not a parameter's name; use letters, digits and _", field, key)
+	case own[key] != "":
+		return fmt.Errorf("%s.%s: use the field %s instead", field, key, own[key])
+	case strings.HasPrefix(key, "pcmk_"):
+		return fmt.Errorf("%s.%s: is a setting of Pacemaker, not of the agent", field, key)
+	case slices.Contains([]string{"action", "option", "help", "version", "missing_as_off", "network_fencing"}, key):
+		return fmt.Errorf("%s.%s: would let the agent report success for a host that still runs", field, key)
+	}
+	return nil
+}
+
+func isWord(s string) bool {
+	return s != "" && len(s) <= 64 && !strings.ContainsFunc(s, func(r rune) bool {
+		return r > unicode.MaxASCII || r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r)
+	})
+}
+
+// parameters returns what the agent reads, by the agent's names.
+func (d *Device) parameters() map[string]string {
+	all := map[string]string{"ip": d.Address, "username": d.User, "password": string(d.Password), "plug": d.Plug}
+	maps.DeleteFunc(all, func(_, value string) bool { return value == "" })
+	maps.Copy(all, d.Params)
+	for key, value := range d.Secrets {
+		all[key] = string(value)
+	}
+	return all
+}
+
+// distinct refuses a definition that was copied to the other host unchanged.
+func distinct(all []Device) error {
+	for _, a := range Of(all, futago.MemberA) {
+		for _, b := range Of(all, futago.MemberB) {
+			if a.Agent == b.Agent && a.Address == b.Address && a.Plug == b.Plug && maps.Equal(a.Params, b.Params) {
+				return fmt.Errorf("%s and %s would power off the same machine: correct address or plug", a.Name, b.Name)
+			}
+		}
+	}
+	return nil
+}

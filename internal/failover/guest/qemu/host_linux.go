@@ -1,0 +1,88 @@
+package qemu
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"net"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/guest/wire"
+)
+
+// Guests implements guest.Hypervisor.
+func (d Dir) Guests() (names []string) {
+	entries, _ := os.ReadDir(string(d)) // most hosts have no such directory
+	for _, e := range entries {
+		for _, suffix := range []string{Serial, doorbell} {
+			if name, ok := strings.CutSuffix(e.Name(), "."+suffix); ok && e.Type() == fs.ModeSocket && futago.FacilityID(name).Valid() {
+				names = append(names, name)
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func (d Dir) dial(ctx context.Context, name, suffix string) (net.Conn, error) {
+	return new(net.Dialer).DialContext(ctx, "unix", d.path(name, suffix))
+}
+
+// Connect implements guest.Hypervisor.
+func (d Dir) Connect(ctx context.Context, name string) (stream io.ReadWriteCloser, channel string, err error) {
+	if c, err := d.dial(ctx, name, Serial); err == nil {
+		return c, Serial, nil
+	}
+	bell, err := d.dial(ctx, name, doorbell)
+	if err != nil {
+		return nil, "", err
+	}
+	memory, err := mapRing(d.path(name, Ring))
+	if err != nil {
+		return nil, "", errors.Join(err, bell.Close())
+	}
+	r := &ringReader{ring: memory, bell: bell}
+	if err := r.guarded(r.reset); err != nil {
+		return nil, "", errors.Join(err, r.Close())
+	}
+	return r, Ring, nil
+}
+
+// Console implements guest.Hypervisor.
+func (d Dir) Console(ctx context.Context, name string) (io.ReadCloser, error) {
+	return d.dial(ctx, name, console)
+}
+
+// WatchPanics implements guest.Hypervisor. The pvpanic device raises these QMP events.
+func (d Dir) WatchPanics(ctx context.Context, name string, notify func()) error {
+	c, err := d.dial(ctx, name, monitor)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	defer context.AfterFunc(ctx, func() { c.Close() })()
+	for lines := wire.NewLines(c, wire.MaxMessage); ; {
+		var m struct {
+			Greeting *struct{} `json:"QMP"`
+			Event    string    `json:"event"`
+		}
+		line, err := lines.Next()
+		if err == nil {
+			err = json.Unmarshal(line, &m)
+		}
+		if err == nil && m.Greeting != nil {
+			_, err = io.WriteString(c, `{"execute":"qmp_capabilities"}`+"\n")
+		}
+		if err != nil {
+			return err
+		}
+		if m.Event == "GUEST_PANICKED" || m.Event == "GUEST_CRASHLOADED" {
+			notify()
+		}
+	}
+}

@@ -1,0 +1,276 @@
+package timeseries
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"math"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/prometheus/common/model"
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/prometheus/prometheus/promql"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/samples"
+)
+
+const (
+	maxFormBytes = 64 << 10
+	maxSelectors = 20
+	// languageVersion is the Prometheus release whose engine is built in.
+	languageVersion = "3.16.0"
+)
+
+// Endpoint answers one route of Prometheus's HTTP API. It writes nothing if it returns an error.
+type Endpoint func(s Source, w http.ResponseWriter, r *http.Request) error
+
+// Endpoints returns the routes below /api/v1.
+func Endpoints() map[string]Endpoint {
+	return map[string]Endpoint{
+		"/query": Source.serveInstant, "/query_range": Source.serveRange,
+		"/series": Source.serveSeries, "/labels": Source.serveLabels, "/label/{name}/values": Source.serveLabels,
+		"/status/buildinfo": constant(`{"application":"Futago","version":"` + languageVersion + `"}`),
+		"/metadata":         constant(`{}`), "/query_exemplars": constant(`[]`),
+	}
+}
+
+func constant(data string) Endpoint {
+	return func(_ Source, w http.ResponseWriter, _ *http.Request) error { return succeed(w, json.RawMessage(data)) }
+}
+
+// Serve answers a request, and reports errors in the format of Prometheus's API.
+func (e Endpoint) Serve(s Source, w http.ResponseWriter, r *http.Request) {
+	r.Body = http.MaxBytesReader(w, r.Body, maxFormBytes)
+	if err := r.ParseForm(); err != nil {
+		WriteError(w, futago.Errorf(futago.CodeInvalid, "the form is malformed or longer than %d bytes", maxFormBytes))
+		return
+	}
+	timeout, err := durationOf(r.Form, "timeout", maxQueryTime)
+	if err == nil {
+		ctx, cancel := context.WithTimeout(r.Context(), min(timeout, maxQueryTime))
+		defer cancel()
+		err = e(s, w, r.WithContext(ctx))
+	}
+	if err != nil {
+		WriteError(w, err)
+	}
+}
+
+// WriteError reports an error in the format of Prometheus's API.
+func WriteError(w http.ResponseWriter, err error) {
+	status, kind := http.StatusUnprocessableEntity, "execution"
+	_, timedOut := errors.AsType[promql.ErrQueryTimeout](err)
+	switch code := futago.CodeOf(err); {
+	case timedOut || errors.Is(err, context.DeadlineExceeded):
+		status, kind = http.StatusServiceUnavailable, "timeout"
+	case code == futago.CodeInvalid:
+		status, kind = http.StatusBadRequest, "bad_data"
+	case code == futago.CodeUnavailable || code == futago.CodeStorageFull:
+		status, kind = http.StatusServiceUnavailable, "unavailable"
+	case code == futago.CodeCorrupt:
+		status, kind = http.StatusInternalServerError, "internal"
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(status)
+	_ = json.NewEncoder(w).Encode(map[string]string{"status": "error", "errorType": kind, "error": err.Error()}) // the client may be gone
+}
+
+func succeed[T any](w http.ResponseWriter, data T) error {
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(struct { // the client may be gone
+		Status string `json:"status"`
+		Data   T      `json:"data"`
+	}{"success", data})
+	return nil
+}
+
+// maxSeconds keeps differences of times within a time.Duration.
+const maxSeconds = 1 << 32
+
+func timeOf(form url.Values, name string, fallback time.Time) (time.Time, error) {
+	text := form.Get(name)
+	if text == "" && !fallback.IsZero() {
+		return fallback, nil
+	}
+	seconds, err := strconv.ParseFloat(text, 64)
+	if t, notDate := time.Parse(time.RFC3339Nano, text); notDate == nil {
+		seconds, err = float64(t.UnixMilli())/1000, nil
+	}
+	if err != nil || math.IsNaN(seconds) {
+		return fallback, futago.Errorf(futago.CodeInvalid, "%s: %.40q is not a Unix time or an RFC 3339 time", name, text)
+	}
+	return time.UnixMilli(int64(math.Round(min(max(seconds, -maxSeconds), maxSeconds) * 1000))), nil
+}
+
+// evaluationTime refuses a time that timeOf has clamped, because the result would be that of another time.
+func evaluationTime(form url.Values, name string, fallback time.Time) (time.Time, error) {
+	t, err := timeOf(form, name, fallback)
+	if err == nil && max(t.Unix(), -t.Unix()) >= maxSeconds {
+		err = futago.Errorf(futago.CodeInvalid, "%s: %.40q is outside the years 1834 to 2105; a Unix time is in seconds", name, form.Get(name))
+	}
+	return t, err
+}
+
+func durationOf(form url.Values, name string, fallback time.Duration) (time.Duration, error) {
+	text := form.Get(name)
+	if text == "" && fallback != 0 {
+		return fallback, nil
+	}
+	if seconds, err := strconv.ParseFloat(text, 64); err == nil && seconds >= 0.001 && seconds <= maxSeconds {
+		return time.Duration(math.Round(seconds*1000)) * time.Millisecond, nil
+	}
+	if d, err := model.ParseDuration(text); err == nil && d > 0 {
+		return time.Duration(d), nil
+	}
+	return 0, futago.Errorf(futago.CodeInvalid, "%s: %.40q is not a duration of 1ms or more", name, text)
+}
+
+// limited applies the parameter limit, where 0 means none.
+func limited[S ~[]E, E any](form url.Values, list S) S {
+	if n, err := strconv.Atoi(form.Get("limit")); err == nil && n > 0 && n < len(list) {
+		return list[:n]
+	}
+	return list
+}
+
+func (s Source) serveInstant(w http.ResponseWriter, r *http.Request) error {
+	at, err := evaluationTime(r.Form, "time", time.Now())
+	if err != nil {
+		return err
+	}
+	return s.evaluate(r.Context(), clientPool(), r.Form.Get("query"), at, at, 0, func(result *promql.Result) { writeResult(w, r.Form, result) })
+}
+
+func (s Source) serveRange(w http.ResponseWriter, r *http.Request) error {
+	start, err1 := evaluationTime(r.Form, "start", time.Time{})
+	end, err2 := evaluationTime(r.Form, "end", time.Time{})
+	step, err3 := durationOf(r.Form, "step", 0)
+	switch err := cmp.Or(err1, err2, err3); {
+	case err != nil:
+		return err
+	case end.Before(start):
+		return futago.Errorf(futago.CodeInvalid, "end is before start")
+	case end.Sub(start)/step > maxSteps:
+		return futago.Errorf(futago.CodeInvalid, "the range has more than %d steps; increase step", maxSteps)
+	}
+	return s.evaluate(r.Context(), clientPool(), r.Form.Get("query"), start, end, step, func(result *promql.Result) { writeResult(w, r.Form, result) })
+}
+
+// writeResult encodes one series at a time. Write errors mean that the client is gone.
+func writeResult(w http.ResponseWriter, form url.Values, result *promql.Result) {
+	w.Header().Set("Content-Type", "application/json")
+	out := bufio.NewWriter(w)
+	enc := json.NewEncoder(out)
+	_, _ = out.WriteString(`{"status":"success",`)
+	if warnings, _ := result.Warnings.AsStrings(form.Get("query"), 10, 1); len(warnings) > 0 {
+		_, _ = out.WriteString(`"warnings":`)
+		_ = enc.Encode(warnings)
+		_ = out.WriteByte(',')
+	}
+	_, _ = out.WriteString(`"data":{"resultType":"` + string(result.Value.Type()) + `","result":`)
+	switch v := result.Value.(type) {
+	case promql.Matrix:
+		writeList(out, limited(form, v), appendSeriesJSON)
+	case promql.Vector:
+		writeList(out, limited(form, v), appendSampleJSON)
+	default:
+		_ = enc.Encode(v)
+	}
+	_, _ = out.WriteString("}}\n")
+	_ = out.Flush()
+}
+
+// matching visits the series of the parameters match[], or all, that had samples since about start.
+func (s Source) matching(r *http.Request, visit func(labels.Labels) error) error {
+	start, err := timeOf(r.Form, "start", time.Unix(0, 0))
+	if err != nil {
+		return err
+	}
+	var patterns patternCost
+	for _, selector := range r.Form["match[]"] {
+		if len(selector) > maxQueryBytes {
+			return futago.Errorf(futago.CodeInvalid, "match[]: a selector is longer than %d bytes", maxQueryBytes)
+		} else if err := patterns.addMatchers(selector); err != nil {
+			return err
+		}
+	}
+	sets, err := promQL().ParseMetricSelectors(r.Form["match[]"])
+	switch {
+	case err != nil:
+		return futago.Errorf(futago.CodeInvalid, "match[]: %v", err)
+	case len(sets) > maxSelectors:
+		return futago.Errorf(futago.CodeInvalid, "match[]: the limit is %d selectors", maxSelectors)
+	case len(sets) == 0:
+		sets = [][]*labels.Matcher{nil}
+	}
+	for _, matchers := range sets {
+		sel, err := newSelector(matchers, start.UnixMilli())
+		if err == nil {
+			err = s.each(r.Context(), sel, func(_ samples.Series, l labels.Labels) error { return visit(l) })
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s Source) serveSeries(w http.ResponseWriter, r *http.Request) error {
+	if !r.Form.Has("match[]") {
+		return futago.Errorf(futago.CodeInvalid, "match[]: is required")
+	}
+	list := []labels.Labels{}
+	err := s.matching(r, func(l labels.Labels) error {
+		if list = append(list, l); len(list) > maxQuerySeries {
+			return errTooManySeries
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(list, labels.Compare)
+	return succeed(w, limited(r.Form, slices.CompactFunc(list, labels.Equal)))
+}
+
+// serveLabels lists the names of labels, or the values of the one in the path. Those of scope are
+// the scopes of the series' nodes.
+func (s Source) serveLabels(w http.ResponseWriter, r *http.Request) error {
+	name, found, nodes := r.PathValue("name"), map[string]bool{}, map[string]bool{}
+	err := s.matching(r, func(set labels.Labels) error {
+		if node := set.Get(labelNode); (name == "" || name == labelScope) && !nodes[node] && !set.Has(labelScope) {
+			nodes[node] = true
+			for _, scope := range s.Nodes.ScopesOf(futago.FacilityID(node)) {
+				if name == "" {
+					found[labelScope] = true
+				} else if s.Visible == nil || s.Visible(scope) {
+					found[string(scope)] = true
+				}
+			}
+		}
+		set.Range(func(l labels.Label) {
+			switch name {
+			case "":
+				found[l.Name] = true
+			case l.Name:
+				found[l.Value] = true
+			}
+		})
+		if len(found) > maxQuerySeries {
+			return errTooManySeries
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return succeed(w, limited(r.Form, append([]string{}, slices.Sorted(maps.Keys(found))...)))
+}

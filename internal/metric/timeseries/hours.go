@@ -1,0 +1,63 @@
+package timeseries
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/futago/futago/internal/replica/samples"
+)
+
+// Hourly reads long periods cheaply: first as hourly summaries, then the samples of chosen hours.
+type Hourly struct{ v, before *view }
+
+// Hourly prepares to read some series in the hours that overlap a range of milliseconds.
+func (s Source) Hourly(ctx context.Context, series []samples.Series, from, to int64) (Hourly, error) {
+	v, err := s.DB.view(ctx, series, Floor(from, Hour), Floor(to, Hour)+Hour-1)
+	if err != nil {
+		return Hourly{}, err
+	}
+	before, err := s.DB.view(ctx, nil, 0, v.from-1)
+	return Hourly{v, before}, err
+}
+
+// Hours returns the summaries of the hours that have samples, in order.
+func (h Hourly) Hours(ctx context.Context, series uint32) ([]Summary, error) {
+	return h.v.hours(ctx, series)
+}
+
+// Points returns at least the remaining samples of some hours, given by their sorted starts.
+func (h Hourly) Points(ctx context.Context, series uint32, hours []int64) ([]Point, error) {
+	var blocks []uint32
+	for _, b := range h.v.blocks {
+		if i, _ := slices.BinarySearch(hours, Floor(b.First, Hour)); b.Ready && !b.Summary && i < len(hours) && hours[i] <= b.Last {
+			blocks = append(blocks, b.ID)
+		}
+	}
+	return h.v.read(ctx, blocks, series)
+}
+
+var errFound = errors.New("found")
+
+// Earlier reports whether a series has a sample from before the hours.
+func (h Hourly) Earlier(ctx context.Context, series uint32) (bool, error) {
+	v := h.v
+	early := func(p Point) bool { return p.T < v.from }
+	if v.head.First < v.from && slices.ContainsFunc(decodeRun(nil, v.head.runs[series]), early) {
+		return true, nil
+	}
+	err := v.db.Chunks(ctx, h.before.summaries, series, func(data []byte) error {
+		list, err := decodeSummaries(nil, data)
+		if len(list) > 0 && list[0].T < v.from {
+			return errFound
+		}
+		return err
+	})
+	if errors.Is(err, errFound) {
+		return true, nil
+	} else if err != nil {
+		return false, err
+	}
+	points, err := v.db.Points(ctx, h.before.recent, series, maxPoints)
+	return slices.ContainsFunc(points, early), err
+}

@@ -1,0 +1,41 @@
+package timeseries
+
+import (
+	"context"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/samples"
+)
+
+// Within limits the source to a node or scope, unless that is empty. Visible is set in the result.
+func (s Source) Within(on futago.FacilityID) Source {
+	members, limited := map[futago.FacilityID]bool{on: true}, s
+	for _, id := range s.Nodes.Nodes(on) {
+		members[id] = true
+	}
+	limited.Visible = func(id futago.FacilityID) bool { return (on == "" || members[id]) && s.sees(id) }
+	return limited
+}
+
+// CheckFacility refuses a node or scope that does not exist, or of which nothing is visible.
+func (s Source) CheckFacility(on futago.FacilityID) error {
+	if _, scope := s.Nodes.Scope(on); on == "" || scope && s.sees(on) || slices.ContainsFunc(s.Nodes.Nodes(on), s.sees) {
+		return nil
+	}
+	return futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", on)
+}
+
+// Select returns the visible series that pass a filter, in no particular order.
+func (s Source) Select(ctx context.Context, f samples.Filter) (list []samples.Series, err error) {
+	err = s.DB.cachedSeries(ctx, f, func(series samples.Series) error {
+		if s.sees(series.Node) {
+			list = appendDoubling(list, series)
+		}
+		if len(list) > maxQuerySeries {
+			return errTooManySeries
+		}
+		return nil
+	})
+	return list, err
+}

@@ -1,0 +1,30 @@
+package destination_test
+
+import (
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago/internal/monitoring/destination"
+	"github.com/futago/futago/internal/resource"
+)
+
+func TestErrorsHaveNoSecrets(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, token, _ := strings.Cut(r.Header.Get("X-Auth"), " ")
+		http.Error(w, r.URL.RawQuery+" "+r.Header.Get("Authorization")+" "+token, http.StatusBadRequest)
+	}))
+	c := destination.NewClient(&destination.Destination{RemoteWrite: &destination.RemoteWrite{Server: destination.Server{
+		URL: server.URL + "/?token=first-secret", User: "u", Password: "second-key", Headers: map[string]resource.Secret{"X-Auth": "Bearer third-secret"},
+	}}}, nil)
+	defer c.Close()
+	if err := c.SendSamples(t.Context(), nil); !errors.Is(err, destination.ErrRejected) || !strings.HasSuffix(err.Error(), "token=******** Basic ******** ********") {
+		t.Errorf("got %v", err)
+	}
+	server.Close()
+	if err := c.SendSamples(t.Context(), nil); err == nil || !strings.Contains(err.Error(), "token=********") {
+		t.Errorf("got %v", err)
+	}
+}

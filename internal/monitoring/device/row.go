@@ -1,0 +1,117 @@
+package device
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/text/compiled"
+)
+
+// column is the texts of an OID by row index. A single variable has the index "".
+type column map[string]string
+
+// row is one index of a source's columns.
+type row struct {
+	columns map[string]column
+	index   string
+	search  *compiled.Search
+}
+
+// get reads a column at the row's index, or else at the longest beginning of it that the column
+// has. So a sensor finds the name of its module, and every row finds a single variable.
+func (r row) get(name string) value {
+	for index := r.index; ; index = index[:max(0, strings.LastIndexByte(index, '.'))] {
+		if text, found := r.columns[name][index]; found || index == "" {
+			return textValue(text)
+		}
+	}
+}
+
+// name fills in the source's key. The index stands in for a name that the device left empty.
+func (s *source) name(r row) string {
+	named := false
+	key := placeholder.ReplaceAllStringFunc(s.key, func(p string) string {
+		text := s.fillers[p](r).text
+		named = named || text != ""
+		return text
+	})
+	if !named && placeholder.MatchString(s.key) {
+		key += " " + r.index
+	}
+	return tidyKey(key)
+}
+
+// tidyKey drops a profile's prefix if the device's own name begins with it, as in "Fan Fan A".
+func tidyKey(key string) string {
+	words := strings.Fields(key)
+	if len(words) > 1 && (words[0] == "Fan" || words[0] == "Power") && strings.EqualFold(words[0], words[1]) {
+		words = words[1:]
+	}
+	return strings.Join(words, " ")
+}
+
+// item returns false for a row without a usable value or state.
+func (s *source) item(table string, r row) (item monitoring.Item, ok bool) {
+	for _, v := range s.values {
+		if n := v.expression(r); n.numeric && plausible(table, v.metric, n.number) {
+			item = item.With(v.metric, math.Round(n.number*1e6)/1e6) // scales leave binary fractions
+		}
+	}
+	var state value
+	if s.state != nil {
+		state = s.state(r)
+	}
+	if state.missing() && len(item.Values) == 0 {
+		return item, false
+	}
+	if item.Key = s.name(r); !state.missing() {
+		l, known := s.labels[strings.ToLower(state.text)]
+		if !known {
+			l = label{fmt.Sprintf("the state %.64q is not in profile %s", state.text, s.profile), monitoring.NoData}
+		}
+		item.Outcome, item.Message = l.outcome, l.text
+		if l.text == "warning" || l.text == "critical" { // alone, it would only repeat the alert's priority
+			item.Message = "the device reports the state " + l.text
+		}
+		if len(item.Values) > 0 && (l.outcome == monitoring.Failed || l.outcome == monitoring.Degraded) { // a notification has only the message
+			item.Message += "; " + item.Values[0].String()
+		}
+	}
+	if item.Outcome == monitoring.Down {
+		item.Values = nil // an empty slot reads 0
+	}
+	return s.limited(item, r), true
+}
+
+// plausible leaves out what devices report in place of a reading, such as 65535 degrees.
+func plausible(table, metric string, n float64) bool {
+	switch {
+	case table != Sensors:
+		return n >= 0 && n <= 100
+	case metric == "celsius":
+		return n > -100 && n < 250
+	}
+	return true
+}
+
+// limited applies the device's limits, unless its state already says as much.
+func (s *source) limited(item monitoring.Item, r row) monitoring.Item {
+	item.Unread = len(item.Values) == 0 && len(s.limits) > 0
+	if len(item.Values) == 0 || item.Outcome == monitoring.Failed {
+		return item
+	}
+	v := item.Values[0]
+	for _, l := range s.limits {
+		at, side := l.expression(r).float(), "above"
+		if l.below {
+			side = "below"
+		}
+		if at != 0 && (l.below && v.Value < at || !l.below && v.Value > at) {
+			item.Outcome, item.Message = l.outcome, fmt.Sprintf("%s is %g, %s the device's limit of %g", v.Metric, v.Value, side, math.Round(at*1e6)/1e6)
+			break
+		}
+	}
+	return item
+}

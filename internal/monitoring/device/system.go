@@ -1,0 +1,91 @@
+package device
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/device/snmpagent"
+)
+
+// Inventory identifies a device. A field is empty if no profile finds it.
+type Inventory futago.Inventory
+
+func (i Inventory) complete() bool { return i.Model != "" && i.Serial != "" && i.Firmware != "" }
+
+func (i *Inventory) fill(s *source, r row) {
+	fields := map[string]*string{"model": &i.Model, "serial": &i.Serial, "firmware": &i.Firmware}
+	for _, v := range s.values {
+		if field := fields[v.metric]; *field == "" {
+			*field = monitoring.Clip(strings.Join(strings.Fields(v.expression(r).text), " "), 100)
+		}
+	}
+}
+
+// String lists the fields that are known.
+func (i Inventory) String() string {
+	var parts []string
+	for _, field := range [][2]string{{"model", i.Model}, {"serial", i.Serial}, {"firmware", i.Firmware}} {
+		if field[1] != "" {
+			parts = append(parts, field[0]+" "+field[1])
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+const (
+	// rebootWarning is how long a reboot stays a warning, so that `confirm` and routes can see it.
+	rebootWarning = 10 * time.Minute
+	// ticksWrap is when a count of hundredths of a second starts again: after 497 days.
+	ticksWrap = (1 << 32) * 10 * time.Millisecond
+)
+
+// uptimes are sysUpTime, hrSystemUptime and snmpEngineTime with their units. The longest counts:
+// the first and last begin again when only the agent restarts, and the first two wrap.
+var uptimes = []struct {
+	oid  string
+	unit time.Duration
+}{{sysUpTime, 10 * time.Millisecond}, {"1.3.6.1.2.1.25.1.1.0", 10 * time.Millisecond}, {"1.3.6.1.6.3.10.2.1.3.0", time.Second}}
+
+// uptime notices reboots.
+type uptime struct {
+	last    time.Duration
+	at      time.Time // of the last reading
+	noticed time.Time // of the last reboot
+}
+
+func (u *uptime) read(agent snmpagent.Agent, now time.Time, inventory Inventory) (monitoring.Result, error) {
+	up := time.Duration(-1)
+	for _, source := range uptimes {
+		text, err := agent.Get(source.oid)
+		if err != nil {
+			return nil, err
+		}
+		if v := textValue(text); v.numeric && v.number < 1<<32 {
+			up = max(up, time.Duration(v.number)*source.unit)
+		}
+	}
+	if up < 0 {
+		return monitoring.Unknown("the SNMP agent has no value for sysUpTime"), nil
+	}
+	if !u.at.IsZero() {
+		expected := u.last + now.Sub(u.at)
+		if unwrapped := up + (expected - up).Round(ticksWrap); (unwrapped - expected).Abs() < rebootWarning {
+			up = max(up, unwrapped)
+		}
+		if up < u.last-time.Minute || up < now.Sub(u.at)/2 {
+			u.noticed = now
+		} else if up > expected+rebootWarning { // the short uptime was a wrong reading
+			u.noticed = time.Time{}
+		}
+	}
+	u.last, u.at = up, now
+	item := monitoring.Item{Message: inventory.String(), Inventory: (*futago.Inventory)(&inventory)}.With("uptime_seconds", up.Truncate(time.Second).Seconds())
+	if up < rebootWarning || now.Sub(u.noticed) < rebootWarning {
+		item.Outcome = monitoring.Degraded
+		item.Message = strings.TrimSuffix(fmt.Sprintf("the device restarted %s ago; %s", up.Truncate(time.Second), item.Message), "; ")
+	}
+	return monitoring.Result{item}, nil
+}

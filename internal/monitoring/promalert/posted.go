@@ -1,0 +1,82 @@
+package promalert
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/metric/exposition"
+	"github.com/futago/futago/repository"
+)
+
+const (
+	// MaxPosted limits the alerts of one request. Prometheus sends at most 256.
+	MaxPosted = 2000
+	// resolveTimeout is the life of an alert without endsAt, as in Alertmanager.
+	resolveTimeout = 5 * time.Minute
+	maxName        = 200
+)
+
+// Posted is an alert in Alertmanager's API.
+type Posted struct {
+	Labels       map[string]string `json:"labels"`
+	Annotations  map[string]string `json:"annotations"`
+	StartsAt     time.Time         `json:"startsAt"`
+	EndsAt       time.Time         `json:"endsAt"`
+	GeneratorURL string            `json:"generatorURL"`
+}
+
+// ParsePosted reads the body of a request. As Alertmanager does, it returns the valid alerts
+// even if it returns an error about others.
+func ParsePosted(body []byte) (valid []Posted, err error) {
+	var list []Posted
+	if err := json.Unmarshal(body, &list); err != nil {
+		return nil, futago.Errorf(futago.CodeInvalid, "the body is not a JSON array of alerts: %.200s", err)
+	}
+	if len(list) > MaxPosted {
+		return nil, futago.Errorf(futago.CodeInvalid, "the request has %d alerts; the limit is %d", len(list), MaxPosted)
+	}
+	for i, p := range list {
+		switch name := p.Labels[labelAlertName]; {
+		case name == "" || len(name) > maxName || strings.ContainsFunc(name, func(r rune) bool { return r < ' ' }):
+			err = futago.Errorf(futago.CodeInvalid, "alert %d was refused: it needs the label alertname, with one line of at most %d bytes", i+1, maxName)
+		case !p.EndsAt.IsZero() && p.EndsAt.Before(p.StartsAt):
+			err = futago.Errorf(futago.CodeInvalid, "alert %d was refused: endsAt is before startsAt", i+1)
+		default:
+			valid = append(valid, p)
+		}
+	}
+	return valid, err
+}
+
+// Signal returns the state of the alert. One that is not posted again expires at its end.
+func (p *Posted) Signal(nodes *repository.Index, now time.Time) alert.Signal {
+	labels := exposition.FromMap(p.Labels).Without(labelAlertName)
+	s := alert.Signal{
+		Subject:  alert.Subject{Source: alert.FromPrometheus, Name: p.Labels[labelAlertName], Key: keyOf(labels)},
+		Priority: alert.Critical, Message: cmp.Or(messageOf(p.Annotations), "firing in Prometheus"), Expire: resolveTimeout,
+	}
+	s.Node = cmp.Or(string(Registered(nodes, labels)), HostOf(labels.Get(exposition.Instance)))
+	s.Detail = strings.Join(slices.DeleteFunc([]string{p.GeneratorURL, string(labels.Append(nil))}, func(s string) bool { return s == "" }), "\n")
+	if IsWarning(labels.Get(labelSeverity)) {
+		s.Priority = alert.Warning
+	}
+	if !p.EndsAt.IsZero() {
+		s.Expire = p.EndsAt.Sub(now)
+	}
+	if s.Expire <= 0 {
+		s.Priority, s.Message, s.Expire = alert.OK, "resolved by its sender", 0
+	}
+	return s
+}
+
+// Receiver commits what a Prometheus server sends. Its methods return nil only once all is committed.
+type Receiver interface {
+	Write(ctx context.Context, series exposition.Packed) error
+	Post(ctx context.Context, alerts []Posted) error
+}

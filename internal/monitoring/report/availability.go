@@ -1,0 +1,310 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/samples"
+	"github.com/futago/futago/repository"
+)
+
+// What a row stands for. A check is one monitor on one node.
+const (
+	ByScope   = "scope"
+	ByNode    = "node"
+	ByMonitor = "monitor"
+	ByCheck   = "check"
+)
+
+const (
+	maxRows    = 20_000
+	maxOutages = 100
+	timeLimit  = 14 * time.Second // below the CLI's timeout
+)
+
+// Query selects what an availability report covers.
+type Query struct {
+	By      string            `query:"by" enum:"scope,node,monitor,check" default:"node" doc:"What a row stands for. A check is one monitor on one node."`
+	On      futago.FacilityID `query:"on" maxLength:"64" doc:"Only this node or scope."`
+	Monitor string            `query:"monitor" maxLength:"64" doc:"Only this monitor."`
+}
+
+// Availability is the report of a period.
+type Availability struct {
+	Period
+	By        string   `json:"by"`
+	Total     Row      `json:"total" doc:"The mean of all nodes."`
+	Rows      []Row    `json:"rows" doc:"The longest downtime first."`
+	Outages   []Outage `json:"outages" doc:"The 100 longest."`
+	LeftOut   LeftOut  `json:"left_out,omitzero" doc:"Today's nodes and checks that had no result yet at the end of the period."`
+	Estimated bool     `json:"estimated,omitempty" doc:"Some samples have expired. Hourly summaries say how many checks failed, but not when within the hour."`
+}
+
+// LeftOut counts what is in no figure of a report.
+type LeftOut struct {
+	Nodes  int `json:"nodes"`
+	Checks int `json:"checks"`
+}
+
+// Outage is a time in which a node's checks failed, at least partly outside maintenance.
+type Outage struct {
+	Node     futago.FacilityID `json:"node"`
+	Monitors []string          `json:"monitors"`
+	Period
+	Down float64 `json:"down_seconds" doc:"Without maintenance."`
+}
+
+// builder reads one node after another.
+type builder struct {
+	Query
+	source timeseries.Source
+	past   *past
+	parts  []span
+	sums   map[rowKey]*sum
+	keys   []rowKey      // of sums, by node, which leaves little to sort
+	paced  []pacedStates // reused for each node
+	total  sum
+	out    Availability
+}
+
+// Available computes the availability of the nodes that a source can see.
+func Available(ctx context.Context, source timeseries.Source, p Period, q Query) (Availability, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeLimit)
+	defer cancel()
+	if q.By = cmp.Or(q.By, ByNode); !slices.Contains([]string{ByScope, ByNode, ByMonitor, ByCheck}, q.By) {
+		return Availability{}, invalidf("by: %q is not scope, node, monitor or check", q.By)
+	}
+	b := builder{Query: q, source: source, parts: []span{p.span()}, sums: map[rowKey]*sum{}, out: Availability{Period: p, By: q.By, Rows: []Row{}, Outages: []Outage{}}}
+	for i := range p.Slices() {
+		b.parts = append(b.parts, p.Slice(i).span())
+	}
+	if err := b.read(ctx); err != nil {
+		return Availability{}, explainTimeout(ctx, err)
+	}
+	b.out.Total = b.total.row(rowKey{}, b.parts[0])
+	b.out.Rows = slices.Grow(b.out.Rows, len(b.sums))
+	for _, key := range b.keys {
+		b.out.Rows = append(b.out.Rows, b.sums[key].row(key, b.parts[0]))
+	}
+	slices.SortFunc(b.out.Rows, func(x, y Row) int {
+		return cmp.Or(cmp.Compare(y.Down, x.Down), cmp.Compare(min(y.Up, 1), min(x.Up, 1)), cmp.Compare(x.Scope, y.Scope), cmp.Compare(x.Node, y.Node), cmp.Compare(x.Monitor, y.Monitor))
+	})
+	return b.out, nil
+}
+
+func explainTimeout(ctx context.Context, err error) error {
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return invalidf("the report takes too long").WithAction("choose a shorter period, or add a filter")
+	}
+	return err
+}
+
+func (b *builder) visible(id futago.FacilityID) bool {
+	return b.source.Visible == nil || b.source.Visible(id)
+}
+
+func (b *builder) read(ctx context.Context) (err error) {
+	period := b.parts[0]
+	if b.past, err = loadPast(ctx, b.source.DB.Records, period); err != nil {
+		return err
+	}
+	within := b.source.Within(b.On)
+	filter := samples.Filter{Name: monitoring.UpType + "_" + monitoring.UpMetric, Monitor: b.Monitor, Own: true}
+	if _, single := within.Nodes.Node(b.On); single {
+		filter.Node = b.On
+	}
+	series, err := within.Select(ctx, filter)
+	if err != nil {
+		return err
+	}
+	nodes, reach := b.configured(within), time.Duration(0)
+	for _, s := range series {
+		if s.Day < period.from/timeseries.Day-2 && !nodes[s.Node].has(s.Monitor) {
+			if _, known := b.past.removal(b.source.Nodes, s.Node, s.Monitor); !known {
+				continue // it ended before the period
+			}
+		}
+		if all := nodes[s.Node]; all.has(s.Monitor) {
+			all[all.index(s.Monitor)].series = s.ID
+		} else {
+			nodes[s.Node] = append(all, check{monitor: s.Monitor, series: s.ID})
+		}
+		reach = max(reach, b.past.paces[s.Monitor].reach())
+	}
+	if len(nodes) == 0 {
+		return b.checkNames()
+	}
+	hourly, err := within.Hourly(ctx, series, period.from-reach.Milliseconds(), period.to+monitoring.MaxTimeout.Milliseconds())
+	if err != nil {
+		return err
+	}
+	for _, node := range slices.Sorted(maps.Keys(nodes)) {
+		if err := cmp.Or(ctx.Err(), b.addNode(ctx, hourly, node, nodes[node])); err != nil {
+			return err
+		}
+		if len(b.sums) > maxRows {
+			return invalidf("the report has more than %d rows", maxRows).WithAction("choose a scope or a monitor")
+		}
+	}
+	return nil
+}
+
+// checkNames explains an empty report. A limited role learns nothing about other nodes.
+func (b *builder) checkNames() error {
+	if err := b.source.CheckFacility(b.On); err != nil || b.Monitor == "" {
+		return err
+	}
+	return futago.Errorf(futago.CodeNotFound, "no monitor %q checks these nodes", b.Monitor)
+}
+
+// checks are those of one node.
+type checks []check
+
+func (list checks) index(monitor string) int {
+	return slices.IndexFunc(list, func(c check) bool { return c.monitor == monitor })
+}
+
+func (list checks) has(monitor string) bool { return list.index(monitor) >= 0 }
+
+type check struct {
+	monitor    string
+	series     uint32 // 0 if it has no samples
+	configured bool
+}
+
+// configured returns what should have results, so that a check that fell silent shows as no data.
+func (b *builder) configured(within timeseries.Source) map[futago.FacilityID]checks {
+	nodes := make(map[futago.FacilityID]checks, len(within.Nodes.Nodes(cmp.Or(b.On, futago.ScopeAll))))
+	for _, n := range within.Nodes.Members(futago.ScopeAll) {
+		if b.Monitor == "" && within.Visible(n.ID) {
+			nodes[n.ID] = make(checks, 0, min(len(b.past.monitors), 4))
+		}
+	}
+	for i := range b.past.monitors {
+		m := &b.past.monitors[i]
+		if b.Monitor != m.Name && (b.Monitor != "" || m.Disabled) {
+			continue
+		}
+		policy := monitoring.NewPolicy(m)
+		for _, n := range within.Nodes.Members(m.On) {
+			if _, enabled := policy.ForNode(within.Nodes, n.ID); !enabled || n.Unmanaged || !within.Visible(n.ID) {
+				continue
+			}
+			nodes[n.ID] = append(nodes[n.ID], check{monitor: m.Name, configured: true})
+		}
+	}
+	return nodes
+}
+
+// readCheck returns no monitored time for a check that did not exist in the period.
+func (b *builder) readCheck(ctx context.Context, from history, node futago.FacilityID, c check) (s pacedStates, _ error) {
+	if c.series == 0 {
+		return s, nil
+	}
+	e := evidence{period: b.parts[0], paces: b.past.paces[c.monitor]}
+	if err := e.read(ctx, from, c.series); err != nil {
+		return s, err
+	}
+	end := e.period.to
+	if c.configured {
+		e.active.to = end
+	} else if removed, known := b.past.removal(b.source.Nodes, node, c.monitor); known {
+		end = removed
+	} else if len(e.up)+len(e.down) == 0 {
+		return s, nil
+	}
+	s.monitored = s.monitored.add(span{e.active.from, end}.within(e.period))
+	outside := spans{e.period}.without(s.monitored)
+	s.maintenance = b.past.maintenance(b.source.Nodes, node, c.monitor).without(outside)
+	failed := e.down.without(outside)
+	s.up, s.down = e.up.without(outside).without(s.maintenance), failed.without(s.maintenance)
+	s.outages = slices.DeleteFunc(slices.Clone(failed), func(o span) bool { return s.down.length(o) == 0 })
+	s.every, _ = e.paces.at(e.period.to - 1)
+	s.monitor, s.active, b.out.Estimated = c.monitor, e.active, b.out.Estimated || e.estimated
+	return s, nil
+}
+
+func (b *builder) addNode(ctx context.Context, from history, node futago.FacilityID, all checks) error {
+	paced := b.paced[:0]
+	for _, c := range all {
+		switch s, err := b.readCheck(ctx, from, node, c); {
+		case err != nil:
+			return err
+		case len(s.monitored) > 0:
+			paced = append(paced, s)
+			b.add(ByMonitor, rowKey{monitor: c.monitor}, s.states)
+			b.add(ByCheck, rowKey{node: node, monitor: c.monitor}, s.states)
+		case c.configured:
+			b.out.LeftOut.Checks++
+		}
+	}
+	if b.paced = paced; len(paced) == 0 {
+		if _, exists := b.source.Nodes.Node(node); exists {
+			b.out.LeftOut.Nodes++
+		}
+		return nil
+	}
+	whole := nodeStates(paced)
+	b.addOutages(node, whole, paced)
+	b.total.add(whole, b.parts)
+	b.add(ByNode, rowKey{node: node}, whole)
+	if b.By != ByScope {
+		return nil
+	}
+	for _, scope := range b.source.Nodes.ScopesOf(node) {
+		if b.listed(scope) {
+			b.add(ByScope, rowKey{scope: scope}, whole)
+		}
+	}
+	return nil
+}
+
+// listed reports whether a scope gets a row: all its nodes must be in the report.
+func (b *builder) listed(scope futago.FacilityID) bool {
+	if !b.visible(scope) {
+		return false
+	}
+	if b.On == "" || b.On == futago.ScopeAll {
+		return !repository.BuiltIn(scope)
+	}
+	for scope != "" && scope != b.On {
+		s, _ := b.source.Nodes.Scope(scope)
+		scope = s.Parent
+	}
+	return scope != ""
+}
+
+func (b *builder) add(by string, key rowKey, s states) {
+	if by != b.By {
+		return
+	}
+	if b.sums[key] == nil {
+		b.sums[key], b.keys = &sum{}, append(b.keys, key)
+	}
+	b.sums[key].add(s, b.parts)
+}
+
+func (b *builder) addOutages(node futago.FacilityID, whole states, checks []pacedStates) {
+	list, zone := b.out.Outages, b.out.From.Location()
+	for _, s := range whole.outages {
+		o, i := Outage{Node: node, Period: Period{time.UnixMilli(s.from).In(zone), time.UnixMilli(s.to).In(zone)}, Down: float64(whole.down.length(s)) / 1e3}, len(list)
+		for i > 0 && list[i-1].Down < o.Down {
+			i--
+		}
+		for _, c := range checks {
+			if c.down.length(s) > 0 {
+				o.Monitors = append(o.Monitors, c.monitor)
+			}
+		}
+		slices.Sort(o.Monitors)
+		list = slices.Insert(list, i, o)[:min(len(list)+1, maxOutages)]
+	}
+	b.out.Outages = list
+}

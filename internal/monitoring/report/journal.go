@@ -1,0 +1,121 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"reflect"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/record"
+)
+
+// replaced is what one change of the configuration has overwritten. With it, a later change
+// does not alter the report of an earlier period.
+type replaced struct {
+	At time.Time `json:"at"`
+	// Silences has nil for one that did not exist or was no maintenance window.
+	Silences map[string]*alert.Silence `json:"silences,omitempty"`
+	Monitors map[string]pace           `json:"monitors,omitempty"`
+	// Nodes were removed.
+	Nodes []futago.FacilityID `json:"nodes,omitempty"`
+}
+
+// pace is how often a monitor checks, and how long a check may take.
+type pace struct {
+	Every   futago.Duration `json:"every"`
+	Timeout futago.Duration `json:"timeout"`
+}
+
+func paceOf(m *monitoring.Monitor) pace {
+	every := m.Interval()
+	if m.Log != nil { // an agent repeats an unchanged result only at its heartbeat
+		every = (monitoring.LogHeartbeat + every - 1).Truncate(every)
+	}
+	return pace{futago.Duration(every), futago.Duration(m.TimeLimit())}
+}
+
+// journal is named by the steps of the configuration, whose order no clock can disturb.
+const journal record.Class[replaced] = "report journal"
+
+// Journal adds to a batch of the configuration what it replaces and the nodes that it removes, unless the batch is full.
+func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Time, removed ...futago.FacilityID) error {
+	entry := replaced{now.UTC(), map[string]*alert.Silence{}, map[string]pace{}, removed}
+	for _, w := range b.Writes {
+		switch w.Class {
+		case alert.Silences.Class:
+			old, next, err := versions[alert.Silence](ctx, r, w)
+			if err != nil {
+				return err
+			}
+			if old = old.Maintenance(); !reflect.DeepEqual(old, next.Maintenance()) {
+				entry.Silences[w.Name] = old
+			}
+		case monitoring.Monitors.Class:
+			old, next, err := versions[monitoring.Monitor](ctx, r, w)
+			if err != nil {
+				return err
+			}
+			if old != nil && (next == nil || paceOf(old) != paceOf(next)) {
+				entry.Monitors[w.Name] = paceOf(old)
+			}
+		}
+	}
+	if len(entry.Silences)+len(entry.Monitors)+len(entry.Nodes) == 0 {
+		return nil
+	}
+	extended := *b
+	err := journal.Put(&extended, alert.DocName(b.Step), entry)
+	if extended.Check() == nil {
+		*b = extended
+	}
+	return err
+}
+
+// versions returns an object before and after a write. An unreadable one counts as missing,
+// so that it can still be replaced.
+func versions[T any](ctx context.Context, r record.Reader, w record.Doc) (old, next *T, _ error) {
+	decode := func(doc json.RawMessage) (v *T) {
+		if json.Unmarshal(doc, &v) != nil {
+			return nil
+		}
+		return v
+	}
+	stored, err := r.Get(ctx, w.Class, w.Name)
+	return decode(stored), decode(w.Value), err
+}
+
+// ExpireJournal adds the deletion of some entries from before a time to a batch.
+func ExpireJournal(ctx context.Context, r record.Reader, b *record.Batch, before time.Time) error {
+	docs, err := r.Scan(ctx, string(journal), record.Range{Limit: journalPage})
+	for _, d := range docs {
+		var entry replaced
+		if err := json.Unmarshal(d.Value, &entry); err != nil || !entry.At.Before(before) {
+			return err
+		}
+		journal.Delete(b, d.Name)
+	}
+	return err
+}
+
+const journalPage = 50
+
+// walkJournal visits the entries from the newest to the oldest, until visit returns false.
+func walkJournal(ctx context.Context, r record.Reader, visit func(replaced) bool) error {
+	for within := (record.Range{Descending: true, Limit: journalPage}); ; {
+		docs, err := r.Scan(ctx, string(journal), within)
+		if err != nil || len(docs) == 0 {
+			return err
+		}
+		for _, d := range docs {
+			var entry replaced
+			if err := cmp.Or(ctx.Err(), json.Unmarshal(d.Value, &entry)); err != nil || !visit(entry) {
+				return err
+			}
+			within.Before = d.Name
+		}
+	}
+}

@@ -1,0 +1,160 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/repository"
+)
+
+// past is the configuration as it was during a period.
+type past struct {
+	period    span
+	monitors  []monitoring.Monitor // of today
+	paces     map[string]paces
+	calendars map[string]*calendar.Calendar
+	removed   map[futago.FacilityID]int64 // when each node was last removed
+	// windows are listed under each node or scope that they name, or else under all nodes.
+	windows map[futago.FacilityID][]window
+}
+
+// window is one version of a silence, with the times when it was in effect.
+type window struct {
+	silence *alert.Silence
+	times   spans
+}
+
+// paces are the versions of a monitor, the newest first.
+type paces []paceUntil
+
+type paceUntil struct {
+	pace
+	until int64
+}
+
+// at returns the interval and the timeout at a time, in milliseconds.
+func (list paces) at(t int64) (every, timeout int64) {
+	p := pace{Every: futago.Duration(time.Minute)}
+	for i := 0; i < len(list) && (i == 0 || t < list[i].until); i++ {
+		p = list[i].pace
+	}
+	return p.Every.D().Milliseconds(), p.Timeout.D().Milliseconds()
+}
+
+// reach is the longest time for which one check can stand.
+func (list paces) reach() time.Duration {
+	longest := time.Minute
+	for _, p := range list {
+		longest = max(longest, p.Every.D()+p.Timeout.D())
+	}
+	return longest
+}
+
+func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) {
+	monitors, errMonitors := monitoring.Monitors.All(ctx, r)
+	silences, errSilences := alert.Silences.All(ctx, r)
+	stored, errCalendars := record.Class[futago.Calendar](resource.ClassCalendar).Scan(ctx, r, record.Range{})
+	calendars, err := calendar.Compile(stored)
+	if err = cmp.Or(errMonitors, errSilences, errCalendars, err); err != nil {
+		return nil, err
+	}
+	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID]int64{}, map[futago.FacilityID][]window{}}
+	for i := range monitors {
+		p.paces[monitors[i].Name] = paces{{paceOf(&monitors[i]), math.MaxInt64}}
+	}
+	type version struct {
+		silence *alert.Silence
+		until   int64
+	}
+	open := map[string]version{} // whose beginning has not been found yet
+	for i := range silences {
+		if s := silences[i].Maintenance(); s != nil {
+			open[s.Name] = version{s, math.MaxInt64}
+		}
+	}
+	err = walkJournal(ctx, r, func(e replaced) bool {
+		at := e.At.UnixMilli()
+		for _, id := range e.Nodes {
+			p.removed[id] = max(p.removed[id], at)
+		}
+		for name, old := range e.Monitors {
+			p.paces[name] = append(p.paces[name], paceUntil{old, at})
+		}
+		for name, old := range e.Silences {
+			if v, found := open[name]; found {
+				p.addWindow(v.silence, span{at, v.until})
+			}
+			if delete(open, name); old != nil && at > period.from {
+				open[name] = version{old, at}
+			}
+		}
+		return len(open) > 0 || at > period.from-day.Milliseconds()
+	})
+	for _, v := range open { // older than the journal
+		if !v.silence.From.IsZero() || v.silence.Calendar != "" {
+			p.addWindow(v.silence, span{period.from, v.until})
+		}
+	}
+	return p, err
+}
+
+// removal is when a check ended with its node or monitor. It is not known if both still
+// exist, or if one was gone before the journal that was read.
+func (p *past) removal(nodes *repository.Index, node futago.FacilityID, monitor string) (at int64, known bool) {
+	if len(p.paces[monitor]) == 0 {
+		return 0, false
+	}
+	at = p.paces[monitor][0].until
+	if _, exists := nodes.Node(node); !exists {
+		at = min(at, p.removed[node])
+	}
+	return at, at != 0 && at != math.MaxInt64
+}
+
+func (p *past) addWindow(s *alert.Silence, existed span) {
+	limit := existed.within(p.period)
+	if limit.from = max(limit.from, s.From.UnixMilli()); !s.Until.IsZero() {
+		limit.to = min(limit.to, s.Until.UnixMilli())
+	}
+	if limit.from >= limit.to {
+		return
+	}
+	w := window{silence: s}
+	if s.Calendar == "" {
+		w.times = spans{limit}
+	} else if c := p.calendars[s.Calendar]; c != nil {
+		for from, to := range c.Open(time.UnixMilli(limit.from), time.UnixMilli(limit.to)) {
+			w.times = w.times.add(Period{from, to}.span())
+		}
+	}
+	if len(s.On) == 0 {
+		p.windows[futago.ScopeAll] = append(p.windows[futago.ScopeAll], w)
+	}
+	for _, id := range s.On {
+		p.windows[id] = append(p.windows[id], w)
+	}
+}
+
+func (p *past) maintenance(nodes *repository.Index, node futago.FacilityID, monitor string) spans {
+	if len(p.windows) == 0 {
+		return nil
+	}
+	var all []spans
+	for _, place := range slices.Concat([]futago.FacilityID{node, futago.ScopeAll}, nodes.ScopesOf(node)) {
+		for _, w := range p.windows[place] {
+			if w.silence.Covers(nodes, node, monitor) {
+				all = append(all, w.times)
+			}
+		}
+	}
+	return union(all...)
+}

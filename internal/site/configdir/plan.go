@@ -1,0 +1,311 @@
+package configdir
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/repository"
+	"github.com/futago/futago/yamljson"
+)
+
+// Change is the planned change of one object, with masked secrets.
+type Change struct {
+	Object string            `json:"object"`
+	Effect repository.Effect `json:"effect"`
+	Before json.RawMessage   `json:"before,omitempty"`
+	After  json.RawMessage   `json:"after,omitempty"`
+}
+
+// Plan is what would make the cluster match a directory.
+type Plan struct {
+	Changes []Change `json:"changes"`
+	// Unchecked are the files that the manager can validate only after earlier additions.
+	Unchecked []string `json:"unchecked,omitempty"`
+	// Uncompared counts the objects whose secrets [PlanImport] leaves as they are.
+	Uncompared int `json:"-"`
+
+	keepSecrets bool
+	client      *client.Client
+	prune       bool
+	secrets     masker
+	// pending is what the plan adds, pruned what it removes, and provided what the files define.
+	pending, pruned, provided targets
+	// missing is what the objects may name although it does not exist.
+	missing targets
+	// differing has the objects of each kind that may have changed.
+	differing map[resource.Kind][]object
+	// departures are the nodes that the plan takes out of scopes.
+	departures []resource.Departure
+
+	writes   []step
+	removals []removal
+	// facilityRemovals come last: the departures that were held back, then scopes and nodes.
+	facilityRemovals []step
+	heldSteps        int
+}
+
+// NewPlan reads and validates a directory, and compares it with the cluster. A kind without
+// a file is left as it is, even with prune.
+func NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Plan, error) {
+	files, err := readDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	return PlanFiles(ctx, c, files, prune)
+}
+
+// PlanFiles is [NewPlan] for the contents of a directory's files, by name.
+func PlanFiles(ctx context.Context, c *client.Client, files map[string][]byte, prune bool) (*Plan, error) {
+	return (&Plan{client: c, prune: prune}).build(ctx, files)
+}
+
+func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error) {
+	p.Changes, p.secrets, p.differing = []Change{}, masker{}, map[resource.Kind][]object{}
+	p.pending, p.pruned, p.provided, p.missing = targets{}, targets{}, targets{}, targets{}
+	missing, err := yamljson.Read[resource.Target](files[missingFile])
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", missingFile, err)
+	}
+	for _, t := range missing {
+		p.missing[t], p.pending[t] = true, true
+	}
+	if text, ok := files[repositoryFile]; ok {
+		if err := p.addRepository(ctx, text); err != nil {
+			return nil, fmt.Errorf("%s: %w", repositoryFile, err)
+		}
+	}
+	// Objects may name those of later files, so all are compared before any is validated.
+	var all []comparison
+	for _, s := range sections() {
+		if text, ok := files[s.file()]; ok {
+			all = append(all, comparison{section: s})
+			err = p.compareSection(ctx, &all[len(all)-1], text)
+		} else if s.kind == kinds.JobUnits { // for the names of its secrets
+			var units []object
+			units, err = s.fetch(ctx, p.client)
+			p.learnSecrets(s, units)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", s.file(), err)
+		}
+	}
+	for _, c := range all {
+		if err := p.addSection(ctx, c); err != nil {
+			return nil, fmt.Errorf("%s: %w", c.file(), err)
+		}
+	}
+	for _, s := range sections() {
+		if _, given := files[s.file()]; !given && len(p.pruned) > 0 {
+			if err := p.checkStored(ctx, s); err != nil {
+				return nil, fmt.Errorf("%s, which the directory lacks: %w", s.file(), err)
+			}
+		}
+	}
+	return p, p.warnOfDepartures(ctx)
+}
+
+func readDir(dir string) (map[string][]byte, error) {
+	known := []string{repositoryFile, missingFile}
+	for _, s := range sections() {
+		known = append(known, s.file())
+	}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, futago.Errorf(futago.CodeInvalid, "the directory cannot be read").Wrap(err)
+	}
+	files := map[string][]byte{}
+	for _, e := range entries {
+		switch name, ext := e.Name(), strings.ToLower(filepath.Ext(e.Name())); {
+		case slices.Contains(known, name):
+			if files[name], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
+				return nil, err
+			}
+		case name[0] != '.' && (ext == ".yaml" || ext == ".yml"):
+			return nil, futago.Errorf(futago.CodeInvalid, "%s is not a known file name", name).WithAction("use %s", strings.Join(known, ", "))
+		}
+	}
+	if len(files) == 0 {
+		return nil, futago.Errorf(futago.CodeInvalid, "%s has no configuration files", dir).WithAction("create them with futago export")
+	}
+	return files, nil
+}
+
+func (s section) parse(text []byte) (wanted []object, _ error) {
+	list := reflect.New(reflect.SliceOf(s.kind.Type())).Elem()
+	if err := yamljson.ReadList(private.Key{}, text, list); err != nil {
+		return nil, err
+	}
+	seen := map[string]bool{}
+	for i := range list.Len() {
+		doc, err := encode(list.Index(i).Addr())
+		if err != nil {
+			return nil, err
+		}
+		o, err := s.canonical(doc)
+		if err != nil {
+			return nil, err
+		}
+		if seen[o.name] || !s.singleton() && !futago.FacilityID(o.name).Valid() {
+			return nil, futago.Errorf(futago.CodeInvalid, "document %d: the name %q is invalid or defined twice", i+1, o.name)
+		}
+		if o.refs, err = s.kind.Refs(o.doc); err != nil {
+			return nil, err
+		}
+		if t, ok := reflect.TypeAssert[futago.Trigger](list.Index(i)); ok {
+			fit := kinds.FittingUnit(t.Start.Unit)
+			o.refs = append(o.refs, resource.Ref{Class: fit.Class, Name: fit.Name})
+		}
+		seen[o.name], wanted = true, append(wanted, o)
+	}
+	return wanted, nil
+}
+
+// comparison is a file beside the stored objects of its kind.
+type comparison struct {
+	section
+	wanted []object
+	stored map[string]object
+	extra  []string // to prune
+}
+
+func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (err error) {
+	if c.wanted, err = c.parse(text); err != nil {
+		return err
+	}
+	list, err := c.fetch(ctx, p.client)
+	if err != nil {
+		return err
+	}
+	p.learnSecrets(c.section, slices.Concat(list, c.wanted))
+	c.stored = map[string]object{}
+	exists := targets{}
+	for _, o := range list {
+		c.stored[o.name] = o
+		if err := exists.add(c.kind, o); err != nil {
+			return err
+		}
+	}
+	extra, defined := maps.Clone(c.stored), targets{}
+	for _, o := range c.wanted {
+		delete(extra, o.name)
+		if c.kind != kinds.JobUnits { // they are large, and have no communities
+			o.doc, err = c.edit(o.doc, keepCommunities(c.stored[o.name].doc))
+		}
+		if err = cmp.Or(err, defined.add(c.kind, o)); err != nil {
+			return err
+		}
+		if o.revision = c.stored[o.name].revision; !bytes.Equal(o.doc, c.stored[o.name].doc) && !p.keeps(c.section, c.stored[o.name].doc, o.doc) {
+			p.differing[c.kind] = append(p.differing[c.kind], o)
+		}
+	}
+	for t := range defined {
+		if p.provided[t] = true; !exists[t] {
+			p.pending[t] = true
+		}
+	}
+	if p.prune && !c.singleton() {
+		c.extra = slices.Sorted(maps.Keys(extra))
+	}
+	for i := 0; err == nil && i < len(c.extra); i++ {
+		err = p.pruned.add(c.kind, extra[c.extra[i]])
+	}
+	return err
+}
+
+func (p *Plan) addSection(ctx context.Context, c comparison) error {
+	for _, o := range c.wanted {
+		if err := p.checkPruned(ctx, c.section, o); err != nil {
+			return err
+		}
+	}
+	var changed []object
+	for _, b := range c.batches(c.inOrder(p.differing[c.kind]), p.pending) {
+		objects, err := p.validate(ctx, c.section, b)
+		if err != nil {
+			return err
+		}
+		changed = append(changed, objects...)
+	}
+	for _, o := range changed {
+		p.note(c.section, o.name, c.stored[o.name].doc, o.doc)
+	}
+	for _, b := range c.batches(changed, p.missing) {
+		p.writes = append(p.writes, step{c.file(), func(ctx context.Context, key string) error {
+			_, err := c.send(ctx, p.client, key, b, false)
+			return err
+		}})
+	}
+	for _, name := range c.extra {
+		p.note(c.section, name, c.stored[name].doc, nil)
+		p.removals = append(p.removals, removal{c.section, name})
+	}
+	return nil
+}
+
+func (p *Plan) learnSecrets(s section, objects []object) {
+	for i := 0; s.kind == kinds.JobUnits && i < len(objects); i++ {
+		if bytes.Contains(objects[i].doc, []byte(futago.JobTypeSecret)) {
+			_, _ = s.edit(objects[i].doc, p.secrets.mask) // canonical documents decode
+		}
+	}
+}
+
+// validate returns the objects that would change.
+func (p *Plan) validate(ctx context.Context, s section, b batch) (changed []object, err error) {
+	changed, err = s.send(ctx, p.client, newKey(), b, true)
+	if futago.CodeOf(err) != futago.CodeInvalid || !p.needsPendingContent(s, b) {
+		return changed, err
+	}
+	p.Unchecked = slices.Compact(append(p.Unchecked, s.file()))
+	return b.objects, nil
+}
+
+// needsPendingContent reports whether validation reads other objects that the plan changes.
+// For a mere reference, it is enough to assume that the target exists.
+func (p *Plan) needsPendingContent(s section, b batch) bool {
+	if s.kind == eventrule.Rules {
+		return len(p.differing[mib.Modules]) > 0
+	} else if s.kind != kinds.Triggers && s.kind != kinds.Calendars {
+		return false
+	}
+	changing := targets{}
+	for _, k := range []resource.Kind{kinds.JobUnits, kinds.Calendars} {
+		for _, o := range p.differing[k] {
+			changing[resource.Target{Class: k.Describe().Class, Name: o.name}] = true
+		}
+	}
+	for _, o := range b.objects {
+		delete(changing, resource.Target{Class: s.info.Class, Name: o.name})
+	}
+	return slices.ContainsFunc(b.objects, func(o object) bool { return len(changing.named(o.refs)) > 0 })
+}
+
+func (p *Plan) note(s section, name string, before, after json.RawMessage) {
+	c := Change{Object: path.Join(s.name(), name), Effect: repository.Changed}
+	// Canonical documents decode, and a missing one stays nil.
+	c.Before, _ = s.edit(before, p.secrets.mask)
+	c.After, _ = s.edit(after, p.secrets.mask)
+	if before == nil {
+		c.Effect = repository.Added
+	} else if after == nil {
+		c.Effect = repository.Removed
+	}
+	p.Changes = append(p.Changes, c)
+}

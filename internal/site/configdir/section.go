@@ -1,0 +1,135 @@
+// Package configdir exports a cluster's configuration as YAML files and applies such files,
+// through the REST API.
+package configdir
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"maps"
+	"net/url"
+	"path"
+	"reflect"
+	"regexp"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
+)
+
+// section is one file with all objects of a kind.
+type section struct {
+	kind resource.Kind
+	info resource.Info
+}
+
+func (s section) name() string    { return path.Base(s.info.Plural) }
+func (s section) file() string    { return s.name() + ".yaml" }
+func (s section) singleton() bool { return s.info.Only != "" }
+
+func (s section) pathOf(name string) string { return path.Join(s.info.Path(), url.PathEscape(name)) }
+
+const repositoryRoute, repositoryFile = "/api/v1/repository", "repository.yaml"
+
+// sections is in dependency order. Nodes and scopes precede them all, in one file, and
+// accounts are not exported.
+func sections() (all []section) {
+	for _, k := range kinds.All {
+		if k != kinds.Nodes && k != kinds.Scopes && k != kinds.Users && k != kinds.Tokens {
+			all = append(all, section{k, k.Describe()})
+		}
+	}
+	return all
+}
+
+// object is a document in canonical form, without its revision.
+type object struct {
+	name     string
+	revision uint64
+	doc      json.RawMessage
+	refs     []resource.Ref
+}
+
+// edit decodes a document into the section's type, and encodes it again after f.
+func (s section) edit(doc json.RawMessage, f func(reflect.Value)) (json.RawMessage, error) {
+	v := reflect.New(s.kind.Type())
+	if err := json.Unmarshal(doc, v.Interface()); err != nil {
+		return nil, err
+	}
+	f(v.Elem())
+	return encode(v)
+}
+
+func (s section) canonical(doc json.RawMessage) (o object, err error) {
+	var head struct{ ID, Name string }
+	if err := json.Unmarshal(doc, &head); err != nil {
+		return o, err
+	}
+	o.name = cmp.Or(head.ID, head.Name)
+	o.doc, err = s.edit(doc, func(v reflect.Value) {
+		if r := v.FieldByName("Revision"); s.info.OwnRoutes && r.IsValid() {
+			o.revision = r.Uint()
+			r.SetZero()
+		}
+		fillDefaults(v)
+	})
+	return o, err
+}
+
+// fillDefaults adds what the manager adds, so that a file without it compares equal.
+func fillDefaults(v reflect.Value) {
+	switch v := v.Addr().Interface().(type) {
+	case *futago.Registration:
+		v.Rules = append([]futago.RegistrationRule{}, v.Rules...)
+	case *futago.IntakeSettings:
+		rules := map[futago.Kind]futago.DedupRule{}
+		for k := futago.KindSyslog; k <= futago.KindCustomTrap; k++ {
+			rules[k] = futago.DefaultDedupRule()
+		}
+		maps.Copy(rules, v.Dedup)
+		v.Dedup = rules
+	}
+}
+
+// alertSilence matches the silences of "futago alert silence", which are not configuration.
+var alertSilence = regexp.MustCompile(`^alert-\d+$`)
+
+// fetch returns the stored objects, with masked secrets.
+func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, err error) {
+	docs := make([]json.RawMessage, 1)
+	if s.singleton() {
+		err = c.Get(ctx, s.info.Path(), nil, &docs[0])
+	} else {
+		err = c.Get(ctx, s.info.Path(), nil, &docs)
+	}
+	if s.info.Since > 0 && futago.CodeOf(err) == futago.CodeNotFound { // the manager is older than the kind
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	for _, doc := range docs {
+		var head struct {
+			ID, Name string
+			BuiltIn  bool `json:"built_in"`
+		}
+		if err := json.Unmarshal(doc, &head); err != nil {
+			return nil, err
+		}
+		if head.BuiltIn || s.kind == alert.Silences && alertSilence.MatchString(head.Name) {
+			continue
+		}
+		if s.kind == kinds.JobUnits || s.kind == kinds.Triggers || s.kind == kinds.Groups || s.kind == kinds.Calendars { // their lists show status
+			if err := c.Get(ctx, s.pathOf(cmp.Or(head.ID, head.Name)), nil, &doc); err != nil {
+				return nil, err
+			}
+		}
+		o, err := s.canonical(doc)
+		if err != nil {
+			return nil, err
+		}
+		stored = append(stored, o)
+	}
+	return stored, nil
+}

@@ -1,0 +1,284 @@
+package prometheus
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/prometheus/common/model"
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/prometheus/prometheus/model/relabel"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/metric/exposition"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/promalert"
+	"github.com/futago/futago/internal/text/credential"
+)
+
+// confirmScrapes failed scrapes raise the alert of an imported target.
+const confirmScrapes = 3
+
+// scrapeJob is a job with what its targets share.
+type scrapeJob struct {
+	*job
+	where  string
+	source source
+	shared monitoring.Scrape
+	seen   map[string]bool // targets
+}
+
+func (c *converter) job(path, dir string, j *job) (err error) {
+	s := scrapeJob{job: j, where: path + ", job " + j.Name, source: jobsOf(path), seen: map[string]bool{}}
+	for _, r := range slices.Concat(j.Relabel, j.MetricRelabel) {
+		if r == nil {
+			return futago.Errorf(futago.CodeInvalid, "%s: a relabelling rule is empty", s.where)
+		} else if err := r.Validate(model.UTF8Validation); err != nil {
+			return futago.Errorf(futago.CodeInvalid, "%s: %v", s.where, err)
+		}
+	}
+	if j.Name == "" {
+		return futago.Errorf(futago.CodeInvalid, "%s: a scrape configuration has no job_name", path)
+	}
+	if s.shared, err = c.client(s.where, dir, j); err != nil {
+		c.note(LeftOut, s.where, "the whole job: %v", err)
+		return nil
+	}
+	c.leaveOut(s.where, j.Other)
+	s.shared.HonorLabels, s.shared.IgnoreTimestamps = j.HonorLabels, j.HonorTimestamps != nil && !*j.HonorTimestamps
+	if s.shared.SampleLimit = cmp.Or(j.SampleLimit, c.global.SampleLimit); s.shared.SampleLimit > exposition.MaxSamples {
+		s.shared.SampleLimit = 0
+		c.note(Approximated, s.where, "sample_limit is %d", exposition.MaxSamples)
+	}
+	if j.HonorLabels {
+		c.note(Approximated, s.where, "its series and their alerts belong to the target's node, whatever their label instance says")
+	}
+	c.metricFilters(&s)
+	groups, err := c.targetGroups(&s, dir)
+	targets := 0
+	for _, g := range groups {
+		c.leaveOut(s.where+", targets", g.Other)
+		for _, address := range g.Targets {
+			targets++
+			c.target(&s, address, g.Labels)
+		}
+	}
+	if targets == 0 {
+		c.note(LeftOut, s.where, "the whole job: it has no static targets")
+	}
+	return err
+}
+
+func (c *converter) targetGroups(j *scrapeJob, dir string) ([]targetGroup, error) {
+	groups := slices.Clone(j.Static)
+	for _, sd := range j.FileSD {
+		c.leaveOut(j.where+", file_sd_configs", sd.Other)
+		for _, path := range c.glob(j.where, dir, sd.Files) {
+			docs, err := readDocuments[[]targetGroup](path)
+			if err != nil {
+				return nil, err
+			}
+			c.note(Approximated, j.where, "the targets in %s are copied; import again when they change", path)
+			for _, g := range slices.Concat(docs...) {
+				own := map[string]string{"__meta_filepath": path}
+				maps.Copy(own, g.Labels)
+				groups = append(groups, targetGroup{g.Targets, own, g.Other})
+			}
+		}
+	}
+	return groups, nil
+}
+
+// metricFilters converts the rules that keep or drop metrics by name.
+func (c *converter) metricFilters(j *scrapeJob) {
+	var drops []string
+	renamed := false
+	for i, r := range j.MetricRelabel {
+		byName, pattern := !renamed && slices.Equal(r.SourceLabels, model.LabelNames{exposition.Name}), "^(?:"+r.Regex.String()+")$"
+		switch {
+		case byName && r.Action == relabel.Drop:
+			drops = append(drops, pattern)
+		case byName && r.Action == relabel.Keep && j.shared.Keep == "":
+			j.shared.Keep = monitoring.Pattern(pattern)
+		default:
+			renamed = renamed || r.TargetLabel == exposition.Name
+			c.note(LeftOut, j.where, "metric_relabel_configs[%d] (%s): only drops and one keep by __name__ are supported, so the series differ from Prometheus's", i, r.Action)
+		}
+	}
+	j.shared.Drop = monitoring.Pattern(strings.Join(drops, "|"))
+}
+
+// relabelled returns the labels of a target as Prometheus computes them, or nil if a rule drops it.
+func (c *converter) relabelled(j *scrapeJob, address string, own map[string]string) map[string]string {
+	interval := cmp.Or(j.Interval, c.global.ScrapeInterval, model.Duration(time.Minute))
+	all := map[string]string{
+		exposition.Job: j.Name, model.SchemeLabel: cmp.Or(j.Scheme, "http"), model.MetricsPathLabel: cmp.Or(j.Path, "/metrics"),
+		model.ScrapeIntervalLabel: interval.String(),
+		model.ScrapeTimeoutLabel:  cmp.Or(j.Timeout, min(cmp.Or(c.global.ScrapeTimeout, model.Duration(10*time.Second)), interval)).String(),
+	}
+	for name, values := range j.Params {
+		if len(values) > 0 {
+			all[model.ParamLabelPrefix+name] = values[0]
+		}
+	}
+	for name, value := range own {
+		if value != "" {
+			all[name] = value
+		}
+	}
+	all[model.AddressLabel] = address
+	b := labels.NewBuilder(labels.FromMap(all))
+	if !relabel.ProcessBuilder(b, j.Relabel...) {
+		return nil
+	}
+	return b.Labels().Map()
+}
+
+func hasCredentials(text string) bool {
+	user, _, found := strings.Cut(text, "@")
+	return found && strings.Contains(strings.Replace(user, "://", "", 1), ":") && !strings.Contains(user, " ") || credential.In("url", "", text) != nil
+}
+
+func (c *converter) target(j *scrapeJob, address string, own map[string]string) {
+	if hasCredentials(address) {
+		c.note(LeftOut, j.where, "a target with credentials in its address, which everyone could read in its labels")
+		return
+	}
+	where := j.where + ", target " + address
+	all := c.relabelled(j, address, own)
+	if all == nil {
+		c.note(LeftOut, where, "relabel_configs drop it, as they do in Prometheus")
+		return
+	}
+	m, err := c.monitor(j, all)
+	if err != nil {
+		c.note(LeftOut, where, "%v", err)
+		return
+	}
+	if key := fmt.Sprint(m.Scrape.URL, m.Scrape.Job, m.Scrape.Instance, m.Scrape.Labels); j.seen[key] {
+		return // Prometheus also scrapes it once
+	} else if j.seen[key] = true; isLoopback(promalert.HostOf(all[model.AddressLabel])) {
+		c.note(Approximated, j.where, "%s now means the leading manager's host; change it unless the exporter runs on both managers", all[model.AddressLabel])
+	}
+	node := c.nodeOfInstance(where, address, m.Scrape)
+	if m.On = node.ID; len(m.Scrape.Labels) == 0 {
+		m.Scrape.Labels = nil
+	}
+	m.Description = j.source.describe(j.Name + ", target " + address)
+	old := c.earlier.claim(m.Description, func(o monitoring.Monitor) bool { return o.Scrape != nil && o.Scrape.URL == m.Scrape.URL })
+	if old == nil {
+		old = c.earlier.claim(m.Description, func(monitoring.Monitor) bool { return true })
+	}
+	if c.add(where, j.Name+"-"+strings.TrimSuffix(strings.TrimPrefix(strings.TrimPrefix(address, "https://"), "http://"), "/"), m, old) != "" {
+		c.addNode(node)
+		c.note(Approximated, "all targets", "%d failed scrapes in a row raise an alert, besides any rule on up", confirmScrapes)
+	}
+}
+
+func isLoopback(host string) bool {
+	a, _ := netip.ParseAddr(host) // a name is not a loopback address
+	return a.IsLoopback() || a.IsUnspecified() || strings.EqualFold(host, "localhost")
+}
+
+// monitor converts the final labels of a target.
+func (c *converter) monitor(j *scrapeJob, all map[string]string) (m monitoring.Monitor, _ error) {
+	interval, err1 := model.ParseDuration(all[model.ScrapeIntervalLabel])
+	timeout, err2 := model.ParseDuration(all[model.ScrapeTimeoutLabel])
+	address := all[model.AddressLabel]
+	if err := errors.Join(err1, err2); err != nil {
+		return m, err
+	} else if address == "" || strings.ContainsAny(address, "/@ ") {
+		return m, errors.New("its address is not HOST or HOST:PORT")
+	}
+	s, query := j.shared, url.Values{}
+	for name, values := range j.Params {
+		query[name] = slices.Clone(values)
+	}
+	s.Labels = map[string]string{}
+	for name, value := range all {
+		param, isParam := strings.CutPrefix(name, model.ParamLabelPrefix)
+		switch {
+		case isParam && len(query[param]) > 0:
+			query[param][0] = value
+		case isParam:
+			query.Set(param, value)
+		case strings.HasPrefix(name, "__"):
+		case strings.Contains(value, "{{") || hasCredentials(value):
+			return m, fmt.Errorf("label %s contains credentials, or {{, which starts a variable in Futago", name)
+		case name != exposition.Job && name != exposition.Instance:
+			s.Labels[name] = value
+		}
+	}
+	s.URL = (&url.URL{Scheme: all[model.SchemeLabel], Host: address, Path: all[model.MetricsPathLabel], RawQuery: query.Encode()}).String()
+	if s.Job, s.Instance = all[exposition.Job], all[exposition.Instance]; s.Instance == "" && monitoring.InstanceOf(s.URL) != address {
+		s.Instance = address
+		c.note(Approximated, j.where, "the label instance of a target without a port has none, as in Prometheus 3; Prometheus 2 adds it")
+	}
+	if s.Job == "" {
+		c.note(Approximated, j.where, "relabel_configs remove the label job, which is the monitor's name instead")
+	}
+	if time.Duration(timeout) > monitoring.MaxTimeout {
+		timeout = model.Duration(monitoring.MaxTimeout)
+		c.note(Approximated, j.where, "the timeout is %s", timeout)
+	}
+	return monitoring.Monitor{Every: c.interval(j.where, interval), Timeout: futago.Duration(timeout), Confirm: confirmScrapes, Check: monitoring.Check{Scrape: &s}}, nil
+}
+
+// nodeOfInstance gives all targets of one instance the same node, so that their series match.
+func (c *converter) nodeOfInstance(where, address string, s *monitoring.Scrape) futago.Node {
+	instance, named := cmp.Or(s.Instance, address), s.Labels[exposition.Node] != ""
+	if _, _, err := net.SplitHostPort(instance); err == nil || promalert.NodeOf(c.site.Nodes, instance) != "" {
+		address = instance // the exporter reports on that host
+	}
+	n := c.nodeOf(where, promalert.HostOf(address), s)
+	switch first, known := c.instances[instance]; {
+	case !known:
+		c.instances[instance] = n
+	case first.ID == n.ID:
+	case named:
+		c.note(Approximated, where, "node %s has the same instance, and rules that aggregate by instance keep the two apart", first.ID)
+	default:
+		c.note(Approximated, where, "it belongs to node %s, which has the same instance", first.ID)
+		return first
+	}
+	return n
+}
+
+// nodeOf returns the node of a target: the one that its label node names, or else that of its host.
+func (c *converter) nodeOf(where, host string, s *monitoring.Scrape) futago.Node {
+	label := s.Labels[exposition.Node]
+	delete(s.Labels, exposition.Node)
+	n := futago.Node{ID: futago.FacilityID(label), Platform: futago.PlatformOther}
+	known := promalert.NodeOf(c.site.Nodes, host)
+	if _, scope := c.site.Nodes.Scope(n.ID); scope || !n.ID.Valid() {
+		if n.ID = cmp.Or(known, futago.FacilityID(identifier(host))); label != "" {
+			s.Labels["exported_node"] = label
+			c.note(Approximated, where, "its label node is not a valid node ID, and becomes exported_node")
+		}
+	}
+	if _, scope := c.site.Nodes.Scope(n.ID); scope {
+		n.ID = futago.FacilityID(identifier("host-" + host))
+	}
+	if stored, found := c.site.Nodes.Node(n.ID); found && stored.Unmanaged {
+		c.note(Approximated, where, "node %s is unmanaged, so it is not scraped", n.ID)
+	}
+	a, err := netip.ParseAddr(host)
+	switch {
+	case known != "": // a second node with the address would also receive its traps
+	case err == nil && !a.IsUnspecified():
+		n.Addresses = []netip.Addr{a.WithZone("").Unmap()}
+	case err != nil:
+		n.HostNames = []string{host}
+	}
+	if c.site.Nodes.Edit().Import(futago.Repository{Nodes: []futago.Node{n}}, false) != nil {
+		n.Addresses, n.HostNames = nil, nil // the monitor has its own URL
+	}
+	return n
+}

@@ -1,0 +1,33 @@
+package kinds
+
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/textfile"
+)
+
+// Calendars declares calendars.
+var Calendars = &resource.Declaration[futago.Calendar]{
+	Info: resource.Info{
+		Name: "calendar", Plural: "calendars", Class: resource.ClassCalendar, Write: futago.RoleOperator,
+		Doc: `Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". ` +
+			"The calendars that it names must exist.",
+		Example: "name: office\ntime_zone: Asia/Tokyo\nrules:\n  - {days: business day, hours: 09:00-17:30}",
+	},
+	Validate: func(c *futago.Calendar) error { // stores the spellings that every release reads
+		for _, r := range c.Rules {
+			for i := range r.Days {
+				r.Days[i] = textfile.Dates(r.Days[i])
+			}
+		}
+		return nil
+	},
+	ValidateAll: func(all []futago.Calendar) error {
+		_, err := calendar.Compile(all)
+		return err
+	},
+	References: func(c *futago.Calendar) []resource.Ref {
+		return resource.Members(resource.Ref{Field: "holidays", Class: resource.ClassCalendar}, &c.Holidays)
+	},
+}

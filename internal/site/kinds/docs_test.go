@@ -1,0 +1,65 @@
+package kinds_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/metric/dashboard"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/yamljson"
+)
+
+// examples validates a kind's help example, and the manual's blocks that begin with
+// "# futago KIND set".
+func examples[T any](t *testing.T, d *resource.Declaration[T]) {
+	pages, _ := filepath.Glob("../../../docs/*.md")
+	text := d.Example
+	for _, page := range pages {
+		b, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range regexp.MustCompile("(?s)```yaml\n# futago "+d.Name+" set\n(.*?)```").FindAllSubmatch(b, -1) {
+			text += "\n---\n" + string(m[1])
+		}
+	}
+	list, err := yamljson.Read[T]([]byte(text))
+	if err != nil || len(list) < 2 {
+		t.Errorf("%s: %d examples, %v", d.Name, len(list), err)
+	}
+	for i := range list {
+		if err := d.Validate(&list[i]); err != nil {
+			t.Errorf("%s example %d: %v", d.Name, i, err)
+		}
+	}
+}
+
+func TestExamples(t *testing.T) {
+	examples(t, notify.Channels)
+	examples(t, alert.Routes)
+	examples(t, access.Roles)
+	examples(t, access.Directories)
+	examples(t, access.Certificates)
+	examples(t, alert.Silences)
+	examples(t, alert.Dependencies)
+	examples(t, kinds.Guests)
+	examples(t, retention.BackupSchedules)
+	examples(t, fence.Devices)
+	examples(t, device.Profiles)
+	examples(t, templates.Templates)
+	examples(t, monitoring.Credentials)
+	examples(t, discovery.Discoveries)
+	examples(t, dashboard.Dashboards)
+}
