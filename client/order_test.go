@@ -50,7 +50,8 @@ func TestSlowManagerIsTriedLast(t *testing.T) {
 		var dials []string
 		began := time.Now()
 		c, err := New(Config{Addresses: []string{"off:1", "refuses:1"}, Dial: hurried(func(ctx context.Context, _, address string) (net.Conn, error) {
-			if dials = append(dials, fmt.Sprint(address, " ", time.Since(began))); address == "off:1" {
+			dials = append(dials, fmt.Sprint(address, " ", time.Since(began)))
+			if address == "off:1" {
 				select {
 				case <-ctx.Done():
 				case <-time.After(10 * time.Second):

@@ -11,7 +11,8 @@ import (
 // unitless returns the key of a duration that was written as a bare number, which TOML
 // decodes as nanoseconds, or "".
 func unitless(v reflect.Value, key string) string {
-	switch v = reflect.Indirect(v); v.Kind() {
+	v = reflect.Indirect(v)
+	switch v.Kind() {
 	case reflect.Int64:
 		if v.Type() == reflect.TypeFor[futago.Duration]() && v.Int() > 0 && v.Int() < int64(time.Millisecond) {
 			return strings.Trim(key, ".")

@@ -22,10 +22,12 @@ func TestSettingsGate(t *testing.T) {
 		}
 		early := make(chan bool, 1)
 		go func() { early <- passes(futago.KindSNMPTrap) }()
-		if synctest.Wait(); len(early) > 0 {
+		synctest.Wait()
+		if len(early) > 0 {
 			t.Error("the trap did not wait for the settings")
 		}
-		if gate.open(); <-early || !passes(futago.KindSNMPTrap) {
+		gate.open()
+		if <-early || !passes(futago.KindSNMPTrap) {
 			t.Error("the batch must be rejected once, so that it is decoded again")
 		}
 	})

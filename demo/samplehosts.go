@@ -89,7 +89,8 @@ func (h *sampleHosts) reportHistory(ctx context.Context) error {
 			age *= 62
 		}
 		for step := a.Every.D(); age >= 0; age -= step {
-			if entries = append(entries, h.entry(a, now.Add(-age))); age <= max(time.Hour, step) {
+			entries = append(entries, h.entry(a, now.Add(-age)))
+			if age <= max(time.Hour, step) {
 				step = time.Minute
 			}
 		}

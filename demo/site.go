@@ -37,7 +37,8 @@ func (d *demo) sampleSite() (site futago.Repository, monitored []futago.Facility
 				site.Nodes = append(site.Nodes, futago.Node{
 					ID: id, Name: fmt.Sprint(city.name, " ", role[1], " ", i), Description: "simulated", Platform: futago.PlatformLinux, Addresses: []netip.Addr{address},
 				})
-				if scope.Nodes = append(scope.Nodes, id); role[0] != "spare" {
+				scope.Nodes = append(scope.Nodes, id)
+				if role[0] != "spare" {
 					monitored = append(monitored, id)
 				}
 			}

@@ -23,7 +23,8 @@ func TestPauseIsMeasuredToItsEnd(t *testing.T) {
 			w := &watcher{floating: map[string]*marks{"192.0.2.1": address}}
 			go func() {
 				for ; t.Context().Err() == nil; sleep(t.Context(), every) {
-					if w.writes.add(time.Now()); time.Since(start) >= c.outage {
+					w.writes.add(time.Now())
+					if time.Since(start) >= c.outage {
 						address.add(time.Now())
 					}
 				}

@@ -48,7 +48,8 @@ func (a *API) audit(next http.Handler) http.Handler {
 			if ww, ok := w.(middleware.WrapResponseWriter); ok {
 				d.Status = ww.Status()
 			}
-			if d.Outcome = d.outcome(r); d.Outcome != "" {
+			d.Outcome = d.outcome(r)
+			if d.Outcome != "" {
 				host, _, _ := net.SplitHostPort(r.RemoteAddr)
 				d.At, d.From, d.Request = a.o.Now().UTC(), cmp.Or(host, "local"), r.Method+" "+r.URL.Path
 				b.Audit(d.Entry)

@@ -110,7 +110,8 @@ func (a *authenticator) directoryPassword(r *http.Request, name, password string
 		return futago.User{}, err
 	}
 	u, err := a.directoryUser(r.Context(), name, &password)
-	if end(futago.CodeOf(err) == futago.CodeUnauthorized); err != nil {
+	end(futago.CodeOf(err) == futago.CodeUnauthorized)
+	if err != nil {
 		return futago.User{}, err
 	}
 	a.remember(sum)

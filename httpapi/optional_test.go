@@ -31,7 +31,8 @@ func TestOptionalInterfacesAreChecked(t *testing.T) {
 				switch n := n.(type) {
 				case *ast.TypeSpec:
 					i, ok := n.Type.(*ast.InterfaceType)
-					if declared[n.Name.Name] = ok; ok && filepath.Base(name) == "optional.go" {
+					declared[n.Name.Name] = ok
+					if ok && filepath.Base(name) == "optional.go" {
 						for _, f := range i.Methods.List {
 							if id, ok := f.Type.(*ast.Ident); ok {
 								checked[id.Name] = true
@@ -50,7 +51,8 @@ func TestOptionalInterfacesAreChecked(t *testing.T) {
 		found := 0
 		for _, x := range asserted {
 			if id, ok := x.(*ast.Ident); ok && declared[id.Name] {
-				if found++; !checked[id.Name] {
+				found++
+				if !checked[id.Name] {
 					t.Errorf("%s: list %s in optional.go", set.Position(x.Pos()), id.Name)
 				}
 			} else if _, literal := x.(*ast.InterfaceType); literal {

@@ -81,7 +81,8 @@ func cutPage(x huma.Context, list reflect.Value, field string, q url.Values) err
 	}
 	keys, order := make([]string, list.Len()), []int{}
 	for i := range keys {
-		if keys[i] = fmt.Sprint(list.Index(i).FieldByName(field)); keys[i] > q.Get("after") {
+		keys[i] = fmt.Sprint(list.Index(i).FieldByName(field))
+		if keys[i] > q.Get("after") {
 			order = append(order, i)
 		}
 	}

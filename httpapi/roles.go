@@ -36,7 +36,8 @@ func (a *API) identify(r *http.Request) (caller, error) {
 	if b, ok := a.o.Backend.(contactBackend); ok && c.role == futago.RoleAdmin && b.CutOff() {
 		c.role, c.cutOff = futago.RoleOperator, true
 	}
-	if draftOf(r.Context()).Who = c.name; access.BuiltIn(c.role) {
+	draftOf(r.Context()).Who = c.name
+	if access.BuiltIn(c.role) {
 		return c, nil
 	}
 	name, credentials := c.role, c.check

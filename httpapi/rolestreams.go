@@ -26,10 +26,12 @@ func (s *roleStreams) add(role string, n int) bool {
 	if s.byRole[role]+n > maxRoleStreams || s.total+n > maxCustomStreams {
 		return false
 	}
-	if s.total += n; s.byRole == nil {
+	s.total += n
+	if s.byRole == nil {
 		s.byRole = map[string]int{}
 	}
-	if s.byRole[role] += n; s.byRole[role] == 0 {
+	s.byRole[role] += n
+	if s.byRole[role] == 0 {
 		delete(s.byRole, role)
 	}
 	return true

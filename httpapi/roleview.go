@@ -114,7 +114,8 @@ func fillPage[T any, C comparable](cursor *C, read func() ([]T, C, error), keep 
 	var end C
 	for range maxPagesFiltered {
 		kept, *cursor, err = read()
-		if kept = access.Filter(kept, keep); err != nil || len(kept) > 0 || *cursor == end {
+		kept = access.Filter(kept, keep)
+		if err != nil || len(kept) > 0 || *cursor == end {
 			break
 		}
 	}

@@ -23,7 +23,8 @@ func (v *roleView) Events(ctx context.Context, q futago.EventQuery) (futago.Even
 		return none, err
 	}
 	if !r.SeesCluster() {
-		if q.Facilities = r.Narrow(q.Facilities); len(q.Facilities) == 0 {
+		q.Facilities = r.Narrow(q.Facilities)
+		if len(q.Facilities) == 0 {
 			return none, nil
 		}
 	}

@@ -88,7 +88,8 @@ func (v *roleView) StopRuns(ctx context.Context, a Actor, name string, force boo
 func (v *roleView) runsNamed(ctx context.Context, name string) (runs []futago.Run, _ error) {
 	for q := (futago.RunQuery{Batch: name, Limit: futago.MaxPage}); ; {
 		page, err := v.fullBackend.Runs(ctx, q)
-		if runs, q.Before = append(runs, page.Runs...), page.Next; err == nil && len(runs) == 0 {
+		runs, q.Before = append(runs, page.Runs...), page.Next
+		if err == nil && len(runs) == 0 {
 			run, err := v.fullBackend.Run(ctx, name)
 			return []futago.Run{run}, err
 		} else if err != nil || page.Next == 0 {

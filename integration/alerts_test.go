@@ -173,7 +173,8 @@ func alertsUnderFaults(t *testing.T, random *rand.Rand) {
 			}
 		}
 		if seen[m.ID] {
-			if repeats++; !reflect.DeepEqual(last[m.Channel], m.Message) {
+			repeats++
+			if !reflect.DeepEqual(last[m.Channel], m.Message) {
 				t.Errorf("message %s was repeated after it was recorded, or with other content:\n%+v\n%+v", m.ID, last[m.Channel], m.Message)
 			}
 		}
@@ -185,7 +186,8 @@ func alertsUnderFaults(t *testing.T, random *rand.Rand) {
 		}
 	}
 	terms := int(f.term(f.leads("a", "b")))
-	if t.Logf("%d messages and %d repeats in %d terms", len(seen), repeats, terms); repeats > len(last)*terms {
+	t.Logf("%d messages and %d repeats in %d terms", len(seen), repeats, terms)
+	if repeats > len(last)*terms {
 		t.Error("more than one repeat per channel and leader change")
 	}
 	f.must(sameDatabases(f.Rig))

@@ -113,7 +113,8 @@ func (f *fleet) allHealthy() error {
 				return fmt.Errorf("got %+v", s)
 			}
 		}
-		if after = page.Next; after == "" {
+		after = page.Next
+		if after == "" {
 			return nil
 		}
 	}

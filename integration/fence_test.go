@@ -165,11 +165,13 @@ func TestFence_Group(t *testing.T) {
 		_ = syscall.Kill(pid, syscall.SIGSTOP) // it may have exited
 	}
 	s.prints("a", "cannot be fenced", "fence")
-	if s.prints("a", "must be fenced first", "group show g"); runs("a") || !runs("b") {
+	s.prints("a", "must be fenced first", "group show g")
+	if runs("a") || !runs("b") {
 		t.Fatal("the group moved before its host was off")
 	}
 	s.bmc["b"].Hang(false)
-	if await("a"); runs("b") {
+	await("a")
+	if runs("b") {
 		t.Error("the group runs on both hosts")
 	}
 	s.prints("a", "confirmed to be powered off", "group show g")
@@ -187,7 +189,8 @@ func TestFence_SurvivorKeepsItsGroup(t *testing.T) {
 	s.prints("a", "<nil>", "group set "+file)
 	var before []int
 	s.Await(time.Minute, "the group", func() error {
-		if before = s.Lab.Host("a").Processes("sleep"); len(before) == 0 {
+		before = s.Lab.Host("a").Processes("sleep")
+		if len(before) == 0 {
 			return os.ErrNotExist
 		}
 		return nil

@@ -96,7 +96,8 @@ func (r *reverter) revert(host string, how int) {
 	r.ended(pending, time.Minute)
 	later := r.begin(oneJob("later", "e1", counted+done))
 	r.ended(later, time.Minute)
-	if r.acknowledged = append(r.acknowledged, pending); how != aloneAndRecent {
+	r.acknowledged = append(r.acknowledged, pending)
+	if how != aloneAndRecent {
 		r.acknowledged = append(r.acknowledged, later)
 	}
 	r.settle()
@@ -144,7 +145,8 @@ func (r *reverter) leadsAlone(host string) (leads bool) {
 	r.Await(time.Minute, host+" leads or refuses to", func() error {
 		st, err := r.Status(host)
 		all := strings.Join(st.Findings, "; ")
-		if leads = st.Leader != ""; leads || strings.Contains(all, finding.OldCopy) || st.ThirdVote.Holders == peer(host) {
+		leads = st.Leader != ""
+		if leads || strings.Contains(all, finding.OldCopy) || st.ThirdVote.Holders == peer(host) {
 			return nil
 		}
 		return errors.Join(err, errors.New(all))

@@ -147,7 +147,8 @@ func TestFanOut_HoldStartsNothing(t *testing.T) {
 	r.drain()
 	r.verb("u", futago.JobVerbHold)
 	r.results(wideNodes)
-	if r.drain(); len(r.open) > 0 {
+	r.drain()
+	if len(r.open) > 0 {
 		t.Fatalf("%d runs were ordered while held", len(r.open))
 	}
 	r.verb("u", futago.JobVerbRelease)

@@ -67,7 +67,8 @@ func (s *session) passHold(i int) {
 		if whole.HeldBy == by {
 			continue
 		}
-		if whole.HeldBy = by; by != "" {
+		whole.HeldBy = by
+		if by != "" {
 			child.leaveQueues(0)
 		}
 		child.changed(0)

@@ -73,7 +73,8 @@ func (s *session) notifiesRounds(i int, what string) bool {
 
 // lastLines returns the end of a stream as printable text under its name.
 func lastLines(stream string, output []byte) string {
-	if output = bytes.TrimRight(output, " \r\n"); len(output) == 0 {
+	output = bytes.TrimRight(output, " \r\n")
+	if len(output) == 0 {
 		return ""
 	}
 	lines := strings.Split(string(output[max(0, len(output)-roundBytes):]), "\n")

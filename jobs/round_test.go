@@ -62,7 +62,8 @@ func TestEngine_RoundsThatFailAfterTheirExit(t *testing.T) {
 			t.Fatal(err)
 		}
 		res.Run, res.End = r.open[0], futago.RunExited
-		if r.end(res); !strings.Contains(fmt.Sprint(r.reports), want) {
+		r.end(res)
+		if !strings.Contains(fmt.Sprint(r.reports), want) {
 			t.Errorf("no report has %q: %.300v", want, r.reports)
 		}
 	}

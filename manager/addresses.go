@@ -92,11 +92,13 @@ func (c *addressChecker) check(ctx context.Context, answers map[futago.MemberID]
 			}
 			r := c.last[addr]
 			if r.failures > 0 || time.Since(r.at) > addressCheckInterval {
-				if r.at, r.failures = time.Now(), r.failures+1; c.connects(ctx, id, addr, addr == published.API) {
+				r.at, r.failures = time.Now(), r.failures+1
+				if c.connects(ctx, id, addr, addr == published.API) {
 					r.failures = 0
 				}
 			}
-			if next[addr] = r; r.failures != 1 { // one failure may be load
+			next[addr] = r
+			if r.failures != 1 { // one failure may be load
 				reached[addr] = r.failures == 0
 			}
 		}

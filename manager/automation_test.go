@@ -135,7 +135,8 @@ func TestAutomationThroughStandby(t *testing.T) {
 			}
 		})
 	}
-	if wg.Wait(); winners.Load() != 1 {
+	wg.Wait()
+	if winners.Load() != 1 {
 		t.Errorf("%d changes of one revision succeeded", winners.Load())
 	}
 
@@ -153,13 +154,15 @@ func TestAutomationThroughStandby(t *testing.T) {
 		seen := map[string]bool{}
 		for next := list + "?limit=1"; next != "" && len(all) > 0; {
 			reply, h := c.do(200, "GET", next, "")
-			if s.must(json.Unmarshal([]byte(reply), &page)); len(page) != 1 || seen[reply] {
+			s.must(json.Unmarshal([]byte(reply), &page))
+			if len(page) != 1 || seen[reply] {
 				t.Fatalf("%s returned %s", next, reply)
 			}
 			seen[reply] = true
 			next, _, _ = strings.Cut(strings.TrimPrefix(h.Get("Link"), "<"), ">")
 		}
-		if c.do(422, "GET", list+"?limit=0", ""); len(seen) != len(all) {
+		c.do(422, "GET", list+"?limit=0", "")
+		if len(seen) != len(all) {
 			t.Errorf("the pages of %s have %d of %d objects", list, len(seen), len(all))
 		}
 	}

@@ -58,7 +58,8 @@ func (s batchService) StartDays(ctx context.Context, a httpapi.Actor, req batch.
 				return batch.StartedDays{}, err
 			}
 			day.Note += notes
-			if js.After = previous; len(js.Closed) > 0 {
+			js.After = previous
+			if len(js.Closed) > 0 {
 				day.Note += fmt.Sprintf("; closed calendars: %v", js.Closed)
 			}
 			requests = append(requests, request{js, a})

@@ -78,7 +78,8 @@ func (s service) ConfirmClock(ctx context.Context, a httpapi.Actor, id futago.Me
 func correctReport(r monitoring.Report, skew time.Duration, now time.Time) {
 	for i := range r.Entries {
 		e := &r.Entries[i]
-		if e.At = e.At.Add(-skew); e.At.After(now.Add(clock.Tolerance)) {
+		e.At = e.At.Add(-skew)
+		if e.At.After(now.Add(clock.Tolerance)) {
 			e.At = now
 		}
 	}

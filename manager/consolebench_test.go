@@ -110,7 +110,8 @@ func (r remote) fillSite() (session string) {
 	r.do(200, "PUT", "rules/raid", `{"name":"raid","event":{"pattern":"RAID degraded"}}`)
 	for i := range benchAlerts {
 		host, _ := benchNode(i)
-		if r.s.sendAs(string(host), "RAID degraded", r.at); i%100 == 99 {
+		r.s.sendAs(string(host), "RAID degraded", r.at)
+		if i%100 == 99 {
 			r.s.awaitReply(r.at, "/alerts?on="+string(host), "RAID")
 		}
 	}

@@ -91,7 +91,8 @@ func (r remote) awaitAlerts(query string, want int, meets func(*alert.Alert) boo
 		var page alert.Page
 		reply, _ := r.do(200, "GET", "alerts?limit=1000&"+query, "")
 		r.s.must(json.Unmarshal([]byte(reply), &page))
-		if found = slices.DeleteFunc(page.Alerts, func(a alert.Alert) bool { return !meets(&a) }); len(found) != want {
+		found = slices.DeleteFunc(page.Alerts, func(a alert.Alert) bool { return !meets(&a) })
+		if len(found) != want {
 			return fmt.Errorf("got %d", len(found))
 		}
 		return nil

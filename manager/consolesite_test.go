@@ -107,7 +107,8 @@ func (c *consoleSite) task(name string, maxClicks int, work func()) {
 	c.t.Helper()
 	c.Open(c.base + "/")
 	c.clicks = 0
-	if work(); c.clicks > maxClicks {
+	work()
+	if c.clicks > maxClicks {
 		c.t.Errorf("%s took %d clicks, want at most %d", name, c.clicks, maxClicks)
 	}
 }

@@ -26,7 +26,8 @@ func (s service) EventNotes(ctx context.Context, events []futago.Event) ([]event
 		if v.Note, _, err = eventnote.Notes.Get(ctx, ses.replica.Records(), alert.DocName(e.ID)); err != nil {
 			return nil, err
 		}
-		if v.Event = e.ID; e.Trap.SNMP != nil && e.Trap.SNMP.TrapOID != "" {
+		v.Event = e.ID
+		if e.Trap.SNMP != nil && e.Trap.SNMP.TrapOID != "" {
 			v.Named = names.Line(e.Trap.SNMP)
 		}
 	}

@@ -27,7 +27,8 @@ func (h *fenceHost) view(ctx context.Context, answers map[futago.MemberID]answer
 
 func hostFencing(host futago.MemberID, a answer, defined []fence.Device) fence.HostFencing {
 	h := a.local.Fence
-	switch h.Host = host; {
+	h.Host = host
+	switch {
 	case a.err != nil:
 		h.Problem = fmt.Sprintf("manager %s, which checks the devices of host %s, does not answer", host.Peer(), host)
 	case len(h.Devices) == 0 && a.local.State != stateRunning:
@@ -106,7 +107,8 @@ func (h *fenceHost) explain(s *futago.Switch, r raftfsm.Reign) bool {
 	if !h.vote.Load() || r.From == "" || !recent && (!st.LastAt.After(r.Heard) || !h.Off()) {
 		return false
 	}
-	if s.Cause, s.Detail = futago.CauseSilent, st.Last; r.From == s.To {
+	s.Cause, s.Detail = futago.CauseSilent, st.Last
+	if r.From == s.To {
 		s.Cause, s.Detail = futago.CauseStepped, fmt.Sprintf("it lost contact with manager %s; %s", st.Host, st.Last)
 	}
 	if fencing := futago.Duration(st.LastAt.Sub(r.Campaign)); fencing > 0 && fencing < s.Elect {

@@ -33,8 +33,9 @@ type fenceHost struct {
 func newFenceHost(m *Manager) *fenceHost {
 	h := &fenceHost{m: m, devices: task.WatchAll(fence.Devices.Records())}
 	h.Fencer = fencing.New(h, m.node.Member, m.timing().Heartbeat, m.dir.Path(fencing.VerdictFile))
-	h.led.Store(m.node.Member == futago.MemberA)                 // until a leader is known
-	if h.voteLeft.Store(new(time.Time)); m.node.Generation > 0 { // it has moved, perhaps a moment ago
+	h.led.Store(m.node.Member == futago.MemberA) // until a leader is known
+	h.voteLeft.Store(new(time.Time))
+	if m.node.Generation > 0 { // it has moved, perhaps a moment ago
 		h.voteLeft.Store(new(time.Now()))
 	}
 	if m.own != nil && m.own.err == nil {
@@ -110,7 +111,8 @@ func (h *fenceHost) leave(ctx context.Context) {
 // leadershipLost ends the groups' demand. With a third vote elsewhere, the peer may now lead
 // and run groups unnoticed, so an earlier fencing proves nothing any more.
 func (h *fenceHost) leadershipLost() {
-	if h.GroupsWait(false); !h.vote.Load() {
+	h.GroupsWait(false)
+	if !h.vote.Load() {
 		h.Contact()
 	}
 }

@@ -31,7 +31,8 @@ func TestFullNeedsTheFloatingAddressOnBothHosts(t *testing.T) {
 	} {
 		st := healthy()
 		st.Members[0].Local.Host, st.Members[1].Local.Host = host("192.0.2.10"), c.b
-		if judge(st); (st.Redundancy == futago.RedundancyFull) != (c.finding == "") || !strings.Contains(strings.Join(st.Findings, ";"), c.finding) {
+		judge(st)
+		if (st.Redundancy == futago.RedundancyFull) != (c.finding == "") || !strings.Contains(strings.Join(st.Findings, ";"), c.finding) {
 			t.Errorf("%s %q, want %q", st.Redundancy, st.Findings, c.finding)
 		}
 	}

@@ -66,7 +66,8 @@ func TestFormRequests(t *testing.T) {
 	operator.do(204, "POST", "channel-tests", channel)
 	admin.do(404, "GET", "channels/chat", "")
 	masked, _ := operator.do(200, "PUT", "channels/chat", channel)
-	if operator.do(204, "POST", "channel-tests", masked); posts.Load() != 2 {
+	operator.do(204, "POST", "channel-tests", masked)
+	if posts.Load() != 2 {
 		t.Errorf("the receiver got %d of 2 tests", posts.Load())
 	}
 	s.awaitReply(admin.at, "/audit", `webhook\"`)

@@ -56,7 +56,8 @@ func (s service) ForwardChange(ctx context.Context, w http.ResponseWriter, r *ht
 	out.RequestURI, out.URL.Scheme, out.URL.Host = "", "https", "member"
 	out.URL.Path, out.URL.RawPath = peerForward+r.URL.Path, peerForward+r.URL.EscapedPath()
 	out.Close = true // on a new connection, a dead leader is known not to have received it
-	if out.Header.Set(clientHeader, r.RemoteAddr); local {
+	out.Header.Set(clientHeader, r.RemoteAddr)
+	if local {
 		out.Header.Set(clientHeader, localClient)
 	}
 	res, err := s.m.link.Client(leader).Transport.RoundTrip(out)
@@ -92,7 +93,8 @@ func (m *Manager) serveForwarded(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	h := m.api.server.Handler
-	if r.RemoteAddr = r.Header.Get(clientHeader); r.RemoteAddr == localClient {
+	r.RemoteAddr = r.Header.Get(clientHeader)
+	if r.RemoteAddr == localClient {
 		h = m.api.unix.Handler
 	}
 	r.Header.Set("Futago-Forward", "false")

@@ -102,7 +102,8 @@ func (s *site) manager(id futago.MemberID) (m *manager.Manager) {
 		}
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		if m = p.m; m == nil {
+		m = p.m
+		if m == nil {
 			return fmt.Errorf("it starts")
 		}
 		return nil

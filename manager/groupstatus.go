@@ -40,7 +40,8 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 				st.Advice = append(st.Advice, place.Unfit)
 			}
 		}
-		if st.Groups = append(st.Groups, place); len(g.State.Paused) > 0 {
+		st.Groups = append(st.Groups, place)
+		if len(g.State.Paused) > 0 {
 			st.Advice = append(st.Advice, fmt.Sprintf("group %s has paused monitors: run futago groups continue %[1]s after the maintenance", g.Name))
 		}
 	}

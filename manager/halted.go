@@ -50,7 +50,8 @@ func (m *Manager) faultStatus(s *session) (st applyfault.Status) {
 	if s == nil {
 		return st
 	}
-	if st.Halted, st.Skipped = s.halted.Load(), s.skipped; st.Halted != nil {
+	st.Halted, st.Skipped = s.halted.Load(), s.skipped
+	if st.Halted != nil {
 		st.Skipped, _ = applyfault.Skipped(m.dir.Path()) // recover reports an unreadable file
 	}
 	return st

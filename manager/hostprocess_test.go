@@ -33,7 +33,8 @@ func (s *site) spawn(id futago.MemberID) hostProcess {
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	s.must(cmd.Start())
 	s.t.Cleanup(func() {
-		if _ = cmd.Wait(); s.t.Failed() { // it ends by a signal
+		_ = cmd.Wait()
+		if s.t.Failed() { // it ends by a signal
 			s.t.Logf("log of %s:\n%s", id, log)
 		}
 	})

@@ -200,7 +200,8 @@ func TestPlantedSecrets(t *testing.T) {
 		if refused := route[0] == '!'; (admin.status("PUT", strings.TrimPrefix(route, "!"), doc) >= 400) != refused {
 			admin.do(0, "PUT", strings.TrimPrefix(route, "!"), doc)
 		} else if !refused {
-			if routes = append(routes, route); strings.Contains(line, "$S") || strings.Contains(line, "$KEY") || route == "channels/inbox" {
+			routes = append(routes, route)
+			if strings.Contains(line, "$S") || strings.Contains(line, "$KEY") || route == "channels/inbox" {
 				withSecrets = append(withSecrets, route)
 			}
 		}
@@ -262,7 +263,8 @@ func TestPlantedSecrets(t *testing.T) {
 		text, err := io.ReadAll(res.Body)
 		s.must(err)
 		s.must(res.Body.Close())
-		if search(path, string(text)); regexp.MustCompile(futago.SealedPrefix + `\w{4}`).Match(text) {
+		search(path, string(text))
+		if regexp.MustCompile(futago.SealedPrefix + `\w{4}`).Match(text) {
 			t.Errorf("%s has sealed text, which a job could open: %.2000s", path, text)
 		}
 	}
@@ -313,7 +315,8 @@ func TestPlantedSecrets(t *testing.T) {
 	s.awaitReply(at, "/alerts?name=secret-unreadable", `the secrets of channel am, beat`)
 	s.awaitReply(at, "/status", `"findings":.*the secrets of node p1, p2 cannot`)
 	st, err := s.status(at)
-	if slices.Sort(withSecrets); err != nil || !slices.Equal(slices.Sorted(slices.Values(st.UnreadableSecrets)), withSecrets) {
+	slices.Sort(withSecrets)
+	if err != nil || !slices.Equal(slices.Sorted(slices.Values(st.UnreadableSecrets)), withSecrets) {
 		t.Errorf("the status lists %q, want %q: %v", st.UnreadableSecrets, withSecrets, err)
 	}
 	s.rest(at, 200, "PUT", "/backup-schedules/b", fmt.Sprintf(`{"name":"b","directory":%q,"passphrase":%q}`, dir, passphrase))

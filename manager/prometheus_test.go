@@ -27,7 +27,8 @@ func seriesIn(t *testing.T, reply string, values bool) (list []string) {
 		t.Fatal(err, reply)
 	}
 	for _, s := range answer.Data.Result {
-		if delete(s.Metric, "node"); !values {
+		delete(s.Metric, "node")
+		if !values {
 			s.Value = 0
 		}
 		list = append(list, fmt.Sprint(s.Metric, s.Value))

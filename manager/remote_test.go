@@ -160,7 +160,8 @@ func TestWinRM_Runs(t *testing.T) {
 func TestWinRM_Failover(t *testing.T) {
 	lines := make(chan string, 1)
 	host := &winrmtest.Server{OwnIDs: true, Run: func(p *winrmtest.Process) uint32 {
-		if fmt.Fprint(p.Stdout, "one\n"); p.Line == "hang" {
+		fmt.Fprint(p.Stdout, "one\n")
+		if p.Line == "hang" {
 			<-p.Killed
 		}
 		for line := range lines {
@@ -187,7 +188,8 @@ func TestWinRM_Failover(t *testing.T) {
 	s.ends(at, run, futago.RunStateEnded, "7|one\ntwo\n||output from the time of the failover")
 	host.Reboot()
 	s.ends(at, lost, futago.RunStateIndeterminate, "not found")
-	if s.leavesNothing(at, host); host.Count("Command") != 2 {
+	s.leavesNothing(at, host)
+	if host.Count("Command") != 2 {
 		t.Errorf("two runs started %d commands", host.Count("Command"))
 	}
 }
@@ -226,7 +228,8 @@ func TestWinRM_InvokesOnce(t *testing.T) {
 	for _, status := range []int{200, 409} {
 		s.rest(at, status, "POST", "/winrm-operations", `{"node":"web1","action":"invoke","resource":"Win32_OperatingSystem","method":"Reboot"}`, "Idempotency-Key", key)
 	}
-	if s.awaitReply(at, "/events", `requested \\"Reboot`); host.Count("Reboot") != 1 {
+	s.awaitReply(at, "/events", `requested \\"Reboot`)
+	if host.Count("Reboot") != 1 {
 		t.Errorf("%d calls", host.Count("Reboot"))
 	}
 }

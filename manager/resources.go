@@ -158,7 +158,8 @@ func (s service) writeRecords(ctx context.Context, a httpapi.Actor, sequence str
 		if futago.CodeOf(err) != futago.CodeConflict {
 			return err
 		}
-		if task.Sleep(ctx, task.MinWait); ctx.Err() != nil {
+		task.Sleep(ctx, task.MinWait)
+		if ctx.Err() != nil {
 			return err
 		}
 	}

@@ -80,7 +80,8 @@ func TestDeclaredKind(t *testing.T) {
 	if strings.Count(page, `"name"`) != 4 || h.Get("Link") != `</api/v1/calendars?after=c5&limit=4>; rel="next"` {
 		t.Errorf("got %s with link %s", page, h.Get("Link"))
 	}
-	if page, h = s.rest(at, 200, "GET", "/calendars?after=c5&limit=4", ""); strings.Count(page, `"name"`) != 4 || h.Get("Link") != "" {
+	page, h = s.rest(at, 200, "GET", "/calendars?after=c5&limit=4", "")
+	if strings.Count(page, `"name"`) != 4 || h.Get("Link") != "" {
 		t.Errorf("the last page is %s with link %s", page, h.Get("Link"))
 	}
 }

@@ -51,7 +51,8 @@ func (m *Manager) awaitLeader(ctx context.Context) (*session, error) {
 			}
 			err = futago.Errorf(futago.CodeUnavailable, "the cluster has no leader").WithAction("see futago status")
 		}
-		if sleep(ctx, spaceCheck); ctx.Err() != nil {
+		sleep(ctx, spaceCheck)
+		if ctx.Err() != nil {
 			return nil, err
 		}
 	}

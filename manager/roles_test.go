@@ -42,7 +42,8 @@ func (r remote) start(unit string) string {
 func (r remote) await(path, text string) (reply string) {
 	r.s.t.Helper()
 	r.s.eventually(text+" in "+path, func() error {
-		if reply, _ = r.do(200, "GET", path, ""); !strings.Contains(reply, text) {
+		reply, _ = r.do(200, "GET", path, "")
+		if !strings.Contains(reply, text) {
 			return fmt.Errorf("got %.1000s", reply)
 		}
 		return nil

@@ -20,7 +20,8 @@ func (s service) EndSafeMode(ctx context.Context, a httpapi.Actor) (resumed []st
 		return nil, err
 	}
 	err = s.writeRecords(ctx, a, safemode.Sequence, func(b *record.Batch) (err error) {
-		if resumed, err = s.m.guard.End(ctx, ses.replica.Records(), b); len(resumed) > 0 {
+		resumed, err = s.m.guard.End(ctx, ses.replica.Records(), b)
+		if len(resumed) > 0 {
 			b.Events = append(b.Events, record.Event{
 				Topic: "safe-mode", Severity: futago.SeverityNotice, Message: fmt.Sprintf("%s resumed %s", a.Name, strings.Join(resumed, ", ")),
 			})

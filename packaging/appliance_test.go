@@ -89,7 +89,8 @@ func newGuest(t *testing.T, dir, name string, index int, args ...string) *guest 
 		"-nic", fmt.Sprintf("tap,ifname=tap-%s,script=no,downscript=no,model=virtio,mac=52:54:00:00:00:%02x", name, index),
 	}, args...)
 	t.Cleanup(func() {
-		if g.powerOff(); t.Failed() {
+		g.powerOff()
+		if t.Failed() {
 			t.Logf("console of %s:\n%s", name, read(t, g.prefix+".log"))
 		}
 	})

@@ -43,7 +43,8 @@ func TestLeaderWithFailedDiskStopsWithoutPanic(t *testing.T) {
 	}
 	r.stop(old.id)
 	next := r.leader()
-	if r.propose(next, user(2, "after")); !next.has("before") {
+	r.propose(next, user(2, "after"))
+	if !next.has("before") {
 		t.Error("the next leader lacks an acknowledged change")
 	}
 }

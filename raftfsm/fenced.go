@@ -15,7 +15,8 @@ func (n *Node) CaughtUp(k private.Key) bool {
 func (n *Node) PeerFenced(private.Key) error {
 	n.campaigns.Lock()
 	defer n.campaigns.Unlock()
-	if n.PeerDied(); n.raft.State() == raft.Leader {
+	n.PeerDied()
+	if n.raft.State() == raft.Leader {
 		return nil
 	}
 	return n.stand()

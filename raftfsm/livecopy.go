@@ -46,7 +46,8 @@ func (c *liveCopy) size() (int64, error) {
 			started <- nil
 			return io.MultiWriter(sum, stallWriter{w}), nil
 		})
-		if started <- err; err == nil {
+		started <- err
+		if err == nil {
 			_, err = w.Write(sum.Sum(nil))
 		}
 		w.CloseWithError(err)

@@ -79,7 +79,8 @@ func (p *packer) send() {
 	}
 	finish := func(outcome *localFuture) {
 		for i, w := range parts {
-			if w.future.res, w.future.err = outcome.res, outcome.err; len(parts) > 1 && outcome.err == nil {
+			w.future.res, w.future.err = outcome.res, outcome.err
+			if len(parts) > 1 && outcome.err == nil {
 				w.future.res = outcome.res.Part(private.Key{}, i)
 			}
 			close(w.future.done)

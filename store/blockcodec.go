@@ -93,7 +93,8 @@ func (c *column) number() int64 {
 }
 
 func (c *column) take(n int64) (b []byte) {
-	if c.bad = c.bad || n < 0 || n > int64(len(c.rest)); !c.bad {
+	c.bad = c.bad || n < 0 || n > int64(len(c.rest))
+	if !c.bad {
 		b, c.rest = c.rest[:n:n], c.rest[n:]
 	}
 	return b

@@ -96,7 +96,8 @@ func (w eventRange) readBlock(first, last uint64, data, receipts []byte) ([]pack
 	if data[0] != chunkVersion {
 		return events, nil
 	}
-	if d.receipts = parseReceipts(d.receipts, first, last, receipts); d.receipts == nil {
+	d.receipts = parseReceipts(d.receipts, first, last, receipts)
+	if d.receipts == nil {
 		return nil, errBlock
 	}
 	for i := range events {
@@ -202,7 +203,8 @@ func (s *Store) maintain(ctx context.Context, step func(*generation) (bool, erro
 	if g == nil || s.longReads.Load() > 0 {
 		return false, nil
 	}
-	if more, err = step(g); more {
+	more, err = step(g)
+	if more {
 		g.ckpt.committed()
 	}
 	return more, err

@@ -46,7 +46,8 @@ func untilDone(t testing.TB, step func(context.Context) (bool, error)) (steps in
 	t.Helper()
 	for ; ; steps++ {
 		more, err := step(t.Context())
-		if noError(t, err); !more {
+		noError(t, err)
+		if !more {
 			return steps
 		}
 	}
@@ -136,10 +137,12 @@ func TestPack_ChangesNothingForReaders(t *testing.T) {
 		}
 	}
 	both("packing", func(s *Store) {
-		if insert(t, s, 1, 5000); pack(t, s) != 0 {
+		insert(t, s, 1, 5000)
+		if pack(t, s) != 0 {
 			t.Fatal("packed before the cluster version was raised")
 		}
-		if raise(t, s); s == packed && pack(t, s) != 4 {
+		raise(t, s)
+		if s == packed && pack(t, s) != 4 {
 			t.Fatal("two zones did not become four blocks")
 		}
 	})

@@ -77,7 +77,8 @@ func (d *blockDecoder) decodeChunk(b []byte) ([]packedEvent, error) {
 		if n := shape.number(); n != 0 {
 			e.Source, ok = parseAddr(cols[headSources].take(n))
 		}
-		if e.At += cols[headTimes].number(); e.recipe == trapblock.KeyStored {
+		e.At += cols[headTimes].number()
+		if e.recipe == trapblock.KeyStored {
 			copy(e.Key[:], cols[headKeys].take(int64(len(e.Key))))
 		}
 		if !ok || part < 0 || part >= int64(len(d.traps.Parts)) || e.recipe >= trapblock.Recipes || len(d.events) == trapblock.MaxCopies {
@@ -144,7 +145,8 @@ func parseReceipts(list []Receipts, first, last uint64, b []byte) []Receipts {
 				r.First[slot] += c.number()
 			}
 		}
-		if r.Reason = futago.Reason(tag >> reasonShift); tag&tagCounts != 0 {
+		r.Reason = futago.Reason(tag >> reasonShift)
+		if tag&tagCounts != 0 {
 			for slot := range spans {
 				r.Count[slot], spans[slot] = uint64(c.number()), c.number()
 			}

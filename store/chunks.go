@@ -91,7 +91,8 @@ func (tx *Tx) chunkOf(id uint64) (found *chunk, err error) {
 	}
 	if tx.spanned == nil {
 		last, err := lastSpanned(context.Background(), tx.c)
-		if tx.spanned = &last; err != nil {
+		tx.spanned = &last
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -103,7 +104,8 @@ func (tx *Tx) chunkOf(id uint64) (found *chunk, err error) {
 		if id > last || len(r.Bytes(2)) == 0 {
 			return nil
 		}
-		if found = (&chunk{receipts: parseReceipts(nil, first, last, r.Bytes(2))}); found.receipts == nil {
+		found = (&chunk{receipts: parseReceipts(nil, first, last, r.Bytes(2))})
+		if found.receipts == nil {
 			return damagedBlock(tx.c, first, errBlock)
 		}
 		return nil

@@ -143,7 +143,8 @@ func (w eventRange) visitPacked(events []packedEvent, visit func(*EventRow) erro
 // detach returns a copy that does not keep the whole block in memory.
 func (p *packedEvent) detach(headOnly bool) *EventRow {
 	e := *p.row()
-	if e.Trap = nil; !headOnly {
+	e.Trap = nil
+	if !headOnly {
 		e.Trap = bytes.Clone(p.Trap)
 	}
 	return &e

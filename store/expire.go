@@ -84,7 +84,8 @@ func (h history) Expired(ctx context.Context, q retention.Query) (sel retention.
 				sel.Ranges = append(sel.Ranges, [2]uint64{e.ID})
 			}
 			sel.Ranges[len(sel.Ranges)-1][1], adjacent = e.ID, true
-			if sel.Count++; !q.WithEvents {
+			sel.Count++
+			if !q.WithEvents {
 				return nil
 			}
 			ev, err := e.Event()
@@ -155,7 +156,8 @@ func (tx expiryTx) narrowZone(ctx context.Context, block uint64) error {
 	size := 0
 	err := eventRange{lo: block << zoneShift, hi: zoneEnd(block << zoneShift)}.each(ctx, tx.c, func(e *EventRow) error {
 		tx.touchZone(e)
-		if size += len(e.Trap); size > 2*expireBytes {
+		size += len(e.Trap)
+		if size > 2*expireBytes {
 			return litedb.ErrStop
 		}
 		return nil

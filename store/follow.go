@@ -67,7 +67,8 @@ func (s *Store) Follow(ctx context.Context, _ private.Key, fromID uint64, n int,
 func (s *Store) FollowPage(ctx context.Context, _ private.Key, after uint64) (futago.EventPage, error) {
 	p := Page{Complete: true}
 	err := s.follow(ctx, after+1, futago.MaxPage, func(e *packedEvent, t *futago.Trap) error {
-		if p.Next, p.More = e.ID, p.Add(e.keyed(t).event(t), futago.MaxPage); p.More {
+		p.Next, p.More = e.ID, p.Add(e.keyed(t).event(t), futago.MaxPage)
+		if p.More {
 			return litedb.ErrStop
 		}
 		return nil
@@ -77,7 +78,8 @@ func (s *Store) FollowPage(ctx context.Context, _ private.Key, after uint64) (fu
 
 func (s *Store) follow(ctx context.Context, fromID uint64, n int, visit func(*packedEvent, *futago.Trap) error) error {
 	counted := func(e *packedEvent, t *futago.Trap) error {
-		if n--; n < 0 {
+		n--
+		if n < 0 {
 			return litedb.ErrStop
 		}
 		if err := visit(e, t); err != nil || n > 0 {

@@ -115,7 +115,8 @@ func (o *outline) seek(ctx context.Context, c *litedb.Conn, id uint64) (found bo
 	}
 	_, err = c.One(ctx, func(r litedb.Row) error {
 		first, last := uint64(r.Int(0)), uint64(r.Int(1))
-		if found = id <= last; found && !o.parse(first, last, r.Bytes(2)) {
+		found = id <= last
+		if found && !o.parse(first, last, r.Bytes(2)) {
 			return damagedBlock(c, first, errBlock)
 		}
 		return nil
@@ -154,7 +155,8 @@ func (f *Filter) outlines(ctx context.Context, c *litedb.Conn, ids []uint64, vis
 			if err := f.lookup(ctx, c, unread, visit); err != nil {
 				return err
 			}
-			if unread = unread[:0]; !visit(futago.Event{ID: id, At: time.Unix(second, 0).UTC(), Trap: futago.Trap{Severity: severity}}) {
+			unread = unread[:0]
+			if !visit(futago.Event{ID: id, At: time.Unix(second, 0).UTC(), Trap: futago.Trap{Severity: severity}}) {
 				return nil
 			}
 		}
@@ -169,7 +171,8 @@ func (g *generation) spanOldBlock(ctx context.Context) (added bool, err error) {
 	}
 	next := uint64(math.MaxInt64)
 	err = g.writer.Query(ctx, func(r litedb.Row) error {
-		if next, added = uint64(r.Int(0)), r.Int(1) == 0; added {
+		next, added = uint64(r.Int(0)), r.Int(1) == 0
+		if added {
 			return litedb.ErrStop
 		}
 		return nil
@@ -177,7 +180,8 @@ func (g *generation) spanOldBlock(ctx context.Context) (added bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if g.spanned = next; !added { // a damaged block is reported once
+	g.spanned = next
+	if !added { // a damaged block is reported once
 		return false, nil
 	}
 	var events []packedEvent

@@ -36,7 +36,8 @@ func TestOutline_RoundTripAndDamage(t *testing.T) {
 		}
 	}
 	for i := range b {
-		if b[i] ^= 4; o.parse(7, 13, b) {
+		b[i] ^= 4
+		if o.parse(7, 13, b) {
 			t.Errorf("damage at byte %d goes unnoticed", i)
 		}
 		b[i] ^= 4
@@ -98,7 +99,8 @@ func pagesOf(t *testing.T, s *Store) (pages []futago.EventPage) {
 		p, err := s.Events(t.Context(), futago.EventQuery{Ascending: true, After: after, Limit: futago.MaxPage})
 		noError(t, err)
 		followed, err := s.FollowPage(t.Context(), private.Key{}, after)
-		if noError(t, err); !reflect.DeepEqual(p, followed) {
+		noError(t, err)
+		if !reflect.DeepEqual(p, followed) {
 			t.Errorf("a follower gets another page after %d", after)
 		}
 		pages = append(pages, p)

@@ -97,7 +97,8 @@ func (r sampleReader) Batches(ctx context.Context, after uint64, bytes int) (lis
 			if err := checkBlob(c, "sample_batches", row); err != nil {
 				return err
 			}
-			if bytes -= len(row.Bytes(2)); bytes <= 0 {
+			bytes -= len(row.Bytes(2))
+			if bytes <= 0 {
 				return litedb.ErrStop
 			}
 			return nil

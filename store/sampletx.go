@@ -118,7 +118,8 @@ func (t sampleTx) drop(c *samples.Change) error {
 func (t sampleTx) dropBlobs(table string, first, last int64) (more bool, err error) {
 	var rows, bytes int64
 	err = t.c.Query(context.Background(), func(r litedb.Row) error {
-		if more = rows == samples.MaxRows || bytes >= samples.MaxBytes; more {
+		more = rows == samples.MaxRows || bytes >= samples.MaxBytes
+		if more {
 			last = r.Int(0) - 1
 			return litedb.ErrStop
 		}

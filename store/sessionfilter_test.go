@@ -34,7 +34,8 @@ func TestSessionsByResultAndTime(t *testing.T) {
 			if err != nil || len(p.Sessions) != 1 {
 				t.Fatal(want, p, err)
 			}
-			if got, q.Before = got+p.Sessions[0].ID, p.Next; p.Next == 0 {
+			got, q.Before = got+p.Sessions[0].ID, p.Next
+			if p.Next == 0 {
 				break
 			}
 		}

@@ -50,7 +50,8 @@ func markMadeUpBy(ctx context.Context, c *litedb.Conn, row litedb.Row, failed []
 	for _, h := range failed {
 		if err == nil && h.MadeUpBy == "" && h.Day == later.Day && later.Whole.EndedAt.After(h.StartedAt) && work.Overlaps(nightly.ListedWork(h)) {
 			var done bool
-			if done, err = repairs(ctx, c, later.ID, h.ID); done {
+			done, err = repairs(ctx, c, later.ID, h.ID)
+			if done {
 				h.MadeUpBy = later.ID
 			}
 		}

@@ -113,7 +113,8 @@ func edit(c *batch.Change, op batch.PlanOperation, now time.Time) error {
 	case "cancel":
 		c.Cancel, c.Comment = true, ""
 	case "move":
-		if c.At = op.To.UTC(); c.Cancel {
+		c.At = op.To.UTC()
+		if c.Cancel {
 			c.Cancel, c.Comment = false, ""
 		}
 	case "restore":

@@ -138,7 +138,8 @@ func parseJSON(text string) (docs []*yaml.Node, ok bool) {
 		case nil:
 			n.Tag, n.Value, n.Style = "!!null", "null", yaml.TaggedStyle
 		default:
-			if n.Value = fmt.Sprint(token); token == n.Value {
+			n.Value = fmt.Sprint(token)
+			if token == n.Value {
 				n.Tag, n.Style = "!!str", yaml.DoubleQuotedStyle
 			}
 		}

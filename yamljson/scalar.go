@@ -75,12 +75,14 @@ func readScalar(n *yaml.Node, v reflect.Value, key string) error {
 	}
 	switch {
 	case v.Kind() == reflect.String:
-		if v.SetString(n.Value); spellings[v.Type()] != nil {
+		v.SetString(n.Value)
+		if spellings[v.Type()] != nil {
 			v.SetString(spellings[v.Type()](n.Value))
 		}
 	case v.Kind() == reflect.Bool:
 		b, ok := textfile.Bool(n.Value)
-		if v.SetBool(b); !ok {
+		v.SetBool(b)
+		if !ok {
 			return wrong(n, "%q is neither true nor false", n.Value)
 		}
 	case v.CanFloat():

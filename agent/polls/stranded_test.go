@@ -25,7 +25,8 @@ func TestFailed_Stranded(t *testing.T) {
 		k.Agent = agent
 		all[0].ordered()
 		all[1].answered(true)
-		if c.play(all[0], all[1]); agent.alone != c.want {
+		c.play(all[0], all[1])
+		if agent.alone != c.want {
 			t.Errorf("%s: %d reports, want %d", name, agent.alone, c.want)
 		}
 	}

@@ -17,7 +17,8 @@ var from = flag.String("from", "", "replace zoneinfo.zip with the zones in this 
 func TestBuiltInRelease(t *testing.T) {
 	if *from != "" {
 		r, err := tzdata.Pack(os.DirFS(*from))
-		if archive = r.Zones; err != nil || os.WriteFile("zoneinfo.zip", archive, 0o644) != nil {
+		archive = r.Zones
+		if err != nil || os.WriteFile("zoneinfo.zip", archive, 0o644) != nil {
 			t.Fatal("cannot replace zoneinfo.zip: ", err)
 		}
 	}
@@ -41,7 +42,8 @@ func TestBuiltInRelease(t *testing.T) {
 	for version, want := range map[string]int{"2099a": 9, "2020a": 0} {
 		r, err := tzdata.Pack(fstest.MapFS{"tzdata.zi": {Data: []byte("# version " + version + "\nZ Asia/Tokyo\n")}, "Asia/Tokyo": {Data: utc}})
 		stored, _ := json.Marshal(r)
-		if tzdata.Use(stored); err != nil || nine("Asia/Tokyo") != want || nine("Europe/Paris") != 8 {
+		tzdata.Use(stored)
+		if err != nil || nine("Asia/Tokyo") != want || nine("Europe/Paris") != 8 {
 			t.Errorf("with %s, 09:00 in Tokyo is %d:00 UTC, %v", version, nine("Asia/Tokyo"), err)
 		}
 	}

@@ -24,7 +24,8 @@ func main() {
 	dir := flag.String("dir", "/run/futago-guest", "state directory, which a reboot must clear")
 	socket := flag.String("listen", "", "probe this host itself: listen on NODE.serial in the guest directory of its agent or groups")
 	showVersion := flag.Bool("version", false, "print the version")
-	if flag.Parse(); flag.NArg() > 0 {
+	flag.Parse()
+	if flag.NArg() > 0 {
 		flag.Usage()
 		os.Exit(2)
 	}

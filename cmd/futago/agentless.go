@@ -15,7 +15,8 @@ func (e *env) servedByLeader(c *client.Client) map[futago.FacilityID]bool {
 				served[r.Facility] = true
 			}
 		}
-		if q.Before = page.Next; err != nil || q.Before == 0 {
+		q.Before = page.Next
+		if err != nil || q.Before == 0 {
 			return served
 		}
 	}

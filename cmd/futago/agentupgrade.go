@@ -55,12 +55,14 @@ func (c *agentUpgradeCmd) Run(e *env) error {
 			fmt.Fprintln(e.out, printable(strings.TrimSpace(fmt.Sprintf("%-*s  %-11s  %s  %s", width, h.Agent, h.Outcome, dash(h.Version), h.Detail))))
 		}
 	}}
-	if u.Inspect(e.ctx, hosts); !c.DryRun {
+	u.Inspect(e.ctx, hosts)
+	if !c.DryRun {
 		u.Replace(e.ctx, hosts)
 	}
 	count := map[agentfleet.Outcome]int{}
 	for _, h := range hosts {
-		if count[h.Outcome]++; h.Outcome == agentfleet.Outdated {
+		count[h.Outcome]++
+		if h.Outcome == agentfleet.Outdated {
 			u.Done(h)
 		}
 	}

@@ -188,7 +188,8 @@ func (c *alertOperateCmd) Run(e *env, k *kong.Context) error {
 	silences := k.Selected().Name == alert.ActionSilence && len(c.IDs) == 0
 	var ahead alert.Silence
 	return call(e, func(cl *client.Client, ids *[]uint64) error {
-		if *ids = append([]uint64{}, c.IDs...); len(c.IDs) == 0 {
+		*ids = append([]uint64{}, c.IDs...)
+		if len(c.IDs) == 0 {
 			page, err := c.fetch(e, cl, false, alert.MaxLive+1)
 			if err != nil {
 				return err
@@ -214,7 +215,8 @@ func (c *alertOperateCmd) Run(e *env, k *kong.Context) error {
 		}
 		return nil
 	}, func(t *tabwriter.Writer, ids []uint64) {
-		if row(t, fmt.Sprint("Alerts updated: ", len(ids))); ahead.Name != "" {
+		row(t, fmt.Sprint("Alerts updated: ", len(ids)))
+		if ahead.Name != "" {
 			printSilence(t, ahead)
 		}
 	})

@@ -31,7 +31,8 @@ func (c auditListCmd) fetch(e *env, cl *client.Client, out *access.Page) error {
 		err := cl.Get(e.ctx, access.AuditPath, url.Values{
 			"who": {c.Who}, "object": {c.Object}, "outcome": {c.Outcome}, "before": {fmt.Sprint(out.Next)}, "limit": {fmt.Sprint(c.Limit - len(out.Entries))},
 		}, &page)
-		if out.Entries, out.Next = append(out.Entries, page.Entries...), page.Next; err != nil || out.Next == 0 || len(out.Entries) >= c.Limit {
+		out.Entries, out.Next = append(out.Entries, page.Entries...), page.Next
+		if err != nil || out.Next == 0 || len(out.Entries) >= c.Limit {
 			return err
 		}
 	}
@@ -66,7 +67,8 @@ func (c *auditShowCmd) Run(e *env) error {
 	}, func(t *tabwriter.Writer, v access.Entry) {
 		rowsOf(t, "Time", v.At.Local().Format(time.DateTime), "Who", v.Who, "From", v.From, "Manager", string(v.Member), "Request", v.Request, "Outcome", v.Outcome, "Arguments", v.Detail)
 		for _, change := range v.Changes {
-			if row(t, "\n"+printable(change.Object)); change.Truncated {
+			row(t, "\n"+printable(change.Object))
+			if change.Truncated {
 				row(t, "too large to record")
 			}
 			writeDiff(t, change.Before, change.After)

@@ -28,7 +28,8 @@ func (c *directoryTestCmd) Run(e *env) error {
 		return futago.Errorf(futago.CodeInvalid, "--password needs a user")
 	} else if c.Password {
 		password, err := readPassword(e)
-		if trial.Password = &password; err != nil {
+		trial.Password = &password
+		if err != nil {
 			return err
 		}
 	}

@@ -85,8 +85,11 @@ func awaitScan(e *env, cl *client.Client, s *discovery.Scan) error {
 		state := ""
 		if err := cl.Get(e.ctx, scanPath(s.ID), nil, s); err == nil {
 			answered, state = time.Now(), scanSummary(s)
-		} else if state = "Waiting for a manager: " + printable(err.Error()); time.Since(answered) > outage {
-			return err
+		} else {
+			state = "Waiting for a manager: " + printable(err.Error())
+			if time.Since(answered) > outage {
+				return err
+			}
 		}
 		if time.Since(shown) > progress && s.Open() {
 			shown = time.Now()
@@ -153,7 +156,8 @@ func showProposal(e *env, cl *client.Client, id uint64, c scanChoice) error {
 	}
 	err := e.print(p, func(t *tabwriter.Writer) {
 		proposalTable(t, p.Nodes)
-		if proposalSummary(t, &p, "Proposed"); len(p.Nodes) > 0 && !p.Scan.Open() {
+		proposalSummary(t, &p, "Proposed")
+		if len(p.Nodes) > 0 && !p.Scan.Open() {
 			row(t, fmt.Sprintf("Nothing has changed yet. To store this: futago discover accept %d%s", id, c.flags()))
 		}
 	})
@@ -171,7 +175,8 @@ func (c scanChoice) flags() (text string) {
 	}
 	add("--only", c.Only)
 	add("--skip", c.Skip)
-	if add("--skip-template", c.SkipTemplate); c.NoDependencies {
+	add("--skip-template", c.SkipTemplate)
+	if c.NoDependencies {
 		text += " --no-dependencies"
 	}
 	return text
@@ -196,7 +201,8 @@ func proposalTable(t *tabwriter.Writer, nodes []discovery.ProposedNode) {
 }
 
 func proposalSummary(t *tabwriter.Writer, p *discovery.ScanProposal, verb string) {
-	if row(t, scanSummary(&p.Scan)); p.Scan.Resumed > 0 {
+	row(t, scanSummary(&p.Scan))
+	if p.Scan.Resumed > 0 {
 		row(t, "It was interrupted, as by a failover, and continued at the first address that had no stored result.")
 	}
 	for _, problem := range p.Scan.Problems {
@@ -228,7 +234,8 @@ func (c *discoverAcceptCmd) Run(e *env) error {
 		}
 		return cl.Do(e.ctx, http.MethodPost, scanPath(id)+"/accept", newKey(), discovery.ScanSelection{Only: c.Only, Skip: c.Skip, SkipTemplates: c.SkipTemplate, NoDependencies: c.NoDependencies}, out)
 	}, func(t *tabwriter.Writer, p discovery.ScanProposal) {
-		if proposalSummary(t, &p, "Accepted"); len(p.Nodes) > 0 {
+		proposalSummary(t, &p, "Accepted")
+		if len(p.Nodes) > 0 {
 			row(t, "See futago monitor status.")
 		}
 	})

@@ -52,7 +52,8 @@ func showElapsed(e *env, command string) (stop func()) {
 func (l *elapsedLine) show(text string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.shown = !l.midLine; l.shown {
+	l.shown = !l.midLine
+	if l.shown {
 		fmt.Fprint(l.terminal, eraseLine+text)
 	}
 }
@@ -68,7 +69,8 @@ func (w erasingWriter) Write(p []byte) (int, error) {
 	if w.shown {
 		fmt.Fprint(w.terminal, eraseLine)
 	}
-	if w.shown = false; len(p) > 0 {
+	w.shown = false
+	if len(p) > 0 {
 		w.midLine = p[len(p)-1] != '\n'
 	}
 	return w.to.Write(p)

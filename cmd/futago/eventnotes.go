@@ -94,7 +94,8 @@ func (c *eventsCmd) page(e *env, cl *client.Client, q futago.EventQuery) (futago
 	notes, err := fetchNotes(e, cl, eventIDs(p.Events)...)
 	for i := range p.Events {
 		t, n := &p.Events[i].Trap, notes[p.Events[i].ID]
-		if t.Message = cmp.Or(n.Named, t.Message); n.ConfirmedBy != "" {
+		t.Message = cmp.Or(n.Named, t.Message)
+		if n.ConfirmedBy != "" {
 			*t = futago.Trap{Kind: t.Kind, Source: t.Source, Severity: t.Severity, Host: t.Host, Custom: t.Custom, Message: "[confirmed] " + trapview.Marked(t)}
 		}
 	}

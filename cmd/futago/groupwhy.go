@@ -78,7 +78,8 @@ func (c *groupsWhyCmd) search(e *env, cl *client.Client, q futago.EventQuery, de
 				steps = append(steps, groupStep{p.Events[i].At, p.Events[i].ID, what})
 			}
 		}
-		if q.Before = p.Next; p.Next == 0 || len(steps) >= c.Limit {
+		q.Before = p.Next
+		if p.Next == 0 || len(steps) >= c.Limit {
 			return steps, nil
 		}
 	}

@@ -164,7 +164,8 @@ func (c *probeLoadCmd) probe() (p guest.Probe, err error) {
 	if !futago.FacilityID(p.Name).Valid() {
 		p.Name = c.Type
 	}
-	switch p.Name = cmp.Or(c.Name, p.Name); {
+	p.Name = cmp.Or(c.Name, p.Name)
+	switch {
 	case len(c.Args) < least || len(c.Args) > most:
 		return p, futago.Errorf(futago.CodeInvalid, "wrong number of arguments for a %s probe", c.Type).WithAction("see futago probe load --help")
 	case c.Filter != "" && p.Kprobe == nil && p.Tracepoint == nil:

@@ -41,10 +41,12 @@ func TestStateSinceIncludesARestart(t *testing.T) {
 	if got := stateReason(&g); !strings.Contains(got, since(granted)) {
 		t.Errorf("the earlier reason has no date: %s", got)
 	}
-	if g.BuiltIn = true; !stateSince(&g).Equal(granted) {
+	g.BuiltIn = true
+	if !stateSince(&g).Equal(granted) {
 		t.Errorf("leading since %v", stateSince(&g))
 	}
-	if g.BuiltIn, g.State.Leaving = false, true; !stateSince(&g).Equal(granted) {
+	g.BuiltIn, g.State.Leaving = false, true
+	if !stateSince(&g).Equal(granted) {
 		t.Errorf("moving since %v", stateSince(&g))
 	}
 }

@@ -107,7 +107,8 @@ func readSite(e *env, cl *client.Client, site *prometheus.Site) error {
 func (c *importPrometheusCmd) print(e *env, r importReport) error {
 	return e.print(r, func(t *tabwriter.Writer) {
 		for _, change := range r.Changes {
-			if fmt.Fprintf(t, "%s: %s\n", change.Object, change.Effect); c.DryRun || change.Before != nil {
+			fmt.Fprintf(t, "%s: %s\n", change.Object, change.Effect)
+			if c.DryRun || change.Before != nil {
 				writeDiff(t, change.Before, change.After)
 			}
 		}

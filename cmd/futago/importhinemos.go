@@ -178,7 +178,8 @@ func (c *importHinemosCmd) apply(e *env, cl *client.Client, d *configdir.Draft, 
 func (*importHinemosCmd) print(e *env, r importReport) error {
 	return e.print(r, func(t *tabwriter.Writer) {
 		for _, change := range r.Changes {
-			if fmt.Fprintf(t, "%s: %s\n", change.Object, change.Effect); change.Effect != repository.Added {
+			fmt.Fprintf(t, "%s: %s\n", change.Object, change.Effect)
+			if change.Effect != repository.Added {
 				writeDiff(t, change.Before, change.After)
 			}
 		}

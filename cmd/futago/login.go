@@ -81,7 +81,8 @@ func (e *env) useLogin(command string) {
 	if l.Token == "" || !l.covers(g.API) {
 		return
 	}
-	if e.login, g.APIToken = &l, l.Token; len(g.API) == 0 {
+	e.login, g.APIToken = &l, l.Token
+	if len(g.API) == 0 {
 		g.API = l.API
 	}
 }
@@ -175,7 +176,8 @@ func (c *loginCmd) target(e *env) (savedLogin, error) {
 		addresses = append(addresses, a)
 	}
 	known := l.covers(addresses)
-	if l.User = cmp.Or(c.User, l.User, "admin"); addresses != nil {
+	l.User = cmp.Or(c.User, l.User, "admin")
+	if addresses != nil {
 		l.API = addresses
 	}
 	cfg, err := e.clientConfig()

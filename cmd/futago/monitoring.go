@@ -39,7 +39,8 @@ func (c *monitorStatusCmd) Run(e *env) error {
 		for after := ""; ; {
 			var page monitoring.Page
 			err := cl.Get(e.ctx, monitoring.StatusPath, url.Values{"monitor": {c.Name}, "on": {c.On}, "after": {after}, "limit": {"1000"}}, &page)
-			if *out, after = append(*out, page.Statuses...), page.Next; err != nil || after == "" {
+			*out, after = append(*out, page.Statuses...), page.Next
+			if err != nil || after == "" {
 				return err
 			}
 		}

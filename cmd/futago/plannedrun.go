@@ -39,7 +39,8 @@ func (c *plannedRunCmd) operate(e *env, k *kong.Context, op batch.PlanOperation)
 	if day, err := parseDay(c.When); err == nil {
 		op.At, op.Until = day, day.AddDate(0, 0, 1)
 	} else if at, ok := textfile.Time(c.When, time.Local); ok {
-		if op.At = at; at.Second() == 0 {
+		op.At = at
+		if at.Second() == 0 {
 			op.Until = at.Add(time.Minute) // the plan shows no seconds
 		}
 	} else if c.When != "next" {

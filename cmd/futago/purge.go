@@ -51,7 +51,8 @@ func (c *purgeCmd) Run(e *env) error {
 			var step retention.PurgeResult
 			err := cl.Do(e.ctx, http.MethodPost, retention.PurgePath, newKey(), req, &step)
 			total.Events += step.Events
-			if req.From = step.Next; err != nil || step.Next == 0 {
+			req.From = step.Next
+			if err != nil || step.Next == 0 {
 				return err
 			}
 		}

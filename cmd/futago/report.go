@@ -39,7 +39,8 @@ func printReport[R interface{ CSV() []byte }](e *env, f reportFlags, path string
 	if err := c.Get(e.ctx, path, q, out); err != nil {
 		return err
 	}
-	if period.From, period.To = period.From.Local(), period.To.Local(); f.CSV {
+	period.From, period.To = period.From.Local(), period.To.Local()
+	if f.CSV {
 		_, err := e.out.Write((*out).CSV())
 		return err
 	}

@@ -60,7 +60,8 @@ func (c *ruleAddCmd) Run(e *env) error {
 		list = slices.DeleteFunc(list, func(r eventrule.Rule) bool {
 			return slices.ContainsFunc(stored, func(s eventrule.Rule) bool { return s.Name == r.Name })
 		})
-		if *added = []resource.Object{}; len(list) == 0 {
+		*added = []resource.Object{}
+		if len(list) == 0 {
 			return nil
 		}
 		return cl.Do(e.ctx, http.MethodPost, path+dryRunQuery(c.DryRun), newKey(), list, added)

@@ -70,7 +70,8 @@ func (p *prompter) ask(question, def string, accept func(string) error) {
 
 func (p *prompter) choose(question, def string, options ...string) (choice string) {
 	p.ask(question+" ("+strings.Join(options, ", ")+")", def, func(s string) error {
-		if choice = strings.ToLower(s); !slices.Contains(options, choice) {
+		choice = strings.ToLower(s)
+		if !slices.Contains(options, choice) {
 			return errors.New("type one of: " + strings.Join(options, ", "))
 		}
 		return nil
@@ -113,7 +114,8 @@ func (c *setupCmd) dialogue(e *env, cfg config.Config) error {
 }
 
 func (c *setupCmd) attempt(p *prompter, cfg config.Config) error {
-	if c.askNetwork(p); p.err != nil {
+	c.askNetwork(p)
+	if p.err != nil {
 		return p.err
 	}
 	if err := c.apply(p.e.ctx); err != nil {
@@ -151,7 +153,8 @@ func (c *setupCmd) askNetwork(p *prompter) {
 	h.DNS = nil
 	current, _ := os.Hostname() // only a default
 	p.ask("Host name", cmp.Or(h.HostName, current), func(s string) error {
-		if h.HostName = s; s == current {
+		h.HostName = s
+		if s == current {
 			h.HostName = ""
 		}
 		return h.validate()

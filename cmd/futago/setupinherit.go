@@ -56,7 +56,8 @@ func (h *hostNetwork) keep(have linkSettings, addresses []hostAddress, routes []
 		gateway, _ := netip.AddrFromSlice(r.Gw)
 		isDefault := r.Dst == nil || r.Dst.IP.IsUnspecified()
 		if h.Static.Contains(gateway.Unmap()) && (!isDefault || !h.Gateway.IsValid()) || otherFamily(gateway) && r.Protocol == unix.RTPROT_STATIC {
-			if lines = append(lines, "[Route]", "Gateway="+r.Gw.String(), fmt.Sprint("Metric=", r.Priority)); !isDefault {
+			lines = append(lines, "[Route]", "Gateway="+r.Gw.String(), fmt.Sprint("Metric=", r.Priority))
+			if !isDefault {
 				lines = append(lines, "Destination="+r.Dst.String())
 			}
 		}

@@ -40,7 +40,8 @@ type joinTokenReply struct {
 func (c *setupCmd) askJoin(p *prompter) error {
 	var address, pin string
 	p.ask("Address of the first manager, or a join token", "", func(s string) (err error) {
-		if c.Token = ""; strings.HasPrefix(s, "fgj1.") {
+		c.Token = ""
+		if strings.HasPrefix(s, "fgj1.") {
 			c.Token = s
 			return nil
 		}

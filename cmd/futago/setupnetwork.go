@@ -151,7 +151,8 @@ func (h *hostNetwork) applyStatic(ctx context.Context) error {
 		lines = append(lines, "DNS="+server.String())
 	}
 	kept, err := h.inherited(ctx, l)
-	if lines = append(lines, kept...); err != nil { // as with an older systemd
+	lines = append(lines, kept...)
+	if err != nil { // as with an older systemd
 		fmt.Fprintf(os.Stderr, "Warning: the current settings of %s cannot be read (%v). Check its name servers, time servers and routes.\n", name, err)
 	}
 	if err := writeSystemFile("/etc/systemd/network/05-futago-"+name+".network", strings.Join(lines, "\n")+"\n"); err != nil {

@@ -82,7 +82,8 @@ func (c *setupCmd) fetchToken(ctx context.Context) error {
 		return futago.Errorf(futago.CodeUnavailable, "%s offers no token", c.PairWith).WithAction("check its setup, or use futago token join there").Wrap(err)
 	}
 	token, err := c.seal.Open(nil, nil, offer, nil)
-	if c.Token = string(token); err != nil {
+	c.Token = string(token)
+	if err != nil {
 		return futago.Errorf(futago.CodeUnauthorized, "%s has another secret", c.PairWith).WithAction("give both managers the same --pair-file")
 	}
 	return nil

@@ -126,7 +126,8 @@ func printWinRM(t *tabwriter.Writer, r winrm.CallResult) {
 		if f.OK {
 			verdict = "ok"
 		}
-		if row(t, f.Step, verdict, printable(f.Detail)); f.Fix != "" {
+		row(t, f.Step, verdict, printable(f.Detail))
+		if f.Fix != "" {
 			row(t, "", "fix", printable(f.Fix))
 		}
 	}

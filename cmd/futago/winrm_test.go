@@ -15,7 +15,8 @@ func cmdWindows(ts *testscript.TestScript, _ bool, _ []string) {
 	samples := 0
 	host := &winrmtest.Server{
 		Run: func(p *winrmtest.Process) uint32 {
-			if fmt.Fprintln(p.Stdout, "ran", p.Line); p.Line != "pause" {
+			fmt.Fprintln(p.Stdout, "ran", p.Line)
+			if p.Line != "pause" {
 				return 0
 			}
 			<-p.Interrupted

@@ -58,7 +58,8 @@ func (x *round) deliver(ctx context.Context, r futago.GroupReport) (*attempt, er
 			break
 		}
 		if tries >= len(x.clients) {
-			if a = x.await(ctx, nil, refusalPause); a.err == nil {
+			a = x.await(ctx, nil, refusalPause)
+			if a.err == nil {
 				return a, nil
 			}
 		}
@@ -86,7 +87,8 @@ func (x *round) await(ctx context.Context, current *attempt, timeout time.Durati
 	for {
 		select {
 		case a := <-x.done:
-			if x.open--; a.err == nil || a == current {
+			x.open--
+			if a.err == nil || a == current {
 				return a
 			}
 		case <-ctx.Done():

@@ -34,7 +34,8 @@ func (v *virtualService) Refresh() {
 func (v *virtualService) refresh() {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if v.queued.Store(false); v.pool == nil {
+	v.queued.Store(false)
+	if v.pool == nil {
 		return
 	}
 	before, revision := v.planned, v.revision
@@ -147,7 +148,8 @@ func (v *virtualService) read() *lb.Table {
 	t.Total, t.Rate = traffic(service.Stats)
 	for _, s := range v.planned {
 		d := entries[s.Address]
-		if s.InTable, s.Weight = d != nil, 0; d != nil {
+		s.InTable, s.Weight = d != nil, 0
+		if d != nil {
 			s.Weight, s.Active, s.Inactive = d.Weight, d.ActiveConnections, d.InactiveConnections
 			s.Total, s.Rate = traffic(ipvs.SvcStats(d.Stats))
 		}

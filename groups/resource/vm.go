@@ -149,10 +149,12 @@ func (v *vm) check(starts int) {
 	info, err := v.info(ctx, new(commands))
 	v.state.Lock()
 	defer v.state.Unlock()
-	if v.checking = false; err != nil || starts != v.starts {
+	v.checking = false
+	if err != nil || starts != v.starts {
 		return
 	}
-	if v.problem = ""; info["State"] != vmRunning {
+	v.problem = ""
+	if info["State"] != vmRunning {
 		v.problem = "domain " + v.domain + " is " + cmp.Or(info["State"], "not defined")
 	}
 }

@@ -95,7 +95,8 @@ func (c *console) recentJobs(ctx context.Context) *recentJobs {
 		}
 		for i := range page.Sessions { // a backend of an earlier release ignores the filters
 			if whole := &page.Sessions[i].Whole; resultOf(whole) == result && !whole.EndedAt.Before(since) {
-				if *count++; result == "failed" && *count <= shownBusiest {
+				*count++
+				if result == "failed" && *count <= shownBusiest {
 					jobs.Failures = append(jobs.Failures, failedSession{page.Sessions[i].ID, page.Sessions[i].Unit, whole.EndedAt})
 				}
 				jobs.Capped = jobs.Capped || *count == futago.MaxPage

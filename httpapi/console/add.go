@@ -47,7 +47,8 @@ func (c *console) addPage(w http.ResponseWriter, r *http.Request, who Caller) er
 	if f.kind != "" {
 		b.formData = c.formOf(w, r, who, f.kind)
 	}
-	if b.Flow = f.Name; f.Name == "check" || f.Name == "mail" {
+	b.Flow = f.Name
+	if f.Name == "check" || f.Name == "mail" {
 		b.Scripts = formScripts(w, "config.js")
 	}
 	if f.Icon != "" {

@@ -119,7 +119,8 @@ func graphQuery(a *alert.Alert, now time.Time) url.Values {
 		return v
 	}
 	for _, hours := range []float64{1, 6, 24, 168, 720, 8760} {
-		if v.Set("range", fmt.Sprint(hours, "h")); now.Sub(a.Since).Hours() < hours*0.8 {
+		v.Set("range", fmt.Sprint(hours, "h"))
+		if now.Sub(a.Since).Hours() < hours*0.8 {
 			break
 		}
 	}

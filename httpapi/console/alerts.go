@@ -80,7 +80,8 @@ func (c *console) alertsAt(r *http.Request, u *url.URL) (b alertsBody, err error
 	for _, a := range rows {
 		b.Newest = max(b.Newest, a.ID)
 	}
-	if b.Table = tableAt(u, rows, "", alertColumns(c.localNow(r))); list.next != 0 {
+	b.Table = tableAt(u, rows, "", alertColumns(c.localNow(r)))
+	if list.next != 0 {
 		b.Older = b.Table.With("cursor", fmt.Sprint(list.next))
 	}
 	if by := v.Get("group"); by == "name" || by == "node" {

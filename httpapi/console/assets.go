@@ -36,7 +36,8 @@ func concatenate(files embed.FS, dir string, patterns ...string) (all []byte) {
 		names, _ := fs.Glob(files, dir+"/"+pattern) // the patterns are valid
 		for _, name := range names {
 			text, _ := files.ReadFile(name) // it was just listed
-			if all = append(all, text...); !bytes.HasSuffix(all, []byte("\n")) {
+			all = append(all, text...)
+			if !bytes.HasSuffix(all, []byte("\n")) {
 				all = append(all, '\n')
 			}
 		}

@@ -151,7 +151,8 @@ func (table clauseTable) sentence(text string, lookups *int) (_ string, words in
 // best chooses the reading of a clause that translates the most words.
 func (table clauseTable) best(text string, lookups *int) (best string, most int) {
 	best = text
-	if *lookups--; *lookups < 0 || len(text) > maxClause {
+	*lookups--
+	if *lookups < 0 || len(text) > maxClause {
 		return best, 0
 	}
 	for _, c := range table {

@@ -161,7 +161,8 @@ func TestManagersMessagesAreTranslated(t *testing.T) {
 	check := func(file, text string) {
 		for text != "" {
 			var first string
-			if first, _, text = cutClause(text); word.MatchString(first) && !syntax.MatchString(first) && !known[core(first)] {
+			first, _, text = cutClause(text)
+			if word.MatchString(first) && !syntax.MatchString(first) && !known[core(first)] {
 				known[core(first)] = true
 				t.Errorf("%s: templates/clauses-ja.tsv lacks %q", file, first)
 			}

@@ -150,8 +150,11 @@ func (s statusBody) Diagram() (d diagram) {
 		}
 		if k.Self {
 			toThird.Look = third.Look
-		} else if d.Links = append(d.Links, diagramLink{"M182 34H258", look[k.Reachable]}); !k.Reachable && !k.Missed() {
-			d.Links[len(d.Links)-1].Look = "dim"
+		} else {
+			d.Links = append(d.Links, diagramLink{"M182 34H258", look[k.Reachable]})
+			if !k.Reachable && !k.Missed() {
+				d.Links[len(d.Links)-1].Look = "dim"
+			}
 		}
 		d.Links, d.Members = append(d.Links, toThird), append(d.Members, m)
 	}

@@ -102,7 +102,8 @@ func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller)
 	if plural == "" && !editing && !q.Has("on") {
 		return c.settingsPage(w, r, who)
 	}
-	if plural = cmp.Or(plural, "monitors"); plural == "monitors" && q.Has("on") && !editing {
+	plural = cmp.Or(plural, "monitors")
+	if plural == "monitors" && q.Has("on") && !editing {
 		http.Redirect(w, r, "/add/template?"+url.Values{"on": q["on"]}.Encode(), http.StatusSeeOther)
 		return nil
 	}

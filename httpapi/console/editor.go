@@ -70,7 +70,8 @@ func yamlOf[T any](v T) (string, error) {
 
 // preview returns as much as can be shown of a draft, and the first thing that is wrong with it.
 func (d unitDraft) preview() (p unitPreview, err error) {
-	if p.YAML = d.YAML; d.Unit != nil {
+	p.YAML = d.YAML
+	if d.Unit != nil {
 		if p.YAML, err = yamlOf(d.Unit); err != nil {
 			return p, err
 		}
@@ -80,7 +81,8 @@ func (d unitDraft) preview() (p unitPreview, err error) {
 		return p, err
 	}
 	u.Revision, p.Unit = 0, &u
-	if p.YAML, err = yamlOf(u); d.Before != nil {
+	p.YAML, err = yamlOf(u)
+	if d.Before != nil {
 		_, p.Diff, _ = strings.Cut(string(diff.Diff("a", []byte(*d.Before), "b", []byte(p.YAML))), "+++ b\n")
 	}
 	if u.ID == "" { // the editor asks for it in its own words, and the jobs can be checked meanwhile

@@ -124,7 +124,8 @@ func newHistogram(f form, events []futago.Event) (h histogram) {
 	}
 	for i := range events {
 		bar := &h.Bars[events[i].At.Sub(h.From)/h.Step]
-		if bar.Count++; events[i].Trap.Severity <= futago.SeverityError {
+		bar.Count++
+		if events[i].Trap.Severity <= futago.SeverityError {
 			bar.Severe++
 		}
 		h.Top = max(h.Top, bar.Count)

@@ -33,7 +33,8 @@ func layOut(all []*vertex, edges [][2]*vertex) (routes [][]*vertex, ok bool) {
 		if e[0].layer >= e[1].layer {
 			continue
 		}
-		if segments += e[1].layer - e[0].layer; segments > maxSegments {
+		segments += e[1].layer - e[0].layer
+		if segments > maxSegments {
 			return nil, false
 		}
 		routes[i] = []*vertex{e[0]}
@@ -97,7 +98,8 @@ func firstOrder(all []*vertex) (connected, single layers) {
 		case v.below != nil:
 			visit(v)
 		default:
-			if used += v.width + vertexGap; used > wrapWidth {
+			used += v.width + vertexGap
+			if used > wrapWidth {
 				single, used = append(single, nil), v.width
 			}
 			single[len(single)-1] = append(single[len(single)-1], v)

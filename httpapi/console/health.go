@@ -139,7 +139,8 @@ func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList
 	if q != (alert.Query{}) && !q.Resolved {
 		q.Cursor = cmp.Or(q.Cursor, beforeFirstAlert)
 	}
-	if q.Limit = alert.MaxLive; q.Resolved {
+	q.Limit = alert.MaxLive
+	if q.Resolved {
 		q.Limit = maxResolved
 	}
 	x, err := c.o.Backend.Repository(ctx)

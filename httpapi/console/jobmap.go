@@ -105,7 +105,8 @@ func jobMaps(top *futago.Job, look func(futago.JobID) boxLook) (list []jobMap) {
 	left := maxDrawn
 	for nets := []*futago.Job{top}; len(nets) > 0; nets = nets[1:] {
 		net := nets[0]
-		if left -= len(net.Jobs); left < 0 {
+		left -= len(net.Jobs)
+		if left < 0 {
 			return append(list, jobMap{Net: net.ID})
 		}
 		if len(net.Jobs) > 0 {

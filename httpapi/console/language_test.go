@@ -17,10 +17,12 @@ import (
 func TestChooseLanguage(t *testing.T) {
 	for _, c := range [][3]string{{"", "", ""}, {"ja-JP,en;q=0.5", "", "ja"}, {"de,en;q=0.9,ja;q=0.8", "", "en"}, {"ja", "en", "en"}, {"en", "ja", "ja"}, {";;", "", ""}} {
 		w, r := httptest.NewRecorder(), httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", http.NoBody)
-		if r.Header.Set("Accept-Language", c[0]); c[1] != "" {
+		r.Header.Set("Accept-Language", c[0])
+		if c[1] != "" {
 			r.Header.Set("Cookie", languageCookie+"="+c[1])
 		}
-		if chooseLanguage(w, r); w.Header().Get(languageHeader) != c[2] {
+		chooseLanguage(w, r)
+		if w.Header().Get(languageHeader) != c[2] {
 			t.Errorf("%q: got %v", c, w.Header())
 		}
 	}

@@ -99,14 +99,16 @@ func (b *monitorBody) readResults(ctx context.Context, reader monitorReader) (ro
 	for q := (monitoring.Query{Monitor: b.Name, Limit: maxResultRows}); len(rows) < maxResultRows; {
 		page, err := reader.MonitorStatus(ctx, q)
 		for _, s := range page.Statuses {
-			if b.Counts[s.Worst()]++; len(s.Items) == 0 {
+			b.Counts[s.Worst()]++
+			if len(s.Items) == 0 {
 				s.Items = []monitoring.Verdict{{Priority: alert.Unknown}}
 			}
 			for i := range s.Items {
 				rows = append(rows, resultRow{&s.Items[i], s.Node, s.At})
 			}
 		}
-		if q.After = page.Next; err != nil || q.After == "" {
+		q.After = page.Next
+		if err != nil || q.After == "" {
 			return rows, err
 		}
 	}

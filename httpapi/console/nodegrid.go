@@ -67,7 +67,8 @@ func newNodeGrid(x *repository.Index, open alertList) nodeGrid {
 			state := cmp.Or(open.status[id], alert.Unknown)
 			group.Counts[state]++
 			g.Counts[state]++
-			if placed[id] = true; !g.Condensed {
+			placed[id] = true
+			if !g.Condensed {
 				group.Cells = append(group.Cells, gridCell{id, state, handled[string(id)]})
 			}
 		}

@@ -112,7 +112,8 @@ func (c *console) nodeRows(r *http.Request, x *repository.Index, b *nodesBody) (
 		if agents != nil {
 			row.Agents = agents.serving[n.ID]
 		}
-		if b.Counts[row.Status]++; b.State == "" || b.State == row.Status {
+		b.Counts[row.Status]++
+		if b.State == "" || b.State == row.Status {
 			rows = append(rows, row)
 		}
 	}

@@ -75,7 +75,8 @@ func (f reportForm) With(pairs ...string) string {
 	v := maps.Clone(f.Values)
 	v.Del("print")
 	for i := 0; i+1 < len(pairs); i += 2 {
-		if v.Del(pairs[i]); pairs[i+1] != "" {
+		v.Del(pairs[i])
+		if pairs[i+1] != "" {
 			v.Set(pairs[i], pairs[i+1])
 		}
 	}

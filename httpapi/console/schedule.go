@@ -146,7 +146,8 @@ func (b *scheduleBody) place(starts []futago.PlannedStart) (next time.Time) {
 			path = &row.Changed
 		}
 		fmt.Fprintf(path, "M%d 2v14", x)
-		switch row.Count++; {
+		row.Count++
+		switch {
 		case b.Trigger != "" && row.Count > paged:
 			next = cmp.Or(next, s.At)
 		case b.Trigger != "" || row.Count <= listedStarts || s.Change != "":

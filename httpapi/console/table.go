@@ -96,7 +96,8 @@ func (t *table[T]) sort() {
 	}
 	c, keys := t.columns[at], make([]sortKey, len(t.Matching))
 	for i, row := range t.Matching {
-		if keys[i].row = i; c.Number != nil {
+		keys[i].row = i
+		if c.Number != nil {
 			keys[i].number = c.Number(row)
 		} else {
 			keys[i].text = strings.ToLower(c.Text(row))
@@ -120,7 +121,8 @@ func (t *table[T]) sort() {
 func (t *table[T]) With(name, value string) string {
 	v := maps.Clone(t.query)
 	v.Del("page")
-	if v.Del(name); value != "" {
+	v.Del(name)
+	if value != "" {
 		v.Set(name, value)
 	}
 	return link(t.Path, v)

@@ -18,7 +18,8 @@ func likelyText(b []byte, setting string) (text, name string) {
 	text = charset.DecodeAs(b, name)
 	var all, plain, japanese, kana, odd int
 	for _, r := range text {
-		switch all++; {
+		all++
+		switch {
 		case r == utf8.RuneError || !unicode.IsGraphic(r) && !unicode.IsSpace(r):
 			odd++
 		case r < utf8.RuneSelf || name == charset.UTF8 || name == setting:

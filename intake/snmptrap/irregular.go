@@ -39,7 +39,8 @@ func normalise(b []byte, parent byte, depth int) (out []byte) {
 		case tag&constructed != 0 && depth > 0:
 			content = normalise(content, tag, depth-1)
 		case v1 && field == agentField && (tag == tagIPAddress || tag == tagOctetString):
-			if tag = tagIPAddress; len(content) < 4 {
+			tag = tagIPAddress
+			if len(content) < 4 {
 				content = make([]byte, 4)
 			}
 		case v1 && field == uptimeField && tag >= tagCounter32 && tag <= tagTimeTicks:

@@ -95,7 +95,8 @@ func (p *Producer) appendRationed(recs []futago.Received) (last uint64, rest int
 	for len(recs) > 0 {
 		admitted, refused := p.s.ration(recs)
 		stored, left, failed := p.append(recs[:admitted])
-		if last = max(last, stored); failed != nil {
+		last = max(last, stored)
+		if failed != nil {
 			return last, rest + left + len(recs) - admitted, failed
 		}
 		if refused > 0 && err == nil {

@@ -63,7 +63,8 @@ func findHeader(t *futago.Trap) {
 		default:
 			return
 		}
-		if at = skipSpaces(p.s, at+len(word)); host != "" && when != "" {
+		at = skipSpaces(p.s, at+len(word))
+		if host != "" && when != "" {
 			p.content(at)
 			f := t.Syslog
 			f.Format, f.Time, f.App, f.ProcID = formatRFC3164, when, p.s[p.app.from:p.app.to], p.s[p.procID.from:p.procID.to]

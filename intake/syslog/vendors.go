@@ -60,7 +60,8 @@ func valueOf(text, key string) string {
 			rest, end = rest[1:], `"`
 		}
 		var value string
-		if value, text, _ = strings.Cut(rest, end); strings.TrimSpace(name) == key {
+		value, text, _ = strings.Cut(rest, end)
+		if strings.TrimSpace(name) == key {
 			return value
 		}
 	}
@@ -85,7 +86,8 @@ func addVendorFields(t *futago.Trap, arrival int64, zone string) {
 		t.Syslog = &futago.SyslogFields{Format: formatBare, Facility: defaultFacility}
 	}
 	f := t.Syslog
-	if t.Host = cmp.Or(t.Host, v.host); f.App == "" || f.App == v.host {
+	t.Host = cmp.Or(t.Host, v.host)
+	if f.App == "" || f.App == v.host {
 		f.App = v.app
 	}
 	if d := parseDate(v.time); d.valid && f.Time == "" {

@@ -169,7 +169,8 @@ func searchAll(ctx context.Context, api *client.Client) (float64, error) {
 	start := time.Now()
 	for q := (futago.EventQuery{Text: "nowhere"}); ; {
 		page, err := api.Events(ctx, q)
-		if q.Before = page.Next; err != nil || page.Next == 0 {
+		q.Before = page.Next
+		if err != nil || page.Next == 0 {
 			return float64(time.Since(start).Microseconds()) / 1000, err
 		}
 	}
@@ -194,7 +195,8 @@ func renderPeer(b *bytes.Buffer, o *options) error {
 		rate := c.median(func(r *cost) float64 { return r.Rate })
 		fmt.Fprintf(b, "| %s | %.0f | %.1f µs | %.0f B | %.0f B |\n", c.Name, rate,
 			c.median(func(r *cost) float64 { return r.CPU }), c.median(func(r *cost) float64 { return r.Written }), c.median(func(r *cost) float64 { return r.Stored }))
-		if search = max(search, c.median(func(r *cost) float64 { return r.Search })); c.Peer {
+		search = max(search, c.median(func(r *cost) float64 { return r.Search }))
+		if c.Peer {
 			best = max(best, rate)
 		} else if ours == 0 {
 			ours = rate

@@ -75,7 +75,8 @@ func suiteExporters(ctx context.Context, o *options) error {
 	if err := errors.Join(err, failed); err != nil {
 		return fmt.Errorf("%+v: %w", r, err)
 	}
-	if err = save(ctx, o, "exporters", r); r.Dropped+r.Missed > 0 || r.Memory.Anonymous > exporterMemory {
+	err = save(ctx, o, "exporters", r)
+	if r.Dropped+r.Missed > 0 || r.Memory.Anonymous > exporterMemory {
 		return fmt.Errorf("a target is missed: %+v", r)
 	}
 	return err
@@ -105,7 +106,8 @@ func (r *exportersResult) measure(ctx context.Context, c *testCluster, api *clie
 	start := time.Now()
 	if err := eventually(ctx, 5*time.Minute, func() error {
 		n, err := scalarOf(ctx, api, "count(up == 1)")
-		if r.Created = time.Since(start).Seconds(); n < exporterCount {
+		r.Created = time.Since(start).Seconds()
+		if n < exporterCount {
 			return errors.Join(fmt.Errorf("%.0f exporters are stored", n), err, sleep(ctx, 2*time.Second))
 		}
 		return nil

@@ -100,7 +100,8 @@ func (c *testCluster) ruleRound(ctx context.Context, l load, run uint32, enabled
 		return r, errors.New(r.Load.Problem)
 	}
 	start := time.Now()
-	if r.Rules = enabled; enabled {
+	r.Rules = enabled
+	if enabled {
 		err = awaitRules(ctx, api, leader.host, run)
 	}
 	r.CPU = (c.managersCPU() - before) / time.Duration(r.Load.Sent)

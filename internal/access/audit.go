@@ -110,7 +110,8 @@ func List(ctx context.Context, r record.Reader, q Query) (Page, error) {
 			if len(page.Entries) == cmp.Or(q.Limit, 100) {
 				return page, nil
 			}
-			if page.Next, scanned = e.ID, scanned+e.size(); q.selects(&e) {
+			page.Next, scanned = e.ID, scanned+e.size()
+			if q.selects(&e) {
 				page.Entries = append(page.Entries, e)
 			}
 		}

@@ -137,7 +137,8 @@ func FindDirectory(all []Directory, name string) (d *Directory, user string) {
 	is := func(s string) bool { return strings.EqualFold(s, domain) }
 	i := slices.IndexFunc(all, func(d Directory) bool { return is(d.Name) || !qualified && len(all) == 1 })
 	if has := func(d Directory) bool { return slices.ContainsFunc(d.domains(), is) }; i < 0 && qualified {
-		if i = slices.IndexFunc(all, has); slices.ContainsFunc(all[i+1:], has) {
+		i = slices.IndexFunc(all, has)
+		if slices.ContainsFunc(all[i+1:], has) {
 			return nil, ""
 		}
 	}
@@ -241,7 +242,8 @@ func (d *Directory) connect(ctx context.Context, server string) (*ldap.Conn, err
 	}
 	c := ldap.NewConn(conn, implicit)
 	c.SetTimeout(serverTimeout)
-	if c.Start(); !implicit {
+	c.Start()
+	if !implicit {
 		if err := c.StartTLS(trust); err != nil {
 			_ = c.Close()
 			return nil, err

@@ -78,7 +78,8 @@ func (r Reach) CheckTargets(ids ...futago.FacilityID) error {
 // Narrow returns the part of some nodes and scopes, or of all, that the role covers.
 func (r Reach) Narrow(ids []futago.FacilityID) (covered []futago.FacilityID) {
 	if len(ids) == 0 {
-		if ids = r.Scopes; ids == nil {
+		ids = r.Scopes
+		if ids == nil {
 			ids = []futago.FacilityID{futago.ScopeAll, futago.ScopeUnregistered}
 		}
 	}
@@ -214,7 +215,8 @@ func awaited(net *futago.Job) (units []futago.JobID) {
 			continue
 		}
 		for queue := []futago.JobCondition{*j.When}; len(queue) > 0; queue = queue[1:] {
-			if queue = append(append(queue, queue[0].All...), queue[0].Any...); queue[0].Unit != "" {
+			queue = append(append(queue, queue[0].All...), queue[0].Any...)
+			if queue[0].Unit != "" {
 				units = append(units, queue[0].Unit)
 			}
 		}

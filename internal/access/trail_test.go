@@ -31,7 +31,8 @@ func TestTrail(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if all, q.Before = append(all, page.Entries...), page.Next; page.Next == 0 {
+			all, q.Before = append(all, page.Entries...), page.Next
+			if page.Next == 0 {
 				return all
 			}
 		}

@@ -455,7 +455,8 @@ func DocName(n uint64) string { return fmt.Sprintf("%016d", n) }
 func clip(s string, limit int) string {
 	s = strings.ToValidUTF8(s, "\uFFFD")
 	for i, r := range s {
-		if limit -= jsonSize(r); limit < 0 {
+		limit -= jsonSize(r)
+		if limit < 0 {
 			return s[:i] + "…"
 		}
 	}
@@ -467,7 +468,8 @@ func clipStart(s string, limit int) string {
 	s = strings.ToValidUTF8(s, "\uFFFD")
 	for end := len(s); end > 0; {
 		r, size := utf8.DecodeLastRuneInString(s[:end])
-		if limit -= jsonSize(r); limit < 0 {
+		limit -= jsonSize(r)
+		if limit < 0 {
 			return "…" + s[end:]
 		}
 		end -= size

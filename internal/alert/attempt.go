@@ -136,7 +136,8 @@ func (s *State) delivered(now time.Time, q *queue, d *Delivery) {
 		}
 	}
 	acted := slices.ContainsFunc(d.Alerts, func(n Notice) bool { return !slices.Contains(d.Parts, n.Skipped()) })
-	if s.finish(now, d); !acted { // it shows nothing about the channel
+	s.finish(now, d)
+	if !acted { // it shows nothing about the channel
 		return
 	}
 	for _, other := range q.list {
@@ -183,7 +184,8 @@ func (s *State) failed(now time.Time, q *queue, d *Delivery, r Attempt, progress
 	failing := d.failures >= failingAfter || q.streak >= failingStreak
 	if r.busy() {
 		q.pausedUntil = now.Add(max(min(r.RetryAfter, maxRetryAfter), backoff(q.streak, maxPause)))
-		if d.suspect = d.suspect || d.overtaken && d.failures >= probeAfter; !d.suspect || d.RetryAt.Before(q.pausedUntil) {
+		d.suspect = d.suspect || d.overtaken && d.failures >= probeAfter
+		if !d.suspect || d.RetryAt.Before(q.pausedUntil) {
 			d.RetryAt = q.pausedUntil
 		}
 		failing = failing && now.Sub(d.start) >= busyPatience && now.Sub(q.progressAt) >= busyPatience || r.RetryAfter > busyPatience

@@ -170,7 +170,8 @@ var Silences = &resource.Declaration[Silence]{
 		if s.Subject != nil {
 			row[0], row[1] = s.Subject.Node, s.Subject.Title()
 		}
-		if row[1] = s.narrowed(row[1]); !s.From.IsZero() {
+		row[1] = s.narrowed(row[1])
+		if !s.From.IsZero() {
 			row[2] = s.From.Local().Format(time.DateTime)
 		}
 		if !s.Until.IsZero() {

@@ -133,7 +133,8 @@ func (p *policy) ownDependency(a *Alert, own []int) (b blocking) {
 
 func (p *policy) isDown(node futago.FacilityID, d *Dependency) bool {
 	for s := range p.dependencies.critical[string(node)] {
-		if p.work += int64(1 + len(d.Alerts)); matchesName(d.Alerts, s.Name) && (len(d.Alerts) > 0 || s.Source == FromMonitor) {
+		p.work += int64(1 + len(d.Alerts))
+		if matchesName(d.Alerts, s.Name) && (len(d.Alerts) > 0 || s.Source == FromMonitor) {
 			return true
 		}
 	}
@@ -151,7 +152,8 @@ func (p *policy) downParent(i int) (first futago.FacilityID) {
 	for _, id := range d.Parents {
 		place, nodes := vertex{kind: ofPlace, patterns: x.patterns[i], id: id}, p.Nodes.Nodes(id)
 		down, known := x.down[place]
-		if p.work += 4; !known {
+		p.work += 4
+		if !known {
 			down = !slices.ContainsFunc(nodes, func(n futago.FacilityID) bool { return !p.isDown(n, d) })
 			x.down[place] = down
 		}

@@ -32,7 +32,8 @@ dependencies:
 			return alert.Attempt{}
 		}
 		w.step(s[0])
-		if w.step("1h"); strings.Join(slices.Sorted(slices.Values(got)), " ") != s[1] {
+		w.step("1h")
+		if strings.Join(slices.Sorted(slices.Values(got)), " ") != s[1] {
 			t.Errorf("%s: sent %q, want %s", s[0], got, s[1])
 		}
 	}
@@ -63,7 +64,8 @@ func TestMeasuredAlertLosesItsData(t *testing.T) {
 	s := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "size", Node: "a"}, Priority: alert.Warning, Exceeded: []string{"bytes"}}
 	for _, s.NoData = range []bool{false, true, false} {
 		w.Accept(w.now, alert.Input{Signals: []alert.Signal{s}})
-		if w.step("a=critical"); must(alert.Get(t.Context(), &w.log, 1)).Blocked != s.NoData {
+		w.step("a=critical")
+		if must(alert.Get(t.Context(), &w.log, 1)).Blocked != s.NoData {
 			t.Errorf("no data is %t, but blocked is not", s.NoData)
 		}
 	}
@@ -74,7 +76,8 @@ func TestHideParents(t *testing.T) {
 	w.step("a=critical gw=critical")
 	for _, sees := range []futago.FacilityID{"gw", "a"} {
 		a := must(alert.Get(t.Context(), &w.log, 1))
-		if a.HideParents(func(id futago.FacilityID) bool { return id == sees }); a.Withheld == "" || strings.Contains(fmt.Sprint(a), "gw") != (sees == "gw") {
+		a.HideParents(func(id futago.FacilityID) bool { return id == sees })
+		if a.Withheld == "" || strings.Contains(fmt.Sprint(a), "gw") != (sees == "gw") {
 			t.Errorf("with %s: %+v", sees, a)
 		}
 	}

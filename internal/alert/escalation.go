@@ -34,7 +34,8 @@ func (s *State) count(p *policy, a *Alert, routes []*Route, quiet bool) {
 		c := &a.Clocks[i]
 		runs := slices.ContainsFunc(routes, func(r *Route) bool { return r.Name == c.Route && counts(r) })
 		if runs == c.Since.IsZero() || c.Since.After(p.now) {
-			if c.Counted, c.Since = c.read(p.now), (time.Time{}); runs {
+			c.Counted, c.Since = c.read(p.now), (time.Time{})
+			if runs {
 				c.Since = p.now
 			}
 			s.touch(a)
@@ -92,7 +93,8 @@ func (s *State) heard(now time.Time, d *Delivery, n Notice) {
 		return
 	}
 	for i := range a.Clocks {
-		if a.Clocks[i].Counted = 0; !a.Clocks[i].Since.IsZero() {
+		a.Clocks[i].Counted = 0
+		if !a.Clocks[i].Since.IsZero() {
 			a.Clocks[i].Since = now
 		}
 		s.touch(a)
@@ -124,7 +126,8 @@ func (s *State) Shift(by time.Duration) {
 	}
 	shift(&s.ExpireFrom)
 	for _, a := range s.live {
-		if shift(&a.ExpiresAt, &a.HoldUntil); a.Ack != nil {
+		shift(&a.ExpiresAt, &a.HoldUntil)
+		if a.Ack != nil {
 			shift(&a.Ack.Until)
 		}
 		for i := range a.Clocks {
@@ -164,7 +167,8 @@ func (s *State) rewind(a *Alert, now time.Time) {
 			*t = now.Add(t.Sub(a.ChangedAt))
 		}
 	}
-	if back(&a.ExpiresAt); a.Ack != nil {
+	back(&a.ExpiresAt)
+	if a.Ack != nil {
 		back(&a.Ack.Until)
 	}
 	a.ChangedAt = now

@@ -20,7 +20,8 @@ func (s *Selector) narrowed(alerts string) string {
 	for _, name := range slices.Sorted(maps.Keys(s.Variables)) {
 		parts = append(parts, name+"="+s.Variables[name])
 	}
-	if add(len(s.Except), "exceptions"); parts == nil {
+	add(len(s.Except), "exceptions")
+	if parts == nil {
 		return alerts
 	}
 	return alerts + " with " + strings.Join(parts, " and ")

@@ -41,7 +41,8 @@ func TestStatusSaysWhetherAWithheldAlertWasSent(t *testing.T) {
 		"resolved after 0s":                   {Priority: OK, Outcomes: sent},
 		"resolved after 0s, not notified":     {Priority: OK},
 	} {
-		if a.Withheld = "silence"; a.Status() != want {
+		a.Withheld = "silence"
+		if a.Status() != want {
 			t.Errorf("got %q, want %q", a.Status(), want)
 		}
 	}

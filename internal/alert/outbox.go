@@ -139,7 +139,8 @@ func (q *queue) add(d *Delivery) {
 
 func (q *queue) release(d *Delivery, subject Subject) {
 	subject = subject.strand()
-	if q.waiting[subject] = slices.DeleteFunc(q.waiting[subject], func(x *Delivery) bool { return x == d }); len(q.waiting[subject]) == 0 {
+	q.waiting[subject] = slices.DeleteFunc(q.waiting[subject], func(x *Delivery) bool { return x == d })
+	if len(q.waiting[subject]) == 0 {
 		delete(q.waiting, subject)
 	}
 }

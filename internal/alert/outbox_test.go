@@ -52,7 +52,8 @@ func TestRefusedMessageBlocksOnlyItsSubject(t *testing.T) {
 		w.shows(1, "resolved after 5s, queued")
 		w.reply = nil
 		w.now = w.now.Add(time.Minute)
-		if w.settle(); len(w.sent) != 2 || w.sent[0].Alerts[0].EndedAt.IsZero() || w.sent[1].Status != alert.Resolved || w.failingChannels() != 0 {
+		w.settle()
+		if len(w.sent) != 2 || w.sent[0].Alerts[0].EndedAt.IsZero() || w.sent[1].Status != alert.Resolved || w.failingChannels() != 0 {
 			t.Errorf("sent %+v", w.sent)
 		}
 	}
@@ -83,7 +84,8 @@ func TestChannelFailsUntilBothPartsAreDelivered(t *testing.T) {
 	first := failing()[0].ID
 	w.reply = refuse("b")
 	for range 6 {
-		if w.step("1m"); len(failing()) != 1 || failing()[0].ID != first {
+		w.step("1m")
+		if len(failing()) != 1 || failing()[0].ID != first {
 			t.Fatalf("alert %d did not stay open while one part is refused: %+v", first, failing())
 		}
 	}
@@ -114,7 +116,8 @@ func TestRecipientBlocksNoOther(t *testing.T) {
 		t.Errorf("got %q, and %d failing channels", got, w.failingChannels())
 	}
 	full = false
-	if w.step("5m"); got["ann"] != "firing resolved " || got["bob"] != got["ann"] || w.failingChannels() != 0 {
+	w.step("5m")
+	if got["ann"] != "firing resolved " || got["bob"] != got["ann"] || w.failingChannels() != 0 {
 		t.Errorf("got %q, and %d failing channels", got, w.failingChannels())
 	}
 }
@@ -142,7 +145,8 @@ func TestAbandonedMessage(t *testing.T) {
 		}
 		return a
 	}
-	if w.play("b=critical > ops:b=critical; 1s; 1s; 2s; b=warning > ops:b=warning; 1s; 1m", false); attempts != 3 {
+	w.play("b=critical > ops:b=critical; 1s; 1s; 2s; b=warning > ops:b=warning; 1s; 1m", false)
+	if attempts != 3 {
 		t.Errorf("%d further attempts", attempts)
 	}
 	w.shows(1, "not delivered on ops: 400")
@@ -179,7 +183,8 @@ func TestHeartbeatStopsWhileNobodyCanBeTold(t *testing.T) {
 			w.broken = map[string]alert.Attempt{"mail": c.mail, "ops": c.ops}
 			w.step("a=critical a=ok")
 			for range 40 {
-				if w.step("5s"); failover {
+				w.step("5s")
+				if failover {
 					w.failover()
 				}
 			}
@@ -187,7 +192,8 @@ func TestHeartbeatStopsWhileNobodyCanBeTold(t *testing.T) {
 				t.Errorf("%s, failover %t: sent %q", name, failover, got)
 			}
 			w.broken = nil
-			if w.step("1h b=critical"); !strings.Contains(w.step("5m")+w.step("5m"), "alive") {
+			w.step("1h b=critical")
+			if !strings.Contains(w.step("5m")+w.step("5m"), "alive") {
 				t.Errorf("%s, failover %t: the heartbeat did not resume", name, failover)
 			}
 		}

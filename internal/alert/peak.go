@@ -34,7 +34,8 @@ func (s *State) peakNotices(p *policy, a *Alert, hold Hold) (list []due) {
 	}
 	then := *a
 	then.ChangedAt = a.Peak.Since
-	if then.Problem = &a.Peak.Problem; p.silence(&then) != "" {
+	then.Problem = &a.Peak.Problem
+	if p.silence(&then) != "" {
 		return nil
 	}
 	routes, _ := p.routesOf(&then)

@@ -12,13 +12,15 @@ func (s *State) notePending(a *Alert, owed []due) {
 		}
 	}
 	slices.Sort(channels)
-	if channels = slices.Compact(channels); s.v3() && !slices.Equal(channels, a.Pending) {
+	channels = slices.Compact(channels)
+	if s.v3() && !slices.Equal(channels, a.Pending) {
 		a.Pending, s.dirty[a.ID] = channels, true
 	}
 }
 
 func (a *Alert) dropPending(channel string) {
-	if a.Pending = slices.DeleteFunc(a.Pending, func(c string) bool { return c == channel }); len(a.Pending) == 0 {
+	a.Pending = slices.DeleteFunc(a.Pending, func(c string) bool { return c == channel })
+	if len(a.Pending) == 0 {
 		a.Pending = nil
 	}
 }

@@ -43,7 +43,8 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 	p.update(c, now)
 	for active := slices.Sorted(maps.Keys(s.active)); ; {
 		id, found := s.next(&active)
-		if more = found && len(s.dirty) >= maxChanges; more || !found {
+		more = found && len(s.dirty) >= maxChanges
+		if more || !found {
 			if found {
 				s.active[id] = true
 			}
@@ -77,7 +78,8 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 		if a.Delayed != "" && !waiting {
 			a.Delayed, s.dirty[id] = "", true
 		}
-		if delete(s.active, id); !a.Open() && !waiting {
+		delete(s.active, id)
+		if !a.Open() && !waiting {
 			s.archive(a)
 		}
 	}
@@ -91,7 +93,8 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 // next takes the lowest ID of the active alerts and, while its work allows, of the sweep.
 func (s *State) next(active *[]uint64) (id uint64, found bool) {
 	for len(s.sweep) > 0 && s.sweepWork < maxSweepWork && (len(*active) == 0 || s.sweep[0] <= (*active)[0]) {
-		if id, s.sweep = s.sweep[0], s.sweep[1:]; s.live[id] != nil && (len(*active) == 0 || id != (*active)[0]) {
+		id, s.sweep = s.sweep[0], s.sweep[1:]
+		if s.live[id] != nil && (len(*active) == 0 || id != (*active)[0]) {
 			return id, true
 		}
 	}
@@ -104,7 +107,8 @@ func (s *State) next(active *[]uint64) (id uint64, found bool) {
 
 // Configure sets the configuration that [State.Record] uses before the next Plan.
 func (s *State) Configure(c *Config) {
-	if s.traits = c.Traits; s.config == c {
+	s.traits = c.Traits
+	if s.config == c {
 		return
 	}
 	s.config, s.routed = c, map[string]bool{}
@@ -169,7 +173,8 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 	if withheld == "" && a.Ack == nil {
 		var first []due
 		first, withheld = p.firstNotices(a, routes, closed)
-		if list = append(list, first...); withheld != "" && withheld == closed {
+		list = append(list, first...)
+		if withheld != "" && withheld == closed {
 			hold = holdCalendar
 		}
 	}
@@ -183,7 +188,8 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 		}
 	}
 	if withheld != a.Withheld || hold != a.Hold {
-		if a.Withheld, a.Hold = withheld, hold; withheld != "" {
+		a.Withheld, a.Hold = withheld, hold
+		if withheld != "" {
 			s.log(a, p.now, "withheld: "+withheld)
 		}
 		s.touch(a)
@@ -258,7 +264,8 @@ func (p *policy) routesOf(a *Alert) (routes []*Route, closed string) {
 		if r.tooOld(a) {
 			continue
 		}
-		if p.work += int64(4 + len(r.Channels)*(1+len(a.Notified)/4)); p.operates(r.Calendar) {
+		p.work += int64(4 + len(r.Channels)*(1+len(a.Notified)/4))
+		if p.operates(r.Calendar) {
 			routes = append(routes, r)
 		} else {
 			closed = "route " + r.Name + " is outside calendar " + r.Calendar

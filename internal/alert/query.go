@@ -154,7 +154,8 @@ func scopeStatus(nodes *repository.Index, status map[futago.FacilityID]Priority)
 		s := ScopeStatus{scope.ID, OK, map[Priority]int{}}
 		for _, node := range nodes.Nodes(scope.ID) {
 			p := status[node]
-			if s.Nodes[p]++; scopeOrder(p) > scopeOrder(s.Priority) {
+			s.Nodes[p]++
+			if scopeOrder(p) > scopeOrder(s.Priority) {
 				s.Priority = p
 			}
 		}

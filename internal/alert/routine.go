@@ -57,7 +57,8 @@ func (s *State) tend(now time.Time) (more bool) {
 		q := s.outbox[channel]
 		if _, exists := s.traits[channel]; !exists && s.traits != nil {
 			s.signal(now, Signal{Subject: failingChannel(channel), Priority: Removed, Message: "the channel was removed"})
-			if s.Retry(channel); len(q.list) == 0 {
+			s.Retry(channel)
+			if len(q.list) == 0 {
 				delete(s.outbox, channel)
 			}
 		}
@@ -72,7 +73,8 @@ func (s *State) startRoutine(now time.Time, channel string, t Traits) {
 		return
 	}
 	if t.Heartbeat > 0 {
-		if r.running = !s.mute(); r.running {
+		r.running = !s.mute()
+		if r.running {
 			s.Fence() // a heartbeat follows a commit, which shows that alerts can be recorded
 		}
 		return

@@ -41,7 +41,8 @@ func (s *State) allowance(now time.Time, d due) (room int, next time.Time) {
 		lane += criticalLane
 	}
 	sent := since(s.usage[lane].Sent, now.Add(-limit.Within.D()))
-	if room = limit.Messages - len(sent); room > 0 {
+	room = limit.Messages - len(sent)
+	if room > 0 {
 		return room, now
 	}
 	return 0, sent[-room].Add(limit.Within.D())
@@ -103,14 +104,16 @@ func (s *State) sendGroups(now time.Time, groups [][]due, room, budget int) int 
 		groups = [][]due{slices.Concat(groups...)}
 	}
 	for _, g := range groups {
-		if g = g[:min(len(g), maxNotices)]; len(g) > budget {
+		g = g[:min(len(g), maxNotices)]
+		if len(g) > budget {
 			break
 		}
 		s.queue(now, g, digest)
 		budget, queued = budget-len(g), queued+1
 	}
 	if r.Limit != nil && queued > 0 {
-		if s.use(now, first.lane(), r.Limit, queued); first.critical() {
+		s.use(now, first.lane(), r.Limit, queued)
+		if first.critical() {
 			s.use(now, first.lane()+criticalLane, r.Limit, queued)
 		}
 	}
@@ -179,7 +182,8 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		if d.reason == "new" {
 			next = 0
 		}
-		if n.Unit = a.Unit; a.Priority.Closes() && s.v3() {
+		n.Unit = a.Unit
+		if a.Priority.Closes() && s.v3() {
 			n.EndedAt = a.ChangedAt
 		}
 		if i := a.notified(m.Channel); i >= 0 {
@@ -197,7 +201,8 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			a.Closed = append(a.Closed, m.Channel)
 			if again := s.open[a.Subject]; again != nil && !again.Quiet() {
 				relapse := fmt.Sprintf("%s %d", failedAgainText, again.ID)
-				if n.Message = relapse + "; before that: " + n.Message; len(a.Closed) == 1 {
+				n.Message = relapse + "; before that: " + n.Message
+				if len(a.Closed) == 1 {
 					s.log(a, now, relapse)
 				}
 				s.resumeEscalation(again, d.route, m.Channel)
@@ -209,7 +214,8 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			} else if !o.At.IsZero() || !a.Open() { // the alert has changed since
 				at = o.At
 			}
-			if n.Priority, n.Message, n.Detail = o.Priority, o.Message, o.Detail; o.Repeats > next && !job && !d.route.Strict {
+			n.Priority, n.Message, n.Detail = o.Priority, o.Message, o.Detail
+			if o.Repeats > next && !job && !d.route.Strict {
 				n.Message += fmt.Sprintf("; earlier occurrences without a notification: %d, see futago alert why %d", o.Repeats-next, a.ID)
 			}
 			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})

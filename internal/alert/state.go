@@ -80,7 +80,8 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 	queued, errOutbox := Outbox.Scan(ctx, r, record.Range{})
 	used, errUsage := classUsage.Scan(ctx, r, record.Range{})
 	for _, a := range alerts {
-		if s.live[a.ID] = &a; a.Open() {
+		s.live[a.ID] = &a
+		if a.Open() {
 			s.sweep = append(s.sweep, a.ID)
 		} else {
 			s.active[a.ID] = true // its end precedes the next alert of its subject
@@ -95,7 +96,8 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 		}
 	}
 	for _, d := range queued {
-		if d.start = d.At; d.Error != "" {
+		d.start = d.At
+		if d.Error != "" {
 			d.failures = max(1, d.Attempts-len(d.Parts))
 		}
 		s.queueOf(d.Channel).add(&d)
@@ -234,7 +236,8 @@ func (s *State) signal(now time.Time, sig Signal) {
 	}
 	a.Message, a.NoData, a.Event, a.ExpiresAt = sig.Message, sig.NoData, sig.Event, time.Time{}
 	a.Exceeded, a.Exact, a.Detail, a.Unit, a.Healthy = sig.Exceeded, sig.Exact, sig.Detail, sig.Unit, false
-	if a.Count++; sig.Expire > 0 {
+	a.Count++
+	if sig.Expire > 0 {
 		a.ExpiresAt = now.Add(sig.Expire)
 	}
 	s.touch(a)
@@ -294,7 +297,8 @@ func (s *State) countFlap(a *Alert, now time.Time) {
 		return
 	}
 	s.raised[a.Subject] = append(since(times, now.Add(-flapWindow)), now)
-	if a.Flapping = len(s.raised[a.Subject]) >= flapCount; a.Flapping {
+	a.Flapping = len(s.raised[a.Subject]) >= flapCount
+	if a.Flapping {
 		s.log(a, now, fmt.Sprintf("flapping: it stays open until it has been healthy for %s", flapQuiet))
 	}
 }
@@ -337,7 +341,8 @@ func (s *State) index(a *Alert) {
 	if a.Priority == Info {
 		return
 	}
-	if s.open[a.Subject] = a; !a.Open() {
+	s.open[a.Subject] = a
+	if !a.Open() {
 		delete(s.open, a.Subject)
 	}
 	if s.critical[a.Node][a.Subject] != (a.Priority == Critical) {
@@ -348,8 +353,11 @@ func (s *State) index(a *Alert) {
 			s.critical[a.Node] = map[Subject]bool{}
 		}
 		s.critical[a.Node][a.Subject] = true
-	} else if delete(s.critical[a.Node], a.Subject); len(s.critical[a.Node]) == 0 {
-		delete(s.critical, a.Node)
+	} else {
+		delete(s.critical[a.Node], a.Subject)
+		if len(s.critical[a.Node]) == 0 {
+			delete(s.critical, a.Node)
+		}
 	}
 }
 
@@ -363,7 +371,8 @@ func (s *State) log(a *Alert, now time.Time, text string) *Entry {
 		for _, r := range a.History[i].Text {
 			size += jsonSize(r)
 		}
-		if size += 80; size > maxHistory && i < len(a.History)-1 {
+		size += 80
+		if size > maxHistory && i < len(a.History)-1 {
 			a.History = slices.Delete(a.History, 1, i+1)
 			break
 		}

@@ -76,7 +76,8 @@ func (w *world) settle() {
 			if w.reply != nil {
 				a = w.reply(d)
 			}
-			if a.Channel, a.Number, a.Routine, a.Only = d.Channel, d.Number, d.Number == 0, d.Only; a.Error == "" {
+			a.Channel, a.Number, a.Routine, a.Only = d.Channel, d.Number, d.Number == 0, d.Only
+			if a.Error == "" {
 				w.sent = append(w.sent, d.Message)
 			}
 			w.Record(w.now, a)
@@ -283,7 +284,8 @@ func TestOccurrencesBeyondTheLimitAreCounted(t *testing.T) {
 		return accepted
 	}
 	w.play("1h"+strings.Repeat("; a=again", 14), true)
-	if w.step("1h"); len(got["fix"]) != 1 || len(got["ops"]) != 11 || !strings.Contains(got["ops"][0], "without a notification: 3,") {
+	w.step("1h")
+	if len(got["fix"]) != 1 || len(got["ops"]) != 11 || !strings.Contains(got["ops"][0], "without a notification: 3,") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -341,7 +343,8 @@ func TestStorm(t *testing.T) {
 			if len(in.Signals) == alert.MaxSignals {
 				w.Accept(w.now, in)
 				w.commit()
-				if in.Signals = nil; random.IntN(2) == 0 {
+				in.Signals = nil
+				if random.IntN(2) == 0 {
 					w.failover()
 				}
 			}

@@ -91,7 +91,8 @@ func TestCostlySweepYieldsToNewAlerts(t *testing.T) {
 		t.Fatalf("a sweep makes %d comparisons and leaves %d alerts", work, len(s.sweep))
 	}
 	s.signal(workStart, down(200))
-	if s.Plan(workStart, c); s.open[down(200).Subject].Withheld != "silence all" {
+	s.Plan(workStart, c)
+	if s.open[down(200).Subject].Withheld != "silence all" {
 		t.Error("a new alert waits for the sweep")
 	}
 	for i := 0; i < 10 && len(s.sweep) > 0; i++ {

@@ -28,8 +28,10 @@ var pathStep = regexp.MustCompile(`^(?:\.([^.\[\]*()]+)|\[(-?[0-9]{1,9})\]|\["([
 // parsePath returns the member names and indexes of a path, and whether it ends in length().
 func parsePath(path string) (steps []string, length bool, _ error) {
 	rest, rooted := strings.CutPrefix(path, "$")
-	if rooted = rooted && (rest == "" || rest[0] == '.' || rest[0] == '['); !rooted {
-		if rest = path; !strings.HasPrefix(path, ".") && !strings.HasPrefix(path, "[") {
+	rooted = rooted && (rest == "" || rest[0] == '.' || rest[0] == '[')
+	if !rooted {
+		rest = path
+		if !strings.HasPrefix(path, ".") && !strings.HasPrefix(path, "[") {
 			rest = "." + path
 		}
 	}

@@ -128,7 +128,8 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 		if priority != alert.OK || awaited {
 			exceeded = append(exceeded, metric)
 		} else if item.Outcome == "" && t != (Threshold{}) && (!found && !p.optional(metric, thresholds) || slices.Contains(item.Incomplete, metric)) {
-			if priority, reason = alert.Unknown, "there is no numeric value for "+metric; found {
+			priority, reason = alert.Unknown, "there is no numeric value for "+metric
+			if found {
 				reason = "a value of " + metric + " is not numeric or was cut off"
 			}
 			if slices.Contains(before.exceeded, metric) {

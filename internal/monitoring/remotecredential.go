@@ -56,7 +56,8 @@ func (c *Credential) fillWinRM(n *futago.Node) {
 	if w := c.WinRM; c.suitsWinRM(n) {
 		a := *cmp.Or(n.WinRM, &futago.WinRMAccess{})
 		a.User, a.Password, a.Auth, a.KDC, a.TLS, a.Port = w.User, futago.Secret(w.Password), w.Auth, w.KDC, a.TLS || w.TLS, cmp.Or(a.Port, w.Port)
-		if n.WinRM = &a; a.CA+a.Fingerprint == "" {
+		n.WinRM = &a
+		if a.CA+a.Fingerprint == "" {
 			a.CA = w.CA
 		}
 	}

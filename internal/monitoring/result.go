@@ -230,7 +230,8 @@ func (i Item) Distinct(yield func(Value) bool) {
 
 // Clip returns valid UTF-8 of at most limit bytes.
 func Clip(s string, limit int) string {
-	if s = strings.ToValidUTF8(s, "\uFFFD"); len(s) <= limit {
+	s = strings.ToValidUTF8(s, "\uFFFD")
+	if len(s) <= limit {
 		return s
 	}
 	return strings.Clone(strings.ToValidUTF8(s[:limit], ""))

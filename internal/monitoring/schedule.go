@@ -32,7 +32,8 @@ func NewSchedule(name string, every, first time.Duration, run func(due time.Time
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now()
-	if s.due = s.next(now); first < every {
+	s.due = s.next(now)
+	if first < every {
 		s.due = now.Add(time.Duration(float64(first) * float64(s.phase) / float64(every)))
 	}
 	s.timer = time.AfterFunc(s.due.Sub(now), s.fire)

@@ -99,7 +99,8 @@ func (m *Mask) Result(r Result) Result {
 	for i := range r {
 		item := &r[i]
 		item.LongName = m.names.Text(item.LongName)
-		if item.Key = m.names.Text(item.Key); len(item.Message) > maxMessage-utf8Slack {
+		item.Key = m.names.Text(item.Key)
+		if len(item.Message) > maxMessage-utf8Slack {
 			item.Message = m.messages.Cut(item.Message)
 		} else {
 			item.Message = m.messages.Text(item.Message)

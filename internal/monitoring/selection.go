@@ -79,7 +79,8 @@ func (s selector) Select(r Result) Result {
 		defer cancel()
 	}
 	search := compiled.NewSearch(ctx)
-	if r = slices.DeleteFunc(r, func(i Item) bool { return !s.selects(search, i.Key, i.LongName) }); search.Err() != nil {
+	r = slices.DeleteFunc(r, func(i Item) bool { return !s.selects(search, i.Key, i.LongName) })
+	if search.Err() != nil {
 		return Unknown("include and exclude took more than " + selectTime.String() + " for the items; simplify the patterns")
 	}
 	return r

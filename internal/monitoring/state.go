@@ -51,7 +51,8 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	i := s.item(a.Key)
 	i.last = Verdict{Key: a.Key, Priority: a.Priority, NoData: a.NoData, Message: a.Message}
 	i.priority, i.message, i.noData, i.used = a.Priority, a.Message, a.NoData, i.used || !p.measuresPath()
-	if i.exceeded = a.Exceeded; a.Exceeded == nil {
+	i.exceeded = a.Exceeded
+	if a.Exceeded == nil {
 		i.exceeded = exceededInMessage(p, a)
 	}
 	i.exact = a.Exact
@@ -214,14 +215,16 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	i.last, i.listed, i.used = v, true, i.used || inUse
 	i.idle = item.Outcome == Down && !i.used || item.Empty && p.profiled()
 	i.estimate = item.Estimated
-	if i.pending = item.Outcome == Pending; i.pending {
+	i.pending = item.Outcome == Pending
+	if i.pending {
 		return false
 	}
 	if v.Priority.Rank() > i.priority.Rank() || v.NoData && !i.noData {
 		if !v.NoData {
 			i.bad++
 		}
-		if i.streak++; i.streak < p.Confirm {
+		i.streak++
+		if i.streak < p.Confirm {
 			return false
 		}
 	}
@@ -257,7 +260,8 @@ func (i *itemState) otherRecovery(p *Policy, exceeded []string) bool {
 func (s *State) Verdicts() []Verdict {
 	list := make([]Verdict, len(s.items))
 	for i := range s.items {
-		if list[i] = s.items[i].last; s.items[i].missed && list[i].Priority == alert.OK {
+		list[i] = s.items[i].last
+		if s.items[i].missed && list[i].Priority == alert.OK {
 			list[i] = Verdict{Key: list[i].Key, Priority: alert.Unknown, NoData: true, Message: "the latest check did not reach it"}
 		} else if s.items[i].missed {
 			list[i].Message = strings.TrimPrefix(list[i].Message+"; the latest check did not reach it", "; ")

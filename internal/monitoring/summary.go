@@ -76,7 +76,8 @@ func highestUsage(highest *Usage, items []Verdict) *Usage {
 	for _, item := range items {
 		for _, v := range item.Values {
 			if v.Metric == "used_percent" && (highest == nil || v.Value > highest.Percent) {
-				if highest = (&Usage{Percent: v.Value, Key: item.Key}); item.Priority != alert.OK {
+				highest = (&Usage{Percent: v.Value, Key: item.Key})
+				if item.Priority != alert.OK {
 					highest.Problem = item.Priority
 				}
 			}

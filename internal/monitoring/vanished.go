@@ -48,7 +48,8 @@ func (s *State) withVanishedParts(p *Policy, r Result) Result {
 		case i.last.Key == "" || i.noData && i.resend:
 		case !listed && i.used && p.keeps(brief, &i):
 			if !i.last.NoData {
-				if room--; room < 0 {
+				room--
+				if room < 0 {
 					continue
 				}
 			}

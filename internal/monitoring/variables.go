@@ -47,7 +47,8 @@ func (v Variables) Expand(text string) (string, error) {
 			value = p.Literal
 		case isNodeVariable(p.Variable):
 			name := strings.TrimPrefix(p.Variable, "node.")
-			if value, found = v.ofNode(name); !found {
+			value, found = v.ofNode(name)
+			if !found {
 				return "", invalidf("node %s has no variable %q", v.Node.ID, name)
 			}
 		case !found:
@@ -55,7 +56,8 @@ func (v Variables) Expand(text string) (string, error) {
 		case !p.Raw && v.Escape != nil:
 			value = v.Escape(value)
 		}
-		if out.WriteString(value); out.Len() > maxExpanded {
+		out.WriteString(value)
+		if out.Len() > maxExpanded {
 			return "", invalidf("a text is longer than %d MiB with its variables filled in", maxExpanded>>20)
 		}
 	}

@@ -46,7 +46,8 @@ func TestOKNeedsEvidence(t *testing.T) {
 		m := monitoringtest.Parse(t, c.fields)
 		p := monitoring.NewPolicy(m)
 		r := p.Select(c.result)
-		if monitoringtest.Expect(t, m, r, c.want); fmt.Sprint(p.Up(r)) != c.up {
+		monitoringtest.Expect(t, m, r, c.want)
+		if fmt.Sprint(p.Up(r)) != c.up {
 			t.Errorf("%s: up is %s, want %s", c.fields, fmt.Sprint(p.Up(r)), c.up)
 		}
 	}

@@ -77,7 +77,8 @@ func (c Catalog) SealStored(ctx context.Context, k Kind) (sealed []record.Doc, _
 	}
 	docs, err := c.view().docs(ctx, k)
 	for i := 0; err == nil && i < len(docs); i++ {
-		if docs[i].Value, err = k.sealStored(docs[i].Value, c.vault(k)); docs[i].Value != nil {
+		docs[i].Value, err = k.sealStored(docs[i].Value, c.vault(k))
+		if docs[i].Value != nil {
 			sealed = append(sealed, docs[i])
 		}
 	}
@@ -206,7 +207,8 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 		out.Notes = append(out.Notes, warnings...)
 	}
 	broken, err := c.brokenBy(ctx, k, writes)
-	if out.Notes = append(out.Notes, broken...); err != nil || (added == 0 || info.Limit == Unlimited) && !k.validatesAll() {
+	out.Notes = append(out.Notes, broken...)
+	if err != nil || (added == 0 || info.Limit == Unlimited) && !k.validatesAll() {
 		return writes, out, err
 	}
 	all, err := after.docs(ctx, k)
@@ -273,7 +275,8 @@ func (v *view) checkReferences(ctx context.Context, k Kind, d record.Doc, old js
 			continue
 		}
 		found, err := v.resolves(ctx, r)
-		switch missing[t] = !found; {
+		missing[t] = !found
+		switch {
 		case err != nil:
 			return nil, err
 		case found || r.Quiet:

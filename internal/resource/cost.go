@@ -96,7 +96,8 @@ func (d *Declaration[T]) CheckPatterns(v, stored *T, used *PatternBudget) error 
 			return invalid(err)
 		}
 		estimate, _ := compiled.Estimate(p)
-		if *used += PatternBudget(estimate.Bytes); *used > maxPatternMemory {
+		*used += PatternBudget(estimate.Bytes)
+		if *used > maxPatternMemory {
 			return futago.Errorf(futago.CodeInvalid, "the new patterns of this change need more than %d MiB of memory", maxPatternMemory>>20).
 				WithAction("simplify them, or set fewer objects at a time")
 		}
@@ -115,7 +116,8 @@ func (d *Declaration[T]) checkPatterns(doc, stored json.RawMessage, used *Patter
 
 func (d *Declaration[T]) survey(v *T) (bytes int64, patterns []string) {
 	var s survey
-	if s.walk(reflect.ValueOf(v)); d.Patterns != nil && v != nil {
+	s.walk(reflect.ValueOf(v))
+	if d.Patterns != nil && v != nil {
 		s.patterns = append(s.patterns, d.Patterns(v)...)
 	}
 	return s.bytes, s.patterns

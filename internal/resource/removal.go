@@ -183,7 +183,8 @@ func (r *removal) plan(ctx context.Context, change Change) (writes []record.Doc,
 	}
 	slices.SortStableFunc(done, func(a, b consequence) int { return int(b.effect - a.effect) })
 	for _, c := range done {
-		if notes = append(notes, c.String()); c.doc.Class != "" {
+		notes = append(notes, c.String())
+		if c.doc.Class != "" {
 			writes = append(writes, c.doc)
 		}
 	}
@@ -322,7 +323,8 @@ func (c Catalog) brokenBy(ctx context.Context, k Kind, writes []record.Doc) (not
 				return nil, err
 			}
 			for _, t := range targets {
-				if lost[t] = true; !doc.lost {
+				lost[t] = true
+				if !doc.lost {
 					delete(lost, t)
 				}
 			}

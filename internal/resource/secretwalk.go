@@ -139,7 +139,8 @@ func (w *secretWalk) walk(v reflect.Value, at position) {
 			next.key = fmt.Sprint(key)
 			next.path += "." + next.key
 			// An object that is only read may be shared, so only a change is written.
-			if w.walk(value, next); !reflect.DeepEqual(value.Interface(), v.MapIndex(key).Interface()) {
+			w.walk(value, next)
+			if !reflect.DeepEqual(value.Interface(), v.MapIndex(key).Interface()) {
 				v.SetMapIndex(key, value)
 			}
 		}
@@ -152,7 +153,8 @@ func (w *secretWalk) note(v reflect.Value, at position) {
 	t := target{name: at.name}
 	switch {
 	case credential.IsURL(at.name):
-		if t.value = credential.Origin(v.String()); t.value == "" && at.name != "proxy" {
+		t.value = credential.Origin(v.String())
+		if t.value == "" && at.name != "proxy" {
 			return
 		}
 	case at.name == "run", at.name == "params":
@@ -192,7 +194,8 @@ func (w *secretWalk) text(v reflect.Value, at position) {
 
 func (w *secretWalk) one(at slot, s string) string {
 	replaced, err := w.replace(at, s)
-	if w.err = errors.Join(w.err, err); err != nil {
+	w.err = errors.Join(w.err, err)
+	if err != nil {
 		return s
 	}
 	return replaced

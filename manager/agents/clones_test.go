@@ -36,7 +36,8 @@ func TestPoll_CloneLeavesRunsAlone(t *testing.T) {
 			t.Errorf("the original's result: %v", err)
 		}
 		time.Sleep(5 * time.Minute)
-		if clone.must(); len(w.restarts) != 2 {
+		clone.must()
+		if len(w.restarts) != 2 {
 			t.Errorf("the runs of an original that is gone stay open: %v", w.restarts)
 		}
 	})

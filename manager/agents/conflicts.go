@@ -14,7 +14,8 @@ const maxRechecks = 20
 
 // askAgain answers an agent's long poll, so that it sends its current addresses. The caller holds mu.
 func (s *session) askAgain() {
-	if s.told = false; s.here != nil {
+	s.told = false
+	if s.here != nil {
 		s.here.wake()
 	}
 }
@@ -32,7 +33,8 @@ func (l *List) recheckConflicts() {
 		for _, s := range sessions {
 			s.askAgain()
 		}
-		if left--; left == 0 {
+		left--
+		if left == 0 {
 			return
 		}
 	}

@@ -76,7 +76,8 @@ func TestTrialNamesRivalsUntilTheyLeave(t *testing.T) {
 		a.leave(false)
 		want(t, l.Status(w.enrolled)[0].Problem, "it has not reconnected yet: its connection was closed")
 		want(t, l.Monitored(private.Key{}).Presence("A").Doubt, "its connection was closed")
-		if o, _ = b.must(); o.Problem != "" {
+		o, _ = b.must()
+		if o.Problem != "" {
 			t.Error(o.Problem)
 		}
 	})

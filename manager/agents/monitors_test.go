@@ -25,7 +25,8 @@ func TestProd_FindsAHungAgent(t *testing.T) {
 		}
 		for _, connected := range []bool{true, false} {
 			time.Sleep(21 * time.Second)
-			if l.look(t.Context()); agents.Presence(node).Connected != connected {
+			l.look(t.Context())
+			if agents.Presence(node).Connected != connected {
 				t.Errorf("after %s, connected is %t", time.Since(start), !connected)
 			}
 		}

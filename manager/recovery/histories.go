@@ -39,7 +39,8 @@ func (f *Facts) twoHistories() Plan {
 		return p
 	}
 	if f.Lost && !f.Other.Answers && f.Status != nil {
-		if p = f.seize(Plan{Pattern: p.Pattern, Found: p.Found}); p.Steps != nil {
+		p = f.seize(Plan{Pattern: p.Pattern, Found: p.Found})
+		if p.Steps != nil {
 			p.Loss = fmt.Sprintf("what manager %s has recorded alone; start it afterwards and run futago recover there, which keeps that for futago replay", peer)
 		}
 		return p

@@ -45,7 +45,8 @@ func (h *host) moves() (list []move) {
 	}
 	old := h.node.Members[h.node.Member]
 	a := old
-	if a.Cluster = cmp.Or(h.o.Addresses.Cluster, a.Cluster); h.node.Member != futago.MemberW {
+	a.Cluster = cmp.Or(h.o.Addresses.Cluster, a.Cluster)
+	if h.node.Member != futago.MemberW {
 		a.API = cmp.Or(h.o.Addresses.API, a.API)
 	}
 	if a != old || h.o.Addresses != (cluster.Addresses{}) && h.was.Revision > old.Revision {

@@ -43,7 +43,8 @@ func (h *host) plan(ctx context.Context, f recovery.Facts) recovery.Plan {
 	for id := range h.node.Members {
 		members[id] = h.askFault(ctx, id)
 	}
-	if h.halted = members[f.Member].Halted; h.halted == nil {
+	h.halted = members[f.Member].Halted
+	if h.halted == nil {
 		return recovery.Diagnose(f)
 	}
 	return planSkip(f, h.halted, members)

@@ -67,7 +67,8 @@ func (p Probe) Query(ctx context.Context) (answers []string, _ error) {
 			answers = append(answers, format(a.Body))
 		}
 	}
-	if slices.Sort(answers); m.RCode != dnsmessage.RCodeSuccess || len(answers) == 0 {
+	slices.Sort(answers)
+	if m.RCode != dnsmessage.RCodeSuccess || len(answers) == 0 {
 		code := map[dnsmessage.RCode]string{0: "NODATA", 2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED"}[m.RCode]
 		return nil, futago.Errorf(futago.CodeNotFound, "name server %s returned %s for %s %s", p.Server, cmp.Or(code, m.RCode.String()), p.Type, p.Name)
 	}
@@ -93,7 +94,8 @@ func (p Probe) exchange(ctx context.Context, transport string, query []byte) ([]
 	}
 	_, err = c.Write(query)
 	for buf, n := make([]byte, 1500), 0; err == nil; {
-		if n, err = c.Read(buf); n >= 12 && slices.Equal(buf[:2], query[:2]) {
+		n, err = c.Read(buf)
+		if n >= 12 && slices.Equal(buf[:2], query[:2]) {
 			return buf[:n], nil
 		}
 	}

@@ -36,7 +36,8 @@ func (c *call) redirect(next *http.Request, before []*http.Request) error {
 	}
 	switch {
 	case strings.EqualFold(to.Hostname(), first.URL.Hostname()):
-		if c.elsewhere = ""; c.Header.Get("Host") != "" {
+		c.elsewhere = ""
+		if c.Header.Get("Host") != "" {
 			next.Host = first.Host
 		}
 	case !c.Follow || !named && next.Body != nil && next.ContentLength != 0:

@@ -15,7 +15,8 @@ func (p Probe) tryVersion4(ctx context.Context, f *Failure) (*Failure, bool) {
 	if p.Version != 0 || p.UDP || f.Version == 4 || ctx.Err() != nil {
 		return nil, false
 	}
-	if p.Version = 4; f.Stage == StageMount && f.Status != 0 {
+	p.Version = 4
+	if f.Stage == StageMount && f.Status != 0 {
 		return nil, p.look(ctx) == nil
 	}
 	if f.Program != programNFS {
@@ -58,7 +59,8 @@ func (p Probe) walkInSession(ctx context.Context, c *client, port uint16, minor 
 	one := func(op uint32, args encoder, n uint32) (encoder, *Failure) {
 		d, err := c.call(ctx, compound, append(encoder{}.numbers(0, minor, 1, op), args...))
 		f := &Failure{Stage: StageAttributes, Port: port, Version: 4}
-		if f.Status, f.Err = first(d, err); f.Status != 0 || f.Err != nil {
+		f.Status, f.Err = first(d, err)
+		if f.Status != 0 || f.Err != nil {
 			return nil, f
 		}
 		d.opaque()

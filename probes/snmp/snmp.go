@@ -180,7 +180,8 @@ func (c *session) walk(prefix string) (map[string]Variable, error) {
 	count, rows := c.bulkSize(), map[string]Variable{}
 	for last := strings.TrimSuffix(prefix, "."); len(rows) <= maxRows; {
 		list, worked, err := c.next(last, count)
-		if count = worked; len(list) == 0 {
+		count = worked
+		if len(list) == 0 {
 			return rows, err
 		}
 		for _, v := range list {

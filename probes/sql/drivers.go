@@ -47,7 +47,8 @@ func (p Probe) connector(ctx context.Context) (driver.Connector, error) {
 		return mysql.NewConnector(c)
 	case "sqlserver":
 		c, err := msdsn.Parse(u.String())
-		if c.Database, c.Password = p.Database, p.Password; p.TLS != nil {
+		c.Database, c.Password = p.Database, p.Password
+		if p.TLS != nil {
 			c.Encryption, c.TLSConfig = msdsn.EncryptionRequired, p.TLS.Clone()
 			c.TLSConfig.DynamicRecordSizingDisabled = true // one TLS record for each TDS packet
 		}

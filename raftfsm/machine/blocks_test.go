@@ -115,7 +115,8 @@ func (x *bothPaths) forward(slot, n int) {
 			x.framed += min(len(b.Block.Frame), 1)
 		}
 		want, got := x.old.apply(x.oldLog.add(old))[0].Batch, x.applyNew(b).Batch
-		if applied = got.Applied; got != want {
+		applied = got.Applied
+		if got != want {
 			x.Fatalf("got %+v, want %+v", got, want)
 		}
 	}
@@ -198,7 +199,8 @@ func (x *bothPaths) compare() {
 		for i, m := range []*member{x.old, x.busy} {
 			page, err := m.s.Events(ctx, q)
 			f, _ := store.NewFilter(futago.EventQuery{Text: q.Text}, nil)
-			if pages[i] = page.Events; err == nil {
+			pages[i] = page.Events
+			if err == nil {
 				err = m.s.Lookup(ctx, f, ids, func(e futago.Event) bool { pages[i] = append(pages[i], e); return true })
 			}
 			if err != nil {

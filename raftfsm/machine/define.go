@@ -42,7 +42,8 @@ func (t *transaction) defineParts(e *Entry, meta *command.Meta, d entry.Define, 
 		if !allowed {
 			return futago.Errorf(futago.CodeInvalid, "part %d is not a definition", i), nil
 		}
-		if *p.Header() = *meta; last == nil {
+		*p.Header() = *meta
+		if last == nil {
 			if refused, err := t.perform(e, p, res); refused != nil || err != nil {
 				return refused, err
 			}

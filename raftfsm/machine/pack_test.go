@@ -82,7 +82,8 @@ func TestPack_Random(t *testing.T) {
 		g.site()
 		g.nodes = 1
 		for range g.draw("steps", 1, 30) {
-			if g.step(); g.draw("runs", 0, 1) == 1 {
+			g.step()
+			if g.draw("runs", 0, 1) == 1 {
 				g.run(g.devices[0])
 				g.run(g.devices[0])
 			}

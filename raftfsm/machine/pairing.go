@@ -63,7 +63,8 @@ func (t *transaction) beginPairing(b *command.TrapBatch) {
 			framed++
 		}
 	}
-	if p.chunk = nil; framed > 0 {
+	p.chunk = nil
+	if framed > 0 {
 		p.chunk = t.tx.Chunk(private.Key{}, block.Frame, framed)
 		t.m.buf = appendBytes(append(t.m.buf, decidedFrame), block.Frame)
 	}
@@ -156,7 +157,8 @@ func (t *transaction) pair(x dedup.Copy, body pairedBody, rule dedup.RuleID) (v 
 
 func addReceipt(g *dedup.Group, c dedup.Copy, reason futago.Reason) dedup.Verdict {
 	s := c.Slot
-	if g.Count[s]++; g.Count[s] == 1 {
+	g.Count[s]++
+	if g.Count[s] == 1 {
 		g.First[s], g.Last[s] = c.At, c.At
 	}
 	g.First[s], g.Last[s] = min(g.First[s], c.At), max(g.Last[s], c.At)

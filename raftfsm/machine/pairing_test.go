@@ -54,7 +54,8 @@ func (l *deliveryLog) deliver(list ...delivery) (entries []Entry) {
 	for slot, member := range []futago.MemberID{futago.MemberA, futago.MemberB} {
 		b := testBatch(member, l.sent[slot]+1)
 		for _, d := range list {
-			if b.Watermark = sentAt(d.seconds).UnixNano(); !strings.Contains(d.to, string(member)) {
+			b.Watermark = sentAt(d.seconds).UnixNano()
+			if !strings.Contains(d.to, string(member)) {
 				continue
 			}
 			trap, key := syslog.Decode(&futago.Received{At: b.Watermark, Source: netip.AddrPortFrom(l.sources[slot], 514), Raw: []byte(d.text)}, nil)
@@ -203,7 +204,8 @@ func TestPairing_Backlog(t *testing.T) {
 		t.Fatalf("%+v, receipts %+v, %v", m.Stats(), e.Receipts, err)
 	}
 	m.apply(l.deliver(delivery{seconds: 26 * hour})...)
-	if m.apply(l.deliver(delivery{26 * hour, "b", queue[0].text})...); m.Stats().Events != 1 {
+	m.apply(l.deliver(delivery{26 * hour, "b", queue[0].text})...)
+	if m.Stats().Events != 1 {
 		t.Error("the backlog was not pruned")
 	}
 }

@@ -30,7 +30,8 @@ func (m *Machine) applyIsolating(ctx context.Context, entries []Entry) ([]Result
 	}
 	for i := range entries {
 		one, err := m.applyRecovering(ctx, entries[i:i+1])
-		if results = append(results, one...); err != nil {
+		results = append(results, one...)
+		if err != nil {
 			return results, err
 		}
 	}

@@ -115,7 +115,8 @@ func (s *wideSite) defineMany(n int, part func(name string) command.Proposal) {
 		if err != nil {
 			s.t.Fatal(err)
 		}
-		if d.Parts = append(d.Parts, b); len(d.Parts) == definitionsPerFile || i == n-1 {
+		d.Parts = append(d.Parts, b)
+		if len(d.Parts) == definitionsPerFile || i == n-1 {
 			s.do(command.Of(d))
 			d.Parts = nil
 		}

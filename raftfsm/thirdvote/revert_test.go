@@ -67,7 +67,8 @@ func TestRule_R11_Overridden(t *testing.T) {
 	for _, seize := range []bool{false, true} {
 		c, key := revertB(t, true)
 		b := c.nodes["b"]
-		if b.revert.NoFloor = !seize; seize {
+		b.revert.NoFloor = !seize
+		if seize {
 			if _, err := Seize(t.Context(), b.client, 0, b.file(), b.id, b.identity, b.logs); err != nil {
 				t.Fatal(err)
 			}

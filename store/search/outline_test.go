@@ -53,7 +53,8 @@ func addChunk(t testing.TB, s *store.Store, rows []store.EventRow) {
 func burst(first uint64, n int) (rows []store.EventRow, docs []doc) {
 	for id := first; len(rows) < n; id++ {
 		row, trap := event(id)
-		if row.At = base + int64(id/5*5)*int64(time.Second) + int64(id%5)*int64(300*time.Millisecond); id%7 == 0 {
+		row.At = base + int64(id/5*5)*int64(time.Second) + int64(id%5)*int64(300*time.Millisecond)
+		if id%7 == 0 {
 			trap.Host = []string{"192.0.0.3", "192.0.1.77"}[id%2]
 			row.Trap = command.AppendTrap(nil, &trap)
 		}
@@ -72,7 +73,8 @@ func mixedHistory(t *testing.T) (x *Index, docs []doc) {
 	packSome(t, s, 7)
 	for i := range 10 {
 		rows, more := burst(docs[len(docs)-1].row.ID+1, 300)
-		if docs = append(docs, more...); i%3 == 0 {
+		docs = append(docs, more...)
+		if i%3 == 0 {
 			commit(t, s, func(tx *store.Tx) error { return tx.InsertEvents(rows) })
 		} else {
 			addChunk(t, s, rows)
@@ -108,11 +110,13 @@ func outlinesOf(ctx context.Context, t rapid.TB, x *Index, q futago.EventQuery) 
 			t.Fatal(err)
 		}
 		for _, e := range p.Events {
-			if list = append(list, point{e.ID, e.At.Unix(), e.Trap.Severity}); e.Trap.Message != "" {
+			list = append(list, point{e.ID, e.At.Unix(), e.Trap.Severity})
+			if e.Trap.Message != "" {
 				read++
 			}
 		}
-		if q.Before = p.Next; p.Next == 0 {
+		q.Before = p.Next
+		if p.Next == 0 {
 			return list, read
 		}
 	}

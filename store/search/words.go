@@ -63,7 +63,8 @@ func (f *wordFilter) first(s string, part uint64) bool {
 // addTrap adds the words of the event with an offset. No token spans a space, and most of what
 // lies between spaces is in the group already.
 func (f *wordFilter) addTrap(off uint16, t *futago.Trap) {
-	if f.group = uint64(off >> groupShift); f.filters[f.group] == nil {
+	f.group = uint64(off >> groupShift)
+	if f.filters[f.group] == nil {
 		f.filters[f.group], f.emit = new([maxPages]groupPage), f.add
 	}
 	for f.part.Message = range strings.SplitSeq(t.Message, " ") {

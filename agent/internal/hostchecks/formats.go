@@ -12,7 +12,8 @@ import (
 // parseValues reads lines of name,value.
 func parseValues(text string) (r monitoring.Result, _ error) {
 	for n, line := range strings.Split(text, "\n") {
-		if line = strings.TrimSpace(line); line == "" {
+		line = strings.TrimSpace(line)
+		if line == "" {
 			continue
 		}
 		comma := strings.LastIndexByte(line, ',')

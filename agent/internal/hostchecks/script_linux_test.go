@@ -18,7 +18,8 @@ func TestFormatNumber(t *testing.T) {
 	} {
 		got := "" // no data
 		if r, err := command(&monitoring.Command{Run: []string{"sh", "-c", script}, Format: "number"}, "")(t.Context()); err == nil {
-			if got = string(r[0].Outcome); got == "" {
+			got = string(r[0].Outcome)
+			if got == "" {
 				got = fmt.Sprint(r[0].Values[0].Value)
 			}
 		}

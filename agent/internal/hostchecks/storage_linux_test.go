@@ -42,7 +42,8 @@ func BenchmarkStoredSize(b *testing.B) {
 	}
 	b.ReportMetric(0, "ns/op")
 	b.ReportMetric(float64(len(series)), "series")
-	if b.ReportMetric(bytes/count, "bytes/sample"); bytes > 2*count {
+	b.ReportMetric(bytes/count, "bytes/sample")
+	if bytes > 2*count {
 		b.Errorf("%.2f bytes a sample; the target is 2", bytes/count)
 	}
 }

@@ -79,7 +79,8 @@ func (r *Reader) Read(ctx context.Context, before State, now time.Time) (Batch, 
 	}
 	b := Batch{State: State{Changed: before.Changed}}
 	for _, c := range identify(files, before.Cursors) {
-		if c.Missing = cmp.Or(c.Missing, now); now.Sub(c.Missing) < remember && len(b.State.Cursors) < maxFiles {
+		c.Missing = cmp.Or(c.Missing, now)
+		if now.Sub(c.Missing) < remember && len(b.State.Cursors) < maxFiles {
 			b.State.Cursors = append(b.State.Cursors, c)
 		}
 	}
@@ -106,7 +107,8 @@ func (r *Reader) Read(ctx context.Context, before State, now time.Time) (Batch, 
 
 func (r *Reader) advance(search *compiled.Search, f *file, now time.Time, b *Batch) error {
 	c := f.cursor
-	if c.Name, c.Missing = f.name, (time.Time{}); c.Stamp != f.Stamp {
+	c.Name, c.Missing = f.name, (time.Time{})
+	if c.Stamp != f.Stamp {
 		c.Stamp, c.Grown, c.Done = f.Stamp, now, false
 	}
 	if c.Done || b.More {
@@ -207,7 +209,8 @@ func (r *Reader) Preview(ctx context.Context) (b Batch, _ error) {
 	search := compiled.NewSearch(ctx)
 	files, err := list(r.log.Path, nil)
 	files = slices.DeleteFunc(files, func(f *file) bool { return f.role != current })
-	if b.Files = len(files); b.Files == 0 {
+	b.Files = len(files)
+	if b.Files == 0 {
 		return b, err
 	}
 	for _, f := range files {

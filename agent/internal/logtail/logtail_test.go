@@ -38,7 +38,8 @@ func newRig(t *testing.T, l monitoring.Log) *rig {
 }
 
 func (r *rig) must(err error) {
-	if r.Helper(); err != nil {
+	r.Helper()
+	if err != nil {
 		r.Fatal(err)
 	}
 }

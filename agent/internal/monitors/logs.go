@@ -36,14 +36,16 @@ func (w *worker) tail(life context.Context) monitoring.Checker {
 					return monitoring.Unknown("log records cannot be stored: " + err.Error())
 				}
 			}
-			if state = b.State; b.More && ctx.Err() == nil {
+			state = b.State
+			if b.More && ctx.Err() == nil {
 				continue
 			}
 			if b.More && failed == nil {
 				return monitoring.Unknown("the check timed out before the end of the log; the next one continues")
 			}
 			rotating := found && b.Files == 0
-			if found = b.Files > 0; rotating {
+			found = b.Files > 0
+			if rotating {
 				return monitoring.Result{{Outcome: monitoring.Pending}}
 			}
 			return logResult(w.Check.Log, b, failed)

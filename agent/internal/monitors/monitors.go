@@ -57,7 +57,8 @@ type Monitors struct {
 func New(dir string, managers Managers, warn func(what string, err error)) *Monitors {
 	m := &Monitors{path: filepath.Join(dir, "monitors.db"), managers: managers, warn: warn, outdated: make(chan struct{}, 1)}
 	// No leader has this revision, so a stored plan is checked even if the first poll precedes Run.
-	if m.revision.Store(new("")); m.stored() {
+	m.revision.Store(new(""))
+	if m.stored() {
 		m.revision.Store(new("loading"))
 	}
 	return m
@@ -102,7 +103,8 @@ func (m *Monitors) Run(ctx context.Context) {
 	for _, w := range m.workers {
 		w.stop()
 	}
-	if m.tasks.Wait(); m.outbox != nil {
+	m.tasks.Wait()
+	if m.outbox != nil {
 		_ = m.outbox.db.Close() // everything is committed
 	}
 }
@@ -140,7 +142,8 @@ func (m *Monitors) fetch(ctx context.Context) error {
 	requested := map[string]bool{}
 	m.relay.setProfiles(plan.Profiles)
 	answered := func(a monitoring.Assignment) bool {
-		if requested[a.Request] = true; a.Request != "" && !m.requested[a.Request] {
+		requested[a.Request] = true
+		if a.Request != "" && !m.requested[a.Request] {
 			m.tasks.Go(func() { m.answer(ctx, &a) })
 		}
 		return a.Request != ""
@@ -197,7 +200,8 @@ func (m *Monitors) deliver(ctx context.Context) {
 			}
 		}
 		if err == nil && len(r.Entries) > 0 {
-			if accepted, err = r, m.outbox.remove(r); err == nil {
+			accepted, err = r, m.outbox.remove(r)
+			if err == nil {
 				accepted = monitoring.Report{}
 				continue
 			}

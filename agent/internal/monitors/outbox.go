@@ -73,7 +73,8 @@ func openOutbox(path string) (_ *outbox, plan monitoring.Plan, err error) {
 			}
 			size, c := 0, b.Cursor()
 			for k, v := c.First(); k != nil; k, v = c.Next() {
-				if size += len(v); !json.Valid(v) {
+				size += len(v)
+				if !json.Valid(v) {
 					return errDamaged
 				}
 			}
@@ -167,7 +168,8 @@ func (o *outbox) add(a *monitoring.Assignment, offsets *logtail.State, entries .
 			number, failed := b.NextSequence()
 			e.Stream, e.Number, e.Monitor, e.Node = o.stream, number, a.Monitor, a.Node
 			err = cmp.Or(err, failed, put(b, entryKey(number), e))
-			if size += len(b.Get(entryKey(number))); e.Bookmark != nil {
+			size += len(b.Get(entryKey(number)))
+			if e.Bookmark != nil {
 				err = cmp.Or(err, tx.Bucket(offsetsBucket).Put([]byte(nameOf(a)+bookmarkSuffix), e.Bookmark))
 			}
 		}
@@ -192,7 +194,8 @@ func (o *outbox) oldest() (r monitoring.Report, err error) {
 			if err := json.Unmarshal(v, &e); err != nil {
 				return err
 			}
-			if size += len(v); len(r.Entries) > 0 && (size > maxReport || e.Stream != r.Entries[0].Stream) {
+			size += len(v)
+			if len(r.Entries) > 0 && (size > maxReport || e.Stream != r.Entries[0].Stream) {
 				break
 			}
 			r.Entries = append(r.Entries, e)

@@ -76,7 +76,8 @@ func (h *Host) reconcile(ctx context.Context) (report lb.Report) {
 		in := lb.Inspection{Target: r.Target, Request: r.Request}
 		if r.Setup {
 			for _, s := range settingsOf(&r) {
-				if wanted[s] = true; in.SetupError != "" {
+				wanted[s] = true
+				if in.SetupError != "" {
 					continue
 				}
 				if err := h.apply(ctx, s); err != nil {

@@ -51,7 +51,8 @@ func findInstallation(ctx context.Context, id process.ID) (_ *installation, err 
 		if unit := filepath.Base(strings.TrimSpace(line)); strings.HasSuffix(unit, ".service") {
 			out, _ := exec.CommandContext(ctx, "systemctl", "show", "--property=MainPID,KillMode", unit).Output() // it may be a container's
 			if properties := strings.Fields(string(out)); slices.Contains(properties, fmt.Sprint("MainPID=", id.PID)) {
-				if i.unit = unit; !slices.Contains(properties, "KillMode=process") || os.Geteuid() != 0 {
+				i.unit = unit
+				if !slices.Contains(properties, "KillMode=process") || os.Geteuid() != 0 {
 					return nil, declinedError("to restart " + unit + " and keep its jobs, it needs root and KillMode=process")
 				}
 				return i, nil

@@ -154,7 +154,8 @@ func restart(ctx context.Context, host *installation, dir string, limit time.Dur
 	for end := time.Now().Add(limit); ; time.Sleep(statusGap) {
 		s, running, _ := agent.ReadStatus(dir)
 		if running && s.Instance != old.Instance && s.Error == "" && len(s.Facilities) > 0 {
-			if time.Sleep(steady); s.Process.Alive() {
+			time.Sleep(steady)
+			if s.Process.Alive() {
 				return s, nil
 			}
 		}

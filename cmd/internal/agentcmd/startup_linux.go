@@ -32,7 +32,8 @@ func cleanMappings(smaps string) (list []mapping) {
 			_, err := fmt.Sscanf(f[0], "%x-%x", &current.start, &current.end)
 			readOnly = err == nil && len(f) > 5 && f[5][0] == '/' && strings.HasPrefix(f[1], "r-")
 		case readOnly && (f[0] == "Anonymous:" || f[0] == "Swap:"):
-			if readOnly = f[1] == "0"; readOnly && f[0] == "Swap:" {
+			readOnly = f[1] == "0"
+			if readOnly && f[0] == "Swap:" {
 				list = append(list, current)
 			}
 		}

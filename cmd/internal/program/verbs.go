@@ -59,7 +59,8 @@ func (l Line) unknownVerb(err error) (noun *kong.Node, verb string) {
 	if !ok || e.Context.Selected() == nil {
 		return nil, ""
 	}
-	if noun = e.Context.Selected(); noun.Parent.DefaultCmd == noun {
+	noun = e.Context.Selected()
+	if noun.Parent.DefaultCmd == noun {
 		noun = noun.Parent
 	}
 	named := func(n *kong.Node, word string) bool { return n.Name == word || slices.Contains(n.Aliases, word) }

@@ -66,7 +66,8 @@ func AdoptTunnels(wanted func(Connection) bool) error {
 	var batch []Connection
 	lines := bufio.NewScanner(table)
 	for more, sent := true, 0; more; {
-		if more = lines.Scan(); more {
+		more = lines.Scan()
+		if more {
 			if c, ok := parseConnection(lines.Text()); ok && wanted(c) {
 				batch = append(batch, c)
 			}
@@ -75,7 +76,8 @@ func AdoptTunnels(wanted func(Connection) bool) error {
 			if _, err := socket.WriteTo(message(settings.ID, batch), &net.UDPAddr{IP: net.IPv4(224, 0, 0, 81), Port: 8848}); err != nil {
 				return err
 			}
-			if batch, sent = batch[:0], sent+1; sent%32 == 0 {
+			batch, sent = batch[:0], sent+1
+			if sent%32 == 0 {
 				time.Sleep(time.Millisecond) // the receiver's buffer holds about 90 messages
 			}
 		}

@@ -203,7 +203,8 @@ func TestRemovedServerKeepsConnections(t *testing.T) {
 	d.orders.Members = nil
 	d.want("leaving:0")
 	d.now = d.now.Add(leaveTime)
-	if d.want(""); len(d.pool.servers) > 0 {
+	d.want("")
+	if len(d.pool.servers) > 0 {
 		t.Errorf("the pool remembers %v", d.pool.servers)
 	}
 }

@@ -17,7 +17,8 @@ var logged = regexp.MustCompile(`(?m)^ {4}\S+\.go:\d+: (.*)$(\n {8})?`)
 func skipReason(output string) string {
 	var single, last string
 	for _, m := range logged.FindAllStringSubmatch(output, -1) {
-		if last = m[1]; m[2] == "" && last != "" {
+		last = m[1]
+		if m[2] == "" && last != "" {
 			single = last
 		}
 	}

@@ -149,7 +149,8 @@ func (b *BMC) Power(on bool) {
 	case !on && !b.off:
 		err = errors.Join(h.PowerOff(), os.WriteFile(b.path("off"), nil, 0o600))
 	}
-	if b.off = !on; err != nil {
+	b.off = !on
+	if err != nil {
 		b.rig.TB.Error(err)
 	}
 }

@@ -35,7 +35,8 @@ func BenchmarkChecks(b *testing.B) {
 }
 
 func must(b *testing.B, err error) {
-	if b.Helper(); err != nil {
+	b.Helper()
+	if err != nil {
 		b.Fatal(err)
 	}
 }
@@ -80,7 +81,8 @@ func (t *target) measure(b *testing.B, trees map[string]int) (perCheck float64) 
 	b.ReportMetric(0, "ns/op")
 	b.ReportMetric(perCheck, "total-µs/check")
 	rate := checks / window.Minutes()
-	if b.ReportMetric(rate, "checks/min"); rate < 0.95*nodes*ports {
+	b.ReportMetric(rate, "checks/min")
+	if rate < 0.95*nodes*ports {
 		b.Errorf("only %.0f checks a minute arrived", rate)
 	}
 	return perCheck

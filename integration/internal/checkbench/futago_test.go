@@ -77,7 +77,8 @@ func benchFutago(b *testing.B, t *target) float64 {
 	perCheck := t.measure(b, trees)
 	lateness, megabytes := leaderMetrics(b, socketOf(p, "a"), 0.95*nodes*ports)
 	b.ReportMetric(lateness*1000, "p99-late-ms")
-	if b.ReportMetric(megabytes, "leader-MB"); lateness > 1 || megabytes >= 500 {
+	b.ReportMetric(megabytes, "leader-MB")
+	if lateness > 1 || megabytes >= 500 {
 		b.Errorf("p99 lateness is %g s and the leader uses %.0f MB; the targets are 1 s and 500 MB", lateness, megabytes)
 	}
 	return perCheck

@@ -27,7 +27,8 @@ func TestAllKinds(t *testing.T) {
 }
 
 func TestEachKind(t *testing.T) {
-	if tier.Lab(t); !*alone {
+	tier.Lab(t)
+	if !*alone {
 		t.Skip("needs -alone")
 	}
 	for _, k := range kinds.All {
@@ -50,7 +51,8 @@ type filler struct {
 
 func (f *filler) step(t *testing.T, c *cluster) (done bool) {
 	t.Helper()
-	if f.refusal = c.send(t, f.model, f.name, f.sent, f.batch, false); f.refusal != nil {
+	f.refusal = c.send(t, f.model, f.name, f.sent, f.batch, false)
+	if f.refusal != nil {
 		f.batch /= 8
 		return f.batch == 0
 	}
@@ -90,7 +92,8 @@ func survive(t *testing.T, list ...resource.Kind) {
 		f.cost, f.size = c.cost(t, f.model)
 		if r, own := routes[f.kind]; f.named && (!own || r.wrap != "") {
 			share := int(before.Budget.Memory.Limit / int64(max(len(fillers), 8)) / f.cost)
-			if f.batch = max(1, min(share, f.kind.Describe().Limit/8, (2<<20)/f.size)); f.kind != kinds.Nodes {
+			f.batch = max(1, min(share, f.kind.Describe().Limit/8, (2<<20)/f.size))
+			if f.kind != kinds.Nodes {
 				f.batch = min(f.batch, 1000)
 			}
 		}
@@ -128,7 +131,8 @@ func (c *cluster) awaitProbes(t *testing.T) {
 	for range 5 {
 		time.Sleep(700 * time.Millisecond)
 		took := c.probe(t)
-		if t.Logf("a trap was notified after %s", took); took > time.Second {
+		t.Logf("a trap was notified after %s", took)
+		if took > time.Second {
 			tier.Latef(t, "that is over a second")
 		}
 	}

@@ -173,7 +173,8 @@ func (e edit) apply() (undo func()) {
 	old, present := e.in[e.name]
 	e.in[e.name] = e.value
 	return func() {
-		if e.in[e.name] = old; !present {
+		e.in[e.name] = old
+		if !present {
 			delete(e.in, e.name)
 		}
 	}
@@ -191,7 +192,8 @@ func (g grower) edits(o object, t reflect.Type, key string) (list []edit) {
 			e := edit{o, name, v}
 			undo := e.apply()
 			valid := g.valid()
-			if undo(); !valid {
+			undo()
+			if !valid {
 				break
 			}
 			best = []edit{e}

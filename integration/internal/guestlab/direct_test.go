@@ -108,7 +108,8 @@ const domainXML = `<domain type='qemu'>
 
 // A vm resource starts a domain that has the printed devices, under a libvirt daemon of its own.
 func TestLibvirt(t *testing.T) {
-	if tier.Lab(t); !*long {
+	tier.Lab(t)
+	if !*long {
 		t.Skip("make test-guests runs it")
 	}
 	image, dir := buildImage(t), shortDir(t)
@@ -150,7 +151,8 @@ PATH=$PATH:/usr/sbin exec libvirtd --config "$0/libvirtd.conf"`, dir)
 	defer func() { must(t, r.Force(t.Context())) }()
 	must(t, r.Start(t.Context()))
 	d := listen(t, dir)
-	if d.load(process("httpd")); !d.current().KernelPath || !r.Find(t.Context()) || r.State().Problem != "" {
+	d.load(process("httpd"))
+	if !d.current().KernelPath || !r.Find(t.Context()) || r.State().Problem != "" {
 		t.Errorf("status %+v, resource %+v", d.current(), r.State())
 	}
 	stop := func(reason string) {

@@ -185,7 +185,8 @@ func (in *inside) run(args []string) (string, error) {
 		d, err := time.ParseDuration(arg)
 		n := 0
 		for start := time.Now(); time.Since(start) < d; n++ {
-			if unix.Getppid(); n%64 == 0 {
+			unix.Getppid()
+			if n%64 == 0 {
 				_, _, _ = unix.Syscall(unix.SYS_SCHED_YIELD, 0, 0, 0)
 			}
 		}

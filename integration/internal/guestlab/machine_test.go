@@ -65,7 +65,8 @@ func guestBinary(t testing.TB) string {
 }
 
 func buildImage(t testing.TB) vmimage.Image {
-	if tier.Lab(t); os.Geteuid() != 0 {
+	tier.Lab(t)
+	if os.Geteuid() != 0 {
 		t.Skip("needs root")
 	}
 	image, err := vm.Options{

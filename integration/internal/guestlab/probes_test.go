@@ -237,7 +237,8 @@ func (p *probed) exhaustion() {
 	must(p.t, absent(p.recorded(`do_mkdirat \(pid \d+\) path="/tmp/two" mode=448`), "filtered"))
 	p.do("release")
 	status := p.do("read /proc/" + p.do("pid futago-guest") + "/status")
-	if p.t.Logf("futago-guest has held %d kB", field(status, "VmHWM:")); field(status, "VmLck:") < field(status, "VmRSS:") || field(status, "VmHWM:") > 20<<10 {
+	p.t.Logf("futago-guest has held %d kB", field(status, "VmHWM:"))
+	if field(status, "VmLck:") < field(status, "VmRSS:") || field(status, "VmHWM:") > 20<<10 {
 		p.t.Errorf("futago-guest is not locked in memory, or exceeds 20 MB:\n%s", status)
 	}
 }

@@ -36,7 +36,8 @@ virtual_server 10.77.0.100 80 {
 // TestRemovalTime measures how long a killed real server stays in three tables at once.
 func TestRemovalTime(t *testing.T) {
 	n, _ := strconv.Atoi(os.Getenv("ROUNDS_INSIDE"))
-	if n = max(n, *rounds); n == 0 {
+	n = max(n, *rounds)
+	if n == 0 {
 		t.Skip("a measurement: make bench-lb")
 	}
 	if outside(t, []string{fmt.Sprint("ROUNDS_INSIDE=", n)}, "keepalived") {

@@ -75,7 +75,8 @@ func TestLoadBalancer(t *testing.T) {
 		s.Await(patience, "the server on "+host, func() error { return s.dial("c", "tcp", s.Lab.Host(host).AddrPort(80).String()).probe() })
 	}
 	for _, step := range []func(){s.diagnoses, s.forwards, s.followsHealth, s.drains, s.failsOver, s.shrinks} {
-		if step(); t.Failed() {
+		step()
+		if t.Failed() {
 			return
 		}
 	}
@@ -137,7 +138,8 @@ func (s *site) followsHealth() {
 	}
 	s.shows("the alerts", s.get(alerts), "real server 10.77.0.13:80 of web/dr is unhealthy", "virtual service web/sorry")
 	out, err := s.futago("lb", "status", "web/dr")
-	if s.must(err); !strings.Contains(out, "unhealthy") {
+	s.must(err)
+	if !strings.Contains(out, "unhealthy") {
 		s.t.Errorf("the status is\n%s", out)
 	}
 	s.step("the dead server has left\n" + out)

@@ -309,7 +309,8 @@ func (s *site) reaches(host, network, address, want string) {
 	got := map[string]int{}
 	for range 4 {
 		name := s.once(host, network, address)
-		if got[name]++; len(name) > 2 {
+		got[name]++
+		if len(name) > 2 {
 			break
 		}
 	}

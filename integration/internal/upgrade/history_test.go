@@ -129,7 +129,8 @@ func (s *site) history(m string) (count int, sum [32]byte) {
 			s.must(json.NewEncoder(h).Encode(e))
 			count++
 		}
-		if q.Before = page.Next; page.Next == 0 {
+		q.Before = page.Next
+		if page.Next == 0 {
 			return count, [32]byte(h.Sum(nil))
 		}
 	}

@@ -53,7 +53,8 @@ func (s *site) traps(m string) map[string]uint64 {
 				counts[string(mark)] += e.Count
 			}
 		}
-		if q.Before = page.Next; q.Before == 0 {
+		q.Before = page.Next
+		if q.Before == 0 {
 			return counts
 		}
 	}

@@ -84,7 +84,8 @@ func Add(ctx context.Context, r record.Reader, b *record.Batch, event uint64, e 
 	case e.Comment != "":
 		return futago.Errorf(futago.CodeInvalid, "event %d already has %d notes", event, maxEntries)
 	}
-	switch n.Event = event; e.Action {
+	n.Event = event
+	switch e.Action {
 	case Confirm:
 		n.ConfirmedBy = e.By
 	case Unconfirm:

@@ -28,7 +28,8 @@ func FuzzRule(f *testing.F) {
 		}
 		v := newView(&futago.Trap{Kind: futago.KindSyslog, Message: message}, names)
 		if groups, ok := r.event.match(&compiled.Allowance{}, "", v); ok {
-			if (variables{v, r.event, groups}).expand(template); len(filter.candidates(v)) == 0 {
+			(variables{v, r.event, groups}).expand(template)
+			if len(filter.candidates(v)) == 0 {
 				t.Error("the prefilter hides a match")
 			}
 		}

@@ -149,7 +149,8 @@ func newView(t *futago.Trap, names *mib.Table) view {
 	case t.Own != nil:
 		v.tag, v.text = t.Own.Topic, t.Own.Topic+": "+t.Message
 	case t.Custom != nil:
-		if v.tag = t.Custom.Key; !strings.HasPrefix(t.Message, v.tag+"=") { // an agent's log line
+		v.tag = t.Custom.Key
+		if !strings.HasPrefix(t.Message, v.tag+"=") { // an agent's log line
 			v.text = v.tag + ": " + t.Message
 		}
 	case t.SNMP != nil:
@@ -200,7 +201,8 @@ func (m *matcher) match(a *compiled.Allowance, rule string, v view) (groups []st
 		return nil, false
 	}
 	if m.pattern != nil {
-		if groups, _ = v.find(a, rule, m.Text, m.pattern); groups == nil {
+		groups, _ = v.find(a, rule, m.Text, m.pattern)
+		if groups == nil {
 			return nil, false
 		}
 	}

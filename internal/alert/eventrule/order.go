@@ -29,7 +29,8 @@ func (f *foldedHits) add(group alert.Subject, h Hit) {
 	if f.added%maxFolded == 0 {
 		g[0], g[1] = g[1], map[alert.Subject]map[string]Hit{}
 	}
-	if f.added++; g[1][group] == nil {
+	f.added++
+	if g[1][group] == nil {
 		g[1][group] = map[string]Hit{}
 	}
 	g[1][group][h.Key] = h
@@ -51,7 +52,8 @@ func (h Hit) clearsAll() bool { return h.clears && h.Key == "" }
 // Apply handles a hit and names its effect. In a storm an event can be repeated after a newer
 // one. Its hit is then applied again, so that the alert follows the last occurrence.
 func (s *State) Apply(h Hit) (effect string) {
-	if effect = s.apply(h); h.Priority == alert.Info {
+	effect = s.apply(h)
+	if h.Priority == alert.Info {
 		return effect
 	}
 	h.Again = false // applying it again is no further occurrence

@@ -88,7 +88,8 @@ func TestUpdateKeepsThePrefilterForOtherNodes(t *testing.T) {
 	if !before.rules[0].nodes["web"] || after.rules[0].nodes["web"] {
 		t.Error("the sets do not have their own nodes")
 	}
-	if c.Names = mib.NewTable(nil); must(after.Update(c)).filter == after.filter {
+	c.Names = mib.NewTable(nil)
+	if must(after.Update(c)).filter == after.filter {
 		t.Error("a change of MIBs kept the prefilter, which has their OIDs")
 	}
 }

@@ -27,7 +27,8 @@ func literalClauses(s string) (all []clause) {
 	b := compiled.AppendFolded(nil, s)
 	for i := 0; i < len(b); i += maxLiteral / 2 {
 		end := min(i+maxLiteral, len(b))
-		if all = append(all, clause{string(b[max(end-maxLiteral, 0):end])}); end == len(b) {
+		all = append(all, clause{string(b[max(end-maxLiteral, 0):end])})
+		if end == len(b) {
 			break
 		}
 	}

@@ -182,7 +182,8 @@ func TestPrefilterMissesNoMatch(t *testing.T) {
 		skipped += len(rules) - len(candidate)
 		for i, r := range set.rules {
 			if _, ok := r.event.match(&compiled.Allowance{}, "", v); ok {
-				if matches++; !candidate[i] {
+				matches++
+				if !candidate[i] {
 					t.Fatalf("%s is no candidate for %q", r.Event.Pattern, v.text)
 				}
 			}

@@ -194,7 +194,8 @@ func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 		h.Message = v.Message // it has kept its tag
 	}
 	if h.wins() {
-		if h.Priority = v.priority(r); r.Message != "" {
+		h.Priority = v.priority(r)
+		if r.Message != "" {
 			h.Message = v.expand(r.Message)
 		}
 		if r.Detail != "" {

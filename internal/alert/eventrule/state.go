@@ -148,14 +148,16 @@ func (s *State) setPriority(subject alert.Subject, p alert.Priority) (changed bo
 		return false
 	case p.Closes():
 		s.raised--
-		if delete(s.open[subject], key); len(s.open[subject]) == 0 {
+		delete(s.open[subject], key)
+		if len(s.open[subject]) == 0 {
 			delete(s.open, subject)
 		}
 		return true
 	case s.open[subject] == nil:
 		s.open[subject] = map[string]alert.Priority{}
 	}
-	if s.open[subject][key] = p; old == alert.OK {
+	s.open[subject][key] = p
+	if old == alert.OK {
 		s.raised++
 	}
 	return true
@@ -226,7 +228,8 @@ func (s *State) apply(h Hit) (effect string) {
 		}
 		t.Waiting, t.Overdue = h.at, false
 	case h.Priority == alert.OK:
-		if s.forget(h.Subject); h.clears && h.Key == "" {
+		s.forget(h.Subject)
+		if h.clears && h.Key == "" {
 			s.resolveAll(h.Signal)
 		}
 	case r.Count != nil:
@@ -257,7 +260,8 @@ func (s *State) Sweep(set *Set, now time.Time) {
 	}
 	for subject, t := range s.tallies {
 		if !t.needed(set.byName[subject.Name], now) && !set.suspended[subject.Name] && !s.Full() {
-			if s.forget(subject); t.Overdue {
+			s.forget(subject)
+			if t.Overdue {
 				s.emit(obsolete(subject))
 			}
 		}

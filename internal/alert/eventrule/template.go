@@ -119,7 +119,8 @@ func bindingAt(t *futago.SNMPFields, n int) string {
 		if b.OID == "1.3.6.1.2.1.1.3.0" || b.OID == "1.3.6.1.6.3.1.1.4.1.0" {
 			continue
 		}
-		if n--; n == 0 {
+		n--
+		if n == 0 {
 			return b.Value
 		}
 	}

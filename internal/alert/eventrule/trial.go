@@ -128,7 +128,8 @@ func (t *Trial) found(s alert.Signal, at time.Time, effect string) {
 
 // Report ends the trial. It is complete if every event up to now was added.
 func (t *Trial) Report(now time.Time, complete bool) Report {
-	if t.report.Complete = complete; complete {
+	t.report.Complete = complete
+	if complete {
 		t.advance(now)
 	}
 	return t.report

@@ -126,7 +126,8 @@ func (m *Mail) send(ctx context.Context, s *Sender, l *letter) error {
 	} else if m.User != "" {
 		attempt.options = append(attempt.options, mail.WithOpportunisticSMTPAuth(mail.SMTPAuthPlain, mail.SMTPAuthLogin, mail.SMTPAuthCramMD5))
 	}
-	if err = attempt.deliver(ctx); attempt.loginRefused {
+	err = attempt.deliver(ctx)
+	if attempt.loginRefused {
 		s.dropToken(l.channel)
 	}
 	return err

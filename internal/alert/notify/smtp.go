@@ -43,7 +43,8 @@ func (m *mailing) deliver(ctx context.Context) error {
 		// A server that hangs leaves time for the next.
 		share, cancel := context.WithTimeout(ctx, time.Until(deadline)/time.Duration(len(m.Servers)-i))
 		r := m.sendAroundStalls(share, m.Servers[i])
-		if cancel(); r.err != nil {
+		cancel()
+		if r.err != nil {
 			failure.Err = errors.Join(failure.Err, fmt.Errorf("%s: %w", m.Servers[i], r.err))
 			cause := cut(oneLine(m.letter.channel.masker().Err(r.err).Error()), maxServerError)
 			report = append(report, fmt.Sprintf("mail server %s failed: %s", m.Servers[i], cause))
@@ -54,7 +55,8 @@ func (m *mailing) deliver(ctx context.Context) error {
 		// If every recipient is refused, the cause is more likely the sender's set-up.
 		failure.Permanent, failure.Partial = failure.Permanent && r.contentRefused, r.recipientsRefused && len(m.done) > 0
 	}
-	if failure.Done = m.done; len(m.pending) == 0 {
+	failure.Done = m.done
+	if len(m.pending) == 0 {
 		return nil
 	}
 	return failure

@@ -83,7 +83,8 @@ func refusal(conn net.Conn) (err error) {
 
 func hostPort(address string) (host string, port int, err error) {
 	host, text, _ := net.SplitHostPort(address)
-	if port, _ = strconv.Atoi(text); host == "" || port < 1 || port > 65535 {
+	port, _ = strconv.Atoi(text)
+	if host == "" || port < 1 || port > 65535 {
 		return "", 0, fmt.Errorf("%q is not a valid host:port", address)
 	}
 	return host, port, nil

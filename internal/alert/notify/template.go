@@ -97,7 +97,8 @@ func templateFuncs() template.FuncMap {
 				return "", errTooLarge
 			}
 			s := f(args...)
-			if computed += len(s); len(s) > 16<<10 {
+			computed += len(s)
+			if len(s) > 16<<10 {
 				return "", errTooLarge
 			} else if computed > maxComputed {
 				return "", errTooMuch
@@ -166,7 +167,8 @@ func unbounded(list *parse.ListNode, inLoop bool) (found parse.Node) {
 		case *parse.WithNode:
 			branch = n.BranchNode
 		case *parse.RangeNode:
-			if branch = n.BranchNode; inLoop || len(n.Pipe.Cmds) != 1 || strings.TrimPrefix(n.Pipe.Cmds[0].String(), "$") != ".Alerts" {
+			branch = n.BranchNode
+			if inLoop || len(n.Pipe.Cmds) != 1 || strings.TrimPrefix(n.Pipe.Cmds[0].String(), "$") != ".Alerts" {
 				return n
 			}
 		}

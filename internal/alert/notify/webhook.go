@@ -61,7 +61,8 @@ func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
 	case pagerDuty:
 		return w.page(ctx, l)
 	case "teams":
-		if body, l.Text = fmt.Sprintf(teamsBody, ""), cut(l.Text, maxChatText); l.Alert.Link != "" {
+		body, l.Text = fmt.Sprintf(teamsBody, ""), cut(l.Text, maxChatText)
+		if l.Alert.Link != "" {
 			body = fmt.Sprintf(teamsBody, teamsLink)
 		}
 	case slack:

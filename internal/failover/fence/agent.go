@@ -97,7 +97,8 @@ func reason(output string) (last string) {
 		if _, message, found := strings.Cut(line, " ERROR: "); found {
 			line = message
 		}
-		if line = brief(line); line != "" && !strings.HasPrefix(line, "Please use '-h'") {
+		line = brief(line)
+		if line != "" && !strings.HasPrefix(line, "Please use '-h'") {
 			last = line
 		}
 	}

@@ -25,7 +25,8 @@ type Gauge struct {
 
 // Observe takes the bytes that are free beyond the reserve.
 func (g *Gauge) Observe(now time.Time, spare int64) {
-	if g.Low = spare < 0 || g.Low && spare < margin; g.Low {
+	g.Low = spare < 0 || g.Low && spare < margin
+	if g.Low {
 		g.lowAt = now
 	}
 	g.RecentlyLow, g.Days = now.Sub(g.lowAt) < recent, g.trend.Observe(now, spare)

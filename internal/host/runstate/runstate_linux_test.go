@@ -41,7 +41,8 @@ func TestPrioritize(t *testing.T) {
 		}
 	}
 	startAt(5)
-	if Prioritize(); nice(0) != 5 {
+	Prioritize()
+	if nice(0) != 5 {
 		t.Errorf("an operator's nice value 5 became %d", nice(0))
 	}
 	const want = daemonNice

@@ -60,7 +60,8 @@ func (l *list) add(name string, first time.Time, length int) error {
 	if first.Unix() <= 0 {
 		return nil // calendars start after 1970-01-01
 	}
-	if l.dates++; l.dates > maxDates {
+	l.dates++
+	if l.dates > maxDates {
 		return fmt.Errorf("the file has more than %d dates", maxDates)
 	}
 	days := first.Format(time.DateOnly)
@@ -165,8 +166,11 @@ func (l *list) addEvent(e event, year int) error {
 	}
 	if rule := e.value("RRULE"); rule == "" {
 		l.lastListed = max(l.lastListed, slices.MaxFunc(append(starts, extra...), time.Time.Compare).Add(max(length.D()-1, 0)).Year())
-	} else if starts, errStart = expand(rule, starts[0], year); errStart != nil {
-		return errStart
+	} else {
+		starts, errStart = expand(rule, starts[0], year)
+		if errStart != nil {
+			return errStart
+		}
 	}
 	for _, day := range append(starts, extra...) {
 		if !slices.ContainsFunc(except, day.Equal) {

@@ -141,7 +141,8 @@ func (p place) surroundings() (s surroundings) {
 		case *syntax.ParamExp:
 			s.expansion, s.arithmetic = true, s.arithmetic || n.Slice != nil || n.Index == p.path[i+1]
 		case *syntax.Redirect:
-			if s.document = n.Op == syntax.Hdoc || n.Op == syntax.DashHdoc; s.document {
+			s.document = n.Op == syntax.Hdoc || n.Op == syntax.DashHdoc
+			if s.document {
 				s.literal = n.Word == p.path[i+1] || n.Word.Lit() == "" || strings.Contains(n.Word.Lit(), `\`)
 			}
 		}

@@ -157,7 +157,8 @@ func parseLabels(l Labels, s string) (_ Labels, rest string, err error) {
 		} else if x.Name, s, err = parseQuoted(s); err != nil {
 			return l, s, err
 		}
-		switch s = skipBlanks(s); {
+		s = skipBlanks(s)
+		switch {
 		case x.Name == "":
 			return l, s, errors.New("a label name is missing")
 		case strings.HasPrefix(s, "="):
@@ -170,7 +171,8 @@ func parseLabels(l Labels, s string) (_ Labels, rest string, err error) {
 			return l, s, fmt.Errorf("label %.60q has no value", x.Name)
 		}
 		sorted, l = sorted && (len(l) == 0 || l[len(l)-1].Name < x.Name), append(l, x)
-		if s = skipBlanks(s); !strings.HasPrefix(s, ",") {
+		s = skipBlanks(s)
+		if !strings.HasPrefix(s, ",") {
 			break
 		}
 		s = skipBlanks(s[1:])

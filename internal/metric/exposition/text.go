@@ -19,10 +19,14 @@ func Parse(text, contentType string, visit func(*Sample) error) error {
 	var s Sample
 	for line := range strings.Lines(strings.TrimPrefix(text, "\uFEFF")) {
 		number++
-		if line = strings.Trim(line, " \t\r\n"); line == "" {
+		line = strings.Trim(line, " \t\r\n")
+		if line == "" {
 			continue
-		} else if ended = line == "# EOF"; line[0] == '#' {
-			continue
+		} else {
+			ended = line == "# EOF"
+			if line[0] == '#' {
+				continue
+			}
 		}
 		err := s.parse(line, open)
 		if err == nil {
@@ -74,7 +78,8 @@ func (s *Sample) parse(line string, open bool) (err error) {
 // parseTime reads seconds in OpenMetrics, and otherwise milliseconds.
 func (s *Sample) parseTime(stamp string, open bool) (err error) {
 	var seconds float64
-	switch s.Time, s.Timed = 0, stamp != ""; {
+	s.Time, s.Timed = 0, stamp != ""
+	switch {
 	case !s.Timed:
 	case open:
 		seconds, err = strconv.ParseFloat(stamp, 64)

@@ -229,7 +229,8 @@ func (s Source) serveSeries(w http.ResponseWriter, r *http.Request) error {
 	}
 	list := []labels.Labels{}
 	err := s.matching(r, func(l labels.Labels) error {
-		if list = append(list, l); len(list) > maxQuerySeries {
+		list = append(list, l)
+		if len(list) > maxQuerySeries {
 			return errTooManySeries
 		}
 		return nil

@@ -179,7 +179,8 @@ func (db *DB) view(ctx context.Context, series []samples.Series, from, to int64)
 // Points returns the samples of a series in some blocks, sorted by time.
 func (db *DB) Points(ctx context.Context, blocks []uint32, series uint32, limit int) (points []Point, err error) {
 	err = db.Chunks(ctx, blocks, series, func(data []byte) (err error) {
-		if points, err = decodeChunk(points, data); len(points) > limit {
+		points, err = decodeChunk(points, data)
+		if len(points) > limit {
 			return futago.Errorf(futago.CodeInvalid, "a series has more than %d samples in this range; shorten it or select hourly summaries", limit)
 		}
 		return err

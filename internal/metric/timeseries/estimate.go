@@ -34,7 +34,8 @@ type patternCost int64
 
 func (sum *patternCost) add(pattern string) error {
 	c, _ := compiled.Estimate("^(?s:" + pattern + ")$") // the engine reports syntax errors
-	if *sum += patternCost(c.Bytes + c.OnePass + c.Running); *sum > maxPatternMemory {
+	*sum += patternCost(c.Bytes + c.OnePass + c.Running)
+	if *sum > maxPatternMemory {
 		return futago.Errorf(futago.CodeInvalid, "the regular expressions of the query need more than %d MiB of memory", maxPatternMemory>>20)
 	}
 	// A list of names, as dashboards write it, is matched without a regular expression.
@@ -48,7 +49,8 @@ func (sum *patternCost) add(pattern string) error {
 func (sum *patternCost) addMatchers(query string) error {
 	var item parser.Item
 	for lexer, regular := parser.Lex(query), false; item.Typ != parser.EOF && item.Typ != parser.ERROR; {
-		if lexer.NextItem(&item); item.Typ == parser.STRING && regular {
+		lexer.NextItem(&item)
+		if item.Typ == parser.STRING && regular {
 			pattern, _ := strutil.Unquote(item.Val) // the parser reports it
 			if err := sum.add(pattern); err != nil {
 				return err

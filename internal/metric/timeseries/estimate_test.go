@@ -78,7 +78,8 @@ func TestQueriesShareTheirMemory(t *testing.T) {
 	if err := evaluate(t, memory, seed, 0); futago.CodeOf(err) != futago.CodeUnavailable {
 		t.Errorf("beside another query: %v", err)
 	}
-	if other.release(); evaluate(t, memory, seed, 0) != nil {
+	other.release()
+	if evaluate(t, memory, seed, 0) != nil {
 		t.Error("the memory was not released")
 	}
 }

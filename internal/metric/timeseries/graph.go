@@ -19,7 +19,8 @@ func (s Source) SeriesOf(ctx context.Context, node futago.FacilityID, since time
 		return nil, nil
 	}
 	err = s.DB.Series(ctx, samples.Filter{Node: node, Own: true, Since: since.UnixMilli()/Day - 1}, func(series samples.Series) error {
-		if list = append(list, series); len(list) > maxQuerySeries {
+		list = append(list, series)
+		if len(list) > maxQuerySeries {
 			return errTooManySeries
 		}
 		return nil

@@ -61,7 +61,8 @@ func (r *run) add(p Point) {
 	if cap(r.data)-len(r.data) < 8 && len(r.data) > 32 { // append would double it
 		r.data = append(make([]byte, 0, len(r.data)+len(r.data)/4+24), r.data...)
 	}
-	if r.bits = bits; r.repeats > 0 {
+	r.bits = bits
+	if r.repeats > 0 {
 		r.data, r.repeats = binary.AppendVarint(r.data, int64(r.repeats)<<2+recordRepeats), 0
 	}
 	if n, exact := scaled(p.V, 100); exact && shift == 0 {
@@ -78,7 +79,8 @@ func (h *Head) add(s Sample) {
 		h.series[s.Series], h.Bytes, h.count = r, h.Bytes+runBytes, h.count+1
 	}
 	before := cap(r.data)
-	if r.add(s.Point); h.Samples == 0 {
+	r.add(s.Point)
+	if h.Samples == 0 {
 		h.First, h.Last = s.T, s.T
 	}
 	h.First, h.Last = min(h.First, s.T), max(h.Last, s.T)

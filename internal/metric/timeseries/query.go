@@ -157,7 +157,8 @@ func (q *querier) find(ctx context.Context, hints *storage.SelectHints, matchers
 	var found []samples.Series
 	set := &seriesSet{failure: &q.failure}
 	err = q.each(ctx, sel, func(s samples.Series, l labels.Labels) error {
-		if q.selected++; q.selected > maxQuerySeries {
+		q.selected++
+		if q.selected > maxQuerySeries {
 			return errTooManySeries
 		}
 		id := s.ID
@@ -316,7 +317,8 @@ func (s Source) Instant(ctx context.Context, query string, at time.Time) (list [
 				if l.Name == labelName {
 					return
 				}
-				if all = append(all, exposition.Label{Name: l.Name, Value: l.Value}); l.Name != labelNode || s.Only == "" {
+				all = append(all, exposition.Label{Name: l.Name, Value: l.Value})
+				if l.Name != labelNode || s.Only == "" {
 					pairs = append(pairs, l.Name+"="+l.Value)
 				}
 			})

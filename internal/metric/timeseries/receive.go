@@ -69,7 +69,8 @@ func (d *writeDecoder) series(message []byte) error {
 	var invalid error
 	histogram := false
 	err := eachField(message, func(number protowire.Number, field []byte, _ uint64) error {
-		if histogram = histogram || number == 4; number != 1 {
+		histogram = histogram || number == 4
+		if number != 1 {
 			return nil
 		}
 		l, err := decodeLabel(field)
@@ -86,7 +87,8 @@ func (d *writeDecoder) series(message []byte) error {
 	if err != nil {
 		return err
 	}
-	if invalid = cmp.Or(invalid, s.Labels.Sort()); invalid == nil {
+	invalid = cmp.Or(invalid, s.Labels.Sort())
+	if invalid == nil {
 		err = eachField(message, func(number protowire.Number, field []byte, _ uint64) error {
 			if number != 2 || invalid != nil {
 				return nil //nolint:nilerr // only this series is refused, below
@@ -142,7 +144,8 @@ func eachField(b []byte, visit func(field protowire.Number, data []byte, n uint6
 		}
 		var data []byte
 		var n uint64
-		switch b = b[size:]; kind {
+		b = b[size:]
+		switch kind {
 		case protowire.BytesType:
 			data, size = protowire.ConsumeBytes(b)
 		case protowire.VarintType:

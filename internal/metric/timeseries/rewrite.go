@@ -27,7 +27,8 @@ func Adapt(query string) (Adapted, error) {
 	parser.Inspect(expr, func(node parser.Node, _ []parser.Node) error {
 		switch n := node.(type) {
 		case *parser.AggregateExpr:
-			if a.Labels = append(a.Labels, n.Grouping...); onlyInstance(n.Grouping) {
+			a.Labels = append(a.Labels, n.Grouping...)
+			if onlyInstance(n.Grouping) {
 				n.Grouping, changed = append(n.Grouping, labelNode), true
 			}
 		case *parser.BinaryExpr:

@@ -33,7 +33,8 @@ func (db *DB) cachedSeries(ctx context.Context, f samples.Filter, visit func(sam
 	var list []samples.Series
 	var version seriesVersion
 	err := db.current(ctx, func() {
-		if version = (seriesVersion{db.step, db.head.After, db.head.count}); version != db.selections.version {
+		version = (seriesVersion{db.step, db.head.After, db.head.count})
+		if version != db.selections.version {
 			db.selections = selections{version: version}
 		}
 		list = db.selections.lists[f]

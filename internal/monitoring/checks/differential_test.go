@@ -141,17 +141,20 @@ func TestSNMPAgreesWithSnmpwalk(t *testing.T) {
 		for _, m := range row.FindAllStringSubmatch(p.Run(walk(n, ifName)), -1) {
 			want = append(want, m[1]+" ok +"+m[2])
 		}
-		if slices.Sort(want); len(want) != 48 {
+		slices.Sort(want)
+		if len(want) != 48 {
 			t.Fatalf("snmpwalk read %q", want)
 		}
 		expectOn(t, n, "^"+strings.Join(want, "\n")+"$", "snmp: {walk: %s}", ifName)
-		if expectOn(t, n, "^unknown", "snmp: {walk: %s}", hrStorageSize); !succeeds(p, walk(n, hrStorageSize)) {
+		expectOn(t, n, "^unknown", "snmp: {walk: %s}", hrStorageSize)
+		if !succeeds(p, walk(n, hrStorageSize)) {
 			t.Error("snmpwalk fails on a missing OID")
 		}
 	}
 	silent := localNode()
 	silent.SNMP = &futago.SNMPAccess{Port: portOf(listenUDP(t).LocalAddr())}
-	if expectOn(t, silent, "^critical", "timeout: 1s, snmp: {walk: %s}", ifName); succeeds(p, walk(silent, ifName)) {
+	expectOn(t, silent, "^critical", "timeout: 1s, snmp: {walk: %s}", ifName)
+	if succeeds(p, walk(silent, ifName)) {
 		t.Error("snmpwalk reads a silent agent")
 	}
 }
@@ -168,7 +171,8 @@ func TestStartTLSAgreesWithOpenSSL(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := monitoringtest.NewPeer(t)
 			t.Parallel()
-			if p.Run(makeCertificate); c.protocol == "postgres" {
+			p.Run(makeCertificate)
+			if c.protocol == "postgres" {
 				p.Run("initdb -N data")
 			}
 			p.Serve(c.ready, c.serve)

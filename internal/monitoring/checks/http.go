@@ -92,15 +92,18 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 				return r
 			}
 			found, err := s.numbers(page)
-			if numbers = append(numbers, found...); err != nil {
+			numbers = append(numbers, found...)
+			if err != nil {
 				unread = append(unread, err.Error())
 			}
-			if status = res.Status; res.TLS != nil {
+			status = res.Status
+			if res.TLS != nil {
 				days = min(days, certificateDays(res.TLS))
 			}
 		}
 		item := latency(start).With("status", float64(status)).With("certificate_days", days)
-		if item.Message, item.Values = note, append(item.Values, numbers...); len(unread) > 0 {
+		item.Message, item.Values = note, append(item.Values, numbers...)
+		if len(unread) > 0 {
 			item.Outcome, item.Message = monitoring.Failed, strings.Join(unread, "; ")
 		}
 		return monitoring.Result{item}
@@ -188,7 +191,8 @@ func (s httpStep) prepare(vars monitoring.Variables, r *httpprobe.Request) (addr
 		err = cmp.Or(err, failed)
 		return text
 	}
-	if r.Method, r.Status = s.Method, s.Status; s.Body != "" {
+	r.Method, r.Status = s.Method, s.Status
+	if s.Body != "" {
 		r.Method = cmp.Or(s.Method, http.MethodPost)
 		r.Header.Set("Content-Type", form)
 	}

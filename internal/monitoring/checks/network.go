@@ -58,7 +58,8 @@ func ping(count int) addressCheck {
 			echoes.Go(func() {
 				time.Sleep(time.Duration(i) * gap)
 				start := time.Now()
-				if errs[i] = (icmp.Probe{Address: to.Addr()}).Look(ctx); errs[i] == nil {
+				errs[i] = (icmp.Probe{Address: to.Addr()}).Look(ctx)
+				if errs[i] == nil {
 					times[i] = time.Since(start)
 				}
 			})
@@ -86,7 +87,8 @@ func resolve(c *monitoring.DNS) addressCheck {
 		answers, err := dns.Probe{Server: to, Name: c.Name, Type: c.Type}.Query(ctx)
 		item := latency(start).With("answers", float64(len(answers)))
 		search := compiled.NewSearch(ctx)
-		if item.Message = strings.Join(answers, ", "); expect != nil && !slices.ContainsFunc(answers, func(a string) bool { return search.Match(expect, a) }) {
+		item.Message = strings.Join(answers, ", ")
+		if expect != nil && !slices.ContainsFunc(answers, func(a string) bool { return search.Match(expect, a) }) {
 			item.Outcome, item.Message = monitoring.Failed, fmt.Sprintf("no answer for %s matches %q: %s", c.Name, c.Expect, item.Message)
 		}
 		return monitoring.Result{item}.Searched(search), err

@@ -25,7 +25,8 @@ func newPrometheus(c *monitoring.Prometheus) monitoring.Checker {
 		return monitoring.Constant(err)
 	}
 	request := httpprobe.Request{Header: basicAuth(c.Login), Status: []int{200}, Read: maxExposition + 1}
-	if request.Header.Set("Accept", "text/plain;version=0.0.4"); c.Token != "" {
+	request.Header.Set("Accept", "text/plain;version=0.0.4")
+	if c.Token != "" {
 		request.Header.Set("Authorization", "Bearer "+string(c.Token))
 	}
 	var rates monitoring.Rates[float64]
@@ -36,7 +37,8 @@ func newPrometheus(c *monitoring.Prometheus) monitoring.Checker {
 		}
 		at := time.Now()
 		cpuqueue.Run(func() {
-			if r = monitoring.Unknown("the check timed out waiting for a CPU to parse the response"); ctx.Err() == nil {
+			r = monitoring.Unknown("the check timed out waiting for a CPU to parse the response")
+			if ctx.Err() == nil {
 				r = evaluateSeries(c, res.Body, &rates, at)
 			}
 		})
@@ -72,7 +74,8 @@ func parseSeries(body []byte, metric string) (series []exposition.Sample, counte
 	var wanted strings.Builder
 	counterType := []byte("# TYPE " + metric + " counter")
 	for line := range bytes.Lines(body) {
-		if line = bytes.TrimSpace(line); bytes.HasPrefix(line, []byte(metric)) {
+		line = bytes.TrimSpace(line)
+		if bytes.HasPrefix(line, []byte(metric)) {
 			wanted.Write(line)
 		}
 		counter = counter || bytes.Equal(line, counterType)

@@ -30,7 +30,8 @@ type scraper struct {
 
 func newScrape(c *monitoring.Scrape, n *futago.Node) monitoring.Checker {
 	s := scraper{Scrape: c, keep: c.Keep.Regexp(), drop: c.Drop.Regexp(), request: httpprobe.Request{Header: basicAuth(c.Login), Status: []int{200}, Read: maxScrape}}
-	if s.request.Header.Set("Accept", exposition.Accept); c.Token != "" {
+	s.request.Header.Set("Accept", exposition.Accept)
+	if c.Token != "" {
 		s.request.Header.Set("Authorization", "Bearer "+string(c.Token))
 	}
 	_, err := c.Target("", n)
@@ -65,7 +66,8 @@ func (s scraper) check(ctx context.Context) monitoring.Result {
 		found.Series = nil
 		return monitoring.Result{{Outcome: monitoring.Failed, Message: err.Error(), Samples: found}}
 	}
-	if item = item.With("samples", float64(found.Kept)); found.Kept == 0 {
+	item = item.With("samples", float64(found.Kept))
+	if found.Kept == 0 {
 		item.Outcome, item.Empty, item.Message = monitoring.NoData, true, s.URL+" has no samples, or keep and drop leave none; allow_empty makes that healthy"
 	}
 	item.Samples = found
@@ -86,7 +88,8 @@ func (s scraper) read(ctx context.Context, body []byte, page webpage.Page, found
 	if err != nil {
 		return fmt.Errorf("the response of %s is not in Prometheus's text format: %w", s.URL, err)
 	}
-	if found.Scraped = p.Count; s.keep != nil || s.drop != nil {
+	found.Scraped = p.Count
+	if s.keep != nil || s.drop != nil {
 		if p, err = s.filter(ctx, p.Packed); err != nil {
 			return err
 		}

@@ -185,7 +185,8 @@ func (s *snmpCheck) rate(row snmpRow, key string, columns ...string) float64 {
 
 func (s *snmpCheck) variable(search *compiled.Search, row snmpRow, column string) monitoring.Item {
 	item := textItem(search, row.text(column), s.pattern)
-	if item.Key = cmp.Or(row.text(s.Labels), row.index); row.Reading[column][row.index].CounterBits > 0 {
+	item.Key = cmp.Or(row.text(s.Labels), row.index)
+	if row.Reading[column][row.index].CounterBits > 0 {
 		return item.WithRate("value", s.rate(row, item.Key, column))
 	}
 	return item.With("value", row.number(column))

@@ -102,7 +102,8 @@ func (d *fakeDevice) serve(t *testing.T) *futago.Node {
 			}
 			p.Variables, p.PDUType = d.answer(p), gosnmp.GetResponse
 			if d.most > 0 && len(p.Variables) > d.most {
-				if p.Variables, p.Error = nil, gosnmp.TooBig; d.drop {
+				p.Variables, p.Error = nil, gosnmp.TooBig
+				if d.drop {
 					continue
 				}
 			}
@@ -111,7 +112,8 @@ func (d *fakeDevice) serve(t *testing.T) *futago.Node {
 		}
 	}()
 	n := localNode()
-	if n.SNMP = (&futago.SNMPAccess{Port: portOf(in.LocalAddr())}); d.drop {
+	n.SNMP = (&futago.SNMPAccess{Port: portOf(in.LocalAddr())})
+	if d.drop {
 		n.SNMP.Timeout, n.SNMP.Retries = futago.Duration(50*time.Millisecond), 10
 	}
 	return n

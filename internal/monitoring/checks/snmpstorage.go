@@ -46,8 +46,11 @@ func diskSpaces(reading snmp.Reading) map[string]diskSpace {
 		used := (row.number(dskUsedHigh)*(1<<32) + row.blocks(dskUsedLow)) * 1024
 		if kib := row.number(dskAvailHigh)*(1<<32) + row.blocks(dskAvailLow); kib >= 0 {
 			spaces[path.Text] = diskSpace{kib * 1024, used}
-		} else if kib = row.number(dskAvail); kib >= 0 && kib < math.MaxInt32 { // it saturates at 2 TiB
-			spaces[path.Text] = diskSpace{kib * 1024, used}
+		} else {
+			kib = row.number(dskAvail)
+			if kib >= 0 && kib < math.MaxInt32 { // it saturates at 2 TiB
+				spaces[path.Text] = diskSpace{kib * 1024, used}
+			}
 		}
 	}
 	return spaces

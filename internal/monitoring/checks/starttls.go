@@ -130,7 +130,8 @@ func readBER(r io.Reader) ([]byte, error) {
 		}
 		size = 0
 		for _, d := range digits {
-			if size = size<<8 | int(d); size > maxDialogue {
+			size = size<<8 | int(d)
+			if size > maxDialogue {
 				return nil, errNoTLS
 			}
 		}

@@ -130,7 +130,8 @@ func wqlResult(search *compiled.Search, c *monitoring.WQL, expect map[string]*co
 	}
 	r, booleans := make(monitoring.Result, len(objects)), map[string]string{"true": "1", "false": "0"}
 	for i, o := range objects {
-		if r[i].Key = property(o, c.Key); c.Key != "" && r[i].Key == "" {
+		r[i].Key = property(o, c.Key)
+		if c.Key != "" && r[i].Key == "" {
 			return monitoring.Unknown(fmt.Sprintf("an instance has no property %q", c.Key))
 		}
 		for _, p := range o { // an array repeats its name

@@ -69,7 +69,8 @@ func (c *Client) post(ctx context.Context, s *Server, header http.Header, body [
 		return 0, err
 	}
 	req.Header = header
-	if req.Header.Set("User-Agent", "Futago/"+version.Number); s.User != "" || s.Password != "" {
+	req.Header.Set("User-Agent", "Futago/"+version.Number)
+	if s.User != "" || s.Password != "" {
 		req.SetBasicAuth(s.User, string(s.Password))
 	}
 	for name, value := range s.Headers {
@@ -147,7 +148,8 @@ func (c *Client) insert(ctx context.Context, events []futago.Event) error {
 		}
 	}
 	_, err := c.post(ctx, server, http.Header{}, body.Bytes())
-	if c.created = err == nil; c.created {
+	c.created = err == nil
+	if c.created {
 		return nil
 	}
 	return cmp.Or(createErr, err)

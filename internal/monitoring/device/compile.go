@@ -118,7 +118,8 @@ func (b *builder) source(table string, s Source) (out *source, err error) {
 	if err := b.state(out, s.State); err != nil {
 		return nil, err
 	}
-	if out.rows = slices.Clone(b.used); len(out.rows) == 0 {
+	out.rows = slices.Clone(b.used)
+	if len(out.rows) == 0 {
 		return nil, invalidf("values: no expression uses a column")
 	}
 	if s.When != "" {

@@ -142,7 +142,8 @@ type counting struct {
 }
 
 func (c *counting) Walk(oid string) (map[string]string, error) {
-	if c.requests++; oid == c.broken {
+	c.requests++
+	if oid == c.broken {
 		return nil, errors.New("timeout")
 	}
 	return c.Agent.Walk(oid)

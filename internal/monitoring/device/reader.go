@@ -180,7 +180,8 @@ func (v *visit) readAll(ctx context.Context, sources []*source) (answered []*sou
 		before, known := len(v.items), v.inventory
 		for i := 0; err == nil && i < len(rows); i++ {
 			v.take(s, rows[i])
-			if v.taken, err = v.taken+1, ctx.Err(); v.taken > maxRows || len(v.items) > maxItems {
+			v.taken, err = v.taken+1, ctx.Err()
+			if v.taken > maxRows || len(v.items) > maxItems {
 				err = invalidf("the profiles give more than %d rows or %d items on this device", maxRows, maxItems)
 			}
 		}
@@ -254,11 +255,13 @@ func (v *visit) column(s *source, name string) (c column, err error) {
 	}
 	if len(c) == 0 && err == nil {
 		var text string
-		if text, err = v.Get(numeric); text != "" {
+		text, err = v.Get(numeric)
+		if text != "" {
 			c = column{"": text}
 		}
 	}
-	if v.read[oid], v.variables = c, v.variables+len(c); err == nil && v.variables > maxVariables {
+	v.read[oid], v.variables = c, v.variables+len(c)
+	if err == nil && v.variables > maxVariables {
 		err = invalidf("the profiles read more than %d variables from this device", maxVariables)
 	}
 	return c, err

@@ -66,7 +66,8 @@ func (s *source) item(table string, r row) (item monitoring.Item, ok bool) {
 	if state.missing() && len(item.Values) == 0 {
 		return item, false
 	}
-	if item.Key = s.name(r); !state.missing() {
+	item.Key = s.name(r)
+	if !state.missing() {
 		l, known := s.labels[strings.ToLower(state.text)]
 		if !known {
 			l = label{fmt.Sprintf("the state %.64q is not in profile %s", state.text, s.profile), monitoring.NoData}

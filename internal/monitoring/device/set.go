@@ -71,7 +71,8 @@ func Only(profiles []Profile, resolve func(oid string) (string, error)) (*Set, e
 		if err != nil {
 			return nil, fmt.Errorf("profile %s: %w", profiles[i].Name, err)
 		}
-		if p.site = true; !p.Disabled {
+		p.site = true
+		if !p.Disabled {
 			s.programs = append(s.programs, p)
 		}
 	}

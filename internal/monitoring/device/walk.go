@@ -93,7 +93,8 @@ func (r Remote) Each(oid string, visit func(snmpagent.Variable)) error {
 		for _, v := range page.Variables {
 			visit(v)
 		}
-		if after, count = page.Next, count+len(page.Variables); err != nil || after == "" {
+		after, count = page.Next, count+len(page.Variables)
+		if err != nil || after == "" {
 			return err
 		}
 	}

@@ -78,7 +78,8 @@ func newSite(t *testing.T, nodes []futago.Node, scopes ...futago.Scope) *testSit
 }
 
 func (s *testSite) must(err error) {
-	if s.Helper(); err != nil {
+	s.Helper()
+	if err != nil {
 		s.Fatal(err)
 	}
 }
@@ -136,7 +137,8 @@ func TestExistingNodes(t *testing.T) {
 	if n, _ := s.Index.Node("mine"); fmt.Sprint(n.Credentials, p.Silent) != "[campus] [gone]" {
 		t.Errorf("got %v and %v", n.Credentials, p.Silent)
 	}
-	if s.scan.State = Incomplete; s.accept("", host(4, "skipped")).Silent != nil {
+	s.scan.State = Incomplete
+	if s.accept("", host(4, "skipped")).Silent != nil {
 		t.Error("an incomplete scan calls nodes silent")
 	}
 }

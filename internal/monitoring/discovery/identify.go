@@ -181,7 +181,8 @@ func (p *proposer) newNode(c *candidate, uniqueName bool, taken map[futago.Facil
 		n.ID = futago.FacilityID(fmt.Sprint(base, "-", i))
 	}
 	// Traps and agents find their node by host name, so a shared one is only for display.
-	if taken[n.ID] = true; short != "" && uniqueName && futago.FacilityID(c.Name).Valid() {
+	taken[n.ID] = true
+	if short != "" && uniqueName && futago.FacilityID(c.Name).Valid() {
 		n.HostNames = []string{c.Name}
 	} else if short != "" {
 		n.Name = c.Name

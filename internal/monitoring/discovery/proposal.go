@@ -189,7 +189,8 @@ func (p *proposer) addNodes() {
 			added, scope.Nodes = append(added, c.node), append(scope.Nodes, c.node.ID)
 		}
 	}
-	if p.change(added); scope.ID != "" && len(added) > 0 {
+	p.change(added)
+	if scope.ID != "" && len(added) > 0 {
 		slices.Sort(scope.Nodes)
 		p.change(nil, scope)
 	}
@@ -212,17 +213,20 @@ func (p *proposer) settleNodes() {
 			continue
 		}
 		if !c.known {
-			if n.Via = ""; monitoring.ViaOf(p.Index, n) != c.Via {
+			n.Via = ""
+			if monitoring.ViaOf(p.Index, n) != c.Via {
 				n.Via = cmp.Or(c.Via, relayid.Leader)
 			}
 		}
 		// A monitor of the table system knows better than a scan, which may be old.
 		if c.Inventory != nil && (n.Inventory == nil || *n.Inventory != *c.Inventory && !c.readsSystem) {
-			if n.Inventory = c.Inventory; c.known {
+			n.Inventory = c.Inventory
+			if c.known {
 				row.Changes = append(row.Changes, "inventory")
 			}
 		}
-		if row.Changes = append(row.Changes, p.settleSNMP(c, set)...); row.New || len(row.Changes) > 0 {
+		row.Changes = append(row.Changes, p.settleSNMP(c, set)...)
+		if row.New || len(row.Changes) > 0 {
 			p.writes.Repository.Nodes = append(p.writes.Repository.Nodes, *n)
 		}
 	}

@@ -70,7 +70,8 @@ func (s *ScanSettings) Targets() (list []Target, _ error) {
 			return nil, fmt.Errorf("ranges: %w", err)
 		}
 		for a := r.first; r.contains(a); a = a.Next() {
-			switch count++; {
+			count++
+			switch {
 			case count > MaxAddresses:
 				return nil, invalidf("ranges: cover more than %d addresses", MaxAddresses).WithAction("scan smaller ranges, one after another")
 			case r.broadcast && (a == r.first || a == r.last), seen[Target{a, via}], slices.ContainsFunc(excluded, func(e span) bool { return e.contains(a) }):

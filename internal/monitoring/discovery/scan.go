@@ -99,7 +99,8 @@ func (s *Scan) Put(b *record.Batch, now time.Time, hosts ...sweep.FoundHost) err
 		s.Skip(s.Left(), fmt.Sprintf("a scan ends at %d hosts or %d MiB of findings; scan smaller ranges", MaxHosts, MaxBytes>>20))
 	}
 	if s.Open() && s.Left() == 0 {
-		if s.State, s.Ended = Complete, now.UTC(); len(s.Problems) > 0 {
+		s.State, s.Ended = Complete, now.UTC()
+		if len(s.Problems) > 0 {
 			s.State = Incomplete
 		}
 	}
@@ -123,7 +124,8 @@ func (s *Scan) Enqueue(ctx context.Context, r record.Reader, b *record.Batch, no
 			*s = other
 			return nil
 		}
-		if s.ID = other.ID + 1; other.State == Waiting {
+		s.ID = other.ID + 1
+		if other.State == Waiting {
 			waiting++
 		}
 	}
@@ -156,7 +158,8 @@ func Expired(all []Scan, discoveries []Discovery) *Scan {
 		if slices.ContainsFunc(discoveries, func(d Discovery) bool { return d.Name == s.Discovery }) {
 			group, limit = s.Discovery, 2
 		}
-		if kept[group]++; kept[group] > limit && !s.Open() {
+		kept[group]++
+		if kept[group] > limit && !s.Open() {
 			return &all[i]
 		}
 	}

@@ -64,7 +64,8 @@ func (t topology) depths(roots ...*candidate) map[*candidate]int {
 			if _, seen := depth[next]; seen {
 				continue
 			}
-			if depth[next] = depth[queue[0]] + 1; next.forwards() {
+			depth[next] = depth[queue[0]] + 1
+			if next.forwards() {
 				queue = append(queue, next)
 			}
 		}
@@ -175,7 +176,8 @@ func (p *proposer) addDependencies() {
 		}
 		old, exists := stored[dependencyName(id)]
 		d := t.dependency(c, depth, down)
-		switch d.Wait = old.Wait; {
+		d.Wait = old.Wait
+		switch {
 		case slices.Equal(d.Parents, old.Parents):
 		case exists && (!slices.Equal(old.On, d.On) || p.scan.State != Complete || slices.ContainsFunc(old.Parents, unseen)): // no evidence against it
 		case len(d.Parents) == 0:

@@ -65,7 +65,8 @@ func Check(ctx context.Context, c *monitoring.EventLog, logs winrm.EventLogs, ti
 
 func (l *eventLog) read(ctx context.Context, s winrm.EventLogs, at Bookmark, end winrm.Bookmark) (err error) {
 	if !strings.EqualFold(at.Log, l.Name) {
-		if at = (Bookmark{end, l.Name}); l.FromStart {
+		at = (Bookmark{end, l.Name})
+		if l.FromStart {
 			at.Bookmark = winrm.Bookmark{}
 		}
 		err = l.cursor.Commit(at, nil)
@@ -75,7 +76,8 @@ func (l *eventLog) read(ctx context.Context, s winrm.EventLogs, at Bookmark, end
 		if failed != nil || len(page) == 0 && !gap {
 			return failed
 		}
-		if at.Bookmark = (winrm.Bookmark{}); len(page) > 0 {
+		at.Bookmark = (winrm.Bookmark{})
+		if len(page) > 0 {
 			at.Bookmark = page[len(page)-1].Bookmark
 		}
 		search := compiled.NewSearch(ctx)

@@ -196,7 +196,8 @@ func stripDomain(s string) string {
 	if _, err := netip.ParseAddr(host); err == nil {
 		return s
 	}
-	if host, _, _ = strings.Cut(host, "."); port != "" {
+	host, _, _ = strings.Cut(host, ".")
+	if port != "" {
 		return net.JoinHostPort(host, port)
 	}
 	return host

@@ -78,7 +78,8 @@ type builder struct {
 func Available(ctx context.Context, source timeseries.Source, p Period, q Query) (Availability, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeLimit)
 	defer cancel()
-	if q.By = cmp.Or(q.By, ByNode); !slices.Contains([]string{ByScope, ByNode, ByMonitor, ByCheck}, q.By) {
+	q.By = cmp.Or(q.By, ByNode)
+	if !slices.Contains([]string{ByScope, ByNode, ByMonitor, ByCheck}, q.By) {
 		return Availability{}, invalidf("by: %q is not scope, node, monitor or check", q.By)
 	}
 	b := builder{Query: q, source: source, parts: []span{p.span()}, sums: map[rowKey]*sum{}, out: Availability{Period: p, By: q.By, Rows: []Row{}, Outages: []Outage{}}}
@@ -245,7 +246,8 @@ func (b *builder) addNode(ctx context.Context, from history, node futago.Facilit
 			b.out.LeftOut.Checks++
 		}
 	}
-	if b.paced = paced; len(paced) == 0 {
+	b.paced = paced
+	if len(paced) == 0 {
 		if _, exists := b.source.Nodes.Node(node); exists {
 			b.out.LeftOut.Nodes++
 		}

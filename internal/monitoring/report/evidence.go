@@ -39,7 +39,8 @@ type result struct {
 func (e *evidence) add(next result) {
 	r := e.pending
 	e.active = span{cmp.Or(e.active.from, next.from), max(e.active.to, next.to)}
-	if e.pending = next; next.from <= r.to+r.grace {
+	e.pending = next
+	if next.from <= r.to+r.grace {
 		r.to = next.from
 	}
 	if r.up {

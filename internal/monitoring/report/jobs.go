@@ -67,7 +67,8 @@ func JobResults(ctx context.Context, source JobSource, p Period, unit futago.Job
 	}
 	out := Jobs{p, []UnitRow{}}
 	for id, r := range rows {
-		if r.Unit = id; r.Succeeded+r.Warned+r.Failed > 0 {
+		r.Unit = id
+		if r.Succeeded+r.Warned+r.Failed > 0 {
 			r.Success = share(int64(r.Succeeded), int64(r.Succeeded+r.Warned+r.Failed))
 		}
 		if n := len(r.seconds); n > 0 {

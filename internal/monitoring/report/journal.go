@@ -51,7 +51,8 @@ func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Tim
 			if err != nil {
 				return err
 			}
-			if old = old.Maintenance(); !reflect.DeepEqual(old, next.Maintenance()) {
+			old = old.Maintenance()
+			if !reflect.DeepEqual(old, next.Maintenance()) {
 				entry.Silences[w.Name] = old
 			}
 		case monitoring.Monitors.Class:

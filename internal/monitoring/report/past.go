@@ -93,7 +93,8 @@ func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) 
 			if v, found := open[name]; found {
 				p.addWindow(v.silence, span{at, v.until})
 			}
-			if delete(open, name); old != nil && at > period.from {
+			delete(open, name)
+			if old != nil && at > period.from {
 				open[name] = version{old, at}
 			}
 		}
@@ -122,7 +123,8 @@ func (p *past) removal(nodes *repository.Index, node futago.FacilityID, monitor 
 
 func (p *past) addWindow(s *alert.Silence, existed span) {
 	limit := existed.within(p.period)
-	if limit.from = max(limit.from, s.From.UnixMilli()); !s.Until.IsZero() {
+	limit.from = max(limit.from, s.From.UnixMilli())
+	if !s.Until.IsZero() {
 		limit.to = min(limit.to, s.Until.UnixMilli())
 	}
 	if limit.from >= limit.to {

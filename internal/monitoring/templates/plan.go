@@ -111,7 +111,8 @@ func (p *planner) shared() futago.FacilityID { return futago.FacilityID(p.Name) 
 // nameOn returns the name of a monitor or dependency for a target that does not have the plain one.
 func nameOn(name string, on futago.FacilityID) string {
 	const maxName = 64
-	if name += "-" + string(on); len(name) > maxName {
+	name += "-" + string(on)
+	if len(name) > maxName {
 		return fmt.Sprintf("%s-%.4x", name[:maxName-9], sha256.Sum256([]byte(name)))
 	}
 	return name
@@ -181,7 +182,8 @@ func (p *planner) add(name string) error {
 	default:
 		on = n.ID
 		if _, taken := p.Index.Node(p.shared()); !taken && n.ID != p.shared() { // nodes and scopes share their names
-			if p.joining = append(p.joining, n.ID); !p.own {
+			p.joining = append(p.joining, n.ID)
+			if !p.own {
 				on = p.shared()
 			}
 		}
@@ -359,7 +361,8 @@ func (p *planner) install(u Use) error {
 		}
 		switch {
 		case have == nil || p.Replace:
-			if p.Plan.Monitors = append(p.Plan.Monitors, m); old != nil {
+			p.Plan.Monitors = append(p.Plan.Monitors, m)
+			if old != nil {
 				resource.EachSecret(old, func(field, _ string) { p.warnf("monitor %s loses its secret %s", m.Name, field) })
 			}
 		case p.own && (old == nil || !reflect.DeepEqual(*old, m)):
@@ -369,7 +372,8 @@ func (p *planner) install(u Use) error {
 		}
 		u.Monitors = append(u.Monitors, m.Name)
 	}
-	if p.Uses = append(p.Uses, u); down != "" && (have == nil || p.Replace) {
+	p.Uses = append(p.Uses, u)
+	if down != "" && (have == nil || p.Replace) {
 		p.depend(u, down)
 	}
 	return nil

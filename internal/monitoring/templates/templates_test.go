@@ -78,7 +78,8 @@ func TestRender(t *testing.T) {
 	if disk := list[2].Thresholds["used_percent"]; err != nil || *disk.Warning != 70 || *disk.Recover != 68 || *disk.Critical != 90 {
 		t.Errorf("%+v, %v", disk, err)
 	}
-	if list, _ = host.Render("db1", nil); *list[2].Thresholds["used_percent"].Recover != 78 {
+	list, _ = host.Render("db1", nil)
+	if *list[2].Thresholds["used_percent"].Recover != 78 {
 		t.Error("rendering changed the template")
 	}
 	text := `a", "insecure": true, "x": "{{`

@@ -60,7 +60,8 @@ func hasGate(t reflect.Type, seen map[reflect.Type]bool) bool {
 	if seen[t] {
 		return false
 	}
-	if seen[t] = true; t.Kind() == reflect.Interface || t.Implements(reflect.TypeFor[Gated]()) {
+	seen[t] = true
+	if t.Kind() == reflect.Interface || t.Implements(reflect.TypeFor[Gated]()) {
 		return true
 	}
 	switch t.Kind() {

@@ -37,7 +37,8 @@ func TestDamageIsReported(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if r.Reload(); len(r.All()) != 1 {
+	r.Reload()
+	if len(r.All()) != 1 {
 		t.Error("a damaged file cost the key in memory")
 	}
 }

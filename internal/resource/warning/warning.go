@@ -18,7 +18,8 @@ const maxBytes = 3000
 func Values(list []string) []string {
 	size := 0
 	for i, w := range list {
-		if size += len(Header) + len(w); size > maxBytes {
+		size += len(Header) + len(w)
+		if size > maxBytes {
 			return append(list[:i:i], fmt.Sprintf("and %d more", len(list)-i))
 		}
 	}

@@ -82,7 +82,8 @@ func (c interrupted) Script(context.Context, futago.FacilityID, string, map[stri
 func TestInterruptedInspectionIsNoFailure(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	h, u := &Host{Outcome: Outdated}, Upgrade{Cluster: interrupted{cancel: cancel}, Done: func(*Host) {}}
-	if u.Inspect(ctx, []*Host{h}); h.Outcome != Unreachable {
+	u.Inspect(ctx, []*Host{h})
+	if h.Outcome != Unreachable {
 		t.Errorf("%+v", h)
 	}
 }

@@ -65,7 +65,8 @@ func Hosts(agents []futago.AgentStatus, nodes []futago.Node) (hosts []*Host) {
 		}
 		for _, id := range own {
 			if wanted[id] && h.Outcome == Unreachable {
-				if h.Node = id; servers[id] == 1 {
+				h.Node = id
+				if servers[id] == 1 {
 					h.Outcome, h.Detail = Outdated, ""
 				} else if h.Detail == "" {
 					h.Detail = "another agent serves " + string(id) + ", too"
@@ -227,7 +228,8 @@ func (u *Upgrade) inspect(ctx context.Context, h *Host) error {
 	case i < 0:
 		return notServed(name)
 	}
-	if h.program = u.Packages[i]; facts["running"] == h.program.SHA256 {
+	h.program = u.Packages[i]
+	if facts["running"] == h.program.SHA256 {
 		h.Outcome = Current
 	}
 	return nil

@@ -40,7 +40,8 @@ func NewMasker(secrets []string) *Masker {
 			strings.ReplaceAll(s, `"`, `""`), strings.ReplaceAll(url.QueryEscape(s), "+", "%20"), (&url.URL{Path: s}).EscapedPath())
 		forms = append(forms, base64Forms(s)...)
 		for line := range strings.Lines(s) {
-			if line = strings.TrimSpace(line); len(line) >= minLine {
+			line = strings.TrimSpace(line)
+			if len(line) >= minLine {
 				forms = append(forms, line)
 			}
 		}

@@ -20,7 +20,8 @@ func TestMaskerWithEveryWriteSize(t *testing.T) {
 		for p := range slices.Chunk([]byte(in), size) {
 			got = append(got, m.Next(p, false)...)
 		}
-		if got = append(got, m.Next(nil, true)...); string(got) != want {
+		got = append(got, m.Next(nil, true)...)
+		if string(got) != want {
 			t.Errorf("writes of %d bytes: %q", size, got)
 		}
 	}

@@ -45,7 +45,8 @@ func (s *Search) Add(p []byte) {
 	if len(s.open) == 0 {
 		return
 	}
-	if s.buf = append(s.buf, p...); len(s.buf) > window {
+	s.buf = append(s.buf, p...)
+	if len(s.buf) > window {
 		cut := len(s.buf) - overlap
 		s.scan(cut)
 		s.buf, s.moved = slices.Delete(s.buf, 0, cut), true

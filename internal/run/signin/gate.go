@@ -224,7 +224,8 @@ func (a *Attempt) accept(now time.Time) {
 	}
 	if p.rounds > 0 || a.purpose == Retry {
 		for _, h := range p.hosts {
-			if h.alerted = h.alerted && h.rejections > 0; a.host.rejections > 0 || a.purpose == Retry { // the account was fixed
+			h.alerted = h.alerted && h.rejections > 0
+			if a.host.rejections > 0 || a.purpose == Retry { // the account was fixed
 				h.until = time.Time{}
 			}
 		}

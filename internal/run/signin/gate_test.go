@@ -88,7 +88,8 @@ func TestBrokenHostsStopNoOthers(t *testing.T) {
 func TestRetryEndsTheRest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, d := &Gate{}, &domain{password: "disabled"}
-		if d.round(g.With(t.Context(), Test), "current"); len(g.Accounts()) > 0 {
+		d.round(g.With(t.Context(), Test), "current")
+		if len(g.Accounts()) > 0 {
 			t.Errorf("a test raises %v", g.Accounts())
 		}
 		d.password = "current"

@@ -26,7 +26,8 @@ func Native(script string) (text, command string) {
 // not executed directly, because the agent's directory may be mounted noexec.
 func shebang(line string) string {
 	line, ok := strings.CutPrefix(line, "#!")
-	if line = strings.TrimSpace(line); !ok || line == "" {
+	line = strings.TrimSpace(line)
+	if !ok || line == "" {
 		return ""
 	}
 	if i := strings.IndexAny(line, " \t"); i >= 0 {

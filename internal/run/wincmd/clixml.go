@@ -33,7 +33,8 @@ func (c *clixml) next(p []byte, last bool) (out []byte) {
 			break
 		}
 		if n == 0 {
-			if n = bytes.IndexAny(rest[1:], "#<") + 1; n == 0 || partial {
+			n = bytes.IndexAny(rest[1:], "#<") + 1
+			if n == 0 || partial {
 				n = len(rest)
 			}
 			if c.depth == 0 {

@@ -122,7 +122,8 @@ func (b *binder) insertArgument(value string, quoted, exe bool) {
 		} else {
 			b.done += `"`
 		}
-		if b.rest, joined = strings.CutPrefix(b.rest, `"`); !joined {
+		b.rest, joined = strings.CutPrefix(b.rest, `"`)
+		if !joined {
 			b.rest = `"` + b.rest
 		}
 	}
@@ -167,7 +168,8 @@ func (b *binder) insertCode(code, name string) error {
 	variable, open := "${env:"+name+"}", ""
 	expandable := "" // an unfinished double-quoted string
 	for _, m := range openString.FindAllStringSubmatch(code, -1) {
-		if open, expandable = m[1], ""; strings.HasPrefix(m[0], `\"`) && !strings.HasSuffix(m[0][2:], `\"`) {
+		open, expandable = m[1], ""
+		if strings.HasPrefix(m[0], `\"`) && !strings.HasSuffix(m[0][2:], `\"`) {
 			expandable = m[0]
 		}
 	}
@@ -185,7 +187,8 @@ func (b *binder) insertCode(code, name string) error {
 		b.rest = end + ")" + b.rest[len(end):]
 		return nil
 	}
-	if b.done += variable; strings.HasPrefix(b.rest, ".") || strings.HasPrefix(b.rest, "[") {
+	b.done += variable
+	if strings.HasPrefix(b.rest, ".") || strings.HasPrefix(b.rest, "[") {
 		b.done += "`" // not a member or an index
 	}
 	return nil

@@ -67,7 +67,8 @@ func New(n *futago.Node, open func(futago.Secret) (string, error)) (*Client, err
 	if len(n.Addresses) > 0 {
 		host = n.Addresses[0].String()
 	}
-	if c.name = cmp.Or(host, string(n.ID)); len(n.HostNames) > 0 {
+	c.name = cmp.Or(host, string(n.ID))
+	if len(n.HostNames) > 0 {
 		c.name = n.HostNames[0]
 	}
 	if c.access.TLS {
@@ -159,7 +160,8 @@ func (c *Client) send(ctx context.Context, envelope []byte) (_ *element, err err
 	if err == nil {
 		err = c.statusError(r)
 	}
-	if err, conn.attempt = endAttempt(conn.attempt, err), nil; err != nil {
+	err, conn.attempt = endAttempt(conn.attempt, err), nil
+	if err != nil {
 		conn.close()
 		return nil, err
 	}

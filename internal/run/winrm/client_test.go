@@ -113,11 +113,13 @@ func TestQueryPages(t *testing.T) {
 	}}
 	c := clientOf(t, host.Start(t))
 	objects, err := c.Query(t.Context(), "", "SELECT <some>")
-	if must(t, err); len(objects) != 450 || objects[449][0].Value != "449" || host.Count("Pull") != 2 {
+	must(t, err)
+	if len(objects) != 450 || objects[449][0].Value != "449" || host.Count("Pull") != 2 {
 		t.Errorf("%d objects after %d pulls", len(objects), host.Count("Pull"))
 	}
 	_, err = c.Query(t.Context(), "", "SELECT all")
-	if wantError(t, err, "narrow the query"); host.Count("Release") != 1 {
+	wantError(t, err, "narrow the query")
+	if host.Count("Release") != 1 {
 		t.Error("the enumeration was not released")
 	}
 }
@@ -169,7 +171,8 @@ func TestBadReplies(t *testing.T) {
 			_, _ = io.Copy(io.Discard, r.Body)
 			conn, _, _ := http.NewResponseController(w).Hijack()
 			defer conn.Close()
-			if fmt.Fprint(conn, c[0]); c[0] == "" {
+			fmt.Fprint(conn, c[0])
+			if c[0] == "" {
 				cancel()
 				_, _ = io.Copy(io.Discard, conn)
 			}

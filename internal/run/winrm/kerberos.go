@@ -47,7 +47,8 @@ func (c *Client) kerberos(ctx context.Context, conn *connection) (sealer, error)
 	}
 	conn.conn, conn.budget.R, conn.closing = again.conn, again.conn, false
 	conn.reader.Reset(&conn.budget)
-	if s, failed = c.presentTicket(ctx, conn, "WSMAN/"); faultOf(failed).otherPrincipal {
+	s, failed = c.presentTicket(ctx, conn, "WSMAN/")
+	if faultOf(failed).otherPrincipal {
 		return nil, err
 	}
 	return s, failed
@@ -110,7 +111,8 @@ func (s *kerberosSealer) verifyHost(answer []byte, proof *types.Authenticator) (
 	if part.CTime.Unix() != proof.CTime.Unix() || part.Cusec != proof.Cusec {
 		return errors.New("it answered another request")
 	}
-	if s.received = uint64(uint32(part.SequenceNumber)); len(part.Subkey.KeyValue) > 0 {
+	s.received = uint64(uint32(part.SequenceNumber))
+	if len(part.Subkey.KeyValue) > 0 {
 		s.key, s.flags = part.Subkey, s.flags|wrapSubkey
 	}
 	return nil

@@ -149,7 +149,8 @@ func TestUploadWithPowerShell(t *testing.T) {
 		}
 		return s.Upload(t.Context(), dir+"/none/x", strings.NewReader("x"))
 	})
-	if wantError(t, err, "Could not find"); strings.Contains(err.Error(), "<Obj") {
+	wantError(t, err, "Could not find")
+	if strings.Contains(err.Error(), "<Obj") {
 		t.Errorf("CLIXML in %v", err)
 	}
 }

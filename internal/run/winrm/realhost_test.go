@@ -22,7 +22,8 @@ func TestRealWindows(t *testing.T) {
 	doc, err := os.ReadFile(path)
 	must(t, err)
 	files, err := yamljson.Read[futago.Repository](doc)
-	if must(t, err); len(files) == 0 || len(files[0].Nodes) != 1 {
+	must(t, err)
+	if len(files) == 0 || len(files[0].Nodes) != 1 {
 		t.Fatal("the file must have exactly one node")
 	}
 	ctx, node := t.Context(), files[0].Nodes[0]

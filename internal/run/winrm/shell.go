@@ -86,7 +86,8 @@ type Command struct {
 
 // Start runs a line with cmd.exe. It proposes c.ID, and replaces it if the host chooses another.
 func (c *Command) Start(ctx context.Context, line string) error {
-	if line = strings.TrimSpace(line); strings.HasPrefix(line, `"`) {
+	line = strings.TrimSpace(line)
+	if strings.HasPrefix(line, `"`) {
 		line = "@" + line // cmd /c would remove the first and the last quote
 	}
 	body, err := c.Shell.call(ctx, nsShell+"/Command", fmt.Sprintf(`<r:CommandLine CommandId="%s"><r:Command>%s</r:Command></r:CommandLine>`, escape(c.ID), escape(line)),
@@ -135,7 +136,8 @@ func (c *Command) Receive(ctx context.Context, stdout, stderr io.Writer) (code u
 			return 0, false, badReply("the output is not valid base64")
 		}
 		w := stdout
-		if next = (time.Time{}); e.attribute("Name") == "stderr" {
+		next = (time.Time{})
+		if e.attribute("Name") == "stderr" {
 			w = stderr
 		}
 		if _, err := w.Write(data); err != nil {
@@ -179,7 +181,8 @@ func (s Shell) Output(ctx context.Context, line string, stdin io.Reader) ([]byte
 	var unsent error
 	if stdin != nil {
 		// A fault usually means that the command has exited, and its error says more.
-		if unsent = c.Send(ctx, stdin); unsent != nil {
+		unsent = c.Send(ctx, stdin)
+		if unsent != nil {
 			if faultOf(unsent).step != stepRequest || timedOut(unsent) {
 				return nil, unsent
 			}

@@ -43,7 +43,8 @@ func (c *Client) ticket(ctx context.Context, service string) (*ticket, error) {
 	if !found {
 		go func() { // the library takes no context, but has its own timeouts
 			defer close(t.ready)
-			if t.err = c.requestTicket(t, service); t.err != nil {
+			t.err = c.requestTicket(t, service)
+			if t.err != nil {
 				tickets.Delete(id)
 				return
 			}

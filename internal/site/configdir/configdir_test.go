@@ -65,7 +65,8 @@ func TestStepIsRepeatedWithItsKey(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var keys []string
 			err := step{run: func(_ context.Context, key string) error {
-				if keys = append(keys, key); c.replies[len(keys)-1] == "" {
+				keys = append(keys, key)
+				if c.replies[len(keys)-1] == "" {
 					return nil
 				}
 				return futago.Errorf(c.replies[len(keys)-1], "no")
@@ -86,7 +87,8 @@ func TestNodesLeaveScopesLast(t *testing.T) {
 	if before, after := x.Nodes("WEB"), x.Nodes("WWW"); !slices.Equal(before, ids("n1", "n2")) || !slices.Equal(after, before) {
 		t.Errorf("in between, WEB has %v and WWW %v", before, after)
 	}
-	if x = x.Updated(private.Key{}, changeOf(x, last), 0, time.Time{}); !slices.Equal(x.Nodes("WEB"), ids("n1")) {
+	x = x.Updated(private.Key{}, changeOf(x, last), 0, time.Time{})
+	if !slices.Equal(x.Nodes("WEB"), ids("n1")) {
 		t.Errorf("in the end, WEB has %v", x.Nodes("WEB"))
 	}
 }

@@ -71,7 +71,8 @@ func (p *Plan) warnOfDepartures(ctx context.Context) error {
 		if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 			return err
 		}
-		if users = slices.DeleteFunc(resource.AppliedToMembers(users), p.ends); len(users) > 0 {
+		users = slices.DeleteFunc(resource.AppliedToMembers(users), p.ends)
+		if len(users) > 0 {
 			warn(ctx, d.Describe(users))
 		}
 	}

@@ -211,12 +211,14 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 		if err = cmp.Or(err, defined.add(c.kind, o)); err != nil {
 			return err
 		}
-		if o.revision = c.stored[o.name].revision; !bytes.Equal(o.doc, c.stored[o.name].doc) && !p.keeps(c.section, c.stored[o.name].doc, o.doc) {
+		o.revision = c.stored[o.name].revision
+		if !bytes.Equal(o.doc, c.stored[o.name].doc) && !p.keeps(c.section, c.stored[o.name].doc, o.doc) {
 			p.differing[c.kind] = append(p.differing[c.kind], o)
 		}
 	}
 	for t := range defined {
-		if p.provided[t] = true; !exists[t] {
+		p.provided[t] = true
+		if !exists[t] {
 			p.pending[t] = true
 		}
 	}

@@ -31,7 +31,8 @@ func (m masker) visit(v reflect.Value) {
 		*x = community.Settings(futago.RoleViewer, *x)
 	case *futago.JobVariable:
 		if x.Type == futago.JobTypeSecret {
-			if m[x.Name] = true; x.Value != nil {
+			m[x.Name] = true
+			if x.Value != nil {
 				x.Value = new(string(futago.Masked))
 			}
 		}

@@ -35,7 +35,8 @@ func Departures(x *repository.Index, c futago.RepositoryChange) (list []resource
 				d.Through = removed
 			}
 		}
-		if d.Emptied = len(d.Nodes)+len(members) == 0 && len(x.Nodes(id)) > 0; d.Emptied || len(d.Nodes) > 0 {
+		d.Emptied = len(d.Nodes)+len(members) == 0 && len(x.Nodes(id)) > 0
+		if d.Emptied || len(d.Nodes) > 0 {
 			list = append(list, d)
 		}
 	}

@@ -80,7 +80,8 @@ func schemaFaults(known []string, list ...resource.Kind) (faults []string) {
 	present := map[string]bool{}
 	for _, k := range list {
 		for line, gated := range schemaOf(k) {
-			if present[line] = true; !gated && !slices.Contains(known, line) {
+			present[line] = true
+			if !gated && !slices.Contains(known, line) {
 				faults = append(faults, line+" is new and not gated")
 			}
 		}

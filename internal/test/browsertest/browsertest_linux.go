@@ -30,7 +30,8 @@ type Browser struct {
 }
 
 func (b *Browser) must(err error) {
-	if b.t.Helper(); err != nil {
+	b.t.Helper()
+	if err != nil {
 		b.t.Fatal(err)
 	}
 }
@@ -98,7 +99,8 @@ func (b *Browser) Call(method, params string) json.RawMessage {
 			ID            int
 			Result, Error json.RawMessage
 		}
-		switch b.must(websocket.JSON.Receive(b.ws, &m)); {
+		b.must(websocket.JSON.Receive(b.ws, &m))
+		switch {
 		case m.ID != b.id:
 		case m.Error == nil:
 			return m.Result

@@ -72,13 +72,15 @@ func (a *Allowance) search(name string, p *Pattern, text string) (found []int, c
 		return p.FindStringSubmatchIndex(text), true
 	}
 	start := a.Now()
-	if a.prune(start); !start.Before(a.barred[name]) {
+	a.prune(start)
+	if !start.Before(a.barred[name]) {
 		owed, free := a.debts[name].left(start), time.Duration(len(text))*byteTime
 		limit := max(maxDebt/time.Duration(len(a.barred)+1), minDebt)
 		found, complete = p.find(text, func() bool { return a.Now().Sub(start) < free+max(limit-owed, 0) })
 		end := a.Now()
 		excess := max(0, end.Sub(start)-free)
-		if a.debts[name] = (debt{owed + excess, end}); !complete || excess > 0 && owed+excess >= limit {
+		a.debts[name] = (debt{owed + excess, end})
+		if !complete || excess > 0 && owed+excess >= limit {
 			a.barred[name] = end.Add(barTime)
 		}
 	}

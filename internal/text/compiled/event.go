@@ -85,12 +85,15 @@ type result struct {
 // quickest first. For that it may call match several times, and only the last call's results count.
 func (a *Allowance) Event(match func()) {
 	e, skipped := &a.event, len(a.skipped)
-	if e.open = a.Now != nil; e.overruns > 0 && a.Now().Sub(e.overranAt) > overrunTime {
+	e.open = a.Now != nil
+	if e.overruns > 0 && a.Now().Sub(e.overranAt) > overrunTime {
 		e.overruns = 0
 	}
-	if match(); e.next > 0 {
+	match()
+	if e.next > 0 {
 		now := a.Now()
-		if e.deadline = now.Add(eventTime); now.Before(e.strainedUntil) {
+		e.deadline = now.Add(eventTime)
+		if now.Before(e.strainedUntil) {
 			e.deadline = now.Add(strainedTime)
 		}
 		e.known, e.samples = map[searchKey]*result{}, map[*Pattern]time.Duration{}
@@ -166,7 +169,8 @@ func (a *Allowance) schedule(name string, p *Pattern, text string) (found []int,
 		return nil, false
 	}
 	e.work += p.work(text)
-	if complete = e.rulesOut(p, text); !complete {
+	complete = e.rulesOut(p, text)
+	if !complete {
 		found, complete = a.search(name, p, text)
 	}
 	e.first = append(e.first, outcome{name, p, text, result{found: found, done: true, complete: complete}})
@@ -239,7 +243,8 @@ func (a *Allowance) run(r *result, name string, p *Pattern, text string, start t
 		waited := min(max(0, took-r.estimate), maxStretch*r.estimate)
 		took, e.deadline = min(took, r.estimate), e.deadline.Add(waited)
 	}
-	if r.done = true; r.estimate > free {
+	r.done = true
+	if r.estimate > free {
 		e.charge(max(0, took-free), end)
 	}
 }

@@ -65,7 +65,8 @@ func TestBusyHostSkipsNoOrdinarySearch(t *testing.T) {
 	readings := 0
 	a.Now = func() time.Time {
 		// The sample gives 18 ms for a search, and each takes 50 ms up to the last reading of its Find.
-		if readings++; a.event.samples[p] == 0 {
+		readings++
+		if a.event.samples[p] == 0 {
 			now = now.Add(75 * time.Microsecond)
 		} else if readings == 2 && a.event.level > 18*time.Millisecond {
 			now = now.Add(50 * time.Millisecond)
@@ -97,7 +98,8 @@ func TestSlowSearchesOfShortTextsAddUp(t *testing.T) {
 				for i := range 200 {
 					readings := 0
 					a.Now = func() time.Time { // the second reading ends a search
-						if readings++; readings == 2 {
+						readings++
+						if readings == 2 {
 							now = now.Add(tick)
 						}
 						return now
@@ -139,7 +141,8 @@ func yieldToWaitingEvents(t *testing.T, text string) {
 			for i := range 400 {
 				readings := 0
 				a.Now = func() time.Time { // later readings belong to samples and searches
-					if readings++; readings > 1 {
+					readings++
+					if readings > 1 {
 						now = now.Add(time.Millisecond)
 					}
 					return now

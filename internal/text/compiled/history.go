@@ -49,7 +49,8 @@ func (h *history) estimate(name string, p *Pattern, text string) time.Duration {
 	if last[1] == 0 && p.steps >= largeSteps {
 		times := h.stepTimes
 		slices.Sort(times[:])
-		if last[1] = time.Duration(times[len(times)/2-1] * float64(p.steps)); !known {
+		last[1] = time.Duration(times[len(times)/2-1] * float64(p.steps))
+		if !known {
 			last[0] = last[1]
 		}
 	}

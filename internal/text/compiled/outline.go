@@ -72,7 +72,8 @@ func outlineOf(pattern string, c Cost) *outline {
 
 func dropCounts(re *syntax.Regexp) {
 	if re.Op == syntax.OpRepeat {
-		if re.Op = syntax.OpPlus; re.Min == 0 {
+		re.Op = syntax.OpPlus
+		if re.Min == 0 {
 			re.Op = syntax.OpStar
 		}
 	}
@@ -123,7 +124,8 @@ func (n *numbering) walk(pc uint32, failing syntax.EmptyOp, seen []bool) positio
 	if seen[pc] || inst.Op == syntax.InstFail || inst.Op == syntax.InstEmptyWidth && inst.Arg&uint32(failing) != 0 {
 		return 0
 	}
-	switch seen[pc] = true; inst.Op {
+	seen[pc] = true
+	switch inst.Op {
 	case syntax.InstMatch:
 		return matched
 	case syntax.InstAlt, syntax.InstAltMatch:
@@ -156,7 +158,8 @@ func (o *outline) rejects(text string) bool {
 	for text != "" {
 		r, size := utf8.DecodeRuneInString(text)
 		read := next & o.reading[classOf(r)]
-		if text = text[size:]; read == last {
+		text = text[size:]
+		if read == last {
 			text = o.skip(text, next, last)
 			continue
 		}

@@ -36,7 +36,8 @@ func (r *run) occursIn(text string) bool {
 		if n >= r.length {
 			break
 		}
-		if n++; !r.member[classOf(c)] {
+		n++
+		if !r.member[classOf(c)] {
 			n = 0
 		}
 	}

@@ -43,7 +43,8 @@ func (p *Pattern) find(text string, proceed func() bool) (found []int, complete 
 		return p.FindStringSubmatchIndex(text), true
 	}
 	r := &pausingReader{text: strings.NewReader(text), proceed: proceed, part: max(1, freeWork/p.steps)}
-	if found = p.FindReaderSubmatchIndex(r); r.stopped {
+	found = p.FindReaderSubmatchIndex(r)
+	if r.stopped {
 		return nil, false // $ may have matched where the reader stopped
 	}
 	return found, true
@@ -59,7 +60,8 @@ type pausingReader struct {
 
 // ReadRune implements [io.RuneReader].
 func (r *pausingReader) ReadRune() (c rune, size int, err error) {
-	if r.read++; r.read >= r.part && !r.stopped {
+	r.read++
+	if r.read >= r.part && !r.stopped {
 		r.read, r.stopped = 0, !r.proceed()
 	}
 	if r.stopped {
@@ -115,7 +117,8 @@ func (s *Search) Find(p *Pattern, text string) (found []int) {
 	if s.err != nil || p.excludes(text) {
 		return nil
 	}
-	if s.work += p.work(text); s.work <= freeWork {
+	s.work += p.work(text)
+	if s.work <= freeWork {
 		return p.FindStringSubmatchIndex(text)
 	}
 	t := &turn{pattern: p, bytes: len(text)}

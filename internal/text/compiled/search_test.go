@@ -53,7 +53,8 @@ func TestQuickSearchOvertakesSlowOnes(t *testing.T) {
 	for range 50 + runtime.GOMAXPROCS(0) {
 		running.Go(func() {
 			s := NewSearch(ctx)
-			if s.Match(slow, text); s.Err() == nil {
+			s.Match(slow, text)
+			if s.Err() == nil {
 				t.Error("a slow search has ended before the quick one")
 			}
 		})
@@ -70,7 +71,8 @@ func TestQuickSearchOvertakesSlowOnes(t *testing.T) {
 		t.Error("no match")
 	}
 	cancel()
-	if running.Wait(); searches.free != runtime.GOMAXPROCS(0) || len(searches.waiting) != 0 {
+	running.Wait()
+	if searches.free != runtime.GOMAXPROCS(0) || len(searches.waiting) != 0 {
 		t.Errorf("%d slots are free, and %d searches wait", searches.free, len(searches.waiting))
 	}
 }

@@ -51,7 +51,8 @@ var ErrEncoding = errors.New("unsupported encoding")
 // Decompress undoes a Content-Encoding. Servers may use one that was not asked for.
 func Decompress(body io.Reader, encodings []string) (_ io.Reader, err error) {
 	for _, name := range slices.Backward(strings.Split(strings.ToLower(strings.Join(encodings, ",")), ",")) {
-		switch name = strings.TrimSpace(name); name {
+		name = strings.TrimSpace(name)
+		switch name {
 		case "br", "zstd", "compress", "x-compress", "dcb", "dcz":
 			return body, fmt.Errorf("%w %q", ErrEncoding, name)
 		case "gzip", "x-gzip", "deflate":

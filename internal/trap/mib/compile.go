@@ -157,7 +157,8 @@ func (c *compiler) owner(s *scope, name string) *scope {
 func (c *compiler) oid(s *scope, d *definition) (string, error) {
 	var path []string
 	for at, link, depth := s, d, 0; depth < maxDepth && len(path)+len(link.path) <= maxDepth; depth++ {
-		if path = slices.Concat(link.path, path); link.parent == "" {
+		path = slices.Concat(link.path, path)
+		if link.parent == "" {
 			return strings.Join(path, "."), nil
 		}
 		next := c.owner(at, link.parent)

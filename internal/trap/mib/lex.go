@@ -31,7 +31,8 @@ func lex(f File) (tokens []token, err error) {
 		case strings.HasPrefix(s, "--"):
 			n = commentLength(s, len(tokens) > 0 && tokens[len(tokens)-1].line == line)
 		case c == '"' && !inMacro:
-			if n, text = stringLength(s), `"`; n == 0 {
+			n, text = stringLength(s), `"`
+			if n == 0 {
 				return nil, errorAt(f.Name, line, "a string is not closed")
 			}
 		case strings.HasPrefix(s, "::="):
@@ -44,7 +45,8 @@ func lex(f File) (tokens []token, err error) {
 			inMacro = text == "MACRO" || inMacro && text != "END"
 		}
 		if text != "" {
-			if tokens = append(tokens, token{text, line}); len(tokens) > maxTokens {
+			tokens = append(tokens, token{text, line})
+			if len(tokens) > maxTokens {
 				return nil, errorAt(f.Name, line, "the file has too many words")
 			}
 		}
@@ -83,7 +85,8 @@ func stringLength(s string) int {
 			return len(s) - len(rest)
 		}
 		var skipped string
-		if skipped, rest, closed = strings.Cut(rest, `"`); !closed || strings.Contains(skipped, "::=") {
+		skipped, rest, closed = strings.Cut(rest, `"`)
+		if !closed || strings.Contains(skipped, "::=") {
 			break
 		}
 	}

@@ -89,7 +89,8 @@ func parse(f File) (modules []*source, err error) {
 		case p.atDefinition(), isName(word) && p.peek(1) == "::=" && p.peek(2) == "{":
 			err = p.definition()
 		case isName(word) && p.peek(1) == "::=":
-			if p.skip(2); p.peek(0) == "TEXTUAL-CONVENTION" {
+			p.skip(2)
+			if p.peek(0) == "TEXTUAL-CONVENTION" {
 				p.skipPast("SYNTAX")
 			}
 			p.types[word] = p.syntax()
@@ -132,7 +133,8 @@ func (p *parser) importList() {
 
 func (p *parser) syntax() syntax {
 	s := syntax{base: p.peek(0)}
-	if p.skip(1); p.peek(0) != "{" || s.base == "BITS" {
+	p.skip(1)
+	if p.peek(0) != "{" || s.base == "BITS" {
 		return s
 	}
 	for p.skip(1); p.peek(1) == "(" && p.peek(3) == ")"; {
@@ -155,7 +157,8 @@ func (p *parser) definition() error {
 		if word == "" || p.atDefinition() {
 			return errorAt(p.file, d.line, d.text+" has no ::= with its OID")
 		}
-		switch p.skip(1); {
+		p.skip(1)
+		switch {
 		case word == "SYNTAX" && macro == "OBJECT-TYPE":
 			d.syntax = p.syntax()
 		case word == "ENTERPRISE" && !p.oid(d):
@@ -163,7 +166,8 @@ func (p *parser) definition() error {
 		}
 	}
 	line := p.tokens[0].line
-	switch p.skip(1); {
+	p.skip(1)
+	switch {
 	case macro == "TRAP-TYPE" && isNumber(p.peek(0)) && (d.parent != "" || d.path != nil):
 		d.trapNumber(p.peek(0))
 	case !p.oid(d):

@@ -13,7 +13,8 @@ func AddClaims(b *command.TrapBatch) {
 	claims := make([]trapblock.Claim, len(b.Bodies))
 	for i := range b.Bodies {
 		body, complete := &b.Bodies[i], false
-		if claims[i], complete = ClaimOf(body); !complete {
+		claims[i], complete = ClaimOf(body)
+		if !complete {
 			body.Trap = nil
 		} else if t, err := command.DecodeTrap(body.Trap); err == nil {
 			claims[i] = trapblock.LoggedClaimOf(&t, body.Kind, body.Source, body.Key)

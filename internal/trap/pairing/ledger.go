@@ -129,7 +129,8 @@ func (l *Ledger) dequeue(seq uint64) {
 
 func (l *Ledger) take(seq uint64) (event uint64) {
 	o := l.at(seq)
-	if o.unpaired--; o.unpaired == 0 {
+	o.unpaired--
+	if o.unpaired == 0 {
 		l.dequeue(seq)
 	}
 	l.touch(seq)
@@ -199,7 +200,8 @@ func (l *Ledger) repeated(c *Copy) *occurrence {
 	if last.identity == c.identity {
 		return last
 	}
-	if seq, ok = l.storms[c.identity]; ok && last.leadAt(c.At) > stormLead && last.at != c.At {
+	seq, ok = l.storms[c.identity]
+	if ok && last.leadAt(c.At) > stormLead && last.at != c.At {
 		return l.at(seq)
 	}
 	return nil
@@ -252,7 +254,8 @@ func (l *Ledger) Add(c *Copy, event uint64, b Backlog) error {
 
 func (l *Ledger) closeUntil(t int64) {
 	for l.Open < l.Next && l.at(l.Open).foldUntil <= t {
-		if l.Open++; l.packed && l.Open%packedSize == 0 {
+		l.Open++
+		if l.packed && l.Open%packedSize == 0 {
 			l.touch(l.Open - 1) // most of that cell is spent now
 		}
 	}

@@ -86,7 +86,8 @@ func (l *Ledger) loadPacked(get func(name string) ([]byte, error), size uint64) 
 		if err != nil || n == 0 && len(b) == 0 {
 			return err
 		}
-		if l.packed = true; !l.unpack(b) || uint64(len(l.ring)) != min((n+1)*packedSize, size) {
+		l.packed = true
+		if !l.unpack(b) || uint64(len(l.ring)) != min((n+1)*packedSize, size) {
 			return damaged(packedName(n))
 		}
 	}
@@ -98,7 +99,8 @@ func (l *Ledger) unpack(b []byte) bool {
 	var v [7]int64
 	for len(b) > 0 {
 		flags := b[0]
-		if b = b[1:]; flags == packedSpent {
+		b = b[1:]
+		if flags == packedSpent {
 			l.ring = append(l.ring, occurrence{forgotten: true})
 			continue
 		}
@@ -106,7 +108,8 @@ func (l *Ledger) unpack(b []byte) bool {
 			return false
 		}
 		identity := futago.Key(b)
-		if b = b[16:]; flags&packedSender != 0 {
+		b = b[16:]
+		if flags&packedSender != 0 {
 			sender, b = order.Uint64(b), b[8:]
 		}
 		for k := range v {

@@ -45,7 +45,8 @@ func ClaimOf(t *futago.Trap) (c Claim) {
 		text = appendFields(c.readSyslog(text, t.Syslog), t.Message)
 	case t.SNMP != nil:
 		s := t.SNMP
-		if c.Stamp = int64(s.Uptime) * int64(10*time.Millisecond); c.Stamp >= int64(bootTime) {
+		c.Stamp = int64(s.Uptime) * int64(10*time.Millisecond)
+		if c.Stamp >= int64(bootTime) {
 			c.Flags |= UniqueStamp
 		}
 		text = appendFields(text, s.Version, s.Community, s.User, s.ContextName, t.Message)

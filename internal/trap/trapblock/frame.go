@@ -83,7 +83,8 @@ func (f *Frame) Read(frame []byte) (err error) {
 	}
 	lengths, rest := f.bytes[n:], f.bytes[n:]
 	for range count {
-		if _, n = binary.Uvarint(rest); n <= 0 {
+		_, n = binary.Uvarint(rest)
+		if n <= 0 {
 			return ErrFrame
 		}
 		rest = rest[n:]

@@ -63,7 +63,8 @@ func (c *clock) follow(state *alert.State) {
 	if step := next.date.Sub(c.date) - next.read.Sub(c.read); step.Abs() >= minStep {
 		state.Shift(step)
 	}
-	if *c = *next; c.date.Sub(c.env.Expiry()) > managerclock.MaxJump { // nothing expires by an unconfirmed clock
+	*c = *next
+	if c.date.Sub(c.env.Expiry()) > managerclock.MaxJump { // nothing expires by an unconfirmed clock
 		state.ExpireFrom = c.date.Add(expiryGrace)
 	}
 }

@@ -101,7 +101,8 @@ func (r *round) attempts(ctx context.Context, s *session) (list []*session, _ er
 	for i := 0; err == nil && i < len(page.Sessions) && len(list) < maxAttempts; i++ {
 		if h := &page.Sessions[i]; h.Whole.State == futago.JobEnded && s.work.Overlaps(batch.ListedWork(h)) {
 			var o *session
-			if o, err = r.session(ctx, h.ID); o != nil && o.whole != nil {
+			o, err = r.session(ctx, h.ID)
+			if o != nil && o.whole != nil {
 				list = append(list, o)
 			}
 		}

@@ -55,7 +55,8 @@ func TestSimBlockedJobKeepsTheAlertOpen(t *testing.T) {
 				}
 				wantNotices(s, ops, "job-failed", "critical"+want)
 				page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{})
-				if s.Must(err); (page.Sessions[len(page.Sessions)-1].MadeUpBy != "") != (script == "u a") {
+				s.Must(err)
+				if (page.Sessions[len(page.Sessions)-1].MadeUpBy != "") != (script == "u a") {
 					s.Errorf("the history has %+v", page.Sessions[len(page.Sessions)-1])
 				}
 			})
@@ -72,7 +73,8 @@ func TestSimDroppedNodeIsNotMadeUp(t *testing.T) {
 			playSession(s, startAttempt(s, cause, "u"), "a n1")
 		}
 		page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{Result: "failed"})
-		if s.Must(err); len(page.Sessions) != 1 || page.Sessions[0].MadeUpBy != "" {
+		s.Must(err)
+		if len(page.Sessions) != 1 || page.Sessions[0].MadeUpBy != "" {
 			s.Errorf("got %+v", page.Sessions)
 		}
 	})

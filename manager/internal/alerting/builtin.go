@@ -92,7 +92,8 @@ func (b Builtin) serve(ctx context.Context, replica *task.Replica) error {
 		return err
 	}
 	// Disks do not wait for the first interval, which a short term or a failing step never reaches.
-	if w.storage(b.Status(ctx)); len(w.signals) > 0 {
+	w.storage(b.Status(ctx))
+	if len(w.signals) > 0 {
 		if err := w.submit(ctx); err != nil {
 			return err
 		}
@@ -198,7 +199,8 @@ func (w *watch) emit(s alert.Signal) {
 	if s.Priority == alert.OK && w.open[s.Subject] == "" {
 		return
 	}
-	if w.open[s.Subject] = s.Priority; s.Priority == alert.OK {
+	w.open[s.Subject] = s.Priority
+	if s.Priority == alert.OK {
 		delete(w.open, s.Subject)
 	}
 	delete(w.stored, s.Subject)
@@ -209,7 +211,8 @@ func (w *watch) emit(s alert.Signal) {
 // at most once in rereadInterval. An empty message means that nothing new is known.
 func (w *watch) report(s alert.Signal) {
 	stored, found := w.stored[s.Subject]
-	if s.Refresh = w.open[s.Subject] == s.Priority; !s.Refresh || found && s.Message != "" && s.Message != stored {
+	s.Refresh = w.open[s.Subject] == s.Priority
+	if !s.Refresh || found && s.Message != "" && s.Message != stored {
 		w.emit(s)
 	}
 }
@@ -242,7 +245,8 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 	lost := st.Redundancy == futago.RedundancyNoSpare && w.PeerLost != nil && w.PeerLost()
 	switch {
 	case st.Redundancy == futago.RedundancyFull:
-		if w.degraded = (time.Time{}); w.open[system("redundancy", "", "", "").Subject] != "" {
+		w.degraded = (time.Time{})
+		if w.open[system("redundancy", "", "", "").Subject] != "" {
 			w.recovered = now
 		}
 		// The past tense, because a route may delay this message until after the next fault.
@@ -256,7 +260,8 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 		}
 		s := system("redundancy", "", p, fmt.Sprintf("redundancy is %s: %s", st.Redundancy, strings.Join(st.Findings, "; ")))
 		// The findings give advice, which must not outlast its cause.
-		if s.Refresh = w.open[s.Subject] == p; !s.Refresh || s.Message != w.findings {
+		s.Refresh = w.open[s.Subject] == p
+		if !s.Refresh || s.Message != w.findings {
 			w.emit(s)
 		}
 		w.findings = s.Message

@@ -77,7 +77,8 @@ func describe(ctx context.Context, replica *task.Replica, m *alert.Message, thre
 		}
 		n.Description, n.Runbook = shorten(known[source].description), known[source].runbook
 		if node, found := nodes.Node(futago.FacilityID(n.Node)); found {
-			if n.NodeName = node.Name; len(node.Addresses) > 0 {
+			n.NodeName = node.Name
+			if len(node.Addresses) > 0 {
 				n.Address = node.Addresses[0].String()
 			} else if len(node.HostNames) > 0 {
 				n.Address = node.HostNames[0]

@@ -22,7 +22,8 @@ func (w *watch) rejectedAccounts(gate *signin.Gate, watched time.Duration) {
 	unused := maps.Clone(w.open)
 	for account, problem := range gate.Accounts() {
 		s := system(credentialsRejected, account, alert.Critical, problem+"; checks and jobs that need this password are suspended until it is changed or accepted")
-		if s.Subject = s.Clipped(); problem == "" {
+		s.Subject = s.Clipped()
+		if problem == "" {
 			s.Priority, s.Message = alert.OK, "the account signs in again"
 		}
 		delete(unused, s.Subject)

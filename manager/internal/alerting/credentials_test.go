@@ -28,7 +28,8 @@ func TestSimRejectedPasswordRestsAcrossFailovers(t *testing.T) {
 		s.AddNodes("n1", "n2", "n3", "n4", "n5")
 		s.Set(monitoring.Monitors, `{"name":"login","on":"linux","every":"5s","http":{"url":"http://web.test/"}}`)
 		for failovers := range int32(3) {
-			if time.Sleep(20 * time.Second); logins.Load() != 3+failovers {
+			time.Sleep(20 * time.Second)
+			if logins.Load() != 3+failovers {
 				s.Fatalf("%d logins after %d failovers", logins.Load(), failovers)
 			}
 			s.Restart(s.Leader().Env.Member)

@@ -41,12 +41,14 @@ func (r *round) delays(ctx context.Context) error {
 		}
 		usual, found := known[h.ID]
 		if !found {
-			if fresh++; fresh > maxNewForecasts {
+			fresh++
+			if fresh > maxNewForecasts {
 				continue
 			}
 			usual, err = r.usualDurations(ctx, &h)
 		}
-		if r.jobs.usual[h.ID] = usual; err == nil && len(usual) > 0 {
+		r.jobs.usual[h.ID] = usual
+		if err == nil && len(usual) > 0 {
 			err = r.forecast(ctx, &h, usual)
 		}
 		if err != nil {
@@ -59,7 +61,8 @@ func (r *round) delays(ctx context.Context) error {
 func (r *round) openSessions(ctx context.Context) (list []futago.SessionHead, _ error) {
 	for q := (futago.SessionQuery{Open: true, Limit: futago.MaxPage}); ; {
 		page, err := r.replica.Store.Sessions(ctx, q)
-		if list, q.Before = append(list, page.Sessions...), page.Next; err != nil || page.Next == 0 {
+		list, q.Before = append(list, page.Sessions...), page.Next
+		if err != nil || page.Next == 0 {
 			return list, err
 		}
 	}

@@ -80,7 +80,8 @@ func storm(s *tasktest.Sim, wait string) {
 		signals[i] = problem(fmt.Sprint(i), []alert.Priority{alert.Warning, alert.Critical}[s.Rand.IntN(2)])
 	}
 	raise(s, signals...)
-	if time.Sleep(10 * time.Second); len(ops.Notices("port")) != len(signals) {
+	time.Sleep(10 * time.Second)
+	if len(ops.Notices("port")) != len(signals) {
 		s.Errorf("the other channel has %d alerts after 10s", len(ops.Notices("port")))
 	}
 	s.Transfer()
@@ -207,7 +208,8 @@ func TestSimAlertmanagerIsRenewed(t *testing.T) {
 			}
 		}
 		raise(s, problem("1", alert.OK))
-		if time.Sleep(70 * time.Second); end.Load() > time.Now().Unix() {
+		time.Sleep(70 * time.Second)
+		if end.Load() > time.Now().Unix() {
 			s.Error("the alert was renewed after its end")
 		}
 	})
@@ -253,7 +255,8 @@ func TestSimServerErrorForOneText(t *testing.T) {
 			return http.StatusOK
 		})
 		raise(s, problem("a", alert.Critical), problem("bad", alert.Critical), problem("c", alert.Critical), problem("d", alert.Critical))
-		if time.Sleep(time.Minute); len(ops.Notices("port")) != 3 {
+		time.Sleep(time.Minute)
+		if len(ops.Notices("port")) != 3 {
 			s.Errorf("got %+v", ops.Accepted())
 		}
 	})

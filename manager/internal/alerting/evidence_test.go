@@ -31,7 +31,8 @@ func TestSimBusyUnitDidNotRun(t *testing.T) {
 		for _, a := range s.Alerts(alert.Query{Name: "port", Resolved: true}) {
 			a, err := alert.Explain(s.Context(), s.Replica().Records(), a.ID)
 			s.Must(err)
-			if got[a.Key] = a.Outcomes[0].State; !strings.HasSuffix(a.History[len(a.History)-1].Text, "started no job") {
+			got[a.Key] = a.Outcomes[0].State
+			if !strings.HasSuffix(a.History[len(a.History)-1].Text, "started no job") {
 				s.Errorf("got %+v", a.History)
 			}
 		}

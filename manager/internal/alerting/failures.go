@@ -120,7 +120,8 @@ func (r *round) failures(ctx context.Context, s *session, before, note *sessionN
 	}
 	causes := s.causes(s.whole)
 	if len(causes) == 0 && s.reported != nil && !before.Told { // it was repaired before it could be read
-		if note.Told = true; s.reported.Job != s.whole.Job {
+		note.Told = true
+		if s.reported.Job != s.whole.Job {
 			note.Failed[s.reported.Job] = s.reported.At
 		}
 		return r.raise(ctx, s, []failure{*s.reported}, true)
@@ -232,7 +233,8 @@ func (f failure) replaces(old failure) bool {
 
 // add replaces the same job's earlier failure.
 func (u *unitFailures) add(f failure, unit futago.JobID) {
-	if u.Failures = append(slices.DeleteFunc(u.Failures, f.replaces), f); len(u.Failures) > maxFailures {
+	u.Failures = append(slices.DeleteFunc(u.Failures, f.replaces), f)
+	if len(u.Failures) > maxFailures {
 		for _, old := range u.Failures {
 			f.Day = max(f.Day, old.Day)
 		}
@@ -274,7 +276,8 @@ func (r *round) output(ctx context.Context, j *job) (text string, _ error) {
 	}
 	// Agents mask secrets, except those of the first release.
 	order := run.Batch.Order
-	if order.Env = maps.Clone(order.Env); r.OpenOrder != nil {
+	order.Env = maps.Clone(order.Env)
+	if r.OpenOrder != nil {
 		r.OpenOrder(&order)
 	}
 	secrets, _ := runoutput.Take(&order)

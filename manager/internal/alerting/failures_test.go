@@ -40,7 +40,8 @@ func playSession(s *tasktest.Sim, id string, failing ...string) string {
 				if r.State != futago.JobRunning {
 					continue
 				}
-				if busy = true; r.Child != "" {
+				busy = true
+				if r.Child != "" {
 					play(r.Child)
 				} else if r.Node != "" {
 					result := futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunExited}
@@ -149,7 +150,8 @@ func TestSimSkippedChildIsNoSuccess(t *testing.T) {
 		}
 		for result, id := range sessions {
 			page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{Unit: "parent", Result: result})
-			if s.Must(err); len(page.Sessions) != 1 || page.Sessions[0].ID != id {
+			s.Must(err)
+			if len(page.Sessions) != 1 || page.Sessions[0].ID != id {
 				s.Errorf("%s: got %+v, want %s", result, page.Sessions, id)
 			}
 		}
@@ -221,7 +223,8 @@ func TestSimRepairIsNotGrantedAfterTheRecovery(t *testing.T) {
 				if !ordered() {
 					s.Fatal("the repair was stopped while the problem persists")
 				}
-				if raise(s, problem("a", alert.OK)); ordered() {
+				raise(s, problem("a", alert.OK))
+				if ordered() {
 					s.Error("the repair can still begin")
 				}
 				wantNotices(s, ops, "job-failed", "")
@@ -261,7 +264,8 @@ func TestSimRepairFollowsEachFlap(t *testing.T) {
 		ops, open := s.RouteAll(), repairSite(s, "repair")
 		for flap := range 8 {
 			for want, p := range []alert.Priority{alert.Critical, alert.OK} {
-				if raise(s, problem("a", p)); len(open()) != 1-want {
+				raise(s, problem("a", p))
+				if len(open()) != 1-want {
 					s.Fatalf("flap %d, %s: the open repairs are %q", flap, p, open())
 				}
 			}

@@ -103,7 +103,8 @@ func (w *watch) groupDown(g *futago.GroupStatus, recovered bool) {
 	case s.Message != "":
 		cleared := g.State.Awaits && len(g.State.Failed) == 0 && strings.Contains(last, "waits for an operator") // only the alert still has the cause
 		s.Again = open && g.State.Awaits && !strings.Contains(last, "waits for an operator")
-		if s.Refresh = open && !s.Again; !open || s.Message != last && !cleared {
+		s.Refresh = open && !s.Again
+		if !open || s.Message != last && !cleared {
 			w.group.messages[g.Name] = s.Message
 			w.emit(s)
 		}
@@ -179,7 +180,8 @@ func (w *watch) groupStandby(g *futago.GroupStatus, all []futago.GroupStatus) {
 	for _, on := range g.On {
 		if on.Unfit != "" && on.Host != g.State.Host && g.State.Wanted {
 			s.Message = fmt.Sprintf("host %s cannot take over group %s: %s", on.Host, g.Name, on.Unfit)
-			if s.Refresh = w.open[s.Subject] != ""; standbyCause(s.Message) != standbyCause(last.message) {
+			s.Refresh = w.open[s.Subject] != ""
+			if standbyCause(s.Message) != standbyCause(last.message) {
 				w.emit(s)
 			} else {
 				w.report(s)

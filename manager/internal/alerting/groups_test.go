@@ -40,14 +40,16 @@ func (h *modelHost) follow(o futago.GroupOrder, r *rand.Rand) {
 	case h.on.Phase != futago.GroupBroken || h.on.Monitor != "":
 		h.check(o, r)
 	}
-	if h.order, h.on.Group, h.on.Stray = o, "g", ""; h.stray {
+	h.order, h.on.Group, h.on.Stray = o, "g", ""
+	if h.stray {
 		h.on.Stray = "its unit is enabled"
 	}
 }
 
 func (h *modelHost) check(o futago.GroupOrder, r *rand.Rand) {
 	h.on = futago.GroupOnHost{Grant: o.Grant, Phase: futago.GroupRunning, Resources: []futago.ResourceOnHost{{Name: "r", Phase: futago.GroupRunning}}}
-	if h.exited = h.exits; h.exited {
+	h.exited = h.exits
+	if h.exited {
 		h.on.Resources[0].Problem = "its process exited"
 	}
 	for _, m := range o.Group.Monitors {
@@ -108,7 +110,8 @@ func (s *groupSim) set() {
 	for _, name := range []string{"m", "n"}[:s.rand.IntN(3)] {
 		g.Monitors = append(g.Monitors, futago.GroupMonitor{Name: name, Retries: s.rand.IntN(5), Moves: new(s.rand.IntN(2)), Final: final})
 	}
-	if s.Groups = []futago.Group{g}; s.States == nil {
+	s.Groups = []futago.Group{g}
+	if s.States == nil {
 		s.States = []futago.GroupState{{Group: "g", Grant: n, Wanted: true}}
 	}
 	s.States[0].Step, s.States[0].Paused = n, nil
@@ -173,7 +176,8 @@ func (s *groupSim) commit(next futago.GroupState) {
 	if failover != (signal.Name == "group-failover") || failover && !strings.Contains(signal.Message, "host "+string(next.Host)+". Cause: ") {
 		s.t.Fatalf("%+v raised %+v", next, signal)
 	}
-	if s.seen[signal.Name]++; signal.Name == "group-monitor" {
+	s.seen[signal.Name]++
+	if signal.Name == "group-monitor" {
 		s.watch.emit(signal)
 	}
 }
@@ -185,7 +189,8 @@ func (s *groupSim) judge(signal alert.Signal) {
 			s.t.Fatalf("%q recovered, but %s: %+v", s.live[signal.Subject].Message, why, s.States)
 		}
 	}
-	if s.live[signal.Subject] = (alert.Alert{Subject: signal.Subject, Priority: signal.Priority, Message: signal.Message, Since: s.now}); signal.Priority.Closes() {
+	s.live[signal.Subject] = (alert.Alert{Subject: signal.Subject, Priority: signal.Priority, Message: signal.Message, Since: s.now})
+	if signal.Priority.Closes() {
 		delete(s.live, signal.Subject)
 	}
 }
@@ -236,11 +241,13 @@ func TestGroupAlertsRecoverOnlyOnEvidence(t *testing.T) {
 			s.operate("clear")
 			s.operate("start")
 			s.elect()
-			if s.pass(120); len(s.live) > 0 {
+			s.pass(120)
+			if len(s.live) > 0 {
 				t.Fatalf("open after every repair: %+v", s.live)
 			}
 			s.hosts["a"].silent, s.hosts["b"].silent = true, true
-			if s.pass(15); len(s.live) != 1 {
+			s.pass(15)
+			if len(s.live) != 1 {
 				t.Fatalf("open without any host: %+v", s.live)
 			}
 			seen["seeds"]++
@@ -263,7 +270,8 @@ func TestGroupAlertsSurviveALeaderChangeAndAClear(t *testing.T) {
 	g.State = futago.GroupState{Awaits: true, Failed: []futago.GroupFailure{{Why: "no disk"}}}
 	w.groupDown(&g, false)
 	g.State.Failed = nil
-	if w.groupDown(&g, false); len(w.signals) != 2 || !strings.Contains(w.signals[1].Message, "no disk") {
+	w.groupDown(&g, false)
+	if len(w.signals) != 2 || !strings.Contains(w.signals[1].Message, "no disk") {
 		t.Errorf("got %+v", w.signals)
 	}
 }
@@ -315,10 +323,12 @@ func TestGroupStandbyRecoversOnlyOnEvidence(t *testing.T) {
 		read(c.unfit, 1, 2)
 		read("", 3, 4, 5) // the host has restarted, and has no results yet
 		c.change(&g)
-		if read("", 6, 6); len(w.signals) != 1 {
+		read("", 6, 6)
+		if len(w.signals) != 1 {
 			t.Errorf("%s: closed early: %+v", c.unfit, w.signals)
 		}
-		if read("", 7, 8); len(w.signals) != 2 || w.signals[1].Priority != c.want {
+		read("", 7, 8)
+		if len(w.signals) != 2 || w.signals[1].Priority != c.want {
 			t.Errorf("%s: want %s, got %+v", c.unfit, c.want, w.signals)
 		}
 	}
@@ -347,7 +357,8 @@ func TestGroupStandbyFollowsASwapOfRoles(t *testing.T) {
 		g.State = futago.GroupState{Wanted: true, Host: step.active}
 		g.On = []futago.GroupOnHostStatus{{Host: step.active.Peer(), HeardAt: time.Now(), GroupOnHost: futago.GroupOnHost{Unfit: step.unfit}}}
 		w.groupStandby(&g, nil)
-		if w.groupStandby(&g, nil); len(w.signals) != i+1 || !strings.HasPrefix(w.signals[i].Message, step.want) {
+		w.groupStandby(&g, nil)
+		if len(w.signals) != i+1 || !strings.HasPrefix(w.signals[i].Message, step.want) {
 			t.Fatalf("want %q, got %+v", step.want, w.signals)
 		}
 	}

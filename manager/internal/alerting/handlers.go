@@ -25,7 +25,8 @@ func (s *session) handled(j *job) (list []futago.JobID) {
 					return
 				}
 				before := len(list)
-				if follow(k); len(list) == before && failed(k.Status) && !s.blocks(*c) && rejectsSuccess(c) {
+				follow(k)
+				if len(list) == before && failed(k.Status) && !s.blocks(*c) && rejectsSuccess(c) {
 					list = append(list, k.Job) // unless that is itself a handler
 				}
 			})

@@ -209,7 +209,8 @@ func (w *watch) waitingJobs(ctx context.Context) error {
 					fmt.Sprintf("job %s of %s %s; see futago session show %s", p.Job, s.Unit, what, s.ID)))
 			}
 		}
-		if q.Before = page.Next; page.Next == 0 {
+		q.Before = page.Next
+		if page.Next == 0 {
 			w.reconcile("job-waiting", "the job no longer waits", waiting...)
 			return nil
 		}
@@ -274,7 +275,8 @@ func (r *round) readEvents(ctx context.Context) error {
 		}
 		r.cursor.Event = page.Events[i].ID
 	}
-	if r.cursor.Event = page.Next; page.Next == 0 {
+	r.cursor.Event = page.Next
+	if page.Next == 0 {
 		r.cursor.Event = next - 1
 	}
 	return err
@@ -321,11 +323,13 @@ func (r *round) readSessions(ctx context.Context) error {
 		}
 		known := false
 		for _, h := range page.Sessions {
-			if known = h.Number <= j.newest; !known {
+			known = h.Number <= j.newest
+			if !known {
 				fresh = append(fresh, futago.SessionStart{ID: h.ID, Number: h.Number})
 			}
 		}
-		if q.Before = page.Next; known || page.Next == 0 {
+		q.Before = page.Next
+		if known || page.Next == 0 {
 			break
 		}
 	}

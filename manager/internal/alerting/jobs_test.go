@@ -129,7 +129,8 @@ func TestSimJobNoticesUnderFailover(t *testing.T) {
 			seen[m.ID] = true
 		}
 		slices.Sort(got)
-		if slices.Sort(want); !slices.Equal(got, want) {
+		slices.Sort(want)
+		if !slices.Equal(got, want) {
 			s.Errorf("got  %q\nwant %q", got, want)
 		}
 	})

@@ -71,7 +71,8 @@ func (r *round) closeLate(ctx context.Context) (err error) {
 				return err
 			}
 		}
-		if read[late.session] = s; s == nil {
+		read[late.session] = s
+		if s == nil {
 			continue
 		}
 		if j := s.job(late.job); j != nil && j.succeeded() {

@@ -18,7 +18,8 @@ func TestSimWarningWithoutDataReachesARouteForUnknown(t *testing.T) {
 			raise(s, measured)
 			ops.Await("port", p)
 		}
-		if time.Sleep(time.Minute); len(pager.Notices("port")) != 0 {
+		time.Sleep(time.Minute)
+		if len(pager.Notices("port")) != 0 {
 			s.Errorf("paged with data: %+v", pager.Notices("port"))
 		}
 		lost := problem("1", alert.Unknown)

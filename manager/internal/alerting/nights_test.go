@@ -39,7 +39,8 @@ func TestSimFailedHandlerEndsWithItsCause(t *testing.T) {
 					setUnit(s, "{id: u, jobs: [{id: a"+onN1+", "+c.jobs+"]}")
 					time.Sleep(time.Second)
 					id := runUnit(s, "u", "a n1", "b n1", "h n1")
-					if s.Transfer(); resume {
+					s.Transfer()
+					if resume {
 						operate(s, id, "a", "start")
 						playSession(s, id)
 					} else {
@@ -66,7 +67,8 @@ func TestSimEachRoundIsNotified(t *testing.T) {
 					for !slices.ContainsFunc(sessionRuns(s, id), func(r futago.SessionRun) bool { return r.State == futago.JobRunning }) {
 						time.Sleep(10 * time.Millisecond)
 					}
-					if operate(s, id, "a", verb); s.Rand.IntN(3) > 0 {
+					operate(s, id, "a", verb)
+					if s.Rand.IntN(3) > 0 {
 						s.Transfer() // no term lasts long enough to read this round
 						time.Sleep(500 * time.Millisecond)
 						s.Transfer()
@@ -163,7 +165,8 @@ func TestSimRandomNights(t *testing.T) {
 			default:
 				operate(s, id, "a", "start")
 			}
-			if playSession(s, id, failing...); s.Rand.IntN(4) == 0 {
+			playSession(s, id, failing...)
+			if s.Rand.IntN(4) == 0 {
 				s.Transfer()
 			}
 			for _, r := range sessionRuns(s, id) {
@@ -180,7 +183,8 @@ func TestSimRandomNights(t *testing.T) {
 				}
 			}
 		}
-		if runUnit(s, "u"); open() != nil {
+		runUnit(s, "u")
+		if open() != nil {
 			s.Errorf("still open: %q", open())
 		}
 	})
@@ -283,7 +287,8 @@ func TestSimAlertLeadsWithAFailureThatRemains(t *testing.T) {
 		playSession(s, second)
 		time.Sleep(time.Minute)
 		live, err := alert.Live.Scan(s.Context(), s.Leader().Replica.Records(), record.Range{})
-		if s.Must(err); !slices.ContainsFunc(live, func(a alert.Alert) bool {
+		s.Must(err)
+		if !slices.ContainsFunc(live, func(a alert.Alert) bool {
 			return a.Message == "job b of u failed on n1 with exit code 3"+alert.SessionPointer+first
 		}) {
 			s.Errorf("got %+v", live)

@@ -17,7 +17,8 @@ func (r *round) progress(s *session, before, note *sessionNote) (complete bool) 
 		if at.IsZero() || at.Equal(told[j.Job]) {
 			return
 		}
-		if complete = len(r.signals) < maxRoundSignals; !complete {
+		complete = len(r.signals) < maxRoundSignals
+		if !complete {
 			return
 		}
 		told[j.Job] = at

@@ -51,7 +51,8 @@ func WatchQuorum(ctx context.Context, env task.Env, courier Courier, path string
 			clock.follow(a.state)
 			a.observe(ctx)
 		case r := <-a.results:
-			if delete(a.sending, r.Channel); r.Error != "" {
+			delete(a.sending, r.Channel)
+			if r.Error != "" {
 				env.Log.Warn("cannot send the quorum alarm", "channel", r.Channel, "err", r.Error)
 			}
 			clock.follow(a.state)

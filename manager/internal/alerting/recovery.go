@@ -193,7 +193,8 @@ func (r *round) stillFailing(ctx context.Context, id string) (bool, error) {
 		}
 		// The failure of a later run belongs to that run's parent.
 		var older bool
-		if older, err = r.precedes(ctx, child, j, f); !older && f.Day <= child.day && f.At.Before(j.EndedAt) {
+		older, err = r.precedes(ctx, child, j, f)
+		if !older && f.Day <= child.day && f.At.Before(j.EndedAt) {
 			return true, err
 		}
 	}
@@ -302,7 +303,8 @@ func (r *round) end(unit futago.JobID, u *unitFailures, recovery, pointer string
 // drop removes failures and reports whether there were any to remove.
 func (r *round) drop(unit futago.JobID, u *unitFailures, gone func(failure) bool) bool {
 	before := len(u.Failures)
-	if u.Failures = slices.DeleteFunc(u.Failures, gone); len(u.Failures) == before {
+	u.Failures = slices.DeleteFunc(u.Failures, gone)
+	if len(u.Failures) == before {
 		return false
 	}
 	r.failing[unit] = u

@@ -17,7 +17,8 @@ func TestRedundancyRelapseHasNoGrace(t *testing.T) {
 		is   futago.Redundancy
 		open int
 	}{{0, low, 0}, {15, low, 1}, {20, full, 0}, {25, low, 1}, {60, low, 1}, {65, full, 0}, {200, low, 0}} {
-		if w.cluster(futago.ClusterStatus{Redundancy: step.is}, time.Unix(step.at, 0)); len(w.open) != step.open {
+		w.cluster(futago.ClusterStatus{Redundancy: step.is}, time.Unix(step.at, 0))
+		if len(w.open) != step.open {
 			t.Errorf("%+v: open are %v", step, w.open)
 		}
 	}
@@ -40,7 +41,8 @@ func TestRedundancyHasNoGraceAfterFencing(t *testing.T) {
 	}{{true, 0, 1}, {false, 0, 0}, {true, 1, 0}} {
 		w := &watch{Builtin: Builtin{PeerLost: func() bool { return c.lost }}, open: map[alert.Subject]alert.Priority{}}
 		st := futago.ClusterStatus{Redundancy: futago.RedundancyNoSpare, Maintenance: make([]futago.Maintenance, c.maintenance)}
-		if w.cluster(st, time.Unix(0, 0)); len(w.open) != c.open {
+		w.cluster(st, time.Unix(0, 0))
+		if len(w.open) != c.open {
 			t.Errorf("%+v: open are %v", c, w.open)
 		}
 	}

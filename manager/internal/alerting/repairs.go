@@ -104,7 +104,8 @@ func (g *RepairGate) repairOf(ctx context.Context, w *watch, id string) (repair,
 	if s == nil {
 		return r, err
 	}
-	if r = (repair{id, s.repairs}); s.parent != "" {
+	r = (repair{id, s.repairs})
+	if s.parent != "" {
 		if r, err = g.repairOf(ctx, w, s.parent); err != nil {
 			return r, err
 		}
@@ -164,7 +165,8 @@ func (r *round) pruneWithdrawn(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if r.jobs.pruned = id; s == nil {
+		r.jobs.pruned = id
+		if s == nil {
 			classWithdrawn.Delete(&r.batch, id)
 		}
 	}

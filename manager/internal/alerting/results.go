@@ -24,7 +24,8 @@ type resultMark struct {
 const classResultMark record.Class[resultMark] = "job result session"
 
 func (r *round) mark(ctx context.Context, key string) (mark resultMark, changed bool, err error) {
-	if mark, changed = r.marks[key]; !changed {
+	mark, changed = r.marks[key]
+	if !changed {
 		mark, _, err = classResultMark.Get(ctx, r.replica.Records(), key)
 	}
 	return mark, changed, err
@@ -159,7 +160,8 @@ func (r *round) describeResult(ctx context.Context, s *session, j *job) (message
 		}
 		detail += output
 	}
-	if detail = strings.TrimSpace(detail); detail != "" {
+	detail = strings.TrimSpace(detail)
+	if detail != "" {
 		r.outputs++
 	}
 	return few(texts, "; "), detail, nil

@@ -48,7 +48,8 @@ func TestSimEarlierDayResolvesNoUnmetJob(t *testing.T) {
 		time.Sleep(time.Second)
 		run := func(daysAgo int, verb futago.JobVerb, want string) {
 			id := startForDay(s, daysAgo)
-			if operate(s, id, "a", verb); verb == futago.JobVerbApprove {
+			operate(s, id, "a", verb)
+			if verb == futago.JobVerbApprove {
 				operate(s, id, "b", verb)
 			}
 			wantNotices(s, ops, "job-result", want)

@@ -69,7 +69,8 @@ func TestSimRedundancyAndQuorum(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()
 		s.Restart(tasktest.B)
-		if time.Sleep(30 * time.Second); len(ops.Accepted()) > 0 {
+		time.Sleep(30 * time.Second)
+		if len(ops.Accepted()) > 0 {
 			s.Errorf("a restart was notified: %+v", ops.Accepted())
 		}
 		s.Kill(tasktest.B)
@@ -103,7 +104,8 @@ func TestSimBriefLackOfDiskSpace(t *testing.T) {
 					if n := ops.Await("disk-space", alert.Critical); n.Key != string(id) {
 						s.Errorf("got %+v", n)
 					}
-					if ops.Await("disk-space", alert.OK); len(ops.Notices("disk-space")) != 2 {
+					ops.Await("disk-space", alert.OK)
+					if len(ops.Notices("disk-space")) != 2 {
 						s.Errorf("got %+v", ops.Notices("disk-space"))
 					}
 				})

@@ -101,7 +101,8 @@ func (r *round) missed(m miss, event uint64, message string) error {
 	}
 	s := jobSignal(jobNotStarted, m.Trigger, m.Unit, alert.Critical, message)
 	s.Event, m.Told = event, r.jobs.misses[m.Trigger].Told
-	if s.Again = m.At.Sub(m.Told).Abs() >= missPause; s.Again {
+	s.Again = m.At.Sub(m.Told).Abs() >= missPause
+	if s.Again {
 		m.Told = m.At
 	}
 	r.signal(s)
@@ -136,7 +137,8 @@ func (r *round) checkTriggers(ctx context.Context) error {
 	}
 	enabled := map[string]bool{}
 	for i := range list {
-		if enabled[list[i].Name] = true; r.full() {
+		enabled[list[i].Name] = true
+		if r.full() {
 			return nil
 		}
 		if err := r.checkTrigger(ctx, &list[i], states[list[i].Name]); err != nil {

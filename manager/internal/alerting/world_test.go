@@ -138,7 +138,8 @@ func (w *world) judge(accepted []tasktest.Accepted, always bool) (violations []s
 		for _, n := range m.Alerts {
 			// Delivery is at least once, and the ID tells a receiver so. The parts of a split message extend it.
 			id, _, _ := strings.Cut(m.ID, ".")
-			if id = fmt.Sprint(id, " ", n.ID); seen[id] {
+			id = fmt.Sprint(id, " ", n.ID)
+			if seen[id] {
 				continue
 			}
 			seen[id] = true

@@ -159,7 +159,8 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer func() {
-		if cancel(); w.results != nil {
+		cancel()
+		if w.results != nil {
 			<-w.results
 		}
 	}()
@@ -234,7 +235,8 @@ func (w *worker) step(ctx context.Context, schedules []retention.BackupSchedule)
 
 func (w *worker) store(ctx context.Context, name string, s *state) error {
 	var b record.Batch
-	if w.states[name] = s; s == nil {
+	w.states[name] = s
+	if s == nil {
 		delete(w.states, name)
 		states.Delete(&b, name)
 	} else if err := states.Put(&b, name, *s); err != nil {
@@ -248,7 +250,8 @@ func (w *worker) start(ctx context.Context, of retention.BackupSchedule, setup s
 	res, results := result{of.Name, setup, written{At: now, Place: fmt.Sprintf("manager %s (host %s)", w.Env.Member, host)}, nil}, make(chan result, 1)
 	w.results = results
 	go func() {
-		if res.err = resource.Open(&of, w.Keys); res.err == nil {
+		res.err = resource.Open(&of, w.Keys)
+		if res.err == nil {
 			res.File, res.err = w.write(ctx, &of, now)
 		}
 		results <- res
@@ -260,7 +263,8 @@ func (w *worker) finish(ctx context.Context, res result) error {
 	if s == nil || s.Setup != res.setup || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	if s.Error, s.Failed = "", (time.Time{}); res.File != "" {
+	s.Error, s.Failed = "", (time.Time{})
+	if res.File != "" {
 		s.Last, s.Current = res.written, true
 		w.Env.Log.Info("scheduled backup written", "schedule", res.schedule, "file", res.File)
 	}

@@ -82,12 +82,14 @@ func TestSimBackups(t *testing.T) {
 		expect(alert.OK, "on manager "+string(second))
 		busy.Store(true)
 		told := len(ops.Notices("backup-failed"))
-		if time.Sleep(2 * time.Minute); busy.Load() || len(ops.Notices("backup-failed")) != told {
+		time.Sleep(2 * time.Minute)
+		if busy.Load() || len(ops.Notices("backup-failed")) != told {
 			s.Errorf("a backup that had to wait: %+v", ops.Notices("backup-failed"))
 		}
 		kept := files()
 		var st futago.ClusterStatus
-		if backups.Report(s.Context(), s.Records(), &st); len(kept) != 4 || kept[3] != "notes" || !strings.Contains(st.Backups[0], kept[2]) {
+		backups.Report(s.Context(), s.Records(), &st)
+		if len(kept) != 4 || kept[3] != "notes" || !strings.Contains(st.Backups[0], kept[2]) {
 			s.Errorf("the directory has %q, and the status %q", kept, st.Backups)
 		}
 

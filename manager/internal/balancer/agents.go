@@ -48,7 +48,8 @@ func (b *Balancer) assignRoles(directors []netip.Addr) (changed []futago.Facilit
 	}
 	revisions := map[futago.FacilityID]string{}
 	for node, list := range roles {
-		if revisions[node] = digest(list); revisions[node] != b.revisions[node] {
+		revisions[node] = digest(list)
+		if revisions[node] != b.revisions[node] {
 			changed = append(changed, node)
 		}
 	}

@@ -45,7 +45,8 @@ func (open alerts) update(services []lb.Service) (signals []alert.Signal) {
 	keep := map[alert.Subject]bool{}
 	assess := func(s alert.Subject, failed, unknown bool, p alert.Priority, message string) {
 		s.Source = alert.FromSystem
-		if keep[s] = failed || unknown; failed && !open[s] {
+		keep[s] = failed || unknown
+		if failed && !open[s] {
 			open[s] = true
 			signals = append(signals, alert.Signal{Subject: s, Priority: p, Message: message})
 		}

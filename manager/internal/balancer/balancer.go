@@ -150,7 +150,8 @@ func (b *Balancer) Refresh(ctx context.Context, replica *task.Replica) error {
 		return nil // a cluster without virtual services pays no query
 	}
 	position, _, err := record.Positions.Get(ctx, replica.Records(), Sequence)
-	if now.drains = position.Step; err != nil || now == b.stamp {
+	now.drains = position.Step
+	if err != nil || now == b.stamp {
 		return err
 	}
 	c, err := load(ctx, replica)
@@ -191,7 +192,8 @@ func (b *Balancer) publish() {
 			pools.Services[v.name] = p
 		}
 	}
-	if b.exits = exits; len(pools.Services) > 0 {
+	b.exits = exits
+	if len(pools.Services) > 0 {
 		pools.Revision = digest(pools)
 	}
 	changed := pools.Revision != b.pools.Revision
@@ -225,7 +227,8 @@ func (b *Balancer) Hear(r futago.GroupReport) <-chan struct{} {
 	maps.DeleteFunc(h.problems, func(_, problem string) bool { return problem == "" })
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.hosts[r.Host] = h; h.Seen == b.pools.Revision {
+	b.hosts[r.Host] = h
+	if h.Seen == b.pools.Revision {
 		return b.newPools
 	}
 	outdated := make(chan struct{})

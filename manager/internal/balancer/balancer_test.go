@@ -77,7 +77,8 @@ func TestScopeAndDrain(t *testing.T) {
 		t.Errorf("the pool is %+v, with warnings %q", p, c.services[0].warnings)
 	}
 	for _, op := range []lb.Operation{{Service: "we", Server: "n2"}, {Service: "web", Server: "n3"}, {Service: "web", Server: "192.0.2.2:81"}} {
-		if op.Verb = lb.VerbDrain; futago.CodeOf(c.operate(&record.Batch{}, op, lb.Drain{})) != futago.CodeNotFound {
+		op.Verb = lb.VerbDrain
+		if futago.CodeOf(c.operate(&record.Batch{}, op, lb.Drain{})) != futago.CodeNotFound {
 			t.Errorf("%+v is accepted", op)
 		}
 	}
@@ -93,7 +94,8 @@ func TestScopeAndDrain(t *testing.T) {
 	if op.Pending(b.Status()) == "" {
 		t.Error("the drain is complete without a director")
 	}
-	if hear(b, lb.Healthy, lb.Drained); op.Pending(b.Status()) != "" {
+	hear(b, lb.Healthy, lb.Drained)
+	if op.Pending(b.Status()) != "" {
 		t.Error(op.Pending(b.Status()))
 	}
 	if p := balancerWith(configWith(t, "192.0.2.7", d)).pools.Services["web/http"]; fmt.Sprint(p.Drained) != "[192.0.2.7:80]" {
@@ -122,7 +124,8 @@ func TestAlerts(t *testing.T) {
 		for _, s := range open.update(b.Status()) {
 			got = append(got, fmt.Sprintf("%s %s %s", s.Name, s.Node, s.Priority))
 		}
-		if slices.Sort(got); strings.Join(got, ", ") != tt.want {
+		slices.Sort(got)
+		if strings.Join(got, ", ") != tt.want {
 			t.Errorf("%v signals %q, want %q", tt.states, got, tt.want)
 		}
 	}
@@ -130,7 +133,8 @@ func TestAlerts(t *testing.T) {
 
 func TestAgents(t *testing.T) {
 	b := balancerWith(configWith(t, "192.0.2.2"))
-	if b.replan(); b.roles != nil {
+	b.replan()
+	if b.roles != nil {
 		t.Error("there are plans before the director has reported")
 	}
 	outdated := hear(b, lb.Healthy, lb.Healthy)

@@ -116,7 +116,8 @@ func resolve(groups []futago.Group, states []futago.GroupState, drained []drain,
 			if v.def.Scope != "" {
 				v.addScope(nodes, min(futago.MaxRealServers, room))
 			}
-			if room -= len(v.servers); room < 0 {
+			room -= len(v.servers)
+			if room < 0 {
 				v.warnings = append(v.warnings, fmt.Sprintf("all services together exceed %d real servers, so this one may have no status or alerts", lb.MaxServers))
 			}
 			c.services = append(c.services, v)

@@ -60,7 +60,8 @@ func (b *Budget) use(x *repository.Index, nodeBytes int64, replaced map[resource
 		MemoryByKind: map[string]int64{},
 	}
 	charge := func(k resource.Kind, bytes int64) {
-		if u.Memory.Used += bytes; bytes > 0 {
+		u.Memory.Used += bytes
+		if bytes > 0 {
 			u.MemoryByKind[k.Describe().Plural] += bytes
 		}
 	}
@@ -76,7 +77,8 @@ func (b *Budget) use(x *repository.Index, nodeBytes int64, replaced map[resource
 			if !s.Shared {
 				nodes *= objects
 			}
-			if t.bytes += nodes * s.Bytes; s.Pair {
+			t.bytes += nodes * s.Bytes
+			if s.Pair {
 				u.Pairs.Used += nodes
 			}
 		}

@@ -40,7 +40,8 @@ func TestRemovingAChildScopeThatIsUsedThroughItsParent(t *testing.T) {
 		t.Errorf("without force: %v", err)
 	}
 	for _, r := range []*resource.Request{{Force: true, DryRun: true}, {Force: true}} {
-		if s.Must(s.remove(r, kinds.Scopes, "LOW")); !slices.Equal(r.Notes, []string{effect}) {
+		s.Must(s.remove(r, kinds.Scopes, "LOW"))
+		if !slices.Equal(r.Notes, []string{effect}) {
 			t.Errorf("with force: %q", r.Notes)
 		}
 	}
@@ -56,12 +57,14 @@ func TestNodesThatLeaveAUsedScopeAreReported(t *testing.T) {
 		`{"scopes":[{"id":"LOW","parent":"MID","nodes":["a"]},{"id":"MID","parent":"TOP","nodes":["b"]}]}`: ``,
 	} {
 		s, r := newTree(t), &resource.Request{}
-		if s.Must(s.merge(r, change)); strings.Join(r.Notes, "\n") != want {
+		s.Must(s.merge(r, change))
+		if strings.Join(r.Notes, "\n") != want {
 			t.Errorf("%s: %q", change, r.Notes)
 		}
 	}
 	s, r := newTree(t), &resource.Request{}
-	if s.Must(s.remove(r, kinds.Nodes, "b")); len(r.Notes) > 0 {
+	s.Must(s.remove(r, kinds.Nodes, "b"))
+	if len(r.Notes) > 0 {
 		t.Errorf("a removed node: %q", r.Notes)
 	}
 }

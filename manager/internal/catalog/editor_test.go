@@ -47,7 +47,8 @@ func TestReferencesCannotRace(t *testing.T) {
 	}
 	e = s.overtaken(func() error { return s.set(none, monitoring.Monitors, `[{"name":"late","on":"x-old","ping":{}}]`) })
 	_, err := e.ChangeRepository(t.Context(), func(e *repository.Edit) error { return e.Remove("x-old") })
-	if s.Must(err); len(s.dangling()) > 0 {
+	s.Must(err)
+	if len(s.dangling()) > 0 {
 		t.Errorf("dangling: %v", s.dangling())
 	}
 	s.Verify()
@@ -63,7 +64,8 @@ func TestRefusedRemovalChangesNothing(t *testing.T) {
 		return nil
 	}), 0
 	_, err := e.ChangeRepository(t.Context(), func(e *repository.Edit) error {
-		if calls++; calls > 1 {
+		calls++
+		if calls > 1 {
 			return futago.Errorf(futago.CodeInvalid, "given up")
 		}
 		return e.Remove("x-old")
@@ -99,7 +101,8 @@ func TestOlderClusterGetsItsOwnEntries(t *testing.T) {
 	s.Must(s.remove(&resource.Request{}, kinds.Nodes, "x-old"))
 	for _, e := range s.Entries {
 		p, err := command.Decode(e.Data)
-		if s.Must(err); clusterversion.Needed(p) > clusterversion.V2 {
+		s.Must(err)
+		if clusterversion.Needed(p) > clusterversion.V2 {
 			t.Errorf("entry %d needs version 3: %s", e.Index, e.Data)
 		}
 	}

@@ -94,8 +94,11 @@ func (e Editor) introduceGroups(ctx context.Context, parts []command.Proposal) (
 		if g := p.Group; named[g.Name] {
 			if _, stored, err := kinds.Groups.Records().Get(ctx, e.Replica.Records(), g.Name); err != nil {
 				return nil, err
-			} else if g.Apart = nil; !stored {
-				first = append(first, &command.PutGroup{Group: g})
+			} else {
+				g.Apart = nil
+				if !stored {
+					first = append(first, &command.PutGroup{Group: g})
+				}
 			}
 		}
 		for _, name := range p.Group.Apart {

@@ -59,7 +59,8 @@ func (t *totals) add(c resource.Cost, times int64) {
 	t.eventSteps += times * c.EventSteps
 	t.alertSteps += times * c.AlertSteps
 	for _, s := range c.Spreads {
-		if t.spreads[s] += times; t.spreads[s] == 0 {
+		t.spreads[s] += times
+		if t.spreads[s] == 0 {
 			delete(t.spreads, s)
 		}
 	}
@@ -71,7 +72,8 @@ func revisionOf(r *task.Replica, class string) uint64 {
 }
 
 func price(k resource.Kind, d record.Doc, old priced) (p priced, err error) {
-	if p.sum = sha256.Sum256(d.Value); p.sum == old.sum {
+	p.sum = sha256.Sum256(d.Value)
+	if p.sum == old.sum {
 		return old, nil
 	}
 	if p.Cost, err = k.Cost(d.Value); err != nil {
@@ -120,7 +122,8 @@ func readAccount(ctx context.Context, r *task.Replica, k resource.Kind, old *acc
 			return nil, err
 		}
 		for _, d := range docs {
-			if page.After = d.Name; info.Stores(d.Class, d.Name) {
+			page.After = d.Name
+			if info.Stores(d.Class, d.Name) {
 				// An object that cannot be decoded costs nothing, and must not prevent other changes.
 				p, _ := price(k, d, old.entries[d.Name])
 				a.entries[d.Name] = p

@@ -236,7 +236,8 @@ func TestWarnings(t *testing.T) {
 		}},
 	} {
 		r := &resource.Request{DryRun: true}
-		if s.Must(s.set(r, c.kind, "["+c.doc+"]")); !slices.Equal(r.Notes, c.want) {
+		s.Must(s.set(r, c.kind, "["+c.doc+"]"))
+		if !slices.Equal(r.Notes, c.want) {
 			t.Errorf("%s:\n%s", c.doc, strings.Join(r.Notes, "\n"))
 		}
 	}

@@ -56,7 +56,8 @@ func (e Editor) checkRelays(ctx context.Context, x *repository.Index, c futago.R
 		if old, exists := x.Node(n.ID); exists {
 			before = monitoring.ViaOf(x, &old)
 		}
-		if relays[via] = true; via != "" && via != before {
+		relays[via] = true
+		if via != "" && via != before {
 			return refuse(n.ID)
 		}
 	}

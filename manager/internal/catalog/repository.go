@@ -28,7 +28,8 @@ func (e Editor) ChangeRepository(ctx context.Context, edit func(*repository.Edit
 			return p, err
 		}
 		c, err := draft.Change()
-		if differences = x.Differences(c); err != nil || c.Empty() {
+		differences = x.Differences(c)
+		if err != nil || c.Empty() {
 			return p, err
 		}
 		p.batch.Sequence, p.repository = record.Configuration, &command.ChangeRepository{Revision: x.Revision(private.Key{}), Change: c}

@@ -58,7 +58,8 @@ func (c *cachedScan[T]) get(ctx context.Context, r *task.Replica, scan func(cont
 func (c *cachedScan[T]) store(result T, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.result, c.err, c.notBefore = result, err, (time.Time{}); err != nil {
+	c.result, c.err, c.notBefore = result, err, (time.Time{})
+	if err != nil {
 		c.replica = nil
 	}
 	if took := time.Since(c.scanned); took > scanPatience {

@@ -71,7 +71,8 @@ func decide(last *verdict, host, peer, log Reading) *verdict {
 	default:
 		v.acting = log
 	}
-	if v.corrected = !within(h, v.acting.now(), Tolerance); !v.corrected {
+	v.corrected = !within(h, v.acting.now(), Tolerance)
+	if !v.corrected {
 		v.acting = host
 	}
 	v.confirmed = v.log.known() && within(v.acting.now(), v.log.now(), MaxJump)

@@ -45,7 +45,8 @@ func TestReasonFollowsTheHostsReport(t *testing.T) {
 		for phase, want := range map[futago.GroupPhase]string{futago.GroupStarting: c[0], futago.GroupBroken: c[0], futago.GroupRunning: c[1]} {
 			g := futago.GroupStatus{State: futago.GroupState{Wanted: true, Host: "b", Why: c[0]}}
 			s := Status{Hosts: []HostContact{{Host: "b"}}, On: []futago.GroupOnHostStatus{{Host: "b", HeardAt: time.Now(), GroupOnHost: futago.GroupOnHost{Phase: phase}}}}
-			if s.Fill(&g); g.State.Why != want {
+			s.Fill(&g)
+			if g.State.Why != want {
 				t.Errorf("%s: got %q, want %q", phase, g.State.Why, want)
 			}
 		}
@@ -79,7 +80,8 @@ func TestExcludedStandbyIsUnfit(t *testing.T) {
 		c.world.Hear(futago.GroupReport{Host: "a"}, now)
 		c.world.Hear(futago.GroupReport{Host: "b"}, now)
 		status := c.Status()
-		if status.Fill(&st); st.On[0].Unfit != "" || st.On[1].Unfit != x.want {
+		status.Fill(&st)
+		if st.On[0].Unfit != "" || st.On[1].Unfit != x.want {
 			t.Errorf("%s: got %q and %q", name, st.On[0].Unfit, st.On[1].Unfit)
 		}
 	}

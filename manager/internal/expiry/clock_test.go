@@ -82,7 +82,8 @@ func (h *history) missing() (lost []error) {
 
 func (h *history) whole(when string) {
 	h.Helper()
-	if h.sweep(); len(h.missing()) > 0 {
+	h.sweep()
+	if len(h.missing()) > 0 {
 		h.Fatalf("%s, lost %v", when, h.missing())
 	}
 }
@@ -94,7 +95,8 @@ func TestSimWrongClockLosesNothing(t *testing.T) {
 			t.Run(fmt.Sprint(wrong, " ", step), func(t *testing.T) {
 				tasktest.Run(t, func(s *tasktest.Sim) {
 					h := newHistory(s)
-					if s.StepClock(wrong, step); wrong == tasktest.B {
+					s.StepClock(wrong, step)
+					if wrong == tasktest.B {
 						s.Restart(wrong)
 						s.Transfer()
 					}
@@ -192,7 +194,8 @@ func TestSimUnconfirmedClockMayBeCorrected(t *testing.T) {
 		restartAlone(s, years)
 		h.whole("years ahead")
 		s.StepClock(tasktest.A, shutdown-years)
-		if h.whole("after the correction"); s.Now().Sub(time.Now().Add(shutdown)).Abs() > time.Second {
+		h.whole("after the correction")
+		if s.Now().Sub(time.Now().Add(shutdown)).Abs() > time.Second {
 			s.Errorf("the leader acts on %s", s.Now())
 		}
 	})

@@ -47,7 +47,8 @@ func expireNumbered[T any](ctx context.Context, w *worker, name string, class re
 					expired = append(expired, page[i])
 				}
 			}
-			if more = len(expired) > 0; !more {
+			more = len(expired) > 0
+			if !more {
 				return err
 			}
 			first, _ := describe(&expired[0])

@@ -105,7 +105,8 @@ func TestSimAgeAndArchive(t *testing.T) {
 		dir := filepath.Join(s.TempDir(), "archive")
 		s.Set(retention.Policies, `{"name":"default","archive":%q,"alerts":{"days":9,"max_count":2},
 			"events":{"days":9,"rules":[{"kinds":["syslog"],"days":0},{"severities":[%q],"days":11}]}}`, dir, futago.SeverityCritical)
-		if ops.Await("archive-failed", alert.Warning); eventID(s, s.Replica(), "expires") == 0 {
+		ops.Await("archive-failed", alert.Warning)
+		if eventID(s, s.Replica(), "expires") == 0 {
 			s.Error("an event was deleted without its archive")
 		}
 		s.Must(os.Mkdir(dir, 0o700))

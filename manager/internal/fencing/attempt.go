@@ -161,7 +161,8 @@ func (f *Fencer) powerOff(ctx context.Context, d fence.Device) error {
 	r, err := f.cluster.Call(ctx, d, fence.PowerOff)
 	if !r.Off {
 		var unknown error
-		if r, unknown = f.query(ctx, d); unknown != nil {
+		r, unknown = f.query(ctx, d)
+		if unknown != nil {
 			return cmp.Or(err, unknown)
 		}
 	}

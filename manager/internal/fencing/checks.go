@@ -122,7 +122,8 @@ func (f *Fencer) check(ctx context.Context, d *device) {
 	d.checking = false
 	if err == nil {
 		h.Power, d.usual = "on", h.Took.D()
-		if d.misdirected = r.Off && (contradicted || d.misdirected); r.Off {
+		d.misdirected = r.Off && (contradicted || d.misdirected)
+		if r.Off {
 			h.Power = "off"
 		}
 	}

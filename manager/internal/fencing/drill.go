@@ -57,7 +57,8 @@ func (f *Fencer) runDrill(ctx context.Context, o drillOrder) {
 		f.cluster.Report(futago.SeverityError, "the fence drill failed: "+err.Error())
 	}
 	update(func() {
-		if o.result.Done = true; err != nil {
+		o.result.Done = true
+		if err != nil {
 			o.result.Problem = err.Error()
 		}
 	})

@@ -152,13 +152,15 @@ func TestSimFencer(t *testing.T) {
 			if err := s.Confirm(t.Context(), "eve"); err != nil || !s.Off() {
 				t.Error("not confirmed:", err)
 			}
-			if s.Contact(); s.Off() {
+			s.Contact()
+			if s.Off() {
 				t.Error("the proof outlived a contact")
 			}
 		}, "proof@9s", "eve confirmed"},
 		"a stale manager": {"bmc", leader, func(t *testing.T, s *site) {
 			s.with(func() { s.need.Refusal = errors.New("stale") })
-			if s.cut(); s.Confirm(t.Context(), "eve") == nil {
+			s.cut()
+			if s.Confirm(t.Context(), "eve") == nil {
 				t.Error("it took a confirmation")
 			}
 		}, "", "stale"},

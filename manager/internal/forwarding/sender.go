@@ -77,7 +77,8 @@ func (s *sender) run(ctx context.Context) {
 		switch {
 		case ctx.Err() != nil:
 		case err != nil:
-			if failures, healthy = failures+1, false; failures >= alertAfter {
+			failures, healthy = failures+1, false
+			if failures >= alertAfter {
 				s.submit(ctx, failure(s.to.Name, alert.Warning, err.Error()))
 			}
 			task.Sleep(ctx, min(pollInterval<<min(failures-1, 8), maxBackoff))

@@ -174,7 +174,8 @@ func (r *Registry) Report(ctx context.Context, h Host, in guest.Report, hold boo
 	r.mu.Lock()
 	r.reports[h.ID] = latest
 	r.mu.Unlock()
-	if reply.Hold = (hold || h.unassigned()) && len(in.Events) > 0; reply.Hold {
+	reply.Hold = (hold || h.unassigned()) && len(in.Events) > 0
+	if reply.Hold {
 		return reply, nil
 	}
 	return reply, r.store(ctx, replica, c, h, &in)
@@ -238,7 +239,8 @@ func (r *Registry) Status(ctx context.Context, name string) ([]guest.Status, err
 	}
 	names := slices.Sorted(maps.Keys(c.guests))
 	if name != "" {
-		if names = []string{name}; c.guests[name].plan.Guest == "" {
+		names = []string{name}
+		if c.guests[name].plan.Guest == "" {
 			return nil, futago.Errorf(futago.CodeNotFound, "guest %q does not exist", name).WithAction("create it with futago probe load")
 		}
 	}

@@ -96,7 +96,8 @@ func (a *appender) load(ctx context.Context, today int64) error {
 	}
 	err := a.log.Series(ctx, samples.Filter{}, func(s samples.Series) error {
 		f := a.fingerprint(&s.Identity, nil)
-		if a.total++; s.Day >= today-1 {
+		a.total++
+		if s.Day >= today-1 {
 			a.active[f] = activeSeries{s.ID, int32(s.Day)}
 			if first {
 				a.inherited.add(&s)
@@ -172,11 +173,13 @@ func (d *draft) add(ctx context.Context, of samples.Identity, more []byte, p tim
 	case p.T < d.oldest || p.T > d.newest:
 		outcome = outOfRange
 	default:
-		if id, err = d.resolve(ctx, of, more); id != 0 {
+		id, err = d.resolve(ctx, of, more)
+		if id != 0 {
 			d.batch = append(d.batch, timeseries.Sample{Series: id, Point: p})
 			return id, stored, nil
 		}
-		if outcome = overLimit; d.refused == "" {
+		outcome = overLimit
+		if d.refused == "" {
 			d.refused = describe(of)
 		}
 	}
@@ -197,7 +200,8 @@ func describe(of samples.Identity) string {
 
 // commit writes the entry, and starts the next.
 func (d *draft) commit(ctx context.Context) error {
-	if d.outcomes[stored] += len(d.batch); len(d.batch) > 0 {
+	d.outcomes[stored] += len(d.batch)
+	if len(d.batch) > 0 {
 		d.doc.Batch++
 		d.change.Batch = samples.Batch{Number: d.doc.Batch, Data: timeseries.EncodeBatch(d.batch)}
 		if err := d.write(ctx, d.change); err != nil {

@@ -230,7 +230,8 @@ func TestAvailabilityEqualsACountOfMinutes(t *testing.T) {
 		if random.IntN(150) == 0 {
 			state = random.IntN(3)
 		}
-		if states = append(states, state); state == missing {
+		states = append(states, state)
+		if state == missing {
 			return nil
 		}
 		return []monitoring.Sample{checked("a", "m", at.Add(phase), state == up)}

@@ -52,7 +52,8 @@ func (q *backlog) take() []monitoring.Sample {
 		s.Value.Value, s.At, b = math.Float64frombits(binary.BigEndian.Uint64(b)), time.UnixMilli(ms), b[8+n:]
 		for _, text := range stringFields(&s) {
 			size, n := binary.Varint(b)
-			if b = b[n:]; *text != string(b[:size]) { // neighbours share most strings
+			b = b[n:]
+			if *text != string(b[:size]) { // neighbours share most strings
 				*text = string(b[:size])
 			}
 			b = b[size:]

@@ -107,7 +107,8 @@ func TestRetentionBySize(t *testing.T) {
 	history := r.Replica().Store.History(private.Key{})
 	used, err1 := history.Used(t.Context())
 	sizes, err2 := history.Sizes(t.Context())
-	if r.Must(errors.Join(err1, err2)); used > 3<<19 || math.Abs(float64(used-sizes.NonEvents)) > 64<<10 {
+	r.Must(errors.Join(err1, err2))
+	if used > 3<<19 || math.Abs(float64(used-sizes.NonEvents)) > 64<<10 {
 		t.Errorf("%d bytes are in use, and %d are not attributed to events", used, sizes.NonEvents)
 	}
 	r.expect(`sum(count_over_time(disk_used[2h1s]))`, 120*100)
@@ -125,7 +126,8 @@ func TestSeriesLimit(t *testing.T) {
 	add("a", "b", "c")
 	r.lead()
 	add("d", "a")
-	if r.expect(`count(disk_used)`, 2); r.counted(overLimit) != 2 || r.appender.refused != "disk_used of m on n1" {
+	r.expect(`count(disk_used)`, 2)
+	if r.counted(overLimit) != 2 || r.appender.refused != "disk_used of m on n1" {
 		t.Errorf("%v samples were refused: %q", r.counted(overLimit), r.appender.refused)
 	}
 	r.run(48, none) // ended series free their slots, and keep their IDs

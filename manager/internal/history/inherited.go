@@ -55,7 +55,8 @@ func (h *inheritance) add(s *samples.Series) {
 func (h *inheritance) finish() {
 	scraped := map[uint64]*inheritedTarget{}
 	for key, t := range h.targets {
-		if slices.Sort(t.series); t.scraped {
+		slices.Sort(t.series)
+		if t.scraped {
 			scraped[key] = t
 		} else {
 			h.others[t.node] = append(h.others[t.node], t.series...)
@@ -73,7 +74,8 @@ func (h *inheritance) claim(target exposition.Labels, honor bool, series []uint3
 	if t == nil {
 		return nil
 	}
-	if t.series = missing(t.series, series); !honor {
+	t.series = missing(t.series, series)
+	if !honor {
 		return t.series
 	}
 	h.others[t.node] = missing(h.others[t.node], series)

@@ -96,7 +96,8 @@ func (r *Recorder) flushSets(ctx context.Context, a *appender) error {
 		}
 		size := 0
 		for i, dropped := range results {
-			if size += sizeOf(&list[i]); list[i].Done != nil {
+			size += sizeOf(&list[i])
+			if list[i].Done != nil {
 				list[i].Done(dropped)
 			}
 		}
@@ -151,11 +152,13 @@ func (w *setWriter) write(ctx context.Context, series exposition.Packed) error {
 	}
 	before, found := w.reported[w.set.Source], len(w.series)
 	slices.Sort(w.series)
-	if w.series = slices.Compact(w.series); len(w.series) < found {
+	w.series = slices.Compact(w.series)
+	if len(w.series) < found {
 		n := found - len(w.series)
 		w.lost[duplicate], w.outcomes[duplicate], w.outcomes[stored] = n, w.outcomes[duplicate]+n, w.outcomes[stored]-n
 	}
-	if w.count = 0; w.set.Report != nil {
+	w.count = 0
+	if w.set.Report != nil {
 		if err := w.addAll(ctx, w.set.Report(len(missing(w.series, before)))); err != nil {
 			return err
 		}
@@ -213,7 +216,8 @@ func (w *setWriter) addAll(ctx context.Context, p exposition.Packed) error {
 }
 
 func (w *setWriter) addSample(ctx context.Context, s *exposition.Sample) error {
-	if w.count++; w.count > exposition.MaxSamples {
+	w.count++
+	if w.count > exposition.MaxSamples {
 		return errTooMany
 	}
 	s.Labels = s.Labels.Merge(w.set.Target, w.set.Honor)
@@ -224,7 +228,8 @@ func (w *setWriter) addSample(ctx context.Context, s *exposition.Sample) error {
 		}
 		of.Node = w.node
 	}
-	if w.key = s.Labels.Without(exposition.Node).Append(w.key[:0]); !s.Timed {
+	w.key = s.Labels.Without(exposition.Node).Append(w.key[:0])
+	if !s.Timed {
 		s.Time = w.set.At.UnixMilli()
 	}
 	switch id, outcome, err := w.add(ctx, of, w.key, timeseries.Point{T: s.Time, V: s.Value}); {

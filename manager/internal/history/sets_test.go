@@ -115,7 +115,8 @@ func TestSeriesKeepTheirIDs(t *testing.T) {
 		r.Clock = r.Clock.Add(pause)
 		r.lead()
 		r.Must(r.scrape(page.String()))
-		if r.expect("count(a)", 2500); r.appender.doc.Series != 2500 {
+		r.expect("count(a)", 2500)
+		if r.appender.doc.Series != 2500 {
 			t.Fatalf("after %s there are %d series", pause, r.appender.doc.Series)
 		}
 	}

@@ -31,7 +31,8 @@ func (a *appender) appendTraps(ctx context.Context, r *task.Replica, env task.En
 		if err := errors.Join(err1, err2); err != nil {
 			return err
 		}
-		if a.doc.Event = page.Next; page.Next == 0 {
+		a.doc.Event = page.Next
+		if page.Next == 0 {
 			a.doc.Event = next - 1
 		}
 		var list []monitoring.Sample

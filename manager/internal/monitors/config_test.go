@@ -20,10 +20,12 @@ func TestReloadFollowsWhatChanged(t *testing.T) {
 	s.Set(monitoring.Monitors, monitor, "b", 1)
 	first, err := v.load(t.Context(), s.Replica(), &config{nodes: repository.New(nil, nil)})
 	s.Must(err)
-	if s.Set(alert.Silences, `{"name":"s","until":"2027-01-02T00:00:00Z"}`); v.outdated(first, s.Replica()) {
+	s.Set(alert.Silences, `{"name":"s","until":"2027-01-02T00:00:00Z"}`)
+	if v.outdated(first, s.Replica()) {
 		t.Error("a silence expands the monitors again")
 	}
-	if s.Set(monitoring.Monitors, monitor, "b", 2); !v.outdated(first, s.Replica()) {
+	s.Set(monitoring.Monitors, monitor, "b", 2)
+	if !v.outdated(first, s.Replica()) {
 		t.Fatal("a changed monitor is not loaded")
 	}
 	second, err := v.load(t.Context(), s.Replica(), first)
@@ -31,7 +33,8 @@ func TestReloadFollowsWhatChanged(t *testing.T) {
 	if second.monitors["a"] != first.monitors["a"] || second.monitors["b"] == first.monitors["b"] {
 		t.Error("only monitor b must be compiled again")
 	}
-	if s.AddNodes("n2"); !v.outdated(second, s.Replica()) {
+	s.AddNodes("n2")
+	if !v.outdated(second, s.Replica()) {
 		t.Error("a new node is not loaded")
 	}
 }
@@ -44,7 +47,8 @@ func TestLimitKeepsEstablishedPairs(t *testing.T) {
 	expand := func(old *config, want string, omitted int, monitors ...*definition) *config {
 		t.Helper()
 		c := &config{nodes: nodes}
-		if c.expand(monitors, old, 3); fmt.Sprint(c.instances) != want || c.omitted != omitted {
+		c.expand(monitors, old, 3)
+		if fmt.Sprint(c.instances) != want || c.omitted != omitted {
 			t.Errorf("got %v and %d omitted, want %s and %d", c.instances, c.omitted, want, omitted)
 		}
 		return c

@@ -50,7 +50,8 @@ func (e *Engine) Walk(ctx context.Context, q device.WalkRequest) (page device.Wa
 		return page, futago.Errorf(futago.CodeNotFound, "node %q does not exist", q.Node).WithAction("see futago node list")
 	}
 	numeric, err := e.resolveNames(ctx, monitoring.SNMP{Walk: q.OID})
-	if q.OID = numeric.Walk; err != nil {
+	q.OID = numeric.Walk
+	if err != nil {
 		return page, futago.Errorf(futago.CodeInvalid, "oid: %v", err)
 	}
 	if err := q.Validate(); err != nil {

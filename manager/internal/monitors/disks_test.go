@@ -76,7 +76,8 @@ func TestSimEstimateEndsNoMeasuredProblem(t *testing.T) {
 		var a alert.Alert
 		for range 2 {
 			time.Sleep(10 * time.Second)
-			if a = awaitAlerts(s, false, "disks")[0]; a.Priority != alert.Critical || !a.NoData {
+			a = awaitAlerts(s, false, "disks")[0]
+			if a.Priority != alert.Critical || !a.NoData {
 				s.Errorf("got %+v", a)
 			}
 			s.Transfer()

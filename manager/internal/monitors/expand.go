@@ -44,7 +44,8 @@ func (c *config) expand(monitors []*definition, old *config, limit int) {
 						c.omitted++
 					}
 				default:
-					if in = instanceOf(d, n, in); in != nil {
+					in = instanceOf(d, n, in)
+					if in != nil {
 						c.instances = append(c.instances, in)
 						needsAgent[n], hasAgentMonitor[n] = needsAgent[n] || in.onOwnAgent() && in.via == "" && in.err == nil, hasAgentMonitor[n] || d.Agent != nil
 					}

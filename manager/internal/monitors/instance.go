@@ -94,7 +94,8 @@ func (in *instance) patience() time.Duration {
 }
 
 func (in *instance) stop() {
-	if in.stopped = true; in.schedule != nil {
+	in.stopped = true
+	if in.schedule != nil {
 		in.schedule.Stop()
 	}
 }
@@ -124,7 +125,8 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 		e.observe(in, at, monitoring.Unknown(fmt.Sprintf("the check was skipped because %d others are in flight", maxInFlight())))
 		return
 	}
-	if cpuqueue.AwaitTurn(); ctx.Err() != nil {
+	cpuqueue.AwaitTurn()
+	if ctx.Err() != nil {
 		return
 	}
 	if in.check == nil {

@@ -29,7 +29,8 @@ func (e *Engine) overdue(c *config, in *instance, now time.Time, prod map[futago
 	agent, left := in.node, in.patience()-now.Sub(in.awaited)
 	if in.via != "" && in.assignment != nil {
 		r := e.relay.current()[in.via]
-		if agent, left = r.node, max(left, in.patience()-now.Sub(r.since)); in.inquiry.began.Before(r.since) {
+		agent, left = r.node, max(left, in.patience()-now.Sub(r.since))
+		if in.inquiry.began.Before(r.since) {
 			in.inquiry = inquiry{} // it concerned another member
 		}
 	}
@@ -49,7 +50,8 @@ func (e *Engine) overdue(c *config, in *instance, now time.Time, prod map[futago
 	}
 	if q.due.IsZero() && p.Polled.After(q.began) {
 		// The first poll after an outage precedes the results that waited in the outbox.
-		if q.due = p.Since.Add(staleMargin); p.Polled.Sub(q.began) > promptPoll {
+		q.due = p.Since.Add(staleMargin)
+		if p.Polled.Sub(q.began) > promptPoll {
 			q.due = now.Add(staleMargin)
 		}
 	}

@@ -57,7 +57,8 @@ func (e *Engine) awaitQuery(ctx context.Context, d *definition) (done func(), _ 
 			start := time.Now()
 			return func() {
 				d.slow.Store(time.Since(start) >= slowQuery || slow && ctx.Err() != nil)
-				if <-e.queries; slow {
+				<-e.queries
+				if slow {
 					<-e.slowQueries
 				}
 			}, nil

@@ -28,7 +28,8 @@ func TestSlowQueriesLeaveASlot(t *testing.T) {
 			t.Fatal(err)
 		}
 		done()
-		if time.Sleep(100 * time.Second); len(e.queries)+len(e.slowQueries) > 0 {
+		time.Sleep(100 * time.Second)
+		if len(e.queries)+len(e.slowQueries) > 0 {
 			t.Error("a slot was not released")
 		}
 	})

@@ -43,7 +43,8 @@ func (e *Engine) demandResults(c *config, stale map[*instance][]alert.Subject, w
 			in.demand = &demand{since: now}
 		}
 		if d := in.demand; d != nil {
-			if d.alerts = alerts; left > 0 && !now.Before(d.next) && e.repeat(c, in) {
+			d.alerts = alerts
+			if left > 0 && !now.Before(d.next) && e.repeat(c, in) {
 				d.next, left = now.Add(in.recheckLimit()+shortInterval), left-1
 			}
 		}

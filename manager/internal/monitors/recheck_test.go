@@ -38,11 +38,13 @@ func TestSimWithheldCheckIsRepeated(t *testing.T) {
 				}
 				time.Sleep(12 * time.Second)
 				up.Store(true)
-				if ops.Await("login", alert.OK); c.failover {
+				ops.Await("login", alert.OK)
+				if c.failover {
 					s.Kill(tasktest.A)
 				}
 				ops.Await("db-broken", alert.Critical)
-				if awaitAlerts(s, false, "db-broken"); len(ops.Notices("db-size")) > 0 {
+				awaitAlerts(s, false, "db-broken")
+				if len(ops.Notices("db-size")) > 0 {
 					s.Errorf("notified: %+v", ops.Notices("db-size"))
 				}
 			})
@@ -63,7 +65,8 @@ func TestSimRelayedCheckIsRepeated(t *testing.T) {
 		b.expect("ping/h03 rare/h03", "", "r1")
 		b.down["h03"] = false
 		b.run(15)
-		if b.expect("", "ping/h03 rare/h03", "r1"); len(ops.Notices("rare")) > 0 {
+		b.expect("", "ping/h03 rare/h03", "r1")
+		if len(ops.Notices("rare")) > 0 {
 			s.Errorf("notified: %+v", ops.Notices("rare"))
 		}
 	})

@@ -65,7 +65,8 @@ func (s *relayState) update(node futago.FacilityID, change func(*relayLink)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	l := s.links[node]
-	if change(&l); s.links == nil {
+	change(&l)
+	if s.links == nil {
 		s.links = map[futago.FacilityID]relayLink{}
 	}
 	s.links[node] = l
@@ -104,7 +105,8 @@ func (e *Engine) chooseRelays() {
 		if !known && !connected {
 			continue
 		}
-		if next[via] = r; !known || r != before {
+		next[via] = r
+		if !known || r != before {
 			changed = append(changed, g.members...)
 		}
 	}
@@ -123,7 +125,8 @@ func (e *Engine) chooseRelay(via futago.FacilityID, g *relayGroup, current route
 	}
 	works := func(node futago.FacilityID) bool {
 		p, l := e.o.Agents.Presence(node), e.relay.links[node]
-		if connected = connected || p.Connected; node == current.node && p.Connected && !p.Relays {
+		connected = connected || p.Connected
+		if node == current.node && p.Connected && !p.Relays {
 			current = route{}
 		}
 		return p.Connected && p.Relays && (l.overdue == 0 || time.Since(l.reported) < staleMargin)
@@ -157,7 +160,8 @@ func (e *Engine) relayFor(c *config, via futago.FacilityID) (node futago.Facilit
 	if g == nil { // only a test or job uses it
 		g = &relayGroup{members: c.relayMembers(via)}
 	}
-	if problem = g.problem(via); problem != "" {
+	problem = g.problem(via)
+	if problem != "" {
 		return "", problem
 	}
 	if current := e.relay.current()[via].node; slices.Contains(g.members, current) && e.o.Agents.Presence(current).Relays {
@@ -262,7 +266,8 @@ func (d delivery) observe(in *instance, at time.Time, r monitoring.Result) (chan
 	if !superseded && !doubtful {
 		return e.evaluate(in, at, r, true)
 	}
-	if e.record(in, at, r); superseded {
+	e.record(in, at, r)
+	if superseded {
 		return false
 	}
 	if every := in.policy.Interval(); every > time.Minute && resumed.Sub(at) < every {

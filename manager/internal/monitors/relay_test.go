@@ -123,7 +123,8 @@ func (b *branch) expect(open, resolved, status string) {
 				got = append(got, a.Name+"/"+a.Node)
 			}
 		}
-		if slices.Sort(got); strings.Join(got, " ") != *want {
+		slices.Sort(got)
+		if strings.Join(got, " ") != *want {
 			b.Errorf("alerts %+v: got %v, want %q", q, got, *want)
 		}
 	}
@@ -142,7 +143,8 @@ func (b *branch) query(expression string) float64 {
 	nodes, err := term.Replica.Repository(b.Context())
 	b.Must(err)
 	list, err := timeseries.Source{DB: term.Replica.Metrics, Nodes: nodes}.Instant(b.Context(), expression, time.Now())
-	if b.Must(err); len(list) != 1 {
+	b.Must(err)
+	if len(list) != 1 {
 		b.Fatalf("%s: got %v", expression, list)
 	}
 	return list[0].Value
@@ -214,7 +216,8 @@ func TestSimAnotherRelayTakesOver(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		b := newBranch(s, "RELAYS")
 		b.run(10)
-		if b.expect("", "", "r1 ok"); len(b.agents["r2"].plan.Relayed) > 0 {
+		b.expect("", "", "r1 ok")
+		if len(b.agents["r2"].plan.Relayed) > 0 {
 			s.Error("the idle member has the checks and their credentials")
 		}
 		b.change("r1", func(a *simAgent) { a.isolated = true })
@@ -223,7 +226,8 @@ func TestSimAnotherRelayTakesOver(t *testing.T) {
 		b.expect("agent-connection/r1 ping/h03", "", "r2 ok")
 		b.change("r1", func(a *simAgent) { a.isolated = false })
 		b.run(12)
-		if b.expect("ping/h03", "agent-connection/r1", "r2 ok"); len(b.agents["r1"].plan.Relayed) > 0 {
+		b.expect("ping/h03", "agent-connection/r1", "r2 ok")
+		if len(b.agents["r1"].plan.Relayed) > 0 {
 			s.Error("both members check")
 		}
 		s.Kill(tasktest.A)
@@ -246,7 +250,8 @@ func TestSimUnusableRelayIsOneAlert(t *testing.T) {
 		b.expect("agent-connection/r1", "", "r1 unknown the agent has sent no result")
 		b.change("r1", func(a *simAgent) { a.old = true })
 		b.run(60)
-		if b.expect("agent-connection/r1", "", "r1 unknown relay r1 cannot relay checks: its agent is too old"); len(b.agents["r1"].plan.Relayed) > 0 {
+		b.expect("agent-connection/r1", "", "r1 unknown relay r1 cannot relay checks: its agent is too old")
+		if len(b.agents["r1"].plan.Relayed) > 0 {
 			s.Error("an old agent was sent relayed checks")
 		}
 		s.Edit(func(e *repository.Edit) error { return e.PutNode(futago.Node{ID: "r1", Unmanaged: true}) })
@@ -292,7 +297,8 @@ func TestSimRelayGetsOnlyWhatItNeeds(t *testing.T) {
 			forged := monitoring.Entry{Monitor: web.Monitor, Node: web.Node, Revision: web.Revision, At: time.Now(), Result: monitoring.Result{{Outcome: monitoring.Failed}}}
 			s.Must(s.Leader().Monitors.Report(s.Context(), futago.Agent{ID: id}, monitoring.Report{Entries: []monitoring.Entry{forged}}))
 		}
-		if time.Sleep(time.Second); len(s.Alerts(alert.Query{Name: web.Monitor})) > 0 {
+		time.Sleep(time.Second)
+		if len(s.Alerts(alert.Query{Name: web.Monitor})) > 0 {
 			s.Error("a foreign result raised an alert")
 		}
 	})

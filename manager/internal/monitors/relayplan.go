@@ -99,10 +99,12 @@ func (c *config) sameRelay(in *instance) bool {
 func (c *config) newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance {
 	credential, err := c.credentialFor(&d.Check, n.ID)
 	in := newInstance(d, p, credential.OnNode(n))
-	if in.credential, in.err = credential, err; err != nil {
+	in.credential, in.err = credential, err
+	if err != nil {
 		in.assignment = nil // the leader reports it
 	}
-	if in.via = in.relay(c.vias[n.ID]); in.via != "" && in.err == nil {
+	in.via = in.relay(c.vias[n.ID])
+	if in.via != "" && in.err == nil {
 		in.assignment, in.err = c.relayed(in)
 	}
 	return in

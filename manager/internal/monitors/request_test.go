@@ -36,7 +36,8 @@ func TestSimTestOfANodeWithoutAgent(t *testing.T) {
 		slow := monitoringtest.Parse(t, "cpu: {}, timeout: 30s")
 		slow.On = m.On
 		list, err := s.Leader().Monitors.Test(s.Context(), slow)
-		if s.Must(err); !strings.Contains(list[0].Items[0].Message, "a test allows only 10s") {
+		s.Must(err)
+		if !strings.Contains(list[0].Items[0].Message, "a test allows only 10s") {
 			s.Errorf("a longer timeout: %+v", list)
 		}
 	})

@@ -68,7 +68,8 @@ func TestSimSafeModeFindsTheMonitor(t *testing.T) {
 				crashes, quiet = crashes+1, time.Now()
 			}
 		}
-		if awaitSuspended(s, "monitor bomb"); crashes > 5 {
+		awaitSuspended(s, "monitor bomb")
+		if crashes > 5 {
 			s.Errorf("it took %d crashes", crashes)
 		}
 		s.Transfer()
@@ -105,12 +106,14 @@ func TestSimSafeModeTriesTasks(t *testing.T) {
 
 		s.Crash(tasktest.A)
 		awaitSuspended(s, "all monitors")
-		if time.Sleep(5 * time.Second); priorityOf(s, "shop") != alert.Unknown {
+		time.Sleep(5 * time.Second)
+		if priorityOf(s, "shop") != alert.Unknown {
 			s.Error("a monitor that is left out must be unknown")
 		}
 		s.Crash(tasktest.A)
 		awaitSuspended(s, "all rules")
-		if time.Sleep(10 * time.Second); priorityOf(s, "shop") != alert.OK || len(s.Alerts(alert.Query{Name: "disk"})) != 1 {
+		time.Sleep(10 * time.Second)
+		if priorityOf(s, "shop") != alert.OK || len(s.Alerts(alert.Query{Name: "disk"})) != 1 {
 			s.Error("the monitors must run again, and the rule's alert must stay open")
 		}
 
@@ -133,7 +136,8 @@ func TestSimPanicEndsNoProcess(t *testing.T) {
 		ctx, cancel := context.WithCancel(s.Context())
 		calls := 0
 		env.Loop(ctx, "fragile", func(context.Context, *task.Replica) error {
-			if calls++; calls == 1 {
+			calls++
+			if calls == 1 {
 				panic("in a task")
 			}
 			cancel()

@@ -20,7 +20,8 @@ func (in *instance) storesSeries() bool {
 // is evaluated only once they are committed, because it is not healthy if some were dropped.
 func (e *Engine) storeSeries(in *instance, at time.Time, item monitoring.Item) (changed bool) {
 	found := item.Samples
-	if item.Samples = nil; e.o.History == nil || !in.storesSeries() {
+	item.Samples = nil
+	if e.o.History == nil || !in.storesSeries() {
 		return e.evaluate(in, at, monitoring.Result{item}, true)
 	}
 	set, err := e.seriesSet(in, at, found, item.Outcome != monitoring.Failed)

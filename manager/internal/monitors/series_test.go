@@ -49,7 +49,8 @@ func expectSeries(s *tasktest.Sim, query string, want ...string) {
 	for _, e := range list {
 		got = append(got, fmt.Sprint(e.Labels, " ", e.Value))
 	}
-	if slices.Sort(got); err != nil || !slices.Equal(got, want) {
+	slices.Sort(got)
+	if err != nil || !slices.Equal(got, want) {
 		s.Errorf("%s: got %q (%v), want %q", query, got, err, want)
 	}
 }

@@ -119,7 +119,8 @@ func (e *Engine) storePorts(in *instance, ports []string) {
 		return
 	}
 	doc := record.Doc{Class: usedPorts, Name: in.String()}
-	if in.ports = ports; len(ports) > 0 {
+	in.ports = ports
+	if len(ports) > 0 {
 		doc.Value, _ = json.Marshal(ports) // strings always encode
 	}
 	e.writes = append(e.writes, doc)
@@ -199,7 +200,8 @@ func eachProblem(ctx context.Context, r record.Reader, visit func(target, *alert
 	for page := (record.Range{Limit: 500}); ; {
 		alerts, err := r.Scan(ctx, string(alert.Live), page)
 		for _, d := range alerts {
-			if page.After = d.Name; !bytes.Contains(d.Value, []byte(`"source":"`+alert.FromMonitor+`"`)) {
+			page.After = d.Name
+			if !bytes.Contains(d.Value, []byte(`"source":"`+alert.FromMonitor+`"`)) {
 				continue // decoding costs far more
 			}
 			a := &alert.Alert{}
@@ -248,7 +250,8 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	defer e.committing.Unlock()
 	stale, waiting := map[*instance][]alert.Subject{}, map[*instance]bool{}
 	if err := eachProblem(ctx, r, func(t target, a *alert.Alert) {
-		if open[a.Subject] = true; a.AwaitsCheck() {
+		open[a.Subject] = true
+		if a.AwaitsCheck() {
 			in := c.owner(t)
 			stale[in] = append(stale[in], a.Subject)
 		} else if a.AwaitsParents() {

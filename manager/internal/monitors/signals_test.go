@@ -50,7 +50,8 @@ func TestAgentWithoutResults(t *testing.T) {
 						first[what] = second
 					}
 				}
-				if asked = asked || prod["n1"]; asked && second >= c.resumes {
+				asked = asked || prod["n1"]
+				if asked && second >= c.resumes {
 					agent.presence.Polled, asked = time.Now().Add(time.Millisecond), false
 				}
 				time.Sleep(time.Second)

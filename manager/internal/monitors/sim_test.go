@@ -77,7 +77,8 @@ func TestSimCalendarFollowsTheLeadersClock(t *testing.T) {
 		s.Set(monitoring.Monitors, `{"name":"shop","on":"linux","every":"1s","calendar":"later","http":{"url":"http://web.test/"}}`)
 		decade := tasktest.Epoch.AddDate(10, 0, 0).Sub(tasktest.Epoch)
 		s.StepClock(tasktest.B, decade)
-		if time.Sleep(10 * time.Second); len(s.Alerts(alert.Query{Name: "shop"})) > 0 {
+		time.Sleep(10 * time.Second)
+		if len(s.Alerts(alert.Query{Name: "shop"})) > 0 {
 			s.Error("the monitor ran outside its calendar")
 		}
 		s.StepClock(tasktest.A, decade) // which confirms it

@@ -68,7 +68,8 @@ func (j *journal) run(ctx context.Context) {
 func (j *journal) commit(ctx context.Context, group ...write) {
 	b, err := record.Begin(ctx, j.log, string(sessions))
 	for i := 0; i < len(group); i++ {
-		if b.Writes = append(b.Writes, group[i].docs...); len(group) < maxBatch {
+		b.Writes = append(b.Writes, group[i].docs...)
+		if len(group) < maxBatch {
 			select {
 			case w := <-j.writes:
 				group = append(group, w)

@@ -102,7 +102,8 @@ func (r *Runner) serve(ctx context.Context, replica *task.Replica) error {
 			for n := range d.waiting {
 				d.pending[n] = true
 			}
-			if clear(d.waiting); dropped != commits.Dropped() {
+			clear(d.waiting)
+			if dropped != commits.Dropped() {
 				dropped, err = commits.Dropped(), d.resume(ctx)
 			}
 		case <-scan:
@@ -129,7 +130,8 @@ func (d *dispatcher) resume(ctx context.Context) error {
 		d.launch(ctx, doc.Name)
 	}
 	return d.replica.Store.EachOpenRun(ctx, func(r *futago.Run) {
-		if d.pending[r.Facility] = true; r.Agent == Agent {
+		d.pending[r.Facility] = true
+		if r.Agent == Agent {
 			d.launch(ctx, r.Name)
 		}
 	})
@@ -144,7 +146,8 @@ func (d *dispatcher) scan(ctx context.Context) error {
 		if len(d.running) >= maxRuns {
 			return nil
 		}
-		if delete(d.pending, id); !d.replica.Machine.HasOpenRuns(id) {
+		delete(d.pending, id)
+		if !d.replica.Machine.HasOpenRuns(id) {
 			continue
 		}
 		n, err := monitoring.RemoteNode(ctx, d.replica.Records(), nodes, id)

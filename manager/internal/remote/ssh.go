@@ -154,7 +154,8 @@ func (h *sshHost) startShell() error {
 		line, err := h.stdout.ReadSlice('\n')
 		said = cmp.Or(strings.TrimSpace(string(line)), said)
 		_, pid, _ := strings.Cut(said, "futago-ready ")
-		if h.pid, _ = strconv.Atoi(pid); h.pid > 1 {
+		h.pid, _ = strconv.Atoi(pid)
+		if h.pid > 1 {
 			return nil
 		}
 		if err != nil {
@@ -174,7 +175,8 @@ func (h *sshHost) wait(ctx context.Context, out *output) futago.RunResult {
 	copies.Go(func() { _, _ = io.Copy(out.stderr(), h.channel.Stderr()) })
 	r := <-h.exit
 	limit := time.AfterFunc(drainTime, h.close)
-	if copies.Wait(); !limit.Stop() {
+	copies.Wait()
+	if !limit.Stop() {
 		note(&r, "its output was still open after it exited")
 	}
 	return r

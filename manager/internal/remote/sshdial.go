@@ -71,7 +71,8 @@ var errPassword = errors.New("unable to authenticate: the host rejected the pass
 
 func (p *sshPassword) reveal(ctx context.Context) (string, error) {
 	if p.spent == nil {
-		if p.attempt, p.spent = signin.Begin(ctx, p.login); p.spent == nil {
+		p.attempt, p.spent = signin.Begin(ctx, p.login)
+		if p.spent == nil {
 			p.spent = errPassword
 			return p.login.Password, nil
 		}

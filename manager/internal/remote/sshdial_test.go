@@ -18,7 +18,8 @@ import (
 func TestRejectedSSHPasswordRests(t *testing.T) {
 	var tries atomic.Int32
 	judge := func(password string) (*ssh.Permissions, error) {
-		if tries.Add(1); password != "current" {
+		tries.Add(1)
+		if password != "current" {
 			return nil, errors.New("denied")
 		}
 		return &ssh.Permissions{}, nil

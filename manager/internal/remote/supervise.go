@@ -67,7 +67,8 @@ func (w *worker) supervise(ctx context.Context) futago.RunResult {
 // checkpoint is repeated after an error, because the output stays unpublished.
 func (w *worker) checkpoint(ctx context.Context) {
 	s := w.session
-	if s.Output = w.out.tails(min(w.order.KeepOutput, checkpointBytes)); w.journal.save(ctx, w.name, &s) == nil {
+	s.Output = w.out.tails(min(w.order.KeepOutput, checkpointBytes))
+	if w.journal.save(ctx, w.name, &s) == nil {
 		w.out.publish(s.Output)
 	}
 }

@@ -61,7 +61,8 @@ func (w *worker) uploadAll(ctx context.Context) error {
 		if strings.Trim(f.Name, ".") == "" || strings.ContainsAny(f.Name, "/\x00") {
 			return fmt.Errorf("%q is not a valid file name in UTF-8", f.Name)
 		}
-		if f.Mode &= 0o777; t.Mode != "" {
+		f.Mode &= 0o777
+		if t.Mode != "" {
 			if f.Mode, err = strconv.ParseUint(t.Mode, 8, 12); err != nil {
 				return fmt.Errorf("%q is not a valid mode", t.Mode)
 			}
@@ -77,7 +78,8 @@ func (w *worker) uploadAll(ctx context.Context) error {
 		content, pipe := io.Pipe()
 		go func() { pipe.CloseWithError(w.copyParts(ctx, pipe, f)) }()
 		path, err := w.host.upload(ctx, bytetext.Decode(t.Directory), f, content)
-		if _ = content.Close(); err != nil {
+		_ = content.Close()
+		if err != nil {
 			return err
 		}
 		fmt.Fprintf(w.out.stdout(), "%s  %s\n", f.Sum, path)

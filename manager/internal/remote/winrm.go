@@ -45,7 +45,8 @@ func (h *winrmHost) command() *winrm.Command {
 func (h *winrmHost) scriptPath() string { return `"%TEMP%\` + h.session.Script + `"` }
 
 func (h *winrmHost) open(ctx context.Context, o *futago.RunOrder) error {
-	if h.line, h.session.Command = wincmd.WithPowerShell(o.Command, o.Env), winrm.NewID(); o.Script != "" {
+	h.line, h.session.Command = wincmd.WithPowerShell(o.Command, o.Env), winrm.NewID()
+	if o.Script != "" {
 		suffix, script := wincmd.Script(o.Command, o.Script, h.client.CodePage())
 		h.session.Script = "futago-" + h.session.Command + suffix
 		h.line, h.script = wincmd.Interpreter(o.Command)+" "+h.scriptPath(), script

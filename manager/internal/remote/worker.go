@@ -56,7 +56,8 @@ func (w *worker) work(ctx context.Context) (err error) {
 		return err
 	}
 	var unusable error
-	if w.host, unusable = newHost(node, w.o.Keys, &w.session); unusable == nil {
+	w.host, unusable = newHost(node, w.o.Keys, &w.session)
+	if unusable == nil {
 		defer w.host.close()
 	}
 	unusable = cmp.Or(unusable, w.load(&run))
@@ -66,7 +67,8 @@ func (w *worker) work(ctx context.Context) (err error) {
 
 	switch {
 	case run.State == futago.RunStateOrdered && !w.stored:
-		if w.session.Request = rand.Text(); unusable != nil {
+		w.session.Request = rand.Text()
+		if unusable != nil {
 			return w.end(ctx, notStarted(unusable))
 		}
 		err = w.begin(ctx)
@@ -106,7 +108,8 @@ func (w *worker) begin(ctx context.Context) error {
 	if err != nil {
 		return w.end(ctx, notStarted(err))
 	}
-	if w.stored, err = true, w.journal.save(ctx, w.name, &w.session); err != nil {
+	w.stored, err = true, w.journal.save(ctx, w.name, &w.session)
+	if err != nil {
 		// The next leader may never learn of this shell.
 		grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 		defer cancel()
@@ -128,7 +131,8 @@ func (w *worker) begin(ctx context.Context) error {
 			return w.end(ctx, notStarted(err))
 		}
 	}
-	if w.began = w.env.Now(); w.session.Command != proposed {
+	w.began = w.env.Now()
+	if w.session.Command != proposed {
 		w.checkpoint(ctx)
 	}
 	return w.end(ctx, w.supervise(ctx))

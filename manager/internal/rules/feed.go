@@ -45,7 +45,8 @@ func (f *feed) take() (n news) {
 	for _, c := range f.queue {
 		// A transaction that began before the subscription is not reported.
 		n.gap = n.gap || c.Replaced || c.First > f.next
-		if f.next = max(f.next, c.Next); c.Index <= f.repeatIndex {
+		f.next = max(f.next, c.Next)
+		if c.Index <= f.repeatIndex {
 			n.repeated = append(n.repeated, c.Updated...)
 		}
 		if c.Index >= applied.Index {

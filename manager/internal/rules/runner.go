@@ -119,7 +119,8 @@ func (x *run) step(ctx context.Context) (wait time.Duration, err error) {
 		if x.state.Urgent() || x.reconfigured {
 			interval = urgentInterval
 		}
-		if wait = interval - time.Since(x.committedAt); wait <= 0 {
+		wait = interval - time.Since(x.committedAt)
+		if wait <= 0 {
 			err = x.commit(ctx)
 		}
 	}
@@ -156,7 +157,8 @@ func (x *run) sweep(ctx context.Context, next uint64) error {
 		return nil
 	}
 	x.marked = 0
-	if x.state.Sweep(x.set, x.markedAt); x.state.Full() {
+	x.state.Sweep(x.set, x.markedAt)
+	if x.state.Full() {
 		return x.commit(ctx)
 	}
 	x.sweepAt = time.Now().Add(sweepInterval)
@@ -173,7 +175,8 @@ func (x *run) commit(ctx context.Context) error {
 	}
 	for len(b.Writes) > 0 {
 		part := alert.Input{Signals: in.Signals[:min(len(in.Signals), alert.MaxSignals)]}
-		if in.Signals = in.Signals[len(part.Signals):]; len(in.Signals) == 0 {
+		in.Signals = in.Signals[len(part.Signals):]
+		if len(in.Signals) == 0 {
 			part.Writes = b.Writes[:min(len(b.Writes), alert.MaxSignals)]
 			b.Writes = b.Writes[len(part.Writes):]
 		}

@@ -54,7 +54,8 @@ func (r *rig) failover() {
 }
 
 func (r *rig) step(mayCommit bool) {
-	if r.run.committedAt = time.Now().Add(time.Hour); mayCommit {
+	r.run.committedAt = time.Now().Add(time.Hour)
+	if mayCommit {
 		r.run.committedAt = time.Time{}
 	}
 	_, err := r.run.step(r.Context())
@@ -63,7 +64,8 @@ func (r *rig) step(mayCommit bool) {
 
 func (r *rig) want(signals int) {
 	r.Helper()
-	if r.step(true); len(r.signals) != signals {
+	r.step(true)
+	if len(r.signals) != signals {
 		r.Fatalf("got %d signals, want %d", len(r.signals), signals)
 	}
 }
@@ -111,7 +113,8 @@ func TestFloodIsBatched(t *testing.T) {
 		}
 		r.send(flood...)
 		r.step(false)
-		if r.want(want[0]); r.inputs != want[1] {
+		r.want(want[0])
+		if r.inputs != want[1] {
 			t.Errorf("%q took %d log entries, want %d", format, r.inputs, want[1])
 		}
 	}

@@ -164,7 +164,8 @@ func (x *run) scanRepeats(ctx context.Context, n news) error {
 		err := x.replica.Store.Heads(ctx, span[0], int(span[1]-span[0]+1), func(row *store.EventRow) error {
 			o := occurrence(row, nil)
 			o.At = x.Env.Clock.Arrival(o.At)
-			if o.Seen = max(x.cursor.Counts[row.ID], 1); o.Count > o.Seen && row.ID <= span[1] {
+			o.Seen = max(x.cursor.Counts[row.ID], 1)
+			if o.Count > o.Seen && row.ID <= span[1] {
 				risen = append(risen, o)
 			}
 			return nil
@@ -208,7 +209,8 @@ func (x *run) apply(ctx context.Context, matches []match) error {
 		for _, h := range m.hits {
 			x.state.Apply(h)
 		}
-		if x.cursor.Event = max(x.cursor.Event, m.Event); m.Count > 1 {
+		x.cursor.Event = max(x.cursor.Event, m.Event)
+		if m.Count > 1 {
 			x.cursor.Counts[m.Event] = m.Count
 		}
 		if x.state.Full() {

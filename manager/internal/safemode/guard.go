@@ -91,7 +91,8 @@ func Open(path string, self futago.MemberID, crash string, log *slog.Logger) *Gu
 	g.lane = make(chan struct{}, max(1, len(g.suspects)/narrowing))
 	if g.evidence.Streak > 0 || len(g.suspects) > 0 {
 		r, err := newRecorder(path + recordSuffix)
-		if g.recorder.Store(r); err != nil {
+		g.recorder.Store(r)
+		if err != nil {
 			log.Warn("cannot record which objects are at work", "err", err)
 		}
 	} else {
@@ -169,7 +170,8 @@ func (g *Guard) Work(ctx context.Context, o Object, phase Phase, work func()) (e
 	if r := g.recorder.Load(); r != nil {
 		a := activity{Object: o}
 		// Loading is sequential, and must not wait for a slow check.
-		if a.Isolated = g.suspected(o, phase); a.Isolated && phase == Running {
+		a.Isolated = g.suspected(o, phase)
+		if a.Isolated && phase == Running {
 			if err := g.awaitPeer(ctx, o); err != nil {
 				return err
 			}

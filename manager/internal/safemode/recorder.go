@@ -60,7 +60,8 @@ func (r *recorder) leave(a activity) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.slots[a]
-	if s.users--; s.users == 0 {
+	s.users--
+	if s.users == 0 {
 		delete(r.slots, a)
 		r.free = append(r.free, s.offset)
 		r.write(s, nil)

@@ -117,7 +117,8 @@ func (s session) run(ctx context.Context, scan discovery.Scan) error {
 		if scan.State == discovery.Running {
 			scan.Resumed++
 		}
-		if scan.State = discovery.Running; scan.Resumed > maxResumed {
+		scan.State = discovery.Running
+		if scan.Resumed > maxResumed {
 			scan.Skip(scan.Left(), fmt.Sprintf("the scan was interrupted %d times", scan.Resumed))
 		} else if err := cmp.Or(errTargets, errLogins); err != nil {
 			scan.Skip(scan.Left(), err.Error())
@@ -170,7 +171,8 @@ func (s session) sweep(ctx context.Context, scan *discovery.Scan, left []discove
 		})
 	}
 	return s.update(ctx, scan, reply.Hosts, func() {
-		if scan.Probed += reply.Done; !slices.Contains(scan.Probers, reply.Prober) {
+		scan.Probed += reply.Done
+		if !slices.Contains(scan.Probers, reply.Prober) {
 			scan.Probers = append(scan.Probers, reply.Prober)
 		}
 		for _, problem := range reply.Problems {

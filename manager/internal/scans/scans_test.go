@@ -22,7 +22,8 @@ func network(s *tasktest.Sim, hosts int32) *atomic.Int32 {
 	last.Store(hosts)
 	s.OnSweep(func(ctx context.Context, q *sweep.Request) (r sweep.Reply, _ error) {
 		for _, a := range q.Addresses {
-			if task.Sleep(ctx, q.Gap()); int32(a.As4()[3]) <= last.Load() {
+			task.Sleep(ctx, q.Gap())
+			if int32(a.As4()[3]) <= last.Load() {
 				r.Hosts = append(r.Hosts, sweep.FoundHost{Address: a})
 			}
 			r.Done++

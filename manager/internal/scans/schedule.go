@@ -69,7 +69,8 @@ func (s session) reportFailures(ctx context.Context, all []discovery.Scan, sched
 	complete := map[string]bool{}
 	for _, d := range scheduled {
 		if last := latest(all, d.Name); last != nil && !d.Disabled {
-			if complete[d.Name] = last.State == discovery.Complete; !complete[d.Name] {
+			complete[d.Name] = last.State == discovery.Complete
+			if !complete[d.Name] {
 				problems = append(problems, alert.Signal{
 					Subject: alert.Subject{Source: alert.FromSystem, Name: alertFailed, Key: d.Name}, Priority: alert.Warning,
 					Message: monitoring.Clip(fmt.Sprintf("scan %d is incomplete: %s", last.ID, strings.Join(last.Problems, "; ")), maxMessage),

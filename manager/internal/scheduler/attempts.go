@@ -20,7 +20,8 @@ func allSessions(ctx context.Context, db *store.Store, q futago.SessionQuery, ke
 				list = append(list, page.Sessions[i])
 			}
 		}
-		if q.Before = page.Next; err != nil || page.Next == 0 {
+		q.Before = page.Next
+		if err != nil || page.Next == 0 {
 			return list, err
 		}
 	}
@@ -104,7 +105,8 @@ func stillWaiting(ctx context.Context, db *store.Store, work *batch.Work, others
 		})
 		for i := 0; err == nil && i < len(list); i++ {
 			var next *batch.Session
-			if next, err = readSession(ctx, db, list[i].ID); next != nil && next.Start.After == failed.ID {
+			next, err = readSession(ctx, db, list[i].ID)
+			if next != nil && next.Start.After == failed.ID {
 				note += "; " + list[i].Day + " keeps waiting: when this day is complete, use futago session start " + list[i].ID
 			}
 		}

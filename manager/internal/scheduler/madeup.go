@@ -216,7 +216,8 @@ func repeatedJob(s, other *batch.Session, except []futago.JobID) (id futago.JobI
 	for i := range other.Runs {
 		j, done := mine[other.Runs[i].Job], theirs[other.Runs[i].Job]
 		if j != nil && done != nil && owed(j) && batch.Succeeded(done) && done.EndedAt.After(s.Start.StartedAt) && !slices.Contains(except, j.Job) {
-			if id = j.Job; j.StartedAt.IsZero() {
+			id = j.Job
+			if j.StartedAt.IsZero() {
 				break
 			}
 		}

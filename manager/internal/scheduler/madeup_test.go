@@ -36,7 +36,8 @@ func TestSimMadeUpRunIsNotResumed(t *testing.T) {
 				s.Errorf("after %s: %v", after, err)
 			}
 			page, err := l.Replica.Store.Sessions(s.Context(), futago.SessionQuery{Result: "failed", Before: stored.Number + 1})
-			if s.Must(err); (page.Sessions[0].MadeUpBy != "") != refused {
+			s.Must(err)
+			if (page.Sessions[0].MadeUpBy != "") != refused {
 				s.Errorf("after %s, the list has %+v", after, page.Sessions[0])
 			}
 		}
@@ -131,7 +132,8 @@ func playAttempt(s *tasktest.Sim, ids map[string]string, w []string) (refused er
 	case "run":
 		unit, job, _ := strings.Cut(w[2], "/")
 		req := batch.BusinessDays{JobStart: futago.JobStart{Unit: futago.JobID(unit), Job: futago.JobID(job)}}
-		if req.Day = "2026-12-20"; len(w) > 3 {
+		req.Day = "2026-12-20"
+		if len(w) > 3 {
 			req.Time = w[3]
 		}
 		starts, err := scheduler.ManualStarts(s.Context(), l.Replica, req, time.Now())
@@ -141,7 +143,8 @@ func playAttempt(s *tasktest.Sim, ids map[string]string, w []string) (refused er
 		js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), starts[0].JobStart, starts[0].Cause)
 		s.Must(err)
 		js.After, ids[w[1]] = ids[w[len(w)-1]], js.ID
-		if ids["notes"], refused = scheduler.CheckDay(s.Context(), l.Replica.Store, &js); refused == nil {
+		ids["notes"], refused = scheduler.CheckDay(s.Context(), l.Replica.Store, &js)
+		if refused == nil {
 			s.Must(s.Propose(&command.StartSession{Session: js}))
 		}
 	case "revive":
@@ -159,7 +162,8 @@ func playAttempt(s *tasktest.Sim, ids map[string]string, w []string) (refused er
 		if op.Verb == futago.JobVerbEnd {
 			op.Value = new(0)
 		}
-		if refused = scheduler.RefuseMadeUp(s.Context(), l.Replica.Store, stored, op); refused == nil {
+		refused = scheduler.RefuseMadeUp(s.Context(), l.Replica.Store, stored, op)
+		if refused == nil {
 			refused = s.Propose(&command.OperateSession{Operation: op})
 		}
 	}
@@ -182,7 +186,8 @@ func TestSimMakeUpFollowsThePlan(t *testing.T) {
 			s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: js.ID, Job: "a", Verb: "deny", By: "test"}}))
 			return js.Unit.Jobs[1]
 		}
-		if fail("schedule"); !fail("manual").Skip {
+		fail("schedule")
+		if !fail("manual").Skip {
 			s.Error("the planned skip was dropped")
 		}
 		if err := scheduler.CheckRevived(s.Context(), l.Replica.Store, &u, &futago.Trigger{}, due); err == nil {

@@ -66,7 +66,8 @@ func (m *Manual) checkValues(u *futago.JobUnit) error {
 			missing = append(missing, name)
 		}
 	}
-	if slices.Sort(missing); missing == nil {
+	slices.Sort(missing)
+	if missing == nil {
 		return nil
 	}
 	return futago.Errorf(futago.CodeInvalid, "unit %q needs a value for %s", u.ID, strings.Join(missing, ", ")).

@@ -93,7 +93,8 @@ func RefuseReplanned(ctx context.Context, replica *task.Replica, stored store.Se
 	}
 	for s.Start.Trigger.Run != "" {
 		id, _, _ := strings.Cut(s.Start.Trigger.Run, "~")
-		if s, err = readSession(ctx, replica.Store, id); s == nil {
+		s, err = readSession(ctx, replica.Store, id)
+		if s == nil {
 			return err
 		}
 	}

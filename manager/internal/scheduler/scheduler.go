@@ -120,7 +120,8 @@ func checkNesting(ctx context.Context, replica *task.Replica, o jobs.Order) (due
 		if parent.Start.Unit.ID == o.Start.Unit && parent.Start.Job == o.Start.Job {
 			return due, futago.Errorf(futago.CodeInvalid, "session %s would start itself again", id).WithAction("take the start out of unit %s, or of one that it starts", o.Start.Unit)
 		}
-		if run = parent.Start.Trigger.Run; run == "" {
+		run = parent.Start.Trigger.Run
+		if run == "" {
 			return due, nil
 		}
 	}

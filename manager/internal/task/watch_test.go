@@ -35,7 +35,8 @@ func newWatched(t *testing.T) watched {
 }
 
 func (w *watched) must(err error) {
-	if w.Helper(); err != nil {
+	w.Helper()
+	if err != nil {
 		w.Fatal(err)
 	}
 }

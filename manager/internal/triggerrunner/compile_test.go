@@ -24,7 +24,8 @@ func TestTriggersAreCompiledOnce(t *testing.T) {
 		s.Must(err)
 		got := ""
 		for _, c := range set.list {
-			if s.Must(c.err); before[c.Name].ready != c.ready {
+			s.Must(c.err)
+			if before[c.Name].ready != c.ready {
 				got += c.Name
 			}
 			before[c.Name] = c

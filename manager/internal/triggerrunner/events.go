@@ -73,7 +73,8 @@ func (r *Runner) scanEvents(ctx context.Context) (more bool, err error) {
 			return false, err
 		}
 		step := f.OnEvent(f.state, f.id, f.at, f.values, now)
-		if suppressed[f.activeTrigger] = step.Start == nil && len(step.Reports) == 0; suppressed[f.activeTrigger] {
+		suppressed[f.activeTrigger] = step.Start == nil && len(step.Reports) == 0
+		if suppressed[f.activeTrigger] {
 			f.state = step.State
 			continue
 		}

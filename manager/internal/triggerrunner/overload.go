@@ -44,7 +44,8 @@ func (r *Runner) countSkips(event uint64) {
 		if event <= s.last { // scanned again after an error
 			continue
 		}
-		if s.count++; s.count == 1 {
+		s.count++
+		if s.count == 1 {
 			s.first = event
 		}
 		s.last = event
@@ -65,7 +66,8 @@ func (r *Runner) reportSkips(ctx context.Context) (more bool, _ error) {
 			delete(r.skips, name)
 			continue
 		}
-		if left--; left < 0 {
+		left--
+		if left < 0 {
 			return true, nil
 		}
 		step := triggers.Step{State: a.state, Reports: []string{

@@ -26,7 +26,8 @@ type observer struct {
 
 func (o *observer) Propose(_ context.Context, p command.Proposal) (machine.Result, error) {
 	if step, ok := p.(*command.StepTrigger); ok {
-		if o.seen = append(o.seen, step.Reports...); step.Session != nil {
+		o.seen = append(o.seen, step.Reports...)
+		if step.Session != nil {
 			o.seen = append(o.seen, "started "+step.State.Trigger)
 		}
 	}

@@ -178,7 +178,8 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 			continue
 		}
 		a := &activeTrigger{Trigger: t.ready, state: state}
-		if err = t.err; err == nil && t.Event != nil && t.Event.From != nil {
+		err = t.err
+		if err == nil && t.Event != nil && t.Event.From != nil {
 			a.origins, err = places.of(nodes, t.Event.From)
 		}
 		if err != nil { // also reported by futago triggers
@@ -189,7 +190,8 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 		all[t.Name] = a
 	}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if r.sorted = append(r.sorted, all[name]); all[name].Event != nil {
+		r.sorted = append(r.sorted, all[name])
+		if all[name].Event != nil {
 			r.listening = append(r.listening, all[name])
 		}
 	}
@@ -203,7 +205,8 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 func (r *Runner) resume(a, before *activeTrigger) {
 	now := r.clock()
 	if before != nil && before.state.Step == a.state.Step {
-		if a.state = before.state; a.Schedule != nil && now.Before(before.next) && now.After(a.state.Seen) {
+		a.state = before.state
+		if a.Schedule != nil && now.Before(before.next) && now.After(a.state.Seen) {
 			a.state.Seen = now
 		}
 	} else if a.Event != nil {
@@ -239,7 +242,8 @@ func (r *Runner) fireDue(ctx context.Context, a *activeTrigger) error {
 		} else {
 			a.state = step.State
 		}
-		if a.next = a.Next(a.state); err != nil || !step.Worth() {
+		a.next = a.Next(a.state)
+		if err != nil || !step.Worth() {
 			return err
 		}
 	}

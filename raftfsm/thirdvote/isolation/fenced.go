@@ -60,7 +60,8 @@ func (f *fencing) answered(before fencing, a Answer) {
 	if slices.Contains(before.ended, a.Instance) { // the proof was wrong
 		f.ended = slices.DeleteFunc(f.ended, func(id uint64) bool { return id == a.Instance })
 	}
-	if f.heard(a.Instance); a.Out {
+	f.heard(a.Instance)
+	if a.Out {
 		f.end(a.Instance)
 	}
 }

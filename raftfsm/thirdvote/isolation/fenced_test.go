@@ -49,7 +49,8 @@ func TestFenced_NeedsProof(t *testing.T) {
 		a.reg.PeerEnded(t.Context(), key, a.reg.PeerInstances(key)...)
 		rec, _ = a.writes(rec)
 		b.start()
-		if b.refuses(rec, "no contact"); b.reg.FenceNeed(key).Refusal == nil {
+		b.refuses(rec, "no contact")
+		if b.reg.FenceNeed(key).Refusal == nil {
 			t.Error("b would fence after its restart")
 		}
 		s.change(func() { s.cut = false })
@@ -58,7 +59,8 @@ func TestFenced_NeedsProof(t *testing.T) {
 			t.Fatal(err)
 		}
 		b.writes(rec)
-		if a.reg.PeerEnded(t.Context(), key, b.reg.Instance(key)); a.standing() != rules.Together {
+		a.reg.PeerEnded(t.Context(), key, b.reg.Instance(key))
+		if a.standing() != rules.Together {
 			t.Error("a continued alone after it had left")
 		}
 	})
@@ -84,7 +86,8 @@ func TestFenced_Random(t *testing.T) {
 					instances := r.PeerInstances(key)
 					other.stop()
 					late.Go(func() {
-						if time.Sleep(delay); h.now() == r {
+						time.Sleep(delay)
+						if h.now() == r {
 							r.PeerEnded(t.Context(), key, instances...)
 						}
 					})
@@ -100,7 +103,8 @@ func TestFenced_Random(t *testing.T) {
 				}
 				time.Sleep(time.Duration(rng.Int64N(int64(heartbeat))))
 				synctest.Wait()
-				if alone += int(a.standing()); a.standing() != rules.Together && b.standing() != rules.Together {
+				alone += int(a.standing())
+				if a.standing() != rules.Together && b.standing() != rules.Together {
 					t.Fatalf("seed %d: both are alone", seed)
 				}
 			}

@@ -93,7 +93,8 @@ func (r *Reclaimer) punchNext(size, free int64) (more bool, err error) {
 			return false, err
 		}
 		n := int64(word(1))
-		if free -= n + 1; free < 0 || n > size/4-2 {
+		free -= n + 1
+		if free < 0 || n > size/4-2 {
 			return false, damaged
 		}
 		sum := crc32.ChecksumIEEE(page)
@@ -102,7 +103,8 @@ func (r *Reclaimer) punchNext(size, free int64) (more bool, err error) {
 		}
 		leaves := make([]uint32, n)
 		for i := range n {
-			if leaves[i] = word(2 + i); leaves[i] < 2 || leaves[i] > pages {
+			leaves[i] = word(2 + i)
+			if leaves[i] < 2 || leaves[i] > pages {
 				return false, damaged
 			}
 		}

@@ -47,7 +47,8 @@ func Rules(names []string, on futago.FacilityID) (list []eventrule.Rule, _ error
 			return nil, futago.Errorf(futago.CodeNotFound, "no rule pack is named %.64q", name).WithAction("see futago rule shipped")
 		}
 		for _, r := range all[i].Rules {
-			if r.On = on; on != "" {
+			r.On = on
+			if on != "" {
 				r.Name += "-" + string(on)
 			}
 			list = append(list, r)

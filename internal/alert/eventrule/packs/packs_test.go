@@ -58,7 +58,8 @@ func TestEachRuleRaisesAndClears(t *testing.T) {
 			if err := eventrule.Check(r, config.Names); err != nil {
 				t.Fatal(err)
 			}
-			if config.Rules, untested[r.Name] = append(config.Rules, must(eventrule.Compile(r))), 1; r.Clear != nil {
+			config.Rules, untested[r.Name] = append(config.Rules, must(eventrule.Compile(r))), 1
+			if r.Clear != nil {
 				untested[r.Name]++
 			}
 		}
@@ -73,7 +74,8 @@ func TestEachRuleRaisesAndClears(t *testing.T) {
 		for i, text := range f[2:] {
 			trap := receive(strings.TrimSpace(text))
 			hits := set.Match(eventrule.Occurrence{Event: 1, Count: 1, Trap: trap})
-			if untested[name]--; name == "-" && len(hits) == 0 {
+			untested[name]--
+			if name == "-" && len(hits) == 0 {
 				continue
 			} else if len(hits) != 1 || hits[0].Name != name || hits[0].Key != key || (hits[0].Priority == alert.OK) != (i == 1) {
 				t.Errorf("%s: %q gives %+v", name, cmp.Or(trap.Message, trap.Problem), hits)

@@ -52,7 +52,8 @@ func (t *throttle) Read(p []byte) (n int, err error) {
 }
 
 func (t *throttle) spend(cost int) {
-	if t.spent += cost; t.spent >= readBudget {
+	t.spent += cost
+	if t.spent >= readBudget {
 		sleep(t.ctx, readPeriod-time.Since(t.start))
 		t.start, t.spent = time.Now(), 0
 	}

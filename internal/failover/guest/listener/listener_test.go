@@ -152,7 +152,8 @@ func TestExitOnTwoPathsIsOneEvent(t *testing.T) {
 	inWorld(t, func(w *world) {
 		const line = `[1.0] futago_exit_%s: (taskstats_exit+0x0/0x1) last=1 tgid=%d status=9 name="httpd" parent="init"`
 		w.send(w.console, line, web.Revision(), 7)
-		if w.check("killed by signal 9"); w.notified == 0 {
+		w.check("killed by signal 9")
+		if w.notified == 0 {
 			t.Error("the monitor was not notified")
 		}
 		w.send(w.stream, killed, 7)
@@ -173,7 +174,8 @@ func TestWithoutLeader(t *testing.T) {
 		w.check("killed")
 
 		w.with(func() { w.state, w.missing = wire.State{Instance: "2", Boot: "2"}, []string{"httpd"} })
-		if w.after(2 * time.Second); w.state.Revision == "" {
+		w.after(2 * time.Second)
+		if w.state.Revision == "" {
 			t.Error("the probes were not restored after a reboot")
 		}
 		w.check("")
@@ -202,7 +204,8 @@ func TestGuestFailures(t *testing.T) {
 		w.check("Kernel panic, reported by the hypervisor")
 		w.send(w.console, "[1.0] Kernel panic - not syncing: why")
 		w.check("not syncing: why")
-		if w.after(interval); w.status.State != guest.Panicked {
+		w.after(interval)
+		if w.status.State != guest.Panicked {
 			t.Error(w.status)
 		}
 		w.with(func() { w.frozen, w.state = false, wire.State{Instance: "3", Boot: "3"} })

@@ -69,7 +69,8 @@ func (f field) bytes(raw []byte) []byte {
 	start, end := f.offset, f.offset+f.size
 	if relative := strings.HasPrefix(f.typ, "__rel_loc"); (relative || strings.HasPrefix(f.typ, "__data_loc")) && f.size == 4 && end <= len(raw) {
 		location := binary.NativeEndian.Uint32(raw[start:])
-		if start = int(location & 0xffff); relative {
+		start = int(location & 0xffff)
+		if relative {
 			start += end
 		}
 		end = start + int(location>>16)

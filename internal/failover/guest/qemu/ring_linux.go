@@ -82,7 +82,8 @@ func (r *ringReader) guarded(access func() error) (err error) {
 // reset continues with what the guest wrote while no host was connected.
 func (r *ringReader) reset() error {
 	head := r.ring.word(atHead).Load()
-	if r.tail = r.ring.word(atTail).Load(); head-r.tail > r.ring.capacity() {
+	r.tail = r.ring.word(atTail).Load()
+	if head-r.tail > r.ring.capacity() {
 		r.tail = head
 	}
 	r.ring.word(atTail).Store(r.tail)

@@ -73,11 +73,13 @@ func (l *Lines) Next() ([]byte, error) {
 		if err != nil && !more {
 			return nil, err
 		}
-		if size += len(part); size <= l.limit && (more || long != nil) {
+		size += len(part)
+		if size <= l.limit && (more || long != nil) {
 			long = append(long, part...)
 			part = long
 		}
-		switch part = bytes.TrimRight(part, "\r\n"); {
+		part = bytes.TrimRight(part, "\r\n")
+		switch {
 		case more:
 		case size > l.limit:
 			return nil, fmt.Errorf("%w: %d bytes", ErrMalformed, size)

@@ -44,7 +44,8 @@ func (c *converter) check(v *futago.GroupVirtualService, defaults, server *state
 		check.Quiesce = !slices.Contains([]string{"false", "off", "no"}, inhibit.arg(0))
 	}
 	// Without NAT, a real server's port only matters to its checker.
-	if check.Port = integer(s.last("connect_port"), port); check.Port == port && (port == v.Port || v.Forwarding == futago.ForwardNAT) {
+	check.Port = integer(s.last("connect_port"), port)
+	if check.Port == port && (port == v.Port || v.Forwarding == futago.ForwardNAT) {
 		check.Port = 0
 	}
 	if target := s.last("connect_ip"); target != nil {
@@ -85,7 +86,8 @@ func convertURL(v *futago.GroupVirtualService, checker *statement) {
 	url.used, check.Path, check.Host = true, url.last("path").arg(0), cmp.Or(url.last("virtualhost").arg(0), check.Host)
 	if regex := url.last("regex"); regex != nil {
 		modified := slices.ContainsFunc(url.block, func(s *statement) bool { return strings.HasPrefix(s.name, "regex_") })
-		if regex.used = !modified && regexp.QuoteMeta(regex.arg(0)) == regex.arg(0); regex.used {
+		regex.used = !modified && regexp.QuoteMeta(regex.arg(0)) == regex.arg(0)
+		if regex.used {
 			check.Contains = regex.arg(0)
 		}
 	}

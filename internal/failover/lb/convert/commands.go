@@ -74,7 +74,8 @@ func forAnyServer(command, address string) string {
 	}
 	for quoted := false; ; {
 		before, after, found := strings.Cut(command, address)
-		if b.WriteString(before); !found {
+		b.WriteString(before)
+		if !found {
 			return b.String()
 		}
 		quoted, command = quoted != (strings.Count(before, "'")%2 == 1), after

@@ -117,7 +117,8 @@ func (c *converter) addService(line int, v futago.GroupVirtualService, servers [
 		v.Scheduler = ""
 	}
 	for _, s := range servers {
-		if v.Forwarding = cmp.Or(v.Forwarding, s.forwarding); s.forwarding != v.Forwarding {
+		v.Forwarding = cmp.Or(v.Forwarding, s.forwarding)
+		if s.forwarding != v.Forwarding {
 			c.note(s.line, "left out: real server %s uses %s, and a service has one forwarding method (%s)", s.Address, s.forwarding, v.Forwarding)
 			continue
 		}
@@ -136,7 +137,8 @@ func (c *converter) addService(line int, v futago.GroupVirtualService, servers [
 // failover keeps the heaviest server, and makes the next one the fallback, so that only one gets connections.
 func (c *converter) failover(line int, v *futago.GroupVirtualService, servers []realServer) []realServer {
 	sort.SliceStable(servers, func(a, b int) bool { return *servers[a].Weight > *servers[b].Weight })
-	if v.Scheduler = ""; len(servers) < 2 {
+	v.Scheduler = ""
+	if len(servers) < 2 {
 		return servers
 	}
 	for i, s := range servers[1:] {
@@ -157,7 +159,8 @@ func (c *converter) failover(line int, v *futago.GroupVirtualService, servers []
 func (c *converter) allPorts(line int, v *futago.GroupVirtualService) {
 	const firstMark = 1001
 	tool := "iptables"
-	if v.FirewallMark = uint32(firstMark + len(c.Group.Resources)); v.Address.Is6() {
+	v.FirewallMark = uint32(firstMark + len(c.Group.Resources))
+	if v.Address.Is6() {
 		tool = "ip6tables"
 	}
 	c.note(line, "a service for all ports needs a firewall mark: %s -t mangle -A PREROUTING -d %s -p %s -j MARK --set-mark %d", tool, v.Address, v.Defaults().Protocol, v.FirewallMark)
@@ -169,12 +172,14 @@ func (c *converter) dropInvalid(line int, v *futago.GroupVirtualService) {
 		return (&futago.Group{Name: "import", Resources: []futago.GroupResource{{Name: "service", VirtualService: v}}}).Validate()
 	}
 	whole := *v
-	if v.Fallback, v.PersistenceTimeout, v.Check = nil, 0, (futago.GroupVirtualService{}).Check; validate() != nil {
+	v.Fallback, v.PersistenceTimeout, v.Check = nil, 0, (futago.GroupVirtualService{}).Check
+	if validate() != nil {
 		return
 	}
 	restore := func(name string, set func()) {
 		without := *v
-		if set(); validate() != nil {
+		set()
+		if validate() != nil {
 			c.note(line, "the %s is left out: %v", name, validate())
 			*v = without
 		}

@@ -59,7 +59,8 @@ func (r rule) selector() (s selector, ok bool) {
 		return selector{address: netip.AddrPortFrom(anyAddress(r.has("-6")), 0), mark: uint32(mark)}, ok
 	}
 	text, tcp := r.take("-t")
-	if s.protocol = "tcp"; !tcp {
+	s.protocol = "tcp"
+	if !tcp {
 		text, _ = r.take("-u")
 		s.protocol = "udp"
 	}

@@ -82,7 +82,8 @@ func integer(s *statement, otherwise int) int {
 func seconds(s *statement, otherwise time.Duration) futago.Duration {
 	d, err := time.ParseDuration(s.arg(0) + "s")
 	if err != nil {
-		if d = otherwise; s != nil {
+		d = otherwise
+		if s != nil {
 			s.used = false
 		}
 	}
@@ -119,13 +120,15 @@ func (c *converter) virtualServer(s, selector *statement) bool {
 		return false
 	}
 	if p := s.last("persistence_timeout"); p != nil {
-		if v.PersistenceTimeout = futago.Duration(defaultPersistence * time.Second); len(p.args) > 0 {
+		v.PersistenceTimeout = futago.Duration(defaultPersistence * time.Second)
+		if len(p.args) > 0 {
 			v.PersistenceTimeout = futago.Duration(time.Duration(integer(p, defaultPersistence)) * time.Second)
 		}
 	}
 	if sorry := s.last("sorry_server"); sorry != nil {
 		var f futago.RealServer
-		if f, sorry.used = endpoint(sorry.arg(0), sorry.arg(1)); sorry.used {
+		f, sorry.used = endpoint(sorry.arg(0), sorry.arg(1))
+		if sorry.used {
 			v.Fallback = &f
 		}
 	}
@@ -134,7 +137,8 @@ func (c *converter) virtualServer(s, selector *statement) bool {
 	method, defaults := forwarding(s, futago.ForwardNAT), inheritable(s)
 	for i, r := range s.find("real_server") {
 		at, ok := endpoint(r.arg(0), r.arg(1))
-		if r.used = ok && i < futago.MaxRealServers; !r.used {
+		r.used = ok && i < futago.MaxRealServers
+		if !r.used {
 			continue
 		}
 		at.Weight = new(integer(r.last("weight"), 1))
@@ -144,7 +148,8 @@ func (c *converter) virtualServer(s, selector *statement) bool {
 		c.check(&own, defaults, r, at.Port)
 		servers[len(servers)-1].command, own.Check.Command = own.Check.Command, ""
 		if len(servers) == 1 || v.Check.Type == "" && own.Check.Type != "" {
-			if v.Check = own.Check; len(servers) > 1 {
+			v.Check = own.Check
+			if len(servers) > 1 {
 				c.note(r.line, "a service has one health check: this one also applies to the real servers before it")
 			}
 		} else if !reflect.DeepEqual(own.Check, v.Check) {
@@ -207,7 +212,8 @@ func (c *converter) floatingAddresses(file *statement) {
 					p, err = a.Prefix(a.BitLen())
 					c.note(s.line, "%s has no prefix length, so it becomes %s, as in keepalived", a, p)
 				}
-				if s.used = err == nil; !s.used {
+				s.used = err == nil
+				if !s.used {
 					continue
 				}
 				address := &futago.GroupAddress{Address: p, Interface: device}

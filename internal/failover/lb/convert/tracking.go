@@ -26,7 +26,8 @@ func (c *converter) tracking(file *statement) {
 	for _, owner := range file.find("vrrp_instance", "vrrp_sync_group") {
 		for _, list := range owner.find("track_script", "track_process", "track_interface") {
 			for _, s := range list.block {
-				if budget--; budget >= 0 {
+				budget--
+				if budget >= 0 {
 					c.track(file, list.name, s)
 				}
 			}
@@ -43,7 +44,8 @@ func (c *converter) track(file *statement, kind string, s *statement) {
 		}
 	}
 	weight := cmp.Or(definition.last("weight"), &statement{}).args
-	if s.used = true; s.arg(0) == "weight" {
+	s.used = true
+	if s.arg(0) == "weight" {
 		weight = s.args[1:]
 	}
 	switch {
@@ -66,7 +68,8 @@ func (c *converter) track(file *statement, kind string, s *statement) {
 		}
 	}
 	// With a weight, a host keeps the addresses if both fail. A monitor of both hosts would keep them off.
-	if m.Always = len(weight) == 0 || weight[0] == "0"; !m.Always {
+	m.Always = len(weight) == 0 || weight[0] == "0"
+	if !m.Always {
 		c.note(s.line, "a failure of %s moves the group once, whatever its weight; to move it back too, add always: true and moves: 100, provided that the check can pass on the inactive host", s.name)
 		m.Moves = nil
 	}

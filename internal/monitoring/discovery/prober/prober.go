@@ -49,7 +49,8 @@ func Run(ctx context.Context, q *sweep.Request, profiles *device.Set) (r sweep.R
 		h := &hosts[r.Done]
 		if len(h.Traits) > 0 {
 			doc, _ := json.Marshal(&h.FoundHost) // strings and addresses always encode
-			if size += len(doc); size > maxReplyBytes && len(r.Hosts) > 0 {
+			size += len(doc)
+			if size > maxReplyBytes && len(r.Hosts) > 0 {
 				break
 			}
 			r.Hosts = append(r.Hosts, h.FoundHost)
@@ -103,14 +104,16 @@ func (h *host) probe(ctx context.Context, q *sweep.Request, profiles *device.Set
 		running.Go(func() { h.connect(ctx, port) })
 	}
 	h.trySNMP(ctx, q.Logins, profiles)
-	if running.Wait(); len(h.Traits) == 0 {
+	running.Wait()
+	if len(h.Traits) == 0 {
 		return
 	}
 	slices.Sort(h.Traits)
 	if h.Description == "" {
 		h.Description = h.greeting
 	}
-	if h.Platform = h.platform(); h.Name == "" && !q.NoDNS && !h.Address.IsLoopback() {
+	h.Platform = h.platform()
+	if h.Name == "" && !q.NoDNS && !h.Address.IsLoopback() {
 		h.Name = nameInDNS(ctx, h.Address)
 	}
 }
@@ -119,7 +122,8 @@ func (h *host) ping(ctx context.Context) {
 	for range 2 {
 		attempt, cancel := context.WithTimeout(ctx, patience)
 		err := icmp.Probe{Address: h.Address}.Look(attempt)
-		switch cancel(); {
+		cancel()
+		switch {
 		case err == nil:
 			h.add("ping")
 			return

@@ -170,7 +170,8 @@ func (h *host) readNeighbours(r *reader) {
 	chassis, names := r.walk(lldpRemChassisID), r.walk(lldpRemSysName)
 	rows := slices.AppendSeq(slices.Collect(maps.Keys(chassis)), maps.Keys(names))
 	slices.Sort(rows)
-	if rows = slices.Compact(rows); len(rows) > sweep.MaxListed {
+	rows = slices.Compact(rows)
+	if len(rows) > sweep.MaxListed {
 		h.problemf("%s has %d LLDP neighbours, and only %d are used", h.Address, len(rows), sweep.MaxListed)
 		rows = rows[:sweep.MaxListed]
 	}

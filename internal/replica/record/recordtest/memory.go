@@ -61,7 +61,8 @@ func (m *Memory) Write(_ context.Context, b record.Batch) error {
 		if m.docs[w.Class] == nil {
 			m.docs[w.Class] = map[string]json.RawMessage{}
 		}
-		if m.docs[w.Class][w.Name] = w.Value; w.Value == nil {
+		m.docs[w.Class][w.Name] = w.Value
+		if w.Value == nil {
 			delete(m.docs[w.Class], w.Name)
 		}
 	}

@@ -40,7 +40,8 @@ func xor(s cipher.Stream, b []byte) []byte {
 // ntlm answers a NEGOTIATE message with a challenge, or verifies an AUTHENTICATE message.
 func (p *peer) ntlm(token []byte) []byte {
 	le := binary.LittleEndian
-	if p.security = nil; token[8] == 1 {
+	p.security = nil
+	if token[8] == 1 {
 		const always, ifRequested = 0x00880201, 0xe0008030
 		name := wide("WIN1")
 		info := slices.Concat([]byte{2, 0, 8, 0}, name, []byte{1, 0, 8, 0}, name, []byte{7, 0, 8, 0}, le.AppendUint64(nil, 134e15), make([]byte, 4))

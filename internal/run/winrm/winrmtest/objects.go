@@ -59,7 +59,8 @@ func (s *Server) wmi(action string, r *request) string {
 	case action == "Enumerate" && !strings.HasPrefix(in.child("Filter").Text, "SELECT "):
 		return fault("CannotProcessFilter", 0x80041017, "Invalid query")
 	case action == "Enumerate":
-		if prefix = "w"; s.Query != nil {
+		prefix = "w"
+		if s.Query != nil {
 			rest = s.Query(in.child("Filter").Text)
 		}
 	case action == "Pull" && !found:

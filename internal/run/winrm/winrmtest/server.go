@@ -164,13 +164,15 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if sealed != nil {
 		stream := bytes.TrimSuffix(body[len(sealed[0]):], []byte(sealedEnd))
 		n := 4 + binary.LittleEndian.Uint32(stream)
-		if body = p.security.Unwrap(stream[4:n], stream[n:]); strconv.Itoa(len(body)) != string(sealed[2]) {
+		body = p.security.Unwrap(stream[4:n], stream[n:])
+		if strconv.Itoa(len(body)) != string(sealed[2]) {
 			w.WriteHeader(http.StatusBadRequest)
 			return
 		}
 	}
 	status, reply := s.soap(r.Context(), body)
-	if w.Header().Set("Content-Type", "application/soap+xml;charset=UTF-8"); sealed != nil {
+	w.Header().Set("Content-Type", "application/soap+xml;charset=UTF-8")
+	if sealed != nil {
 		signature, data := p.security.Wrap(reply)
 		head := binary.LittleEndian.AppendUint32(fmt.Appendf(nil, sealedHead, sealed[1], strconv.Itoa(len(reply))), uint32(len(signature)))
 		reply = fmt.Appendf(head, "%s%s%s", signature, data, sealedEnd)

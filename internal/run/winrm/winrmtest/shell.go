@@ -129,7 +129,8 @@ func (s *Server) shellAction(ctx context.Context, action string, r *request) str
 }
 
 func (s *Server) spawn(ctx context.Context, sh *shell, line item) (id string) {
-	if id = line.Command; id == "" || s.OwnIDs {
+	id = line.Command
+	if id == "" || s.OwnIDs {
 		id = rand.Text()
 	}
 	killed, kill := context.WithCancel(context.WithoutCancel(ctx))

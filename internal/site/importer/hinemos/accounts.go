@@ -39,7 +39,8 @@ func (c *converter) convertAccounts() {
 		}
 		r := access.Role{Name: c.named(id, roleName(id)), Description: join(": ", e.word("roleName"), e.word("description"))}
 		r.Permissions = c.permissions(slices.Concat(privileges[id], privileges["ALL_USERS"]))
-		if c.limit(&r, id, slices.Concat(grants[id], grants["ALL_USERS"])); c.ok(access.Roles.Validate(&r)) {
+		c.limit(&r, id, slices.Concat(grants[id], grants["ALL_USERS"]))
+		if c.ok(access.Roles.Validate(&r)) {
 			c.Roles, imported[id] = append(c.Roles, r), &r
 		}
 	})
@@ -171,7 +172,8 @@ func (c *converter) confine(r *access.Role, hiddenNodes bool) {
 	for _, kind := range sortedKeys(r.Permissions) {
 		if ceiling := access.LimitedCeiling(kind); r.Limited() && slices.Index(levels, r.Permissions[kind]) > slices.Index(levels, ceiling) {
 			c.leaveOut("the permission to %s %s, which a role with scopes or units cannot have", r.Permissions[kind], kind)
-			if r.Permissions[kind] = ceiling; ceiling == "" {
+			r.Permissions[kind] = ceiling
+			if ceiling == "" {
 				delete(r.Permissions, kind)
 			}
 		}

@@ -17,7 +17,8 @@ func (u *unit) action(j *job) {
 	if j.kind == typeUnit || j.kind == typeNet {
 		u.guard(j, e, func() {
 			j.ends = readEnds(e)
-			if j.fixed = map[int]int{0: normal, 1: warning}; j.children == nil {
+			j.fixed = map[int]int{0: normal, 1: warning}
+			if j.children == nil {
 				j.out.Jobs = []futago.Job{marker(j.out.ID+".empty", "The net is empty", -1)}
 				u.approximate("the net is empty, so it gets a job that runs nothing and ends it as abnormal, as in Hinemos")
 			}
@@ -110,7 +111,8 @@ func (u *unit) command(j *job, e *element) {
 		if !o.flag("validFlg", "*") {
 			continue
 		}
-		if outputs++; outputs == 1 {
+		outputs++
+		if outputs == 1 {
 			r.OutputFile, r.AppendFile = u.text(j, joinPath(o.word("directory"), o.word("fileName")), onNode), o.flag("appendFlg")
 			u.approximate("both its streams go to %s, and it ends as abnormal if that fails", r.OutputFile)
 		}
@@ -138,7 +140,8 @@ func (u *unit) script(j *job, e *element) {
 	case windows:
 		u.fail("a script for Windows cannot have arguments; pass them with env")
 	default:
-		if before = strings.TrimSpace(before); before == "" || strings.ContainsAny(before[len(before)-1:], ";&|") {
+		before = strings.TrimSpace(before)
+		if before == "" || strings.ContainsAny(before[len(before)-1:], ";&|") {
 			_, interpreter := unixscript.Native(r.Script)
 			command = before + " " + cmp.Or(interpreter, "/bin/sh") + " #[SCRIPT]" + after
 		}
@@ -167,8 +170,11 @@ func (u *unit) approval(j *job, e *element) {
 	a := &futago.JobApproval{Question: u.text(j, cmp.Or(e.word("approvalReqSentence"), j.out.Name, string(j.out.ID)), beforeNode)}
 	if role, user := e.word("approvalReqRoleId"), e.word("approvalReqUserId"); user != "" && user != "*" {
 		a.Users = []string{user}
-	} else if a.Users = u.usersOf(role); a.Users == nil && role != "ALL_USERS" {
-		u.approximate("any operator can answer it, because the export has no users of role %s", role)
+	} else {
+		a.Users = u.usersOf(role)
+		if a.Users == nil && role != "ALL_USERS" {
+			u.approximate("any operator can answer it, because the export has no users of role %s", role)
+		}
 	}
 	if a.Users != nil {
 		u.approximate("only %s can answer it, so create those users first", strings.Join(a.Users, ", "))
@@ -179,7 +185,8 @@ func (u *unit) approval(j *job, e *element) {
 }
 
 func (u *unit) monitorJob(j *job, e *element) {
-	if j.out.Monitor = (&futago.JobMonitor{Name: u.checks[e.word("monitorId")]}); j.out.Monitor.Name == "" {
+	j.out.Monitor = (&futago.JobMonitor{Name: u.checks[e.word("monitorId")]})
+	if j.out.Monitor.Name == "" {
 		u.fail("its monitor %s is not imported, or waits for events", e.word("monitorId"))
 	}
 	j.fixed = map[int]int{}
@@ -193,7 +200,8 @@ func (u *unit) file(j *job, e *element) {
 	text := func(s string) string { return u.text(j, s, onNode) }
 	f := &futago.JobFile{Path: joinPath(text(e.word("directory")), u.globWith(e.raw("fileName"), text))}
 	created, existing, deleted, changed := e.flag("createValidFlg"), e.flag("createBeforeJobStartFlg"), e.flag("deleteValidFlg"), e.flag("modifyValidFlg")
-	switch e.ignore("modifyType"); {
+	e.ignore("modifyType")
+	switch {
 	case j.out.Nodes != "":
 		u.fail("a file job cannot end when any one of several nodes has the file")
 	case deleted == (created || changed):

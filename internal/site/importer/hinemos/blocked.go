@@ -69,7 +69,8 @@ func (j *job) delay(waits map[*job][]waiter, blocked bool) {
 		}
 	}
 	for _, w := range waits[j] {
-		if w.delay(waits, false); w.parent != j.parent || w.condition.Unit != "" {
+		w.delay(waits, false)
+		if w.parent != j.parent || w.condition.Unit != "" {
 			w.parent.delay(waits, true) // it runs meanwhile
 		}
 	}

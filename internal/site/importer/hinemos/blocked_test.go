@@ -39,7 +39,8 @@ func TestNothingPassesAStandIn(t *testing.T) {
 		do := func(verb futago.JobVerb, job futago.JobID) bool {
 			return runs(engine.Operate(now, futago.JobOperation{Session: "s", Job: job, Verb: verb}))
 		}
-		if now = now.Add(time.Hour); runs(engine.Advance(now), nil) || do(futago.JobVerbStop, stopped) {
+		now = now.Add(time.Hour)
+		if runs(engine.Advance(now), nil) || do(futago.JobVerbStop, stopped) {
 			t.Errorf("%s: a successor ran", stopped)
 		}
 		if stopped != "U" && (do(batch.Resume, "U") || !do(futago.JobVerbApprove, "X")) {

@@ -36,7 +36,8 @@ func (c *converter) convertCalendars() {
 		dates := []time.Time{}
 		for _, d := range e.all("calendarPatternDetailInfo") {
 			t, err := time.Parse("2006-1-2", d.word("yearNo")+"-"+d.word("monthNo")+"-"+d.word("dayNo"))
-			if dates = append(dates, t); !c.ok(err) {
+			dates = append(dates, t)
+			if !c.ok(err) {
 				return
 			}
 		}
@@ -141,7 +142,8 @@ func (c *converter) detail(e *element, patterns map[string][]time.Time) detail {
 	d := detail{from: c.minutes(cmp.Or(e.word("startTime"), "00:00")), to: c.minutes(cmp.Or(e.word("endTime"), "24:00"))}
 	start := (d.from%dayMinutes + dayMinutes) % dayMinutes
 	shift := e.number("afterDay", 0) + (d.from-start)/dayMinutes
-	if d.from, d.to = start, d.to-d.from+start; d.from != 0 || d.to != dayMinutes {
+	d.from, d.to = start, d.to-d.from+start
+	if d.from != 0 || d.to != dayMinutes {
 		d.Hours = []string{clockText(d.from) + "-" + clockText(d.to)}
 	}
 	d.Closed, d.Note, d.Days = !e.enabled("executeFlg"), e.word("description"), c.days(e, shift, patterns)
@@ -164,7 +166,8 @@ func (c *converter) days(e *element, shift int, patterns map[string][]time.Time)
 	switch e.within("dayType", 0, 0, 3) {
 	case 1:
 		weekday, nth := e.within("weekNo", 1, 1, 7)-1, e.within("weekXth", 0, 0, 5)
-		if text = weekdays[weekday]; nth > 0 {
+		text = weekdays[weekday]
+		if nth > 0 {
 			text = ordinal(nth) + text
 		}
 		fits = func(t time.Time) bool { return int(t.Weekday()) == weekday && (nth == 0 || (t.Day()+6)/7 == nth) }
@@ -172,7 +175,8 @@ func (c *converter) days(e *element, shift int, patterns map[string][]time.Time)
 		day := e.within("dayNo", 1, 1, 31)
 		text, fits = ordinal(day)+"day", func(t time.Time) bool { return t.Day() == day }
 	case 3:
-		if dates = patterns[e.word("calendarPatternId")]; dates == nil {
+		dates = patterns[e.word("calendarPatternId")]
+		if dates == nil {
 			c.fail("its pattern %q is not imported", e.word("calendarPatternId"))
 		}
 	}

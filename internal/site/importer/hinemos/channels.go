@@ -70,7 +70,8 @@ func (n *notification) mailServer() notify.Mail {
 		m.Security = "tls"
 	}
 	if user, password := n.property("mail.transport.user"), n.property("mail.transport.password"); on("auth") {
-		if m.User, m.Password = user, resource.Secret(password); m.Security == "none" {
+		m.User, m.Password = user, resource.Secret(password)
+		if m.Security == "none" {
 			m.Security = "starttls"
 			n.approximate("it uses STARTTLS, because it sends a password")
 		}
@@ -96,10 +97,12 @@ func (n *notification) mail(p string) (list []notify.Channel) {
 	recipients := map[string][]string{}
 	for address := range strings.SplitSeq(n.detail.word(p+"MailAddress"), ";") {
 		kind, rest, _ := strings.Cut(address, ":")
-		if kind = strings.ToUpper(strings.TrimSpace(kind)); kind != "CC" && kind != "BCC" {
+		kind = strings.ToUpper(strings.TrimSpace(kind))
+		if kind != "CC" && kind != "BCC" {
 			kind, rest = "", address
 		}
-		if rest = strings.TrimSpace(rest); strings.Contains(rest, "#[") {
+		rest = strings.TrimSpace(rest)
+		if strings.Contains(rest, "#[") {
 			n.leaveOut("the address %s, which has a variable; select nodes in a route instead", rest)
 		} else if rest != "" {
 			recipients[kind] = append(recipients[kind], rest)

@@ -53,7 +53,8 @@ func (m *monitor) port() {
 		banner := [...]monitoring.Pattern{"", "^220", "^220", "^220", `^\+OK`, `^\+OK`, `^\* OK`, `^\* OK`}[service-1]
 		m.out.TCP = &monitoring.TCP{Endpoint: at, Banner: banner, TLS: tls, Trust: monitoring.Trust{Insecure: tls}}
 	}
-	if m.info.ignore("runInterval"); m.info.number("runCount", 1) > 1 {
+	m.info.ignore("runInterval")
+	if m.info.number("runCount", 1) > 1 {
 		m.approximate("each check connects once, whatever its runCount")
 	}
 	m.limit("latency_ms", 1)
@@ -122,7 +123,8 @@ func (m *monitor) page(e *element, variables map[string]string) monitoring.Step 
 	}
 	for _, p := range m.validPatterns(e.ordered("patternValue", "patternOrderNo")) {
 		into := &s.Reject
-		if p.ignore("monitorId"); !p.enabled("processType") { // true means a failure
+		p.ignore("monitorId")
+		if !p.enabled("processType") { // true means a failure
 			into = &s.Expect
 		} else if s.Expect != "" { // a page without a good match fails anyway
 			p.consumed = true
@@ -132,7 +134,8 @@ func (m *monitor) page(e *element, variables map[string]string) monitoring.Step 
 	}
 	for _, v := range e.all("variableValue") {
 		v.ignore("monitorId")
-		if variables[v.word("name")] = v.raw("value"); v.flag("matchingWithResponseFlg") {
+		variables[v.word("name")] = v.raw("value")
+		if v.flag("matchingWithResponseFlg") {
 			m.fail("its variable %s comes from a response; write that as a named group in expect", v.word("name"))
 		}
 	}
@@ -173,7 +176,8 @@ func (m *monitor) resource() {
 	case "DSK0101", "DSK0102", "DSK0201", "DSK0202":
 		m.out.DiskIO, metric = none, map[string]string{"DSK0101": "reads", "DSK0102": "writes", "DSK0201": "read_bytes", "DSK0202": "write_bytes"}[number]+"_per_second"
 	default:
-		if m.out.Disk, table = (&monitoring.Disk{}), "storage"; !fileSystemCode().MatchString(code) {
+		m.out.Disk, table = (&monitoring.Disk{}), "storage"
+		if !fileSystemCode().MatchString(code) {
 			m.fail("Futago does not measure %s", code)
 		}
 		m.approximate("%s is taken to be the percentage of a file system in use", code)
@@ -181,10 +185,14 @@ func (m *monitor) resource() {
 	if device != "" && device != "*ALL*" && m.out.CPU == nil && m.out.Memory == nil {
 		m.out.Include = monitoring.Pattern("^" + regexp.QuoteMeta(device) + "$")
 	}
-	if m.limit(metric, scale); !m.onPlatform(futago.PlatformNetwork, futago.PlatformOther) {
+	m.limit(metric, scale)
+	if !m.onPlatform(futago.PlatformNetwork, futago.PlatformOther) {
 		m.approximate("Futago's agent measures it instead of SNMP")
-	} else if m.out.Check = (monitoring.Check{SNMP: &monitoring.SNMP{Table: table}}); table == "" {
-		m.fail("Futago measures %s only with an agent", code)
+	} else {
+		m.out.Check = (monitoring.Check{SNMP: &monitoring.SNMP{Table: table}})
+		if table == "" {
+			m.fail("Futago measures %s only with an agent", code)
+		}
 	}
 }
 
@@ -258,7 +266,8 @@ func (m *monitor) sql() {
 		}
 	}
 	m.info.ignore("jdbcDriver")
-	if m.out.SQL = s; m.judgesText() {
+	m.out.SQL = s
+	if m.judgesText() {
 		s.Expect = m.expectation()
 	} else {
 		m.limit("value", 1)

@@ -66,7 +66,8 @@ func (u *unit) link(j *job) {
 			if target == nil || target.parent != j.parent || kind != onStatus && kind != onValue && kind != onExitCode {
 				continue
 			}
-			if target.codeRead = target.codeRead || kind == onExitCode; !slices.Contains(target.successors, j) {
+			target.codeRead = target.codeRead || kind == onExitCode
+			if !slices.Contains(target.successors, j) {
 				target.successors = append(target.successors, j)
 			}
 		}
@@ -109,7 +110,8 @@ func (u *unit) fork(j *job) {
 				return
 			}
 		}
-		if b.unmatched = endOf(b.jobs[0].source, "unmatch"); !b.jobs[0].source.flag("unmatchEndFlg") {
+		b.unmatched = endOf(b.jobs[0].source, "unmatch")
+		if !b.jobs[0].source.flag("unmatchEndFlg") {
 			b.unmatched = end{status: abnormal, value: -1}
 			u.approximate("if none of its branches can run, the first counts as abnormal instead of waiting for an operator")
 		}
@@ -254,7 +256,8 @@ func (u *unit) comparison(how int, text string) (holds func(int) bool, points []
 		from, to, _ := strings.Cut(part, ":")
 		for _, bound := range []string{from, cmp.Or(to, from)} {
 			n, err := strconv.ParseInt(strings.TrimSpace(bound), 10, 62)
-			if points = append(points, int(n)); err != nil {
+			points = append(points, int(n))
+			if err != nil {
 				u.fail("a condition compares with %q, which is not a whole number", text)
 			}
 		}
@@ -296,7 +299,8 @@ func (u *unit) variableCondition(j *job, e *element) futago.JobCondition {
 		w.Not = new(u.constant(right))
 	default:
 		holds, points := u.comparison(how, right)
-		if w.Values = valuesWhere(points, holds); !strings.HasPrefix(w.Variable, "end.") {
+		w.Values = valuesWhere(points, holds)
+		if !strings.HasPrefix(w.Variable, "end.") {
 			u.approximate("its condition on %s is never met by a value with a fraction", w.Variable)
 		}
 	}

@@ -35,7 +35,8 @@ const operationSkip = 4
 
 func (u *unit) skipping(j *job, e *element) {
 	var causes []end
-	if j.out.Skip = e.flag("skip", "skip*"); j.out.Skip {
+	j.out.Skip = e.flag("skip", "skip*")
+	if j.out.Skip {
 		causes = append(causes, endOf(e, "skip"))
 	}
 	if e.flag("calendar", "calendar*") {
@@ -70,7 +71,8 @@ func (u *unit) repetition(j *job, e *element) {
 		if r.Times > 1000 {
 			u.approximate("it runs at most 1000 times, not %d", r.Times)
 		}
-		if r.Times = min(r.Times, 1000); r.Times > 1 {
+		r.Times = min(r.Times, 1000)
+		if r.Times > 1 {
 			j.out.Repeat = r
 		}
 	}
@@ -87,7 +89,8 @@ func (u *unit) queue(j *job, e *element) {
 	if !e.flag("queueFlg", "queueId") {
 		return
 	}
-	if j.out.Queue = u.queues[e.word("queueId")]; j.out.Queue == "" {
+	j.out.Queue = u.queues[e.word("queueId")]
+	if j.out.Queue == "" {
 		u.fail("its queue %q is not imported", e.word("queueId"))
 		return
 	}
@@ -115,7 +118,8 @@ func (u *unit) deadlines(j *job, e *element, must string) (list []futago.JobDead
 		list = append(list, futago.JobDeadline{Time: u.clock(e.word(p + "TimeValue"))})
 	}
 	relative := e.flag(p + "ChangeMount")
-	if e.ignore(p+"ChangeMountValue", p+"Notify*"); relative {
+	e.ignore(p+"ChangeMountValue", p+"Notify*")
+	if relative {
 		u.leaveOut("its delay relative to earlier runs")
 	}
 	var verb futago.JobVerb

@@ -122,7 +122,8 @@ func (c *converter) byID(kind, field string, list []*element) map[string]*elemen
 	index := map[string]*element{}
 	for _, e := range list {
 		id := cmp.Or(e.child("monitor"), e).word(field)
-		switch c.labels[e] = kind + " " + id; {
+		c.labels[e] = kind + " " + id
+		switch {
 		case id == "":
 			c.try(e, func() { c.fail("it has no %s", field) })
 		case index[id] != nil:

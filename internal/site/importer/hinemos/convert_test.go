@@ -100,7 +100,8 @@ func TestUnknownSettingsAreReported(t *testing.T) {
 	notes := fmt.Sprint(convert(export).Notes)
 	for _, d := range export.documents {
 		walk(d.root, func(e *element) { // it skips what is left out as a whole
-			if count++; !strings.Contains(notes, added[e]) {
+			count++
+			if !strings.Contains(notes, added[e]) {
 				t.Errorf("%s: a setting of %s is not reported", d.source, e.name)
 			}
 		})

@@ -112,7 +112,8 @@ func (x *ends) condition(id futago.JobID, holds func(end) bool, points []int) fu
 	}
 	w, mixed := futago.JobCondition{Job: id}, false
 	for i, status := range statuses {
-		if mixed = mixed || yes[i] && no[i]; yes[i] {
+		mixed = mixed || yes[i] && no[i]
+		if yes[i] {
 			w.Ended = append(w.Ended, status)
 		}
 	}

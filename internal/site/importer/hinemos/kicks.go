@@ -124,7 +124,8 @@ func (c *converter) fileKick(t *futago.Trigger, u *unit, kick *element) {
 	e := kick.child("FileCheckData")
 	t.File = &futago.TriggerFile{On: c.place(e.word("facilityId")), Path: joinPath(e.word("directory"), c.glob(e.raw("fileName")))}
 	t.Limit = &futago.TriggerLimit{Sessions: 1000, Within: futago.Duration(time.Minute)}
-	switch e.ignore("modifyType"); e.within("eventType", 0, 0, 2) {
+	e.ignore("modifyType")
+	switch e.within("eventType", 0, 0, 2) {
 	case 1:
 		c.fail("a trigger cannot watch for a deletion; use a file job with event: deleted")
 	case 2:

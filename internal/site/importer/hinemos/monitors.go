@@ -50,7 +50,8 @@ func (c *converter) convertMonitors() {
 		for _, part := range e.children {
 			part.ignore("monitorId")
 		}
-		if m.common(); c.ok(nil) {
+		m.common()
+		if c.ok(nil) {
 			types[kinds[e]](m)
 			m.finish()
 		}
@@ -128,7 +129,8 @@ func (m *monitor) suppress(notifications []string) {
 	switch {
 	case len(counts) == 0:
 	case m.rules == nil:
-		if m.out.Confirm = slices.Max(counts); m.out.Confirm != slices.Min(counts) {
+		m.out.Confirm = slices.Max(counts)
+		if m.out.Confirm != slices.Min(counts) {
 			m.approximate("its notifications differ in initialCount, and all now wait for %d bad results", m.out.Confirm)
 		}
 		if always {
@@ -226,7 +228,8 @@ func (m *monitor) truth() {
 // validPatterns consumes the disabled patterns, and returns the others.
 func (m *monitor) validPatterns(list []*element) []*element {
 	return slices.DeleteFunc(list, func(e *element) bool {
-		if e.consumed = !e.enabled("validFlg"); e.consumed {
+		e.consumed = !e.enabled("validFlg")
+		if e.consumed {
 			m.leaveOut("the disabled pattern %q", e.raw("pattern"))
 		}
 		return e.consumed

@@ -59,7 +59,8 @@ func (r *report) attempt(e *element, convert func()) (failure string) {
 		r.labels[e] = r.labels[outer]
 	}
 	r.current, r.failure = e, ""
-	if convert(); !r.ok(nil) {
+	convert()
+	if !r.ok(nil) {
 		for _, n := range r.notes[count:] {
 			delete(r.noted, n)
 		}

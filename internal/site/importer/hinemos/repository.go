@@ -54,7 +54,8 @@ func (c *converter) convertRepository() {
 	list := c.items("RepositoryScope", "ScopeInfo")
 	for i := 0; i < len(list); i++ {
 		for _, inner := range list[i].all("ScopeInfo") {
-			if list = append(list, inner); inner.child("parentFacilityId") == nil {
+			list = append(list, inner)
+			if inner.child("parentFacilityId") == nil {
 				inner.set("parentFacilityId", list[i].word("facilityId"))
 			}
 		}
@@ -96,7 +97,8 @@ func (c *converter) reindex() {
 // scope converts a pending scope after its parent.
 func (c *converter) scope(id string, pending map[string]*element, edit *repository.Edit) {
 	e := pending[id]
-	if delete(pending, id); e == nil {
+	delete(pending, id)
+	if e == nil {
 		return
 	}
 	parent := e.word("parentFacilityId")
@@ -107,7 +109,8 @@ func (c *converter) scope(id string, pending map[string]*element, edit *reposito
 		s.ID, s.Name, s.Description = futago.FacilityID(c.named(id, string(facilityID(id)))), e.word("facilityName"), oneLine(e.raw("description"))
 		s.Parent, s.Nodes = "", nil
 		if parent != "" && parent != "_ROOT_" {
-			if s.Parent = facilityID(parent); !slices.ContainsFunc(c.Repository.Scopes, func(p futago.Scope) bool { return p.ID == s.Parent }) {
+			s.Parent = facilityID(parent)
+			if !slices.ContainsFunc(c.Repository.Scopes, func(p futago.Scope) bool { return p.ID == s.Parent }) {
 				c.fail("its parent %q is not imported", parent)
 			}
 		}
@@ -119,7 +122,8 @@ func (c *converter) scope(id string, pending map[string]*element, edit *reposito
 			}
 		}
 		s.Nodes = keepStored(c, "members", s.Nodes, stored)
-		if slices.Sort(s.Nodes); c.ok(nil) && c.ok(edit.PutScope(s)) {
+		slices.Sort(s.Nodes)
+		if c.ok(nil) && c.ok(edit.PutScope(s)) {
 			c.Repository.Scopes, c.placeOwners[s.ID] = append(c.Repository.Scopes, s), e.word("ownerRoleId")
 		}
 	})
@@ -155,7 +159,8 @@ func (c *converter) node(id string, e *element) futago.Node {
 	n = repository.MaskedNode(n)
 	n.ID, n.Name, n.Description = futago.FacilityID(c.named(id, string(facilityID(id)))), e.word("facilityName"), oneLine(e.raw("description"))
 	n.Unmanaged, n.JobPriority, n.JobSlots = !e.enabled("validFlg"), e.number("jobPriority", 16), e.number("jobMultiplicity", 0)
-	if n.Platform = futago.Platform(builtInScopes[e.word("platformFamily")]); n.Platform == "" {
+	n.Platform = futago.Platform(builtInScopes[e.word("platformFamily")])
+	if n.Platform == "" {
 		n.Platform = futago.PlatformOther
 		c.approximate("the platform %q becomes other", e.word("platformFamily"))
 	}
@@ -218,7 +223,8 @@ func (c *converter) access(n *futago.Node, e *element) {
 		Timeout: e.duration("snmpTimeout", time.Millisecond), Retries: e.number("snmpRetryCount", 0),
 	}
 	if community, level := e.raw("snmpCommunity"), strings.ToLower(e.word("snmpSecurityLevel")); s.Version == "3" {
-		if s.User = (&futago.SNMPUser{Name: e.word("snmpUser")}); strings.HasPrefix(level, "auth_") {
+		s.User = (&futago.SNMPUser{Name: e.word("snmpUser")})
+		if strings.HasPrefix(level, "auth_") {
 			s.User.Auth, s.User.AuthPass = e.word("snmpAuthProtocol"), futago.Secret(e.raw("snmpAuthPassword"))
 		}
 		if level == "auth_priv" {
@@ -232,14 +238,16 @@ func (c *converter) access(n *futago.Node, e *element) {
 		s.Community = futago.Secret(community)
 	}
 	e.ignore("snmpUser", "snmpAuth*", "snmpPriv*") // unused at this version or level
-	if n.SNMP = s; e.word("winrmUser") == "" {
+	n.SNMP = s
+	if e.word("winrmUser") == "" {
 		e.ignore("winrm*")
 		return
 	}
 	w := *cmp.Or(n.WinRM, &futago.WinRMAccess{})
 	w.User, w.Password = e.word("winrmUser"), futago.Secret(e.raw("winrmUserPassword"))
 	w.Port, w.TLS = e.port("winrmPort"), strings.EqualFold(e.word("winrmProtocol"), "https")
-	if n.WinRM = &w; w.TLS && w.CA+w.Fingerprint == "" {
+	n.WinRM = &w
+	if w.TLS && w.CA+w.Fingerprint == "" {
 		c.approximate("Futago verifies WinRM's certificate; set winrm.ca or winrm.fingerprint unless the managers trust it")
 	}
 }

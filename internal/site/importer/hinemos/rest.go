@@ -42,14 +42,16 @@ func (m Manager) Read(ctx context.Context) (*Export, error) {
 	r.client = http.Client{Timeout: requestTimeout, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	credentials, _ := json.Marshal(map[string]string{"userId": m.User, "password": m.Password}) // strings always encode
 	login := r.call(ctx, http.MethodPost, "access/login", credentials).child("")
-	if r.token = login.child("token").word("tokenId"); r.token == "" && r.err == nil {
+	r.token = login.child("token").word("tokenId")
+	if r.token == "" && r.err == nil {
 		return nil, invalid("%s did not answer the sign-in with a token", u.Host)
 	}
 	r.repository(ctx)
 	r.platform(ctx, login.child("managerInfo").word("timeZoneOffset"))
 	r.monitors(ctx)
 	r.jobs(ctx)
-	if err, r.err = r.err, nil; r.token != "" {
+	err, r.err = r.err, nil
+	if r.token != "" {
 		r.get(ctx, "access/logout") // the token also expires
 	}
 	r.unread = append(r.unread, [2]string{"REST API", "only what this user may see is read, and no settings of set-up, cloud, RPA, hub, reports or node maps"})
@@ -108,7 +110,8 @@ func (r *restReader) value(d *json.Decoder, parent *element, name string, depth 
 	if err != nil || token == nil {
 		return err
 	}
-	if r.settings++; r.settings > maxSettings || depth > 2*maxDepth {
+	r.settings++
+	if r.settings > maxSettings || depth > 2*maxDepth {
 		return errors.New("the reply has too many settings or levels")
 	}
 	open, nested := token.(json.Delim)

@@ -120,7 +120,8 @@ func (r *restReader) platform(ctx context.Context, zoneOffset string) {
 	zone.set("value", zoneOffset)
 	r.add("HinemosProperty", "HinemosPropertyInfo", zone)
 	for _, e := range r.get(ctx, "common/hinemosProperty") {
-		if e.take("type"); e.word("key") != "common.timezone" {
+		e.take("type")
+		if e.word("key") != "common.timezone" {
 			r.add("HinemosProperty", "HinemosPropertyInfo", e)
 		}
 	}

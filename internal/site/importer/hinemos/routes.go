@@ -132,7 +132,8 @@ func (n *notification) convert() {
 		for _, next := range n.channels(prefixOf(p)) {
 			next.Description = n.item.word("description")
 			if !slices.ContainsFunc(channels, func(old notify.Channel) bool { next.Name = old.Name; return reflect.DeepEqual(old, next) }) {
-				if next.Name = n.named(n.id, objectName(n.id)); channels != nil {
+				next.Name = n.named(n.id, objectName(n.id))
+				if channels != nil {
 					next.Name = fmt.Sprint(stem(n.id), len(channels)+1)
 				}
 				n.ok(notify.Channels.Validate(&next))
@@ -200,7 +201,8 @@ func (n *notification) routes(channels map[alert.Priority][]string) (routes []al
 		for names := range slices.Chunk(distinct(selected[kind]), maxSelected) {
 			r := alert.Route{Description: origin + cmp.Or(n.item.word("description"), n.id), Channels: channels[kind.as], GroupWait: new(futago.Duration(0))}
 			r.Strict = n.item.number("notifyType", 0) != byJob // each priority has its own recipients
-			if r.Calendar = calendar; kind.jobAlert == "" {
+			r.Calendar = calendar
+			if kind.jobAlert == "" {
 				r.Alerts, r.Repeat, r.Ends = names, repeat, alert.Resolved
 			} else { // a job reports each end by its status, and no recovery besides
 				r.Alerts, r.Keys, r.Ends = []string{kind.jobAlert}, names, "none"

@@ -44,7 +44,8 @@ func (m *monitor) patterns(list []*element, match eventrule.Match, message strin
 			} else {
 				r.Priority, r.Message = priorityOf(e, "priority"), cmp.Or(m.ruleText(e.raw("message"), match.Text), message)
 			}
-			if m.rule(r); m.ok(nil) && !r.Ignore && match.Trap == "" {
+			m.rule(r)
+			if m.ok(nil) && !r.Ignore && match.Trap == "" {
 				m.rulePatterns[m.rules[len(m.rules)-1].Name] = e.raw("pattern")
 			}
 		})
@@ -95,7 +96,8 @@ func (m *monitor) logFile() {
 		}
 	}
 	if !m.head.flag("collectorFlg") { // only the lines that can raise an alert become events
-		if log.Match = monitoring.Pattern(wanted); m.out.Validate() != nil || wanted == "" {
+		log.Match = monitoring.Pattern(wanted)
+		if m.out.Validate() != nil || wanted == "" {
 			log.Match = ""
 			m.approximate("every line of its files is stored as an event; set log.match to store fewer")
 		}
@@ -123,8 +125,11 @@ func (m *monitor) windowsEvents() {
 	for _, level := range [][2]string{{"Critical", "critical"}, {"Error", "error"}, {"Warning", "warning"}, {"Informational", "information"}, {"Verbose", ""}} {
 		if !m.info.flag("level" + level[0]) {
 			gap = true
-		} else if log.Level = level[1]; gap {
-			m.approximate("it also reads the levels above %s", level[0])
+		} else {
+			log.Level = level[1]
+			if gap {
+				m.approximate("it also reads the levels above %s", level[0])
+			}
 		}
 	}
 	for _, id := range values(m.info, "eventId") {
@@ -139,7 +144,8 @@ func (m *monitor) windowsEvents() {
 	for i, name := range values(m.info, "log") {
 		check := m.out
 		log.Name = name
-		if check.EventLog = new(log); i == 0 {
+		check.EventLog = new(log)
+		if i == 0 {
 			m.out = check
 		} else {
 			check.Name = fmt.Sprint(stem(m.id), "log", i+1)
@@ -157,8 +163,11 @@ func (m *monitor) customTrap() {
 	if m.judgesText() {
 		if key == ".*" {
 			key = ""
-		} else if key = strings.ReplaceAll(key, `\.`, "."); strings.ContainsAny(key, `\*+?()[]{}|^$`) {
-			m.fail("the key of a text trap must be a plain name, not a pattern")
+		} else {
+			key = strings.ReplaceAll(key, `\.`, ".")
+			if strings.ContainsAny(key, `\*+?()[]{}|^$`) {
+				m.fail("the key of a text trap must be a plain name, not a pattern")
+			}
 		}
 		m.tagged(key, "${value}")
 		return

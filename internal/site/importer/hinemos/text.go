@@ -121,7 +121,8 @@ func (c *converter) glob(java string) string {
 	convert = func(re *syntax.Regexp) (out string) {
 		switch re.Op {
 		case syntax.OpLiteral:
-			if out = string(re.Rune); re.Flags&syntax.FoldCase != 0 {
+			out = string(re.Rune)
+			if re.Flags&syntax.FoldCase != 0 {
 				out = strings.ToLower(out)
 			}
 		case syntax.OpAnyChar, syntax.OpCharClass:

@@ -218,7 +218,8 @@ func (u *unit) assemble(j *job) futago.Job {
 		usual.Warning = "1"
 	}
 	if declared := j.declared(); *declared != usual {
-		if j.out.Ends = declared; declared.Warning == usual.Warning {
+		j.out.Ends = declared
+		if declared.Warning == usual.Warning {
 			declared.Warning = ""
 		}
 	}

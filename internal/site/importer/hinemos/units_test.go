@@ -93,7 +93,8 @@ func (m modelJob) xml(i int) string {
 	for prefix, e := range map[string]end{"skip": m.skipped, "unmatch": m.unmet, "exclusiveBranch": m.excluded} {
 		text += fmt.Sprintf(` %sEndStatus="%d" %[1]sEndValue="%[3]d"`, prefix, e.status, e.value)
 	}
-	if text += ">"; i > 0 {
+	text += ">"
+	if i > 0 {
 		text += after(fmt.Sprintf(`jobId="%d" type="%d" status="%d" value="%[3]d" numberDecisionCondition="5"`, m.after, m.kind, m.operand))
 	}
 	return jobXML("U", strconv.Itoa(i), text)
@@ -145,7 +146,8 @@ func TestRandomNetsEndAsInHinemos(t *testing.T) {
 			net[i], list, codes[strconv.Itoa(i)] = m, append(list, m.xml(i)), m.code
 		}
 		got := play(unitOf(list...).Units[0], codes)
-		if slices.Sort(got); !slices.Equal(got, expected(net)) {
+		slices.Sort(got)
+		if !slices.Equal(got, expected(net)) {
 			t.Fatalf("seed %d: got %v, want %v for %+v", seed, got, expected(net), net)
 		}
 	}

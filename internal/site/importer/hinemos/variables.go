@@ -60,11 +60,13 @@ func (u *unit) declareVariables(root *element) {
 	for _, p := range root.all("param") {
 		switch id, value, kind := p.word("paramId"), p.raw("value"), p.number("paramType", user); kind {
 		case user:
-			if u.declare(id).Value = &value; variableSyntax().MatchString(value) {
+			u.declare(id).Value = &value
+			if variableSyntax().MatchString(value) {
 				u.broken[id] = "contains other variables"
 			}
 		case runtime:
-			if u.declare(id).Ask = cmp.Or(p.word("description"), id); value != "" {
+			u.declare(id).Ask = cmp.Or(p.word("description"), id)
+			if value != "" {
 				u.declare(id).Value = &value
 			}
 		}
@@ -99,7 +101,8 @@ func (u *unit) askedVariables() {
 			for _, choice := range choices {
 				v.Choices = append(v.Choices, choice.raw("paramValue"))
 			}
-			if v.Choices = distinct(append(v.Choices, value, *cmp.Or(v.Value, &value))); free[v.Name] || v.Type != "" || v.Value != nil && *v.Value == "" {
+			v.Choices = distinct(append(v.Choices, value, *cmp.Or(v.Value, &value)))
+			if free[v.Name] || v.Type != "" || v.Value != nil && *v.Value == "" {
 				v.Choices = nil
 			}
 			p.ignore("paramType")

@@ -62,7 +62,8 @@ func (r *xmlReader) start(t xml.StartElement) (*element, error) {
 		if name.owner == e {
 			return nil, fmt.Errorf("the attribute %s occurs twice", name.local)
 		}
-		if name.owner = e; a.Name.Space == "" && name.local != "xmlns" {
+		name.owner = e
+		if a.Name.Space == "" && name.local != "xmlns" {
 			attributes[i] = element{name: name.local, text: a.Value}
 			e.children = append(slices.Grow(e.children, len(t.Attr)-i), &attributes[i])
 		}
@@ -121,7 +122,8 @@ func (r *xmlReader) archive(name string) error {
 }
 
 func (r *xmlReader) file(name string, info fs.FileInfo, open func() (io.ReadCloser, error)) error {
-	switch r.files++; {
+	r.files++
+	switch {
 	case r.files > maxFiles:
 		return fmt.Errorf("the export has more than %d files", maxFiles)
 	case info.IsDir(), strings.HasPrefix(path.Base(name), "._"): // macOS's metadata
@@ -139,7 +141,8 @@ func (r *xmlReader) file(name string, info fs.FileInfo, open func() (io.ReadClos
 	defer f.Close()
 	content := bytes.NewBuffer(make([]byte, 0, info.Size()+bytes.MinRead))
 	_, err = content.ReadFrom(io.LimitReader(f, info.Size()+1))
-	if r.bytes += info.Size(); err == nil {
+	r.bytes += info.Size()
+	if err == nil {
 		err = r.parse(name, content.Bytes())
 	}
 	if err != nil {
@@ -181,7 +184,8 @@ func (r *xmlReader) content(d *xml.Decoder, e *element, depth int) error {
 		}
 		switch t := token.(type) {
 		case xml.StartElement:
-			if r.settings += 1 + len(t.Attr); r.settings > maxSettings || depth == maxDepth {
+			r.settings += 1 + len(t.Attr)
+			if r.settings > maxSettings || depth == maxDepth {
 				return fmt.Errorf("the export has more than %d settings or %d levels", maxSettings, maxDepth)
 			}
 			child, err := r.start(t)

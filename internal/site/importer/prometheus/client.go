@@ -22,7 +22,8 @@ func (c *converter) client(where, dir string, j *job) (s monitoring.Scrape, err 
 			return given
 		}
 		text, failed := readText(beside(dir, file))
-		if err = cmp.Or(err, failed); failed == nil {
+		err = cmp.Or(err, failed)
+		if failed == nil {
 			c.note(Approximated, where, "%s is copied; import again when it changes", beside(dir, file))
 		}
 		return strings.TrimSpace(text)
@@ -53,7 +54,8 @@ func (c *converter) client(where, dir string, j *job) (s monitoring.Scrape, err 
 		for _, file := range h.Files {
 			values = append(values, value("", file))
 		}
-		if headers[name] = strings.Join(values, ", "); len(values) > len(h.Values) && credential.In("headers", name, headers[name]) == nil {
+		headers[name] = strings.Join(values, ", ")
+		if len(values) > len(h.Values) && credential.In("headers", name, headers[name]) == nil {
 			err = fmt.Errorf("header %s has a secret, and Futago would not seal a header of that name", name)
 		}
 	}

@@ -136,7 +136,8 @@ func (c *converter) file(path, dir string) error {
 func (c *converter) document(path, dir string, d *document) error {
 	if d.Kind == "PrometheusRule" {
 		spec := d.Other["spec"]
-		if *d = (document{}); spec.Decode(d) != nil {
+		*d = (document{})
+		if spec.Decode(d) != nil {
 			return futago.Errorf(futago.CodeInvalid, "%s: spec is not a valid list of rule groups", path)
 		}
 	}
@@ -185,7 +186,8 @@ func (c *converter) add(where, name string, m monitoring.Monitor, old *monitorin
 		m = *old
 	}
 	for n := 1; m.Name == ""; n++ {
-		if m.Name = identifier(name); n > 1 {
+		m.Name = identifier(name)
+		if n > 1 {
 			m.Name = identifier(fmt.Sprintf("%s-%d", name, n))
 		}
 		if c.names[m.Name] {
@@ -193,7 +195,8 @@ func (c *converter) add(where, name string, m monitoring.Monitor, old *monitorin
 		}
 	}
 	if err := monitoring.Monitors.Validate(&m); err != nil {
-		if c.note(LeftOut, where, "%v", err); old != nil {
+		c.note(LeftOut, where, "%v", err)
+		if old != nil {
 			c.note(Approximated, "monitor "+old.Name, "it keeps running as an earlier import created it")
 		}
 		return ""

@@ -53,7 +53,8 @@ func (c *converter) job(path, dir string, j *job) (err error) {
 	}
 	c.leaveOut(s.where, j.Other)
 	s.shared.HonorLabels, s.shared.IgnoreTimestamps = j.HonorLabels, j.HonorTimestamps != nil && !*j.HonorTimestamps
-	if s.shared.SampleLimit = cmp.Or(j.SampleLimit, c.global.SampleLimit); s.shared.SampleLimit > exposition.MaxSamples {
+	s.shared.SampleLimit = cmp.Or(j.SampleLimit, c.global.SampleLimit)
+	if s.shared.SampleLimit > exposition.MaxSamples {
 		s.shared.SampleLimit = 0
 		c.note(Approximated, s.where, "sample_limit is %d", exposition.MaxSamples)
 	}
@@ -164,11 +165,15 @@ func (c *converter) target(j *scrapeJob, address string, own map[string]string) 
 	}
 	if key := fmt.Sprint(m.Scrape.URL, m.Scrape.Job, m.Scrape.Instance, m.Scrape.Labels); j.seen[key] {
 		return // Prometheus also scrapes it once
-	} else if j.seen[key] = true; isLoopback(promalert.HostOf(all[model.AddressLabel])) {
-		c.note(Approximated, j.where, "%s now means the leading manager's host; change it unless the exporter runs on both managers", all[model.AddressLabel])
+	} else {
+		j.seen[key] = true
+		if isLoopback(promalert.HostOf(all[model.AddressLabel])) {
+			c.note(Approximated, j.where, "%s now means the leading manager's host; change it unless the exporter runs on both managers", all[model.AddressLabel])
+		}
 	}
 	node := c.nodeOfInstance(where, address, m.Scrape)
-	if m.On = node.ID; len(m.Scrape.Labels) == 0 {
+	m.On = node.ID
+	if len(m.Scrape.Labels) == 0 {
 		m.Scrape.Labels = nil
 	}
 	m.Description = j.source.describe(j.Name + ", target " + address)
@@ -217,7 +222,8 @@ func (c *converter) monitor(j *scrapeJob, all map[string]string) (m monitoring.M
 		}
 	}
 	s.URL = (&url.URL{Scheme: all[model.SchemeLabel], Host: address, Path: all[model.MetricsPathLabel], RawQuery: query.Encode()}).String()
-	if s.Job, s.Instance = all[exposition.Job], all[exposition.Instance]; s.Instance == "" && monitoring.InstanceOf(s.URL) != address {
+	s.Job, s.Instance = all[exposition.Job], all[exposition.Instance]
+	if s.Instance == "" && monitoring.InstanceOf(s.URL) != address {
 		s.Instance = address
 		c.note(Approximated, j.where, "the label instance of a target without a port has none, as in Prometheus 3; Prometheus 2 adds it")
 	}
@@ -258,7 +264,8 @@ func (c *converter) nodeOf(where, host string, s *monitoring.Scrape) futago.Node
 	n := futago.Node{ID: futago.FacilityID(label), Platform: futago.PlatformOther}
 	known := promalert.NodeOf(c.site.Nodes, host)
 	if _, scope := c.site.Nodes.Scope(n.ID); scope || !n.ID.Valid() {
-		if n.ID = cmp.Or(known, futago.FacilityID(identifier(host))); label != "" {
+		n.ID = cmp.Or(known, futago.FacilityID(identifier(host)))
+		if label != "" {
 			s.Labels["exported_node"] = label
 			c.note(Approximated, where, "its label node is not a valid node ID, and becomes exported_node")
 		}

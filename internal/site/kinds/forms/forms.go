@@ -176,7 +176,8 @@ func (b builder) permissions() Field {
 func (b builder) describe(f *Field, owner string) {
 	l := cmp.Or(b.labels[owner+"."+f.Key], b.labels[f.Key])
 	f.Label = cmp.Or(l.english, strings.ToUpper(f.Key[:1])+strings.ReplaceAll(f.Key[1:], "_", " "))
-	if f.Help = cmp.Or(l.help, f.Help); b.japanese {
+	f.Help = cmp.Or(l.help, f.Help)
+	if b.japanese {
 		f.Label, f.Help = cmp.Or(l.japanese, f.Label), cmp.Or(b.help[f.Help], f.Help)
 	}
 }

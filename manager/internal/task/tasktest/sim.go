@@ -81,7 +81,8 @@ func Run(t *testing.T, test func(*Sim)) {
 // Seeds is Run for each of count seeds. The flags -seeds and -first-seed select others.
 func Seeds(t *testing.T, count int, test func(*Sim)) {
 	t.Helper()
-	if t.Parallel(); *seedCount > 0 {
+	t.Parallel()
+	if *seedCount > 0 {
 		count = *seedCount
 	}
 	for i := range uint64(count) {

@@ -45,7 +45,8 @@ func (s *Sim) Leader() (term *Term) {
 	s.Await("a leader", func() error {
 		for _, id := range []futago.MemberID{A, B} {
 			if p := s.members[id].process.Load(); p != nil && !p.cut.Load() {
-				if term = p.term.Load(); term != nil && p.VerifyRead(s.Context()) == nil {
+				term = p.term.Load()
+				if term != nil && p.VerifyRead(s.Context()) == nil {
 					return nil
 				}
 			}

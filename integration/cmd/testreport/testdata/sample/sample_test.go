@@ -49,7 +49,8 @@ func guest(t *testing.T, test string) {
 		cmd.Env = []string{}
 	}
 	out, err := cmd.CombinedOutput()
-	if t.Logf("%s", out); err != nil {
+	t.Logf("%s", out)
+	if err != nil {
 		t.Fail()
 	}
 }

@@ -32,7 +32,8 @@ type Client struct {
 
 // Must fails the test on an error.
 func (c *Client) Must(err error) {
-	if c.Helper(); err != nil {
+	c.Helper()
+	if err != nil {
 		c.Fatal(err)
 	}
 }
@@ -43,7 +44,8 @@ func (c *Client) Records() record.Reader { return c.Replica().Records() }
 // Propose commits a proposal. It has the leader's time unless it has one of its own.
 func (c *Client) Propose(p command.Proposal) error {
 	h := p.Header()
-	if h.ID, h.By = task.NewID(), "test"; h.At.IsZero() {
+	h.ID, h.By = task.NewID(), "test"
+	if h.At.IsZero() {
 		h.At = c.Now().UTC()
 	}
 	return c.commit(p)
