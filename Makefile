@@ -16,12 +16,20 @@ LDFLAGS := -s -w -X github.com/futago/futago/version.Build=$(VERSION)
 help: ## what there is to make
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
 
+# The demo, the tests and the checks compile with the same flags, so they share one build cache.
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
+# The compiler trades memory for speed.
+BUILD := GOGC=400 $(GO) build -ldflags '$(LDFLAGS)'
+
+build: ## bin/futago, one static binary
+	$(BUILD) -o $(BIN)/futago ./cmd/futago
+
 # The compiler is told what managers do under load; make profile renews that.
 PROFILE_OF := cmd/futago/managers.pgo
 
-# Inlining would only enlarge the commands, the importers and the generic handlers of httpapi.
-build: ## bin/futago, one static binary
-	$(GO) build -trimpath -pgo $(PROFILE_OF) -gcflags=./httpapi=-l -gcflags=./cmd/...=-l -gcflags=./internal/site/importer/...=-l -ldflags '$(LDFLAGS)' -o $(BIN)/futago ./cmd/futago
+.PHONY: optimised
+optimised: ## bin/futago as packages, images and benchmarks have it: profile-guided, and slow to compile
+	$(BUILD) -pgo $(PROFILE_OF) -o $(BIN)/futago ./cmd/futago
 
 PLATFORMS := linux-amd64 linux-arm64 windows-amd64.exe
 
@@ -29,7 +37,7 @@ agent: $(PLATFORMS:%=$(BIN)/futago-%) ## the small futago for monitored hosts: L
 
 $(BIN)/futago-%: FORCE
 	GOOS=$(word 1,$(subst -, ,$*)) GOARCH=$(basename $(word 2,$(subst -, ,$*))) \
-		$(GO) build -trimpath -ldflags '$(LDFLAGS)' -o $@ ./cmd/futago-agent
+		$(BUILD) -o $@ ./cmd/futago-agent
 
 FORCE:
 
@@ -46,16 +54,16 @@ dist: ## build/dist: deb and rpm for amd64 and arm64, the Windows agent, checksu
 bin/nfpm:
 	env -u GOOS -u GOARCH GOBIN=$(CURDIR)/bin $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.0
 
-image: $(BIN)/futago ## build/futago.qcow2, .ova and .vhdx, a virtual machine with Debian and Futago; see docs/image.md
+image: optimised ## build/futago.qcow2, .ova and .vhdx, a virtual machine with Debian and Futago; see docs/image.md
 	packaging/image.sh
 	packaging/ova.sh build/futago.qcow2 build/futago.ova
 	qemu-img convert -f qcow2 -O vhdx -o subformat=dynamic,block_size=1M build/futago.qcow2 build/futago.vhdx
 
-box: $(BIN)/futago ## boxes for libvirt and VirtualBox in build, which the Vagrantfile then uses
+box: optimised ## boxes for libvirt and VirtualBox in build, which the Vagrantfile then uses
 	packaging/image.sh
 	packaging/box.sh build/futago.qcow2 build/futago.box build/futago-virtualbox.box
 
-test-appliance: deps build ## clusters of two images under QEMU and Vagrant, as root: RUN=TestAppliance or TestVagrantUp
+test-appliance: deps optimised ## clusters of two images under QEMU and Vagrant, as root: RUN=TestAppliance or TestVagrantUp
 	packaging/image.sh
 	packaging/test-appliance.sh $(RUN)
 
@@ -74,9 +82,6 @@ lab: ## two managers and a witness in three virtual machines; vagrant up alone s
 
 deps: ## the Debian packages that the lab tier uses
 	@integration/deps.sh
-
-# The checks share one build cache. They need no debug information.
-test test-lab test-sim lint cross compat: export GOFLAGS := $(shell $(GO) env GOFLAGS) -gcflags=all=-dwarf=false
 
 test: ## the quick tier, which needs only Go and no root: PKGS="./manager ./store"
 	integration/test.sh quick $(PKGS)
@@ -154,22 +159,22 @@ bench-winrm: deps ## CPU time of a command on simulated Windows hosts, beside py
 lb-test: deps build ## the load balancer with a whole cluster in a virtual machine
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -timeout 15m -run TestLoadBalancer -cluster
 
-bench-lb: deps build ## how long a killed real server stays in the IPVS table, beside keepalived: ROUNDS=30
+bench-lb: deps optimised ## how long a killed real server stays in the IPVS table, beside keepalived: ROUNDS=30
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -run TestRemovalTime -rounds $(or $(ROUNDS),30)
 
 .PHONY: bench-checks
-bench-checks: deps build ## 100,000 checks a minute beside Zabbix (install zabbix-server-pgsql), about three minutes
+bench-checks: deps optimised ## 100,000 checks a minute beside Zabbix (install zabbix-server-pgsql), about three minutes
 	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench Checks -benchtime 1x
 
 .PHONY: bench-metrics
-bench-metrics: deps build ## storage of samples beside Prometheus and Zabbix (install zabbix-server-pgsql), about six minutes
+bench-metrics: deps optimised ## storage of samples beside Prometheus and Zabbix (install zabbix-server-pgsql), about six minutes
 	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
 	$(GO) test ./manager/internal/history -run '^$$' -bench 'Month|ExporterSize'
 	$(GO) test ./agent/internal/hostchecks -run '^$$' -bench StoredSize -benchtime 1x
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench Samples -benchtime 1x
 
-bench-alerts: deps build ## the time from a trap to its webhook, then event rules and checks
+bench-alerts: deps optimised ## the time from a trap to its webhook, then event rules and checks
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -run '^$$' -bench AlertLatency -benchtime 1x
 	$(MAKE) -k bench-rules bench-checks
 
@@ -177,25 +182,25 @@ soak: build ## every load at once on small disks, as root: LENGTH=30m AGENTS=200
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/bench -count=1 -timeout 0 -run TestSoak -v \
 		-soak $(or $(LENGTH),30m) -soakagents $(or $(AGENTS),2000)
 
-bench: build ## the numbers of docs/benchmarks.md
+bench: optimised ## the numbers of docs/benchmarks.md
 	integration/bench.sh
 
-bench-agents: build ## 10,000 agents at two managers, some five minutes: AGENTS=n PARTS=idle,kill
+bench-agents: optimised ## 10,000 agents at two managers, some five minutes: AGENTS=n PARTS=idle,kill
 	mkdir -p build/bench
-	$(GO) build -trimpath -o build/bench/bench ./integration/bench
+	$(GO) build -o build/bench/bench ./integration/bench
 	build/bench/bench $(if $(PARTS),-loads $(PARTS),-doc docs/benchmarks.md) -suites agents $(if $(AGENTS),-agents $(AGENTS))
 
-bench-rules: build ## trap throughput with and without 1,000 event rules, about a minute
+bench-rules: optimised ## trap throughput with and without 1,000 event rules, about a minute
 	$(GO) run ./integration/bench -suites rules -heartbeat 1500ms
 
 profile: build ## what the compiler is told of managers, from loads of traps and of 10,000 agents
 	mkdir -p build/bench/profile
-	$(GO) build -trimpath -o build/bench/bench ./integration/bench
+	$(GO) build -o build/bench/bench ./integration/bench
 	build/bench/bench -suites traps -loads sustained,snmp-v2c -seconds 20 -heartbeat 1500ms -profile build/bench/profile
 	build/bench/bench -suites agents -loads many -seconds 20 -heartbeat 1500ms -profile build/bench/profile
 	$(GO) tool pprof -proto build/bench/profile/*.profile >$(PROFILE_OF)
 
-bench-failover: deps build ## how long faults interrupt the service: ROUNDS=n PROFILE=fast
+bench-failover: deps optimised ## how long faults interrupt the service: ROUNDS=n PROFILE=fast
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/failover -count=1 -timeout 0 -v -rounds $(or $(ROUNDS),50) \
 		-profile $(or $(PROFILE),standard) -out $(CURDIR)/build/bench -doc $(CURDIR)/docs/benchmarks.md
 
@@ -203,7 +208,7 @@ bench-probes: deps ## 1,000 monitors of groups on one host, and how soon they he
 	mkdir -p build/bench
 	$(GO) test ./integration/monitors -count=1 -timeout 5m -v -monitors 1000 -seconds 8 -kills 200 -out $(CURDIR)/build/bench -doc $(CURDIR)/docs/benchmarks.md
 
-bench-groups: deps build ## how long faults interrupt a file server in a failover group: ROUNDS=n
+bench-groups: deps optimised ## how long faults interrupt a file server in a failover group: ROUNDS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -run 'TestGroups_(Samba|Hosts|NFS|PortMapper|Moves)$$' -count=1 -parallel 1 -timeout 0 -v -grouprounds $(or $(ROUNDS),5) \
 		-groupout $(CURDIR)/build/bench -groupdoc $(CURDIR)/docs/benchmarks.md
 
@@ -211,7 +216,7 @@ bench-groups: deps build ## how long faults interrupt a file server in a failove
 GUESTLAB := FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/guestlab -count=1 -timeout 20m -v
 
 guest: ## bin/futago-guest, which runs the probes inside a virtual machine
-	$(GO) build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN)/futago-guest ./cmd/futago-guest
+	$(BUILD) -o $(BIN)/futago-guest ./cmd/futago-guest
 
 demo-guest: deps build ## two virtual machines fail over when a probe sees their web server die, as root
 	$(GUESTLAB) -run TestEvaluation

@@ -30,6 +30,8 @@ check() {
 
 go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "$@" | xargs -r go build -o /dev/null
 status=0
+go build -o $work/plainif ./integration/cmd/plainif
+xargs $work/plainif <$work/new || status=1
 check go vet "$@" || status=1
 check "$linter" run --show-stats=false --output.text.path=stdout --output.text.print-issued-lines=false --output.text.colors=false "$@" || status=1
 exit $status

@@ -22,7 +22,7 @@ mkdir "$work/out"
 
 # binary PACKAGE ARCH builds a package's program and prints its path.
 binary() {
-	local given=FUTAGO_BIN bin=build/bin/$2 target=build built=build/bin/$2/futago
+	local given=FUTAGO_BIN bin=build/bin/$2 target=optimised built=build/bin/$2/futago
 	if [ "$1" = futago-agent ]; then given=FUTAGO_AGENT_BIN bin=bin target=bin/futago-linux-$2 built=bin/futago-linux-$2; fi
 	if [ "$1" = futago-guest ]; then given=FUTAGO_GUEST_BIN target=guest built=$bin/futago-guest; fi
 	if [ "$2" = "$host" ] && [ -n "${!given:-}" ]; then
