@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/supervise"
-	"github.com/futago/futago/internal/test/tier"
 )
 
 // A write that does not end kills the manager; one that went on while the controller
@@ -61,7 +60,7 @@ func TestChild_Hangs(t *testing.T) {
 			for deadline := time.Now().Add(30 * time.Second); !m.hangs(timers.Hang, true); time.Sleep(stall / 10) {
 				m.beat(pulse(old))
 				if time.Now().After(deadline) {
-					tier.Missedf(t, "a write without end goes unnoticed")
+					t.Fatal("a write without end goes unnoticed")
 				}
 			}
 			if !strings.HasPrefix(m.killed, name+" has taken longer than ") {
@@ -105,7 +104,7 @@ func TestChild_Hangs_Limit(t *testing.T) {
 	m.beat(control.Pulse{})
 	for deadline := time.Now().Add(startLimit / 2); !m.hangs(hang, false); time.Sleep(hang / 10) {
 		if time.Now().After(deadline) {
-			tier.Missedf(t, "a silent manager is never found out")
+			t.Fatal("a silent manager is never found out")
 		}
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -69,7 +68,7 @@ func TestSender_LeaderSilent(t *testing.T) {
 					t.Error("a batch that nobody answered is recorded")
 				}
 			case <-time.After(30 * time.Second):
-				tier.Missedf(t, "still waiting for the old leader")
+				t.Fatal("still waiting for the old leader")
 			}
 		})
 	}

@@ -325,7 +325,7 @@ func wantEnd(t *testing.T, done <-chan struct{}) {
 	select {
 	case <-done:
 	case <-time.After(time.Minute):
-		tier.Missedf(t, "the stream goes on")
+		t.Fatal("the stream goes on")
 	}
 }
 

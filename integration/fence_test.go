@@ -15,7 +15,6 @@ import (
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/internal/failover/fence"
-	"github.com/futago/futago/internal/test/tier"
 )
 
 // fencedSite has a BMC for each host, which the real fence_ipmilan talks to.
@@ -67,11 +66,9 @@ func (s *fencedSite) survives(host string, fenced int32, fault func(other string
 	fault(peer(host))
 	value = s.writes(host)
 	s.t.Logf("%s wrote after %s", host, time.Since(start).Round(time.Millisecond))
-	switch got := b.Fenced.Load() - before; {
-	case got < fenced:
-		s.t.Fatalf("%s continued without fencing", host)
-	case got > fenced:
-		tier.Missedf(s.t, "%s was fenced %d times, want %d", peer(host), got, fenced)
+	got := b.Fenced.Load() - before
+	if got != fenced {
+		s.t.Fatalf("%s was fenced %d times, want %d", peer(host), got, fenced)
 	}
 	return value
 }
@@ -201,6 +198,6 @@ func TestFence_SurvivorKeepsItsGroup(t *testing.T) {
 	s.bmc["b"].Hang(false)
 	s.prints("a", "confirmed that host b is off", "why")
 	if after := s.Lab.Host("a").Processes("sleep"); !slices.Equal(before, after) {
-		tier.Missedf(t, "the group's process was %v, and is %v", before, after)
+		t.Fatalf("the group's process was %v, and is %v", before, after)
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/integration/internal/bmc"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/internal/failover/fence"
-	"github.com/futago/futago/internal/test/tier"
 )
 
 var fenceSeeds = flag.Int("fenceseeds", 1, "how many seeds of faults with fencing")
@@ -137,10 +136,9 @@ func (s *fencedSite) audit(acks []acknowledgement, cuts [][2]time.Time) {
 	for _, host := range []string{"a", "b"} {
 		c := s.Client(host)
 		for _, a := range acks {
-			if err := c.Get(s.t.Context(), "/api/v1/nodes/"+a.name, nil, nil); futago.CodeOf(err) == futago.CodeNotFound {
-				s.t.Errorf("%s has lost %s, acknowledged at %s", host, a.name, a.to)
-			} else if err != nil {
-				tier.Missedf(s.t, "%s cannot be audited: %v", host, err)
+			err := c.Get(s.t.Context(), "/api/v1/nodes/"+a.name, nil, nil)
+			if err != nil {
+				s.t.Fatalf("%s does not have %s, acknowledged at %s: %v", host, a.name, a.to, err)
 			}
 		}
 		c.Close()

@@ -19,7 +19,6 @@ import (
 	"github.com/futago/futago/groups/template"
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/integration/sampler"
-	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -178,7 +177,7 @@ func (s *service) waits() (notices func()) {
 		s.t.Helper()
 		s.must(conn.SetReadDeadline(time.Now().Add(10 * time.Second)))
 		if _, err := conn.Read(make([]byte, 1)); errors.Is(err, os.ErrDeadlineExceeded) {
-			tier.Latef(s.t, "a client that waits for an answer does not notice that its server has moved")
+			s.t.Error("a client that waits for an answer does not notice that its server has moved")
 		}
 		_ = conn.Close()
 	}

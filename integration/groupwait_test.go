@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/rig"
-	"github.com/futago/futago/internal/test/tier"
 )
 
 // A start is not complete while a slow monitor has no result.
@@ -27,7 +26,7 @@ monitors: [{name: slow, interval: 10s, command: {command: 'sleep 3; touch %s'}}]
 	s.must(os.RemoveAll(mark))
 	out, err := s.Run("a", "groups", "start", "g", "--wait", "--dir", s.Path("a"))
 	if err != nil || strings.Contains(out, "have not passed yet") {
-		tier.Missedf(t, "%v: %s", err, out)
+		t.Fatalf("%v: %s", err, out)
 	}
 	if _, err := os.Stat(mark); err != nil {
 		t.Errorf("%s: %v", out, err)

@@ -8,7 +8,6 @@ import (
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/simagent"
-	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestRemovalAtTheStandbyEndsTheLeadersPoll(t *testing.T) {
@@ -30,6 +29,6 @@ func TestRemovalAtTheStandbyEndsTheLeadersPoll(t *testing.T) {
 			t.Errorf("the poll ended with %v", err)
 		}
 	case <-time.After(15 * time.Second):
-		tier.Missedf(t, "the poll is still held")
+		t.Fatal("the poll is still held")
 	}
 }

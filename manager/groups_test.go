@@ -180,7 +180,7 @@ func TestGroups_HostSilent(t *testing.T) {
 	defer last.Close()
 	begun := time.Now()
 	if _, _, err := last.Report(t.Context(), a.report(futago.MemberA)); err != nil {
-		tier.Missedf(t, "the last report: %v", err)
+		t.Fatalf("the last report: %v", err)
 	}
 	now := s.awaitGroup(futago.MemberA, "files", b, futago.MemberB)
 	if d := time.Since(begun); d < 4*time.Second || now.Grant != first.Grant+1 || now.Event != futago.GroupFailover {

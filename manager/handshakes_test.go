@@ -10,8 +10,6 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/futago/futago/internal/test/tier"
 )
 
 // TestHandshakes: clients that say nothing, little or nonsense keep nobody from a turn.
@@ -59,7 +57,7 @@ func TestHandshakes(t *testing.T) {
 	clients.Wait()
 	for end := time.Now().Add(10 * time.Second); len(h.turns) > 0; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
-			tier.Missedf(t, "%d turns are taken still", len(h.turns))
+			t.Fatalf("%d turns are taken still", len(h.turns))
 		}
 	}
 }

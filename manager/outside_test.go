@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/controller"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/local"
-	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/manager"
 )
 
@@ -70,7 +69,7 @@ func TestRejoin(t *testing.T) {
 			t.Fatalf("the controller ends with %v", err)
 		}
 	case <-time.After(patience):
-		tier.Missedf(t, "the controller goes on with the old identity")
+		t.Fatal("the controller goes on with the old identity")
 	}
 	s.must(b.c.Close())
 	delete(s.running, futago.MemberB)

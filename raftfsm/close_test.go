@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
@@ -62,6 +61,6 @@ func TestClose_UnderLoad(t *testing.T) {
 	stop.Store(true)
 	wg.Wait()
 	if ctx.Err() != nil {
-		tier.Latef(t, "somebody waited until the end")
+		t.Error("somebody waited until the end")
 	}
 }

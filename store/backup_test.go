@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/test/tier"
 )
 
 // digestOf returns how far the log is applied and the digest of all content.
@@ -196,7 +195,7 @@ func TestStore_RestoreWaitsForReaders(t *testing.T) {
 			break
 		}
 		if time.Now().After(deadline) {
-			tier.Missedf(t, "new readers are still let in")
+			t.Fatal("new readers are still let in")
 		}
 	}
 	select {

@@ -242,7 +242,7 @@ func areReset(clients []*client) {
 	for _, c := range clients {
 		c.t.Helper()
 		if !c.isReset(time.Until(deadline)) {
-			tier.Latef(c.t, "the client of %s hears nothing", c.RemoteAddr())
+			c.t.Errorf("the client of %s hears nothing", c.RemoteAddr())
 		}
 	}
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/watch"
-	"github.com/futago/futago/internal/test/tier"
 )
 
 // scenes are monitors that find what the test says.
@@ -171,6 +170,6 @@ func TestHost_DeletedGroup(t *testing.T) {
 	select {
 	case <-c.last.over:
 	case <-time.After(10 * time.Second):
-		tier.Latef(t, "they look on")
+		t.Error("they look on")
 	}
 }

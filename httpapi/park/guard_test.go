@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/httpapi/park"
-	"github.com/futago/futago/internal/test/tier"
 )
 
 // hall is a server whose requests wait until they are told to be answered.
@@ -170,7 +169,7 @@ func TestWatch_Haste(t *testing.T) {
 	select {
 	case <-(<-h.held).left:
 	case <-time.After(20 * time.Second):
-		tier.Latef(t, "somebody waits for it still")
+		t.Error("somebody waits for it still")
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago/integration/report"
 	"github.com/futago/futago/integration/sampler"
-	"github.com/futago/futago/internal/test/tier"
 )
 
 // subject is a pair of hosts that back each other up.
@@ -96,7 +95,7 @@ func run(t *testing.T, s subject, f fault) (r round) {
 			break
 		}
 		if time.Since(r.At) > time.Minute {
-			tier.Latef(t, "%s of %s: nobody served for a minute", f.name, r.Host)
+			t.Errorf("%s of %s: nobody served for a minute", f.name, r.Host)
 			break
 		}
 	}

@@ -14,7 +14,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/internal/test/tier"
 )
 
 // answers checks whether a host gets an answer from an address, through its
@@ -159,7 +158,7 @@ func TestFlap(t *testing.T) {
 			}
 			was = up
 		case <-time.After(10 * time.Second):
-			tier.Missedf(t, "the host saw the carrier go %d times of 3", seen)
+			t.Fatalf("the host saw the carrier go %d times of 3", seen)
 		}
 	}
 	answers(t, "after the flaps", l.Host("a"), eth0.Addr().String(), true)

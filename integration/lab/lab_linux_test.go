@@ -100,7 +100,7 @@ func reaches(t *testing.T, boxes map[string]*inbox, l *lab.Lab, from, to string)
 				return seen
 			}
 		case <-deadline:
-			tier.Missedf(t, "the marker did not arrive")
+			t.Fatal("the marker did not arrive")
 		}
 	}
 }
@@ -272,7 +272,7 @@ func TestLinkStatistics(t *testing.T) {
 				}
 				got = append(got, m)
 			case <-time.After(10 * time.Second):
-				tier.Missedf(t, "no end after %d datagrams", len(got))
+				t.Fatalf("no end after %d datagrams", len(got))
 			}
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestAct(t *testing.T) {
@@ -118,7 +117,7 @@ func TestNews_Datagram(t *testing.T) {
 	w.nodes[0].Addresses[0], w.nodes[0].Addresses[1] = w.nodes[0].Addresses[1], w.nodes[0].Addresses[0]
 	l.News("A")
 	if got(10*time.Second) == 0 {
-		tier.Latef(t, "no datagram has come for an agent that does not know the leader")
+		t.Error("no datagram has come for an agent that does not know the leader")
 	}
 	h.from = at.Addr()
 	h.must()
@@ -126,7 +125,7 @@ func TestNews_Datagram(t *testing.T) {
 		l.News("A")
 	}
 	if got(10*time.Second) == 0 {
-		tier.Latef(t, "no datagram has come")
+		t.Error("no datagram has come")
 	}
 	if got(50*time.Millisecond) != 0 {
 		t.Error("a burst made several datagrams")
@@ -134,7 +133,7 @@ func TestNews_Datagram(t *testing.T) {
 	h.must() // it has fetched what there was: the next order needs a datagram of its own
 	l.News("A")
 	if got(10*time.Second) == 0 {
-		tier.Latef(t, "no datagram has come after a poll")
+		t.Error("no datagram has come after a poll")
 	}
 }
 

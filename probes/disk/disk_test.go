@@ -131,7 +131,7 @@ func eventually(t *testing.T, p *disk.Probe) {
 			return
 		}
 		if time.Now().After(deadline) {
-			tier.Missedf(t, "the disk answers, and the probe does not see it: %v", err)
+			t.Fatalf("the disk answers, and the probe does not see it: %v", err)
 		}
 	}
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
-	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/probes/link"
 	"github.com/futago/futago/probes/probetest"
 )
@@ -115,7 +114,7 @@ func TestWatch(t *testing.T) {
 			select {
 			case err = <-results:
 			case <-deadline:
-				tier.Missedf(t, "after %q: no word of %q", step.do, step.says)
+				t.Fatalf("after %q: no word of %q", step.do, step.says)
 			}
 			if err == nil && step.says == "" || err != nil && step.says != "" && strings.Contains(err.Error(), step.says) {
 				break

@@ -82,7 +82,7 @@ func until(t testing.TB, p samba.Probe) error {
 			return err
 		}
 	}
-	tier.Missedf(t, "the change does not show")
+	t.Fatal("the change does not show")
 	return nil
 }
 

@@ -70,11 +70,11 @@ func TestCluster_FollowerDies_RecordMoved(t *testing.T) {
 		}
 		return registertest.Do
 	})
-	term := l.raft.CurrentTerm()
+	term, stalls := l.raft.CurrentTerm(), tier.WatchStalls(t)
 	l.peer().crash()
 	c.write()
 	if l.raft.CurrentTerm() != term {
-		tier.Missedf(t, "the leader's lease timed out before it became the only holder")
+		stalls.Blame(t, heartbeat/5, "the leader's lease timed out before it became the only holder")
 	}
 	if c.leader() != l || !moved.Load() || l.saw(EventSoloFailed) != 0 {
 		t.Errorf("moved %v, failed %d times", moved.Load(), l.saw(EventSoloFailed))
@@ -91,12 +91,12 @@ func TestCluster_FollowerDies_IdleLeaderKeepsBoth(t *testing.T) {
 	c.write()
 	c.settled()
 	l := c.leader()
-	term := l.raft.CurrentTerm()
+	term, stalls := l.raft.CurrentTerm(), tier.WatchStalls(t)
 	l.peer().crash()
 	c.never("became the only holder with nothing to do", 5*heartbeat, func() bool {
 		alone := c.reg.Current().Holders != register.Both
 		if alone && l.raft.CurrentTerm() != term {
-			tier.Missedf(t, "the leader's lease timed out, and its new term had an entry to commit")
+			stalls.Blame(t, heartbeat/5, "the leader's lease timed out, and its new term had an entry to commit")
 		}
 		return alone
 	})

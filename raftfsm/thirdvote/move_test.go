@@ -131,14 +131,14 @@ func TestMove(t *testing.T) {
 				if standby {
 					by = by.peer()
 				}
-				term := c.leader().raft.CurrentTerm()
+				term, stalls := c.leader().raft.CurrentTerm(), tier.WatchStalls(t)
 				if err := move(t, by, "second"); err != nil {
 					t.Error(err)
 				}
 				close(stop)
 				t.Logf("%d writes meanwhile", <-stopped)
-				if got := c.leader().raft.CurrentTerm(); got != term {
-					tier.Latef(t, "a heartbeat timed out and caused an election: term %d, then %d", term, got)
+				if c.leader().raft.CurrentTerm() != term {
+					stalls.Blame(t, heartbeat/5, "the move caused an election")
 				}
 				c.inForce(second)
 				first.SetDown(true)

@@ -3,6 +3,7 @@ package guestlab
 import (
 	"bufio"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"net"
@@ -144,8 +145,11 @@ func (m *machine) reply() string {
 	m.t.Helper()
 	must(m.t, m.conn.SetReadDeadline(time.Now().Add(patience)))
 	line, err := m.replies.ReadString('\n')
-	if err != nil {
+	switch {
+	case errors.Is(err, os.ErrDeadlineExceeded):
 		tier.Missedf(m.t, "the guest did not reply: %v\n%s", err, m.process.Log())
+	case err != nil:
+		m.t.Fatalf("the guest's console failed: %v\n%s", err, m.process.Log())
 	}
 	out, err := strconv.Unquote(strings.TrimSpace(line))
 	if err != nil || strings.HasPrefix(out, "error: ") {

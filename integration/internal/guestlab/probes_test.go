@@ -107,10 +107,12 @@ func (p *probed) tryLoad(args []string) (string, error) {
 
 func (p *probed) load(args ...string) {
 	p.t.Helper()
-	if out, err := p.tryLoad(args); err != nil {
-		p.t.Fatal(err)
-	} else if !strings.Contains(out, "is loaded") {
+	out, err := p.tryLoad(args)
+	switch {
+	case err == nil && strings.Contains(out, "is stored"): // the guest has not answered yet
 		tier.Missedf(p.t, "%v: %s", args, out)
+	case err != nil || !strings.Contains(out, "is loaded"):
+		p.t.Fatalf("%v: %v %s", args, err, out)
 	}
 }
 

@@ -130,7 +130,7 @@ func (b *Browser) Until(script string) {
 	if !poll(func() bool {
 		return b.Eval("document.readyState === 'complete' && !window.leaving && ("+script+")") == "true"
 	}) {
-		tier.Missedf(b.t, "%s is not true on\n%s", script, b.Eval("location.href + document.body.innerText"))
+		b.t.Fatalf("%s is not true on\n%s", script, b.Eval("location.href + document.body.innerText"))
 	}
 }
 
