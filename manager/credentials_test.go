@@ -16,7 +16,7 @@ func TestCredentialsAndInventory(t *testing.T) {
 	admin.s.must(err)
 	defer c.Close()
 	go func() { _ = simulator.Device{Model: simulator.Switch, Name: "sw", Community: "s3cret"}.Serve(c) }()
-	admin.await("status", `"cluster_version":3`)
+	admin.await("status", newestVersion)
 	admin.do(200, "PUT", "credentials/k", fmt.Sprintf(`{"name":"k","snmp":{"community":"s3cret","port":%d}}`, netip.MustParseAddrPort(c.LocalAddr().String()).Port()))
 	const sw = `{"id":"sw","platform":"network","addresses":["127.0.0.1"]`
 	admin.do(200, "PUT", "nodes/sw", sw+`,"inventory":{"firmware":"old"}}`)

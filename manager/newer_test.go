@@ -2,6 +2,7 @@ package manager_test
 
 import (
 	"encoding/binary"
+	"fmt"
 	"hash/crc32"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // TestManager_NewerDatabase starts b on a database that a newer version wrote.
@@ -66,3 +68,6 @@ func TestManager_NewerEntry(t *testing.T) {
 		return nil
 	})
 }
+
+// newestVersion is in the status of a cluster that has raised its version.
+var newestVersion = fmt.Sprint(`"cluster_version":`, clusterversion.Supported)

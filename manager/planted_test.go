@@ -186,7 +186,7 @@ func TestPlantedSecrets(t *testing.T) {
 	defer echo.Close()
 	_, start := s.enrolMonitored(t, at)
 	stopAgent := start()
-	admin.await("status", `"cluster_version":3`)
+	admin.await("status", newestVersion)
 
 	settings := strings.TrimSpace(admin.await("settings/intake", "revision"))
 	cert, key := selfSigned(s)
@@ -370,7 +370,7 @@ func TestGroupHostGetsCredentials(t *testing.T) {
 	tier.Lab(t)
 	admin := newAdmin(t)
 	s := admin.s
-	admin.await("status", `"cluster_version":3`)
+	admin.await("status", newestVersion)
 	const address = "http://u:hunter2@a/?token=sample-key"
 	admin.do(200, "POST", "groups", `[{"name":"g","hosts":["a"],"resources":[{"name":"r","exec":{"start":"true"}}],"monitors":[{"name":"m","http":{"url":"`+address+`"}}]}]`)
 	c := report.New(report.Options{Dialer: s.asks(futago.MemberA), Member: futago.MemberA, Timers: s.config(futago.MemberA).Timing.Timers()})

@@ -33,7 +33,7 @@ func TestOpen_RefusesNewerSchema(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(c.Script("PRAGMA user_version=9; UPDATE meta SET value='4.2.0' WHERE name='written_by'"), c.Close()); err != nil {
+	if err := errors.Join(c.Script("PRAGMA user_version=99; UPDATE meta SET value='4.2.0' WHERE name='written_by'"), c.Close()); err != nil {
 		t.Fatal(err)
 	}
 	_, err = Open(t.Context(), Options{Path: path})

@@ -14,21 +14,24 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
-// A Release is a released commit, and the highest cluster version that it supports.
+// A Release is a released commit, the version number that it prints, and the highest
+// cluster version that it supports.
 type Release struct {
 	Commit         string
+	Number         string
 	ClusterVersion clusterversion.Version
 }
 
-// The releases, which both print the version number 0.1.0.
+// The releases.
 var (
-	First  = Release{"5137cdf", clusterversion.V1}
-	Second = Release{"49042ad", clusterversion.V2}
+	First  = Release{"5137cdf", "0.1.0", clusterversion.V1}
+	Second = Release{"49042ad", "0.1.0", clusterversion.V2}
+	Third  = Release{"f5aa50a2", "0.3.0", clusterversion.V3}
 )
 
 // Each runs a subtest for each release, oldest first.
 func Each(t *testing.T, test func(*testing.T, Release)) {
-	for _, r := range []Release{First, Second} {
+	for _, r := range []Release{First, Second, Third} {
 		t.Run(r.Commit, func(t *testing.T) { test(t, r) })
 	}
 }

@@ -59,7 +59,7 @@ func rollingUpgrade(t *testing.T, from release.Release) {
 		s.wantFault(err, "upgrade manager a")
 	}
 	s.wantVersion(from.ClusterVersion)
-	s.until("a runs 0.1.0 (", current, "status --dir b")
+	s.until("a runs "+from.Number+" (", current, "status --dir b")
 	s.until("b runs "+version.Number+" (", current, "status --dir b")
 
 	t.Log("roll b back")

@@ -17,10 +17,12 @@ const (
 	V1 Version = 1
 	// V2 is release 49042ad.
 	V2 Version = 2
-	// V3 is release 0.3.0.
+	// V3 is release 0.3.0, commit f5aa50a2.
 	V3 Version = 3
+	// V4 is release 0.4.0.
+	V4 Version = 4
 	// Supported is the highest version that this build can apply.
-	Supported = V3
+	Supported = V4
 )
 
 // StateName is the database's state row that holds the version.
