@@ -21,7 +21,7 @@ func (m *Manager) courier() alerting.Courier {
 func (m *Manager) alertGauge(name, help string, read func(*alerting.Engine) int64) prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "futago", Name: name, Help: help}, func() float64 {
 		if l := m.leadership.Load(); l != nil {
-			return float64(read(l.alerts))
+			return float64(read(l.Alerts))
 		}
 		return 0
 	})
@@ -77,7 +77,7 @@ func (s service) OperateAlerts(ctx context.Context, a httpapi.Actor, op alert.Op
 		return err
 	}
 	if l := s.m.leadership.Load(); l != nil {
-		l.alerts.Wake()
+		l.Alerts.Wake()
 	}
 	wait, cancel := context.WithTimeout(ctx, awaitPatience)
 	defer cancel()

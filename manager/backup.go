@@ -9,8 +9,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/backup"
-	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/manager/internal/backups"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/version"
 )
@@ -60,15 +58,6 @@ func (s service) Backup(ctx context.Context, passphrase string, begin func(ctx c
 	}
 	s.m.log.Info("backup written")
 	return nil
-}
-
-func (m *Manager) scheduledBackups(alerts alert.Sink) backups.Runner {
-	return backups.Runner{
-		Env: m.taskEnv(), Keys: m.dir.Keys(), Alerts: alerts, Cluster: m.node.ClusterName, DataDir: m.dir.Path(),
-		Backup: func(ctx context.Context, passphrase string, to io.Writer) error {
-			return service{m}.Backup(ctx, passphrase, func(context.Context, string) io.Writer { return to })
-		},
-	}
 }
 
 // sealKeys returns the keys part of a backup, nil without a passphrase.

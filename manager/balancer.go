@@ -7,19 +7,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/failover/lb"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/balancer"
 )
-
-func (m *Manager) newBalancer(alerts alert.Sink) *balancer.Balancer {
-	return balancer.New(m.taskEnv(), balancer.Options{
-		Alerts: alerts, Agents: m.agents.Monitored(private.Key{}), Lease: m.cfg.Timing.Timers().Groups(), Directors: m.directorAddresses,
-	})
-}
 
 func (m *Manager) directorAddresses() (list []netip.Addr) {
 	for member, a := range m.dir.Node().Members {
@@ -34,7 +26,7 @@ func (m *Manager) directorAddresses() (list []netip.Addr) {
 
 func (s service) balancer() (*balancer.Balancer, error) {
 	if l := s.m.leadership.Load(); l != nil {
-		return l.balancer, nil
+		return l.Balancer, nil
 	}
 	return nil, s.ofLeader(agents.ErrNotLeading)
 }
@@ -42,7 +34,7 @@ func (s service) balancer() (*balancer.Balancer, error) {
 // balancerStatus is empty on the standby.
 func (m *Manager) balancerStatus() []lb.Service {
 	if l := m.leadership.Load(); l != nil {
-		return l.balancer.Status()
+		return l.Balancer.Status()
 	}
 	return nil
 }
@@ -50,7 +42,7 @@ func (m *Manager) balancerStatus() []lb.Service {
 // RealServerRevision tells the list of agents which load balancer plan is current.
 func (o orders) RealServerRevision(nodes []futago.FacilityID) (revision string, known bool) {
 	if l := o.m.leadership.Load(); l != nil {
-		return l.balancer.Revision(nodes)
+		return l.Balancer.Revision(nodes)
 	}
 	return "", false
 }

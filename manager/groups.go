@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/manager/internal/coordinator"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -34,28 +35,15 @@ func (s service) definedGroups(ctx context.Context) (list []futago.GroupStatus, 
 	if err != nil {
 		return nil, err
 	}
-	all, err := ses.store.Groups(ctx)
-	if err != nil || len(all) == 0 {
-		return nil, err
+	var unheard error
+	list, err = coordinator.List(ctx, ses.replica, func() (heard coordinator.Status) {
+		heard, unheard = s.m.groupReports(ctx)
+		return heard
+	})
+	for i := 0; unheard != nil && i < len(list); i++ {
+		list[i].Problem = hostsUnknown + unheard.Error()
 	}
-	states, err := ses.store.GroupStates(ctx)
-	if err != nil {
-		return nil, err
-	}
-	heard, unheard := s.m.groupReports(ctx)
-	for _, g := range all {
-		resource.Mask(&g)
-		st := futago.GroupStatus{Group: g}
-		if i := slices.IndexFunc(states, func(x futago.GroupState) bool { return x.Group == g.Name }); i >= 0 {
-			st.State = states[i]
-		}
-		heard.Fill(&st)
-		if unheard != nil {
-			st.Problem = hostsUnknown + unheard.Error()
-		}
-		list = append(list, st)
-	}
-	return list, nil
+	return list, err
 }
 
 func (s service) Group(ctx context.Context, name string) (g futago.Group, err error) {

@@ -26,7 +26,7 @@ func (m *Manager) reportGuests(ctx context.Context, h guests.Host, r guest.Repor
 	if len(r.Events) > 0 {
 		m.describeSpace(&space)
 	}
-	return l.guests.Report(ctx, h, r, space.IntakePaused)
+	return l.Guests.Report(ctx, h, r, space.IntakePaused)
 }
 
 // GuestReport takes the report of an agent on a hypervisor.
@@ -68,7 +68,7 @@ var guestsQuery = leaderQuery[guestStatusReply]{
 		if l == nil {
 			return guestStatusReply{}, m.notLeading()
 		}
-		list, err := l.guests.Status(ctx, params.Get("guest"))
+		list, err := l.Guests.Status(ctx, params.Get("guest"))
 		return guestStatusReply{list}, err
 	},
 }

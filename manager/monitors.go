@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
@@ -19,16 +18,9 @@ import (
 	"github.com/futago/futago/manager/internal/monitors"
 )
 
-func (m *Manager) newMonitors(term context.Context, alerts alert.Sink, history monitoring.History) *monitors.Engine {
-	return monitors.New(term, m.taskEnv(), monitors.Options{
-		Keys: m.dir.Keys(), Alerts: alerts, Agents: m.agents.Monitored(private.Key{}), Metrics: monitors.NewMetrics(m.registry),
-		Memory: m.room.setMonitors, History: history,
-	})
-}
-
 func (s service) monitors() (*monitors.Engine, error) {
 	if l := s.m.leadership.Load(); l != nil {
-		return l.monitors, nil
+		return l.Monitors, nil
 	}
 	return nil, s.ofLeader(agents.ErrNotLeading)
 }
@@ -36,7 +28,7 @@ func (s service) monitors() (*monitors.Engine, error) {
 // PlanRevision tells the list of agents which monitoring plan is current.
 func (o orders) PlanRevision(nodes []futago.FacilityID) (revision string, known bool) {
 	if l := o.m.leadership.Load(); l != nil {
-		return l.monitors.PlanRevision(nodes)
+		return l.Monitors.PlanRevision(nodes)
 	}
 	return "", false
 }

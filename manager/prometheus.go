@@ -38,7 +38,7 @@ func (s service) PrometheusReceiver() (promalert.Receiver, error) {
 }
 
 func (p prometheusReceiver) Write(ctx context.Context, series exposition.Packed) error {
-	return p.samples.WriteSeries(ctx, monitoring.SeriesSet{
+	return p.Samples.WriteSeries(ctx, monitoring.SeriesSet{
 		Series: series, NodeOf: func(instance string) futago.FacilityID { return promalert.NodeOf(p.nodes, instance) },
 	})
 }
@@ -51,11 +51,11 @@ func (p prometheusReceiver) Post(ctx context.Context, list []promalert.Posted) e
 			signals[i] = part[i].Signal(p.nodes, p.env.Now())
 			firing = firing || signals[i].Priority != alert.OK
 		}
-		if err := p.alerts.Submit(ctx, alert.Input{Signals: signals}); err != nil {
+		if err := p.Alerts.Submit(ctx, alert.Input{Signals: signals}); err != nil {
 			return futago.Errorf(futago.CodeUnavailable, "the alerts may not have been committed").WithAction("retry").Wrap(err)
 		}
 	}
-	if live, limit := p.alerts.Live.Load(), alert.Capacity(alert.FromPrometheus); firing && live >= int64(limit) {
+	if live, limit := p.Alerts.Live.Load(), alert.Capacity(alert.FromPrometheus); firing && live >= int64(limit) {
 		return futago.Errorf(futago.CodeUnavailable, "%d alerts are open, so new ones are dropped", limit).WithAction("see futago alert")
 	}
 	return nil

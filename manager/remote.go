@@ -19,14 +19,10 @@ import (
 	"github.com/futago/futago/manager/internal/remote"
 )
 
-func (m *Manager) newRemote() *remote.Runner {
-	return remote.New(m.taskEnv(), remote.Options{
-		Keys: m.dir.Keys(), Deliver: m.deliver,
-		File: func(ctx context.Context, run, part string) (io.ReadCloser, error) {
-			f, _, err := service{m}.AgentFile(ctx, futago.Agent{ID: remote.Agent, Name: remote.Agent}, run, part)
-			return f, err
-		},
-	})
+// remoteFile opens a part of what a transfer to a node without an agent receives.
+func (m *Manager) remoteFile(ctx context.Context, run, part string) (io.ReadCloser, error) {
+	f, _, err := service{m}.AgentFile(ctx, futago.Agent{ID: remote.Agent, Name: remote.Agent}, run, part)
+	return f, err
 }
 
 // deliver decrypts an order's secrets and quotes its variables for Windows.
@@ -59,7 +55,7 @@ func (m *Manager) liveOutput(ctx context.Context, node futago.FacilityID, name s
 	if ses, err := m.session(); err == nil {
 		run, _ := ses.machine.OpenRun(name)
 		if l := m.leadership.Load(); l != nil && run.Agent == remote.Agent {
-			return l.remote.Follow(ctx, name, from, take)
+			return l.Remote.Follow(ctx, name, from, take)
 		}
 	}
 	return m.agents.Follow(ctx, node, name, from, take)
@@ -101,7 +97,7 @@ func (s service) CallWinRM(ctx context.Context, a httpapi.Actor, call winrm.Call
 		return r, err
 	}
 	if l := s.m.leadership.Load(); l != nil {
-		ctx = l.signIns.With(ctx, signin.Retry)
+		ctx = l.SignIns.With(ctx, signin.Retry)
 	}
 	client, err := winrm.New(&node, s.m.dir.Keys().Open)
 	if err == nil && call.Changes() {

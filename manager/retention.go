@@ -7,7 +7,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/backups"
@@ -17,10 +16,6 @@ import (
 
 // purgeWait is how long a purge waits for stopped managers to elect a leader.
 const purgeWait = 15 * time.Second
-
-func (m *Manager) enforcer(alerts alert.Sink) expiry.Enforcer {
-	return expiry.Enforcer{Env: m.taskEnv(), Alerts: alerts, Free: func() (uint64, error) { return freeBytes(m.dir.Path()) }}
-}
 
 // Purge deletes events. It restarts managers that have stopped for lack of space.
 func (s service) Purge(ctx context.Context, a httpapi.Actor, req retention.PurgeRequest) (res retention.PurgeResult, err error) {
@@ -32,7 +27,8 @@ func (s service) Purge(ctx context.Context, a httpapi.Actor, req retention.Purge
 	if err != nil {
 		return res, err
 	}
-	res, err = s.m.enforcer(nil).Purge(ctx, ses.replica, req)
+	enforcer := expiry.Enforcer{Env: s.m.taskEnv(), Free: func() (uint64, error) { return freeBytes(s.m.dir.Path()) }}
+	res, err = enforcer.Purge(ctx, ses.replica, req)
 	if res.Events > 0 && !req.DryRun {
 		s.m.reports.report("purge", futago.SeverityNotice,
 			fmt.Sprintf("%s purged %d events from before %s", a.Name, res.Events, req.Before.UTC().Format(time.RFC3339)))

@@ -4,14 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/manager/internal/expiry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 )
@@ -112,54 +110,4 @@ func (s service) Run(ctx context.Context, name string) (futago.Run, error) {
 	run, err := ses.store.Run(ctx, name)
 	maskOrder(&run.Batch.Order)
 	return run, err
-}
-
-// The leader looks for orders whose time has run out, and for runs and sessions that ended
-// long ago. One entry takes so many of each, for others wait for it meanwhile.
-const (
-	tidyInterval = time.Second
-	tidyPause    = 20 * time.Millisecond // while there are more
-	tidyLimit    = 200
-	tidySessions = 10 // with all their jobs
-)
-
-// tidyRuns keeps the runs tidy until ctx ends.
-func (m *Manager) tidyRuns(ctx context.Context) {
-	pause := tidyInterval
-	for sleep(ctx, pause); ctx.Err() == nil; sleep(ctx, pause) {
-		pause = tidyInterval
-		switch more, err := m.tidySome(ctx); {
-		case err != nil && ctx.Err() == nil:
-			m.log.Warn("cannot prune old runs", "err", err)
-		case more:
-			pause = tidyPause
-		}
-	}
-}
-
-func (m *Manager) tidySome(ctx context.Context) (due bool, err error) {
-	s, err := m.session()
-	if err != nil || !s.raft.Acting() {
-		return false, nil //nolint:nilerr // it is the leader's work
-	}
-	now := m.now().UTC()
-	policy, _, err := expiry.Policy(ctx, s.replica)
-	if err != nil {
-		return false, err
-	}
-	runAge, sessionAge := policy.Runs.Ages(m.cfg.Runs.Keep.D())
-	before := m.clock.Expiry().UTC().Add(-runAge)
-	runs, err := s.store.RunsDue(ctx, now, before)
-	if err == nil && runs {
-		err = m.taskEnv().Propose(ctx, s.replica, newProposalID(), &command.TidyRuns{Before: before, Limit: tidyLimit})
-	}
-	if err != nil {
-		return false, err
-	}
-	before = m.clock.Expiry().UTC().Add(-sessionAge)
-	sessions, err := s.store.SessionsDue(ctx, before)
-	if err == nil && sessions {
-		err = m.taskEnv().Propose(ctx, s.replica, newProposalID(), &command.TidySessions{Before: before, Limit: tidySessions})
-	}
-	return runs || sessions, err
 }

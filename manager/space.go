@@ -140,8 +140,8 @@ func (m *Manager) gateIntake(s *session) {
 	m.describeSpace(&l)
 	s.raft.PauseIntake(private.Key{}, l.IntakePaused)
 	if lead := m.leadership.Load(); lead != nil {
-		lead.monitors.PauseLogs(l.IntakePaused)
-		lead.samples.Pause(l.IntakePaused)
+		lead.Monitors.PauseLogs(l.IntakePaused)
+		lead.Samples.Pause(l.IntakePaused)
 	}
 }
 

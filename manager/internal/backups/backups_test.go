@@ -18,38 +18,26 @@ import (
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/backups"
 	"github.com/futago/futago/manager/internal/task/tasktest"
-	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 )
 
 func TestSimBackups(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "mount")
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops, hang, busy := s.RouteAll(), atomic.Bool{}, atomic.Bool{}
-		lead := func() (futago.MemberID, func()) {
-			term, done := s.Leader(), make(chan struct{})
-			ctx, cancel := context.WithCancel(s.Context())
-			go func() {
-				defer close(done)
-				backups.Runner{
-					Env: term.Env, Keys: replicatest.Keys{}, Alerts: term.Alerts, Cluster: "plant", DataDir: "/nonexistent",
-					Backup: func(ctx context.Context, passphrase string, to io.Writer) error {
-						if busy.Swap(false) {
-							return futago.Errorf(futago.CodeConflict, "a backup is already in progress")
-						}
-						if hang.Load() {
-							<-ctx.Done()
-						}
-						w, err := backup.NewWriter(to, backup.Manifest{ClusterName: "plant", ClusterID: "id", MadeBy: term.Env.Member, DatabaseBytes: 4096}, []byte(passphrase))
-						if err == nil {
-							_, _ = w.Write(make([]byte, 4096))
-							err = w.Close()
-						}
-						return err
-					},
-				}.Run(ctx)
-			}()
-			return term.Env.Member, func() { cancel(); <-done }
-		}
+		s.OnBackup(func(ctx context.Context, by futago.MemberID, passphrase string, to io.Writer) error {
+			if busy.Swap(false) {
+				return futago.Errorf(futago.CodeConflict, "a backup is already in progress")
+			}
+			if hang.Load() {
+				<-ctx.Done()
+			}
+			w, err := backup.NewWriter(to, backup.Manifest{ClusterName: tasktest.ClusterName, ClusterID: "id", MadeBy: by, DatabaseBytes: 4096}, []byte(passphrase))
+			if err == nil {
+				_, _ = w.Write(make([]byte, 4096))
+				err = w.Close()
+			}
+			return err
+		})
 		expect := func(p alert.Priority, text string) {
 			s.Helper()
 			s.Await(text, func() error {
@@ -66,14 +54,12 @@ func TestSimBackups(t *testing.T) {
 			}
 			return names
 		}
-		first, stop := lead()
+		first := s.Leader().Env.Member
 		s.Set(retention.BackupSchedules, `{"name":"n","directory":%q,"passphrase":"twelve letters","every":"1m","keep":2}`, dir)
 		expect(alert.Warning, "failed on manager "+string(first))
 
-		stop()
 		s.Kill(first)
-		second, stop := lead()
-		defer stop()
+		second := s.Leader().Env.Member
 		s.Must(os.Mkdir(dir, 0o700))
 		for _, name := range []string{"futago-plant-n-2-20000101T000000Z.tar.gz", "notes", ".futago-plant-n-20000101T000000Z.tar.gz.1.tmp"} {
 			s.Must(os.WriteFile(filepath.Join(dir, name), nil, 0o600))

@@ -2,12 +2,15 @@ package coordinator
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/task"
 )
 
 // Status is the leader's view of the group hosts. The standby fetches it as JSON.
@@ -58,6 +61,31 @@ func (c *Coordinator) Status() (g Status) {
 	}
 	g.Problems = groups.Problems(&c.world, time.Now())
 	return g
+}
+
+// List returns the defined groups, masked, with their states and what their hosts report.
+// It calls reports only if there is a group.
+func List(ctx context.Context, replica *task.Replica, reports func() Status) (list []futago.GroupStatus, _ error) {
+	all, err := replica.Store.Groups(ctx)
+	if err != nil || len(all) == 0 {
+		return nil, err
+	}
+	states, err := replica.Store.GroupStates(ctx)
+	if err != nil {
+		return nil, err
+	}
+	heard := reports()
+	for _, g := range all {
+		resource.Mask(&g)
+		st := futago.GroupStatus{Group: g}
+		i := slices.IndexFunc(states, func(x futago.GroupState) bool { return x.Group == g.Name })
+		if i >= 0 {
+			st.State = states[i]
+		}
+		heard.Fill(&st)
+		list = append(list, st)
+	}
+	return list, nil
 }
 
 // Fill adds a group's state on each host to st. A group that is missing from a host's report

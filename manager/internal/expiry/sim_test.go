@@ -42,7 +42,7 @@ func TestSimSizeLimit(t *testing.T) {
 			s.Await("the file to shrink", func() error {
 				fi, err := os.Stat(r.Store.Path())
 				s.Must(err)
-				left, err := s.Leader().Enforcer.Purge(s.Context(), r, retention.PurgeRequest{Before: time.Now(), DryRun: true})
+				left, err := s.Leader().Enforcer().Purge(s.Context(), r, retention.PurgeRequest{Before: time.Now(), DryRun: true})
 				if err == nil && (fi.Size() > 5<<20 || left.Events < 100 || left.Events > 1600) {
 					err = fmt.Errorf("%d bytes, %d events", fi.Size(), left.Events)
 				}

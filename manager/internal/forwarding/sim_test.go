@@ -120,7 +120,7 @@ func TestSimDeletedEventsAreReported(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		s.Syslog("lost 1", "lost 2")
 		ops.Await("destination-failed", alert.Warning)
-		_, err := s.Leader().Enforcer.Purge(s.Context(), s.Replica(), retention.PurgeRequest{Before: time.Now()})
+		_, err := s.Leader().Enforcer().Purge(s.Context(), s.Replica(), retention.PurgeRequest{Before: time.Now()})
 		s.Must(err)
 		s.Syslog("kept")
 		serve(s)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
 )
 
@@ -14,11 +13,10 @@ type SweepFunc func(context.Context, *sweep.Request) (sweep.Reply, error)
 // OnSweep sets what the leader's probes find from now on.
 func (s *Sim) OnSweep(f SweepFunc) { s.sweeper.Store(&f) }
 
-func (t *Term) probe(ctx context.Context, via futago.FacilityID, q *sweep.Request) (sweep.Reply, error) {
-	if via != "" {
-		return t.Monitors.Probe(ctx, via, q)
-	} else if f := t.process.sim.sweeper.Load(); f != nil {
-		return (*f)(ctx, q)
+func (s *Sim) sweep(ctx context.Context, q *sweep.Request) (sweep.Reply, error) {
+	f := s.sweeper.Load()
+	if f == nil {
+		return sweep.Reply{}, errors.New("the test has not called OnSweep")
 	}
-	return sweep.Reply{}, errors.New("the test has not called OnSweep")
+	return (*f)(ctx, q)
 }

@@ -3,6 +3,7 @@ package tasktest
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -11,30 +12,31 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/destination"
-	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/manager/internal/alerting"
+	"github.com/futago/futago/manager/internal/backups"
+	"github.com/futago/futago/manager/internal/balancer"
+	"github.com/futago/futago/manager/internal/coordinator"
 	"github.com/futago/futago/manager/internal/expiry"
-	"github.com/futago/futago/manager/internal/forwarding"
-	"github.com/futago/futago/manager/internal/history"
+	"github.com/futago/futago/manager/internal/leader"
 	"github.com/futago/futago/manager/internal/monitors"
-	"github.com/futago/futago/manager/internal/rules"
-	"github.com/futago/futago/manager/internal/safemode"
-	"github.com/futago/futago/manager/internal/scans"
+	"github.com/futago/futago/manager/internal/remote"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
-	"github.com/futago/futago/manager/internal/triggerrunner"
 )
+
+// ClusterName is the name of every simulated cluster.
+const ClusterName = "plant"
+
+// keepRuns is the managers' runs.keep.
+const keepRuns = 30 * 24 * time.Hour
 
 // Term is a manager's leadership term, with the tasks that requests call.
 type Term struct {
+	*leader.Term
 	Env       task.Env
 	Replica   *task.Replica
-	Alerts    *alerting.Engine
-	Monitors  *monitors.Engine
 	Scheduler *scheduler.Scheduler
-	Enforcer  expiry.Enforcer
 
 	process *process
 }
@@ -61,35 +63,33 @@ func (s *Sim) Standby() *task.Replica {
 	return s.members[s.Leader().Env.Member.Peer()].process.Load().replica
 }
 
-// startTasks mirrors leaderTasks in package manager.
+// startTasks starts the manager's own list of tasks, on a simulated host.
 func (p *process) startTasks(ctx context.Context) *Term {
-	ctx = (&signin.Gate{Alerts: true}).With(ctx, signin.Routine)
-	env, keys, registry := p.env, replicatest.Keys{}, prometheus.NewRegistry()
-	t := &Term{Env: env, Replica: p.replica, Alerts: alerting.New(env, p.courier()), Scheduler: p.scheduler(), process: p}
-	samples := history.NewRecorder(ctx, env, t.Alerts, history.Counter(registry))
-	t.Enforcer = expiry.Enforcer{Env: env, Alerts: t.Alerts, Free: p.disk.freeBytes}
-	t.Monitors = monitors.New(ctx, env, monitors.Options{
-		Keys: keys, Alerts: t.Alerts, Agents: simAgents{p.sim}, Metrics: monitors.NewMetrics(registry), Memory: func(int) {}, History: samples, Checker: p.sim.newChecker,
+	t := &Term{Env: p.env, Replica: p.replica, Scheduler: p.scheduler(), process: p}
+	t.Term = leader.New(ctx, leader.Host{
+		Env: p.env, Keys: replicatest.Keys{}, Metrics: prometheus.NewRegistry(), Agents: simAgents{p.sim},
+		Scheduler: t.Scheduler, Courier: p.courier(), Free: p.disk.freeBytes, KeepRuns: keepRuns,
+		ResealStarts: func(ctx context.Context) { <-ctx.Done() }, // start variables stay in clear here
+		Monitors:     monitors.Options{Memory: func(int) {}, Checker: p.sim.newChecker},
+		Balancer:     balancer.Options{Lease: GroupLease, Directors: func() []netip.Addr { return nil }},
+		Groups:       p.groupOptions(),
+		Remote:       remote.Options{Deliver: func(*futago.RunOrder) error { return errors.New("the simulation has no remote shells") }},
+		Backups:      backups.Runner{Cluster: ClusterName, DataDir: p.path, Backup: p.backup},
+		Builtin: alerting.Builtin{
+			Status:    p.status,
+			Connected: func(futago.FacilityID) bool { return false },
+			Groups: func(ctx context.Context) ([]futago.GroupStatus, error) {
+				return coordinator.List(ctx, p.replica, t.Groups.Status)
+			},
+		},
+		Dial: p.dial, Sweep: p.sim.sweep,
 	})
-	triggers := triggerrunner.New(env, t.Scheduler, noAgents{}.News)
 	var searched time.Duration // simulated time stands still during a search, so each part of one counts a millisecond
-	triggers.TimeSearchesBy(func() time.Time {
+	t.Triggers.TimeSearchesBy(func() time.Time {
 		searched += time.Millisecond
 		return time.Now().Add(searched)
 	})
-	triggers.Alerts = t.Alerts
-	for _, run := range []func(context.Context){
-		t.Scheduler.Run, t.Monitors.Run, samples.Run, t.Alerts.Run, env.Unless(safemode.Retention, t.Enforcer.Run), env.StoreClock,
-		task.Jobs{Env: env, Kinds: []func(*futago.RunOrder) task.Job{t.Monitors.Job}}.Run,
-		env.Unless(safemode.Compaction, history.Compactor{Env: env, Recorder: samples, Forwarded: destination.Forwarded, Free: p.disk.freeBytes}.Run),
-		forwarding.Runner{Env: env, Keys: keys, Alerts: t.Alerts, Dial: p.dial}.Run,
-		triggers.Run,
-		scans.Runner{Env: env, Keys: keys, Alerts: t.Alerts, Probe: t.probe}.Run,
-		rules.Runner{Env: env, Sink: t.Alerts}.Run,
-		alerting.Builtin{Connected: func(futago.FacilityID) bool { return false }, Env: env, Sink: t.Alerts, Status: p.status}.Run,
-	} {
-		p.running.Go(func() { env.Lead(ctx, run) })
-	}
+	t.Start(p.running.Go)
 	return t
 }
 

@@ -1,0 +1,161 @@
+// Package leader lists the tasks that only the leader runs, and connects them for one
+// leadership term. The manager and the simulation both start their tasks from it.
+package leader
+
+import (
+	"context"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/destination"
+	"github.com/futago/futago/internal/monitoring/discovery/sweep"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/run/signin"
+	"github.com/futago/futago/manager/internal/alerting"
+	"github.com/futago/futago/manager/internal/backups"
+	"github.com/futago/futago/manager/internal/balancer"
+	"github.com/futago/futago/manager/internal/catalog"
+	"github.com/futago/futago/manager/internal/coordinator"
+	"github.com/futago/futago/manager/internal/expiry"
+	"github.com/futago/futago/manager/internal/forwarding"
+	"github.com/futago/futago/manager/internal/guests"
+	"github.com/futago/futago/manager/internal/history"
+	"github.com/futago/futago/manager/internal/monitors"
+	"github.com/futago/futago/manager/internal/remote"
+	"github.com/futago/futago/manager/internal/rules"
+	"github.com/futago/futago/manager/internal/safemode"
+	"github.com/futago/futago/manager/internal/scans"
+	"github.com/futago/futago/manager/internal/scheduler"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/manager/internal/triggerrunner"
+)
+
+// Host is what the tasks need from the process that runs them.
+type Host struct {
+	Env       task.Env
+	Keys      resource.Keys
+	Metrics   prometheus.Registerer
+	Agents    monitoring.Agents
+	Scheduler *scheduler.Scheduler
+	Courier   alerting.Courier
+	// Free returns the free bytes of the data disk.
+	Free func() (uint64, error)
+	// KeepRuns is how long runs are kept if the retention policy does not say.
+	KeepRuns time.Duration
+	// ResealStarts is the task that seals start variables. It needs the manager's keys for jobs.
+	ResealStarts func(context.Context)
+
+	// The options of single tasks. [New] adds the fields above, and the other tasks.
+	Monitors monitors.Options
+	Balancer balancer.Options
+	Groups   coordinator.Options
+	Remote   remote.Options
+	Builtin  alerting.Builtin
+	Backups  backups.Runner
+
+	// Dial and Sweep replace the network in simulations, and are otherwise nil.
+	Dial  destination.Dial
+	Sweep func(context.Context, *sweep.Request) (sweep.Reply, error)
+}
+
+// Term is one leadership term. A task needs a field here only if requests or other tasks call it.
+type Term struct {
+	SignIns  *signin.Gate
+	Alerts   *alerting.Engine
+	Monitors *monitors.Engine
+	Guests   *guests.Registry
+	Samples  *history.Recorder
+	Remote   *remote.Runner
+	Balancer *balancer.Balancer
+	Triggers *triggerrunner.Runner
+	Groups   *coordinator.Coordinator // nil on a third member
+
+	ctx  context.Context
+	host Host
+}
+
+// New creates the tasks of a term that lasts until ctx is done. It does not block.
+func New(ctx context.Context, h Host) *Term {
+	t := &Term{SignIns: &signin.Gate{Alerts: true}, Alerts: alerting.New(h.Env, h.Courier)}
+	ctx = t.SignIns.With(ctx, signin.Routine)
+	t.Triggers = triggerrunner.New(h.Env, h.Scheduler, h.Agents.News)
+	t.Triggers.Alerts = t.Alerts
+	t.Guests = guests.New(ctx, h.Env, t.Alerts)
+	t.Samples = history.NewRecorder(ctx, h.Env, t.Alerts, history.Counter(h.Metrics))
+
+	h.Monitors.Keys, h.Monitors.Agents, h.Monitors.Metrics = h.Keys, h.Agents, monitors.NewMetrics(h.Metrics)
+	h.Monitors.Alerts, h.Monitors.History = t.Alerts, t.Samples
+	t.Monitors = monitors.New(ctx, h.Env, h.Monitors)
+
+	h.Remote.Keys = h.Keys
+	t.Remote = remote.New(h.Env, h.Remote)
+
+	h.Balancer.Alerts, h.Balancer.Agents = t.Alerts, h.Agents
+	t.Balancer = balancer.New(h.Env, h.Balancer)
+
+	if h.Env.Member != futago.MemberW {
+		h.Groups.Keys, h.Groups.TermEnded, h.Groups.Balancer = h.Keys, ctx.Done(), t.Balancer
+		t.Groups = coordinator.New(h.Env, h.Groups)
+	}
+	h.Builtin.Env, h.Builtin.Sink = h.Env, t.Alerts
+	h.Backups.Env, h.Backups.Keys, h.Backups.Alerts = h.Env, h.Keys, t.Alerts
+	t.ctx, t.host = ctx, h
+	return t
+}
+
+// Start runs each task in a goroutine that spawn creates.
+func (t *Term) Start(spawn func(func())) {
+	for _, run := range t.tasks() {
+		spawn(func() { t.host.Env.Lead(t.ctx, run) })
+	}
+}
+
+// tasks lists every leader task. To add one, add a line.
+//
+// A task is called once a term, and returns when its context is done. It may briefly overlap
+// with the previous term's call, and may start before the replica is available: see [task.Env.Loop].
+func (t *Term) tasks() []func(context.Context) {
+	h, env := &t.host, t.host.Env
+	everywhere := []func(context.Context){
+		h.Scheduler.Run,
+		t.Triggers.Run,
+		expiry.Runs{Env: env, Keep: h.KeepRuns}.Run,
+	}
+	if env.Member == futago.MemberW { // it has no API, and leads only until it can transfer leadership
+		return everywhere
+	}
+	return append(everywhere,
+		t.Groups.Run,
+		t.Monitors.Run,
+		scans.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Probe: t.probe}.Run,
+		t.Balancer.Run,
+		task.Jobs{Env: env, Kinds: []func(*futago.RunOrder) task.Job{t.Monitors.Job, t.Balancer.Job}}.Run,
+		t.Samples.Run,
+		env.Unless(safemode.Compaction, history.Compactor{Env: env, Recorder: t.Samples, Forwarded: destination.Forwarded, Free: h.Free}.Run),
+		forwarding.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Dial: h.Dial}.Run,
+		t.Remote.Run,
+		t.Alerts.Run,
+		rules.Runner{Env: env, Sink: t.Alerts}.Run,
+		h.Builtin.Run,
+		h.ResealStarts,
+		catalog.SecretKeeper{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Run,
+		h.Backups.Run,
+		env.Unless(safemode.Retention, t.Enforcer().Run),
+		env.StoreClock,
+	)
+}
+
+// Enforcer returns the task that applies the retention policy.
+func (t *Term) Enforcer() expiry.Enforcer {
+	return expiry.Enforcer{Env: t.host.Env, Alerts: t.Alerts, Free: t.host.Free}
+}
+
+func (t *Term) probe(ctx context.Context, via futago.FacilityID, q *sweep.Request) (sweep.Reply, error) {
+	if via == "" && t.host.Sweep != nil {
+		return t.host.Sweep(ctx, q)
+	}
+	return t.Monitors.Probe(ctx, via, q)
+}
