@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -195,9 +196,10 @@ func TestPanicIsAResult(t *testing.T) {
 func TestSchedulesAreSpreadAndIndependent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var mu sync.Mutex
+		var scheduler monitoring.Scheduler
 		perSecond, calls := [60]int{}, 0
 		for i := range 6000 {
-			s := monitoring.NewSchedule(fmt.Sprint("ping/node", i), time.Minute, time.Minute, func(due time.Time) {
+			s := scheduler.Add(fmt.Sprint("ping/node", i), time.Minute, time.Minute, func(due time.Time) {
 				mu.Lock()
 				perSecond[due.Second()]++
 				calls++
@@ -236,4 +238,34 @@ func TestFormatNumberOnAnOldAgent(t *testing.T) {
 	if v := p.Judge(monitoring.Result{{Message: "5000"}})[0]; !v.NoData || p.Command.MinVersion() != 3 {
 		t.Errorf("%+v", v)
 	}
+}
+
+func TestScheduleAdvancesAndStops(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { // which fails if a worker remains
+		var scheduler monitoring.Scheduler
+		var calls atomic.Int32
+		s := scheduler.Add("slow", time.Hour, 0, func(time.Time) {
+			calls.Add(1)
+			time.Sleep(time.Second)
+		})
+		expect := func(want int32, when string) {
+			t.Helper()
+			synctest.Wait()
+			if got := calls.Load(); got != want {
+				t.Errorf("%d calls %s, want %d", got, when, want)
+			}
+		}
+		expect(1, "at the start")
+		if s.Advance() {
+			t.Error("a call in progress was advanced")
+		}
+		time.Sleep(2 * time.Second)
+		if !s.Advance() {
+			t.Error("a waiting schedule was not advanced")
+		}
+		expect(2, "after Advance")
+		s.Stop()
+		time.Sleep(3 * time.Hour)
+		expect(2, "after Stop")
+	})
 }

@@ -1,6 +1,7 @@
 package monitoring
 
 import (
+	"container/heap"
 	"hash/crc64"
 	"sync"
 	"time"
@@ -14,29 +15,32 @@ var crcTable = sync.OnceValue(func() *crc64.Table { return crc64.MakeTable(crc64
 func hash(s string) uint64 { return crc64.Checksum([]byte(s), crcTable()) }
 
 // Schedule calls a function at an interval. Calls never overlap: the start times that pass
-// during a call are skipped. An idle schedule has no goroutine.
+// during a call are skipped.
 type Schedule struct {
+	scheduler    *Scheduler
 	every, phase time.Duration
 	run          func(due time.Time)
 
-	mu      sync.Mutex
-	timer   *time.Timer
+	// Scheduler.mu guards these.
 	due     time.Time
+	place   int // in the scheduler's queue; -1 during a call and after Stop
 	stopped bool
 }
 
-// NewSchedule spreads start times over the interval by name, the same way on every host.
-// The first call comes no later than after the time given as first.
-func NewSchedule(name string, every, first time.Duration, run func(due time.Time)) *Schedule {
-	s := &Schedule{every: every, phase: time.Duration(hash(name)%uint64(every/slot)) * slot, run: run}
-	s.mu.Lock()
-	defer s.mu.Unlock()
+// Add starts a schedule. Start times are spread over the interval by name, the same way on
+// every host. The first call comes no later than after the time given as first.
+func (c *Scheduler) Add(name string, every, first time.Duration, run func(due time.Time)) *Schedule {
+	s := &Schedule{scheduler: c, every: every, phase: time.Duration(hash(name)%uint64(every/slot)) * slot, run: run}
 	now := time.Now()
 	s.due = s.next(now)
 	if first < every {
 		s.due = now.Add(time.Duration(float64(first) * float64(s.phase) / float64(every)))
 	}
-	s.timer = time.AfterFunc(s.due.Sub(now), s.fire)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.schedules++
+	heap.Push(&c.queue, s)
+	c.summon(now)
 	return s
 }
 
@@ -45,37 +49,43 @@ func (s *Schedule) next(t time.Time) time.Time {
 	return t.Add(s.every - (time.Duration(t.UnixNano())-s.phase)%s.every)
 }
 
-func (s *Schedule) fire() {
-	s.mu.Lock()
-	due := s.due
-	s.mu.Unlock()
-	s.run(due)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if !s.stopped {
-		// Two samples in quick succession would give a poor rate and confirm nothing.
-		now := time.Now()
-		s.due = s.next(now.Add(max(0, s.every/4-now.Sub(due))))
-		s.timer.Reset(s.due.Sub(now))
+// requeue schedules the call after one that ended now. The caller holds Scheduler.mu.
+func (s *Schedule) requeue(now time.Time) {
+	if s.stopped {
+		return
 	}
+	// Two samples in quick succession would give a poor rate and confirm nothing.
+	rest := max(0, s.every/4-now.Sub(s.due))
+	s.due = s.next(now.Add(rest))
+	heap.Push(&s.scheduler.queue, s)
 }
 
 // Advance has the next call come now. It reports false while one is in progress.
 func (s *Schedule) Advance() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if !s.timer.Stop() {
+	c := s.scheduler
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if s.place < 0 {
 		return false
 	}
 	s.due = time.Now()
-	s.timer.Reset(0)
+	heap.Fix(&c.queue, s.place)
+	c.summon(s.due)
 	return true
 }
 
 // Stop cancels future calls. It does not wait for one in progress.
 func (s *Schedule) Stop() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	c := s.scheduler
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if s.stopped {
+		return
+	}
 	s.stopped = true
-	s.timer.Stop()
+	if s.place >= 0 {
+		heap.Remove(&c.queue, s.place)
+	}
+	c.schedules--
+	c.dismissSpareWorker()
 }

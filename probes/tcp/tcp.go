@@ -32,15 +32,25 @@ func (p Probe) Converse(ctx context.Context, talk func(net.Conn) error) error {
 		return futago.Errorf(futago.CodeInvalid, "a TCP probe has no address")
 	}
 	start := time.Now()
+	if talk == nil && p.Address.Addr().Zone() == "" {
+		return p.explain(knock(ctx, p.Address), start)
+	}
 	d := net.Dialer{KeepAlive: -1}
 	c, err := d.DialContext(ctx, "tcp", p.Address.String())
-	if err == nil && talk != nil {
-		defer c.Close()
-		defer context.AfterFunc(ctx, func() { _ = c.SetDeadline(time.Unix(1, 0)) })()
-		return talk(c)
+	if err != nil {
+		return p.explain(err, start)
 	}
+	defer c.Close() // it was accepted, whatever becomes of it now
+	if talk == nil {
+		return nil
+	}
+	defer context.AfterFunc(ctx, func() { _ = c.SetDeadline(time.Unix(1, 0)) })()
+	return talk(c)
+}
+
+// explain turns the result of a connection attempt into the probe's.
+func (p Probe) explain(err error, start time.Time) error {
 	if err == nil {
-		_ = c.Close() // it was accepted, whatever becomes of it now
 		return nil
 	}
 	if errors.Is(err, unix.ECONNREFUSED) {
@@ -49,7 +59,7 @@ func (p Probe) Converse(ctx context.Context, talk func(net.Conn) error) error {
 		}
 		return network.Refused(p.Address)
 	}
-	if e, ok := errors.AsType[*net.OpError](err); ok && e.Timeout() {
+	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() {
 		return network.Silent(p.Address, time.Since(start))
 	}
 	return network.Unreachable(p.Address, err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -97,4 +98,17 @@ func BenchmarkLook(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
+}
+
+// With one local port to choose from, the kernel connects a socket to itself.
+func TestLook_OwnPortIsNoService(t *testing.T) {
+	l := lab.New(t, lab.Config{Hosts: []string{"a"}})
+	err := l.Host("a").Do(func() error {
+		return os.WriteFile("/proc/sys/net/ipv4/ip_local_port_range", []byte("40000 40000"), 0)
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = look(t, l, time.Minute, tcp.Probe{Address: netip.MustParseAddrPort("127.0.0.1:40000")})
+	probetest.Expect(t, err, futago.CodeUnavailable, "refuses connections")
 }

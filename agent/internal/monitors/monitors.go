@@ -43,6 +43,7 @@ type Monitors struct {
 	revision  atomic.Pointer[string]
 	calendars atomic.Pointer[map[string]*calendar.Calendar]
 	relay     relay
+	scheduler monitoring.Scheduler
 	// relayed and plugins count the checks of other nodes that are in flight.
 	relayed, plugins atomic.Int32
 

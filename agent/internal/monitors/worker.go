@@ -39,7 +39,7 @@ func (m *Monitors) start(ctx context.Context, a *monitoring.Assignment, within t
 	} else {
 		w.check = abandonable(m.checker(a))
 	}
-	w.schedule = monitoring.NewSchedule(nameOf(a), max(a.Every.D(), time.Second), within, func(due time.Time) { w.run(ctx, due) })
+	w.schedule = m.scheduler.Add(nameOf(a), max(a.Every.D(), time.Second), within, func(due time.Time) { w.run(ctx, due) })
 	return w
 }
 

@@ -57,6 +57,7 @@ type Engine struct {
 	queries     chan struct{} // one element for each PromQL check in progress
 	slowQueries chan struct{} // one element while one of them is slow
 	items       int           // as of the last sweep
+	scheduler   monitoring.Scheduler
 	inFlight    atomic.Int64
 	pauseLogs   atomic.Bool
 	requests    requests

@@ -102,7 +102,7 @@ func (in *instance) stop() {
 
 func (e *Engine) start(ctx context.Context, in *instance, within time.Duration) {
 	if in.assignment == nil {
-		in.schedule = monitoring.NewSchedule(in.String(), in.policy.Interval(), within, func(due time.Time) { e.guardedCheck(ctx, in, due) })
+		in.schedule = e.scheduler.Add(in.String(), in.policy.Interval(), within, func(due time.Time) { e.guardedCheck(ctx, in, due) })
 	}
 }
 
