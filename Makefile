@@ -89,11 +89,15 @@ test: ## the quick tier, which needs only Go and no root: PKGS="./manager ./stor
 test-lab: deps build ## all other tests, as root: namespaces, real servers, virtual machines, model checks
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago integration/test.sh lab $(PKGS)
 
+.PHONY: test-features
+test-features: deps build ## the part of test-lab that CI runs: at least one test for each feature
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago integration/test.sh features
+
 compat: ## compare the Go API, REST API and command line with each release
 	integration/compat.sh
 
 .PHONY: cross test-sim
-cross: ## go vet for the Windows agent and for arm64
+cross: ## go vet for the Windows agent, and a type check for arm64
 	integration/cross.sh
 
 test-sim: deps ## the simulated tests under the race detector

@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
-# Runs one tier of tests: test.sh quick|lab [PACKAGE...]. Without arguments, both.
-# The quick tier starts every test, and lab tests skip with a marker. The lab tier
-# runs those, and any other that skipped. Only missed deadlines are rerun. See docs/testing.md.
+# Runs one tier of tests: test.sh quick|features|lab [PACKAGE...]. Without arguments, quick and lab.
+# The quick tier starts every test, and lab tests skip with a marker. The lab tier runs those, and
+# any other that skipped; features runs the ones in features.txt. Only missed deadlines are rerun.
+# See docs/testing.md.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 case ${1-} in
 quick) limit=${TEST_LIMIT:-1500} ;;
-lab) limit=${TEST_LIMIT:-3300} ;;
+features | lab) limit=${TEST_LIMIT:-3300} ;;
 '') integration/test.sh quick && exec integration/test.sh lab || exit ;;
-*) echo "usage: $0 quick|lab [PACKAGE...]" >&2 && exit 2 ;;
+*) echo "usage: $0 quick|features|lab [PACKAGE...]" >&2 && exit 2 ;;
 esac
 tier=$1
 shift
@@ -17,7 +18,7 @@ logs=build/test/$tier quick=build/test/quick report=build/test/testreport
 [ "$tier" = quick ] || [ ! -x build/pwsh/bin/pwsh ] || export FUTAGO_TEST_PWSH=${FUTAGO_TEST_PWSH:-$PWD/build/pwsh/bin/pwsh}
 # Slow packages start first, so that none runs alone at the end. Those with few dependencies
 # lead, so that their waiting overlaps the build of the others.
-[ $# -gt 0 ] || set -- ./raftfsm/thirdvote/model ./groups/template ./groups/host ./raftfsm/thirdvote ./httpapi ./...
+[ $# -gt 0 ] || set -- ./raftfsm/thirdvote ./groups/host ./cmd/futago-agent ./raftfsm ./raftfsm/machine ./store ./httpapi ./...
 # The quick tier runs these one at a time: beside other packages, their clusters miss heartbeats and change leaders.
 clusters='/futago/(manager|cmd/futago)$'
 # These use the whole machine, so the lab tier runs them one at a time. A mount namespace
@@ -32,6 +33,15 @@ run() {
 	shift
 	go test -toolexec 'nice env GOGC=400' -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
 		tee -a "$log" | "$report" -follow || touch "$logs/failed"
+}
+
+# keep_files_in_memory moves temporary files to /dev/shm, if that has 4 GiB free and can hold programs.
+# The quick tier tests nothing about disks, and would spend much of its time flushing one.
+keep_files_in_memory() {
+	[ -z "${TMPDIR-}" ] && [ "$(df --output=avail /dev/shm 2>/dev/null | tail -1)" -gt $((4 << 20)) ] 2>/dev/null || return 0
+	memory=$(mktemp -d -p /dev/shm XXX) || return 0
+	trap 'rm -rf "$memory"' EXIT
+	chmod 755 "$memory" && cp /bin/true "$memory" && "$memory/true" 2>/dev/null && export TMPDIR=$memory
 }
 
 run_lab() {
@@ -58,10 +68,11 @@ go build -o "$report" ./integration/cmd/testreport || exit
 export FUTAGO_TEST_TIER=$tier FUTAGO_RIG_LOGS=${FUTAGO_RIG_LOGS:-$PWD/$logs}
 checks=()
 if [ "$tier" = quick ]; then
-	# Most tests wait for timers, so four packages at a time keep two cores busy.
+	keep_files_in_memory
+	# Most tests wait for timers, so six packages at a time keep two cores busy.
 	packages=$(go list -e "$@") || exit
 	mapfile -t shared < <(grep -Ev "$clusters" <<<"$packages")
-	[ ${#shared[@]} -eq 0 ] || FUTAGO_TEST_RERUN=yes run tests -p 4 "${shared[@]}"
+	[ ${#shared[@]} -eq 0 ] || FUTAGO_TEST_RERUN=yes run tests -p 6 "${shared[@]}"
 	while read -r package; do
 		FUTAGO_TEST_RERUN=yes run tests "$package"
 	done < <(grep -E "$clusters" <<<"$packages")
@@ -71,12 +82,13 @@ else
 		integration/test.sh quick "$@" || touch "$logs/failed"
 		SECONDS=0
 	fi
-	cat $quick/tests.json $quick/rerun.json >"$logs/quick.json" && "$report" -lab "$logs/quick.json" >"$logs/plan" || exit
+	checks=(-quick "$logs/quick.json")
+	[ "$tier" = lab ] || checks+=(-only integration/features.txt)
+	cat $quick/tests.json $quick/rerun.json >"$logs/quick.json" && "$report" -lab "${checks[@]}" >"$logs/plan" || exit
 	if ! [ -s "$logs/plan" ]; then
 		echo "these packages have no lab tests"
 		exec test ! -e "$logs/failed"
 	fi
-	checks=(-quick "$logs/quick.json")
 	FUTAGO_TEST_RERUN=yes run_lab
 fi
 while read -r package pattern && [ $SECONDS -lt "$limit" ]; do

@@ -15,15 +15,16 @@ import (
 
 type options struct {
 	follow, again, lab bool
-	quick              string
+	quick, only        string
 }
 
 func main() {
 	var o options
 	flag.BoolVar(&o.follow, "follow", false, "print failures and package times from standard input as they arrive")
 	flag.BoolVar(&o.again, "again", false, "print the package and pattern of each test to rerun")
-	flag.BoolVar(&o.lab, "lab", false, "print the packages and patterns of the tests left to the lab tier")
+	flag.BoolVar(&o.lab, "lab", false, "print the packages and patterns of the tests that the -quick log left to the lab tier")
 	flag.StringVar(&o.quick, "quick", "", "require a result for every test that this `log` left to the lab tier")
+	flag.StringVar(&o.only, "only", "", "keep only the lab tests that this `file` lists")
 	flag.Parse()
 	code, err := run(o, flag.Args(), os.Stdout)
 	if err != nil {
@@ -38,24 +39,30 @@ func run(o options, files []string, out io.Writer) (int, error) {
 		_, err := read(os.Stdin, out)
 		return 0, err
 	}
-	if len(files) == 0 || len(files) > 2 {
+	if (len(files) == 0 && !o.lab) || len(files) > 2 {
 		return 1, errors.New("usage: testreport [flags] LOG [RERUN-LOG]")
 	}
-	var rerunLog string
-	if len(files) == 2 {
-		rerunLog = files[1]
-	}
+	files = append(files, "", "")
 	r, err := load(files[0])
-	rerun, rerunErr := load(rerunLog)
+	rerun, rerunErr := load(files[1])
 	quick, quickErr := load(o.quick)
 	if err := errors.Join(err, rerunErr, quickErr); err != nil {
 		return 1, err
+	}
+	if o.only != "" {
+		list, err := os.ReadFile(o.only)
+		if err != nil {
+			return 1, err
+		}
+		if err := quick.keepListed(string(list)); err != nil {
+			return 1, fmt.Errorf("%s: %w", o.only, err)
+		}
 	}
 	switch {
 	case o.again:
 		r.planReruns(out)
 	case o.lab:
-		r.planLab(out)
+		quick.planLab(out)
 	default:
 		r.expect(quick.deferred, out)
 		r.settle(rerun, out)

@@ -14,12 +14,17 @@ import (
 // sample builds testdata/sample and returns a function that runs some of its tests.
 func sample(t *testing.T) func(pattern string, env ...string) *results {
 	t.Helper()
-	bin := filepath.Join(t.TempDir(), "sample")
+	dir := t.TempDir()
+	bin, test2json := filepath.Join(dir, "sample"), filepath.Join(dir, "test2json")
+	// go tool would compile it, and the standard library, with other flags than the build cache has.
+	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", test2json, "cmd/test2json").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
 	if out, err := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-c", "-o", bin, "./testdata/sample").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	return func(pattern string, env ...string) *results {
-		cmd := exec.CommandContext(t.Context(), "go", "tool", "test2json", "-p", "p", bin, "-test.v=test2json", "-test.run", pattern)
+		cmd := exec.CommandContext(t.Context(), test2json, "-p", "p", bin, "-test.v=test2json", "-test.run", pattern)
 		cmd.Env = slices.Concat(os.Environ(), []string{"FUTAGO_TEST_TIER=", "FUTAGO_TEST_RERUN="}, env)
 		log, runErr := cmd.Output() // some samples fail
 		r, err := read(bytes.NewReader(log), io.Discard)
