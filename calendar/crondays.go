@@ -1,18 +1,19 @@
 package calendar
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // dayTest is a day that depends on its month, such as the last Friday.
 type dayTest func(day time.Time) bool
 
 var (
-	specialMonthDay = regexp.MustCompile(`^(?:l(?:-([12]?\d|30))?(w)?|(0?[1-9]|[12]\d|3[01])w)$`)
-	specialWeekday  = regexp.MustCompile(`^(\d|[a-z]+)(?:l|#([1-5]))$`)
+	specialMonthDay = lazy.MustCompile(`^(?:l(?:-([12]?\d|30))?(w)?|(0?[1-9]|[12]\d|3[01])w)$`)
+	specialWeekday  = lazy.MustCompile(`^(\d|[a-z]+)(?:l|#([1-5]))$`)
 )
 
 // cutSpecial splits a column of days into the parts with L, W or #, and the rest.
@@ -33,7 +34,7 @@ func lastDayOf(t time.Time) int {
 
 // parseMonthDay reads L, L-3, LW and 15W. W is the nearest weekday in the same month.
 func parseMonthDay(text string) dayTest {
-	m := specialMonthDay.FindStringSubmatch(text)
+	m := specialMonthDay().FindStringSubmatch(text)
 	if m == nil {
 		return nil
 	}
@@ -60,7 +61,7 @@ func parseMonthDay(text string) dayTest {
 
 // parseWeekday reads friL and tue#2.
 func parseWeekday(text string) dayTest {
-	m := specialWeekday.FindStringSubmatch(text)
+	m := specialWeekday().FindStringSubmatch(text)
 	if m == nil {
 		return nil
 	}

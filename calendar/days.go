@@ -2,12 +2,12 @@ package calendar
 
 import (
 	"cmp"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // days is a set of days as a rule names it. The days that fit are counted in their
@@ -24,7 +24,7 @@ type days struct {
 }
 
 // grammar is all that can be said of days, in lower case with single spaces.
-var grammar = regexp.MustCompile(`^` +
+var grammar = lazy.MustCompile(`^` +
 	`(?:(?P<shift>\d+) (?P<business>business )?days? (?P<side>after|before) )?` +
 	`(?:(?P<from>(?:\d{4}-)?\d\d-\d\d)(?:\.\.(?P<to>(?:\d{4}-)?\d\d-\d\d))?|` +
 	`(?:(?P<nth>\d+)(?:st|nd|rd|th) )?(?P<last>last )?(?:(?P<kind>day|business day|holiday)s?|(?P<weekdays>[a-z,-]+))(?: of (?P<months>[a-z,-]+))?)` +
@@ -35,12 +35,12 @@ const farthest = 31
 
 // parseDays reads a text like "2nd tue" or "25th day or previous business day".
 func parseDays(text string) (*days, error) {
-	m := grammar.FindStringSubmatch(strings.Join(strings.Fields(strings.ToLower(text)), " "))
+	m := grammar().FindStringSubmatch(strings.Join(strings.Fields(strings.ToLower(text)), " "))
 	if m == nil {
 		return nil, futago.Errorf(futago.CodeInvalid, "%q is not a valid day expression", text).
 			WithAction(`write them like "mon-fri", "2nd tue", "last business day of mar", "2027-05-03" or "25th day or previous business day"`)
 	}
-	part := func(name string) string { return m[grammar.SubexpIndex(name)] }
+	part := func(name string) string { return m[grammar().SubexpIndex(name)] }
 	s := &days{months: ^uint64(0), business: part("business") != ""}
 	for _, n := range []struct {
 		into *int

@@ -6,13 +6,13 @@ import (
 	"io"
 	"net/http"
 	"net/netip"
-	"regexp"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/run/fleet"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // AgentBackend is what the API needs of the manager for agents and for those who look
@@ -88,7 +88,7 @@ func (a *API) agentOperations(api huma.API) {
 }
 
 // facility is the form of a [futago.FacilityID].
-var facility = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$`)
+var facility = lazy.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$`)
 
 func (a *API) createAgentToken(ctx context.Context, in *struct{ Body NewAgentToken }) (*body[JoinToken], error) {
 	valid, err := tokenLife(in.Body.Valid, fleet.MaxTokenLife)

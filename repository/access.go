@@ -2,20 +2,20 @@ package repository
 
 import (
 	"crypto/x509"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 const maxCA = 16 << 10
 
 var (
-	certificateFingerprint = regexp.MustCompile(`^([[:xdigit:]]{2}:?){32}$`)
-	hostKeyFingerprints    = regexp.MustCompile(`^(SHA256:[A-Za-z0-9+/]{43}( |$)){0,8}$`)
+	certificateFingerprint = lazy.MustCompile(`^([[:xdigit:]]{2}:?){32}$`)
+	hostKeyFingerprints    = lazy.MustCompile(`^(SHA256:[A-Za-z0-9+/]{43}( |$)){0,8}$`)
 )
 
 // checkRemote validates the settings for runs without an agent.

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"net/netip"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // Registrar makes nodes of the hosts of agents that serve none, by rules. Any number of
@@ -80,13 +80,13 @@ func (r *Registrar) add(rule *futago.RegistrationRule, host string, p *futago.Ag
 }
 
 // number is where the number stands in the pattern of an id.
-var number = regexp.MustCompile(`\{n+\}`)
+var number = lazy.MustCompile(`\{n+\}`)
 
 // id makes the id of a new node.
 func (r *Registrar) id(rule *futago.RegistrationRule, host string) (futago.FacilityID, error) {
 	short, _, _ := strings.Cut(host, ".")
 	pattern := strings.ReplaceAll(cmp.Or(rule.ID, "{host}"), "{host}", short)
-	place := number.FindString(pattern)
+	place := number().FindString(pattern)
 	for i := max(r.next[pattern], 1); ; i++ {
 		id := futago.FacilityID(strings.Replace(pattern, place, fmt.Sprintf("%0*d", len(place)-len("{}"), i), 1))
 		if place == "" {
@@ -119,8 +119,8 @@ func (x *Index) checkRule(r *futago.RegistrationRule) error {
 	if _, err := path.Match(r.HostName, ""); err != nil {
 		return invalid("host_name %q is not a valid pattern", r.HostName).WithAction(`write it like "web*" or "db[0-9]"`)
 	}
-	example := number.ReplaceAllString(strings.ReplaceAll(cmp.Or(r.ID, "{host}"), "{host}", "h"), "1")
-	if err := checkID(futago.FacilityID(example)); err != nil || len(number.FindAllString(r.ID, -1)) > 1 {
+	example := number().ReplaceAllString(strings.ReplaceAll(cmp.Or(r.ID, "{host}"), "{host}", "h"), "1")
+	if err := checkID(futago.FacilityID(example)); err != nil || len(number().FindAllString(r.ID, -1)) > 1 {
 		return invalid("id %q does not produce valid IDs", r.ID).WithAction(`write it like "{host}" or "web-{nnn}"`)
 	}
 	if r.Platform != "" {

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 const quoteIt = "put the value in quotes"
@@ -37,10 +37,10 @@ func parse(text string) (docs []*yaml.Node, _ error) {
 	return docs, s.check(docs)
 }
 
-var unknownAnchor = regexp.MustCompile(`^unknown anchor '(.*)'`)
+var unknownAnchor = lazy.MustCompile(`^unknown anchor '(.*)'`)
 
 func syntaxError(text, message string) error {
-	if m := unknownAnchor.FindStringSubmatch(message); m != nil {
+	if m := unknownAnchor().FindStringSubmatch(message); m != nil {
 		before, _, _ := strings.Cut(text, "*"+m[1])
 		message = fmt.Sprintf("line %d: %s", 1+strings.Count(before, "\n"), message)
 	} else if !strings.HasPrefix(message, "line ") && !strings.Contains(message, "control characters") {
@@ -75,10 +75,10 @@ func marksOf(text string) map[[2]int]string {
 }
 
 var (
-	windowsPath = regexp.MustCompile(`^"[A-Za-z]:\\[A-Za-z0-9_]{2}`)
-	standardTag = regexp.MustCompile(`^!!(str|int|float|bool|null|map|seq|merge|timestamp)\s`)
-	hashedWord  = regexp.MustCompile(`^ #[^\s#]`)
-	hashedDigit = regexp.MustCompile(`^ #\d`)
+	windowsPath = lazy.MustCompile(`^"[A-Za-z]:\\[A-Za-z0-9_]{2}`)
+	standardTag = lazy.MustCompile(`^!!(str|int|float|bool|null|map|seq|merge|timestamp)\s`)
+	hashedWord  = lazy.MustCompile(`^ #[^\s#]`)
+	hashedDigit = lazy.MustCompile(`^ #\d`)
 )
 
 func (s source) findAliases(nodes []*yaml.Node) {

@@ -4,15 +4,16 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"sync"
 	"time"
 
 	"golang.org/x/term"
+
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // slowCommands can be silent for long. Backups, restores, runs and drills report their own progress.
-var slowCommands = regexp.MustCompile(`^futago (apply|export|verify|replay|purge|key rotate|diag|join|switch|maintenance|repository|mib|monitor test|rule test|channel test|group (start|stop|move))( |$)`)
+var slowCommands = lazy.MustCompile(`^futago (apply|export|verify|replay|purge|key rotate|diag|join|switch|maintenance|repository|mib|monitor test|rule test|channel test|group (start|stop|move))( |$)`)
 
 const eraseLine = "\r\x1b[K"
 

@@ -40,7 +40,7 @@ type env struct {
 // run executes one command line and returns the exit code.
 func run(ctx context.Context, args []string, out, errw io.Writer) int {
 	var c cli
-	l := program.Line{Args: args, Out: out, Err: errw, Grammar: &c, Overview: overview, Vars: vars()}
+	l := program.Line{Args: args, Out: out, Err: errw, Grammar: &c, Overview: overview, Vars: vars(), ReadGrammar: []string{"help", "completion"}}
 	return program.Run(ctx, l, func(k *kong.Context) error {
 		c.settle()
 		e := &env{ctx: ctx, out: out, err: errw, global: &c.globals}

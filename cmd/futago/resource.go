@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"strings"
 	"text/tabwriter"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -138,14 +138,14 @@ func (c *kindSetCmd[T]) Run(e *env) error {
 }
 
 var (
-	fieldError = regexp.MustCompile(`^\w+ "([^"]+)": ((?:[\w.\[\]]+: ?)*)`)
-	pathStep   = regexp.MustCompile(`\w+`)
+	fieldError = lazy.MustCompile(`^\w+ "([^"]+)": ((?:[\w.\[\]]+: ?)*)`)
+	pathStep   = lazy.MustCompile(`\w+`)
 )
 
 // withLine adds the line of the field that a manager has refused.
 func withLine(err error, file []byte) error {
-	if m := fieldError.FindStringSubmatch(fmt.Sprint(err)); m != nil && futago.CodeOf(err) == futago.CodeInvalid {
-		if line := yamljson.Line(private.Key{}, file, m[1], pathStep.FindAllString(m[2], -1)); line > 0 {
+	if m := fieldError().FindStringSubmatch(fmt.Sprint(err)); m != nil && futago.CodeOf(err) == futago.CodeInvalid {
+		if line := yamljson.Line(private.Key{}, file, m[1], pathStep().FindAllString(m[2], -1)); line > 0 {
 			return fmt.Errorf("line %d: %w", line, err)
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // hostNetwork are the host's settings that futago setup can change.
@@ -30,8 +30,8 @@ type hostNetwork struct {
 }
 
 var (
-	hostNamePattern = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9.-]{0,62}[A-Za-z0-9])?$`)
-	serverPattern   = regexp.MustCompile(`^[A-Za-z0-9.:-]{1,253}$`)
+	hostNamePattern = lazy.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9.-]{0,62}[A-Za-z0-9])?$`)
+	serverPattern   = lazy.MustCompile(`^[A-Za-z0-9.:-]{1,253}$`)
 )
 
 func (h *hostNetwork) validate() error {

@@ -7,11 +7,11 @@ import (
 	"embed"
 	"net/netip"
 	"path"
-	"regexp"
 	"strings"
 	"text/template"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 //go:embed *.yaml
@@ -65,7 +65,7 @@ func (v Values) Settled() Values {
 }
 
 // plain are texts that mean themselves in YAML, a shell, smb.conf and exports alike.
-var plain = regexp.MustCompile(`^[A-Za-z0-9/][A-Za-z0-9._/=-]*$`)
+var plain = lazy.MustCompile(`^[A-Za-z0-9/][A-Za-z0-9._/=-]*$`)
 
 // Write returns a definition of the kind. It fails with CodeInvalid when a value would
 // have to be quoted.

@@ -1,22 +1,22 @@
 package syslog
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // maxHeaderWords is how many words of a message may belong to a header that the parser does not know.
 const maxHeaderWords = 6
 
 var (
-	counterWord = regexp.MustCompile(`^\d{1,9}$`)
+	counterWord = lazy.MustCompile(`^\d{1,9}$`)
 	// timeWord is a Cisco uptime, Unix time in milliseconds, or a date and time in one word.
-	timeWord = regexp.MustCompile(`^(\d+y\d+w|\d+w\d+d|\d+d\d+h|\d\d:\d\d:\d\d|1\d{12}|\d{4}[:/-]\d\d[:/-]\d\d[-_]\d\d:\d\d:\d\d)$`)
-	zoneWord = regexp.MustCompile(`^[a-z]{3,5}$`)
+	timeWord = lazy.MustCompile(`^(\d+y\d+w|\d+w\d+d|\d+d\d+h|\d\d:\d\d:\d\d|1\d{12}|\d{4}[:/-]\d\d[:/-]\d\d[-_]\d\d:\d\d:\d\d)$`)
+	zoneWord = lazy.MustCompile(`^[a-z]{3,5}$`)
 	// slotPrefix is what F5 puts before a host name.
-	slotPrefix = regexp.MustCompile(`^(slot\d+|local)/`)
+	slotPrefix = lazy.MustCompile(`^(slot\d+|local)/`)
 )
 
 // refineHeader corrects the host and program of a parsed message. Like addVendorFields, it
@@ -31,7 +31,7 @@ func refineHeader(t *futago.Trap) {
 	if strings.HasPrefix(t.Host, "[") && isAddress(t.Host) {
 		t.Host = t.Host[1 : len(t.Host)-1]
 	} else if strings.Contains(t.Host, "/") {
-		t.Host = slotPrefix.ReplaceAllString(t.Host, "")
+		t.Host = slotPrefix().ReplaceAllString(t.Host, "")
 	}
 	if first, rest, spaced := strings.Cut(f.App, " "); spaced && (strings.EqualFold(first, t.Host) || isAddress(first)) {
 		f.App = rest // a relay repeated the host

@@ -2,15 +2,16 @@ package syslog
 
 import (
 	"bytes"
-	"regexp"
 	"time"
+
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // flushAfter is how long a message may wait for an end that its sender may never send.
 const flushAfter = 3 * time.Second
 
 // messageStart is a PRI and the start of a header.
-var messageStart = regexp.MustCompile(`<\d{1,3}>(?:1 [\d-]|[A-Z][a-z]{2} [ \d]?\d |\d{4}-\d\d-|date=|\d+: )`)
+var messageStart = lazy.MustCompile(`<\d{1,3}>(?:1 [\d-]|[A-Z][a-z]{2} [ \d]?\d |\d{4}-\d\d-|date=|\d+: )`)
 
 // falseCount reports whether b starts with a line that only looks like a counted frame.
 func (f *framer) falseCount(b []byte, size, head int, end ending) bool {
@@ -26,7 +27,7 @@ func (f *framer) falseCount(b []byte, size, head int, end ending) bool {
 
 func startsAnotherLine(b []byte) bool {
 	_, next, _ := bytes.Cut(b, []byte("\n"))
-	at := messageStart.FindIndex(next[:min(len(next), 32)])
+	at := messageStart().FindIndex(next[:min(len(next), 32)])
 	return at != nil && at[0] == 0
 }
 
@@ -36,7 +37,7 @@ func (f *framer) unterminated(b []byte, end ending) int {
 	if f.lines || f.counting || !f.overdue && end == more && len(b) <= f.max {
 		return 0
 	}
-	if at := messageStart.FindIndex(b[1:]); at != nil {
+	if at := messageStart().FindIndex(b[1:]); at != nil {
 		return 1 + at[0]
 	}
 	if f.silent {

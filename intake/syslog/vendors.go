@@ -2,29 +2,29 @@ package syslog
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // vendorFormats find fields outside the syslog header. hint is a literal part of the pattern.
 var vendorFormats = []struct {
 	hint    string
-	pattern *regexp.Regexp
+	pattern lazy.Regexp
 }{
 	// Cisco wireless controllers
-	{": *", regexp.MustCompile(`^(?:(?P<host>[\w.-]+): )?\*[^:]+: (?P<time>\w{3} +\d+ [\d:.]+): (?P<app>[%#][\w-]+):`)},
+	{": *", lazy.MustCompile(`^(?:(?P<host>[\w.-]+): )?\*[^:]+: (?P<time>\w{3} +\d+ [\d:.]+): (?P<app>[%#][\w-]+):`)},
 	// Snare
-	{"\t", regexp.MustCompile(`^(?P<host>[\w.-]+)\t(?P<app>MSWinEventLog|LinuxKAudit)\t`)},
+	{"\t", lazy.MustCompile(`^(?P<host>[\w.-]+)\t(?P<app>MSWinEventLog|LinuxKAudit)\t`)},
 	// NetApp ONTAP
-	{"]:", regexp.MustCompile(`^\[(?P<host>[\w.-]+): ?(?:[\w-]+: ?)?(?P<app>\w+\.[\w.]+):\w+\]:`)},
+	{"]:", lazy.MustCompile(`^\[(?P<host>[\w.-]+): ?(?:[\w-]+: ?)?(?P<app>\w+\.[\w.]+):\w+\]:`)},
 	// Palo Alto PAN-OS
-	{"1,20", regexp.MustCompile(`^1,\d{4}/\d\d/\d\d [\d:]{8},\w*,(?P<app>[A-Z-]+),`)},
+	{"1,20", lazy.MustCompile(`^1,\d{4}/\d\d/\d\d [\d:]{8},\w*,(?P<app>[A-Z-]+),`)},
 	// SonicWall
-	{" sn=", regexp.MustCompile(`^ *id=(?P<app>\S+) sn=\w+ time="(?P<time>[^"]+)" fw=(?P<host>[\w.:-]+)`)},
+	{" sn=", lazy.MustCompile(`^ *id=(?P<app>\S+) sn=\w+ time="(?P<time>[^"]+)" fw=(?P<host>[\w.:-]+)`)},
 	// CEF
-	{"dvchost=", regexp.MustCompile(`^(?P<app>CEF):.*[| ]dvchost=(?P<host>[\w.-]+)`)},
+	{"dvchost=", lazy.MustCompile(`^(?P<app>CEF):.*[| ]dvchost=(?P<host>[\w.-]+)`)},
 }
 
 type vendorFields struct{ host, app, time string }
@@ -43,8 +43,8 @@ func findVendor(text string) vendorFields {
 		if !strings.Contains(text, f.hint) {
 			continue
 		}
-		if m := f.pattern.FindStringSubmatchIndex(text); m != nil {
-			get := func(group string) string { return string(f.pattern.ExpandString(nil, group, text, m)) }
+		if m := f.pattern().FindStringSubmatchIndex(text); m != nil {
+			get := func(group string) string { return string(f.pattern().ExpandString(nil, group, text, m)) }
 			return vendorFields{get("$host"), get("$app"), get("$time")}
 		}
 	}

@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // Certificate serves the console and API under further DNS names.
@@ -40,7 +40,7 @@ var Certificates = &resource.Declaration[Certificate]{
 	},
 }
 
-var dnsName = regexp.MustCompile(`^[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63})*$`)
+var dnsName = lazy.MustCompile(`^[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63})*$`)
 
 func (c *Certificate) validate() error {
 	if own := c.Chain != "" || c.Key != ""; own == (len(c.DNSNames) > 0) {

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/futago/futago/internal/metric/exposition"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 const (
@@ -23,7 +23,7 @@ const (
 type Numbers map[string]string
 
 // pathStep is .name, [index], ["name"] or ['name'].
-var pathStep = regexp.MustCompile(`^(?:\.([^.\[\]*()]+)|\[(-?[0-9]{1,9})\]|\["([^"]*)"\]|\['([^']*)'\])`)
+var pathStep = lazy.MustCompile(`^(?:\.([^.\[\]*()]+)|\[(-?[0-9]{1,9})\]|\["([^"]*)"\]|\['([^']*)'\])`)
 
 // parsePath returns the member names and indexes of a path, and whether it ends in length().
 func parsePath(path string) (steps []string, length bool, _ error) {
@@ -36,7 +36,7 @@ func parsePath(path string) (steps []string, length bool, _ error) {
 		}
 	}
 	for rest, length = strings.CutSuffix(rest, lengthStep); rest != ""; {
-		m := pathStep.FindStringSubmatch(rest)
+		m := pathStep().FindStringSubmatch(rest)
 		if m == nil || len(path) > maxName {
 			return nil, false, fmt.Errorf(`%.60q is not a path such as queue.size, items[0].age, ["a.b"] or items.length()`, path)
 		}

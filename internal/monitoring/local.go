@@ -2,12 +2,12 @@ package monitoring
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // Disk measures file systems.
@@ -85,7 +85,7 @@ func (c *Command) MinVersion() clusterversion.Version {
 	return clusterversion.V1
 }
 
-var absolutePath = regexp.MustCompile(`^(/|\\\\|[A-Za-z]:[/\\]|\{\{)`)
+var absolutePath = lazy.MustCompile(`^(/|\\\\|[A-Za-z]:[/\\]|\{\{)`)
 
 func validatePath(field, path string) error {
 	return require(absolutePath.MatchString(path), field+": must be an absolute path")

@@ -1,17 +1,18 @@
 package monitoring
 
 import (
-	"regexp"
 	"strings"
+
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 var (
-	memoryMount = regexp.MustCompile(`^((/var)?/(run|lock)|/dev|/sys|/proc)(/|$)|^/var/lib/(docker|containers)/.*/shm$`)
+	memoryMount = lazy.MustCompile(`^((/var)?/(run|lock)|/dev|/sys|/proc)(/|$)|^/var/lib/(docker|containers)/.*/shm$`)
 	// transientMount matches what sessions, removable media, packages, snapshots and containers mount and unmount.
-	transientMount = regexp.MustCompile(`^/(run/media|media|cdrom|Volumes|mnt/(cdrom|dvd|usb)\d*)(/|$)|^(/var)?/(tmp|snap)/|` +
+	transientMount = lazy.MustCompile(`^/(run/media|media|cdrom|Volumes|mnt/(cdrom|dvd|usb)\d*)(/|$)|^(/var)?/(tmp|snap)/|` +
 		`^/var/lib/(snapd|docker|containerd|containers|kubelet|rancher|k0s|lxc|lxd|incus|machines|schroot)/|` +
 		`/(kubelet/(pods|plugins)|overlay2?|containers/storage|\.zfs/snapshot|packages/mnt)/`)
-	driveLetter = regexp.MustCompile(`^[A-Za-z]:`)
+	driveLetter = lazy.MustCompile(`^[A-Za-z]:`)
 )
 
 // InMemory reports whether a mount point is by convention that of a memory file system. SNMP gives tmpfs no type of its own.
@@ -27,7 +28,7 @@ func mountOf(key string) string {
 	if strings.HasPrefix(key, "/") {
 		return key
 	}
-	return driveLetter.FindString(key)
+	return driveLetter().FindString(key)
 }
 
 // fixedDisk reports whether an item is a file system that should stay mounted.

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/url"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -18,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // Endpoint is the server that the leader checks.
@@ -220,8 +220,8 @@ var (
 		"": "value", "cpu": "used_percent", "storage": "used_percent free_bytes", "interfaces": "up used_percent " + trafficMetrics, "processes": "count",
 		"memory": "used_percent", "sensors": SensorMetrics, "system": "uptime_seconds",
 	}
-	numericOID = regexp.MustCompile(`^(\.?[0-2](\.([0-9]{1,10}|\{\{[^{}]+\}\}))+)?$`)
-	namedOID   = regexp.MustCompile(`^([A-Za-z][\w-]*::)?[A-Za-z][\w-]*(\.([0-9]{1,10}|\{\{[^{}]+\}\}))*$`)
+	numericOID = lazy.MustCompile(`^(\.?[0-2](\.([0-9]{1,10}|\{\{[^{}]+\}\}))+)?$`)
+	namedOID   = lazy.MustCompile(`^([A-Za-z][\w-]*::)?[A-Za-z][\w-]*(\.([0-9]{1,10}|\{\{[^{}]+\}\}))*$`)
 )
 
 // Named reports whether an OID starts with a name from a MIB.

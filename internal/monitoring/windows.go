@@ -2,10 +2,11 @@ package monitoring
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // WindowsService checks that a service is running.
@@ -63,7 +64,7 @@ type EventLog struct {
 var (
 	eventLevels = []string{"critical", "error", "warning", "information"} // Windows numbers them from 1
 	// A counted repetition of \pL would compile to megabytes in every agent.
-	logName = regexp.MustCompile(`^[\pL\d][\pL\d ./_()-]*$`)
+	logName = lazy.MustCompile(`^[\pL\d][\pL\d ./_()-]*$`)
 )
 
 // Selects applies Level and IDs. Level 0, which audit records have, counts as information.

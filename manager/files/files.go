@@ -14,7 +14,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -22,6 +21,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // List is the name of the only part that is not called by its SHA-256.
@@ -109,8 +109,8 @@ func (s *Store) count(run string) error {
 
 // Names of runs and parts become names of files, and may come from other hosts.
 var (
-	runName  = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._@~:-]{0,254}$`)
-	partName = regexp.MustCompile(`^([0-9a-f]{64}|` + List + `)$`)
+	runName  = lazy.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._@~:-]{0,254}$`)
+	partName = lazy.MustCompile(`^([0-9a-f]{64}|` + List + `)$`)
 )
 
 func (s *Store) path(run, part string) (string, error) {

@@ -3,10 +3,10 @@ package hostchecks
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // parseValues reads lines of name,value.
@@ -43,18 +43,18 @@ func parseBareNumber(out output) (monitoring.Result, error) {
 const maxUnit = 16 // bytes
 
 // perfDatum matches 'label'=value[unit];warning;critical;min;max.
-var perfDatum = regexp.MustCompile(`(?:'((?:[^']|'')+)'|([^\s'=][^=\n]*))=([-+]?[0-9.,]+(?:[eE][-+]?[0-9]+)?)?([^\s;]*)(\S*)`)
+var perfDatum = lazy.MustCompile(`(?:'((?:[^']|'')+)'|([^\s'=][^=\n]*))=([-+]?[0-9.,]+(?:[eE][-+]?[0-9]+)?)?([^\s;]*)(\S*)`)
 
 // numberTail matches what follows the first digits of 1m30s, 0xFF, 1:30 or 1'000, which is no unit.
-var numberTail = regexp.MustCompile(`^(?:[dhm][0-9.]+[hms]|[xX][0-9a-fA-F]+$|[:'’_\p{Zs}][0-9])`)
+var numberTail = lazy.MustCompile(`^(?:[dhm][0-9.]+[hms]|[xX][0-9a-fA-F]+$|[:'’_\p{Zs}][0-9])`)
 
 var (
 	// strayText matches what follows a value and belongs to no label, and any thresholds after that.
-	strayText = regexp.MustCompile(`^([ \t][^=\n]*?)??(?:(;[^\s=]*)(?:\s|$)|\s'(?:[^']|'')+'=|\n|$)`)
+	strayText = lazy.MustCompile(`^([ \t][^=\n]*?)??(?:(;[^\s=]*)(?:\s|$)|\s'(?:[^']|'')+'=|\n|$)`)
 	// detachedUnit matches stray text that leaves a number whole: a standard unit, or punctuation.
-	detachedUnit = regexp.MustCompile(`^\s*(?i:[mun]?s|(?:[kmgt]i?)?b|c)?[^\pL\pN]*$`)
+	detachedUnit = lazy.MustCompile(`^\s*(?i:[mun]?s|(?:[kmgt]i?)?b|c)?[^\pL\pN]*$`)
 	// splitNumber matches 1 000 and 1m 30s, whose second part could also begin an unquoted label.
-	splitNumber = regexp.MustCompile(`^[-+]?(?:[0-9]{1,3}[ \t]+[0-9]{3}(?:[.,][0-9]+)?[\pL%]*|[0-9]+[dhm][ \t]+[0-9.]+[hms])\s`)
+	splitNumber = lazy.MustCompile(`^[-+]?(?:[0-9]{1,3}[ \t]+[0-9]{3}(?:[.,][0-9]+)?[\pL%]*|[0-9]+[dhm][ \t]+[0-9.]+[hms])\s`)
 )
 
 type datum struct {
@@ -65,13 +65,13 @@ type datum struct {
 
 // perfData splits performance data. If that was cut off, its last words may be part of a label.
 func perfData(text string, cut bool) (list []datum) {
-	for at := perfDatum.FindStringSubmatchIndex(text); at != nil; at = perfDatum.FindStringSubmatchIndex(text) {
+	for at := perfDatum().FindStringSubmatchIndex(text); at != nil; at = perfDatum().FindStringSubmatchIndex(text) {
 		group := func(n int) string { return text[max(0, at[2*n]):max(0, at[2*n+1])] }
 		d := datum{strings.ReplaceAll(group(1), "''", "'") + group(2), group(3), group(4), numberTail.MatchString(group(4))}
 		rest := text[at[1]:]
 		if d.number != "" && group(5) == "" { // no semicolon ends the value
 			d.partial = d.partial || splitNumber.MatchString(text[at[6]:])
-			if stray := strayText.FindStringSubmatch(rest); stray != nil && (!cut || stray[0] != rest) {
+			if stray := strayText().FindStringSubmatch(rest); stray != nil && (!cut || stray[0] != rest) {
 				d.partial = d.partial || strings.ContainsAny(stray[1], "0123456789") || d.unit == "" && !detachedUnit.MatchString(stray[1])
 				rest = rest[len(stray[1])+len(stray[2]):]
 			}

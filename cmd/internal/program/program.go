@@ -83,6 +83,8 @@ type Line struct {
 	Vars        kong.Vars // in the help
 	// Overview replaces the top-level help unless it is nil.
 	Overview func(root *kong.Node) string
+	// ReadGrammar lists the commands that look at other commands, such as help.
+	ReadGrammar []string
 }
 
 // Main runs a program until it ends or a signal does; a second one ends the process at
@@ -98,7 +100,7 @@ func Main(run func(ctx context.Context, args []string, out, errw io.Writer) int)
 // Run reads a command line, has the command run, and returns the exit code.
 func Run(ctx context.Context, l Line, command func(*kong.Context) error) int {
 	printed := -1
-	p, err := kong.New(l.Grammar, kong.Name("futago"), kong.Description(l.Description), l.Vars,
+	p, err := kong.New(l.Grammar, kong.Name("futago"), kong.Description(l.Description), l.Vars, l.onlyNamedCommand(),
 		kong.Writers(l.Out, l.Err), kong.Exit(func(n int) { printed = n }),
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(decodeDuration)),
 		kong.Help(l.help), kong.ConfigureHelp(kong.HelpOptions{Compact: true, FlagsLast: true}))

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/wneessen/go-mail"
 
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // Mail sends by SMTP.
@@ -54,7 +54,7 @@ func (m *Mail) validate() error {
 	return err
 }
 
-var heloName = regexp.MustCompile(`^([A-Za-z0-9.-]{1,253}|\[[\w.:]{1,60}\])$`)
+var heloName = lazy.MustCompile(`^([A-Za-z0-9.-]{1,253}|\[[\w.:]{1,60}\])$`)
 
 func domainOf(msg *mail.Msg) string {
 	from := msg.GetFrom()[0].Address

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"text/template"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 const (
@@ -122,7 +122,7 @@ func templateFuncs() template.FuncMap {
 }
 
 // wideVerb finds a width or precision from an argument, or one of four digits.
-var wideVerb = regexp.MustCompile(`%[^a-zA-Z%]*([1-9]\d{3}|\*)`)
+var wideVerb = lazy.MustCompile(`%[^a-zA-Z%]*([1-9]\d{3}|\*)`)
 
 // pads reports whether a format may pad each field of a struct or list widely.
 func pads(format string, args []any) bool {

@@ -7,11 +7,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // Webhook posts JSON: the message itself, a preset, or a body of the user's.
@@ -78,7 +78,7 @@ func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
 	return post(ctx, w.Endpoint, l, doc)
 }
 
-var jsonString = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+var jsonString = lazy.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
 // renderJSON renders each string of a document and encodes the result, so that no event
 // text can change the document's structure.
@@ -90,7 +90,7 @@ func (l *letter) renderJSON(doc string) (out json.RawMessage, _ error) {
 		return nil, at(int(syntax.Offset), syntax)
 	}
 	done := 0
-	for _, span := range jsonString.FindAllStringIndex(doc, -1) {
+	for _, span := range jsonString().FindAllStringIndex(doc, -1) {
 		var text string
 		_ = json.Unmarshal([]byte(doc[span[0]:span[1]]), &text) // the document is valid
 		text, err := l.render("string", text)

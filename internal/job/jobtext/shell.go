@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,12 +13,13 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // A variable is parsed as its piece's number between two private-use characters.
 const mark = "\uE000"
 
-var placeholder = regexp.MustCompile(`(\\*)(\$?)` + mark + `(\d+)` + mark)
+var placeholder = lazy.MustCompile(`(\\*)(\$?)` + mark + `(\d+)` + mark)
 
 // maxBrackets bounds the parser's recursion.
 const maxBrackets = 10_000
@@ -95,7 +95,7 @@ func placesIn(file *syntax.File) map[int]place {
 			text = n.Text
 		}
 		path = append(path, n)
-		for _, m := range placeholder.FindAllStringSubmatch(text, -1) {
+		for _, m := range placeholder().FindAllStringSubmatch(text, -1) {
 			i, _ := strconv.Atoi(m[3])
 			escaped, dollar := len(m[1])%2 == 1, m[2] != ""
 			places[i] = place{slices.Clone(path), escaped && !dollar, dollar && !escaped}

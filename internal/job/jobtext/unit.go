@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -68,10 +68,10 @@ func Commands(u *futago.JobUnit) (commands map[string]string, err error) {
 }
 
 var (
-	filtered   = regexp.MustCompile(`\{\{\s*(\w[\w.@-]*)\s*\|([^{}]*?)\s*\}\}`)
-	dateFilter = regexp.MustCompile(`^\s*date([-+]\d{1,4})?:((?:%[YymdHMSj]|[\w./:-]|[年月日])+)$`)
-	builtIn    = regexp.MustCompile(`^(session|trigger|job|end|node)\.`)
-	conversion = regexp.MustCompile(`%.`)
+	filtered   = lazy.MustCompile(`\{\{\s*(\w[\w.@-]*)\s*\|([^{}]*?)\s*\}\}`)
+	dateFilter = lazy.MustCompile(`^\s*date([-+]\d{1,4})?:((?:%[YymdHMSj]|[\w./:-]|[年月日])+)$`)
+	builtIn    = lazy.MustCompile(`^(session|trigger|job|end|node)\.`)
+	conversion = lazy.MustCompile(`%.`)
 	layouts    = map[string]string{"%Y": "2006", "%y": "06", "%m": "01", "%d": "02", "%H": "15", "%M": "04", "%S": "05", "%j": "002"}
 )
 
@@ -80,7 +80,7 @@ var (
 func Check(u *futago.JobUnit) (dates bool, err error) {
 	plain := *u
 	plain.Job, err = mapTexts(u.Job, func(text string, _ bool) (string, error) {
-		for _, m := range filtered.FindAllStringSubmatch(text, -1) {
+		for _, m := range filtered().FindAllStringSubmatch(text, -1) {
 			name, v, date := m[1], variable(u, m[1]), dateFilter.MatchString(m[2])
 			switch {
 			case m[2] == "raw" || !date && v.Name == "" && !builtIn.MatchString(name): // the latter is another program's template
@@ -112,8 +112,8 @@ func FormatDates(s *futago.JobSession) error {
 		values["trigger."+name] = value
 	}
 	s.Unit.Job, err = mapTexts(s.Unit.Job, func(text string, _ bool) (string, error) {
-		for _, m := range filtered.FindAllStringSubmatch(text, -1) {
-			f := dateFilter.FindStringSubmatch(m[2])
+		for _, m := range filtered().FindAllStringSubmatch(text, -1) {
+			f := dateFilter().FindStringSubmatch(m[2])
 			if f == nil {
 				continue
 			}
@@ -123,7 +123,7 @@ func FormatDates(s *futago.JobSession) error {
 			}
 			days, _ := strconv.Atoi(f[1])
 			t = t.In(home).AddDate(0, 0, days)
-			text = strings.Replace(text, m[0], conversion.ReplaceAllStringFunc(f[2], func(c string) string { return t.Format(layouts[c]) }), 1)
+			text = strings.Replace(text, m[0], conversion().ReplaceAllStringFunc(f[2], func(c string) string { return t.Format(layouts[c]) }), 1)
 		}
 		return text, nil
 	})

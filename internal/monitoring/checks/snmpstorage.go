@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/probes/snmp"
 )
 
@@ -24,10 +24,10 @@ var (
 		hrStorageTypes + "3", hrStorageTypes + "5", hrStorageTypes + "6", hrStorageTypes + "7", hrStorageTypes + "8", hrStorageTypes + "10",
 		hrFSTypes + "12", hrFSTypes + "13", hrFSTypes + "14",
 	}
-	memoryPart = regexp.MustCompile(`(?i)^((cached|shared|virtual|available|shared real|shared virtual) memory|memory buffers|swap space)$`)
-	mountPoint = regexp.MustCompile(`^(/|[A-Za-z]:\\)`)
+	memoryPart = lazy.MustCompile(`(?i)^((cached|shared|virtual|available|shared real|shared virtual) memory|memory buffers|swap space)$`)
+	mountPoint = lazy.MustCompile(`^(/|[A-Za-z]:\\)`)
 	// alwaysFull matches pseudo file systems and mounted images.
-	alwaysFull = regexp.MustCompile(`^(devfs|procfs|linprocfs|fdescfs)\b|(^|mounted on: )(` +
+	alwaysFull = lazy.MustCompile(`^(devfs|procfs|linprocfs|fdescfs)\b|(^|mounted on: )(` +
 		`(/\S*)?/(dev|proc)|/dev/fd|/sys|/rom|/junos|(/var/lib/snapd)?/snap/.+|(/\S*)?/packages/mnt/.+|/(media|mnt)/(cdrom|dvd)\d*)$`)
 )
 

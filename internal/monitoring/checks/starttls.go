@@ -8,8 +8,9 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"regexp"
 	"strings"
+
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // maxDialogue is how much a server may send before TLS.
@@ -18,7 +19,7 @@ const maxDialogue = 64 << 10
 // dialogue is how a line protocol starts TLS. The first turn is the server's greeting.
 type dialogue struct {
 	// last matches the line that ends a reply.
-	last  *regexp.Regexp
+	last  lazy.Regexp
 	turns []turn
 	quit  string
 }
@@ -27,15 +28,15 @@ type dialogue struct {
 type turn struct{ send, want string }
 
 var (
-	numbered  = regexp.MustCompile(`^\d{3}[ \r\n]`)
+	numbered  = lazy.MustCompile(`^\d{3}[ \r\n]`)
 	dialogues = map[string]dialogue{
 		"smtp":  {numbered, []turn{{"", "220"}, {"EHLO {{self}}", "250"}, {"STARTTLS", "220"}}, "QUIT\r\n"},
 		"lmtp":  {numbered, []turn{{"", "220"}, {"LHLO {{self}}", "250"}, {"STARTTLS", "220"}}, "QUIT\r\n"},
 		"ftp":   {numbered, []turn{{"", "220"}, {"AUTH TLS", "234"}}, "QUIT\r\n"},
 		"nntp":  {numbered, []turn{{"", "20"}, {"STARTTLS", "382"}}, "QUIT\r\n"},
-		"pop3":  {regexp.MustCompile(`^`), []turn{{"", "+OK"}, {"STLS", "+OK"}}, "QUIT\r\n"},
-		"imap":  {regexp.MustCompile(`(?i)^(a |\* (BYE|PREAUTH))`), []turn{{"", "* OK"}, {"a STARTTLS", "A OK"}}, "b LOGOUT\r\n"},
-		"sieve": {regexp.MustCompile(`(?i)^(OK|NO|BYE)`), []turn{{"", "OK"}, {"STARTTLS", "OK"}}, "LOGOUT\r\n"},
+		"pop3":  {lazy.MustCompile(`^`), []turn{{"", "+OK"}, {"STLS", "+OK"}}, "QUIT\r\n"},
+		"imap":  {lazy.MustCompile(`(?i)^(a |\* (BYE|PREAUTH))`), []turn{{"", "* OK"}, {"a STARTTLS", "A OK"}}, "b LOGOUT\r\n"},
+		"sieve": {lazy.MustCompile(`(?i)^(OK|NO|BYE)`), []turn{{"", "OK"}, {"STARTTLS", "OK"}}, "LOGOUT\r\n"},
 	}
 )
 

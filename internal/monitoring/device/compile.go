@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"go/token"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 const (
@@ -19,9 +19,9 @@ const (
 )
 
 var (
-	arcs        = regexp.MustCompile(`^\d{1,10}(\.\d{1,10})*$`)
-	namedOID    = regexp.MustCompile(`^([A-Za-z][\w-]*::)?[A-Za-z][\w-]*(\.\d{1,10})*$`)
-	placeholder = regexp.MustCompile(`\{([^{}]*)\}`)
+	arcs        = lazy.MustCompile(`^\d{1,10}(\.\d{1,10})*$`)
+	namedOID    = lazy.MustCompile(`^([A-Za-z][\w-]*::)?[A-Za-z][\w-]*(\.\d{1,10})*$`)
+	placeholder = lazy.MustCompile(`\{([^{}]*)\}`)
 )
 
 // program is a valid profile with its expressions compiled. It is immutable.
@@ -210,7 +210,7 @@ func (b *builder) key(out *source) (err error) {
 		return invalidf("key: is longer than %d bytes", maxExpression)
 	}
 	out.fillers = map[string]expression{}
-	for _, m := range placeholder.FindAllStringSubmatch(out.key, -1) {
+	for _, m := range placeholder().FindAllStringSubmatch(out.key, -1) {
 		if out.fillers[m[0]], err = b.parse("key", m[1]); err != nil {
 			return err
 		}

@@ -6,12 +6,12 @@ import (
 	"go/parser"
 	"go/token"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 const maxExpression = 500 // bytes
@@ -24,11 +24,11 @@ type value struct {
 }
 
 // leadingNumber lets texts such as "41 C" and "12%" count as numbers, but not versions or addresses.
-var leadingNumber = regexp.MustCompile(`^([-+]?\d+(?:\.\d+)?)(?:[^.\d]|$)`)
+var leadingNumber = lazy.MustCompile(`^([-+]?\d+(?:\.\d+)?)(?:[^.\d]|$)`)
 
 func textValue(text string) value {
 	v := value{text: strings.TrimSpace(text)}
-	if m := leadingNumber.FindStringSubmatch(v.text); m != nil {
+	if m := leadingNumber().FindStringSubmatch(v.text); m != nil {
 		v.number, _ = strconv.ParseFloat(m[1], 64) // too many digits give infinity
 		v.numeric = !math.IsInf(v.number, 0)
 	}

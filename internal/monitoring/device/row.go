@@ -32,7 +32,7 @@ func (r row) get(name string) value {
 // name fills in the source's key. The index stands in for a name that the device left empty.
 func (s *source) name(r row) string {
 	named := false
-	key := placeholder.ReplaceAllStringFunc(s.key, func(p string) string {
+	key := placeholder().ReplaceAllStringFunc(s.key, func(p string) string {
 		text := s.fillers[p](r).text
 		named = named || text != ""
 		return text

@@ -5,7 +5,6 @@ package templates
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // Limits of one template.
@@ -122,7 +122,7 @@ func (m Member) validate(earlier []Member) (err error) {
 	return cmp.Or(err, m.Validate())
 }
 
-var parameterName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
+var parameterName = lazy.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
 
 func (t *Template) validateParameter(p Parameter, earlier []Parameter) error {
 	switch {

@@ -3,10 +3,11 @@ package wincmd
 import (
 	"bytes"
 	"html"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf16"
+
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 const maxElement = 256 << 10
@@ -22,7 +23,7 @@ type clixml struct {
 var (
 	clixmlHeaders = []string{"#< CLIXML\r\n", "#< CLIXML\n"}
 	clixmlMarks   = append([]string{"<Objs ", "</Objs>", "<Obj ", "</Obj>", `<S S="`}, clixmlHeaders...)
-	clixmlEscapes = regexp.MustCompile(`(_x[0-9A-Fa-f]{4}_)+`)
+	clixmlEscapes = lazy.MustCompile(`(_x[0-9A-Fa-f]{4}_)+`)
 )
 
 func (c *clixml) next(p []byte, last bool) (out []byte) {
@@ -84,7 +85,7 @@ func (c *clixml) markup(b []byte) (text string, n int, partial bool) {
 
 func clixmlMessage(element string) string {
 	stream, text, _ := strings.Cut(element, `">`)
-	text = clixmlEscapes.ReplaceAllStringFunc(html.UnescapeString(text), func(run string) string {
+	text = clixmlEscapes().ReplaceAllStringFunc(html.UnescapeString(text), func(run string) string {
 		var units []uint16
 		for ; run != ""; run = run[len("_x0000_"):] {
 			unit, _ := strconv.ParseUint(run[2:6], 16, 16) // the pattern has checked it

@@ -81,7 +81,7 @@ func Script(interpreter, script string, codePage int) (suffix, content string) {
 // Interpreter completes a PowerShell command that is to be followed by a script's path.
 // Without -File, PowerShell splits the path at spaces and loses the exit code.
 func Interpreter(command string) string {
-	m := powerShell.FindStringSubmatch(command + " ")
+	m := powerShell().FindStringSubmatch(command + " ")
 	if m == nil || !onlyOptions.MatchString(m[2]) || fileOption.MatchString(m[2]) || commandOption.MatchString(m[2]) {
 		return command
 	}

@@ -3,8 +3,9 @@ package wincmd
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
+
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // Reference stands for an environment variable in a stored command, until [Bind] replaces it.
@@ -15,17 +16,17 @@ func Reference(name string) string { return "{{" + name + "|windows}}" }
 const options = `(?i)^(\s+[-/]\w+(\s+\w+)?)*?`
 
 var (
-	reference  = regexp.MustCompile(`\{\{(FUTAGO_VAR_\w+)\|windows\}\}`)
-	references = regexp.MustCompile(`(?:\\*` + reference.String() + `)+`)
+	reference  = lazy.MustCompile(`\{\{(FUTAGO_VAR_\w+)\|windows\}\}`)
+	references = lazy.MustCompile(`(?:\\*` + reference().String() + `)+`)
 
-	powerShell    = regexp.MustCompile(`(?is)(?:^|[\s"\\/(@])(powershell|pwsh)(?:\.exe)?"?(\s.*)`)
-	onlyOptions   = regexp.MustCompile(options + `\s*$`)
-	fileOption    = regexp.MustCompile(options + `\s+[-/]f(ile?|i)?\s`)
-	commandOption = regexp.MustCompile(options + `\s+[-/]c(om\w*|o)?\s`)
-	executable    = regexp.MustCompile(`(?i)^\s*("[^"]*\.exe"|[^\s"]*\.exe|powershell|pwsh)\s`)
+	powerShell    = lazy.MustCompile(`(?is)(?:^|[\s"\\/(@])(powershell|pwsh)(?:\.exe)?"?(\s.*)`)
+	onlyOptions   = lazy.MustCompile(options + `\s*$`)
+	fileOption    = lazy.MustCompile(options + `\s+[-/]f(ile?|i)?\s`)
+	commandOption = lazy.MustCompile(options + `\s+[-/]c(om\w*|o)?\s`)
+	executable    = lazy.MustCompile(`(?i)^\s*("[^"]*\.exe"|[^\s"]*\.exe|powershell|pwsh)\s`)
 	// parsedTwice matches lines that make cmd.exe expand its own expansion.
-	parsedTwice = regexp.MustCompile(`(?i)(^|[^|])\|([^|]|$)|(^|[\s&|(@\\"])(call|for|start|cmd(\.exe)?)[\s"/]`)
-	quotes      = regexp.MustCompile(`\\*"+`)
+	parsedTwice = lazy.MustCompile(`(?i)(^|[^|])\|([^|]|$)|(^|[\s&|(@\\"])(call|for|start|cmd(\.exe)?)[\s"/]`)
+	quotes      = lazy.MustCompile(`\\*"+`)
 )
 
 // Bind replaces the references in a line for cmd.exe so that their values stay text.
@@ -34,12 +35,12 @@ func Bind(line string, env map[string]string) (string, error) {
 	if len(env) == 0 || !reference.MatchString(line) {
 		return line, nil
 	}
-	b := binder{rest: line, env: env, twice: parsedTwice.MatchString(reference.ReplaceAllString(line, "x"))}
-	for at := references.FindStringIndex(b.rest); at != nil && len(b.done) <= 4*maxLine; at = references.FindStringIndex(b.rest) {
+	b := binder{rest: line, env: env, twice: parsedTwice.MatchString(reference().ReplaceAllString(line, "x"))}
+	for at := references().FindStringIndex(b.rest); at != nil && len(b.done) <= 4*maxLine; at = references().FindStringIndex(b.rest) {
 		run := b.rest[at[0]:at[1]]
 		b.done, b.rest = b.done+b.rest[:at[0]], b.rest[at[1]:]
 		if err := b.insert(run); err != nil {
-			name := strings.TrimPrefix(reference.FindStringSubmatch(run)[1], "FUTAGO_VAR_")
+			name := strings.TrimPrefix(reference().FindStringSubmatch(run)[1], "FUTAGO_VAR_")
 			return "", fmt.Errorf("variable %s cannot be inserted safely: %w; pass it to a PowerShell script with env", name, err)
 		}
 	}
@@ -74,7 +75,7 @@ func position(line string) (command string, quoted, escaped bool) {
 // insert takes adjacent references with the backslashes before them, which would otherwise
 // escape a quote.
 func (b *binder) insert(run string) error {
-	value := reference.ReplaceAllStringFunc(run, func(r string) string { return b.env[reference.FindStringSubmatch(r)[1]] })
+	value := reference().ReplaceAllStringFunc(run, func(r string) string { return b.env[reference().FindStringSubmatch(r)[1]] })
 	command, quoted, escaped := position(b.done)
 	switch code, isCode := powerShellCode(command); {
 	case escaped:
@@ -91,11 +92,11 @@ func (b *binder) insert(run string) error {
 	return nil
 }
 
-var redirection = regexp.MustCompile(`[<>]\s*[^\s"<>]*("[^"]*)?$`)
+var redirection = lazy.MustCompile(`[<>]\s*[^\s"<>]*("[^"]*)?$`)
 
 // redirected reports whether a command ends in the file name of one of cmd.exe's redirections.
 func redirected(command string) bool {
-	at := redirection.FindStringIndex(command)
+	at := redirection().FindStringIndex(command)
 	if at == nil {
 		return false
 	}
@@ -127,7 +128,7 @@ func (b *binder) insertArgument(value string, quoted, exe bool) {
 			b.rest = `"` + b.rest
 		}
 	}
-	value = quotes.ReplaceAllStringFunc(value, func(run string) string {
+	value = quotes().ReplaceAllStringFunc(value, func(run string) string {
 		slashes, n := strings.TrimRight(run, `"`), strings.Count(run, `"`)
 		if exe { // all argument parsers agree on this form, but a batch file's would lose count
 			return slashes + slashes + `"` + strings.Repeat(`\^"`, n) + `"`
@@ -144,11 +145,11 @@ func (b *binder) insertArgument(value string, quoted, exe bool) {
 
 // powerShellCode returns the end of a command if PowerShell will parse it as code.
 func powerShellCode(command string) (code string, ok bool) {
-	m := powerShell.FindStringSubmatch(command)
+	m := powerShell().FindStringSubmatch(command)
 	if m == nil {
 		return "", false
 	}
-	file, inline := fileOption.FindString(m[2]), commandOption.FindString(m[2])
+	file, inline := fileOption().FindString(m[2]), commandOption().FindString(m[2])
 	if file != "" {
 		return m[2], inline != "" && len(inline) <= len(file)
 	}
@@ -159,15 +160,15 @@ func powerShellCode(command string) (code string, ok bool) {
 
 var (
 	// openString captures an unfinished single-quoted string. Only \" reaches PowerShell as a quote.
-	openString = regexp.MustCompile("(?s)`.|" + `\\".*?(?:\\"|$)|((?:'[^']*')*'[^']*$)|(?:'[^']*')+`)
-	stringRest = regexp.MustCompile(`^(?:[^']|'')*'`)
+	openString = lazy.MustCompile("(?s)`.|" + `\\".*?(?:\\"|$)|((?:'[^']*')*'[^']*$)|(?:'[^']*')+`)
+	stringRest = lazy.MustCompile(`^(?:[^']|'')*'`)
 )
 
 // insertCode lets PowerShell read the value from the environment, so no parser sees it.
 func (b *binder) insertCode(code, name string) error {
 	variable, open := "${env:"+name+"}", ""
 	expandable := "" // an unfinished double-quoted string
-	for _, m := range openString.FindAllStringSubmatch(code, -1) {
+	for _, m := range openString().FindAllStringSubmatch(code, -1) {
 		open, expandable = m[1], ""
 		if strings.HasPrefix(m[0], `\"`) && !strings.HasSuffix(m[0][2:], `\"`) {
 			expandable = m[0]
@@ -182,7 +183,7 @@ func (b *binder) insertCode(code, name string) error {
 		return errors.New("PowerShell would print it instead of running it, so write & before it or use -File")
 	}
 	if open != "" {
-		end := stringRest.FindString(b.rest)
+		end := stringRest().FindString(b.rest)
 		b.done = strings.TrimSuffix(b.done, open) + "(" + open + "'+" + variable + "+'"
 		b.rest = end + ")" + b.rest[len(end):]
 		return nil
@@ -210,7 +211,7 @@ func beginsWord(code string) bool {
 
 func beginsStatement(code string) bool {
 	code = strings.ReplaceAll(code, `"`, "")
-	option := commandOption.FindString(code)
+	option := commandOption().FindString(code)
 	rest := strings.TrimSpace(code[len(option):])
 	if words := strings.Fields(strings.ToLower(rest)); option == "" && len(words) > 0 && onlyOptions.MatchString(code) {
 		last := len(words) - 1 // in -NoProfile echo, the last word is no option's value

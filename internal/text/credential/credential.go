@@ -4,13 +4,12 @@ package credential
 
 import (
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // MinLength is the shortest value that is masked in output, unless a job declares it secret.
@@ -27,34 +26,34 @@ type Span struct {
 const sealedPattern = `\{\{` + futago.SealedPrefix + `[A-Za-z0-9+/]+\}\}`
 
 var (
-	sealed     = regexp.MustCompile(sealedPattern)
-	userinfo   = regexp.MustCompile(`(\w+)://((?:` + sealedPattern + `|[^/?#\s])+)@`)
-	queryPair  = regexp.MustCompile(`[?&#]([^=&?#\s]+)=([^&#\s]+)`)
-	formPair   = regexp.MustCompile(`(?:^|&)([\w.%\[\]$:+-]+)=([^&\s]+)`)
-	jsonPair   = regexp.MustCompile(`"([\w.\[\]$:@ -]+)"\s*:\s*"((?:[^"\\]|\\.)+)"`)
-	optionPair = regexp.MustCompile(`(?:^|,)(\w+)=([^,]+)`)
+	sealed     = lazy.MustCompile(sealedPattern)
+	userinfo   = lazy.MustCompile(`(\w+)://((?:` + sealedPattern + `|[^/?#\s])+)@`)
+	queryPair  = lazy.MustCompile(`[?&#]([^=&?#\s]+)=([^&#\s]+)`)
+	formPair   = lazy.MustCompile(`(?:^|&)([\w.%\[\]$:+-]+)=([^&\s]+)`)
+	jsonPair   = lazy.MustCompile(`"([\w.\[\]$:@ -]+)"\s*:\s*"((?:[^"\\]|\\.)+)"`)
+	optionPair = lazy.MustCompile(`(?:^|,)(\w+)=([^,]+)`)
 	// settingPair is for connection strings, such as those of PostgreSQL, ODBC and Azure, and for Java options.
-	settingPair = regexp.MustCompile(`(?i)(?:^|[;,\s])((?:[\w.-]*[._-])?(?:password|secret|token)|pwd|clientsecret|(?:account|(?:shared)?access|api)_?key|sharedaccesssignature)=('[^']+'|[^;\s]+)`)
-	cookiePair  = regexp.MustCompile(`(?:^|;)\s*([^=;\s]+)=([^;]+)`)
+	settingPair = lazy.MustCompile(`(?i)(?:^|[;,\s])((?:[\w.-]*[._-])?(?:password|secret|token)|pwd|clientsecret|(?:account|(?:shared)?access|api)_?key|sharedaccesssignature)=('[^']+'|[^;\s]+)`)
+	cookiePair  = lazy.MustCompile(`(?:^|;)\s*([^=;\s]+)=([^;]+)`)
 	// xmlPair is an element with only text, as in a SOAP request.
-	xmlPair   = regexp.MustCompile(`<([\w:.-]+)(?:\s[^<>]*)?>([^<]+)</`)
-	cdataPair = regexp.MustCompile(`(?s)<([\w:.-]+)(?:\s[^<>]*)?>\s*<!\[CDATA\[(.+?)\]\]>`)
+	xmlPair   = lazy.MustCompile(`<([\w:.-]+)(?:\s[^<>]*)?>([^<]+)</`)
+	cdataPair = lazy.MustCompile(`(?s)<([\w:.-]+)(?:\s[^<>]*)?>\s*<!\[CDATA\[(.+?)\]\]>`)
 	// attributePair is an attribute of an XML element.
-	attributePair = regexp.MustCompile(`\s([\w:.-]+)=["']([^"']+)["']`)
+	attributePair = lazy.MustCompile(`\s([\w:.-]+)=["']([^"']+)["']`)
 	// nestedPair is JSON inside a JSON string, and listPair a JSON list.
-	nestedPair = regexp.MustCompile(`\\"([\w.-]+)\\"\s*:\s*\\"((?:[^"\\]|\\\\\\.|\\[^"\\])+)\\"`)
-	listPair   = regexp.MustCompile(`"([\w.-]+?)s?"\s*:\s*\[((?:\s*"(?:[^"\\]|\\.)*"\s*,?)+)\]`)
-	numberPair = regexp.MustCompile(`"([\w.-]+)"\s*:\s*(\d{4,}|` + sealedPattern + `)`)
-	listEntry  = regexp.MustCompile(`()"((?:[^"\\]|\\.)+)"`)
+	nestedPair = lazy.MustCompile(`\\"([\w.-]+)\\"\s*:\s*\\"((?:[^"\\]|\\\\\\.|\\[^"\\])+)\\"`)
+	listPair   = lazy.MustCompile(`"([\w.-]+?)s?"\s*:\s*\[((?:\s*"(?:[^"\\]|\\.)*"\s*,?)+)\]`)
+	numberPair = lazy.MustCompile(`"([\w.-]+)"\s*:\s*(\d{4,}|` + sealedPattern + `)`)
+	listEntry  = lazy.MustCompile(`()"((?:[^"\\]|\\.)+)"`)
 	// partPair is a field of a multipart form.
-	partPair = regexp.MustCompile(`(?i)form-data; *name="([^"]+)"\r?\n(?:[^\r\n]+\r?\n)*\r?\n([^\r\n]+)`)
+	partPair = lazy.MustCompile(`(?i)form-data; *name="([^"]+)"\r?\n(?:[^\r\n]+\r?\n)*\r?\n([^\r\n]+)`)
 	// mysqlLogin and oracleLogin are the forms user:password@tcp(host) and user/password@database.
-	mysqlLogin  = regexp.MustCompile(`^([\w.-]+):(.+)@(?:tcp|unix)\(`)
-	oracleLogin = regexp.MustCompile(`(?:^|^jdbc:oracle:\w+:)([\w$#]+)/(` + sealedPattern + `|[^\s@/]+)@\S`)
-	loginName   = regexp.MustCompile(`(?i)conn|dsn|login|userid|ora|db|database|jdbc`)
+	mysqlLogin  = lazy.MustCompile(`^([\w.-]+):(.+)@(?:tcp|unix)\(`)
+	oracleLogin = lazy.MustCompile(`(?:^|^jdbc:oracle:\w+:)([\w$#]+)/(` + sealedPattern + `|[^\s@/]+)@\S`)
+	loginName   = lazy.MustCompile(`(?i)conn|dsn|login|userid|ora|db|database|jdbc`)
 )
 
-var urlLogin = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`://([\w.%+-]*):([^@\s]+)@`) })
+var urlLogin = lazy.MustCompile(`://([\w.%+-]*):([^@\s]+)@`)
 
 // IsURL reports whether a JSON field holds URLs that Futago requests. It only prints console_url.
 func IsURL(field string) bool {
@@ -114,7 +113,7 @@ func inConnection(name, text string) []Span {
 
 // unescapedPasswords finds the password of each URL in text, even if it contains / ? or #, as generated ones do.
 func unescapedPasswords(text string) (list []Span) {
-	for _, s := range pairs(urlLogin(), text, anyName) {
+	for _, s := range pairs(urlLogin, text, anyName) {
 		value := text[s.Start:s.End]
 		if rest := strings.TrimLeft(value, "0123456789"); rest != value && strings.IndexAny(rest, "/?#,;") == 0 {
 			continue // a port, as in http://host:4873/@scope
@@ -127,10 +126,10 @@ func unescapedPasswords(text string) (list []Span) {
 // inBodyText does not rely on a content type. A form's field can hold JSON or XML.
 func inBodyText(text string) []Span {
 	var list []Span
-	for _, re := range []*regexp.Regexp{jsonPair, numberPair, nestedPair, xmlPair, cdataPair, attributePair, partPair} {
+	for _, re := range []lazy.Regexp{jsonPair, numberPair, nestedPair, xmlPair, cdataPair, attributePair, partPair} {
 		list = append(list, pairs(re, text, inBody)...)
 	}
-	for _, m := range listPair.FindAllStringSubmatchIndex(text, -1) {
+	for _, m := range listPair().FindAllStringSubmatchIndex(text, -1) {
 		name := text[m[2]:m[3]]
 		for _, s := range pairs(listEntry, text[m[4]:m[5]], func(string) bool { return inBody(name) }) {
 			list = append(list, Span{name, m[4] + s.Start, m[4] + s.End})
@@ -159,8 +158,8 @@ func anyName(string) bool { return true }
 
 func literal(text string) bool { return !strings.Contains(text, "{{") || IsSealed(text) }
 
-func pairs(re *regexp.Regexp, text string, selects func(name string) bool) (list []Span) {
-	for _, m := range re.FindAllStringSubmatchIndex(text, -1) {
+func pairs(re lazy.Regexp, text string, selects func(name string) bool) (list []Span) {
+	for _, m := range re().FindAllStringSubmatchIndex(text, -1) {
 		if name := text[m[2]:m[3]]; selects(name) && literal(text[m[4]:m[5]]) {
 			list = append(list, Span{name, m[4], m[5]})
 		}
@@ -169,7 +168,7 @@ func pairs(re *regexp.Regexp, text string, selects func(name string) bool) (list
 }
 
 func inURL(text string) []Span {
-	list, m := pairs(queryPair, text, inRequest), userinfo.FindStringSubmatchIndex(text)
+	list, m := pairs(queryPair, text, inRequest), userinfo().FindStringSubmatchIndex(text)
 	// SQL Server's URL has no login, and an @ in it belongs to a setting.
 	if m == nil || len(list) > 0 && list[0].Start < m[1] || strings.HasPrefix(text, "jdbc:sqlserver:") {
 		return list
@@ -203,11 +202,11 @@ func Embed(s futago.Secret) string { return "{{" + s.Reveal() + "}}" }
 
 // IsSealed reports whether text is one result of [Embed].
 func IsSealed(text string) bool {
-	return strings.HasPrefix(text, "{{"+futago.SealedPrefix) && sealed.FindString(text) == text
+	return strings.HasPrefix(text, "{{"+futago.SealedPrefix) && sealed().FindString(text) == text
 }
 
 // MaskSealed masks the embedded secrets of a text.
-func MaskSealed(text string) string { return sealed.ReplaceAllLiteralString(text, futago.Masked) }
+func MaskSealed(text string) string { return sealed().ReplaceAllLiteralString(text, futago.Masked) }
 
 // Parts returns what a program may print of a secret on its own: the token of "Bearer TOKEN",
 // the values of cookies, and the credentials in a URL or connection string.

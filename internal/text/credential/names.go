@@ -2,21 +2,22 @@ package credential
 
 import (
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 var (
 	// wordBreak is where names such as user[password], X-Api-Key and clientSecret divide.
-	wordBreak = regexp.MustCompile(`[^a-z0-9]+`)
-	camelCase = regexp.MustCompile(`([a-z0-9])([A-Z])`)
+	wordBreak = lazy.MustCompile(`[^a-z0-9]+`)
+	camelCase = lazy.MustCompile(`([a-z0-9])([A-Z])`)
 
 	// credentialName matches the end of a name's first words, joined without separators.
-	credentialName = regexp.MustCompile(`(password|passwd|passphrase|secret|token|authorization|cookie|` +
+	credentialName = lazy.MustCompile(`(password|passwd|passphrase|secret|token|authorization|cookie|` +
 		`(api|access|secret|private|auth|app|application|routing|subscription|license|integration|service|encryption|signing|master|account|storage)key)\d?$`)
 	// shortEnd matches names such as DB_PWD, SSHPASS and REDISCLI_AUTH, with _ between their words.
-	shortEnd = regexp.MustCompile(`(_(pass|pwd|pw|auth|credentials?)|(ssh|pg|db|sql|ftp|smtp|mail|ldap|admin|root|user|key|store)(pass|pwd))\d?$`)
+	shortEnd = lazy.MustCompile(`(_(pass|pwd|pw|auth|credentials?)|(ssh|pg|db|sql|ftp|smtp|mail|ldap|admin|root|user|key|store)(pass|pwd))\d?$`)
 
 	// commonWords name a credential in a request, but not in an environment, which has PWD.
 	commonWords = strings.Fields("pass pwd pw auth sig signature session sessionid jwt credential credentials")
@@ -29,8 +30,8 @@ func words(name string) []string {
 	if plain, err := url.QueryUnescape(name); err == nil {
 		name = plain
 	}
-	lower := strings.ToLower(camelCase.ReplaceAllString(name, "${1}_$2"))
-	return strings.Fields(wordBreak.ReplaceAllString(lower, " "))
+	lower := strings.ToLower(camelCase().ReplaceAllString(name, "${1}_$2"))
+	return strings.Fields(wordBreak().ReplaceAllString(lower, " "))
 }
 
 // Named reports whether a name, such as X-Api-Key or DB_PASSWORD_PROD, is that of a credential.

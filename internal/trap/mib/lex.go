@@ -1,10 +1,10 @@
 package mib
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // token is a word, a number, "::=" or one other character. Every string is the token `"`.
@@ -71,7 +71,7 @@ func commentLength(s string, afterCode bool) int {
 	return len(line)
 }
 
-var afterString = regexp.MustCompile(`^\s*(--|::=|\}|(SYNTAX|STATUS|DESCRIPTION|REFERENCE|REVISION|ORGANIZATION|CONTACT-INFO|(MAX-)?ACCESS|INDEX|AUGMENTS|DEFVAL|MODULE|GROUP|OBJECT|SUPPORTS|VARIATION|VARIABLES|ENTERPRISE|END)\s)`)
+var afterString = lazy.MustCompile(`^\s*(--|::=|\}|(SYNTAX|STATUS|DESCRIPTION|REFERENCE|REVISION|ORGANIZATION|CONTACT-INFO|(MAX-)?ACCESS|INDEX|AUGMENTS|DEFVAL|MODULE|GROUP|OBJECT|SUPPORTS|VARIATION|VARIABLES|ENTERPRISE|END)\s)`)
 
 // stringLength returns 0 for a string that is not closed. A quote that no clause follows
 // is taken as part of the text, if a better one comes before the next assignment.

@@ -6,13 +6,13 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // Module is a compiled MIB module. It does not depend on the modules that it imported.
@@ -46,7 +46,7 @@ func (m *Module) Traps() (n int) {
 // indexBytes is the memory of one object in a Table.
 const indexBytes = 320
 
-var numericOID = regexp.MustCompile(`^\d+(\.\d+){0,127}$`)
+var numericOID = lazy.MustCompile(`^\d+(\.\d+){0,127}$`)
 
 // Modules declares compiled modules.
 var Modules = &resource.Declaration[Module]{

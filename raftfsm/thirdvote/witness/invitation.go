@@ -8,10 +8,10 @@ import (
 	"encoding/json"
 	"log/slog"
 	"net/url"
-	"regexp"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // invitationPrefix names the format, so that a later one can be told apart.
@@ -26,7 +26,7 @@ const maxInvitation = 8 << 10
 
 // clusterName is what a cluster may be called: it stands in a path and in a
 // file name.
-var clusterName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,62}$`)
+var clusterName = lazy.MustCompile(`^[a-z0-9][a-z0-9-]{0,62}$`)
 
 // ValidCluster reports whether name can be the name of a cluster: 1 to 63
 // lower-case letters, digits and hyphens, not beginning with a hyphen.

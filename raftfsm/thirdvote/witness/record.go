@@ -5,12 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
+
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // nonceForm keeps a nonce fit for a header.
-var nonceForm = regexp.MustCompile(`^[A-Za-z0-9_-]{1,128}$`)
+var nonceForm = lazy.MustCompile(`^[A-Za-z0-9_-]{1,128}$`)
 
 // record is one state of a cluster's register.
 type record struct {

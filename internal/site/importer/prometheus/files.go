@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -17,6 +16,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -170,7 +170,7 @@ func readText(path string) (string, error) {
 }
 
 // echoed finds where the YAML library repeats a file's text, which may be a password.
-var echoed = regexp.MustCompile("(?s) `.*?`| '.*?'| into (\\[\\]|map\\[string\\])?\\*?(prometheus|relabel)\\.\\w+")
+var echoed = lazy.MustCompile("(?s) `.*?`| '.*?'| into (\\[\\]|map\\[string\\])?\\*?(prometheus|relabel)\\.\\w+")
 
 // readDocuments reads YAML, or JSON, which Prometheus also accepts everywhere.
 func readDocuments[T any](path string) (list []T, _ error) {
@@ -187,7 +187,7 @@ func readDocuments[T any](path string) (list []T, _ error) {
 		case errors.Is(err, io.EOF):
 			return list, nil
 		case err != nil:
-			reason := strings.NewReplacer("yaml: unmarshal errors:\n  ", "", "yaml: ", "", "\n  ", "; ", "cannot unmarshal !!", "unexpected ").Replace(echoed.ReplaceAllString(err.Error(), ""))
+			reason := strings.NewReplacer("yaml: unmarshal errors:\n  ", "", "yaml: ", "", "\n  ", "; ", "cannot unmarshal !!", "unexpected ").Replace(echoed().ReplaceAllString(err.Error(), ""))
 			return nil, futago.Errorf(futago.CodeInvalid, "%s: %.400s", path, reason).WithAction("check the file with promtool")
 		case v != nil:
 			list = append(list, *v)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/promalert"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // rulesNode is where rules run. It has the alerts of series that belong to no node.
@@ -160,11 +160,11 @@ func (c *converter) query(where, expr string, recorded []string) (query string, 
 }
 
 var (
-	constant      = regexp.MustCompile(`^[(\s]*(vector)?[(\s]*[0-9.]+[)\s]*$`)
-	action        = regexp.MustCompile(`(?s)\{\{.*?\}\}`)
-	externalLabel = regexp.MustCompile(`(\$e|\$?\.E)xternalLabels\.\w+`)
-	external      = regexp.MustCompile(`[$.][eE]xternal(Labels|URL)`)
-	nodeLabel     = regexp.MustCompile(`[lL]abels(\.| +")node\b`)
+	constant      = lazy.MustCompile(`^[(\s]*(vector)?[(\s]*[0-9.]+[)\s]*$`)
+	action        = lazy.MustCompile(`(?s)\{\{.*?\}\}`)
+	externalLabel = lazy.MustCompile(`(\$e|\$?\.E)xternalLabels\.\w+`)
+	external      = lazy.MustCompile(`[$.][eE]xternal(Labels|URL)`)
+	nodeLabel     = lazy.MustCompile(`[lL]abels(\.| +")node\b`)
 )
 
 // withExternalLabels writes the values of the configuration's external labels into a template.
@@ -173,8 +173,8 @@ func (c *converter) withExternalLabels(text string) string {
 	if node := c.global.Other["external_labels"]; node.Decode(&labels) != nil {
 		return text
 	}
-	return action.ReplaceAllStringFunc(text, func(code string) string {
-		return externalLabel.ReplaceAllStringFunc(code, func(field string) string {
+	return action().ReplaceAllStringFunc(text, func(code string) string {
+		return externalLabel().ReplaceAllStringFunc(code, func(field string) string {
 			// Prometheus may fill in a value with $ from its environment.
 			if value, ok := labels[field[strings.LastIndexByte(field, '.')+1:]]; ok && !strings.Contains(value, "$") {
 				return strconv.Quote(value)

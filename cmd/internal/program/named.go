@@ -1,0 +1,58 @@
+package program
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+)
+
+// onlyNamedCommand leaves the top-level commands that the first argument does not name out of the
+// parser, because building them all takes longer than most commands run. If it names none, all stay.
+func (l Line) onlyNamedCommand() kong.Option {
+	if len(l.Args) == 0 || slices.Contains(l.ReadGrammar, l.Args[0]) {
+		return kong.IgnoreFields()
+	}
+	root := reflect.TypeOf(l.Grammar).Elem()
+	var others []string
+	found := false
+	for _, field := range commandFields(root) {
+		if isNamed(field, l.Args[0]) {
+			found = true
+		} else {
+			others = append(others, field.Name)
+		}
+	}
+	if !found {
+		return kong.IgnoreFields()
+	}
+	return kong.IgnoreFields(`^` + root.Name() + `\.(` + strings.Join(others, "|") + `)$`)
+}
+
+// commandFields returns the commands of a struct and of the structs that it embeds.
+func commandFields(t reflect.Type) []reflect.StructField {
+	var commands []reflect.StructField
+	for field := range t.Fields() {
+		if _, ok := field.Tag.Lookup("cmd"); ok {
+			commands = append(commands, field)
+		} else if field.Anonymous {
+			commands = append(commands, commandFields(field.Type)...)
+		}
+	}
+	return commands
+}
+
+// isNamed reports whether word selects a command. A plural also selects its singular, which
+// has the subcommands that a usage error suggests.
+func isNamed(command reflect.StructField, word string) bool {
+	if slices.Contains(strings.Split(command.Tag.Get("aliases"), ","), word) {
+		return true
+	}
+	name := command.Tag.Get("name")
+	if name == "" {
+		name = strings.ToLower(command.Name)
+		word = strings.ReplaceAll(word, "-", "")
+	}
+	return word == name || word == name+"s"
+}
