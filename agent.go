@@ -225,6 +225,10 @@ type RunResult struct {
 	// Captured has the values that the job's patterns found in all of standard output.
 	// It is nil if the agent did not search.
 	Captured map[string]string `json:"captured,omitzero" since:"2"`
+	// OutputIncomplete says that the order's output file lacks some of the output.
+	OutputIncomplete bool `json:"output_incomplete,omitzero" since:"4"`
+	// Forbidden says that the host's agent.toml did not let the run start.
+	Forbidden bool `json:"forbidden,omitzero" since:"4"`
 }
 
 // AgentToken is what a token for agents allows. The managers recognise it by their key

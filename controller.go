@@ -40,6 +40,8 @@ type ProcessStatus struct {
 	LastExit string `json:"last_exit,omitempty"`
 	// LastCause is [CauseHung] when it was killed for that, else [CauseDied].
 	LastCause Cause `json:"last_cause,omitempty"`
+	// LastDrill says that a drill ended it.
+	LastDrill bool `json:"last_drill,omitzero"`
 	// LastLedAt is the last heartbeat that an earlier process sent as leader.
 	LastLedAt time.Time `json:"last_led_at,omitzero"`
 }

@@ -25,6 +25,19 @@ const (
 	CodeInternal     Code = "internal"     // a fault of Futago itself
 )
 
+// Fact is a statement that programs read by its code. It stands beside a sentence for people,
+// whose wording may change in any release. Codes and the names of their arguments do not.
+// A Fact is never changed once it is shared.
+type Fact struct {
+	Code string `json:"code"` // "monitor-failed"
+	// Args are names, numbers and the text of other programs.
+	Args map[string]string `json:"args,omitzero"`
+	// Cause is the fact that led to this one.
+	Cause *Fact `json:"cause,omitzero"`
+	// Parts are further facts by their role, such as "obstacles".
+	Parts map[string][]*Fact `json:"parts,omitzero"`
+}
+
 // Error is an error with a code, a sentence for the operator and, where there
 // is one, the next thing to do. It wraps its cause.
 type Error struct {
@@ -33,6 +46,8 @@ type Error struct {
 	Action  string // what to do next; may be empty
 	Leader  MemberID
 	Err     error
+	// Fact is what Message and Action say, for programs. Most errors have only a Code.
+	Fact *Fact
 }
 
 // Error joins message, cause and action in one line.

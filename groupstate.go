@@ -39,9 +39,10 @@ type GroupState struct {
 	Event GroupEvent `json:"event,omitempty"`
 	// Since is when the state became so, Why the reason in a sentence, and By the user or the member
 	// that wanted it.
-	Since time.Time `json:"since,omitzero"`
-	Why   string    `json:"why,omitempty"`
-	By    string    `json:"by,omitempty"`
+	Since   time.Time `json:"since,omitzero"`
+	Why     string    `json:"why,omitempty"`
+	By      string    `json:"by,omitempty"`
+	WhyFact *Fact     `json:"why_fact,omitzero" since:"4"`
 
 	// Failed are the hosts where it has failed, and Moves how often monitors have moved it.
 	Failed []GroupFailure `json:"failed,omitempty"`
@@ -66,9 +67,10 @@ const (
 // GroupFailure is the failure of a group on a host, where it is not tried again for
 // [GroupCalm] or until a person wants it there.
 type GroupFailure struct {
-	Host MemberID  `json:"host"`
-	At   time.Time `json:"at"`
-	Why  string    `json:"why"`
+	Host    MemberID  `json:"host"`
+	At      time.Time `json:"at"`
+	Why     string    `json:"why"`
+	WhyFact *Fact     `json:"why_fact,omitzero" since:"4"`
 	// Grant under which it failed.
 	Grant uint64 `json:"grant,omitempty"`
 	// Lost: the host was lost, and not the group. It can run the group as soon as it is back.
@@ -81,11 +83,12 @@ type GroupHostState struct {
 	Step uint64   `json:"step"`
 	// Barred: no group may run there, because of Why, until a person allows it. Final is what is
 	// to be done with the host when its last group has gone; it is done once.
-	Barred bool       `json:"barred,omitempty"`
-	Final  GroupFinal `json:"final,omitempty"`
-	Since  time.Time  `json:"since,omitzero"`
-	Why    string     `json:"why,omitempty"`
-	By     string     `json:"by,omitempty"`
+	Barred  bool       `json:"barred,omitempty"`
+	Final   GroupFinal `json:"final,omitempty"`
+	Since   time.Time  `json:"since,omitzero"`
+	Why     string     `json:"why,omitempty"`
+	By      string     `json:"by,omitempty"`
+	WhyFact *Fact      `json:"why_fact,omitzero" since:"4"`
 }
 
 // GroupPhase is how a group or a resource is on its host.
@@ -134,10 +137,13 @@ type GroupOnHost struct {
 	Restarts  int              `json:"restarts,omitempty"` // on this host, by monitors
 	Resources []ResourceOnHost `json:"resources,omitempty"`
 	Monitors  []CheckStatus    `json:"monitors,omitempty"`
+	// Resource is the resource that Problem is about, if any.
+	Resource string `json:"resource,omitempty"`
 	// Unfit: a monitor with Always fails, or a unit of the group is enabled, so that the group must
 	// not be started here. In a status, the leader also sets it for a standby that is silent or barred,
 	// or where the group has recently failed.
-	Unfit string `json:"unfit,omitempty"`
+	Unfit     string `json:"unfit,omitempty"`
+	UnfitFact *Fact  `json:"unfit_fact,omitzero"`
 	// Stray: the host runs a part of the group by itself, or will from its next start on.
 	Stray string `json:"stray,omitempty"`
 }
@@ -189,7 +195,11 @@ type GroupStatus struct {
 	// On are the reports of the hosts, none from a host that is not heard.
 	On []GroupOnHostStatus `json:"on,omitempty"`
 	// Problem says in a sentence why it does not run though it is wanted, or what is wrong.
-	Problem string `json:"problem,omitempty"`
+	Problem     string `json:"problem,omitempty"`
+	ProblemFact *Fact  `json:"problem_fact,omitzero"`
+	// Need says in a sentence what a person must do about the group; see [GroupStatus.Needs].
+	Need     string `json:"need,omitempty"`
+	NeedFact *Fact  `json:"need_fact,omitzero"`
 }
 
 // GroupOnHostStatus is what the leader knows of a group on one host.
@@ -273,6 +283,14 @@ func (g *GroupStatus) There() (on GroupOnHostStatus, heard bool) {
 
 // Needs says in a sentence what a person must do about the group, "" for nothing.
 func (g *GroupStatus) Needs() string {
+	if g.NeedFact != nil || g.State.WhyFact != nil {
+		return g.Need
+	}
+	return g.legacyNeeds()
+}
+
+// legacyNeeds works out the need in the status of a manager that sends no facts.
+func (g *GroupStatus) legacyNeeds() string {
 	why := g.Problem
 	if on, _ := g.There(); why == "" && g.Whole() == GroupBroken {
 		if why = on.Problem; on.Monitor != "" {
@@ -310,9 +328,11 @@ type GroupPlace struct {
 	Host  MemberID   `json:"host,omitempty"`
 	Phase GroupPhase `json:"phase"`
 	// Needs says what a person must do about it, "" for nothing.
-	Needs string `json:"needs,omitempty"`
+	Needs     string `json:"needs,omitempty"`
+	NeedsFact *Fact  `json:"needs_fact,omitzero"`
 	// Unfit says why the other host could not take it over.
-	Unfit string `json:"unfit,omitempty"`
+	Unfit     string `json:"unfit,omitempty"`
+	UnfitFact *Fact  `json:"unfit_fact,omitzero"`
 }
 
 // GroupHostWord is a person's word about a host.

@@ -13,8 +13,12 @@ type ClusterStatus struct {
 	// Findings say in sentences what is missing and what to do, most urgent
 	// first. When Redundancy is FULL there is nothing to do about them now.
 	Findings []string `json:"findings,omitempty"`
+	// FindingFacts has the fact of each finding, in the same order.
+	FindingFacts []*Fact `json:"finding_facts,omitzero"`
 	// Advice is about disk space, retention, backups and references that lead nowhere. It does not affect Redundancy.
 	Advice []string `json:"advice,omitempty"`
+	// AdviceFacts has the fact of each piece of advice, in the same order.
+	AdviceFacts []*Fact `json:"advice_facts,omitzero"`
 	// UnreadableSecrets names the objects, such as channels/ops, with a secret that the cluster's
 	// key does not open. They have a finding, and need action even when Redundancy is FULL.
 	UnreadableSecrets []string `json:"unreadable_secrets,omitempty"`
@@ -104,6 +108,7 @@ type LocalStatus struct {
 	// ("storage-full", …); Detail is the sentence to it.
 	State         string `json:"state"`
 	Detail        string `json:"detail,omitempty"`
+	DetailFact    *Fact  `json:"detail_fact,omitzero"`
 	DatabaseBytes int64  `json:"database_bytes"`
 	// MemoryBytes is the memory that its manager may use.
 	MemoryBytes int64 `json:"memory_bytes,omitempty"`
@@ -183,6 +188,8 @@ type ThirdVoteStatus struct {
 	Reachable bool      `json:"reachable"`
 	Problem   string    `json:"problem,omitempty"`
 	ReadAt    time.Time `json:"read_at,omitzero"`
+	// ProblemFact is set if fencing is not ready, or CutOff is set.
+	ProblemFact *Fact `json:"problem_fact,omitzero"`
 	// The rest describes the register's record and is empty for a manager.
 	Address  string   `json:"address,omitempty"`
 	Version  uint64   `json:"version,omitempty"`

@@ -21,6 +21,16 @@ const (
 	CauseStepped Cause = "stepped" // the leader gave up by itself, for want of disk or of votes
 )
 
+// Fenced is how a host was proven to be off.
+type Fenced string
+
+// The proofs.
+const (
+	FencedFoundOff   Fenced = "found-off"   // a fence device reported it as off
+	FencedPoweredOff Fenced = "powered-off" // a fence device powered it off
+	FencedByOperator Fenced = "operator"    // an operator confirmed it
+)
+
 // Switch is one change of who leads, as the new leader recorded it. The four
 // durations follow each other, from the fault, or the request, to full service;
 // one that is not known is 0.
@@ -33,6 +43,10 @@ type Switch struct {
 	Cause Cause     `json:"cause"`
 	// Detail is a clause to the cause: "killed by signal 9", "check disk: …", "asked by mai".
 	Detail string `json:"detail,omitempty"`
+	// Drill says that a drill caused the switch.
+	Drill bool `json:"drill,omitzero" since:"4"`
+	// Fenced is how the other host was proven to be off, if the election waited for that.
+	Fenced Fenced `json:"fenced,omitzero" since:"4"`
 	// Detect is from the fault to the begin of the election, as far as known.
 	Detect Duration `json:"detect"`
 	// Elect is until the votes were won.
@@ -55,6 +69,7 @@ func (s Switch) Amend(later Switch) Switch {
 	return Switch{
 		Term: s.Term, From: cmp.Or(later.From, s.From), To: cmp.Or(later.To, s.To), At: cmp.Or(later.At, s.At),
 		Cause: cmp.Or(later.Cause, s.Cause), Detail: cmp.Or(later.Detail, s.Detail),
+		Drill: later.Drill || s.Drill, Fenced: cmp.Or(later.Fenced, s.Fenced),
 		Detect: cmp.Or(later.Detect, s.Detect), Elect: cmp.Or(later.Elect, s.Elect),
 		Barrier: cmp.Or(later.Barrier, s.Barrier), Address: cmp.Or(later.Address, s.Address),
 	}

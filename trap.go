@@ -281,6 +281,8 @@ type CustomFields struct {
 type InternalField struct {
 	Member MemberID `json:"member"` // "" when it follows from the log, and not from what one member saw
 	Topic  string   `json:"topic"`  // for example "spool-overflow"
+	// Fact is what the message says. The reports of groups and triggers have one.
+	Fact *Fact `json:"fact,omitzero"`
 }
 
 // NewKey makes the identity of a trap from its kind, its sender and the parts

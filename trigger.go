@@ -152,6 +152,9 @@ type PlannedStart struct {
 	// Change says what an operator has changed about this run, and Due when it was due if it was moved.
 	Change string    `json:"change,omitempty"`
 	Due    time.Time `json:"due,omitzero"`
+	// ChangeFact is what Change says, and MovedTo is the new time of a run that was moved.
+	ChangeFact *Fact     `json:"change_fact,omitzero"`
+	MovedTo    time.Time `json:"moved_to,omitzero"`
 	// Problem says why nothing will run.
 	Problem string `json:"problem,omitempty"`
 }

@@ -91,7 +91,8 @@ type GroupFate struct {
 	// To is the host that runs it then, "" when it stops.
 	To MemberID `json:"to,omitempty"`
 	// Why it stops, or on what the move depends.
-	Why string `json:"why,omitempty"`
+	Why     string `json:"why,omitempty"`
+	WhyFact *Fact  `json:"why_fact,omitzero"`
 }
 
 // String is like "to b", or "stops: there is no leader".

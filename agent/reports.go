@@ -2,9 +2,9 @@ package agent
 
 import (
 	"context"
-	"strings"
 
 	"github.com/futago/futago/agent/uplink"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/private"
 )
@@ -23,7 +23,7 @@ func (r reporter) Send(ctx context.Context, path string, in, out any) error {
 
 // note looks for the refusal of a manager that does not know this agent, as after a re-election.
 func (r reporter) note(err error) {
-	if err != nil && strings.Contains(err.Error(), finding.PollFirst) {
+	if fact.Is(fact.InError(err), finding.PollFirst) {
 		select {
 		case r.unseen <- struct{}{}:
 		default:

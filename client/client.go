@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/resource/warning"
 )
 
@@ -112,10 +113,12 @@ type Problem struct {
 	// Leader and LeaderAddress are where to send a change.
 	Leader        futago.MemberID `json:"leader"`
 	LeaderAddress string          `json:"leader_address"`
+	// Fact is what Detail and Action say, if the error has a fact.
+	Fact *futago.Fact `json:"fact,omitzero"`
 }
 
 func (p *Problem) err() *futago.Error {
-	e := &futago.Error{Code: p.Code, Message: p.Detail, Action: p.Action, Leader: p.Leader}
+	e := &futago.Error{Code: p.Code, Message: p.Detail, Action: p.Action, Leader: p.Leader, Fact: p.Fact}
 	if e.Message == "" {
 		e.Message = p.Title
 	}
@@ -290,6 +293,7 @@ func problem(res *http.Response) error {
 			p.Detail, p.Action = prometheus.Error, "select fewer series, or use a shorter range or a longer step"
 		}
 	}
+	p.Fact = finding.OfProblem(p.Code, p.Detail, p.Fact)
 	return p
 }
 

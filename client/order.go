@@ -9,7 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 // order lists each manager once, starting with the one that last served in another's place.
@@ -72,5 +73,5 @@ func (c *Client) attempts(ctx context.Context) iter.Seq2[context.Context, string
 // starting reports whether a manager refused a request because it has not opened its data yet.
 func starting(err error) bool {
 	p, ok := errors.AsType[*problemError](err)
-	return ok && p.Code == futago.CodeUnavailable && p.Detail == "this member is starting"
+	return ok && fact.Is(p.Fact, finding.Starting)
 }

@@ -166,13 +166,14 @@ type ending struct {
 	how      string
 	severity futago.Severity
 	fault    control.Instant // when it stopped working
+	drill    bool
 }
 
 // ended notes the end of the process.
 func (m *child) ended(e supervise.Exit) ending {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	end := ending{m.pulse, futago.CauseDied, e.String(), futago.SeverityError, e.At}
+	end := ending{m.pulse, futago.CauseDied, e.String(), futago.SeverityError, e.At, m.drill != ""}
 	if m.killed != "" {
 		end.cause, end.how, end.fault = futago.CauseHung, m.killed, m.hungSince
 	}
@@ -184,6 +185,7 @@ func (m *child) ended(e supervise.Exit) ending {
 	}
 	m.conn, m.pulse, m.hasLed = nil, control.Pulse{}, false
 	m.status.State, m.status.PID, m.status.LastExit, m.status.LastCause = futago.ProcessWaiting, 0, end.how, end.cause
+	m.status.LastDrill = end.drill
 	m.status.Restarts++
 	if m.led != 0 {
 		m.status.LastLedAt = time.Now().Add(-control.Now().Sub(m.led)).UTC()
@@ -343,7 +345,7 @@ func (c *Controller) buried(ctx context.Context, e supervise.Exit) {
 	}
 	if other := c.peer.Load(); other != nil {
 		o := peer.Obituary{
-			Member: c.node.Member, Term: end.last.Term, Led: end.last.Leader == c.node.Member, Cause: end.cause, Detail: end.how, Ago: control.Now().Sub(end.fault),
+			Member: c.node.Member, Term: end.last.Term, Led: end.last.Leader == c.node.Member, Cause: end.cause, Detail: end.how, Drill: end.drill, Ago: control.Now().Sub(end.fault),
 			Instance: end.last.Instance,
 		}
 		if err := other.Tell(ctx, o); err != nil {

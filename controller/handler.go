@@ -28,7 +28,7 @@ func (h handler) Died(o peer.Obituary) {
 		return
 	}
 	err := c.manager.send(control.Message{Campaign: &control.Campaign{
-		Term: o.Term, Leader: o.Member, Cause: o.Cause, Detail: o.Detail, Died: control.Now().Before(o.Ago), Instance: o.Instance,
+		Term: o.Term, Leader: o.Member, Cause: o.Cause, Detail: o.Detail, Drill: o.Drill, Died: control.Now().Before(o.Ago), Instance: o.Instance,
 	}})
 	c.log.Info("the other manager is dead", "term", o.Term, "cause", string(o.Cause), "detail", o.Detail, "err", err)
 }

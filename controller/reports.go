@@ -48,8 +48,14 @@ func (q *reports) status() futago.QueueStatus {
 
 // report logs an event and brings it into the history. It does not wait.
 func (c *Controller) report(topic string, severity futago.Severity, message string) {
-	c.log.Info("report", "topic", topic, "severity", severity.String(), "message", message)
-	c.reports.add(control.Report{Topic: topic, Severity: severity, Message: message, At: c.now().UTC().Truncate(time.Microsecond)})
+	c.record(control.Report{Topic: topic, Severity: severity, Message: message})
+}
+
+// record is report for an event that may have a fact.
+func (c *Controller) record(r control.Report) {
+	c.log.Info("report", "topic", r.Topic, "severity", r.Severity.String(), "message", r.Message)
+	r.At = c.now().UTC().Truncate(time.Microsecond)
+	c.reports.add(r)
 	c.reports.send(c.manager.send)
 }
 
@@ -63,6 +69,6 @@ func (c *Controller) takeReport(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "this is not an event", http.StatusBadRequest)
 		return
 	}
-	c.report(e.Topic, e.Severity, e.Message)
+	c.record(e)
 	w.WriteHeader(http.StatusNoContent)
 }

@@ -61,7 +61,7 @@ func (a *API) audit(next http.Handler) http.Handler {
 
 // outcome is empty for a request that is not recorded.
 func (d *auditDraft) outcome(r *http.Request) string {
-	reads := r.Method == http.MethodGet || r.Method == http.MethodHead || r.URL.Path == "/config/yaml"
+	reads := r.Method == http.MethodGet || r.Method == http.MethodHead || r.URL.Path == "/config/yaml" || r.URL.Path == "/part/translate"
 	download := r.URL.Path == "/api/v1/backup" || r.URL.Path == "/api/v1/diag"
 	switch {
 	case d.skip || d.Status == http.StatusMisdirectedRequest:

@@ -19,11 +19,12 @@ import (
 // Problem is an RFC 9457 problem document: what went wrong, as a code for
 // programs and as a sentence for people, and the next thing to do.
 type Problem struct {
-	Title  string      `json:"title" doc:"The status in words." example:"Misdirected Request"`
-	Status int         `json:"status" doc:"The HTTP status." example:"421"`
-	Detail string      `json:"detail,omitempty" doc:"What is wrong, as a sentence."`
-	Code   futago.Code `json:"code" doc:"What is wrong, for programs." enum:"invalid,not-found,conflict,unauthorized,forbidden,not-leader,unavailable,unknown,storage-full,corrupt,incompatible,internal"`
-	Action string      `json:"action,omitempty" doc:"What to do next."`
+	Title  string       `json:"title" doc:"The status in words." example:"Misdirected Request"`
+	Status int          `json:"status" doc:"The HTTP status." example:"421"`
+	Detail string       `json:"detail,omitempty" doc:"What is wrong, as a sentence."`
+	Code   futago.Code  `json:"code" doc:"What is wrong, for programs." enum:"invalid,not-found,conflict,unauthorized,forbidden,not-leader,unavailable,unknown,storage-full,corrupt,incompatible,internal"`
+	Action string       `json:"action,omitempty" doc:"What to do next."`
+	Fact   *futago.Fact `json:"fact,omitzero" doc:"What detail and action say, for programs. Most errors have only a code."`
 	// Leader and LeaderAddress tell where a change must be sent.
 	Leader        futago.MemberID `json:"leader,omitempty" doc:"The manager that accepts changes (code not-leader)."`
 	LeaderAddress string          `json:"leader_address,omitempty" doc:"Its API, host:port."`
@@ -130,6 +131,7 @@ func (a *API) problem(ctx context.Context, err error) *Problem {
 	p.Title = http.StatusText(p.Status)
 	// Whoever wrapped the error has said where; the action stands by itself.
 	p.Detail, p.Action, p.Leader = strings.TrimSuffix(err.Error(), "; "+e.Action), e.Action, e.Leader
+	p.Fact = e.Fact
 	switch code {
 	case futago.CodeNotLeader:
 		leader, address := a.o.Backend.Leader()

@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/cluster/enrol"
 	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 )
 
@@ -133,16 +134,16 @@ func (c *addressChecker) connects(ctx context.Context, id futago.MemberID, addr 
 }
 
 // placementFindings reports members that were reverted or renumbered.
-func placementFindings(answers map[futago.MemberID]answer) (found []string) {
+func placementFindings(answers map[futago.MemberID]answer) (found []*futago.Fact) {
 	all := slices.Collect(maps.Values(answers))
 	for _, id := range slices.Sorted(maps.Keys(answers)) {
 		l := answers[id].local
 		if l.Outdated != "" && !slices.ContainsFunc(all, func(a answer) bool { return a.Acting }) {
-			found = append(found, fmt.Sprintf("%s %s and does not lead: %s", name(id), finding.OldCopy, l.Outdated))
+			found = append(found, finding.OldCopy.New(id, fact.Sentence(l.Outdated)))
 		}
 		for _, addr := range []string{l.Members[id].Cluster, l.Members[id].API} {
 			if _, checked := l.Reached[addr]; checked && !slices.ContainsFunc(all, func(a answer) bool { return a.local.Reached[addr] }) {
-				found = append(found, fmt.Sprintf("%s %s %s: if that has changed, run futago recover --cluster HOST:PORT on its host", name(id), finding.Unreachable, addr))
+				found = append(found, finding.Unreachable.New(id, addr))
 			}
 		}
 	}

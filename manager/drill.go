@@ -51,7 +51,7 @@ func (s service) Drill(ctx context.Context, a httpapi.Actor, kind futago.DrillKi
 
 func (m *Manager) strike(ctx context.Context, kind futago.DrillKind, by string) error {
 	if kind == futago.DrillPlanned {
-		return m.handOver(ctx, futago.CausePlanned, "drill by "+by)
+		return m.transferLeadership(ctx, gift{Cause: futago.CausePlanned, Detail: "drill by " + by, Drill: true})
 	}
 	return m.tether.conn.Send(control.Message{Drill: &control.Drill{Kind: kind, By: by}})
 }

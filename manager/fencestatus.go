@@ -4,10 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/raftfsm"
@@ -44,17 +45,17 @@ func hostFencing(host futago.MemberID, a answer, defined []fence.Device) fence.H
 }
 
 // assess returns what keeps a host from being fenced, and the lesser problems.
-func (v fenceView) assess(required bool) (fatal, lesser []string) {
+func (v fenceView) assess(required bool) (fatal, lesser []*futago.Fact) {
 	for _, h := range v {
 		switch works, problems := h.Assess(); {
 		case h.Waiting != "":
-			fatal = append(fatal, h.Waiting)
+			fatal = append(fatal, finding.Beside(h.Waiting, h.WaitingFact))
 		case works:
 			lesser = append(lesser, problems...)
 		case len(h.Devices) > 0:
 			fatal = append(fatal, problems...)
 		case required && h.Problem == "":
-			fatal = append(fatal, fmt.Sprintf("host %s has no fence device: add one with futago fence-device set", h.Host))
+			fatal = append(fatal, finding.FenceMissing.New(h.Host))
 		}
 	}
 	return fatal, lesser
@@ -66,9 +67,12 @@ func (v fenceView) describe(st *futago.ClusterStatus) {
 	fatal, lesser := v.assess(vote)
 	broken := vote && fatal != nil
 	if broken {
-		st.ThirdVote.Reachable, st.ThirdVote.Problem, fatal = false, strings.Join(fatal, "; "), nil
+		st.ThirdVote.Reachable = false
+		st.ThirdVote.ProblemFact = fact.All(fatal...)
+		st.ThirdVote.Problem = fact.Text(st.ThirdVote.ProblemFact)
+		fatal = nil
 	}
-	st.Findings = append(append(st.Findings, fatal...), lesser...)
+	finding.Add(st, append(fatal, lesser...)...)
 	for _, h := range v {
 		if works, _ := h.Assess(); broken && works && h.Waiting == "" {
 			st.ThirdVote.OnlyFencer = h.Host.Peer()
@@ -79,13 +83,12 @@ func (v fenceView) describe(st *futago.ClusterStatus) {
 		silent := slices.IndexFunc(st.Members, func(m futago.MemberStatus) bool { return m.Member == h.Host && !m.Reachable })
 		for _, d := range h.Devices {
 			if silent >= 0 && d.State == fence.Healthy && d.Power == "off" {
-				// Not "fence device": status and recover take that phrase for a broken device.
+				// Not "fence device": the commands of earlier releases take that phrase for a broken device.
 				st.Members[silent].Problem = fmt.Sprintf("device %s last reported that host %s is off", d.Name, h.Host)
 			}
 			if d.State == fence.Healthy && d.DrilledAt.IsZero() {
 				st.UntestedFenceDevices = append(st.UntestedFenceDevices, d.Name)
-				st.Findings = append(st.Findings, fmt.Sprintf("%s has not passed a drill, and causes split brain if it controls a machine other than host %s: run futago drill fence --device %[1]s while manager %[3]s leads",
-					d.Name, h.Host, h.Host.Peer()))
+				finding.Add(st, finding.FenceUntested.New(d.Name, h.Host, h.Host.Peer()))
 			}
 		}
 	}
@@ -94,7 +97,7 @@ func (v fenceView) describe(st *futago.ClusterStatus) {
 // mayBecomeVote refuses a move to fencing that would leave the cluster without a spare.
 func (h *fenceHost) mayBecomeVote(ctx context.Context) error {
 	if fatal, _ := h.view(ctx, h.m.askAll(ctx, h.replica())).assess(true); fatal != nil {
-		return futago.Errorf(futago.CodeConflict, "%s", strings.Join(fatal, "; ")).WithAction("futago fence must show a healthy device for each host")
+		return futago.Errorf(futago.CodeConflict, "%s", fact.Text(fact.All(fatal...))).WithAction("futago fence must show a healthy device for each host")
 	}
 	return nil
 }
@@ -108,6 +111,7 @@ func (h *fenceHost) explain(s *futago.Switch, r raftfsm.Reign) bool {
 		return false
 	}
 	s.Cause, s.Detail = futago.CauseSilent, st.Last
+	s.Fenced, s.Drill = st.LastBy, st.LastDrill
 	if r.From == s.To {
 		s.Cause, s.Detail = futago.CauseStepped, fmt.Sprintf("it lost contact with manager %s; %s", st.Host, st.Last)
 	}

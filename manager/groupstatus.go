@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 // placeGroups fills in what a status says of groups.
@@ -26,7 +27,7 @@ const hostsUnknown = "the status of its hosts is unknown: "
 func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts []futago.GroupHostState, readErr error) {
 	if readErr != nil {
 		st.GroupsUnknown = "cannot read the failover groups: " + readErr.Error()
-		st.Advice = append(st.Advice, st.GroupsUnknown)
+		finding.AdviseText(st, st.GroupsUnknown)
 	}
 	for i := range list {
 		g := &list[i]
@@ -37,12 +38,12 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 		for _, on := range g.On {
 			if on.Unfit != "" && on.Host != place.Host && g.State.Wanted {
 				place.Unfit = fmt.Sprintf("host %s cannot take over group %s: %s", on.Host, g.Name, on.Unfit)
-				st.Advice = append(st.Advice, place.Unfit)
+				finding.AdviseText(st, place.Unfit)
 			}
 		}
 		st.Groups = append(st.Groups, place)
 		if len(g.State.Paused) > 0 {
-			st.Advice = append(st.Advice, fmt.Sprintf("group %s has paused monitors: run futago groups continue %[1]s after the maintenance", g.Name))
+			finding.AdviseText(st, fmt.Sprintf("group %s has paused monitors: run futago groups continue %[1]s after the maintenance", g.Name))
 		}
 	}
 	for _, h := range hosts {

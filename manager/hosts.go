@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 )
 
@@ -13,18 +14,18 @@ func (j *judgement) hosts() {
 		h := ms.Local.Host
 		for _, c := range h.Checks {
 			if c.State == futago.CheckFailing {
-				j.find("check %s fails on the host of %s since %s: %s", c.Name, name(ms.Member), c.Since.Format("15:04:05 MST"), c.Detail)
+				j.find(finding.CheckFails.New(c.Name, ms.Member, c.Since.Format("15:04:05 MST"), fact.Sentence(c.Detail)))
 			}
 		}
 		for _, a := range h.Addresses {
 			if a.Problem != "" {
-				j.find("floating address %s on the host of %s: %s", a.Address.Addr(), name(ms.Member), a.Problem)
+				j.find(finding.FloatingFails.New(a.Address.Addr(), ms.Member, fact.Sentence(a.Problem)))
 			}
 		}
 		for _, p := range h.Paths {
 			// When all are down, the other manager's absence says so.
 			if !p.Up && !p.Since.IsZero() && slices.ContainsFunc(h.Paths, up) {
-				j.find("one network path between the hosts is down: %s does not reach %s (%s)", name(ms.Member), p.Address, p.Problem)
+				j.find(finding.PathDown.New(ms.Member, p.Address, fact.Sentence(p.Problem)))
 			}
 		}
 	}
@@ -44,7 +45,7 @@ func (j *judgement) floating() (atRisk bool) {
 		for _, a := range j.st.Members[peer].Local.Host.Addresses {
 			if !slices.ContainsFunc(h.Addresses, func(own futago.AddressStatus) bool { return own.Address.Addr() == a.Address.Addr() }) {
 				atRisk = true
-				j.find("floating address %s is down whenever manager %s leads: "+finding.FloatingDiffers, a.Address.Addr(), ms.Member)
+				j.find(finding.FloatingDiffers.New(a.Address.Addr(), ms.Member))
 			}
 		}
 	}
@@ -61,7 +62,7 @@ func (j *judgement) controllersApart() (apart bool) {
 		mayWork := func(p futago.PathStatus) bool { return p.Up || p.Since.IsZero() || now.Sub(p.Since) < blockedAfter }
 		if len(paths) > 0 && !slices.ContainsFunc(paths, mayWork) {
 			apart = true
-			j.find("the controller of host %s cannot reach %s, so failovers are slow: "+finding.ControllerBlocked, ms.Member, paths[0].Address)
+			j.find(finding.ControllerBlocked.New(ms.Member, paths[0].Address))
 		}
 	}
 	return apart

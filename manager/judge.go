@@ -1,11 +1,12 @@
 package manager
 
 import (
-	"fmt"
+	"cmp"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/manager/forecast"
@@ -24,10 +25,10 @@ func judge(st *futago.ClusterStatus) {
 	j := &judgement{st: st}
 	differ := st.Equality.State == equalityDifferent
 	if differ {
-		j.find("the two databases differ at entry %d, which must not happen: take a copy of both data directories, then run futago recover on the standby", st.Equality.Index)
+		j.find(finding.DatabasesDiffer.New(st.Equality.Index))
 	}
 	if st.Leader == "" {
-		j.find("manager %s knows no leader: nothing is written, unless manager %s leads (check there); traps are kept in the spools meanwhile", st.ReportedBy, st.ReportedBy.Peer())
+		j.find(finding.NoLeader.New(st.ReportedBy, st.ReportedBy.Peer()))
 	}
 	managers, behind := j.members()
 	vote := j.vote()
@@ -52,8 +53,8 @@ func judge(st *futago.ClusterStatus) {
 // judgement is a status being judged.
 type judgement struct{ st *futago.ClusterStatus }
 
-func (j *judgement) find(format string, args ...any) {
-	j.st.Findings = append(j.st.Findings, fmt.Sprintf(format, args...))
+func (j *judgement) find(f *futago.Fact) {
+	finding.Add(j.st, f)
 }
 
 // members counts the managers that take part, and tells whether a member is behind.
@@ -67,21 +68,21 @@ func (j *judgement) members() (managers int, behind bool) {
 			}
 			if ms.Lag > caughtUp {
 				behind = true
-				j.find("%s is %d entries behind and catching up", name(ms.Member), ms.Lag)
+				j.find(finding.Behind.New(ms.Member, ms.Lag))
 			}
 		case third:
 			// Reported as the third vote.
 		case j.expected(ms):
 			work, _ := j.st.InMaintenance(ms.Member)
-			j.find("%s", work)
+			j.find(finding.Maintenance(work))
 		case ms.Reachable:
-			j.find("%s does not take part: %s", name(ms.Member), detail(ms.Local))
+			j.find(finding.NotTakingPart.New(ms.Member, detail(ms.Local)))
 		case ms.Address == "":
-			j.find("manager %s "+finding.NotJoined+": issue a token (futago token join --member %[1]s) and run futago join on its host", ms.Member)
+			j.find(finding.NotJoined.New(ms.Member))
 		case j.hostAnswers(ms.Member):
-			j.find("manager %s does not answer, but its host does: its controller restarts it, or reports there why it cannot (futago status) (%s)", ms.Member, ms.Problem)
+			j.find(finding.ProcessSilent.New(ms.Member, fact.Sentence(ms.Problem)))
 		default:
-			j.find("manager %s does not answer: check its host and the network between (%s)", ms.Member, ms.Problem)
+			j.find(finding.ManagerSilent.New(ms.Member, fact.Sentence(ms.Problem)))
 		}
 	}
 	return managers, behind
@@ -93,18 +94,11 @@ func (j *judgement) expected(ms futago.MemberStatus) bool {
 	return planned && (!ms.Reachable || ms.Local.State == stateStarting)
 }
 
-func name(m futago.MemberID) string {
-	if m == futago.MemberW {
-		return "the third member w"
-	}
-	return "manager " + string(m)
-}
-
-func detail(l futago.LocalStatus) string {
+func detail(l futago.LocalStatus) *futago.Fact {
 	if l.Detail == "" {
-		return "it is " + l.State
+		return finding.InState.New(l.State)
 	}
-	return l.Detail
+	return finding.Beside(l.Detail, l.DetailFact)
 }
 
 // vote reports whether the third vote can be had.
@@ -113,13 +107,13 @@ func (j *judgement) vote() bool {
 	switch {
 	case v.Reachable:
 	case v.Kind == rule.Kind, v.CutOff != "":
-		j.find("%s", v.Problem)
+		j.find(cmp.Or(finding.Beside(v.Problem, v.ProblemFact), fact.Sentence("no running manager has checked")))
 	case v.Kind == futago.ThirdVoteIsolation:
-		j.find("the managers' own record of the third vote does not count: %s", v.Problem)
+		j.find(finding.OwnVoteInvalid.New(fact.Sentence(v.Problem)))
 	case v.Kind == string(cluster.ThirdVoteRegister):
-		j.find("the third vote does not answer: check the witness at %s (%s)", v.Address, v.Problem)
+		j.find(finding.WitnessSilent.New(v.Address, fact.Sentence(v.Problem)))
 	default:
-		j.find("the third member w does not take part: check its host, or join it (futago token join --member w) (%s)", v.Problem)
+		j.find(finding.ThirdMemberAbsent.New(fact.Sentence(v.Problem)))
 	}
 	return v.Reachable
 }
@@ -131,10 +125,9 @@ func (j *judgement) holders(managers int) bool {
 	switch {
 	case !short:
 	case j.st.Leader == "" && v.Holders != string(j.st.ReportedBy):
-		j.find("only manager %s has the latest data, so manager %s may not continue without it: start manager %[1]s; "+
-			"if its disk is permanently lost, see docs/third-vote.md (futago seize)", v.Holders, j.st.ReportedBy)
+		j.find(finding.HolderMissing.New(v.Holders, j.st.ReportedBy))
 	case managers == 2:
-		j.find("only manager %s has the latest data until the other one has rejoined", v.Holders)
+		j.find(finding.Rejoining.New(v.Holders))
 	}
 	return short
 }
@@ -143,11 +136,11 @@ func (j *judgement) holders(managers int) bool {
 func (j *judgement) groups() {
 	for _, g := range j.st.Groups {
 		if g.Needs != "" {
-			j.find("%s", g.Needs)
+			j.find(finding.Beside(g.Needs, g.NeedsFact))
 		}
 	}
 	for _, h := range j.st.BarredHosts {
-		j.find("host %s is barred from running groups: %s; to undo, run futago groups allow %[1]s", h.Host, h.Why)
+		j.find(finding.HostBarred.New(h.Host, finding.Beside(h.Why, h.WhyFact)))
 	}
 }
 
@@ -155,18 +148,16 @@ func (j *judgement) groups() {
 func (j *judgement) small() {
 	for _, ms := range j.st.Members {
 		if work, planned := j.st.InMaintenance(ms.Member); planned && !j.expected(ms) {
-			j.find("%s", work)
+			j.find(finding.Maintenance(work))
 		}
 		if n := ms.Local.Spool.Overflowed; n > 0 {
-			j.find("manager %s lost %d traps since its start because its spool or its disk was full", ms.Member, n)
+			j.find(finding.TrapsLost.New(ms.Member, n))
 		}
 		if off := ms.ClockOffset.D(); off.Abs() > clockTolerance {
-			j.find("the clock of %s is %s off from manager %s: synchronise both with NTP, because copies are matched by arrival time",
-				name(ms.Member), off.Round(100*time.Millisecond), j.st.ReportedBy)
+			j.find(finding.ClockOff.New(ms.Member, off.Round(100*time.Millisecond), j.st.ReportedBy))
 		}
 	}
 	if j.st.ThirdVote.Kind == futago.ThirdVoteIsolation {
-		j.find("this cluster has no third vote in a third location (isolation): if only the network between the managers fails, both continue, " +
-			"and one of two histories is abandoned; futago witness move changes that")
+		j.find(finding.Isolation.New())
 	}
 }

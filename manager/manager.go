@@ -24,6 +24,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/diary"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/alerting"
@@ -295,7 +296,7 @@ func (m *Manager) session() (*session, error) {
 			WithAction("see futago status").Wrap(m.reason)
 	}
 	// Package client recognises this text, and tries the other manager.
-	return nil, futago.Errorf(futago.CodeUnavailable, "this member is starting").WithAction("try again in a moment")
+	return nil, finding.Starting.Error(futago.CodeUnavailable)
 }
 
 // changed returns a channel that is closed when the database has changed.

@@ -2,11 +2,11 @@ package manager
 
 import (
 	"cmp"
-	"fmt"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 )
 
@@ -31,12 +31,13 @@ func requirePeerVote(st *futago.ClusterStatus, peer answer) {
 	case own.Reachable && checked && !reached:
 		own.CutOff = st.ReportedBy.Peer()
 	case register && own.Reachable && blocked(other, st.Now.Add(peer.offset)):
-		own.CutOff, cause = st.ReportedBy.Peer(), " ("+other.Problem+")"
+		own.CutOff, cause = st.ReportedBy.Peer(), other.Problem
 	case register && other.Reachable && blocked(own, st.Now):
-		own.CutOff, own.Holders, cause = st.ReportedBy, other.Holders, " ("+own.Problem+")"
+		own.CutOff, own.Holders, cause = st.ReportedBy, other.Holders, own.Problem
 	default:
 		return
 	}
 	own.Reachable = false
-	own.Problem = fmt.Sprintf("the third vote does not answer manager %s, "+finding.VoteBlocked+": check the firewalls and routes from its host to %s", own.CutOff, cmp.Or(own.Address, "w")) + cause
+	own.ProblemFact = finding.VoteBlocked.New(own.CutOff, cmp.Or(own.Address, "w"), fact.Sentence(cause))
+	own.Problem = fact.Text(own.ProblemFact)
 }

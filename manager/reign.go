@@ -55,6 +55,7 @@ type gift struct {
 	Term   uint64       `json:"term"`
 	Cause  futago.Cause `json:"cause"`
 	Detail string       `json:"detail,omitempty"`
+	Drill  bool         `json:"drill,omitzero"`
 	// Ago is how long before the telling it was asked for.
 	Ago   futago.Duration `json:"ago"`
 	begun time.Time
@@ -107,12 +108,17 @@ func (m *Manager) campaign(c control.Campaign) {
 
 // handOver gives leadership to the other manager and notes why.
 func (m *Manager) handOver(ctx context.Context, cause futago.Cause, detail string) error {
+	return m.transferLeadership(ctx, gift{Cause: cause, Detail: detail})
+}
+
+func (m *Manager) transferLeadership(ctx context.Context, why gift) error {
 	s, err := m.session()
 	if err != nil {
 		return err
 	}
 	m.reigns.mu.Lock()
-	m.reigns.gave = &gift{Term: s.raft.Proof().Term, Cause: cause, Detail: detail, begun: time.Now()}
+	why.Term, why.begun = s.raft.Proof().Term, time.Now()
+	m.reigns.gave = &why
 	m.reigns.mu.Unlock()
 	return s.raft.Switch(ctx)
 }
@@ -207,7 +213,7 @@ func (m *Manager) knowsWhy(s *futago.Switch, r raftfsm.Reign) bool {
 	}
 	if r.From == m.node.Member { // lost, and won again
 		if g := m.given(); g != nil {
-			s.Cause, s.Detail = g.Cause, g.Detail
+			s.Cause, s.Detail, s.Drill = g.Cause, g.Detail, g.Drill
 		}
 		return true
 	}
@@ -217,6 +223,7 @@ func (m *Manager) knowsWhy(s *futago.Switch, r raftfsm.Reign) bool {
 	m.reigns.mu.Unlock()
 	if c.Leader == r.From && r.Transferred {
 		died := control.Now().Sub(c.Died)
+		s.Drill = c.Drill
 		s.Cause, s.Detail, s.Detect = c.Cause, c.Detail, futago.Duration(died-time.Since(r.Campaign))
 		return true
 	}
@@ -256,10 +263,10 @@ func (m *Manager) startedAnew(s *futago.Switch, r raftfsm.Reign) {
 	}
 	// The outage began before this replica existed, so r covers only the election.
 	if g := m.given(); g != nil && g.Term >= before[0].Term {
-		s.Cause, s.Detail = g.Cause, g.Detail // the same process, in a new session
+		s.Cause, s.Detail, s.Drill = g.Cause, g.Detail, g.Drill // the same process, in a new session
 		s.Detect = futago.Duration(r.Campaign.Sub(g.begun))
 	} else if host.Process.Restarts > 0 {
-		s.Cause, s.Detail = host.Process.LastCause, host.Process.LastExit
+		s.Cause, s.Detail, s.Drill = host.Process.LastCause, host.Process.LastExit, host.Process.LastDrill
 		if led := host.Process.LastLedAt; led.After(before[0].At) {
 			s.Detect = futago.Duration(max(0, r.Campaign.Sub(led)))
 		}
@@ -269,7 +276,7 @@ func (m *Manager) startedAnew(s *futago.Switch, r raftfsm.Reign) {
 // askWhy asks the manager that led before.
 func (m *Manager) askWhy(s *futago.Switch, r raftfsm.Reign) {
 	if g := m.askGiven(r.From); g != nil && g.Term < r.Term && g.Term+2 > r.Term {
-		s.Cause, s.Detail = g.Cause, g.Detail
+		s.Cause, s.Detail, s.Drill = g.Cause, g.Detail, g.Drill
 		if r.Transferred {
 			s.Detect = g.Ago - futago.Duration(time.Since(r.Campaign))
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -29,12 +30,12 @@ func newReporter(m *Manager) *reporter {
 // counted and stays in the process's own log.
 func (r *reporter) report(topic string, severity futago.Severity, message string) {
 	r.m.log.Info("report", "topic", topic, "severity", severity.String(), "message", message)
-	r.queueAt(r.m.now(), topic, severity, message)
+	r.queueReport(control.Report{Topic: topic, Severity: severity, Message: message, At: r.m.now()})
 }
 
-// queueAt queues a report of something that happened at a time.
-func (r *reporter) queueAt(at time.Time, topic string, severity futago.Severity, message string) {
-	r.add(at, &command.Report{Member: r.m.node.Member, Topic: topic, Severity: severity, Message: message})
+// queueReport queues a report of something that happened on this host.
+func (r *reporter) queueReport(e control.Report) {
+	r.add(e.At, &command.Report{Member: r.m.node.Member, Topic: e.Topic, Severity: e.Severity, Message: e.Message, Fact: e.Fact})
 }
 
 // recordSwitch records that this manager took over, for futago why, and never

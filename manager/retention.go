@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/backups"
@@ -56,29 +57,28 @@ func (m *Manager) awaitLeader(ctx context.Context) (*session, error) {
 
 // advise adds the advice on disk space and retention.
 func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
-	add := func(format string, args ...any) { st.Advice = append(st.Advice, fmt.Sprintf(format, args...)) }
 	for _, ms := range st.Members {
 		switch l := ms.Local; {
 		case l.IntakePaused && ms.Member == st.Leader:
-			st.Findings = append(st.Findings, "traps wait in the spools because disk space is low: free some, or run futago purge")
+			finding.Add(st, finding.IntakePaused.New())
 		case l.LowSpace:
-			add("%s has only %d MiB of disk space left: free some, or run futago purge", name(ms.Member), l.FreeBytes>>20)
+			finding.Advise(st, finding.LowSpace.New(ms.Member, l.FreeBytes>>20))
 		case l.DaysUntilFull > 0:
-			add("days until the disk of %s is full, at the recent rate: %d", name(ms.Member), l.DaysUntilFull)
+			finding.Advise(st, finding.DiskFilling.New(ms.Member, l.DaysUntilFull))
 		}
 	}
 	s, err := m.session()
 	if err != nil {
 		return
 	}
-	st.Advice = append(st.Advice, m.dangling.Report(ctx, s.replica)...)
+	finding.AdviseText(st, m.dangling.Report(ctx, s.replica)...)
 	st.Budget = m.budget.Use(ctx, s.replica)
-	st.Advice = append(st.Advice, catalog.Exceeded(st.Budget)...)
+	finding.AdviseText(st, catalog.Exceeded(st.Budget)...)
 	m.secrets.Report(ctx, s.replica, m.dir.Keys(), st)
 	backups.Report(ctx, s.replica.Records(), st)
 	if st.ClusterVersion >= clusterversion.V2 {
 		if _, set, err := expiry.Policy(ctx, s.replica); err == nil && !set {
-			add("no retention policy is set, so events are kept until the disk is full: see futago retention set --help")
+			finding.Advise(st, finding.NoRetention.New())
 		}
 	}
 }

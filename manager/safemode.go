@@ -9,6 +9,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/safemode"
 )
@@ -35,13 +37,16 @@ func (s service) EndSafeMode(ctx context.Context, a httpapi.Actor) (resumed []st
 }
 
 // safeguardFindings names what this manager leaves out or holds back.
-func safeguardFindings(m *Manager) (list []string) {
+func safeguardFindings(m *Manager) (list []*futago.Fact) {
 	for _, s := range m.guard.Suspensions() {
-		list = append(list, s.String())
+		list = append(list, finding.Suspended.New(s.Object, fact.Sentence(s.String())))
 	}
-	list = append(list, slices.Sorted(maps.Values(m.guard.Panics()))...)
+	panics := m.guard.Panics()
+	for _, name := range slices.Sorted(maps.Keys(panics)) {
+		list = append(list, finding.TaskPanicked.New(name, fact.Sentence(panics[name])))
+	}
 	if doubt := m.clock.Doubt(m.node.Member); doubt != "" {
-		list = append(list, doubt)
+		list = append(list, finding.ClockUnconfirmed.New(m.node.Member, fact.Sentence(doubt)))
 	}
 	return list
 }

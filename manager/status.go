@@ -10,6 +10,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
@@ -40,10 +42,8 @@ func (m *Manager) localStatus() local {
 		l.Queues = append(l.Queues, futago.QueueStatus{Name: "events for triggers", Depth: t.Backlog()})
 	}
 	if reason != nil {
-		l.Detail = reason.Error()
-		if state == string(futago.CodeCorrupt) && !strings.Contains(l.Detail, "futago recover") {
-			l.Detail += "; futago recover repairs this"
-		}
+		l.DetailFact = haltReason(reason)
+		l.Detail = fact.Text(l.DetailFact)
 	}
 	m.describeSpace(&l)
 	host := m.tether.host()
@@ -60,24 +60,37 @@ func (m *Manager) localStatus() local {
 	return l
 }
 
+// haltReason says why this member takes no part. Damaged data gets the advice to recover.
+func haltReason(err error) *futago.Fact {
+	if histories := fact.Find(fact.InError(err), finding.TwoHistories); histories != nil {
+		return histories
+	}
+	reason := fact.Of(err)
+	if futago.CodeOf(err) == futago.CodeCorrupt && fact.Is(reason, fact.Failure) {
+		return finding.Corrupt.New(reason)
+	}
+	return reason
+}
+
 // status asks every member and judges what the cluster can still survive.
 func (m *Manager) status(ctx context.Context) futago.ClusterStatus {
 	st := m.members(ctx)
 	m.placeGroups(ctx, &st)
-	placement := st.Findings
-	st.Findings = nil
+	placement := st.FindingFacts
+	finding.Set(&st)
 	judge(&st)
 	if st.Redundancy == futago.RedundancyFull {
-		st.Findings = append(safeguardFindings(m), st.Findings...)
+		finding.Set(&st, append(safeguardFindings(m), st.FindingFacts...)...)
 	} else {
-		st.Findings = append(st.Findings, safeguardFindings(m)...)
+		finding.Add(&st, safeguardFindings(m)...)
 	}
 	for _, s := range m.guard.Suspensions() {
 		st.Suspended = append(st.Suspended, s.Object.String())
 	}
 	m.advise(ctx, &st)
+	finding.Add(&st, placement...)
 	// A missing drill lowers nothing, because a drill needs full redundancy.
-	if st.Findings = append(st.Findings, placement...); len(placement) > len(st.UntestedFenceDevices) && st.Redundancy == futago.RedundancyFull {
+	if len(placement) > len(st.UntestedFenceDevices) && st.Redundancy == futago.RedundancyFull {
 		st.Redundancy = futago.RedundancySurvivesOne
 	}
 	return st
@@ -117,7 +130,7 @@ func (m *Manager) members(ctx context.Context) futago.ClusterStatus {
 	}
 	st.ThirdVote = m.thirdVote(&st, answers)
 	requirePeerVote(&st, answers[m.node.Member.Peer()])
-	st.Findings = placementFindings(answers)
+	finding.Add(&st, placementFindings(answers)...)
 	m.fence.view(ctx, answers).describe(&st)
 	st.Maintenance = m.maintenance(ctx)
 	if p, ok := m.cfg.Timing.Promise(); ok {

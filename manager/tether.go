@@ -84,8 +84,7 @@ func (t *tether) take(ctx context.Context, msg control.Message) {
 			ch <- *msg.Answer
 		}
 	case msg.Report != nil:
-		r := msg.Report
-		t.m.reports.queueAt(r.At, r.Topic, r.Severity, r.Message)
+		t.m.reports.queueReport(*msg.Report)
 	case msg.Campaign != nil:
 		t.m.tasks.Go(func() {
 			t.m.fence.peerDied(ctx, msg.Campaign.Instance)

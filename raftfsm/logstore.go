@@ -155,8 +155,7 @@ func (g *guardedLog) DeleteRange(lo, hi uint64) error {
 		return err
 	}
 	if g.applied != nil && lo > first && lo <= g.applied() {
-		err := futago.Errorf(futago.CodeCorrupt, "%s %d, and this member has applied all up to %d: there are two histories", finding.TwoHistories, lo, g.applied()).
-			WithAction("the other manager became leader without this manager's entries: run futago recover on this host to choose one history and rejoin; futago replay imports the other")
+		err := finding.TwoHistories.Error(futago.CodeCorrupt, lo, g.applied())
 		g.report(err)
 		return err
 	}

@@ -27,6 +27,9 @@ func (n *Node) admit(ctx context.Context, p command.Proposal) error {
 	if have == clusterversion.Supported {
 		return nil
 	}
+	if have < clusterversion.V4 {
+		command.DropFacts(private.Key{}, p)
+	}
 	if need := clusterversion.Needed(p); need > have {
 		return n.raiseVersion(ctx, need)
 	}

@@ -37,7 +37,7 @@ func (s *Store) Switch(ctx context.Context, term uint64) (v futago.Switch, err e
 		}
 		return err
 	})
-	return v, err
+	return completeSwitch(v), err
 }
 
 // Switches returns at most limit switches, the newest first: those of terms
@@ -51,7 +51,7 @@ func (s *Store) Switches(ctx context.Context, before uint64, limit int) (list []
 		list = nil
 		return c.Query(ctx, func(r litedb.Row) error {
 			v, err := parseDoc[futago.Switch](c.Path(), classSwitch, r)
-			list = append(list, v)
+			list = append(list, completeSwitch(v))
 			return err
 		}, "SELECT "+switchColumns+" FROM switches "+where+"ORDER BY term DESC LIMIT +?", args...)
 	})

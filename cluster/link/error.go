@@ -12,6 +12,7 @@ type Error struct {
 	Message string          `json:"message"`
 	Action  string          `json:"action,omitempty"`
 	Leader  futago.MemberID `json:"leader,omitempty"`
+	Fact    *futago.Fact    `json:"fact,omitzero"`
 }
 
 // ErrorOf makes the form in which err travels; nil for nil.
@@ -24,7 +25,7 @@ func ErrorOf(err error) *Error {
 		if e.Err != nil {
 			msg += ": " + e.Err.Error()
 		}
-		return &Error{Code: e.Code, Message: msg, Action: e.Action, Leader: e.Leader}
+		return &Error{Code: e.Code, Message: msg, Action: e.Action, Leader: e.Leader, Fact: e.Fact}
 	}
 	return &Error{Code: futago.CodeInternal, Message: err.Error()}
 }
@@ -34,5 +35,5 @@ func (e *Error) Err() error {
 	if e == nil {
 		return nil
 	}
-	return &futago.Error{Code: e.Code, Message: e.Message, Action: e.Action, Leader: e.Leader}
+	return &futago.Error{Code: e.Code, Message: e.Message, Action: e.Action, Leader: e.Leader, Fact: e.Fact}
 }

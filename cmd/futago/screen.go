@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 )
 
@@ -20,21 +21,19 @@ var survives = map[futago.Redundancy]string{
 	futago.RedundancyStoppedSafe: "writes are suspended until a member returns; traps are spooled",
 }
 
-// awaitsJoin reports whether a manager has yet to join, which recover cannot repair.
-func awaitsJoin(findings []string) bool {
-	return slices.ContainsFunc(findings, func(f string) bool { return strings.Contains(f, finding.NotJoined) })
-}
-
 // onlyFenceDevices reports whether every finding is about a fence device, which recover cannot repair.
-func onlyFenceDevices(findings []string) bool {
-	return len(findings) > 0 && !slices.ContainsFunc(findings, func(f string) bool {
-		return !strings.Contains(f, "fence device") && !strings.Contains(f, "futago drill fence")
+func onlyFenceDevices(findings []*futago.Fact) bool {
+	return len(findings) > 0 && !slices.ContainsFunc(findings, func(f *futago.Fact) bool {
+		return fact.Find(f, finding.FenceMissing, finding.FenceUnchecked, finding.FenceFailing, finding.FenceUntested) == nil
 	})
 }
 
 // repairAdvice is the next step after the findings, if they need one.
 func repairAdvice(s *futago.ClusterStatus) string {
-	if s.Redundancy == futago.RedundancyFull || announced(s) || awaitsJoin(s.Findings) || onlyFenceDevices(s.Findings) {
+	findings := finding.Of(s)
+	nothingToRepair := s.Redundancy == futago.RedundancyFull || announced(s)
+	beyondRecover := finding.First(s, finding.NotJoined) != nil || onlyFenceDevices(findings)
+	if nothingToRepair || beyondRecover {
 		return ""
 	}
 	for _, m := range s.Members {
@@ -42,25 +41,24 @@ func repairAdvice(s *futago.ClusterStatus) string {
 			return recoverAdvice
 		}
 	}
-	if slices.ContainsFunc(s.Findings, func(f string) bool { return strings.Contains(f, "futago fence confirm") }) {
+	if finding.First(s, finding.Fencing, finding.FencingFails) != nil {
 		return ""
 	}
-	silent := fmt.Sprintf("manager %s does not answer:", s.ReportedBy.Peer())
-	for _, f := range s.Findings {
+	peer := s.ReportedBy.Peer()
+	for _, f := range findings {
 		switch {
-		case strings.HasPrefix(f, silent): // in this order, because after a forced takeover an isolated host can lead
-			return fmt.Sprintf("Check that host %s is connected, then start it if it is off. If it does not rejoin, run futago recover there.", s.ReportedBy.Peer())
-		case s.Redundancy == futago.RedundancySurvivesOne && (strings.HasSuffix(f, " has rejoined") || strings.HasSuffix(f, " catching up")):
+		case fact.Is(f, finding.ManagerSilent) && fact.Arg(f, "member") == string(peer):
+			// In this order, because after a forced takeover an isolated host can lead.
+			return fmt.Sprintf("Check that host %s is connected, then start it if it is off. If it does not rejoin, run futago recover there.", peer)
+		case s.Redundancy == futago.RedundancySurvivesOne && fact.Is(f, finding.Rejoining, finding.Behind):
 			return "Wait for it to catch up. If it does not, run futago recover on its host."
 		}
 	}
-	if len(s.Findings) == 1 && strings.HasPrefix(s.Findings[0], "the third vote does not answer:") {
+	if len(findings) == 1 && fact.Is(findings[0], finding.WitnessSilent) {
 		return "Start the witness, or check the network to it. If it is lost for good, run futago recover on a manager's host."
 	}
-	for _, complete := range []string{finding.FloatingDiffers, finding.VoteBlocked, finding.ControllerBlocked} {
-		if len(s.Findings) > 0 && strings.Contains(s.Findings[0], complete) { // it has its own advice
-			return ""
-		}
+	if len(findings) > 0 && fact.Is(findings[0], finding.FloatingDiffers, finding.VoteBlocked, finding.ControllerBlocked) {
+		return "" // its own advice is complete
 	}
 	return recoverAdvice
 }

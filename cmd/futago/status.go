@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/controller/local"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence/rule"
 )
 
@@ -94,7 +95,7 @@ func (*statusCmd) hostAlone(e *env, err error) error {
 
 // announced reports whether all that is missing is a manager in maintenance.
 func announced(st *futago.ClusterStatus) bool {
-	return st.Leader != "" && len(st.Findings) == 1 && len(st.Maintenance) == 1 && st.Findings[0] == st.Maintenance[0].String()
+	return st.Leader != "" && len(st.Findings) == 1 && len(st.Maintenance) == 1 && finding.First(st, finding.InMaintenance) != nil
 }
 
 func (c *statusCmd) thirdVote(v futago.ThirdVoteStatus) string {

@@ -59,7 +59,7 @@ func describeSwitch(s futago.Switch, verbose bool) string {
 
 // briefDetail leaves out the mechanics of a drill.
 func briefDetail(s futago.Switch) string {
-	if strings.HasPrefix(s.Detail, "drill by ") && s.Cause != futago.CauseSilent {
+	if s.Drill && s.Cause != futago.CauseSilent {
 		return "drill"
 	}
 	return strings.Replace(s.Detail, "token "+drillToken, "a drill", 1)

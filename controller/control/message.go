@@ -105,6 +105,8 @@ type Campaign struct {
 	Leader futago.MemberID `json:"leader"`
 	Cause  futago.Cause    `json:"cause"`
 	Detail string          `json:"detail,omitempty"`
+	// Drill says that a drill ended the process.
+	Drill bool `json:"drill,omitzero"`
 	// Died is when, on this host's clock, as far as the controllers can tell.
 	Died Instant `json:"died"`
 	// Instance is that of the dead process's last pulse.
@@ -137,6 +139,7 @@ type Report struct {
 	Severity futago.Severity `json:"severity"`
 	Message  string          `json:"message"`
 	At       time.Time       `json:"at"`
+	Fact     *futago.Fact    `json:"fact,omitzero"`
 }
 
 // Ask is a question for the controller's status. ID comes back in the answer.

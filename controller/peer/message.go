@@ -35,6 +35,8 @@ type Obituary struct {
 	Led    bool         `json:"led"`
 	Cause  futago.Cause `json:"cause"`
 	Detail string       `json:"detail,omitempty"`
+	// Drill says that a drill ended the process.
+	Drill bool `json:"drill,omitzero"`
 	// Ago is how long before the sending the fault was.
 	Ago time.Duration `json:"ago"`
 	// Instance is that of its last pulse. With the third vote "fence" it replaces fencing.

@@ -43,13 +43,13 @@ func (c *console) addPage(w http.ResponseWriter, r *http.Request, who Caller) er
 		return futago.Errorf(futago.CodeForbidden, "your role may not add this")
 	}
 	f, title := allowed[i], allowed[i].Title
-	b := formBody{About: f.about, Scripts: formScripts(w, "enrolment.js", "add.js")}
+	b := formBody{About: f.about, Scripts: formScripts("enrolment.js", "add.js")}
 	if f.kind != "" {
 		b.formData = c.formOf(w, r, who, f.kind)
 	}
 	b.Flow = f.Name
 	if f.Name == "check" || f.Name == "mail" {
-		b.Scripts = formScripts(w, "config.js")
+		b.Scripts = formScripts("config.js")
 	}
 	if f.Icon != "" {
 		title, b.Flows = "Add", slices.DeleteFunc(allowed, func(f flow) bool { return f.Icon == "" })

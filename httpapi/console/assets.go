@@ -24,8 +24,6 @@ func bundled(name string) []string {
 		return []string{name, "idiomorph.js", "live.js", "table.js", "picker.js"}
 	case "console.css":
 		return []string{name, "icons.css", "parts-*.css"}
-	case "ja.js":
-		return []string{name, "ja-*.js"}
 	}
 	return []string{name}
 }
@@ -55,18 +53,17 @@ var assets = sync.OnceValue(func() map[string]func() asset {
 	all := map[string]func() asset{}
 	files, _ := staticFiles.ReadDir("static") // it is embedded
 	for _, file := range files {
-		all[file.Name()] = sync.OnceValue(func() asset {
-			text := concatenate(staticFiles, "static", bundled(file.Name())...)
-			if file.Name() == "errors-ja.js" {
-				text = append(text, clausesScript()...)
-			}
-			var packed bytes.Buffer
-			compress(gzip.NewWriter(&packed), text)
-			return asset{text, packed.Bytes(), fmt.Sprintf("%.6x", sha256.Sum256(text))}
-		})
+		all[file.Name()] = sync.OnceValue(func() asset { return newAsset(concatenate(staticFiles, "static", bundled(file.Name())...)) })
 	}
+	all["ja.js"] = sync.OnceValue(func() asset { return newAsset(japaneseScript()) })
 	return all
 })
+
+func newAsset(text []byte) asset {
+	var packed bytes.Buffer
+	compress(gzip.NewWriter(&packed), text)
+	return asset{text, packed.Bytes(), fmt.Sprintf("%.6x", sha256.Sum256(text))}
+}
 
 // assetURL returns an address that changes with the file's content.
 func assetURL(name string) string { return "/static/" + name + "?v=" + assets()[name]().hash }

@@ -52,12 +52,8 @@ func (d formData) JSON() (string, error) {
 	return string(doc), err
 }
 
-func formScripts(w http.ResponseWriter, own ...string) []string {
-	shared := []string{"form.js", "formpage.js"}
-	if w.Header().Get(languageHeader) == "ja" {
-		shared = append(shared, "errors-ja.js")
-	}
-	return append(shared, own...)
+func formScripts(own ...string) []string {
+	return append([]string{"form.js", "formpage.js"}, own...)
 }
 
 func kindOf(plural string) resource.Kind { return kinds.At("/api/v1/" + plural) }
@@ -112,7 +108,7 @@ func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller)
 		return futago.Errorf(futago.CodeNotFound, "%.64q is not a kind of configuration", plural)
 	}
 	s, name := settings[i], typed(q.Get("name"))
-	b := formBody{formData: c.formOf(w, r, who, plural), Heading: cmp.Or(name, f(s.Title)), About: s.About, Editing: editing, Scripts: formScripts(w, "config.js")}
+	b := formBody{formData: c.formOf(w, r, who, plural), Heading: cmp.Or(name, f(s.Title)), About: s.About, Editing: editing, Scripts: formScripts("config.js")}
 	if editing && name == "" {
 		b.Heading = f("New %[1]s", strings.ReplaceAll(kindOf(plural).Describe().Name, "-", " "), f(s.Title))
 	}
@@ -120,5 +116,5 @@ func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller)
 }
 
 func (c *console) profilePage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	return c.show(w, r, "profile", page{Title: "Change password", Caller: who, Body: formBody{Scripts: formScripts(w, "profile.js")}})
+	return c.show(w, r, "profile", page{Title: "Change password", Caller: who, Body: formBody{Scripts: formScripts("profile.js")}})
 }

@@ -119,6 +119,7 @@ func Mount(r chi.Router, o Options) {
 			r.Get("/static/"+name, serveAsset)
 		}
 		r.Get("/part/names", c.member(c.namesPart))
+		r.Post("/part/translate", c.member(c.translatePart))
 		r.Get("/sign-in", c.signInPage)
 		r.Post("/sign-in", c.signIn)
 		r.Post("/sign-out", c.signOut)

@@ -24,7 +24,7 @@ func TestEveryFormIsListedAndTranslated(t *testing.T) {
 	}
 	for _, text := range texts {
 		if japanese().message(text) == text {
-			t.Errorf("ja-forms.tsv lacks %q", text)
+			t.Errorf("ja.tsv lacks %q", text)
 		}
 	}
 }
@@ -44,10 +44,10 @@ func TestFormScriptsAreTranslated(t *testing.T) {
 			texts = append(texts, p.Description)
 		}
 	}
-	translations := string(concatenate(staticFiles, "static", "ja*.js"))
+	translations := string(japaneseScript())
 	for _, text := range texts {
 		if text != "" && !strings.Contains(translations, `"`+text+`":`) {
-			t.Errorf("ja-forms.js lacks %q", text)
+			t.Errorf("ja.tsv lacks %q", text)
 		}
 	}
 }

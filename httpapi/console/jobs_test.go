@@ -127,14 +127,14 @@ func TestDraftKeepsCommandsAsTyped(t *testing.T) {
 
 func TestJobScriptsAreTranslated(t *testing.T) {
 	scripts := concatenate(staticFiles, "static", "jobs.js", "editor*.js", "trigger.js", "panel.js", "explore.js", "dashboard.js")
-	translations := string(concatenate(staticFiles, "static", "ja*.js"))
+	translations := string(japaneseScript())
 	texts := regexp.MustCompile(`\bt\("([^"]+)"|"([A-Z][a-z]+(?:[ ,][^"]*)?)"`).FindAllStringSubmatch(string(scripts), -1)
 	if len(texts) == 0 {
 		t.Fatal("found no texts")
 	}
 	for _, match := range texts {
 		if text := match[1] + match[2]; !strings.Contains(translations, `"`+text+`":`) {
-			t.Errorf("ja-jobs.js lacks %q", text)
+			t.Errorf("ja.tsv lacks %q", text)
 		}
 	}
 }

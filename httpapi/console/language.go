@@ -1,7 +1,9 @@
 package console
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"html/template"
 	"net/http"
@@ -13,6 +15,8 @@ import (
 	"golang.org/x/text/language"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	ja "github.com/futago/futago/internal/fact/japanese"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -22,7 +26,29 @@ import (
 // functions t and state, which translate what the program wrote. Users' data is never translated.
 // The first translation of a text applies.
 func japaneseText() string {
-	return string(concatenate(templateFiles, "templates", "ja.tsv", "ja-*.tsv"))
+	pages, _ := japaneseCatalogue()
+	return pages
+}
+
+// japaneseCatalogue returns the two sections of ja.tsv: the texts of pages, and those of scripts.
+func japaneseCatalogue() (pages, scripts string) {
+	pages, scripts, _ = strings.Cut(string(concatenate(templateFiles, "templates", "ja.tsv")), "# scripts\n")
+	return pages, scripts
+}
+
+// japaneseScript gives function t of console.js its texts, in which {} stands for a value.
+func japaneseScript() []byte {
+	_, scripts := japaneseCatalogue()
+	texts := map[string]string{}
+	for line := range strings.Lines(scripts) {
+		english, translation, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
+		texts[english] = translation
+	}
+	script := bytes.NewBufferString("window.translations = ")
+	encoder := json.NewEncoder(script)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(texts) // of strings, into memory
+	return script.Bytes()
 }
 
 const (
@@ -48,7 +74,6 @@ func chooseLanguage(w http.ResponseWriter, r *http.Request) {
 type translator struct {
 	words    map[string]string
 	patterns []textPattern
-	clauses  clauseTable
 	passages *strings.Replacer
 	texts    *regexp.Regexp
 	pages    templateCache
@@ -75,7 +100,7 @@ var japanese = sync.OnceValue(func() *translator {
 			}
 		}
 	}
-	tr.passages, tr.clauses = strings.NewReplacer(passages...), loadClauses()
+	tr.passages = strings.NewReplacer(passages...)
 	return tr
 })
 
@@ -97,7 +122,15 @@ func (tr *translator) message(text string) string {
 			return p.english.ReplaceAllString(text, p.translation)
 		}
 	}
-	return tr.clauses.translate(text)
+	return ja.Sentence(text)
+}
+
+// say translates the fact beside a text, or else the text, which must be Futago's own.
+func (tr *translator) say(text string, f *futago.Fact) string {
+	if !fact.Known(f) {
+		return tr.message(text)
+	}
+	return ja.Language.Text(f)
 }
 
 // actor translates a description such as "local operator", but not a user's name.
@@ -105,7 +138,7 @@ func (tr *translator) actor(name string) string {
 	if !strings.Contains(name, " ") {
 		return name
 	}
-	return tr.clauses.translate(name)
+	return ja.Sentence(name)
 }
 
 // state translates a list such as "running, held". Its argument is of any string type.
@@ -153,7 +186,8 @@ func (tr *translator) source(text string) string {
 func (tr *translator) templates(english *template.Template) *template.Template {
 	read := func(file string) string { return tr.source(source(file)) }
 	return tr.pages.get(strings.TrimPrefix(english.Name(), pagePrefix), read, template.FuncMap{
-		"t": tr.message, "state": tr.state, "duration": tr.duration, "actor": tr.actor, "clauses": tr.clauses.translate,
+		"t": tr.message, "state": tr.state, "duration": tr.duration, "actor": tr.actor, "clauses": ja.Sentence,
+		"say": tr.say, "text": ja.Language.Text, "statement": ja.Language.Statement,
 		"measured": func(parts ...futago.Duration) string { return tr.duration(measured(parts...)) },
 		"offset":   func(d futago.Duration) string { return tr.duration(offset(d)) },
 		"took":     func(from, to time.Time) string { return tr.duration(took(from, to)) },

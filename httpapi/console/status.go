@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 // statusBody is the state of the cluster.
@@ -107,3 +108,9 @@ func (c *console) statusOf(r *http.Request) statusBody {
 	}
 	return b
 }
+
+// Found returns the findings as facts.
+func (b statusBody) Found() []*futago.Fact { return finding.Of(&b.ClusterStatus) }
+
+// Advised returns the advice as facts.
+func (b statusBody) Advised() []*futago.Fact { return finding.AdviceOf(&b.ClusterStatus) }

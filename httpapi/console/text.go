@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/trap/trapview"
 )
@@ -51,6 +52,9 @@ var funcs = template.FuncMap{
 	"state":        func(s any) string { return fmt.Sprint(s) },
 	"duration":     func(text string) string { return text },
 	"clauses":      func(text string) string { return text },
+	"say":          func(text string, _ *futago.Fact) string { return text },
+	"text":         fact.Text,
+	"statement":    fact.Statement,
 	"actor":        func(name string) string { return name },
 	"dict":         dict,
 	"plus":         func(a, b int) int { return a + b },

@@ -1460,6 +1460,12 @@ components:
           type:
             - array
             - "null"
+        advice_facts:
+          items:
+            $ref: "#/components/schemas/Fact"
+          type:
+            - array
+            - "null"
         backups:
           items:
             type: string
@@ -1484,6 +1490,12 @@ components:
           type: integer
         equality:
           $ref: "#/components/schemas/Equality"
+        finding_facts:
+          items:
+            $ref: "#/components/schemas/Fact"
+          type:
+            - array
+            - "null"
         findings:
           items:
             type: string
@@ -2818,6 +2830,27 @@ components:
           format: double
           type: number
       type: object
+    Fact:
+      properties:
+        args:
+          additionalProperties:
+            type: string
+          type: object
+        cause:
+          $ref: "#/components/schemas/Fact"
+        code:
+          type: string
+        parts:
+          additionalProperties:
+            items:
+              $ref: "#/components/schemas/Fact"
+            type:
+              - array
+              - "null"
+          type: object
+      required:
+        - code
+      type: object
     Fault:
       properties:
         member:
@@ -3005,6 +3038,16 @@ components:
         last_at:
           format: date-time
           type: string
+        last_by:
+          description: What proved the host off then.
+          enum:
+            - found-off
+            - powered-off
+            - operator
+          type: string
+        last_drill:
+          description: That fencing was a drill.
+          type: boolean
         pending:
           description: The other manager may fence the host, and continues once it is confirmed off.
           type: boolean
@@ -3014,6 +3057,8 @@ components:
         waiting:
           description: Why the host must be fenced and is not yet.
           type: string
+        waiting_fact:
+          $ref: "#/components/schemas/Fact"
       required:
         - host
       type: object
@@ -3263,6 +3308,8 @@ components:
           type: boolean
         why:
           type: string
+        why_fact:
+          $ref: "#/components/schemas/Fact"
       required:
         - host
         - at
@@ -3281,6 +3328,8 @@ components:
           type: string
         why:
           type: string
+        why_fact:
+          $ref: "#/components/schemas/Fact"
       required:
         - group
       type: object
@@ -3315,6 +3364,8 @@ components:
           type: integer
         why:
           type: string
+        why_fact:
+          $ref: "#/components/schemas/Fact"
       required:
         - host
         - step
@@ -3450,6 +3501,8 @@ components:
           type: string
         problem:
           type: string
+        resource:
+          type: string
         resources:
           items:
             $ref: "#/components/schemas/ResourceOnHost"
@@ -3466,6 +3519,8 @@ components:
           type: string
         unfit:
           type: string
+        unfit_fact:
+          $ref: "#/components/schemas/Fact"
       required:
         - host
         - group
@@ -3486,6 +3541,8 @@ components:
           type: string
         needs:
           type: string
+        needs_fact:
+          $ref: "#/components/schemas/Fact"
         phase:
           description: "State of a group or resource: broken means that its host takes no further automatic action. A group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
           enum:
@@ -3500,6 +3557,8 @@ components:
           type: string
         unfit:
           type: string
+        unfit_fact:
+          $ref: "#/components/schemas/Fact"
       required:
         - group
         - phase
@@ -3621,6 +3680,8 @@ components:
           type: boolean
         why:
           type: string
+        why_fact:
+          $ref: "#/components/schemas/Fact"
         within:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
@@ -3669,6 +3730,10 @@ components:
             - "null"
         name:
           type: string
+        need:
+          type: string
+        need_fact:
+          $ref: "#/components/schemas/Fact"
         "on":
           items:
             $ref: "#/components/schemas/GroupOnHostStatus"
@@ -3677,6 +3742,8 @@ components:
             - "null"
         problem:
           type: string
+        problem_fact:
+          $ref: "#/components/schemas/Fact"
         resources:
           items:
             $ref: "#/components/schemas/GroupResource"
@@ -4141,6 +4208,8 @@ components:
       type: object
     InternalField:
       properties:
+        fact:
+          $ref: "#/components/schemas/Fact"
         member:
           description: "Member of the cluster: managers a and b, third vote w."
           enum:
@@ -5063,6 +5132,8 @@ components:
           type: integer
         detail:
           type: string
+        detail_fact:
+          $ref: "#/components/schemas/Fact"
         free_bytes:
           format: int64
           minimum: 0
@@ -7314,6 +7385,8 @@ components:
           type: string
         change:
           type: string
+        change_fact:
+          $ref: "#/components/schemas/Fact"
         due:
           format: date-time
           type: string
@@ -7321,6 +7394,9 @@ components:
           description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        moved_to:
+          format: date-time
           type: string
         problem:
           type: string
@@ -7367,6 +7443,9 @@ components:
           type:
             - array
             - "null"
+        fact:
+          $ref: "#/components/schemas/Fact"
+          description: What detail and action say, for programs. Most errors have only a code.
         leader:
           description: The manager that accepts changes (code not-leader).
           enum:
@@ -7406,6 +7485,8 @@ components:
             - started
             - stepped
           type: string
+        last_drill:
+          type: boolean
         last_exit:
           type: string
         last_led_at:
@@ -8575,6 +8656,10 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
+        forbidden:
+          type: boolean
+        output_incomplete:
+          type: boolean
         request:
           type: string
         run:
@@ -9382,12 +9467,16 @@ components:
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
+        drill:
+          type: boolean
         elect:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        fenced:
           type: string
         from:
           description: "Member of the cluster: managers a and b, third vote w."
@@ -9771,6 +9860,8 @@ components:
           type: string
         problem:
           type: string
+        problem_fact:
+          $ref: "#/components/schemas/Fact"
         reachable:
           type: boolean
         read_at:

@@ -81,8 +81,8 @@ func TestFence_Groups(t *testing.T) {
 
 func TestFence_PartitionNeedsAPowerOff(t *testing.T) {
 	o := standard
-	found := futago.Switch{Cause: futago.CauseStepped, Detect: 1, Detail: "fence device x confirmed that host b is off"}
-	o.Switches = []futago.Switch{found, found, {Cause: futago.CauseStepped, Detect: 9, Detail: "fence device x powered host b off in 9ns"}}
+	found := futago.Switch{Cause: futago.CauseStepped, Detect: 1, Fenced: futago.FencedFoundOff}
+	o.Switches = []futago.Switch{found, found, {Cause: futago.CauseStepped, Detect: 9, Fenced: futago.FencedPoweredOff}}
 	if got := after(t, Of(healthy("fence"), o).Outcomes, fault(futago.PartLink, "")).Writes.About; got != 9 {
 		t.Errorf("pause %v", got)
 	}

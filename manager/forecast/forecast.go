@@ -77,7 +77,7 @@ func worldOf(st *futago.ClusterStatus) world {
 	if tv.CutOff != "" {
 		w.up, w.cutOff = w.up|thirdVote, partOf(tv.CutOff)
 	}
-	w.apart = slices.ContainsFunc(st.Findings, func(f string) bool { return strings.HasSuffix(f, finding.ControllerBlocked) })
+	w.apart = finding.First(st, finding.ControllerBlocked) != nil
 	if !w.register {
 		w.intact |= thirdVote
 	}

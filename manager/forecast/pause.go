@@ -2,7 +2,6 @@ package forecast
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -72,7 +71,7 @@ func (o Options) fenced(f futago.Fault, stays bool) (writes, address futago.Paus
 	}
 	o.Switches = slices.DeleteFunc(slices.Clone(o.Switches), func(s futago.Switch) bool {
 		// A partition powers a host off, which takes longer than finding it off.
-		return !strings.Contains(s.Detail, "fence device") || f.Part == futago.PartLink && !strings.Contains(s.Detail, " powered host ")
+		return s.Fenced != futago.FencedPoweredOff && (f.Part == futago.PartLink || s.Fenced != futago.FencedFoundOff)
 	})
 	writes.About = o.last(cause, futago.Switch.Writes, 2*o.Heartbeat+usualFencing, 0)
 	if o.Floating {

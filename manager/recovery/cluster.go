@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/manager/forecast"
@@ -21,7 +22,9 @@ func (f *Facts) cluster() Plan {
 	}
 	other := member(st, f.Member.Peer())
 	work, planned := st.InMaintenance(f.Member.Peer())
-	old, moved := f.reported(fmt.Sprintf("manager %s %s", f.Member, finding.OldCopy)), f.reported(finding.Unreachable)
+	old := f.reportedWith(finding.OldCopy, "member", string(f.Member))
+	moved := f.reported(finding.Unreachable)
+	device := finding.First(st, finding.FenceFailing, finding.FenceUnchecked)
 	switch {
 	case st.Redundancy == futago.RedundancyFull && len(st.Findings) > 0:
 		return Plan{Pattern: Healthy, Found: "The redundancy is FULL, and there is nothing for this command to repair.", Person: sentence(strings.Join(st.Findings, "; "))}
@@ -52,8 +55,8 @@ func (f *Facts) cluster() Plan {
 		return f.blocked(finding.VoteBlocked)
 	case !st.ThirdVote.Reachable:
 		return f.unlessPasses(f.vote())
-	case f.reported("fence device ") != "":
-		return f.unlessPasses(brokenFence(f.reported("fence device ")))
+	case device != nil:
+		return f.unlessPasses(brokenFence(device))
 	case f.reported(finding.ControllerBlocked) != "":
 		return f.blocked(finding.ControllerBlocked)
 	case f.floatingFault() != "":
@@ -64,8 +67,8 @@ func (f *Facts) cluster() Plan {
 }
 
 // blocked is a connection that only an operator can open.
-func (f *Facts) blocked(words string) Plan {
-	return f.unlessPasses(Plan{Pattern: unreachable, Found: "A connection within the cluster is blocked.", Person: sentence(f.reported(words))})
+func (f *Facts) blocked(kind *fact.Kind) Plan {
+	return f.unlessPasses(Plan{Pattern: unreachable, Found: "A connection within the cluster is blocked.", Person: sentence(f.reported(kind))})
 }
 
 // floatingFault returns the finding that keeps a floating address from a host, if any.
@@ -73,7 +76,7 @@ func (f *Facts) floatingFault() string {
 	if !slices.ContainsFunc(f.Status.Members, func(m futago.MemberStatus) bool { return len(m.Local.Host.Addresses) > 0 }) {
 		return ""
 	}
-	return cmp.Or(f.reported(finding.FloatingDiffers), f.reported("check interface fails"), f.reported("check address fails"))
+	return cmp.Or(f.reported(finding.FloatingDiffers), f.reportedWith(finding.CheckFails, "check", "interface"), f.reportedWith(finding.CheckFails, "check", "address"))
 }
 
 func member(st *futago.ClusterStatus, id futago.MemberID) futago.MemberStatus {
@@ -188,7 +191,7 @@ func (f *Facts) vote() Plan {
 	move := []Step{{MoveVote, "move both managers to the new register, without downtime"}}
 	switch {
 	case f.Status.ThirdVote.Kind == rule.Kind && !f.Register:
-		return brokenFence(f.Status.ThirdVote.Problem)
+		return brokenFence(finding.Beside(f.Status.ThirdVote.Problem, f.Status.ThirdVote.ProblemFact))
 	case v.Isolation && !f.Register:
 		return Plan{
 			Pattern: VoteUnheard, Found: fmt.Sprintf("The managers' own record of the third vote does not count (%s).", f.Status.ThirdVote.Problem),
@@ -216,8 +219,9 @@ func (f *Facts) vote() Plan {
 	}
 }
 
-func brokenFence(problem string) Plan {
-	if strings.Contains(problem, finding.FenceUnchecked) {
+func brokenFence(found *futago.Fact) Plan {
+	problem := fact.Text(found)
+	if fact.Find(found, finding.FenceUnchecked) != nil {
 		return Plan{Pattern: VoteUnheard, Found: sentence(problem), Passes: true}
 	}
 	return Plan{Pattern: VoteUnheard, Found: sentence(problem), Person: "Repair the device, or correct it with futago fence-device set. It is checked every minute: see futago fence."}

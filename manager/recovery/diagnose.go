@@ -3,9 +3,9 @@ package recovery
 import (
 	"fmt"
 	"path/filepath"
-	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 )
 
@@ -25,11 +25,11 @@ func Diagnose(f Facts) Plan {
 		return f.empty()
 	case f.Other.Refuses && f.Directory == DirectoryDamaged && f.Damage != "":
 		f.Other = Other{Member: f.Other.Member} // the certificate may be one that was set aside
-		return f.anew(f.Damage)
+		return f.anew(finding.WithoutAdvice(f.Damage, f.DamageFact))
 	case f.Other.Refuses:
 		return f.replaced()
 	case f.Directory == DirectoryDamaged:
-		return f.anew(f.Damage)
+		return f.anew(finding.WithoutAdvice(f.Damage, f.DamageFact))
 	case !f.Controller:
 		return f.notRunning()
 	case f.Process.State == futago.ProcessGivenUp:
@@ -62,10 +62,10 @@ func (f *Facts) manager() Plan {
 	case starting:
 		return Plan{Pattern: Starting, Found: "The manager is opening its database.", Passes: true}
 	case string(futago.CodeCorrupt), string(futago.CodeConflict): // the latter is a history that was given up
-		if strings.Contains(f.Detail, finding.TwoHistories) {
+		if fact.Is(finding.Beside(f.Detail, f.DetailFact), finding.TwoHistories) {
 			return f.twoHistories()
 		}
-		return f.anew(f.Detail)
+		return f.anew(finding.WithoutAdvice(f.Detail, f.DetailFact))
 	case string(futago.CodeIncompatible):
 		return Plan{Pattern: Newer, Found: detail, Person: "Install the version of Futago that the other host has."}
 	case string(futago.CodeStorageFull):
@@ -134,9 +134,8 @@ func (f *Facts) replaced() Plan {
 }
 
 // anew gives up a directory that is of no more use, if another manager has all that is
-// in it.
+// in it. The steps take the place of the error's advice, so why has none.
 func (f *Facts) anew(why string) Plan {
-	why, _, _ = strings.Cut(why, "; ") // what follows is advice, in whose place the steps are
 	p := Plan{Pattern: Damaged, Found: sentence(why)}
 	o := f.Other
 	switch {
@@ -144,7 +143,7 @@ func (f *Facts) anew(why string) Plan {
 		p.Person = fmt.Sprintf("Manager %s is not the leader, so some data may exist only here: leave this directory unchanged, and run futago recover on the host of manager %[1]s first.", o.Member)
 	case o.Answers || f.Token: // who issued the token has looked
 		return f.rejoin(p, true)
-	case o.Problem == finding.NoAddress:
+	case o.NoAddress:
 		p.Person, p.Token = fmt.Sprintf("The address of manager %s is unknown here. Pass it with --peer HOST:7701, or use a token. %s", o.Member, f.askForToken()), true
 	case o.Member != "" && o.Problem != "":
 		p.Person = fmt.Sprintf("Manager %s does not answer (%s), so some data may exist only here: leave this directory unchanged, and bring that host back first.", o.Member, o.Problem)

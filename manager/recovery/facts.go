@@ -17,9 +17,10 @@ type Facts struct {
 
 	// Dir is the data directory, and Directory what it holds. Damage says why that is
 	// no whole member.
-	Dir       string
-	Directory Directory
-	Damage    string
+	Dir        string
+	Directory  Directory
+	Damage     string
+	DamageFact *futago.Fact
 	// Room is what is free on its file system above min_free, in bytes.
 	Room uint64
 
@@ -35,6 +36,7 @@ type Facts struct {
 
 	// State and Detail are what the manager says about itself; "" when it does not answer.
 	State, Detail string
+	DetailFact    *futago.Fact
 	// Status is the cluster as this manager sees it; nil for the third member.
 	Status *futago.ClusterStatus
 	// Newest is when the newest event that this manager knows was recorded.
@@ -73,6 +75,8 @@ type Other struct {
 	Answers bool
 	Refuses bool
 	Problem string
+	// NoAddress says that this host does not know where to ask it.
+	NoAddress bool
 	// Leads: it acts as leader, and so has everything that was ever acknowledged:
 	// Applied entries, in Bytes.
 	Leads   bool

@@ -2,7 +2,9 @@ package recovery
 
 import (
 	"fmt"
-	"strings"
+
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 const (
@@ -10,11 +12,14 @@ const (
 	unreachable Pattern = "unreachable"
 )
 
-// reported returns the first finding of the status that contains phrase, or "".
-func (f *Facts) reported(phrase string) string {
-	for _, s := range f.Status.Findings {
-		if strings.Contains(s, phrase) {
-			return s
+// reported returns the sentence of the first finding of one of the kinds, or "".
+func (f *Facts) reported(of ...*fact.Kind) string { return fact.Text(finding.First(f.Status, of...)) }
+
+// reportedWith returns the sentence of the first finding of a kind that has an argument's value, or "".
+func (f *Facts) reportedWith(kind *fact.Kind, arg, value string) string {
+	for _, found := range finding.Of(f.Status) {
+		if fact.Is(found, kind) && fact.Arg(found, arg) == value {
+			return fact.Text(found)
 		}
 	}
 	return ""
@@ -34,7 +39,7 @@ func (f *Facts) reverted(found string) Plan {
 // twoHistories plans for a manager that has applied entries which the leader lacks.
 // It keeps the leader's history, unless the operator has stopped the leader and passed --lost.
 func (f *Facts) twoHistories() Plan {
-	p, peer := f.anew(f.Detail), f.Member.Peer()
+	p, peer := f.anew(finding.WithoutAdvice(f.Detail, f.DetailFact)), f.Member.Peer()
 	if !f.Vote.Register || f.Vote.Isolation {
 		return p
 	}

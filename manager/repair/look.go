@@ -15,7 +15,7 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/controller/local"
-	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/manager"
@@ -44,7 +44,7 @@ func (h *host) look(ctx context.Context) (f recovery.Facts, err error) {
 		if f.Directory == "" {
 			return f, err
 		}
-		f.Damage = err.Error()
+		f.Damage, f.DamageFact = err.Error(), fact.Of(err)
 	}
 	f.Member, f.Cluster = h.node.Member, h.node.ClusterName
 	if err := h.token(&f); err != nil {
@@ -166,7 +166,7 @@ func (h *host) askOther(ctx context.Context, o *recovery.Other) {
 			continue
 		}
 		if d.Paths(id) == 0 {
-			o.Problem = finding.NoAddress
+			o.NoAddress, o.Problem = true, "its address is unknown"
 			continue
 		}
 		r, err := manager.Ask(ctx, d, id)
@@ -186,7 +186,7 @@ func (h *host) askOther(ctx context.Context, o *recovery.Other) {
 func (h *host) askSelf(ctx context.Context, f *recovery.Facts) {
 	if d := h.dialer(); d != nil && f.Controller {
 		if r, err := manager.Ask(ctx, d, futago.MemberW); err == nil {
-			f.State, f.Detail = r.Local.State, r.Local.Detail
+			f.State, f.Detail, f.DetailFact = r.Local.State, r.Local.Detail, r.Local.DetailFact
 		}
 	}
 }
@@ -205,7 +205,7 @@ func (h *host) askManager(ctx context.Context, f *recovery.Facts) {
 	f.Status = &st
 	for _, m := range st.Members {
 		if m.Member == st.ReportedBy {
-			f.State, f.Detail = m.Local.State, m.Local.Detail
+			f.State, f.Detail, f.DetailFact = m.Local.State, m.Local.Detail, m.Local.DetailFact
 		}
 	}
 	if st.Leader == "" {

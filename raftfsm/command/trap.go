@@ -3,6 +3,7 @@ package command
 import (
 	"bytes"
 	"encoding/binary"
+	"encoding/json"
 	"time"
 	"unsafe"
 
@@ -24,6 +25,7 @@ const (
 	flagCustom
 	flagOwn
 	flagZone
+	flagFact // since cluster version 4
 )
 
 // A string is coded as one number n, whose two low bits say how:
@@ -138,6 +140,7 @@ func AppendTrap(dst []byte, t *futago.Trap) []byte {
 		{t.SNMP != nil, flagSNMP},
 		{t.Custom != nil, flagCustom},
 		{t.Own != nil, flagOwn},
+		{t.Own != nil && t.Own.Fact != nil, flagFact},
 		{t.Source.Addr().Zone() != "", flagZone},
 	} {
 		if f.set {
@@ -173,6 +176,10 @@ func AppendTrap(dst []byte, t *futago.Trap) []byte {
 	if t.Own != nil {
 		w.literal(string(t.Own.Member))
 		w.literal(t.Own.Topic)
+	}
+	if flags&flagFact != 0 {
+		encoded, _ := json.Marshal(t.Own.Fact) // of strings, with sorted keys
+		w.literal(string(encoded))
 	}
 	if t.SNMP != nil || t.Custom != nil {
 		w.pos = 0 // their messages are put together from what was written above

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"encoding/json"
 	"net/netip"
 	"time"
 
@@ -70,15 +71,26 @@ func DecodeTrap(b []byte) (futago.Trap, error) {
 	if flags&flagOwn != 0 {
 		t.Own = &futago.InternalField{Member: futago.MemberID(r.string()), Topic: r.string()}
 	}
+	if flags&flagFact != 0 {
+		r.fact(t.Own)
+	}
 	if t.SNMP != nil || t.Custom != nil {
 		r.last = 0
 	}
 	t.Message = r.string()
-	if r.bad || r.left() != 0 || flags&(1<<7) != 0 {
+	if r.bad || r.left() != 0 {
 		return futago.Trap{}, corrupt("a stored trap cannot be read (near byte %d of %d)", r.pos, len(b))
 	}
 	t.Refused = trapview.Refused(&t)
 	return t, nil
+}
+
+// fact reads the fact of an internal event. No other trap may have one.
+func (r *trapReader) fact(own *futago.InternalField) {
+	encoded := r.string()
+	if own == nil || json.Unmarshal([]byte(encoded), &own.Fact) != nil || own.Fact == nil {
+		r.bad = true
+	}
 }
 
 func (r *trapReader) string() string {

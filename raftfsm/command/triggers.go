@@ -28,6 +28,8 @@ type StepTrigger struct {
 	File *FileMark `json:"file,omitempty"`
 	// Reports become events.
 	Reports []string `json:"reports,omitempty"`
+	// Facts has the fact of each report, in the same order.
+	Facts []*futago.Fact `json:"facts,omitzero" since:"4"`
 }
 
 // FileMark is up to which number the reports in an agent's journal were taken.

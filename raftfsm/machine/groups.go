@@ -142,7 +142,7 @@ func (t *transaction) stepGroup(p *command.StepGroup, term uint64) (refused *fut
 		severity = futago.SeverityWarning
 	}
 	t.groups = true
-	if err := t.groupReports(p.At, severity, "group "+name, p.Reports); err != nil {
+	if err := t.groupReports(p.At, severity, "group "+name, p.Reports, p.Facts); err != nil {
 		return nil, err
 	}
 	return nil, t.tx.PutGroupState(s)
@@ -166,7 +166,7 @@ func (t *transaction) stepGroupHost(p *command.StepGroupHost, term uint64) (refu
 		severity = futago.SeverityWarning
 	}
 	t.groups = true
-	if err := t.groupReports(p.At, severity, "host "+string(h.Host), p.Reports); err != nil {
+	if err := t.groupReports(p.At, severity, "host "+string(h.Host), p.Reports, p.Facts); err != nil {
 		return nil, err
 	}
 	return nil, t.tx.PutGroupHost(h)
@@ -176,11 +176,19 @@ func decidedBefore(decided, now uint64) *futago.Error {
 	return futago.Errorf(futago.CodeConflict, "this was decided in term %d, and it is term %d", decided, now)
 }
 
-func (t *transaction) groupReports(at time.Time, severity futago.Severity, about string, reports []string) error {
-	for _, r := range reports {
-		if _, err := t.internal(at, futago.InternalField{Topic: futago.GroupTopic}, severity, about+": "+r); err != nil {
+func (t *transaction) groupReports(at time.Time, severity futago.Severity, about string, reports []string, facts []*futago.Fact) error {
+	for i, r := range reports {
+		if _, err := t.internal(at, futago.InternalField{Topic: futago.GroupTopic, Fact: factAt(facts, i)}, severity, about+": "+r); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// factAt returns the fact of an entry's report, or nil if it has none.
+func factAt(facts []*futago.Fact, report int) *futago.Fact {
+	if report >= len(facts) {
+		return nil
+	}
+	return facts[report]
 }

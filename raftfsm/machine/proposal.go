@@ -232,7 +232,7 @@ func (t *transaction) report(p *command.Report, res *Result) (refused *futago.Er
 	if !p.Member.Valid() || p.Severity > futago.SeverityDebug {
 		return futago.Errorf(futago.CodeInvalid, "a report of member %q with severity %d", p.Member, uint8(p.Severity)), nil
 	}
-	res.EventID, err = t.internal(p.At, futago.InternalField{Member: p.Member, Topic: p.Topic}, p.Severity, p.Message)
+	res.EventID, err = t.internal(p.At, futago.InternalField{Member: p.Member, Topic: p.Topic, Fact: p.Fact}, p.Severity, p.Message)
 	return nil, err
 }
 

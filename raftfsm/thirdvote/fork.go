@@ -53,8 +53,7 @@ func (v *Voter) forked() error {
 	if term >= branch.Term || index < branch.Index {
 		return nil
 	}
-	return futago.Errorf(futago.CodeCorrupt, "%s %d, and this member has applied all up to %d: there are two histories", finding.TwoHistories, branch.Index, index).
-		WithAction("run futago recover on this host to choose one; futago replay imports the other")
+	return finding.TwoHistories.Error(futago.CodeCorrupt, branch.Index, index)
 }
 
 // mayInstall keeps a snapshot from overwriting the only copy of another history.

@@ -53,14 +53,14 @@
       const replies = await Promise.all(monitors.filter((m) => m.http?.url).map((m) => call("POST", "monitor-tests", { ...m, on: "UNREGISTERED", http: { ...m.http, url: m.http.url.replace("{{node.url}}", () => url) } })));
       const statuses = replies.map(({ reply }) => ({ ...reply[0], title: url }));
       if (statuses.some((s) => /certificate/.test(s.items[0]?.message))) input("insecure").closest("details").open = true;
-      page.report(page.results(statuses));
+      page.report(await page.results(statuses));
     }
     page.show([page.form.element], t("Save"), async () => {
       const { name, planned } = await read();
       started = name; // a second attempt completes the first
       await apply(planned);
       page.warnings.push(...planned.warnings ?? []);
-      page.done(t("{} is now monitored.", name), nodePage(name));
+      await page.done(t("{} is now monitored.", name), nodePage(name));
     }, page.button("test", t("Test"), test));
     input("url").addEventListener("input", ({ target }) => {
       const url = address(target.value);
@@ -102,7 +102,7 @@
         page.warnings.push(...(planned.warnings ?? []).filter((w) => !needsAgent || !w.includes("has no agent")));
         await apply(planned);
       }
-      page.done(t("Saved {}.", node.id), needsAgent || platform === "windows" ? `/add/agent?node=${encodeURIComponent(node.id)}` : nodePage(node.id));
+      await page.done(t("Saved {}.", node.id), needsAgent || platform === "windows" ? `/add/agent?node=${encodeURIComponent(node.id)}` : nodePage(node.id));
     });
   }
 
@@ -125,7 +125,7 @@
       await apply(planned);
       page.warnings.push(...planned.warnings ?? []);
       const [first, second] = planned.uses;
-      page.done(`${t("{} is monitored as {}.", v.on.join(", "), v.template)} ${t("Added {} monitors.", planned.monitors?.filter((m) => planned.uses.some((u) => u.on === m.on)).length ?? 0)}`,
+      await page.done(`${t("{} is monitored as {}.", v.on.join(", "), v.template)} ${t("Added {} monitors.", planned.monitors?.filter((m) => planned.uses.some((u) => u.on === m.on)).length ?? 0)}`,
         second ? "/nodes" : first.scope ? `/nodes?scope=${encodeURIComponent(first.id)}` : nodePage(first.id));
     }, link(`/config?kind=monitors&new=${encodeURIComponent(JSON.stringify({ on: query.get("on") ?? undefined }))}`, t("Add a single check instead")));
     input("template").addEventListener("input", () => template({ ...page.form.read(true), values: {} }).then(() => input("template").focus(), page.fail));
@@ -162,14 +162,14 @@
     const proposal = await get(`${path}/proposal`), nodes = proposal.nodes ?? [], boxes = nodes.map((n) => h("input", { type: "checkbox", name: "only", value: n.id, checked: true }));
     const every = h("input", { type: "checkbox", checked: true, onchange: () => { for (const b of boxes) b.checked = every.checked; } });
     const rows = nodes.map((n, i) => [h("label", {}, boxes[i], " ", n.id), n.address, n.inventory?.model ?? n.platform, n.templates?.join(", "), n.parents?.join(", "), n.new ? t("New node") : n.changes?.join("; ")]);
-    page.show([count, proposal.scan.state !== "complete" && note("poor", t("The scan is incomplete.")), ...[...proposal.scan.problems ?? [], ...proposal.notes ?? []].map((text) => note("", page.message(text))),
+    page.show([count, proposal.scan.state !== "complete" && note("poor", t("The scan is incomplete.")), ...(await page.messages([...proposal.scan.problems ?? [], ...proposal.notes ?? []])).map((text) => note("", text)),
       rows.length ? page.table([h("label", {}, every, " ", t("Name")), t("Address"), t("Type"), t("What to monitor"), t("Reached through"), t("Change")], rows) : h("p", { className: "empty" }, t("There is nothing new to add.")),
     ], rows.length > 0 && t("Add the selected"), async () => {
       const ids = (checked) => boxes.filter((b) => b.checked === checked).map((b) => b.value), only = ids(true), skip = ids(false);
       if (!only.length) throw new Error(t("Select at least one host."));
       const { reply } = await call("POST", `${path}/accept`, only.length < skip.length ? { only } : { skip }), { scope } = proposal.scan.settings;
       page.warnings.push(...(reply.notes ?? []).filter((n) => !proposal.notes?.includes(n)));
-      page.done(t("Nodes added or changed: {}.", reply.nodes?.length ?? 0), scope && reply.nodes?.some((n) => n.new) ? `/nodes?scope=${encodeURIComponent(scope)}` : "/nodes");
+      await page.done(t("Nodes added or changed: {}.", reply.nodes?.length ?? 0), scope && reply.nodes?.some((n) => n.new) ? `/nodes?scope=${encodeURIComponent(scope)}` : "/nodes");
     }, link("/add/subnet", t("New scan"), "button quiet"));
   }
 

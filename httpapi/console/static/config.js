@@ -8,14 +8,14 @@
   const readRoutes = () => plural === "channels" ? get("routes").catch((e) => { if (e.status !== 403) throw e; }) : undefined;
 
   const tests = {
-    monitors: async (monitor) => [page.results((await call("POST", "monitor-tests", monitor)).reply)],
+    monitors: async (monitor) => [await page.results((await call("POST", "monitor-tests", monitor)).reply)],
     async rules(rule) {
       const { reply } = await call("POST", "rule-tests", { rules: [rule], limit: 10 });
       return [note("", ...[t("{} of the newest {} events match.", reply.matched, reply.scanned), ...(reply.findings ?? []).map((f) => `${t(f.effect)}: ${f.message}`)].map((line) => h("span", {}, line)))];
     },
     async channels(channel) {
       await call("POST", "channel-tests", channel);
-      return [note("good", t("The test message was accepted. Check that it arrived, then save.")), ...page.warnings.map((w) => note("poor", page.message(w)))];
+      return [note("good", t("The test message was accepted. Check that it arrived, then save.")), ...(await page.messages(page.warnings)).map((w) => note("poor", w))];
     },
   };
 
@@ -114,14 +114,14 @@
       if (plural === "users") await call(name ? "PUT" : "POST", name ? pathOf(name) : plural, { name: name ? undefined : value.name, role: value.role.join(), password: value.password }, unchanged);
       else await (name ? call("PUT", pathOf(name), value, unchanged) : page.create(plural, key, value));
       const more = value.schedule ? await nextStarts(value.name).catch((e) => e.message) : await offer?.store(value);
-      page.done(`${t("Saved {}.", value[key])} ${more ?? ""}`, pageOf(value[key]));
+      await page.done(`${t("Saved {}.", value[key])} ${more ?? ""}`, pageOf(value[key]));
     }
     async function remove() {
       await call("DELETE", `${pathOf(name)}?dry_run=true`, null, unchanged);
-      if (!await ui.confirm(t("Remove {}?", name), page.warnings.map((w) => page.message(w).replace(/^this/, "This")))) return page.report();
+      if (!await ui.confirm(t("Remove {}?", name), (await page.messages(page.warnings)).map((w) => w.replace(/^this/, "This")))) return page.report();
       await call("DELETE", pathOf(name), null, unchanged);
       page.warnings.length = 0;
-      page.done(t("Removed {}.", name), data.home || list);
+      await page.done(t("Removed {}.", name), data.home || list);
     }
     page.show([view.element, offer?.element], writes && t("Save"), save,
       writes && tests[plural] && page.button("test", t("Test"), async () => page.report(...await tests[plural](await read()))),

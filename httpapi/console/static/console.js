@@ -1,7 +1,20 @@
 "use strict";
 // t translates a text if ja.js is loaded, and replaces each {} with the next value.
 const t = (text, ...values) => (window.translations?.[text] ?? text).replaceAll("{}", () => values.shift());
-const errorText = (text) => window.translateError?.(text) ?? text;
+// errorText resolves to a manager's text in the reader's language. The manager translates the texts of one turn together.
+const errorText = (() => {
+  const waiting = [];
+  async function ask(batch) {
+    const body = JSON.stringify(batch.map(({ text, fact }) => ({ text, fact })));
+    const texts = await fetch("/part/translate", { method: "POST", body, headers: { "Content-Type": "application/json" }, signal: AbortSignal.timeout(5000) })
+      .then((r) => r.json()).catch(() => []); // they stay in English
+    batch.forEach(({ text, resolve }, i) => resolve(texts[i] ?? text));
+  }
+  return (text, fact) => new Promise((resolve) => {
+    if (!window.translations || !text) return resolve(text);
+    if (waiting.push({ text, fact, resolve }) === 1) queueMicrotask(() => { while (waiting.length) ask(waiting.splice(0, 100)); });
+  });
+})();
 
 // ui has what the scripts of all pages share.
 const ui = (() => {

@@ -2,7 +2,7 @@
 // A saved dashboard. Its panels load one after another, so that it takes one query slot.
 (() => {
   const { h } = ui, root = document.getElementById("panels"), { name, writes } = root.dataset, path = `/api/v1/dashboards/${encodeURIComponent(name)}`;
-  const fail = (e) => ui.toast(errorText(e.message), "bad");
+  const fail = async (e) => ui.toast(await errorText(e.message), "bad");
   let drawers = [];
   async function show() {
     for (const draw of drawers) await draw();
@@ -27,5 +27,5 @@
     show();
   }
   if (writes) document.getElementById("remove-dashboard").onclick = async () => await ui.confirm(t("Remove {}?", name)) && ui.api("DELETE", path).then(() => location.assign("/dashboards"), fail);
-  ui.api("GET", path).then(arrange, (e) => root.replaceChildren(h("p", { className: "note bad" }, errorText(e.message))));
+  ui.api("GET", path).then(arrange, async (e) => root.replaceChildren(h("p", { className: "note bad" }, await errorText(e.message))));
 })();

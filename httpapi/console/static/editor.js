@@ -66,8 +66,9 @@
     const reply = await convert({ ...typedYAML ? { yaml: yaml.value } : { unit }, before: compare }).catch((e) => ({
       problem: { english: "", text: e.status === 401 ? t("Your session has ended. Sign in again in another tab, and then continue here.") : e.message },
     }));
+    const text = await errorText(reply.problem?.text);
     if (mine !== turn) return null;
-    problem = reply.problem && { english: reply.problem.text, ...reply.problem, text: errorText(reply.problem.text) };
+    problem = reply.problem && { english: reply.problem.text, ...reply.problem, text };
     if (!typedYAML && reply.yaml) yaml.value = reply.yaml;
     if (!typedYAML && problem?.line) problem.job = jobModel.all(unit).findLast((j) => lineOf(j.id) <= problem.line)?.id;
     if (reply.unit) {
@@ -120,15 +121,18 @@
     $("form").scrollIntoView({ block: "nearest" });
   }
 
-  const explain = (e) => e.status !== 412 ? errorText(e.message) : t(editing ? "The unit was changed since you opened it. Copy your YAML, and reload the page." : "A unit with this ID already exists.");
+  const explain = async (e) => e.status !== 412 ? errorText(e.message) : t(editing ? "The unit was changed since you opened it. Copy your YAML, and reload the page." : "A unit with this ID already exists.");
   const leave = (text, to) => { window.onbeforeunload = null; ui.flash(text); location.assign(to); };
   async function review() {
     const draft = fields.reportValidity() && await check(before);
     if (!draft) return;
     try {
-      if (!problem) return showReview(draft, (await ui.api("PUT", `${path(unit.id)}?dry_run=true`, draft.unit, precondition)).reply.doubts);
+      if (!problem) {
+        const { reply } = await ui.api("PUT", `${path(unit.id)}?dry_run=true`, draft.unit, precondition);
+        return showReview(draft, await Promise.all(reply.doubts.map((doubt) => errorText(doubt))));
+      }
     } catch (e) {
-      problem = { text: explain(e), english: "", job: /\bjob "([^"]+)"/.exec(e.message)?.[1] };
+      problem = { text: await explain(e), english: "", job: /\bjob "([^"]+)"/.exec(e.message)?.[1] };
     }
     showForm(find(problem.job) ?? unit);
     $("verdict").className = "note bad";
@@ -136,14 +140,14 @@
   }
   function showReview(draft, warnings) {
     const note = (look, text) => h("p", { className: `note ${look}` }, text);
-    $("warnings").replaceChildren(...warnings.map((text) => note("poor", errorText(text))));
+    $("warnings").replaceChildren(...warnings.map((text) => note("poor", text)));
     $("diff").replaceChildren(...(draft.diff || t("Nothing has changed.")).trimEnd().split("\n")
       .map((line, i) => line.startsWith("@@") ? i ? h("hr") : "" : h({ "+": "ins", "-": "del" }[line[0]] ?? "span", {}, line)));
     $("save").disabled = !draft.diff;
     $("save").onclick = () => {
       $("save").disabled = true;
-      ui.api("PUT", path(unit.id), draft.unit, precondition).then(() => leave(t("Saved {}.", unit.id), `/jobs/${unit.id}`), (e) => {
-        $("warnings").replaceChildren(note("bad", explain(e)));
+      ui.api("PUT", path(unit.id), draft.unit, precondition).then(() => leave(t("Saved {}.", unit.id), `/jobs/${unit.id}`), async (e) => {
+        $("warnings").replaceChildren(note("bad", await explain(e)));
         $("save").disabled = false;
       });
     };
@@ -183,7 +187,7 @@
   };
   $("review").onclick = review;
   if (editing) $("remove-unit").onclick = async () => await ui.confirm(t("Remove {}?", editing)) && ui.api("DELETE", path(editing), null, precondition)
-    .then(() => leave(t("Removed {}.", editing), "/jobs"), (e) => ui.toast(explain(e), "bad"));
+    .then(() => leave(t("Removed {}.", editing), "/jobs"), async (e) => ui.toast(await explain(e), "bad"));
   $("editor").hidden = $("review").disabled = false;
   showForm(find(query.get("job")) ?? unit, !editing && "id");
   await check();

@@ -54,13 +54,13 @@ const enrolment = (() => {
       const agents = (await get("agents") ?? []).filter((a) => a.connected), serving = agents.find((a) => a.serves?.includes(id));
       const enrolled = serving ?? agents.find((a) => a.facilities?.join() === id);
       if (serving) say("good", t("Connected: {} at {}", serving.name, serving.address));
-      else if (enrolled && adopted) say("poor", t("{} has connected, but does not serve this node yet: {}", enrolled.name, page.message(enrolled.problem ?? "")));
+      else if (enrolled && adopted) say("poor", t("{} has connected, but does not serve this node yet: {}", enrolled.name, await page.message(enrolled.problem ?? "")));
       else say("busy", t(now() > new Date(issued.expires_at) ? "The token has expired. Reload the page for a new one." : "Waiting for the agent…"));
       if (enrolled?.facilities?.join() === id && !adopted && (!serving || !node.addresses && !node.host_names)) await adopt(id, enrolled);
       if (enrolled) { adopted = true; sessionStorage.removeItem(`token ${id}`); }
       if (!serving && !windows) return false;
       const statuses = (await get(`monitor-status?on=${encodeURIComponent(id)}`)).statuses ?? [], checked = statuses.filter((s) => s.at);
-      values.replaceChildren(statuses.length ? checked.length ? page.results(checked.map((s) => ({ ...s, title: s.monitor }))) : "" : link(`/add/template?on=${encodeURIComponent(id)}`, t("Nothing monitors this node yet. Apply a template.")));
+      values.replaceChildren(statuses.length ? checked.length ? await page.results(checked.map((s) => ({ ...s, title: s.monitor }))) : "" : link(`/add/template?on=${encodeURIComponent(id)}`, t("Nothing monitors this node yet. Apply a template.")));
       if (checked.length < statuses.length) values.append(hint("Monitors that have not reported yet: {}", statuses.length - checked.length));
       if (silenced && checked.some((s) => s.monitor === "agent-connection" && s.items[0]?.priority === "ok")) {
         await call("DELETE", page.pathOf("silences", silenceOf(id))).catch((e) => { if (e.status !== 404) throw e; });

@@ -30,7 +30,7 @@
   }
   $("pinning").onsubmit = (event) => {
     event.preventDefault();
-    pin(event.target.elements).catch((e) => Object.assign(event.target.querySelector(".note"), { hidden: false, textContent: errorText(e.message) }));
+    pin(event.target.elements).catch(async (e) => Object.assign(event.target.querySelector(".note"), { hidden: false, textContent: await errorText(e.message) }));
   };
   $("pinning").querySelector("[name=dashboard]").value = query.get("dashboard") ?? "";
   $("pinning").querySelector("[name=caption]").value = query.get("title") ?? "";
@@ -39,7 +39,7 @@
   const asked = query.get("metric"), offer = (names, chosen) => f.metric.replaceChildren(...names.map((name) => new Option(name, name, false, name === chosen)));
   if (asked) offer([asked], asked);
   if (asked || promQL) apply();
-  const names = await ui.api("GET", "/prometheus/api/v1/label/__name__/values").then(({ reply }) => reply.data ?? [], (e) => { ui.toast(errorText(e.message), "bad"); return []; });
+  const names = await ui.api("GET", "/prometheus/api/v1/label/__name__/values").then(({ reply }) => reply.data ?? [], async (e) => { ui.toast(await errorText(e.message), "bad"); return []; });
   offer([...new Set([...names, asked])].filter(Boolean), asked ?? ["disk_used_percent", "http_latency_ms", "ping_latency_ms"].find((name) => names.includes(name)));
   if (!asked && !promQL) apply();
 })();

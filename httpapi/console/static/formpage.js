@@ -33,10 +33,11 @@ const formPage = (() => {
     [/insecure disables verification/, "to accept it, tick “Skip certificate check”"],
     [/name a node with --on/, "test it on one node"],
   ];
-  // message is a manager's text in the reader's language.
-  page.message = (text) => {
+  // message resolves to a manager's text in the reader's language, and messages to several.
+  page.messages = (texts) => Promise.all(texts.map((text) => page.message(text)));
+  page.message = (text, fact) => {
     for (const [pattern, wording] of rewordings) text = text.replace(pattern, wording);
-    return window.translateError?.(text) ?? text;
+    return errorText(text, fact);
   };
   page.note = (look, ...content) => h("p", { className: `note ${look}` }, ...content);
   page.report = (...parts) => outcome.replaceChildren(...parts.filter(Boolean));
@@ -49,32 +50,32 @@ const formPage = (() => {
     })))));
 
   // results shows the verdicts of checks.
-  page.results = (statuses) => {
+  page.results = async (statuses) => {
     const looks = { ok: "good", warning: "poor", critical: "bad" }, most = 100;
     const values = (item) => (item.values ?? []).map((v) => `${t(v.metric.replace(/_(percent|bytes|ms|bps|seconds|days)$/, "").replaceAll("_", " "))} ${ui.quantity(v.metric, v.value)}`);
-    const rows = statuses.flatMap((s) => (s.items?.length ? s.items : [{ priority: "unknown", message: t("The check found no items.") }]).map((item) => [
+    const rows = await Promise.all(statuses.flatMap((s) => (s.items?.length ? s.items : [{ priority: "unknown", message: t("The check found no items.") }]).map(async (item) => [
       [s.title ?? s.node, item.key].filter(Boolean).join(" "), h("span", { className: `is ${looks[item.priority] ?? "dim"}` }, t(item.priority)),
-      [page.message(item.message ?? ""), ...values(item)].filter(Boolean).join(" · ")]));
+      [await page.message(item.message ?? "", item.fact), ...values(item)].filter(Boolean).join(" · ")])));
     rows.sort((a, b) => a[1].matches(".good") - b[1].matches(".good"));
     return h("div", {}, page.table([t("Check"), t("State"), t("Result")], rows.slice(0, most)), rows.length > most && h("p", { className: "sub" }, t("{} more are not shown.", rows.length - most)));
   };
 
   // locate finds the field of an error. A manager names it in a list, or before a colon.
-  function locate({ field, message }, own) {
+  async function locate({ field, message }, own) {
     const fields = page.form?.fields ?? new Map(), parts = own ? [field, message] : [...field && field !== "body" ? [field] : [], ...message.split(": ")];
     for (let i = parts.length - 2; i >= 0; i--) {
       const named = parts[i].replace(/^(body\.|parameter )/, ""), path = fields.has(named) ? named : named.replace(/\[\d+\]$/, "");
       const similar = [...fields.keys()].filter((p) => p === path || p.endsWith(`.${path}`)), rest = parts.slice(i + 1).join(": ");
       const exact = field || i < 2 ? fields.get(path) : undefined, at = path && (similar.length === 1 ? fields.get(similar[0]) : exact);
-      if (at) return { ...at, text: own ? rest : page.message(rest) };
+      if (at) return { ...at, text: own ? rest : await page.message(rest) };
     }
-    return { text: own ? message : page.message(parts.join(": ")) };
+    return { text: own ? message : await page.message(parts.join(": ")) };
   }
 
-  page.fail = (e) => {
+  page.fail = async (e) => {
     if (e.status === 401) return page.report(page.note("bad", t("Your session has ended. Sign in in another tab, then try again here."), " ", h("a", { href: "/sign-in", target: "_blank" }, t("Sign in"))));
     if (e.status === 412) return page.report(page.note("bad", t("It was changed since you opened it, so nothing was saved. Reload the page to see that change.")));
-    const found = (e.errors ?? [{ message: e.message }]).map((error) => locate(error, e.own));
+    const found = await Promise.all((e.errors ?? [{ message: e.message }]).map((error) => locate(error, e.own)));
     for (const { element, text } of found.filter((f) => f.element)) {
       for (let d = element; (d = d.parentElement?.closest("details"));) d.open = true;
       element.append(h("p", { className: "warn" }, text));
@@ -93,7 +94,7 @@ const formPage = (() => {
     root.ariaBusy = true;
     warnings.length = 0;
     page.report(h("span", { className: "is busy" }, t("Working…")));
-    try { await work(); } catch (e) { page.fail(e); } finally { root.ariaBusy = null; }
+    try { await work(); } catch (e) { await page.fail(e); } finally { root.ariaBusy = null; }
   };
   page.button = (id, text, work, className = "quiet") => h("button", { type: "button", id, className, onclick: page.action(work) }, text);
 
@@ -104,9 +105,9 @@ const formPage = (() => {
   };
 
   // done leaves the page, unless there are warnings to read first.
-  page.done = (message, next) => {
+  page.done = async (message, next) => {
     if (warnings.length) {
-      page.report(page.note("good", message), ...[...new Set(warnings)].map((w) => page.note("poor", page.message(w))));
+      page.report(page.note("good", message), ...(await page.messages([...new Set(warnings)])).map((w) => page.note("poor", w)));
       return root.replaceChildren(outcome, page.link(next, t("Continue"), "button"));
     }
     ui.flash(message);
@@ -122,7 +123,7 @@ const formPage = (() => {
         page.report();
         if (finished) return;
       } catch (e) {
-        page.fail(e);
+        await page.fail(e);
         if ([403, 404, 422].includes(e.status)) return;
       }
       await new Promise((resume) => setTimeout(resume, Math.min(15000, Math.max(1000, 5 * (performance.now() - began)))));

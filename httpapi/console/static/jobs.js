@@ -32,7 +32,7 @@
     to.value = ui.formatTime(new Date(at));
     $("replan-run").textContent = `${unit}, ${to.value}`;
     problem.hidden = true;
-    const fail = (e) => Object.assign(problem, { hidden: false, textContent: errorText(e.message) });
+    const fail = async (e) => Object.assign(problem, { hidden: false, textContent: await errorText(e.message) });
     ui.api("GET", `/api/v1/jobs/${unit}`).then(({ reply }) => job.replaceChildren(job.firstChild, ...ids(reply).map((id) => new Option(id))), fail);
     form.onchange = offer;
     form.onsubmit = (event) => {
@@ -49,7 +49,7 @@
     const data = event.target.closest("button")?.dataset ?? {}, link = event.target.closest("#session a[href^='?job=']");
     if (data.zoom) zoom(Number(data.zoom));
     if (data.replan) replan(data);
-    if (data.pause || data.resume) pause(data.pause || data.resume, !data.resume).catch((e) => ui.toast(errorText(e.message), "bad"));
+    if (data.pause || data.resume) pause(data.pause || data.resume, !data.resume).catch(async (e) => ui.toast(await errorText(e.message), "bad"));
     if (link && !event.ctrlKey && !event.metaKey) {
       event.preventDefault();
       history.replaceState(null, "", link.getAttribute("href"));

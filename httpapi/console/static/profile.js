@@ -11,6 +11,6 @@
     if ([...change.password].length < 12) throw page.fieldError("password", "At least 12 characters.");
     if (again !== change.password) throw page.fieldError("again", "The passwords differ.");
     await page.call("PUT", "password", change);
-    page.done(t("Your password is changed. Your other sessions have ended."), "/profile");
+    await page.done(t("Your password is changed. Your other sessions have ended."), "/profile");
   });
 })();

@@ -4,7 +4,7 @@
   const { h } = ui, form = document.getElementById("trigger"), f = form.elements, query = new URLSearchParams(location.search), name = query.get("name");
   const path = (of) => `/api/v1/triggers/${encodeURIComponent(of)}`, starts = document.getElementById("starts");
   const ownZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const fail = (e) => Object.assign(document.getElementById("refusal"), { hidden: false, textContent: e.status === 412 && !name ? t("A trigger of this name already exists.") : errorText(e.message) });
+  const fail = async (e) => Object.assign(document.getElementById("refusal"), { hidden: false, textContent: e.status === 412 && !name ? t("A trigger of this name already exists.") : await errorText(e.message) });
   let stored = { start: { unit: query.get("unit") ?? "" }, schedule: { cron: "0 22 * * *", time_zone: ownZone } }, etag, previews = 0, named = Boolean(name);
 
   function showSchedule({ cron = "", every, from, calendar, time_zone }) {
@@ -37,7 +37,7 @@
           there !== ui.formatTime(at) && h("div", { className: "sub" }, t("{} in the schedule's zone", there)));
       }));
     } catch (e) {
-      shown = h("p", { className: "note bad" }, errorText(e.message));
+      shown = h("p", { className: "note bad" }, await errorText(e.message));
     }
     if (turn === previews) starts.replaceChildren(shown);
   }

@@ -1,25 +1,82 @@
-// Package finding holds the phrases by which futago recover and agents recognise what a
-// manager reports.
+// Package finding declares what a manager reports about the cluster: the findings and the advice
+// of its status, and the errors that other programs act on.
 package finding
 
-// The phrases.
-const (
-	NoAddress    = "its address is unknown"
-	NotJoined    = "has not joined yet"
-	OldCopy      = "runs on an old copy of its data directory"
-	PollFirst    = "poll first"
-	TwoHistories = "the leader contradicts entry"
-	Unreachable  = "cannot be reached at its published address"
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 )
 
-// FenceUnchecked follows the name of a fence device.
-const FenceUnchecked = "has not been checked yet"
+// Add appends findings to a status, each as a fact and as its sentence.
+func Add(st *futago.ClusterStatus, list ...*futago.Fact) {
+	for _, f := range list {
+		st.Findings = append(st.Findings, fact.Text(f))
+		st.FindingFacts = append(st.FindingFacts, f)
+	}
+}
 
-// FloatingDiffers is the advice for a floating address that only one host is configured with.
-const FloatingDiffers = "set the same floating.addresses in futago.toml on both hosts, and restart the one that you change"
+// Set replaces the findings of a status.
+func Set(st *futago.ClusterStatus, list ...*futago.Fact) {
+	st.Findings, st.FindingFacts = nil, nil
+	Add(st, list...)
+}
 
-// VoteBlocked follows the name of a manager that cannot reach a third vote which the other one reaches.
-const VoteBlocked = "so that manager could not continue alone"
+// Advise appends advice to a status, each as a fact and as its sentence.
+func Advise(st *futago.ClusterStatus, list ...*futago.Fact) {
+	for _, f := range list {
+		st.Advice = append(st.Advice, fact.Text(f))
+		st.AdviceFacts = append(st.AdviceFacts, f)
+	}
+}
 
-// ControllerBlocked ends the finding of a controller that has no path to the other.
-const ControllerBlocked = "allow the controllers' port between both hosts"
+// AdviseText appends advice that has no fact of its own.
+func AdviseText(st *futago.ClusterStatus, texts ...string) {
+	for _, text := range texts {
+		Advise(st, fact.Sentence(text))
+	}
+}
+
+// Of returns the findings of a status of any release, most urgent first.
+func Of(st *futago.ClusterStatus) []*futago.Fact { return besideEach(st.Findings, st.FindingFacts) }
+
+// AdviceOf returns the advice in a status of any release.
+func AdviceOf(st *futago.ClusterStatus) []*futago.Fact { return besideEach(st.Advice, st.AdviceFacts) }
+
+func besideEach(texts []string, facts []*futago.Fact) []*futago.Fact {
+	if len(facts) != len(texts) {
+		facts = make([]*futago.Fact, len(texts))
+	}
+	list := make([]*futago.Fact, len(texts))
+	for i, text := range texts {
+		list[i] = Beside(text, facts[i])
+	}
+	return list
+}
+
+// Beside returns the fact that a manager has sent beside a text. It makes one from the text if an
+// earlier release sent none, or a later release one that this program cannot render.
+func Beside(text string, f *futago.Fact) *futago.Fact {
+	switch {
+	case fact.Known(f):
+		return f
+	case f == nil:
+		return fromText(text)
+	default:
+		return fact.Sentence(text)
+	}
+}
+
+// First returns the most urgent finding that is or contains a fact of one of the kinds, or nil.
+func First(st *futago.ClusterStatus, of ...*fact.Kind) *futago.Fact {
+	for _, f := range Of(st) {
+		if fact.Find(f, of...) != nil {
+			return f
+		}
+	}
+	return nil
+}
+
+// Maintenance is the finding of a manager that is being worked on.
+func Maintenance(m futago.Maintenance) *futago.Fact {
+	return InMaintenance.New(m.Member, m.By, m.Until.UTC().Format("2006-01-02 15:04"), m.Reason)
+}

@@ -2,10 +2,10 @@ package fence
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 )
 
@@ -37,26 +37,29 @@ type DrillResult struct {
 
 // HostFencing is what a manager knows about fencing its peer's host.
 type HostFencing struct {
-	Host    futago.MemberID `json:"host" doc:"The host that the devices power off."`
-	Devices []DeviceHealth  `json:"devices,omitempty"`
-	Waiting string          `json:"waiting,omitempty" doc:"Why the host must be fenced and is not yet."`
-	Pending bool            `json:"pending,omitempty" doc:"The other manager may fence the host, and continues once it is confirmed off."`
-	Last    string          `json:"last,omitempty" doc:"The last confirmed fencing since the other manager started."`
-	LastAt  time.Time       `json:"last_at,omitzero"`
-	Drill   *DrillResult    `json:"drill,omitempty"`
-	Problem string          `json:"problem,omitempty" doc:"Why the other manager, which checks these devices, did not report."`
+	Host        futago.MemberID `json:"host" doc:"The host that the devices power off."`
+	Devices     []DeviceHealth  `json:"devices,omitempty"`
+	Waiting     string          `json:"waiting,omitempty" doc:"Why the host must be fenced and is not yet."`
+	WaitingFact *futago.Fact    `json:"waiting_fact,omitzero"`
+	Pending     bool            `json:"pending,omitempty" doc:"The other manager may fence the host, and continues once it is confirmed off."`
+	Last        string          `json:"last,omitempty" doc:"The last confirmed fencing since the other manager started."`
+	LastAt      time.Time       `json:"last_at,omitzero"`
+	LastBy      futago.Fenced   `json:"last_by,omitzero" enum:"found-off,powered-off,operator" doc:"What proved the host off then."`
+	LastDrill   bool            `json:"last_drill,omitzero" doc:"That fencing was a drill."`
+	Drill       *DrillResult    `json:"drill,omitempty"`
+	Problem     string          `json:"problem,omitempty" doc:"Why the other manager, which checks these devices, did not report."`
 }
 
 // Assess reports whether a device works, and what is wrong with the others.
-func (h *HostFencing) Assess() (works bool, problems []string) {
+func (h *HostFencing) Assess() (works bool, problems []*futago.Fact) {
 	for _, d := range h.Devices {
 		switch d.State {
 		case Healthy:
 			works = true
 		case Unchecked:
-			problems = append(problems, fmt.Sprintf("fence device %s of host %s %s", d.Name, h.Host, finding.FenceUnchecked))
+			problems = append(problems, finding.FenceUnchecked.New(d.Name, h.Host))
 		default:
-			problems = append(problems, fmt.Sprintf("fence device %s of host %s is failing: %s", d.Name, h.Host, d.Problem))
+			problems = append(problems, finding.FenceFailing.New(d.Name, h.Host, fact.Sentence(d.Problem)))
 		}
 	}
 	return works, problems

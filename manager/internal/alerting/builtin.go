@@ -270,7 +270,7 @@ func (w *watch) cluster(st futago.ClusterStatus, now time.Time) {
 
 // failoverKey keeps drills apart from real failovers, so that neither is taken for a repeat of the other.
 func failoverKey(s futago.Switch) string {
-	if strings.Contains(s.Detail, "drill by ") {
+	if s.Drill {
 		return "drill"
 	}
 	return ""

@@ -53,7 +53,7 @@ func TestFailoverMessage(t *testing.T) {
 	if got := failoverMessage(s); got != "manager b took over from a, which fell silent; see futago why" {
 		t.Errorf("an outage of unknown length: %s", got)
 	}
-	s.Detect, s.Detail = s.Elect, "it lost contact with manager a; drill by mai: fence device x powered host a off"
+	s.Detect, s.Drill = s.Elect, true
 	if got := failoverMessage(s); failoverKey(s) != "drill" || !strings.HasPrefix(got, "this was a drill: ") || !strings.Contains(got, "; the new leader was ready after 2s;") {
 		t.Errorf("a drill: %s", got)
 	}

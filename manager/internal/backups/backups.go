@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
@@ -106,12 +107,12 @@ func Report(ctx context.Context, r record.Reader, st *futago.ClusterStatus) {
 		if _, problem := s.problem(of, st.Now); of.Disabled {
 			line = of.Name + ": disabled"
 		} else if problem != "" {
-			st.Advice = append(st.Advice, problem)
+			finding.AdviseText(st, problem)
 		}
 		st.Backups = append(st.Backups, line)
 	}
 	if err != nil {
-		st.Advice = append(st.Advice, "scheduled backups cannot be checked: "+err.Error())
+		finding.AdviseText(st, "scheduled backups cannot be checked: "+err.Error())
 	}
 }
 

@@ -2,12 +2,14 @@ package catalog
 
 import (
 	"context"
-	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -28,12 +30,15 @@ type Unreadable struct {
 	Names []string
 }
 
-func (u Unreadable) String() string {
+func (u Unreadable) String() string { return fact.Text(u.finding()) }
+
+func (u Unreadable) finding() *futago.Fact {
 	names := strings.Join(u.Names[:min(len(u.Names), maxNamed)], ", ")
-	if more := len(u.Names) - maxNamed; more > 0 {
-		names += fmt.Sprintf(" and %d more (futago status -o json lists all)", more)
+	more := ""
+	if len(u.Names) > maxNamed {
+		more = strconv.Itoa(len(u.Names) - maxNamed)
 	}
-	return fmt.Sprintf("the secrets of %s %s cannot be opened with this cluster's key, so what needs them fails: set them again", u.Kind.Name, names)
+	return finding.SecretsUnreadable.New(u.Kind.Name, names, more)
 }
 
 // FindUnreadable tries every secret of the configuration.
@@ -81,10 +86,10 @@ type Secrets struct{ scan cachedScan[[]Unreadable] }
 func (s *Secrets) Report(ctx context.Context, r *task.Replica, keys resource.Keys, st *futago.ClusterStatus) {
 	list, err := s.scan.get(ctx, r, func(ctx context.Context, r *task.Replica) ([]Unreadable, error) { return FindUnreadable(ctx, r, keys) })
 	if err != nil {
-		st.Advice = append(st.Advice, "secrets cannot be checked: "+err.Error())
+		finding.AdviseText(st, "secrets cannot be checked: "+err.Error())
 	}
 	for _, u := range list {
-		st.Findings = append(st.Findings, u.String())
+		finding.Add(st, u.finding())
 		for _, name := range u.Names {
 			st.UnreadableSecrets = append(st.UnreadableSecrets, strings.TrimSuffix(u.Kind.Plural, "/"+name)+"/"+name)
 		}

@@ -112,7 +112,7 @@ func (f *Fencer) fail(why string) {
 	}
 }
 
-func (a *attempt) tryDevices(ctx context.Context) (how string, _ error) {
+func (a *attempt) tryDevices(ctx context.Context) (how proof, _ error) {
 	var problems []string
 	for _, d := range a.usable(ctx) {
 		how, err := a.try(ctx, d)
@@ -122,37 +122,38 @@ func (a *attempt) tryDevices(ctx context.Context) (how string, _ error) {
 		problems = append(problems, fmt.Sprintf("%s: %v", d.Name, err))
 	}
 	if problems == nil {
-		return "", errors.New("it has no fence device")
+		return proof{}, errors.New("it has no fence device")
 	}
-	return "", errors.New(strings.Join(problems, "; "))
+	return proof{}, errors.New(strings.Join(problems, "; "))
 }
 
 // try asks for the power state first. A host that is already off needs no delay, and
 // the delay for a running one must begin when its device can be reached.
-func (a *attempt) try(ctx context.Context, d device) (how string, _ error) {
+func (a *attempt) try(ctx context.Context, d device) (how proof, _ error) {
 	if d.misdirected {
-		return "", errMisdirected
+		return proof{}, errMisdirected
 	}
 	state, err := a.query(ctx, d.Device)
 	switch {
 	case err != nil:
-		return "", err
+		return proof{}, err
 	case state.Off:
-		return fmt.Sprintf("fence device %s confirmed that host %s is off", d.Name, a.peer), a.staysSilent(ctx)
+		return proof{by: futago.FencedFoundOff, text: fmt.Sprintf("fence device %s confirmed that host %s is off", d.Name, a.peer)}, a.staysSilent(ctx)
 	case a.need.vote:
 		err = a.awaitTurn(ctx, d)
 	default:
 		err = a.cluster.VerifyLeader(ctx)
 	}
 	if err != nil {
-		return "", err
+		return proof{}, err
 	}
 	start := time.Now()
 	a.struck = &d.Device
 	if err := a.powerOff(ctx, d.Device); err != nil {
-		return "", err
+		return proof{}, err
 	}
-	return fmt.Sprintf("fence device %s powered host %s off in %s", d.Name, a.peer, time.Since(start).Round(100*time.Millisecond)), a.staysSilent(ctx)
+	text := fmt.Sprintf("fence device %s powered host %s off in %s", d.Name, a.peer, time.Since(start).Round(100*time.Millisecond))
+	return proof{by: futago.FencedPoweredOff, text: text}, a.staysSilent(ctx)
 }
 
 // powerOff succeeds only if the device reports the host as off. One that answers but leaves

@@ -11,9 +11,6 @@ import (
 	"github.com/futago/futago/internal/failover/fence"
 )
 
-// drillPrefix starts the description of a fencing that a drill caused.
-const drillPrefix = "drill by "
-
 type drillOrder struct {
 	device fence.Device
 	by     string
@@ -90,7 +87,7 @@ func (f *Fencer) powerCycle(ctx context.Context, o drillOrder, step func(string)
 	if err != nil {
 		return errors.Join(fmt.Errorf("fence device %s: %w", d.Name, err), f.powerOn(ctx, d))
 	}
-	confirmed(ctx, drillPrefix+o.by+": "+how)
+	confirmed(ctx, proof{by: futago.FencedPoweredOff, drill: true, text: "drill by " + o.by + ": " + how})
 	step(how + ", and the host stopped answering")
 	if took >= d.StandbyDelay() {
 		step(fmt.Sprintf("warning: that exceeds its delay of %s; raise the delay of both hosts' devices, or a partition can power off both", d.StandbyDelay()))

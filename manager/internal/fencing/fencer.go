@@ -6,11 +6,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/fence/rule"
 )
@@ -60,7 +61,7 @@ type Fencer struct {
 	contacts uint64
 	off      bool // confirmed, without contact since
 	failure  string
-	last     string
+	last     proof
 	lastAt   time.Time
 	drill    *fence.DrillResult
 }
@@ -115,7 +116,7 @@ func (f *Fencer) Off() bool {
 func (f *Fencer) Lost() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.off && !strings.HasPrefix(f.last, drillPrefix)
+	return f.off && !f.last.drill
 }
 
 // GroupsWait says whether a failover group waits for the peer's host to be off.
@@ -146,18 +147,25 @@ func (f *Fencer) demand() demand {
 	return demand{since: f.groups}
 }
 
+// proof is how the peer's host is known to be off.
+type proof struct {
+	by    futago.Fenced
+	drill bool
+	text  string
+}
+
 // begin returns what records that the host was off at some time after this call.
-func (f *Fencer) begin() func(ctx context.Context, how string) {
+func (f *Fencer) begin() func(ctx context.Context, how proof) {
 	f.mu.Lock()
 	contacts := f.contacts
 	f.mu.Unlock()
 	proven := f.cluster.Begin()
-	return func(ctx context.Context, how string) {
+	return func(ctx context.Context, how proof) {
 		f.mu.Lock()
 		f.off, f.groups, f.last, f.lastAt = f.contacts == contacts, time.Time{}, how, time.Now()
 		f.mu.Unlock()
 		proven(ctx)
-		f.cluster.Report(futago.SeverityWarning, how)
+		f.cluster.Report(futago.SeverityWarning, how.text)
 	}
 }
 
@@ -173,7 +181,7 @@ func (f *Fencer) Confirm(ctx context.Context, by string) error {
 	if f.demand().since.IsZero() {
 		return futago.Errorf(futago.CodeConflict, "nothing waits for host %s to be fenced", f.peer).WithAction("see futago status")
 	}
-	confirmed(ctx, fmt.Sprintf("%s confirmed that host %s is off", by, f.peer))
+	confirmed(ctx, proof{by: futago.FencedByOperator, text: fmt.Sprintf("%s confirmed that host %s is off", by, f.peer)})
 	return nil
 }
 
@@ -183,7 +191,8 @@ func (f *Fencer) Status() fence.HostFencing {
 	waits := !need.since.IsZero()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	s := fence.HostFencing{Host: f.peer, Pending: waits && refusal == nil, Last: f.last, LastAt: f.lastAt}
+	s := fence.HostFencing{Host: f.peer, Pending: waits && refusal == nil, Last: f.last.text, LastAt: f.lastAt}
+	s.LastBy, s.LastDrill = f.last.by, f.last.drill
 	for _, d := range f.devices {
 		s.Devices = append(s.Devices, f.judged(*d).health)
 	}
@@ -191,17 +200,19 @@ func (f *Fencer) Status() fence.HostFencing {
 		s.Drill = new(*f.drill)
 		s.Drill.Steps = slices.Clone(f.drill.Steps)
 	}
-	confirm := fmt.Sprintf("make sure that it is powered off, then run futago fence confirm %s on host %s", f.peer, f.peer.Peer())
+	var keep futago.MemberID
 	if need.vote {
-		confirm = fmt.Sprintf("%s; do not restart host %s before that", confirm, f.peer.Peer())
+		keep = f.peer.Peer()
 	}
+	confirm := finding.ConfirmFence.New(f.peer, f.peer.Peer(), keep)
 	switch {
 	case refusal != nil:
-		s.Waiting = refusal.Error()
+		s.WaitingFact = fact.Of(refusal)
 	case waits && f.failure != "":
-		s.Waiting = fmt.Sprintf("host %s does not answer and cannot be fenced (%s): %s", f.peer, f.failure, confirm)
+		s.WaitingFact = finding.FencingFails.New(f.peer, fact.Sentence(f.failure), confirm)
 	case waits:
-		s.Waiting = fmt.Sprintf("host %s does not answer and is being fenced; if that does not finish, %s", f.peer, confirm)
+		s.WaitingFact = finding.Fencing.New(f.peer, confirm)
 	}
+	s.Waiting = fact.Text(s.WaitingFact)
 	return s
 }

@@ -165,7 +165,7 @@ func TestSimFencer(t *testing.T) {
 			}
 		}, "", "stale"},
 		"for a group":      {"stays", leader, groups, "off@2s proof@2s", ""},
-		"a deposed leader": {"bmc", Situation{}, groups, "", "deposed): make sure that it is powered off, then run futago fence confirm b on host a Pending"},
+		"a deposed leader": {"bmc", Situation{}, groups, "", "deposed): make sure that it is powered off, then run futago fence confirm b on host a WaitingFact"},
 		"a drill":          {"stays", leader, drill, "off@1s proof@2s on@3s", "powered on again"},
 		"a drill fails":    {"readonly", leader, drill, "", "State:failing"},
 	} {

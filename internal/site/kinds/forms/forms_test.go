@@ -50,7 +50,7 @@ func TestEveryFieldIsTranslated(t *testing.T) {
 			t.Errorf("%s: labels.tsv lacks %s", path, f.Key)
 		}
 		if f.Help != "" && h.help[f.Help] == "" {
-			t.Errorf("%s: help-ja.tsv lacks %q", path, f.Help)
+			t.Errorf("%s: labels.tsv lacks the help %q", path, f.Help)
 		}
 		if f.Item != nil {
 			check(path, *f.Item)

@@ -10,14 +10,11 @@ var (
 	//go:embed layouts.txt
 	layoutText string
 	// labelText has lines of KEY or TYPE.KEY, the Japanese label, the English one unless the key
-	// serves, and a help text that replaces the field's doc tag.
+	// serves, and a help text that replaces the field's doc tag. After the line "# help" come lines
+	// of a help text and its Japanese.
 	//
 	//go:embed labels.tsv
 	labelText string
-	// helpText has lines of a help text and its Japanese.
-	//
-	//go:embed help-ja.tsv
-	helpText string
 )
 
 type hints struct {
@@ -57,11 +54,12 @@ var loadHints = sync.OnceValue(func() *hints {
 			}
 		}
 	}
-	for line := range strings.Lines(labelText) {
+	labels, help, _ := strings.Cut(labelText, "# help\n")
+	for line := range strings.Lines(labels) {
 		cells := strings.Split(strings.TrimSpace(line)+"\t\t\t", "\t")
 		h.labels[cells[0]] = label{cells[1], cells[2], cells[3]}
 	}
-	for line := range strings.Lines(helpText) {
+	for line := range strings.Lines(help) {
 		english, japanese, _ := strings.Cut(strings.TrimSpace(line), "\t")
 		h.help[english] = japanese
 	}

@@ -1,10 +1,12 @@
-package console
+package japanese
 
 import (
-	"encoding/json"
+	"cmp"
+	_ "embed"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // Limits of one text. What is beyond them stays in English.
@@ -13,55 +15,50 @@ const (
 	maxLookups = 400
 )
 
-// clause is an English clause, cut at its values. Those are $1 to $9 in the translation.
+// catalogue has lines of an English clause with {} for each value, a tab, and its translation.
+// The values are $1 to $9 there, or #1 to #9 if one is a noun. The nouns follow the line "# nouns".
+//
+//go:embed messages.tsv
+var catalogue string
+
+// clause is an English clause, cut at its values.
 type clause struct {
 	parts       []string
 	translation string
 }
 
-// clauseTable translates the sentences that managers compose, such as findings and reasons.
-// They reach the console as English text, also from the database and from other releases.
-type clauseTable []clause
-
-func managerClauses() (table clauseTable) {
-	for line := range strings.Lines(string(concatenate(templateFiles, "templates", "clauses-ja.tsv"))) {
-		if english, translation, found := strings.Cut(strings.TrimSuffix(line, "\n"), "\t"); found {
-			table = append(table, clause{strings.Split(english, "{}"), translation})
-		}
-	}
-	return table
-}
-
-// clausesScript gives errors-ja.js the managers' clauses, except short ones that another text could match.
-func clausesScript() []byte {
-	all := map[string]string{}
-	for _, c := range managerClauses() {
-		if words := c.words(); words > 2 || words > 1 && c.parts[0] != "" {
-			all[strings.Join(c.parts, "{}")] = c.translation
-		}
-	}
-	object, _ := json.Marshal(all) // of strings
-	return []byte("function managerClauses() { return " + string(object) + "; }\n")
+// clauseTable translates Futago's own texts that have no fact, such as errors and results of checks.
+type clauseTable struct {
+	clauses []clause
+	nouns   map[string]string
 }
 
 func (c clause) words() int {
 	return len(strings.FieldsFunc(strings.Join(c.parts, " "), func(r rune) bool { return r < 'A' }))
 }
 
-// loadClauses reads clauses-ja.tsv, and the errors that forms translate in the browser.
-func loadClauses() clauseTable {
-	table := managerClauses()
-	_, script, _ := strings.Cut(string(concatenate(staticFiles, "static", "errors-ja.js")), "const clauses = ")
-	object, _, _ := strings.Cut(script, ",\n  };")
-	var ofForms map[string]string
-	_ = json.Unmarshal([]byte(object+"}"), &ofForms) // a test translates one of them
-	own := len(table)
-	for english, translation := range ofForms {
-		table = append(table, clause{strings.Split(english, "{}"), translation})
+var clauses = sync.OnceValue(func() *clauseTable {
+	table := &clauseTable{nouns: map[string]string{}}
+	phrases, nouns, _ := strings.Cut(catalogue, "# nouns\n")
+	for line := range strings.Lines(phrases) {
+		english, translation, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
+		table.clauses = append(table.clauses, clause{strings.Split(english, "{}"), translation})
 	}
-	slices.SortFunc(table[own:], func(a, b clause) int { return slices.Compare(a.parts, b.parts) })
-	slices.SortStableFunc(table, func(a, b clause) int { return a.rank() - b.rank() })
+	for line := range strings.Lines(nouns) {
+		english, translation, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
+		table.nouns[english] = translation
+	}
+	slices.SortStableFunc(table.clauses, func(a, b clause) int { return a.rank() - b.rank() })
 	return table
+})
+
+// named translates the noun before a quoted name, as in `route "ops"`.
+func (table *clauseTable) named(text string) (_ string, words int) {
+	noun, name, _ := strings.Cut(text, ` "`)
+	if table.nouns[noun] == "" || strings.IndexByte(name, '"') != len(name)-1 || name == "" {
+		return text, 0
+	}
+	return table.nouns[noun] + ` "` + name, 1
 }
 
 // rank decides between readings that translate as many words. The lowest is the outermost clause.
@@ -127,14 +124,14 @@ func (c clause) match(text string) (values []string, ok bool) {
 
 // translate translates each clause that it knows. Values of several words are clauses in turn;
 // names and quoted text stay as they are.
-func (table clauseTable) translate(text string) string {
+func (table *clauseTable) translate(text string) string {
 	lookups := maxLookups
 	text, _ = table.sentence(text, &lookups)
 	return text
 }
 
 // sentence also returns how many English words it replaced.
-func (table clauseTable) sentence(text string, lookups *int) (_ string, words int) {
+func (table *clauseTable) sentence(text string, lookups *int) (_ string, words int) {
 	var out strings.Builder
 	for text != "" {
 		first, separator, rest := cutClause(text)
@@ -149,13 +146,13 @@ func (table clauseTable) sentence(text string, lookups *int) (_ string, words in
 }
 
 // best chooses the reading of a clause that translates the most words.
-func (table clauseTable) best(text string, lookups *int) (best string, most int) {
-	best = text
+func (table *clauseTable) best(text string, lookups *int) (best string, most int) {
 	*lookups--
 	if *lookups < 0 || len(text) > maxClause {
-		return best, 0
+		return text, 0
 	}
-	for _, c := range table {
+	best, most = table.named(text)
+	for _, c := range table.clauses {
 		values, ok := c.match(text)
 		if !ok {
 			continue
@@ -164,6 +161,7 @@ func (table clauseTable) best(text string, lookups *int) (best string, most int)
 		var pairs []string
 		vague := words == 1 || words == 2 // such as "{} on {}", which the text of another program can match
 		for i, value := range values {
+			pairs = append(pairs, "#"+strconv.Itoa(i+1), cmp.Or(table.nouns[value], " "+value+" "))
 			if strings.Contains(value, " ") {
 				translation, n := table.sentence(value, lookups)
 				value, words = translation, words+n

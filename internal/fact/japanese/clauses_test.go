@@ -1,4 +1,4 @@
-package console
+package japanese
 
 import (
 	"fmt"
@@ -25,7 +25,6 @@ groups/*.go
 groups/host/group.go
 groups/host/looks.go
 groups/host/stray.go
-internal/fact/finding/*.go
 internal/failover/fence/status.go
 internal/failover/fence/rule/*.go
 internal/failover/fence/agent.go Call
@@ -116,7 +115,7 @@ func textsOf(declaration ast.Node) (texts []string) {
 // eachText visits the texts of the chosen declarations in some files of the module.
 func eachText(t *testing.T, pattern string, chosen func(function string, code []byte) bool, visit func(file, text string)) {
 	t.Helper()
-	files, _ := filepath.Glob("../../" + pattern)
+	files, _ := filepath.Glob("../../../" + pattern)
 	found := false
 	for _, file := range slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, "_test.go") || strings.Contains(f, "test/") }) {
 		code, _ := os.ReadFile(file) // else it does not parse
@@ -132,7 +131,7 @@ func eachText(t *testing.T, pattern string, chosen func(function string, code []
 			if chosen(name, code[d.Pos()-1:d.End()-1]) {
 				found = true
 				for _, text := range textsOf(d) {
-					visit(strings.TrimPrefix(file, "../../"), text)
+					visit(strings.TrimPrefix(file, "../../../"), text)
 				}
 			}
 		}
@@ -146,7 +145,7 @@ func TestManagersMessagesAreTranslated(t *testing.T) {
 	// A fragment is listed with the values that it is joined to.
 	core := func(text string) string { return strings.Trim(strings.ReplaceAll(text, "{}{}", "{}"), "{} ,") }
 	known := map[string]bool{}
-	for _, c := range japanese().clauses {
+	for _, c := range clauses().clauses {
 		known[core(strings.Join(c.parts, "{}"))] = true
 	}
 	exempt, err := os.ReadFile("testdata/not-clauses.txt")
@@ -164,7 +163,7 @@ func TestManagersMessagesAreTranslated(t *testing.T) {
 			first, _, text = cutClause(text)
 			if word.MatchString(first) && !syntax.MatchString(first) && !known[core(first)] {
 				known[core(first)] = true
-				t.Errorf("%s: templates/clauses-ja.tsv lacks %q", file, first)
+				t.Errorf("%s: messages.tsv lacks %q", file, first)
 			}
 		}
 	}
@@ -179,11 +178,15 @@ func TestManagersMessagesAreTranslated(t *testing.T) {
 }
 
 func TestTranslatedClausesKeepTheirValues(t *testing.T) {
-	for line := range strings.Lines(strings.TrimSpace(string(concatenate(templateFiles, "templates", "clauses-ja.tsv")))) {
-		english, translation, _ := strings.Cut(line, "\t")
+	for _, c := range clauses().clauses {
+		english, translation := strings.Join(c.parts, "{}"), strings.ReplaceAll(c.translation, "#", "$")
+		// The value that these leave out is an English noun, which the field's label makes needless.
+		if slices.Contains([]string{"change or remove {} first", "has more than {} {}", "list 1 to {} {}", "needs 1 to {} {}", "use letters, {}"}, english) {
+			continue
+		}
 		for i := 1; i <= 9; i++ {
-			if translation == "" || strings.Contains(english, "{}{}") || strings.Contains(translation, fmt.Sprint("$", i)) != (i <= strings.Count(english, "{}")) {
-				t.Fatalf("value %d of %s", i, line)
+			if translation == "" || strings.Contains(english, "{}{}") || strings.Contains(translation, fmt.Sprint("$", i)) != (i < len(c.parts)) {
+				t.Errorf("value %d of %q", i, english)
 			}
 		}
 	}
@@ -197,14 +200,15 @@ func TestTranslatedSentences(t *testing.T) {
 		"it moves to b, because monitor healthy failed after 2 restarts":                                                  "b へ移動します。理由: 監視 healthy が失敗しました（2 回の再起動の後）",
 		"bring back manager a and the link, or the third vote":                                                            "マネージャー a と リンク、または 第三の票 を復旧します",
 		`group "try again; $1" is stopped; try again`:                                                                     `グループ "try again; $1" は停止しています。もう一度お試しください`,
+		`route "try again" does not exist`:                                                                                `通知ルート "try again" は存在しません`,
 		"a node with this ID exists":                                                                                      "同じ名前のノードがあります",
 	} {
-		if got := japanese().message(english); got != want {
+		if got := Sentence(english); got != want {
 			t.Errorf("%s:\ngot  %s\nwant %s", english, got, want)
 		}
 	}
 	for _, foreign := range []string{"no space left on device", "no such file or directory; all is lost (really, truly)", strings.Repeat("x, ", 190)} {
-		if got := japanese().message(foreign); got != foreign {
+		if got := Sentence(foreign); got != foreign {
 			t.Errorf("%s became %s", foreign, got)
 		}
 	}
@@ -214,7 +218,7 @@ func FuzzTranslate(f *testing.F) {
 	f.Add(`it stays on a (x: "y), where z; `)
 	f.Fuzz(func(t *testing.T, text string) {
 		lookups := maxLookups
-		if got, words := japanese().clauses.sentence(text, &lookups); words == 0 && got != text {
+		if got, words := clauses().sentence(text, &lookups); words == 0 && got != text {
 			t.Errorf("%q became %q", text, got)
 		}
 	})
@@ -222,7 +226,7 @@ func FuzzTranslate(f *testing.F) {
 
 // TestFormErrorsAreTranslated covers the validation of every kind, and the notes of a discovery.
 func TestFormErrorsAreTranslated(t *testing.T) {
-	table, seen := japanese().clauses, map[string]bool{}
+	table, seen := clauses(), map[string]bool{}
 	sentence := regexp.MustCompile(`[a-z]{2}.* .*[a-z]{2}`) // not a field's name
 	check := func(file, text string) {
 		for text != "" {
@@ -230,7 +234,7 @@ func TestFormErrorsAreTranslated(t *testing.T) {
 			first, _, text = cutClause(text)
 			if sample := strings.ReplaceAll(first, "{}", "1"); sentence.MatchString(first) && !seen[first] && table.translate(sample) == sample {
 				seen[first] = true
-				t.Errorf("%s: static/errors-ja.js lacks %q", file, first)
+				t.Errorf("%s: messages.tsv lacks %q", file, first)
 			}
 		}
 	}
