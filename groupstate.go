@@ -283,7 +283,7 @@ func (g *GroupStatus) There() (on GroupOnHostStatus, heard bool) {
 
 // Needs says in a sentence what a person must do about the group, "" for nothing.
 func (g *GroupStatus) Needs() string {
-	if g.NeedFact != nil || g.State.WhyFact != nil {
+	if g.NeedFact != nil || g.ProblemFact != nil {
 		return g.Need
 	}
 	return g.legacyNeeds()

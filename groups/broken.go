@@ -1,11 +1,11 @@
 package groups
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 // broken deals with a group that its host could not start, or that failed there after all
@@ -15,10 +15,10 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 	if i := slices.IndexFunc(g.Monitors, func(m futago.GroupMonitor) bool { return m.Name == o.Monitor }); i >= 0 && o.Monitor != "" {
 		m = g.Monitors[i]
 	}
-	limited := "its monitor"
+	limited := groupfact.ItsMonitor.New()
 	for _, r := range g.Resources {
-		if o.Monitor == "" && strings.HasPrefix(o.Problem, r.Name+": ") { // hosts of every release report it so
-			m.Moves, m.Final, limited = r.Moves, r.Final, "resource "+r.Name
+		if o.Monitor == "" && o.Resource == r.Name {
+			m.Moves, m.Final, limited = r.Moves, r.Final, groupfact.Resource.New(r.Name)
 		}
 	}
 	moves := futago.DefaultMonitorMoves
@@ -26,15 +26,15 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 		moves = *m.Moves
 	}
 	same := func(f futago.GroupFailure) bool { return sameFailure(f, &s, o.Monitor) }
-	why, dealt := failure(o), slices.ContainsFunc(s.Failed, same)
+	why, dealt := groupfact.Failure(g, o), slices.ContainsFunc(s.Failed, same)
 	if !dealt {
 		s.Failed = recent(s.Failed, p.now)
 		if p.now.Sub(s.Since) >= futago.GroupCalm {
 			s.Moves = 0
 		}
-		s.Failed = append(slices.Clone(s.Failed), futago.GroupFailure{Host: s.Host, At: p.now.UTC(), Why: why, Grant: s.Grant})
+		s.Failed = append(slices.Clone(s.Failed), p.failureNow(&s, why))
 	}
-	no := limited + " has reached its failover limit"
+	no := []*futago.Fact{groupfact.LimitReached.New(limited)}
 	used := s.Moves
 	if o.Monitor == "" {
 		used = failedStarts(&s)
@@ -45,9 +45,9 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 			if o.Monitor != "" {
 				s.Moves++
 				// The record may be of an earlier failure, from which the group had recovered.
-				s.Failed = append(slices.DeleteFunc(slices.Clone(s.Failed), same), futago.GroupFailure{Host: s.Host, At: p.now.UTC(), Why: why, Grant: s.Grant})
+				s.Failed = append(slices.DeleteFunc(slices.Clone(s.Failed), same), p.failureNow(&s, why))
 			}
-			p.goes(s, h, futago.GroupFailover, "it moves to %s, because %s", h, why)
+			p.goes(s, h, futago.GroupFailover, groupfact.Moves.New(h, why))
 			return
 		}
 		from := p.Elected
@@ -56,19 +56,19 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 		}
 		if until := from.Add(Patience); !dealt && await && p.now.Before(until) {
 			p.again(until)
-			p.problem(g, "it waits briefly for another host (%s), because %s", none, why)
+			p.problem(g, groupfact.WaitsForOther.New(none, why))
 			return
 		}
-		no = strings.Replace(none, ": "+o.Problem+")", ")", 1) // why quotes it too
+		no = withoutOutput(none, o.Problem) // why quotes it
 	} else if moves == 0 {
-		no = limited + " allows no failover"
+		no = []*futago.Fact{groupfact.NoFailover.New(limited)}
 	}
 	if dealt {
 		if p.host(s.Host).Barred {
 			p.barred(g, s)
 			return
 		}
-		p.problem(g, "it stays on %s (%s), where %s", s.Host, no, why)
+		p.problem(g, groupfact.StaysBroken.New(s.Host, no, why))
 		return
 	}
 	p.final(g, s, m.Final, why, no)
@@ -83,12 +83,22 @@ func repaired(s *futago.GroupState, o futago.GroupOnHost) int {
 	})
 }
 
-const startFailure = "it could not be started"
+// withoutOutput returns obstacles that do not quote a text as the cause of a failure.
+func withoutOutput(obstacles []*futago.Fact, output string) (list []*futago.Fact) {
+	for _, obstacle := range obstacles {
+		list = append(list, fact.Edit(obstacle, func(f *futago.Fact) {
+			if fact.Is(f, groupfact.MonitorUnfit, groupfact.MonitorFailed, groupfact.StartFailed) && fact.Arg(f.Cause, "text") == output {
+				f.Cause = nil
+			}
+		}))
+	}
+	return list
+}
 
 // failedStarts counts the earlier starts that failed. They have a limit apart from the monitors'.
 func failedStarts(s *futago.GroupState) (n int) {
 	for _, f := range s.Failed {
-		if f.Grant != s.Grant && strings.HasPrefix(f.Why, startFailure) {
+		if f.Grant != s.Grant && fact.Is(f.WhyFact, groupfact.StartFailed) {
 			n++
 		}
 	}
@@ -96,45 +106,27 @@ func failedStarts(s *futago.GroupState) (n int) {
 }
 
 // final does what is left when restarts and moves have not helped.
-func (p *planner) final(g *futago.Group, s futago.GroupState, f futago.GroupFinal, why, no string) {
+func (p *planner) final(g *futago.Group, s futago.GroupState, f futago.GroupFinal, why *futago.Fact, no []*futago.Fact) {
 	switch f {
 	case futago.FinalNone:
 		if h, _, _ := p.choose(g, &s, s.Host); h == "" && p.host(s.Host).Barred {
 			p.barred(g, s)
 			return
 		}
-		p.step(s, "it stays on %s as it is (%s), though %s", s.Host, no, why)
+		p.step(s, groupfact.StaysAsItIs.New(s.Host, no, why))
 	case futago.FinalStop:
 		s.Wanted, s.Leaving, s.To = false, true, ""
-		p.step(s, "it is stopped and waits for an operator (%s), because %s", no, why)
+		p.step(s, groupfact.StopsForOperator.New(no, why))
 	default: // for the whole host, which is told first: a next leader sees the group broken still
 		if h := p.host(s.Host); !h.Barred {
 			h.Barred, h.Final = true, f
 			if f == futago.FinalLeave {
 				h.Final = futago.FinalNone
 			}
-			h.Why = fmt.Sprintf("group %s: %s", g.Name, why)
-			p.stepHost(h, fmt.Sprintf("it is barred from running groups until an operator allows it (%s): %s", f, h.Why))
+			h.WhyFact = groupfact.Report.New(g.Name, why)
+			h.Why = fact.Text(h.WhyFact)
+			p.stepHost(h, groupfact.HostGivesUp.New(f, h.WhyFact))
 		}
 		p.barred(g, s)
 	}
-}
-
-// failure says what has failed on a host. It comes last in a sentence, for what a monitor has to say
-// may be long.
-func failure(o futago.GroupOnHost) string {
-	what := startFailure
-	if o.Monitor != "" {
-		what = fmt.Sprintf("monitor %s failed", o.Monitor)
-	}
-	switch {
-	case o.Restarts == 1:
-		what += " after a restart"
-	case o.Restarts > 1:
-		what += fmt.Sprintf(" after %d restarts", o.Restarts)
-	}
-	if o.Problem != "" {
-		what += ": " + o.Problem
-	}
-	return what
 }

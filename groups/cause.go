@@ -2,63 +2,81 @@ package groups
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
-// lastFailure describes the failure under the current grant, if there was one.
-func lastFailure(s *futago.GroupState) string {
+// lastFailure describes the failure under the current grant, or returns nil.
+func lastFailure(s *futago.GroupState) *futago.Fact {
 	for _, f := range slices.Backward(s.Failed) {
 		if f.Grant == s.Grant && f.Lost {
-			return f.Why
+			return f.WhyFact
 		} else if f.Grant == s.Grant {
-			return fmt.Sprintf("on host %s, %s", f.Host, f.Why)
+			return groupfact.OnHost.New(f.Host, f.WhyFact)
 		}
 	}
-	return ""
+	return nil
+}
+
+// hostCaused reports whether the last transition was because of the group's host.
+func hostCaused(s *futago.GroupState) bool {
+	return fact.Is(s.WhyFact, groupfact.LeavesHost, groupfact.AwaitsStart, groupfact.NowhereToGo, groupfact.FailsBack)
+}
+
+// keptCause returns the cause that a group without a host has kept from its departure, or nil.
+func keptCause(s *futago.GroupState) *futago.Fact {
+	if s.Host != "" || !fact.Is(s.WhyFact, groupfact.Left, groupfact.Stranded) {
+		return nil
+	}
+	return s.WhyFact.Cause
 }
 
 // cause says why the leader took a group off its host.
-func (p *planner) cause(s *futago.GroupState) string {
-	if _, why, found := strings.Cut(s.Why, ". Cause: "); found && s.Host == "" {
-		return why
+func (p *planner) cause(s *futago.GroupState) *futago.Fact {
+	if !hostCaused(s) {
+		return cmp.Or(keptCause(s), lastFailure(s), groupfact.SeeWhy.New(s.Group))
 	}
-	if !strings.HasPrefix(s.Why, "host ") { // the transitions that a host causes start with that
-		return cmp.Or(lastFailure(s), "see futago groups why "+s.Group)
-	}
-	why, _, _ := strings.Cut(s.Why, "; it ")
-	why, _, _ = strings.Cut(why, ", and no other")
-	if p.off(s.Host) && strings.Contains(why, " is silent") { // fencing may have finished since
+	why := s.WhyFact.Cause
+	if p.off(s.Host) && fact.Is(why, groupfact.Silent) { // fencing may have finished since
 		return p.silence(s.Host)
 	}
-	if h := p.host(s.Host); h.Barred && strings.Contains(why, " is barred ") {
-		why += " (" + barReason(h) + ")"
+	if h := p.host(s.Host); h.Barred && fact.Is(why, groupfact.Barred) {
+		return bar(h)
 	}
 	return why
 }
 
-// barReason says who or what barred a host, for a sentence that already mentions the bar.
-func barReason(h futago.GroupHostState) string {
-	return strings.Replace(h.Why, " barred it from running groups", "", 1)
+// bar says that a host is barred, and who or what barred it.
+func bar(h futago.GroupHostState) *futago.Fact {
+	why := groupfact.OfBar(h.Why, h.WhyFact)
+	if fact.Is(why, groupfact.BarOrdered) {
+		why = groupfact.ByOperator.New(fact.Arg(why, "by"), fact.Arg(why, "reason"))
+	}
+	return groupfact.Barred.New(h.Host, why)
 }
 
 // sameFailure reports whether a record is of the current grant and of the monitor that fails now.
 func sameFailure(f futago.GroupFailure, s *futago.GroupState, monitor string) bool {
-	return f.Grant == s.Grant && !f.Lost && (monitor == "" || strings.HasPrefix(f.Why, failure(futago.GroupOnHost{Monitor: monitor})))
+	return f.Grant == s.Grant && !f.Lost && (monitor == "" || groupfact.FailedMonitor(f.WhyFact) == monitor)
 }
 
-// arrival describes a group's start on a host. The group-failover alert is raised from this text.
-func (p *planner) arrival(s *futago.GroupState, h futago.MemberID) string {
+// failureNow makes the record of a failure under the current grant.
+func (p *planner) failureNow(s *futago.GroupState, why *futago.Fact) futago.GroupFailure {
+	return futago.GroupFailure{Host: s.Host, At: p.now.UTC(), Why: fact.Text(why), WhyFact: why, Grant: s.Grant}
+}
+
+// arrival describes a group's start on a host, after its departure from another if there was one.
+func (p *planner) arrival(s *futago.GroupState, h futago.MemberID, departure *futago.Fact) *futago.Fact {
 	switch {
 	case s.Event != futago.GroupFailover:
-		return fmt.Sprintf("it starts on %s", h)
+		return groupfact.Starts.New(h, departure)
 	case s.Host == "":
-		return fmt.Sprintf("it resumes on %s. Cause: %s", h, p.cause(s))
+		return groupfact.Resumes.New(h, departure, p.cause(s))
 	case s.Host == h:
-		return fmt.Sprintf("it restarts on %s. Cause: %s", h, p.cause(s))
+		return groupfact.Restarts.New(h, departure, p.cause(s))
 	}
-	return fmt.Sprintf("it fails over to %s. Cause: %s", h, p.cause(s))
+	return groupfact.FailsOver.New(h, departure, p.cause(s))
 }

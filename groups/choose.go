@@ -1,93 +1,91 @@
 package groups
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/private"
 )
 
 // choose returns the first host that can run a group, beside one that is left out: the one
 // that a person wants, then in the order of the definition. why says what keeps the others
 // from it, or all; await that a better one is only not heard.
-func (p *planner) choose(g *futago.Group, s *futago.GroupState, but futago.MemberID) (h futago.MemberID, why string, await bool) {
+func (p *planner) choose(g *futago.Group, s *futago.GroupState, but futago.MemberID) (h futago.MemberID, why []*futago.Fact, await bool) {
 	list := g.HostList()
 	if s.To != "" && slices.Contains(list, s.To) {
 		list = append([]futago.MemberID{s.To}, slices.DeleteFunc(list, func(h futago.MemberID) bool { return h == s.To })...)
 	}
-	var reasons []string
 	for _, h := range list {
 		if h == but {
 			continue
 		}
 		no, unheard := p.unable(g, s, h)
-		if no == "" {
-			return h, strings.Join(reasons, ", "), await
+		if no == nil {
+			return h, why, await
 		}
-		reasons, await = append(reasons, no), await || unheard
+		why, await = append(why, no), await || unheard
 	}
-	if len(reasons) == 0 {
-		reasons = []string{"it has no other host"}
+	if len(why) == 0 {
+		why = []*futago.Fact{groupfact.NoOtherHost.New()}
 	}
-	return "", strings.Join(reasons, ", "), await
+	return "", why, await
 }
 
-// unable says why a host cannot run a group now; "" when it can. unheard: that may change
+// unable says why a host cannot run a group now; nil when it can. unheard: that may change
 // every moment.
-func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberID) (why string, unheard bool) {
-	if why = p.excluded(g, s, h); why != "" {
+func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberID) (why *futago.Fact, unheard bool) {
+	if why = p.excluded(g, s, h); why != nil {
 		return why, false
 	}
 	if !p.well(h, p.now) {
-		return fmt.Sprintf("host %s is silent", h), true
+		return groupfact.Silent.New(h, nil), true
 	}
 	if p.heard[h].Leaving {
-		return fmt.Sprintf("host %s is about to go down", h), false
+		return groupfact.GoingDown.New(h), false
 	}
 	if o := p.on(h, g.Name); o.Unfit != "" {
-		return fmt.Sprintf("host %s is not eligible (%s)", h, o.Unfit), false
+		return groupfact.NotEligible.New(h, o.UnfitFact), false
 	}
 	for _, name := range p.apart(g) {
 		if o := p.state(name); o != nil && (o.Host == h || o.Host != "" && o.Leaving && o.To == h) {
-			return fmt.Sprintf("%s is on host %s, and the two must run apart", name, h), false
+			return groupfact.Apart.New(name, h), false
 		}
 	}
-	return "", false
+	return nil, false
 }
 
 // excluded returns the bar or the recent failure that keeps a group off a host, if any.
-func (p *planner) excluded(g *futago.Group, s *futago.GroupState, h futago.MemberID) string {
+func (p *planner) excluded(g *futago.Group, s *futago.GroupState, h futago.MemberID) *futago.Fact {
 	if host := p.host(h); host.Barred {
-		return fmt.Sprintf("host %s is barred from running groups (%s)", h, barReason(host))
+		return bar(host)
 	}
 	for _, f := range recent(s.Failed, p.now) {
 		if f.Host == h && !f.Lost && !p.recovered(g, f) {
 			p.again(f.At.Add(futago.GroupCalm))
-			if unfit := currentFault(p.on(h, g.Name), recheck(g, f)); unfit != "" { // the recorded failure may be repaired
-				return fmt.Sprintf("host %s is not eligible (%s)", h, unfit)
+			if unfit := currentFault(g, p.on(h, g.Name), recheck(g, f)); unfit != nil { // the recorded failure may be repaired
+				return groupfact.NotEligible.New(h, unfit)
 			}
-			return fmt.Sprintf("it failed on %s at %s UTC (%s)", h, f.At.UTC().Format(time.TimeOnly), f.Why)
+			return groupfact.FailedThere.New(h, f.At.UTC().Format(time.TimeOnly), f.WhyFact)
 		}
 	}
-	return ""
+	return nil
 }
 
 // currentFault returns why a host is unfit, or else a failed check of one monitor that is still being retried.
-func currentFault(on futago.GroupOnHost, monitor string) string {
+func currentFault(g *futago.Group, on futago.GroupOnHost, monitor string) *futago.Fact {
 	for _, c := range on.Monitors {
 		if on.Unfit == "" && c.Name == monitor && c.Detail != "" {
-			return c.Name + ": " + c.Detail
+			return groupfact.MonitorUnfit.New(c.Name, groupfact.MonitorSaid(g, c.Name, c.Detail))
 		}
 	}
-	return on.Unfit
+	return on.UnfitFact
 }
 
 // Exclusions returns, by group, why a host would not be chosen even if it reports no problem.
-func Exclusions(_ private.Key, w *World, h futago.MemberID, now time.Time) map[string]string {
-	p, reasons := newPlanner(w, now), map[string]string{}
+func Exclusions(_ private.Key, w *World, h futago.MemberID, now time.Time) map[string]*futago.Fact {
+	p, reasons := newPlanner(w, now), map[string]*futago.Fact{}
 	for i := range p.Groups {
 		g := &p.Groups[i]
 		if s := p.state(g.Name); s != nil {
@@ -95,8 +93,8 @@ func Exclusions(_ private.Key, w *World, h futago.MemberID, now time.Time) map[s
 				return f.Host == h && !f.Lost && recheck(g, f) == ""
 			})
 			if why := p.excluded(g, s, h); manual && !p.host(h).Barred {
-				reasons[g.Name] = why + "; after the repair, run futago groups clear " + g.Name
-			} else if why != "" {
+				reasons[g.Name] = groupfact.AwaitsClear.New(g.Name, why)
+			} else if why != nil {
 				reasons[g.Name] = why
 			}
 		}
@@ -116,7 +114,7 @@ func (p *planner) recovered(g *futago.Group, f futago.GroupFailure) bool {
 // recheck names the monitor behind a failure, if it has Always.
 func recheck(g *futago.Group, f futago.GroupFailure) string {
 	for _, m := range g.Monitors {
-		if m.Always && strings.HasPrefix(f.Why, failure(futago.GroupOnHost{Monitor: m.Name})) {
+		if m.Always && groupfact.FailedMonitor(f.WhyFact) == m.Name {
 			return m.Name
 		}
 	}

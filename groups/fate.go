@@ -3,10 +3,11 @@ package groups
 import (
 	"cmp"
 	"maps"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 // IfLost tells what would become of the groups on a host if that fell silent now, by the same
@@ -17,7 +18,7 @@ func IfLost(w *World, h futago.MemberID, now time.Time) (list []futago.GroupFate
 	delete(x.heard, h)
 	x.Elected, x.Answers = now.Add(-w.Lease), nil // it is silent for long enough
 	p := newPlanner(&x, now)
-	p.problems = map[string]string{}
+	p.problems = map[string]*futago.Fact{}
 	for i := range p.Groups {
 		g := &p.Groups[i]
 		s := p.state(g.Name)
@@ -27,10 +28,21 @@ func IfLost(w *World, h futago.MemberID, now time.Time) (list []futago.GroupFate
 		p.decide(g, *s)
 		f := futago.GroupFate{Group: g.Name, To: p.state(g.Name).To}
 		if f.To == "" {
-			why := cmp.Or(p.problems[g.Name], p.state(g.Name).Why)
-			f.Why = strings.TrimPrefix(strings.TrimLeft(strings.TrimPrefix(why, p.silence(h)), ",; "), "and ")
+			f.WhyFact = withoutSilence(cmp.Or(p.problems[g.Name], p.state(g.Name).WhyFact))
+			f.Why = fact.Text(f.WhyFact)
 		}
 		list = append(list, f)
 	}
 	return list
+}
+
+// withoutSilence leaves out that the host is silent, which a forecast assumes.
+func withoutSilence(why *futago.Fact) *futago.Fact {
+	switch {
+	case fact.Is(why, groupfact.NowhereToGo):
+		return groupfact.NoOtherCan.New(why.Parts["obstacles"])
+	case fact.Is(why, groupfact.AwaitsStart):
+		return groupfact.NeedsStart.New()
+	}
+	return why
 }

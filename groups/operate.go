@@ -1,11 +1,12 @@
 package groups
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 // Operate returns the state that a person's word takes a group to. It gives no host the right
@@ -16,19 +17,19 @@ func Operate(g futago.Group, s futago.GroupState, w futago.GroupWord, by string,
 		return s, futago.Errorf(futago.CodeInvalid, "group %q is not configured to run on host %q", g.Name, w.Host).WithAction("use one of its hosts: %v", g.HostList())
 	}
 	var err error
-	why := ""
+	var why *futago.Fact
 	switch w.Verb {
 	case futago.GroupVerbStart:
-		why, err = start(&s, w.Host)
+		why, err = start(&s, by, w.Host)
 	case futago.GroupVerbStop:
-		why, err = stop(&s)
+		why, err = stop(&s, by)
 	case futago.GroupVerbMove:
-		why, err = move(&g, &s, w.Host)
+		why, err = move(&g, &s, by, w.Host)
 	case futago.GroupVerbClear:
-		why = "cleared its failures"
+		why = groupfact.Cleared.New(by)
 		forget(&s, "")
 	case "pause", "continue":
-		why, err = pause(&g, &s, w)
+		why, err = pause(&g, &s, by, w)
 	default:
 		err = futago.Errorf(futago.CodeInvalid, "%q is not a group operation", w.Verb).WithAction("use start, stop, move, clear, pause or continue")
 	}
@@ -36,7 +37,8 @@ func Operate(g futago.Group, s futago.GroupState, w futago.GroupWord, by string,
 		return s, err
 	}
 	s.Step++
-	s.Since, s.By, s.Why = at.UTC(), by, fmt.Sprintf("%s %s", by, why)
+	s.Since, s.By = at.UTC(), by
+	s.Why, s.WhyFact = fact.Text(why), why
 	return s, nil
 }
 
@@ -50,49 +52,46 @@ func forget(s *futago.GroupState, h futago.MemberID) {
 	s.Failed = slices.DeleteFunc(slices.Clone(s.Failed), func(f futago.GroupFailure) bool { return f.Host == h })
 }
 
-func start(s *futago.GroupState, on futago.MemberID) (why string, err error) {
+func start(s *futago.GroupState, by string, on futago.MemberID) (why *futago.Fact, err error) {
 	to := on
 	if s.Host != "" && !s.Leaving {
 		switch {
 		case !failedUnder(s) && on != "" && on != s.Host:
-			return "", futago.Errorf(futago.CodeConflict, "group %q runs on host %s", s.Group, s.Host).WithAction("move it (futago groups move)")
+			return nil, futago.Errorf(futago.CodeConflict, "group %q runs on host %s", s.Group, s.Host).WithAction("move it (futago groups move)")
 		case !failedUnder(s):
-			return "", futago.Errorf(futago.CodeConflict, "group %q is already set to run on host %s", s.Group, s.Host).WithAction("see futago groups why %s", s.Group)
+			return nil, futago.Errorf(futago.CodeConflict, "group %q is already set to run on host %s", s.Group, s.Host).WithAction("see futago groups why %s", s.Group)
 		case on == "":
 			to = s.Host // it is broken there
 		}
 	}
 	forget(s, on)
 	s.Wanted, s.To, s.Event = true, to, futago.GroupStart
-	if on == "" {
-		return "starts it", nil
-	}
-	return fmt.Sprintf("starts it on %s", on), nil
+	return groupfact.StartOrdered.New(by, on), nil
 }
 
-func stop(s *futago.GroupState) (why string, err error) {
+func stop(s *futago.GroupState, by string) (why *futago.Fact, err error) {
 	if !s.Wanted {
-		return "", futago.Errorf(futago.CodeConflict, "group %q is already set to stop", s.Group).WithAction("see futago groups why %s", s.Group)
+		return nil, futago.Errorf(futago.CodeConflict, "group %q is already set to stop", s.Group).WithAction("see futago groups why %s", s.Group)
 	}
 	s.Wanted, s.To, s.Leaving = false, "", s.Host != ""
-	return "stops it", nil
+	return groupfact.StopOrdered.New(by), nil
 }
 
-func move(g *futago.Group, s *futago.GroupState, to futago.MemberID) (why string, err error) {
+func move(g *futago.Group, s *futago.GroupState, by string, to futago.MemberID) (why *futago.Fact, err error) {
 	if !s.Wanted {
-		return "", futago.Errorf(futago.CodeConflict, "group %q is stopped", s.Group).WithAction("start it (futago groups start %s)", s.Group)
+		return nil, futago.Errorf(futago.CodeConflict, "group %q is stopped", s.Group).WithAction("start it (futago groups start %s)", s.Group)
 	}
 	if to == "" {
 		i := slices.IndexFunc(g.HostList(), func(h futago.MemberID) bool { return h != s.Host })
 		if i < 0 {
-			return "", futago.Errorf(futago.CodeConflict, "group %q is configured to run only on host %s", s.Group, s.Host).WithAction("give it another host in its definition")
+			return nil, futago.Errorf(futago.CodeConflict, "group %q is configured to run only on host %s", s.Group, s.Host).WithAction("give it another host in its definition")
 		}
 		to = g.HostList()[i]
 	}
 	if to == s.Host && !s.Leaving {
-		return "", futago.Errorf(futago.CodeConflict, "group %q is already on host %s", s.Group, s.Host)
+		return nil, futago.Errorf(futago.CodeConflict, "group %q is already on host %s", s.Group, s.Host)
 	}
 	forget(s, to)
 	s.To = to
-	return fmt.Sprintf("moves it to %s", to), nil
+	return groupfact.MoveOrdered.New(by, to), nil
 }

@@ -2,17 +2,17 @@ package groups
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 // pause pauses or continues one monitor, or all.
-func pause(g *futago.Group, s *futago.GroupState, w futago.GroupWord) (why string, _ error) {
+func pause(g *futago.Group, s *futago.GroupState, by string, w futago.GroupWord) (why *futago.Fact, _ error) {
 	if w.Host != "" {
-		return "", futago.Errorf(futago.CodeInvalid, "%s applies to both hosts", w.Verb).WithAction("leave out the host")
+		return nil, futago.Errorf(futago.CodeInvalid, "%s applies to both hosts", w.Verb).WithAction("leave out the host")
 	}
 	var paused, named []string
 	for _, m := range g.Monitors {
@@ -25,8 +25,11 @@ func pause(g *futago.Group, s *futago.GroupState, w futago.GroupWord) (why strin
 		}
 	}
 	if named == nil {
-		return "", futago.Errorf(futago.CodeInvalid, "group %q has no monitor %.64s", g.Name, cmp.Or(w.Monitor, "at all")).WithAction("see futago groups export %s", g.Name)
+		return nil, futago.Errorf(futago.CodeInvalid, "group %q has no monitor %.64s", g.Name, cmp.Or(w.Monitor, "at all")).WithAction("see futago groups export %s", g.Name)
 	}
 	s.Paused = paused
-	return fmt.Sprintf("%sd monitor %s", w.Verb, strings.Join(named, ", ")), nil
+	if w.Verb == "pause" {
+		return groupfact.MonitorsPaused.New(by, strings.Join(named, ", ")), nil
+	}
+	return groupfact.MonitorsContinued.New(by, strings.Join(named, ", ")), nil
 }

@@ -1,12 +1,14 @@
 package groups
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/private"
 )
 
 // Step is a change that the leader puts into the log. Exactly one of Group and Host is set.
@@ -15,6 +17,8 @@ type Step struct {
 	Host  *futago.GroupHostState
 	// Reports are for people.
 	Reports []string
+	// Facts has the fact of each report's event.
+	Facts []*futago.Fact
 }
 
 // Times of a plan.
@@ -39,8 +43,17 @@ func Plan(w *World, now time.Time) (steps []Step, next time.Time) {
 // Problems says for each group that does not run though it is wanted, or that has something
 // else wrong with it, what it waits for.
 func Problems(w *World, now time.Time) map[string]string {
+	texts := map[string]string{}
+	for group, problem := range ProblemFacts(private.Key{}, w, now) {
+		texts[group] = fact.Text(problem)
+	}
+	return texts
+}
+
+// ProblemFacts returns the facts of [Problems].
+func ProblemFacts(_ private.Key, w *World, now time.Time) map[string]*futago.Fact {
 	p := newPlanner(w, now)
-	p.problems = map[string]string{}
+	p.problems = map[string]*futago.Fact{}
 	p.run()
 	return p.problems
 }
@@ -53,12 +66,15 @@ type planner struct {
 	was      *World
 	steps    []Step
 	next     time.Time
-	problems map[string]string // nil when nobody asks for them
+	problems map[string]*futago.Fact // nil when nobody asks for them
 }
 
 func newPlanner(w *World, now time.Time) *planner {
 	x := *w
 	x.States, x.Hosts = slices.Clone(w.States), slices.Clone(w.Hosts)
+	for i, s := range x.States {
+		x.States[i] = groupfact.OfState(s)
+	}
 	return &planner{World: &x, was: w, now: now}
 }
 
@@ -99,19 +115,20 @@ func (p *planner) again(at time.Time) {
 	}
 }
 
-func (p *planner) problem(g *futago.Group, format string, args ...any) {
+func (p *planner) problem(g *futago.Group, why *futago.Fact) {
 	if p.problems != nil {
-		p.problems[g.Name] = fmt.Sprintf(format, args...)
+		p.problems[g.Name] = why
 	}
 }
 
 // step takes a group on. The reason is also what people are told.
-func (p *planner) step(s futago.GroupState, format string, args ...any) {
+func (p *planner) step(s futago.GroupState, why *futago.Fact) {
 	s.Step++
-	s.Since, s.Why, s.By = p.now.UTC(), fmt.Sprintf(format, args...), string(p.Leader)
+	s.Since, s.By = p.now.UTC(), string(p.Leader)
+	s.Why, s.WhyFact = fact.Text(why), why
 	s.Failed = recent(s.Failed, p.now)
 	*p.state(s.Group) = s
-	p.steps = append(p.steps, Step{Group: &s, Reports: []string{s.Why}})
+	p.steps = append(p.steps, Step{Group: &s, Reports: []string{s.Why}, Facts: []*futago.Fact{groupfact.Report.New(s.Group, why)}})
 }
 
 // finish notes that what was to be done with a host is about to be done. The host waits for
@@ -122,10 +139,10 @@ func (p *planner) finish(h futago.GroupHostState) {
 	}
 	what := h.Final
 	h.Final = futago.FinalNone
-	p.stepHost(h, fmt.Sprintf("its groups have left, so it runs the final action: %s", what))
+	p.stepHost(h, groupfact.FinalAction.New(what))
 }
 
-func (p *planner) stepHost(h futago.GroupHostState, report string) {
+func (p *planner) stepHost(h futago.GroupHostState, report *futago.Fact) {
 	h.Step++
 	h.Since, h.By = p.now.UTC(), string(p.Leader)
 	if i := slices.IndexFunc(p.Hosts, func(x futago.GroupHostState) bool { return x.Host == h.Host }); i >= 0 {
@@ -133,20 +150,21 @@ func (p *planner) stepHost(h futago.GroupHostState, report string) {
 	} else {
 		p.Hosts = append(p.Hosts, h)
 	}
-	p.steps = append(p.steps, Step{Host: &h, Reports: []string{report}})
+	p.steps = append(p.steps, Step{Host: &h, Reports: []string{fact.Text(report)}, Facts: []*futago.Fact{groupfact.HostReport.New(h.Host, report)}})
 }
 
 // place finds a host for a group that has none.
 func (p *planner) place(g *futago.Group, s futago.GroupState) {
 	if !s.Wanted {
-		if why := lastFailure(&s); s.Awaits && !strings.Contains(s.Why, why) { // a pause has replaced Why
-			p.problem(g, "%s", why)
+		why := lastFailure(&s)
+		if s.Awaits && why != nil && fact.Text(keptCause(&s)) != fact.Text(why) { // a pause has replaced Why
+			p.problem(g, why)
 		}
 		return
 	}
 	for _, h := range g.HostList() {
 		if o := p.on(h, g.Name); live(o) && p.well(h, p.now) {
-			p.problem(g, "part of it still runs on host %s, which has no lease for it: it starts when that is stopped", h)
+			p.problem(g, groupfact.RunsWithoutLease.New(h))
 			return
 		}
 	}
@@ -157,38 +175,38 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 	h, why, await := p.choose(g, &s, "")
 	if await && p.now.Before(from.Add(Patience)) {
 		p.again(from.Add(Patience))
-		p.problem(g, "it waits briefly for a preferred host: %s", why)
+		p.problem(g, groupfact.WaitsForPreferred.New(why))
 		return
 	}
 	if h == "" {
-		p.problem(g, "no host can run it: %s", why)
+		p.problem(g, groupfact.NoHost.New(why))
 		return
 	}
-	p.grant(g, s, h, "%s", p.arrival(&s, h))
+	p.grant(g, s, h, p.arrival(&s, h, nil))
 }
 
-func (p *planner) grant(g *futago.Group, s futago.GroupState, h futago.MemberID, format string, args ...any) {
+func (p *planner) grant(g *futago.Group, s futago.GroupState, h futago.MemberID, why *futago.Fact) {
 	s.Host, s.Leaving, s.To, s.Within = h, false, "", futago.Duration(g.Within())
 	s.Grant++
 	if s.Event == "" {
 		s.Event = futago.GroupStart
 	}
-	p.step(s, format, args...)
+	p.step(s, why)
 }
 
 // leave waits until the host of a group has certainly stopped it, and gives it to the next.
 func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 	from, silent := s.Host, !p.well(s.Host, p.now)
-	how := fmt.Sprintf("%s has stopped it", from)
+	how := groupfact.HasStopped.New(from)
 	switch {
 	case p.stopped(&s):
 	case p.off(from):
-		how = fmt.Sprintf("%s is confirmed to be powered off", from)
+		how = groupfact.ConfirmedOff.New(from)
 	case p.mustFence(from, p.now):
 		p.again(p.now.Add(fencePoll))
-		p.problem(g, "host %s is silent, and must be fenced first: see futago fence", from)
+		p.problem(g, groupfact.MustFence.New(from))
 		if p.now.Sub(s.Since) >= Patience {
-			p.problem(g, "host %s has still not been fenced, and a silent host must be fenced first: see futago fence", from) // this text raises group-down
+			p.problem(g, groupfact.NotFenced.New(from))
 		}
 		return
 	default:
@@ -198,37 +216,37 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 				p.again(p.now.Add(fencePoll))
 			}
 			if p.again(gone); silent {
-				p.problem(g, "host %s is silent, and is certain to have stopped it at %s", from, gone.Format(time.TimeOnly))
+				p.problem(g, groupfact.AwaitsLease.New(from, gone.Format(time.TimeOnly)))
 			} else if s.Wanted {
-				p.problem(g, "host %s stops it first", from)
+				p.problem(g, groupfact.StopsFirst.New(from))
 			}
 			return
 		}
-		how = fmt.Sprintf("%s was silent until it must have stopped it", from)
+		how = groupfact.LeaseRanOut.New(from)
 	}
 	h, why, _ := p.choose(g, &s, "")
 	for _, x := range g.HostList() {
 		if x != from && live(p.on(x, g.Name)) && p.well(x, p.now) {
-			h, why = "", fmt.Sprintf("part of it still runs on %s", x)
+			h, why = "", []*futago.Fact{groupfact.StillRuns.New(x)}
 		}
 	}
 	if s.Wanted && h != "" {
-		p.grant(g, s, h, "%s; %s", how, p.arrival(&s, h))
+		p.grant(g, s, h, p.arrival(&s, h, how))
 		return
 	}
-	if s.Awaits {
-		how += ". Cause: " + p.cause(&s)
-	}
-	if s.Event == futago.GroupFailover && strings.HasPrefix(s.Why, "host ") {
-		why += ". Cause: " + p.cause(&s) // for the later start, since no recorded failure may explain it
+	// A later start needs the cause too, since no recorded failure may explain it.
+	forLaterStart := s.Wanted && s.Event == futago.GroupFailover && hostCaused(&s)
+	var cause *futago.Fact
+	if s.Awaits || forLaterStart {
+		cause = p.cause(&s)
 	}
 	s.Host, s.Leaving = "", false
 	if !s.Wanted {
 		s.To = ""
-		p.step(s, "%s", how)
+		p.step(s, groupfact.Left.New(how, cause))
 		return
 	}
-	p.step(s, "%s; no host can run it: %s", how, why)
+	p.step(s, groupfact.Stranded.New(how, why, cause))
 }
 
 // keep looks for a reason why a group must not stay where it is.
@@ -242,16 +260,16 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 		p.down(g, s)
 	case p.awaitsPerson(g, &s):
 		s.Wanted, s.Leaving = false, true
-		p.step(s, "host %s has come back without it; it waits for an operator to start it", s.Host)
+		p.step(s, groupfact.AwaitsStart.New(groupfact.CameBack.New(s.Host)))
 	case s.To != "":
 		p.wish(g, s)
 	case mine && o.Phase == futago.GroupBroken && !slices.Contains(s.Paused, o.Monitor):
 		p.broken(g, s, o)
 	case mine && p.host(s.Host).Final == futago.FinalNone && repaired(&s, o) >= 0:
 		i := repaired(&s, o)
-		why := s.Failed[i].Why
+		why := s.Failed[i].WhyFact
 		s.Failed = slices.Delete(slices.Clone(s.Failed), i, i+1) // so that the next failure is recorded
-		p.step(s, "it runs again; earlier, %s", why)
+		p.step(s, groupfact.RunsAgain.New(why))
 	case p.host(s.Host).Barred:
 		p.barred(g, s)
 	case p.beside(g, s) != "":
@@ -259,11 +277,11 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 	default:
 		switch {
 		case mine && o.Problem != "":
-			p.problem(g, "%s", o.Problem)
+			p.problem(g, fact.Output(o.Problem))
 		case !mine || o.Phase != futago.GroupRunning:
-			p.problem(g, "host %s is starting it", s.Host)
+			p.problem(g, groupfact.Starting.New(s.Host))
 		case len(s.Paused) > 0:
-			p.problem(g, "paused monitors: %s", strings.Join(s.Paused, ", "))
+			p.problem(g, groupfact.Paused.New(strings.Join(s.Paused, ", ")))
 		}
 		p.failback(g, s, mine && o.Phase == futago.GroupRunning)
 	}
@@ -273,9 +291,9 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 }
 
 // goes has a group leave its host for another one.
-func (p *planner) goes(s futago.GroupState, to futago.MemberID, e futago.GroupEvent, format string, args ...any) {
+func (p *planner) goes(s futago.GroupState, to futago.MemberID, e futago.GroupEvent, why *futago.Fact) {
 	s.Leaving, s.To, s.Event = true, to, e
-	p.step(s, format, args...)
+	p.step(s, why)
 }
 
 // lost deals with a silent host. It has to stop its groups by itself.
@@ -283,37 +301,39 @@ func (p *planner) lost(g *futago.Group, s futago.GroupState) {
 	from := p.silentFrom(s.Host)
 	if p.now.Before(from) { // since the election
 		p.again(from)
-		p.problem(g, "host %s has not reported yet", s.Host)
+		p.problem(g, groupfact.NotReported.New(s.Host))
 		return
 	}
 	why := p.silence(s.Host)
 	if g.Manual {
 		s.Wanted, s.Leaving, s.To = false, true, ""
-		p.step(s, "%s; it waits for an operator to start it", why)
+		p.step(s, groupfact.AwaitsStart.New(why))
 		return
 	}
 	h, no, _ := p.choose(g, &s, s.Host)
 	if h == "" {
-		p.problem(g, "%s, and no other can run it: %s", why, no)
+		p.problem(g, groupfact.NowhereToGo.New(why, no))
 		return
 	}
-	s.Failed = append(slices.Clone(s.Failed), futago.GroupFailure{Host: s.Host, At: p.now.UTC(), Why: why, Grant: s.Grant, Lost: true})
-	p.goes(s, h, futago.GroupFailover, "%s; it moves to %s", why, h)
+	loss := p.failureNow(&s, why)
+	loss.Lost = true
+	s.Failed = append(slices.Clone(s.Failed), loss)
+	p.goes(s, h, futago.GroupFailover, groupfact.LeavesHost.New(why, h))
 }
 
 // down deals with a host that is about to go down, and stops its groups whatever becomes of
 // them.
 func (p *planner) down(g *futago.Group, s futago.GroupState) {
-	why := fmt.Sprintf("host %s is about to go down", s.Host)
+	why := groupfact.GoingDown.New(s.Host)
 	h, no, _ := p.choose(g, &s, s.Host)
 	switch {
 	case g.Manual:
 		s.Wanted = false
-		p.goes(s, "", futago.GroupStart, "%s; it waits for an operator to start it", why)
+		p.goes(s, "", futago.GroupStart, groupfact.AwaitsStart.New(why))
 	case h == "":
-		p.goes(s, "", futago.GroupStart, "%s, and no other can run it: %s", why, no)
+		p.goes(s, "", futago.GroupStart, groupfact.NowhereToGo.New(why, no))
 	default:
-		p.goes(s, h, futago.GroupFailover, "%s; it moves to %s", why, h)
+		p.goes(s, h, futago.GroupFailover, groupfact.LeavesHost.New(why, h))
 	}
 }
 
@@ -322,32 +342,32 @@ func (p *planner) wish(g *futago.Group, s futago.GroupState) {
 	to := s.To
 	why, await := p.unable(g, &s, to)
 	switch {
-	case why == "" && to == s.Host:
-		p.goes(s, to, futago.GroupStart, "%s wants it restarted on %s", s.By, to)
-	case why == "":
-		p.goes(s, to, futago.GroupStart, "%s wants it on %s", s.By, to)
+	case why == nil && to == s.Host:
+		p.goes(s, to, futago.GroupStart, groupfact.WantedRestarted.New(s.By, to))
+	case why == nil:
+		p.goes(s, to, futago.GroupStart, groupfact.WantedThere.New(s.By, to))
 	case await && p.now.Before(s.Since.Add(Patience)):
 		p.again(s.Since.Add(Patience))
 	default:
 		s.To = ""
-		p.step(s, "it stays on %s: %s", s.Host, why)
+		p.step(s, groupfact.Stays.New(s.Host, why))
 	}
 }
 
 // barred has a group leave a host that is to run none. What runs well stays until another host
 // can take it.
 func (p *planner) barred(g *futago.Group, s futago.GroupState) {
-	why := fmt.Sprintf("host %s is barred from running groups", s.Host)
+	why := groupfact.Barred.New(s.Host, nil)
 	h, no, _ := p.choose(g, &s, s.Host)
 	switch o := p.on(s.Host, g.Name); {
 	case h != "":
-		p.goes(s, h, futago.GroupFailover, "%s; it moves to %s", why, h)
+		p.goes(s, h, futago.GroupFailover, groupfact.LeavesHost.New(why, h))
 	case failedUnder(&s) && o.Phase == futago.GroupBroken:
-		p.goes(s, "", futago.GroupFailover, "it stops (%s, and no other can run it: %s), because %s", why, no, failure(o))
+		p.goes(s, "", futago.GroupFailover, groupfact.StopsOnBarredHost.New(groupfact.NowhereToGo.New(why, no), groupfact.Failure(g, o)))
 	case failedUnder(&s) && p.host(s.Host).Final != futago.FinalNone:
-		p.goes(s, "", futago.GroupFailover, "%s, and no other can run it: %s", why, no)
+		p.goes(s, "", futago.GroupFailover, groupfact.NowhereToGo.New(why, no))
 	default:
-		p.problem(g, "%s, but no other can run it: %s", why, no)
+		p.problem(g, groupfact.StaysBarred.New(why, no))
 	}
 }
 
@@ -369,10 +389,10 @@ func (p *planner) beside(g *futago.Group, s futago.GroupState) string {
 func (p *planner) part(g *futago.Group, s futago.GroupState) {
 	other := p.beside(g, s)
 	if h, _, _ := p.choose(g, &s, s.Host); h != "" {
-		p.goes(s, h, futago.GroupStart, "it must not run beside %s; it moves to %s", other, h)
+		p.goes(s, h, futago.GroupStart, groupfact.Parts.New(other, h))
 		return
 	}
-	p.goes(s, "", futago.GroupStart, "it must not run beside %s, and no other host can run it", other)
+	p.goes(s, "", futago.GroupStart, groupfact.PartsAndStops.New(other))
 }
 
 // failback has a group go back to the preferred host, which must have been well for a while.
@@ -393,7 +413,7 @@ func (p *planner) failback(g *futago.Group, s futago.GroupState, runs bool) {
 	if losses > 1 {
 		calm = futago.GroupCalm
 	}
-	if why, _ := p.unable(g, &s, home); why != "" {
+	if why, _ := p.unable(g, &s, home); why != nil {
 		return // what it waits for makes itself heard, or is a failure
 	}
 	since := s.Since
@@ -404,5 +424,5 @@ func (p *planner) failback(g *futago.Group, s futago.GroupState, runs bool) {
 		p.again(at)
 		return
 	}
-	p.goes(s, home, futago.GroupFailover, "host %s is healthy again; it fails back", home)
+	p.goes(s, home, futago.GroupFailover, groupfact.FailsBack.New(groupfact.HealthyAgain.New(home)))
 }

@@ -1,42 +1,91 @@
 package groups
 
 import (
-	"fmt"
-	"strings"
-
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/private"
 )
 
-// Reason explains a group's current state. The stored reason announces the last transition.
+// Describe completes a group's status with its facts, the reason for its state, and what it needs.
+func Describe(_ private.Key, g *futago.GroupStatus) {
+	g.State = groupfact.OfState(g.State)
+	g.State.WhyFact = reason(g)
+	g.State.Why = fact.Text(g.State.WhyFact)
+	g.ProblemFact = groupfact.OfProblem(g.Problem, g.ProblemFact)
+	for i := range g.On {
+		g.On[i].GroupOnHost = groupfact.OfReport(g.On[i].GroupOnHost)
+	}
+	g.NeedFact = need(g)
+	g.Need = fact.Text(g.NeedFact)
+}
+
+// reason explains a group's current state. The stored reason announces the last transition.
 // A completed start and a recovery in place are not transitions, so only the host's report shows them.
-func Reason(_ private.Key, g *futago.GroupStatus) string {
-	why, host := g.State.Why, string(g.State.Host)
-	if g.Whole() != futago.GroupRunning {
+func reason(g *futago.GroupStatus) *futago.Fact {
+	why, host := g.State.WhyFact, g.State.Host
+	if g.Whole() != futago.GroupRunning || fact.Arg(why, "host") != string(host) {
 		return why
 	}
-	if rest, found := strings.CutPrefix(why, "it stays on "+host+" as it is ("); found {
-		_, failure, _ := strings.Cut(rest, "), though ")
-		return "it runs again; earlier, " + failure
-	}
-	if obstacle, found := strings.CutPrefix(why, "it stays on "+host+": "); found {
-		return fmt.Sprintf("it stayed on %s: %s", host, obstacle)
-	}
-	departure, arrival := "", why
-	if i := strings.IndexAny(why, ";:"); i >= 0 && strings.HasPrefix(why[i:], "; ") { // a colon starts a monitor's own text
-		departure, arrival = why[:i+2], why[i+2:]
-	}
-	if strings.HasPrefix(arrival, "it starts on "+host) {
-		return departure + fmt.Sprintf("it was started on %s", host)
-	}
-	if cause, found := strings.CutPrefix(arrival, "it restarts on "+host+". Cause: "); found {
-		return departure + fmt.Sprintf("it was restarted on %s. Cause: %s", host, cause)
-	}
-	if cause, found := strings.CutPrefix(arrival, "it resumes on "+host+". Cause: "); found {
-		return departure + fmt.Sprintf("it resumed on %s. Cause: %s", host, cause)
-	}
-	if cause, found := strings.CutPrefix(arrival, "it fails over to "+host+". Cause: "); found {
-		return departure + fmt.Sprintf("it failed over to %s. Cause: %s", host, cause)
+	departure := fact.Part(why, "departure")
+	switch {
+	case fact.Is(why, groupfact.StaysAsItIs):
+		return groupfact.RunsAgain.New(why.Cause)
+	case fact.Is(why, groupfact.Stays):
+		return groupfact.Stayed.New(host, why.Cause)
+	case fact.Is(why, groupfact.Starts):
+		return groupfact.Started.New(host, departure)
+	case fact.Is(why, groupfact.Restarts):
+		return groupfact.Restarted.New(host, departure, why.Cause)
+	case fact.Is(why, groupfact.Resumes):
+		return groupfact.Resumed.New(host, departure, why.Cause)
+	case fact.Is(why, groupfact.FailsOver):
+		return groupfact.FailedOver.New(host, departure, why.Cause)
 	}
 	return why
+}
+
+// need says what an operator must do about a group, or returns nil.
+func need(g *futago.GroupStatus) *futago.Fact {
+	switch phase := g.Whole(); {
+	case g.State.Awaits:
+		return groupfact.AwaitsOperator.New(g.Name, trouble(g))
+	case phase == futago.GroupWaiting:
+		return groupfact.NotRunning.New(g.Name, trouble(g))
+	case phase == futago.GroupBroken:
+		return groupfact.Broken.New(g.Name, g.State.Host, trouble(g))
+	case g.State.Wanted && lostHost(g):
+		return groupfact.LostHost.New(g.Name, trouble(g))
+	}
+	for _, on := range g.On {
+		if on.Stray != "" {
+			return groupfact.Stray.New(on.Host, g.Name, fact.Sentence(on.Stray))
+		}
+	}
+	return nil
+}
+
+// lostHost reports whether a group's host is silent, and no failover is in progress.
+func lostHost(g *futago.GroupStatus) bool {
+	problem := g.ProblemFact
+	stranded := fact.Is(problem, groupfact.NowhereToGo) && fact.Is(problem.Cause, groupfact.Silent)
+	return stranded && !g.State.Leaving || fact.Is(problem, groupfact.NotFenced)
+}
+
+// trouble returns the most current account of why a group does not run.
+func trouble(g *futago.GroupStatus) *futago.Fact {
+	on, _ := g.There()
+	broken := g.Whole() == futago.GroupBroken
+	last := len(g.State.Failed) - 1
+	switch {
+	case g.ProblemFact != nil:
+		return g.ProblemFact
+	case broken && on.Monitor != "":
+		return groupfact.MonitorFailed.New(on.Monitor, nil, groupfact.MonitorSaid(&g.Group, on.Monitor, on.Problem))
+	case broken && on.Problem != "":
+		return fact.Output(on.Problem)
+	case last >= 0 && g.State.Failed[last].Grant == g.State.Grant:
+		return g.State.Failed[last].WhyFact
+	}
+	return g.State.WhyFact
 }

@@ -1,11 +1,11 @@
 package groups
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 // World is all that a leader goes by. One is made for each time that a manager is elected.
@@ -59,6 +59,10 @@ func (w *World) Hear(r futago.GroupReport, at time.Time) {
 	if before.At.IsZero() || at.Sub(before.At) > w.Lease {
 		since = at
 	}
+	r.Groups = slices.Clone(r.Groups)
+	for i, o := range r.Groups {
+		r.Groups[i] = groupfact.OfReport(o)
+	}
 	w.heard[r.Host] = Heard{r, at, since}
 	if r.Instance == before.Instance {
 		return
@@ -111,17 +115,17 @@ func (w *World) Misses(now time.Time) bool {
 }
 
 // silence says that a host does not report, and what is known of that.
-func (w *World) silence(h futago.MemberID) string {
-	why := fmt.Sprintf("host %s is silent", h)
+func (w *World) silence(h futago.MemberID) *futago.Fact {
+	var state *futago.Fact
 	switch answers, known := w.Answers[h]; {
 	case w.off(h):
-		why += " (the host is confirmed to be powered off)"
+		state = groupfact.PoweredOff.New()
 	case answers:
-		why += " (the host is reachable: check futago-groups there)"
+		state = groupfact.Reachable.New()
 	case known:
-		why += " (the host is unreachable: it is powered off or disconnected)"
+		state = groupfact.Unreachable.New()
 	}
-	return why
+	return groupfact.Silent.New(h, state)
 }
 
 // on is what a host says of a group, the zero value for nothing.

@@ -12,13 +12,10 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 )
 
-// ownSilence starts the name of the silence of a single alert.
-const ownSilence = "alert-"
-
 func silenceAlerts(ctx context.Context, s service, a httpapi.Actor, req *alert.Request, targets []alert.Alert) error {
 	return setObjects(ctx, s, a, alert.Silences, func(context.Context) (list []alert.Silence, _ error) {
 		for _, t := range targets {
-			list = append(list, alert.Silence{Name: fmt.Sprint(ownSilence, t.ID), Comment: req.Comment, Subject: &t.Subject, Until: req.At.Add(req.For.D())})
+			list = append(list, alert.Silence{Name: fmt.Sprint(alert.OwnSilence, t.ID), Comment: req.Comment, Subject: &t.Subject, Until: req.At.Add(req.For.D())})
 		}
 		return list, nil
 	})
@@ -27,7 +24,7 @@ func silenceAlerts(ctx context.Context, s service, a httpapi.Actor, req *alert.R
 // checkOwnSilences refuses an alert that a wider silence withholds.
 func checkOwnSilences(targets []alert.Alert) error {
 	for _, t := range targets {
-		if t.Silenced() && !strings.HasPrefix(t.Withheld, "silence "+ownSilence) {
+		if t.Silenced() && !t.HasOwnSilence() {
 			return futago.Errorf(futago.CodeConflict, "alert %d is withheld by %s, which is not its own", t.ID, t.Withheld).WithAction("end that silence in the list of silences")
 		}
 	}
@@ -40,7 +37,7 @@ func endAlertSilences(ctx context.Context, s service, a httpapi.Actor, records r
 	var ended []alert.Silence
 	now := s.m.now().UTC()
 	for _, v := range all {
-		active := strings.HasPrefix(v.Name, ownSilence) && v.Subject != nil && v.From.Before(now) && v.Until.After(now)
+		active := strings.HasPrefix(v.Name, alert.OwnSilence) && v.Subject != nil && v.From.Before(now) && v.Until.After(now)
 		if active && slices.ContainsFunc(targets, func(t alert.Alert) bool { return t.Subject == *v.Subject }) {
 			v.Until = now
 			ended = append(ended, v)

@@ -153,7 +153,7 @@ func (s batchService) ChangePlannedRun(ctx context.Context, a httpapi.Actor, nam
 		return run, err
 	}
 	step.State.Step++
-	err = s.propose(ctx, &command.StepTrigger{State: step.State, Reports: step.Reports}, a)
+	err = s.propose(ctx, &command.StepTrigger{State: step.State, Reports: step.Reports, Facts: step.Facts}, a)
 	if futago.CodeOf(err) == futago.CodeConflict {
 		err = futago.Errorf(futago.CodeConflict, "the plan was not changed").Wrap(err).WithAction("check futago trigger plan, and try again")
 	}

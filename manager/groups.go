@@ -9,6 +9,9 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/coordinator"
@@ -41,7 +44,9 @@ func (s service) definedGroups(ctx context.Context) (list []futago.GroupStatus, 
 		return heard
 	})
 	for i := 0; unheard != nil && i < len(list); i++ {
-		list[i].Problem = hostsUnknown + unheard.Error()
+		list[i].ProblemFact = groupfact.HostsUnknown.New(fact.Of(unheard))
+		list[i].Problem = fact.Text(list[i].ProblemFact)
+		groups.Describe(private.Key{}, &list[i])
 	}
 	return list, err
 }
@@ -92,7 +97,8 @@ func (s service) OperateGroup(ctx context.Context, a httpapi.Actor, name string,
 			return nil, err
 		}
 		next, err := groups.Operate(g, state, w, a.Name, s.m.now())
-		return &command.StepGroup{State: next, Reports: []string{next.Why}}, err
+		report := groupfact.Report.New(name, next.WhyFact)
+		return &command.StepGroup{State: next, Reports: []string{next.Why}, Facts: []*futago.Fact{report}}, err
 	})
 	if isOwn(name, err) {
 		return s.ownGroup(ctx, a, w)
@@ -138,15 +144,12 @@ func (s service) OperateGroupHost(ctx context.Context, a httpapi.Actor, id futag
 		if !h.Barred && !w.Barred {
 			return nil, futago.Errorf(futago.CodeConflict, "host %s is already allowed to run groups", id)
 		}
-		report := a.Name + " allowed it to run groups again"
+		why := groupfact.BarLifted.New(a.Name)
 		if w.Barred {
-			report = a.Name + " barred it from running groups"
-			if w.Why != "" {
-				report += ": " + w.Why
-			}
+			why = groupfact.BarOrdered.New(a.Name, w.Why)
 		}
-		h = futago.GroupHostState{Host: id, Step: h.Step + 1, Barred: w.Barred, Since: s.m.now().UTC(), Why: report, By: a.Name}
-		return &command.StepGroupHost{State: h, Reports: []string{report}}, nil
+		h = futago.GroupHostState{Host: id, Step: h.Step + 1, Barred: w.Barred, Since: s.m.now().UTC(), Why: fact.Text(why), WhyFact: why, By: a.Name}
+		return &command.StepGroupHost{State: h, Reports: []string{h.Why}, Facts: []*futago.Fact{groupfact.HostReport.New(id, why)}}, nil
 	})
 }
 

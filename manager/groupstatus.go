@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 // placeGroups fills in what a status says of groups.
@@ -20,9 +21,6 @@ func (m *Manager) placeGroups(ctx context.Context, st *futago.ClusterStatus) {
 	describeGroups(st, list, hosts, cmp.Or(groupsErr, hostsErr))
 }
 
-// hostsUnknown begins the problem of a group whose hosts' reports could not be fetched.
-const hostsUnknown = "the status of its hosts is unknown: "
-
 // describeGroups adds groups and barred hosts to a status. A read error means that some may be missing.
 func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts []futago.GroupHostState, readErr error) {
 	if readErr != nil {
@@ -31,23 +29,25 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 	}
 	for i := range list {
 		g := &list[i]
-		if st.GroupsUnknown == "" && strings.HasPrefix(g.Problem, hostsUnknown) {
+		if st.GroupsUnknown == "" && fact.Is(g.ProblemFact, groupfact.HostsUnknown) {
 			st.GroupsUnknown = fmt.Sprintf("group %s: %s", g.Name, g.Problem)
 		}
-		place := futago.GroupPlace{Group: g.Name, Host: g.State.Host, Phase: g.Whole(), Needs: g.Needs()}
+		place := futago.GroupPlace{Group: g.Name, Host: g.State.Host, Phase: g.Whole(), Needs: g.Need, NeedsFact: g.NeedFact}
 		for _, on := range g.On {
 			if on.Unfit != "" && on.Host != place.Host && g.State.Wanted {
-				place.Unfit = fmt.Sprintf("host %s cannot take over group %s: %s", on.Host, g.Name, on.Unfit)
-				finding.AdviseText(st, place.Unfit)
+				place.UnfitFact = groupfact.CannotTakeOver.New(on.Host, g.Name, on.UnfitFact)
+				place.Unfit = fact.Text(place.UnfitFact)
+				finding.Advise(st, place.UnfitFact)
 			}
 		}
 		st.Groups = append(st.Groups, place)
 		if len(g.State.Paused) > 0 {
-			finding.AdviseText(st, fmt.Sprintf("group %s has paused monitors: run futago groups continue %[1]s after the maintenance", g.Name))
+			finding.Advise(st, groupfact.HasPaused.New(g.Name))
 		}
 	}
 	for _, h := range hosts {
 		if h.Barred {
+			h.WhyFact = groupfact.OfBar(h.Why, h.WhyFact)
 			st.BarredHosts = append(st.BarredHosts, h)
 		}
 	}

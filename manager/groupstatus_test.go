@@ -5,19 +5,21 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 func TestStatusReportsUnknownGroups(t *testing.T) {
 	for want, c := range map[string]struct {
-		problem string
+		problem *futago.Fact
 		err     error
 	}{
 		"": {},
 		"cannot read the failover groups: disk I/O error":        {err: errors.New("disk I/O error")},
-		"group web: the status of its hosts is unknown: timeout": {problem: hostsUnknown + "timeout"},
+		"group web: the status of its hosts is unknown: timeout": {problem: groupfact.HostsUnknown.New(fact.Sentence("timeout"))},
 	} {
 		var st futago.ClusterStatus
-		describeGroups(&st, []futago.GroupStatus{{Group: futago.Group{Name: "web"}, Problem: c.problem}}, nil, c.err)
+		describeGroups(&st, []futago.GroupStatus{{Group: futago.Group{Name: "web"}, Problem: fact.Text(c.problem), ProblemFact: c.problem}}, nil, c.err)
 		if st.GroupsUnknown != want {
 			t.Errorf("%q, want %q", st.GroupsUnknown, want)
 		}

@@ -7,10 +7,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/backups"
 	"github.com/futago/futago/manager/internal/balancer"
+	"github.com/futago/futago/manager/internal/clusteralerts"
 	"github.com/futago/futago/manager/internal/coordinator"
+	"github.com/futago/futago/manager/internal/jobalerts"
 	"github.com/futago/futago/manager/internal/leader"
 	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/remote"
@@ -62,10 +63,13 @@ func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
 		Paths:  func() []futago.PathStatus { return m.tether.host().Host.Paths },
 		Fencer: m.fence.Fencer, FenceVote: m.fence.voteHistory,
 	}
-	h.Builtin = alerting.Builtin{
-		Status: m.status, PeerLost: m.fence.Lost, Groups: service{m}.definedGroups, OpenOrder: m.openOrder,
+	h.ClusterAlerts = clusteralerts.Runner{
+		Status: m.status, PeerLost: m.fence.Lost,
 		Conflicts:   func() (map[futago.FacilityID]string, bool) { return m.agents.Conflicts(private.Key{}) },
 		AgentClocks: func() map[string]time.Duration { return m.agents.Skews(private.Key{}) },
+	}
+	h.JobAlerts = jobalerts.Runner{
+		OpenOrder: m.openOrder,
 		Connected: func(node futago.FacilityID) bool {
 			p := agents.Presence(node)
 			return p.Connected && p.Doubt == ""
@@ -87,7 +91,7 @@ func (m *Manager) revokeLeadership() {
 func (m *Manager) taskEnv() task.Env {
 	return task.Env{
 		Member: m.node.Member, Log: m.log, Now: m.now, Clock: m.clock, Guard: m.guard, ProposeTimeout: proposeTimeout,
-		FenceAdvice: func() string { return m.fence.Status().Waiting },
+		FenceAdvice: func() *futago.Fact { return m.fence.Status().WaitingFact },
 		Replica: func() (*task.Replica, error) {
 			s, err := m.session()
 			if err != nil {

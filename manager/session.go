@@ -17,8 +17,8 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/internal/trap/mib"
-	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/expiry"
+	"github.com/futago/futago/manager/internal/jobalerts"
 	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm"
@@ -45,7 +45,7 @@ type session struct {
 	skipped []applyfault.Entry
 	halted  atomic.Pointer[applyfault.PanicError] // set when Raft is closed and only reads work
 	mibs    *task.View[*mib.Table]
-	repairs alerting.RepairGate
+	repairs jobalerts.RepairGate
 }
 
 // openSession opens the database and starts Raft on it.

@@ -3,10 +3,11 @@ package triggers
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/private"
 )
@@ -59,12 +60,12 @@ func (x *Trigger) changedRun(s futago.TriggerState, i int, now Now) Step {
 	c, step := s.Changes[i], handled(s, i)
 	switch {
 	case c.Cancel:
-		return x.dropChange(s, i, x.describe(c))
+		return x.dropChange(s, i, fact.Text(x.describe(c)))
 	case x.obsolete(c):
 		return x.dropChange(s, i, "it is no longer in the schedule")
 	case now.Sub(c.At) > x.late:
 		step.State.Problem = fmt.Sprintf("it was due at %s, but could not be started in time", clock(x.local(c.At)))
-		step.report(x, "%s: no session was started", step.State.Problem)
+		step.missed(x, "%s: no session was started", step.State.Problem)
 	default:
 		step.Due = x.local(c.Due)
 		step.start(x, now, x.dueValues(step.Due))
@@ -72,32 +73,33 @@ func (x *Trigger) changedRun(s futago.TriggerState, i int, now Now) Step {
 	return step
 }
 
-// describe says what a change does, or "" if it does nothing.
-func (x *Trigger) describe(c batch.Change) string {
-	var parts []string
+// describe says what an operator has changed about a run, or returns nil.
+func (x *Trigger) describe(c batch.Change) *futago.Fact {
+	var changes []*futago.Fact
 	if c.Cancel {
-		parts = []string{"cancelled"}
+		changes = append(changes, runfact.Cancelled.New())
 	} else if moved(c) {
-		parts = append(parts, "moved from "+clock(x.local(c.Due))+" to "+clock(x.local(c.At)))
+		changes = append(changes, runfact.Moved.New(clock(x.local(c.Due)), clock(x.local(c.At))))
 	}
 	for _, id := range c.Hold {
 		if id != "" || !c.Cancel {
-			parts = append(parts, strings.TrimSpace(string(id)+" held"))
+			changes = append(changes, runfact.Held.New(id))
 		}
 	}
 	for _, id := range c.Skip {
-		parts = append(parts, string(id)+" skipped")
+		changes = append(changes, runfact.Skipped.New(id))
 	}
-	if parts == nil {
-		return ""
+	if changes == nil {
+		return nil
 	}
-	return strings.TrimSuffix(strings.Join(parts, ", ")+" by "+c.By+": "+c.Comment, ": ")
+	return runfact.Changed.New(changes, c.By, c.Comment)
 }
 
 func (x *Trigger) planned(c batch.Change) futago.PlannedStart {
-	p := futago.PlannedStart{At: x.local(c.At), Trigger: x.Name, Unit: x.Start.Unit, Job: x.Start.Job, Change: x.describe(c)}
+	p := futago.PlannedStart{At: x.local(c.At), Trigger: x.Name, Unit: x.Start.Unit, Job: x.Start.Job, ChangeFact: x.describe(c)}
+	p.Change = fact.Text(p.ChangeFact)
 	if moved(c) {
-		p.Due = x.local(c.Due)
+		p.Due, p.MovedTo = x.local(c.Due), x.local(c.At)
 	}
 	if c.Cancel {
 		p.Problem = "cancelled"

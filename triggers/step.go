@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/batch"
 )
 
@@ -21,6 +23,8 @@ type Step struct {
 	Left bool
 	// Reports are for the event history.
 	Reports []string
+	// Facts has the fact of each report.
+	Facts []*futago.Fact
 }
 
 // Worth reports whether the log must have the step. Others only save looking again.
@@ -77,7 +81,7 @@ func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step
 	s.Changes = without(s.Changes, func(c batch.Change) bool { return expired(c, until) })
 	step := Step{State: s}
 	if lost.count > 0 {
-		step.report(x, "it was due %s, but could not be started in time: no session was started", lost)
+		step.missed(x, "it was due %s, but could not be started in time: no session was started", lost)
 	}
 	if late.count > 1 {
 		step.report(x, "it was due %s, but could not be started in time: one session covers all of them", late)
@@ -226,7 +230,7 @@ func (x *Trigger) closed(s *futago.TriggerState, now Now) string {
 func (s *Step) leave(x *Trigger, now Now, why string) {
 	l := futago.TriggerLeftOut{Since: now.UTC(), Why: why}
 	if s.State.LeftOut == nil {
-		s.report(x, "skipping starts: %s. Further skipped starts are counted", why)
+		s.missed(x, "skipping starts: %s. Further skipped starts are counted", why)
 	} else {
 		l = *s.State.LeftOut
 	}
@@ -256,5 +260,14 @@ func (x *Trigger) Tell(s futago.TriggerState, now Now) Step {
 }
 
 func (s *Step) report(x *Trigger, format string, args ...any) {
-	s.Reports = append(s.Reports, "trigger "+x.Name+": "+fmt.Sprintf(format, args...))
+	s.add(runfact.TriggerReport.New(x.Name, fact.Sentence(fmt.Sprintf(format, args...))))
+}
+
+// missed reports that a start did not take place.
+func (s *Step) missed(x *Trigger, format string, args ...any) {
+	s.add(runfact.StartMissed.New(x.Name, fact.Sentence(fmt.Sprintf(format, args...))))
+}
+
+func (s *Step) add(report *futago.Fact) {
+	s.Reports, s.Facts = append(s.Reports, fact.Text(report)), append(s.Facts, report)
 }

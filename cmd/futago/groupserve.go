@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/groups/host"
 	"github.com/futago/futago/groups/report"
 	"github.com/futago/futago/internal/host/runstate"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/memlimit"
 )
 
@@ -59,10 +60,11 @@ func (c *groupsServeCmd) Run(e *env) error {
 	w := newWay(dir, cfg)
 	defer func() { w.Close() }() // its client may be replaced
 	o.Leader = w
-	o.Report = func(ctx context.Context, s futago.Severity, message string) {
+	o.ReportFact = func(ctx context.Context, s futago.Severity, message string, f *futago.Fact) {
 		ctx, cancel := context.WithTimeout(ctx, reportPatience)
 		defer cancel()
-		if err := local.Report(ctx, cfg.DataDir, futago.GroupTopic, s, message); err != nil {
+		r := control.Report{Topic: futago.GroupTopic, Severity: s, Message: message, Fact: f}
+		if err := local.ReportFact(ctx, private.Key{}, cfg.DataDir, r); err != nil {
 			o.Logger.Warn("cannot report an event", "event", message, "err", err)
 		}
 	}

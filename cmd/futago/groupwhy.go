@@ -3,12 +3,13 @@ package main
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 type groupsWhyCmd struct {
@@ -55,9 +56,8 @@ func (c *groupsWhyCmd) history(e *env, cl *client.Client) ([]groupStep, error) {
 		return steps, err
 	}
 	oldest := steps[len(steps)-1].Event
-	bars, err := c.search(e, cl, futago.EventQuery{Kinds: []futago.Kind{futago.KindInternal}, Text: "host groups", After: oldest}, func(ev *futago.Event) (string, bool) {
-		t := &ev.Trap
-		return t.Message, t.Own != nil && t.Own.Topic == futago.GroupTopic && strings.HasPrefix(t.Message, "host ")
+	bars, err := c.search(e, cl, futago.EventQuery{Kinds: []futago.Kind{futago.KindInternal}, Text: futago.GroupTopic + " host", After: oldest}, func(ev *futago.Event) (string, bool) {
+		return ev.Trap.Message, fact.Is(groupfact.OfEvent(&ev.Trap), groupfact.HostReport)
 	})
 	steps = append(steps, bars...)
 	slices.SortFunc(steps, func(a, b groupStep) int { return cmp.Compare(b.Event, a.Event) })

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
-	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -12,6 +11,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/text/textfile"
 )
@@ -77,20 +78,7 @@ func (c *plannedMoveCmd) Run(e *env, k *kong.Context) error {
 	return c.operate(e, k, batch.PlanOperation{To: to})
 }
 
-// changeIn returns a run's change with the times of a move in the reader's zone.
+// changeIn says what was changed about a planned run, with the times of a move in the reader's zone.
 func changeIn(p futago.PlannedStart, reader *time.Location) string {
-	const layout = "2006-01-02 15:04 MST"
-	words := strings.SplitN(p.Change, " ", 10) // moved from DATE TIME ZONE to DATE TIME ZONE ...
-	if len(words) < 10 || words[0] != "moved" || p.Due.IsZero() {
-		return p.Change
-	}
-	zone, to := strings.TrimSuffix(words[8], ","), p.At
-	if to.Equal(p.Due) { // the row of the old time has the new one only as text
-		_, offset := p.Due.Zone()
-		var err error
-		if to, err = time.ParseInLocation(layout, words[6]+" "+words[7]+" "+zone, time.FixedZone(zone, offset)); err != nil || zone != words[4] {
-			return p.Change // daylight saving time has changed the offset
-		}
-	}
-	return fmt.Sprintf("moved from %s to %s%s %s", p.Due.In(reader).Format(layout), to.In(reader).Format(layout), words[8][len(zone):], words[9])
+	return fact.Text(runfact.ChangeIn(p, reader, "2006-01-02 15:04 MST"))
 }

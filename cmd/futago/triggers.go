@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -243,7 +244,7 @@ func (c *triggerPlanCmd) Run(e *env) error {
 				if note = s.Change; s.Problem != "" {
 					note = "will not run: " + s.Change
 				}
-				if !strings.HasPrefix(s.Change, s.Problem) {
+				if !slices.Contains([]string{"", "cancelled", "moved"}, s.Problem) { // the change says those
 					note += "; " + s.Problem
 				}
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/groups/resource"
+	"github.com/futago/futago/internal/fact"
 )
 
 // member is a resource of a group on this host. The group's mu guards all but r.
@@ -175,7 +176,7 @@ func (g *group) status() futago.GroupOnHost {
 	on := g.on
 	on.Monitors = g.monitorResults()
 	if on.Stray = g.stray.problem; g.stray.enabled && on.Unfit == "" && !g.alive() {
-		on.Unfit = on.Stray
+		on.Unfit, on.UnfitFact = on.Stray, fact.Sentence(on.Stray)
 	}
 	for _, n := range g.restarts {
 		on.Restarts += n
@@ -186,7 +187,7 @@ func (g *group) status() futago.GroupOnHost {
 			r.Problem = m.r.State().Problem
 		}
 		if on.Problem == "" && r.Problem != "" {
-			on.Problem = r.Name + ": " + r.Problem
+			on.Resource, on.Problem = r.Name, r.Name+": "+r.Problem
 		}
 		on.Resources = append(on.Resources, r)
 	}
@@ -270,8 +271,14 @@ func (g *group) anyFailed(but string) bool {
 
 // phase changes the phase of the whole group, and has the leader hear of it.
 func (g *group) phase(p futago.GroupPhase, monitor, problem string) {
+	g.phaseOf(p, monitor, "", problem)
+}
+
+// phaseOf is phase with the resource that the problem is about.
+func (g *group) phaseOf(p futago.GroupPhase, monitor, resource, problem string) {
 	g.mu.Lock()
 	now := g.on
+	now.Resource = resource
 	now.Phase, now.Monitor, now.Problem, now.Grant = p, monitor, problem, g.grant
 	if p == futago.GroupStopped {
 		now.Grant = max(g.grant, g.order.Grant)

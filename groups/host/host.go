@@ -51,7 +51,9 @@ type Options struct {
 	// Report, when set, brings what this host does with a group by itself into the history. It
 	// may fail, and takes a second at most.
 	Report func(ctx context.Context, s futago.Severity, message string)
-	Logger *slog.Logger
+	// ReportFact, when set, takes the place of Report, and also gets the message's fact.
+	ReportFact func(ctx context.Context, s futago.Severity, message string, f *futago.Fact)
+	Logger     *slog.Logger
 	// Now is the monotonic clock, and Slept for how long the host has slept since its start,
 	// which that clock leaves out. Defaults are the host's.
 	Now   func() control.Instant

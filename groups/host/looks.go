@@ -8,6 +8,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/resource"
 	"github.com/futago/futago/groups/watch"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 // looks are the monitors of a group that look now. It belongs to the group's worker.
@@ -84,7 +86,8 @@ func (g *group) monitorResults() []futago.CheckStatus {
 func (g *group) forget() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.monitors, g.checks, g.failing, g.on.Unfit = nil, nil, "", ""
+	g.monitors, g.checks, g.failing = nil, nil, ""
+	g.on.Unfit, g.on.UnfitFact = "", nil
 }
 
 // pid is the process that a monitor of a resource watches.
@@ -119,10 +122,11 @@ func (g *group) observe(def *futago.Group, s futago.CheckStatus) {
 	}
 	failing := s.State == futago.CheckFailing
 	if slices.ContainsFunc(def.Monitors, func(m futago.GroupMonitor) bool { return m.Name == s.Name && m.Always }) {
-		g.on.Unfit = ""
+		g.on.Unfit, g.on.UnfitFact = "", nil
 		for _, o := range g.monitors {
 			if o.State == futago.CheckFailing && slices.ContainsFunc(def.Monitors, func(m futago.GroupMonitor) bool { return m.Name == o.Name && m.Always }) {
-				g.on.Unfit = o.Name + ": " + o.Detail
+				g.on.UnfitFact = groupfact.MonitorUnfit.New(o.Name, groupfact.MonitorSaid(def, o.Name, o.Detail))
+				g.on.Unfit = fact.Text(g.on.UnfitFact)
 			}
 		}
 	}

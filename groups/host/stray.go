@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/futago/futago/groups/resource"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 // stray is what this host runs of a group by itself.
@@ -57,6 +59,6 @@ func (g *group) lookForStrays(ctx context.Context) {
 	g.h.changed()
 	if found.problem != "" {
 		g.h.log.Warn("this host runs a part of a group outside its control", "group", g.name, "problem", found.problem)
-		g.report(ctx, "host %s runs, or will run, a part of it outside the group's control: %s", g.h.o.Host, found.problem)
+		g.report(ctx, groupfact.StrayFound.New(g.h.o.Host, fact.Sentence(found.problem)))
 	}
 }

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"reflect"
@@ -10,6 +11,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/resource"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 // run is the group's worker, until ctx ends.
@@ -98,7 +101,7 @@ func (g *group) reportExpiry(ctx context.Context, o *futago.GroupOrder, run, ali
 		g.expired = o.Grant
 	case run && g.expired != 0:
 		if g.expired == o.Grant {
-			g.report(ctx, "it restarts on %s. Cause: the host stopped it, because no leader renewed its lease in time; if futago why shows no failover then, check the hosts' load and network", g.h.o.Host)
+			g.report(ctx, groupfact.Restarts.New(g.h.o.Host, nil, groupfact.LeaseExpired.New()))
 		}
 		g.expired = 0
 	}
@@ -139,6 +142,7 @@ func (g *group) react(ctx context.Context, monitor string) bool {
 			names[r.def.Name], r.failed = true, true
 		}
 	}
+	said := groupfact.MonitorSaid(&g.order.Group, monitor, detail)
 	again := g.restarts[monitor] < m.Restarts
 	var targets []*member
 	if again {
@@ -154,22 +158,21 @@ func (g *group) react(ctx context.Context, monitor string) bool {
 		return false
 	}
 	g.h.log.Warn("a monitor failed; restarting its target", "group", g.name, "monitor", monitor, "detail", detail)
-	what := m.Target
-	if what == "" {
-		what = "the whole group"
-	}
-	g.report(ctx, "monitor %s has failed on host %s, which restarts %s: %s", monitor, g.h.o.Host, what, detail)
+	what := cmp.Or(fact.Output(m.Target), groupfact.WholeGroup.New())
+	g.report(ctx, groupfact.TargetRestarts.New(monitor, g.h.o.Host, what, said))
 	g.look.stop()
 	return g.stop(ctx, targets) == nil
 }
 
 // report tells people of something, and does not wait until they can be told.
-func (g *group) report(ctx context.Context, format string, args ...any) {
-	if g.h.o.Report == nil {
-		return
+func (g *group) report(ctx context.Context, what *futago.Fact) {
+	message := "group " + g.name + ": " + fact.Text(what) // see [futago.GroupTopic]
+	switch o := &g.h.o; {
+	case o.ReportFact != nil:
+		g.h.workers.Go(func() { o.ReportFact(ctx, futago.SeverityWarning, message, groupfact.Report.New(g.name, what)) })
+	case o.Report != nil:
+		g.h.workers.Go(func() { o.Report(ctx, futago.SeverityWarning, message) })
 	}
-	message := "group " + g.name + ": " + fmt.Sprintf(format, args...)
-	g.h.workers.Go(func() { g.h.o.Report(ctx, futago.SeverityWarning, message) })
 }
 
 // start starts what does not run yet.
@@ -229,7 +232,7 @@ func (g *group) start(parent context.Context) bool {
 		}
 		g.h.changed() // or the guard would find them in the journal
 		if err != nil {
-			g.giveUp(err.Error())
+			g.giveUp("", err.Error())
 		}
 		return err == nil
 	}
@@ -269,7 +272,7 @@ func (g *group) start(parent context.Context) bool {
 	if !wanted || failure == nil || g.retryStart(parent, &failed, failure) {
 		return true
 	}
-	g.giveUp(failure.Error())
+	g.giveUp(failed.Name, failure.Error())
 	return false
 }
 
@@ -283,7 +286,7 @@ func (g *group) retryStart(ctx context.Context, r *futago.GroupResource, failure
 		g.retried = map[string]int{}
 	}
 	g.retried[r.Name]++
-	g.report(ctx, "a start has failed on host %s, which retries it (%d of %d): %v", g.h.o.Host, g.retried[r.Name], r.StartRetries, failure)
+	g.report(ctx, groupfact.StartRetried.New(g.h.o.Host, g.retried[r.Name], r.StartRetries, fact.Output(failure.Error())))
 	for pause := time.After(time.Second); g.wanted(); { // a stop must not wait for the pause
 		select {
 		case <-g.wake:
@@ -308,11 +311,11 @@ func (g *group) watches(monitor string) bool {
 }
 
 // giveUp leaves the rest to the leader.
-func (g *group) giveUp(problem string) {
+func (g *group) giveUp(resource, problem string) {
 	g.mu.Lock()
 	g.gaveUp, g.revision, g.grant = true, g.order.Group.Revision, g.order.Grant
 	g.mu.Unlock()
-	g.phase(futago.GroupBroken, "", problem)
+	g.phaseOf(futago.GroupBroken, "", resource, problem)
 }
 
 func (g *group) startOne(ctx context.Context, m *member) error {
@@ -397,7 +400,7 @@ func (g *group) stopOne(ctx context.Context, m *member) error {
 		}
 		if first {
 			g.h.log.Warn("stopping a resource by force", "group", g.name, "resource", m.def.Name, "err", err)
-			g.report(ctx, "resource %s does not stop on host %s, which stops it by force: %v", m.def.Name, g.h.o.Host, err)
+			g.report(ctx, groupfact.StoppedByForce.New(m.def.Name, g.h.o.Host, fact.Output(err.Error())))
 		}
 		force, cancel := context.WithTimeout(ctx, forceTime)
 		err = call(force, m.r.Force)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/trap/community"
@@ -39,15 +39,15 @@ func (b *alertBody) RunbookIsLink() bool {
 	return (strings.HasPrefix(b.Runbook, "https://") || strings.HasPrefix(b.Runbook, "http://")) && !strings.ContainsAny(b.Runbook, " \n{")
 }
 
-// OwnSilence reports whether "End silence" applies. It does not end a silence that covers other alerts too.
-func (b *alertBody) OwnSilence() bool {
-	return b.Silenced() && strings.HasPrefix(b.Withheld, "silence alert-")
-}
+// Said returns the message that the page leads with: the problem of an open alert, or else how it ended.
+func (b *alertBody) Said() *futago.Fact { return alert.Said(b.Source, b.Message, b.Fact) }
 
-// Reports reports whether a line of the history is a result in Futago's words, and not an event's or an operator's.
-func (b *alertBody) Reports(line string) bool {
-	kind, _, _ := strings.Cut(line, ": ")
-	return b.Row.Generated() && slices.Contains([]string{"critical", "warning", "unknown", "ok", "again"}, kind)
+// Line returns a line of the history that reports a message as a fact, or nil for another line.
+func (b *alertBody) Line(e alert.Entry) *futago.Fact {
+	if fact.Known(e.Fact) {
+		return e.Fact
+	}
+	return legacyLine(b.Source, e.Text)
 }
 
 func alertID(text string) (uint64, error) {

@@ -10,6 +10,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 // groupRow is a failover group on its page.
@@ -174,4 +175,9 @@ func (c *console) operateGroup(w http.ResponseWriter, r *http.Request, _ Caller)
 	}
 	http.Redirect(w, r, "/groups", http.StatusSeeOther)
 	return nil
+}
+
+// Said returns the result of one of the group's monitors as a fact, so that only Futago's own is translated.
+func (g groupRow) Said(monitor, result string) *futago.Fact {
+	return groupfact.MonitorSaid(&g.Group, monitor, result)
 }

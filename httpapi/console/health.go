@@ -6,11 +6,12 @@ import (
 	"fmt"
 	"math"
 	"net/http"
-	"strings"
+	"net/url"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -94,9 +95,12 @@ type alertRow struct {
 // Handled reports whether an operator has acknowledged or silenced it.
 func (a *alertRow) Handled() bool { return a.Ack.Owner != "" || a.Silenced }
 
-// Generated reports whether Futago wrote the message, which can then be translated.
-func (a *alertRow) Generated() bool {
-	return a.Source == alert.FromMonitor || a.Source == alert.FromSystem
+// Gist returns the message as a list shows it.
+func (a *alertRow) Gist() *futago.Fact {
+	if a.Source == alert.FromSystem && !fact.Known(a.Fact) {
+		return fact.Sentence(gist(a.Message))
+	}
+	return alert.Said(a.Source, a.Message, a.Fact)
 }
 
 func alertRowOf(a *alert.Alert, registered bool) *alertRow {
@@ -104,16 +108,11 @@ func alertRowOf(a *alert.Alert, registered bool) *alertRow {
 	if a.Ack != nil {
 		row.Ack = *a.Ack
 	}
-	// The alerts of jobs end with the command that shows their session.
-	if i := strings.LastIndex(row.Message, sessionCommand); i >= 0 && a.Source == alert.FromSystem && a.Unit != "" {
-		if id := row.Message[i+len(sessionCommand):]; !strings.ContainsAny(id, " /?#") {
-			row.Message, row.Output = row.Message[:i], "/sessions/"+id
-		}
+	if row.Session != "" {
+		row.Output = "/sessions/" + url.PathEscape(row.Session)
 	}
 	return row
 }
-
-const sessionCommand = "; see futago session show "
 
 // alertList is the result of a query. It is shared between requests, and never modified.
 type alertList struct {

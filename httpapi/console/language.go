@@ -186,7 +186,7 @@ func (tr *translator) source(text string) string {
 func (tr *translator) templates(english *template.Template) *template.Template {
 	read := func(file string) string { return tr.source(source(file)) }
 	return tr.pages.get(strings.TrimPrefix(english.Name(), pagePrefix), read, template.FuncMap{
-		"t": tr.message, "state": tr.state, "duration": tr.duration, "actor": tr.actor, "clauses": ja.Sentence,
+		"t": tr.message, "state": tr.state, "duration": tr.duration, "actor": tr.actor,
 		"say": tr.say, "text": ja.Language.Text, "statement": ja.Language.Statement,
 		"measured": func(parts ...futago.Duration) string { return tr.duration(measured(parts...)) },
 		"offset":   func(d futago.Duration) string { return tr.duration(offset(d)) },

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/batch"
 )
 
@@ -94,16 +94,6 @@ func cronDays(day, month, weekdays string) string {
 	return strings.Join(names, ", ")
 }
 
-// location returns the zone of the trigger that has a start.
-func (r *triggerRow) location(start time.Time) *time.Location {
-	if r.Schedule != nil && r.Schedule.TimeZone != "" {
-		if location, err := zone.Load(r.Schedule.TimeZone); err == nil {
-			return location
-		}
-	}
-	return start.Location()
-}
-
 // drawn is how many starts of each trigger the axis has.
 func (b *scheduleBody) drawn() int { return min(drawnStarts, pageStarts/max(len(b.T.Rows), 1)) }
 
@@ -151,7 +141,7 @@ func (b *scheduleBody) place(starts []futago.PlannedStart) (next time.Time) {
 		case b.Trigger != "" && row.Count > paged:
 			next = cmp.Or(next, s.At)
 		case b.Trigger != "" || row.Count <= listedStarts || s.Change != "":
-			s.Change = movedIn(s.Change, row.location(s.At), b.From.Location())
+			s.ChangeFact = runfact.ChangeIn(s, b.From.Location(), "2006-01-02 15:04")
 			b.Starts = append(b.Starts, s)
 		}
 	}

@@ -51,7 +51,6 @@ var funcs = template.FuncMap{
 	"t":            func(text string) string { return text }, // see japaneseText
 	"state":        func(s any) string { return fmt.Sprint(s) },
 	"duration":     func(text string) string { return text },
-	"clauses":      func(text string) string { return text },
 	"say":          func(text string, _ *futago.Fact) string { return text },
 	"text":         fact.Text,
 	"statement":    fact.Statement,

@@ -1,24 +1,13 @@
 package console
 
-import (
-	"testing"
-	"time"
-
-	"github.com/futago/futago/calendar/zone"
-)
+import "testing"
 
 func TestWording(t *testing.T) {
-	newYork, err := zone.Load("America/New_York")
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, c := range [][2]string{
 		{gist("no agent is connected; see futago agents"), "no agent is connected"},
 		{gist("b took over: detect 200.7 + elect 7.1 + barrier 38.8 = 246.6 ms"), "b took over, in 246.6 ms"},
 		{gist("error: a = b; see the log"), "error: a = b; see the log"},
 		{string(prose("one\r\n<two>")), "<bdi>one &lt;two&gt;</bdi>"},
-		{movedIn("moved from 2027-11-07 01:30 EDT to 2027-11-07 01:30 EST, held by mai", newYork, time.UTC), "moved from 2027-11-07 05:30 to 2027-11-07 06:30, held by mai"},
-		{movedIn("moved from 2027-01-07 01:30 JST to 2027-01-07 02:30 JST", newYork, time.UTC), "moved from 2027-01-07 01:30 JST to 2027-01-07 02:30 JST"},
 		{japanese().duration("29 d 23 h"), "29 日 23 時間"},
 		{japanese().state("withheld: silence alert-269"), "通知なし: 抑止 alert-269"},
 		{japanese().message("*/7 restarts every hour, so the interval is not always 7"), "*/7 は毎時数え直すため、間隔は常に 7 とは限りません"},

@@ -13,6 +13,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
@@ -100,6 +102,9 @@ type Signal struct {
 	Subject
 	Priority Priority
 	Message  string
+	// Fact is what Message says. Without one, only the message of a built-in alert is translated.
+	Fact *futago.Fact
+	Kind SignalKind
 	// NoData says that the state cannot be determined. It raises an unknown alert, but
 	// never lowers the priority of an open one.
 	NoData bool
@@ -110,17 +115,51 @@ type Signal struct {
 	// Exceeded and Exact are stored in the alert; see [Alert].
 	Exceeded []string
 	Exact    bool
-	// Refresh only replaces the message of an open alert. It is not a new occurrence.
-	Refresh bool
-	// Confirm only says that the subject was checked after its alert began to await that; see [Alert.AwaitsCheck].
-	Confirm bool
-	// Again says that this is a further occurrence, which is notified although the alert is
-	// open and its priority unchanged.
-	Again bool
 	// Detail is longer text, such as a job's last lines. Its last MaxDetail bytes are kept.
 	Detail string
 	// Unit is the job unit that routes and silences select by.
 	Unit string
+	// Session is the ID of the job session that the signal reports, if any.
+	Session string
+}
+
+// SignalKind is what a signal does to an open alert.
+type SignalKind uint8
+
+// The kinds.
+const (
+	// Current is the subject's state, which is notified if its priority has changed.
+	Current SignalKind = iota
+	// Again is a further occurrence, which is notified although the priority is unchanged.
+	Again
+	// Refresh only replaces the message.
+	Refresh
+	// Confirm only says that the subject was checked after its alert began to await that; see [Alert.AwaitsCheck].
+	Confirm
+)
+
+// System returns the signal of a built-in alert.
+func System(name, key string, p Priority, f *futago.Fact) Signal {
+	return Signal{Subject: Subject{Source: FromSystem, Name: name, Key: key}, Priority: p}.Saying(f)
+}
+
+// Saying returns the signal with a fact, and its sentence as the message.
+func (s Signal) Saying(f *futago.Fact) Signal {
+	s.Message, s.Fact = fact.Text(f), f
+	return s
+}
+
+// Said returns what a message says, for translation. A message without a fact that this program
+// knows is Futago's own only in a built-in alert: others may be a plugin's or a device's.
+func Said(source Source, message string, f *futago.Fact) *futago.Fact {
+	switch {
+	case fact.Known(f):
+		return f
+	case source == FromSystem:
+		return fact.Sentence(message)
+	default:
+		return fact.Output(message)
+	}
 }
 
 // Limits.
@@ -155,10 +194,12 @@ type Sink interface {
 type Alert struct {
 	ID uint64 `json:"id"`
 	Subject
-	Priority Priority `json:"priority" enum:"critical,warning,unknown,ok,removed,info"`
-	Message  string   `json:"message"`
-	NoData   bool     `json:"no_data,omitempty"`
-	Event    uint64   `json:"event,omitempty"`
+	Priority Priority     `json:"priority" enum:"critical,warning,unknown,ok,removed,info"`
+	Message  string       `json:"message"`
+	Fact     *futago.Fact `json:"fact,omitzero" since:"4" doc:"What the message says, for programs."`
+	Session  string       `json:"session,omitzero" since:"4" doc:"The job session that the message is about."`
+	NoData   bool         `json:"no_data,omitempty"`
+	Event    uint64       `json:"event,omitempty"`
 	// Exceeded is absent, rather than empty, if an older release wrote the alert last. Such a
 	// leader drops the field when it rewrites the alert, so it is never out of date.
 	Exceeded []string `json:"exceeded,omitzero" doc:"The metrics of a monitor that are beyond a threshold and have not recovered."`
@@ -185,8 +226,9 @@ type Alert struct {
 	Ack        *Ack     `json:"acknowledged,omitempty"`
 	Registered bool     `json:"registered,omitzero" since:"3" doc:"Its node is a registered one, whose removal closes the alert."`
 	// Withheld says why no notification is sent now.
-	Withheld string `json:"withheld,omitempty"`
-	Hold     Hold   `json:"hold,omitzero" since:"3" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery" doc:"What withholds the alert for now."`
+	Withheld   string `json:"withheld,omitempty"`
+	Hold       Hold   `json:"hold,omitzero" since:"3" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery" doc:"What withholds the alert for now."`
+	WithheldBy string `json:"withheld_by,omitzero" since:"4" doc:"The silence, or the parent that is down, if hold is one of those."`
 	// Blocked says that the node's parents are down; HoldUntil is the end of the wait after that.
 	Blocked   bool      `json:"blocked,omitempty"`
 	HoldUntil time.Time `json:"hold_until,omitzero"`
@@ -207,8 +249,10 @@ type Alert struct {
 
 // Problem is what a resolved alert reported.
 type Problem struct {
-	Priority Priority `json:"priority"`
-	Message  string   `json:"message"`
+	Priority Priority     `json:"priority"`
+	Message  string       `json:"message"`
+	Fact     *futago.Fact `json:"fact,omitzero" since:"4"`
+	Session  string       `json:"session,omitzero" since:"4"`
 }
 
 // Occurrence is what an alert reported before it occurred again.
@@ -258,6 +302,10 @@ type Loss struct {
 type Entry struct {
 	At   time.Time `json:"at"`
 	Text string    `json:"text"`
+	// Fact is set if the line reports a message that has a fact.
+	Fact *futago.Fact `json:"fact,omitzero" since:"4"`
+	// Parent is the node that a line about a dependency names.
+	Parent string `json:"parent,omitzero" since:"4"`
 	// Delivery is the number of the message that was queued.
 	Delivery uint64 `json:"delivery,omitempty"`
 	// Request is the ID of the operator's request, so that a retry adds no line.
@@ -267,21 +315,13 @@ type Entry struct {
 // Open reports whether the alert is a problem that is neither resolved nor removed.
 func (a *Alert) Open() bool { return !a.Priority.Closes() && a.Priority != Info }
 
-// The messages of alerts that end without a recovery.
-const (
-	expiredText = "expired: no further occurrence was reported"
-	byHandText  = "closed by hand; no recovery was observed"
-)
-
 // ending is the reason of the notification of a closed alert.
 func (a *Alert) ending() string {
 	switch {
 	case a.Ending != "":
 		return a.Ending
-	case a.Message == expiredText: // as stored below version 3
-		return Expired
-	case a.Message == byHandText:
-		return Closed
+	case legacyEnding(a.Message) != "":
+		return legacyEnding(a.Message)
 	case a.Priority == Removed:
 		return string(Removed)
 	}
@@ -332,8 +372,11 @@ func (a *Alert) LastProblem() Problem {
 	if a.Problem != nil {
 		return *a.Problem
 	}
-	return Problem{a.Priority, a.Message}
+	return a.current()
 }
+
+// current returns what the alert says now.
+func (a *Alert) current() Problem { return Problem{a.Priority, a.Message, a.Fact, a.Session} }
 
 // Message is one notification, and the default body of a webhook.
 type Message struct {
@@ -375,14 +418,16 @@ type Notice struct {
 	Subject
 	Priority Priority `json:"priority"`
 	// Previous is the priority that this channel was last told.
-	Previous Priority  `json:"previous,omitempty"`
-	Message  string    `json:"message"`
-	Since    time.Time `json:"since"`
-	Reason   string    `json:"reason" enum:"new,changed,again,reminder,escalation,resolved,expired,closed,removed,info"`
-	NoData   bool      `json:"no_data,omitempty"`
-	Flapping bool      `json:"flapping,omitempty"`
-	Detail   string    `json:"detail,omitzero" since:"3"`
-	Unit     string    `json:"unit,omitzero" since:"3"`
+	Previous Priority     `json:"previous,omitempty"`
+	Message  string       `json:"message"`
+	Fact     *futago.Fact `json:"fact,omitzero" since:"4" doc:"What the message says, for programs."`
+	Session  string       `json:"session,omitzero" since:"4" doc:"The job session that the message is about."`
+	Since    time.Time    `json:"since"`
+	Reason   string       `json:"reason" enum:"new,changed,again,reminder,escalation,resolved,expired,closed,removed,info"`
+	NoData   bool         `json:"no_data,omitempty"`
+	Flapping bool         `json:"flapping,omitempty"`
+	Detail   string       `json:"detail,omitzero" since:"3"`
+	Unit     string       `json:"unit,omitzero" since:"3"`
 	// ChangedAt is when the reported occurrence, change of priority or end took place; see [Notice.At].
 	ChangedAt time.Time `json:"changed_at,omitzero" since:"3"`
 	// EndedAt is set in a recovery or removal, and if the problem is already over.
@@ -409,33 +454,18 @@ func (n Notice) BaseName() string {
 // SessionPointer precedes the session's ID at the end of a job alert's message.
 const SessionPointer = "; see futago session show "
 
-// Session is the ID of the job session that the notice reports, if any.
-func (n Notice) Session() (id string) {
-	switch i := strings.LastIndex(n.Message, SessionPointer); {
-	case n.Unit == "":
-	case n.Name == "job-late" && i < 0 || n.Name == "job-waiting":
-		id, _, _ = strings.Cut(n.Key, "/")
-	case i >= 0:
-		id, _, _ = strings.Cut(n.Message[i+len(SessionPointer):], ";")
-	}
-	return id
-}
-
-// PartlyOKText is the message that ends the outage of a whole check while some of its items have problems.
-const PartlyOKText = "the check has data again; some of its items are not healthy, and have their own alerts"
-
-// failedAgainText is added to a recovery that a new alert of the same subject has overtaken.
-const failedAgainText = "it has since failed again, as alert"
+// saying replaces the notice's message.
+func (n *Notice) saying(f *futago.Fact) { n.Message, n.Fact = fact.Text(f), fact.Bounded(f) }
 
 // Label is the priority as people read it: an alert that expired or was closed by hand says so.
 func (n Notice) Label() Priority {
 	if n.Reason == Expired || n.Reason == Closed {
 		return Priority(n.Reason)
 	}
-	if n.Priority == OK && strings.Contains(n.Message, failedAgainText) {
+	if n.Priority == OK && fact.Is(n.Fact, alertfact.FailedAgain) {
 		return "failed again"
 	}
-	if n.Priority == OK && strings.Contains(n.Message, PartlyOKText) {
+	if n.Priority == OK && fact.Is(n.Fact, alertfact.PartlyOK) {
 		return "partly ok"
 	}
 	return n.Priority

@@ -13,6 +13,7 @@ import (
 type blocking struct {
 	hold   Hold
 	reason string
+	parent string // of holdParentDown
 	wait   time.Duration
 }
 
@@ -82,7 +83,7 @@ func (p *policy) dependency(a *Alert, critical map[string]map[Subject]bool) bloc
 		for _, i := range slices.Backward(others) {
 			// In a cycle, every node would withhold the next one's alerts.
 			if parent := p.downParent(i); parent != "" && x.cycles.of(node, p.leadsTo) != x.cycles.of(vertex{kind: ofDependency, dependency: i}, p.leadsTo) {
-				return blocking{holdParentDown, fmt.Sprintf("dependency %s: %s is down", x.list[i].Name, parent), b.wait}
+				return blocking{holdParentDown, fmt.Sprintf("dependency %s: %s is down", x.list[i].Name, parent), string(parent), b.wait}
 			}
 		}
 		return b

@@ -20,20 +20,6 @@ const (
 	holdParentRecovery Hold = "parent-recovery"
 )
 
-const awaitingParents = "waiting for the next check of the node's parents"
-
-// restoreHold reads an alert that was stored below version 3, which has only the text. Plan
-// works out the hold of an open alert again.
-func (a *Alert) restoreHold() {
-	switch {
-	case a.Hold != "" || a.Open():
-	case a.Withheld == awaitingParents:
-		a.Hold = holdParentCheck
-	case a.Blocked && strings.HasSuffix(a.Withheld, ": "+a.Node+" is down"):
-		a.Hold = holdNodeDown
-	}
-}
-
 // maxPostponed is how long an event's alert that has ended waits for its own node to be up.
 const maxPostponed = 10 * time.Minute
 
@@ -43,10 +29,10 @@ func (p *policy) postponed(a *Alert, hold Hold) bool {
 	return !a.Open() && a.Source == FromRule && hold == holdNodeDown && p.now.Sub(a.ChangedAt).Abs() < maxPostponed
 }
 
-// withheld returns why an alert must not be notified now, or "".
-func (s *State) withheld(p *policy, a *Alert) (_ Hold, reason string) {
+// withheld returns why an alert must not be notified now, or "", and the silence or parent behind that.
+func (s *State) withheld(p *policy, a *Alert) (_ Hold, reason, by string) {
 	if !a.Open() && a.Withheld != "" && a.Hold != holdParentCheck && !p.postponed(a, a.Hold) {
-		return a.Hold, a.Withheld // it ended while it was withheld
+		return a.Hold, a.Withheld, a.WithheldBy // it ended while it was withheld
 	}
 	b := p.dependency(a, s.critical)
 	if blocked := b.hold != ""; blocked != a.Blocked {
@@ -54,25 +40,25 @@ func (s *State) withheld(p *policy, a *Alert) (_ Hold, reason string) {
 		a.Stale = a.Source == FromMonitor && s.v3()
 		s.touch(a)
 	}
-	if reason := p.silence(a); reason != "" {
-		return holdSilence, reason
+	if name := p.silence(a); name != "" {
+		return holdSilence, "silence " + name, name
 	}
 	switch {
 	case a.Blocked:
-		return b.hold, b.reason
+		return b.hold, b.reason, b.parent
 	case a.Stale:
-		return holdParentRecovery, "the node's parents have recovered; waiting for the next check"
+		return holdParentRecovery, "the node's parents have recovered; waiting for the next check", ""
 	case b.wait == 0:
 	case !a.Open() && a.Hold == "" && len(a.Notified)+len(a.Closed) > 0: // only its end is left, which does not wait
 	case !passed(p.now, a.HoldUntil, b.wait):
-		return holdParentRecovery, "the node's parents have just recovered"
+		return holdParentRecovery, "the node's parents have just recovered", ""
 	case !passed(p.now, a.Since.Add(b.wait), b.wait):
 		if s.v3() {
-			return holdParentCheck, "waiting in case the node or its parents are down"
+			return holdParentCheck, "waiting in case the node or its parents are down", ""
 		}
-		return holdParentCheck, awaitingParents
+		return holdParentCheck, awaitingParents, ""
 	}
-	return "", ""
+	return "", "", ""
 }
 
 // AwaitsCheck reports whether the alert is withheld until its monitor sends [Signal.Confirm].
@@ -88,22 +74,43 @@ func (s *State) confirm(a *Alert) {
 	}
 }
 
-// Silenced reports whether a silence withholds the alert. Below version 3 only the reason is stored.
-func (a *Alert) Silenced() bool {
-	return a.Hold == holdSilence || a.Hold == "" && strings.HasPrefix(a.Withheld, "silence ")
+// Silenced reports whether a silence withholds the alert.
+func (a *Alert) Silenced() bool { return a.Hold == holdSilence }
+
+// OwnSilence starts the name of the silence of a single alert.
+const OwnSilence = "alert-"
+
+// HasOwnSilence reports whether the alert is withheld by a silence that covers nothing else.
+func (a *Alert) HasOwnSilence() bool {
+	return a.Silenced() && strings.HasPrefix(a.WithheldBy, OwnSilence)
 }
 
-// HideParents removes the parents that a reader may not see, and their dependencies' names, from the alert's texts.
+// HideParents removes the parents that a reader may not see, and their dependencies' names, from the alert.
 func (a *Alert) HideParents(visible func(futago.FacilityID) bool) {
-	hide := func(prefix, text string) string {
-		rest, down := strings.CutSuffix(text, " is down")
-		if down && strings.HasPrefix(rest, prefix+"dependency ") && !visible(futago.FacilityID(rest[strings.LastIndexByte(rest, ' ')+1:])) {
-			return prefix + "the node's parents are down"
-		}
-		return text
+	const reason = "the node's parents are down"
+	if a.Hold == holdParentDown && !visible(futago.FacilityID(a.WithheldBy)) {
+		a.Withheld, a.WithheldBy = reason, ""
 	}
-	a.Withheld, a.History = hide("", a.Withheld), slices.Clone(a.History)
-	for i := range a.History {
-		a.History[i].Text = hide("withheld: ", a.History[i].Text)
+	a.History = slices.Clone(a.History)
+	for i, e := range a.History {
+		if e.Parent != "" && !visible(futago.FacilityID(e.Parent)) {
+			a.History[i].Text, a.History[i].Parent = "withheld: "+reason, ""
+		}
+	}
+}
+
+// withhold records a change of what withholds an alert.
+func (s *State) withhold(a *Alert, now time.Time, hold Hold, reason, by string) {
+	a.Withheld, a.Hold, a.WithheldBy = reason, hold, ""
+	if hold == holdSilence || hold == holdParentDown {
+		a.WithheldBy = by
+	}
+	s.touch(a)
+	if reason == "" {
+		return
+	}
+	line := s.log(a, now, "withheld: "+reason)
+	if hold == holdParentDown {
+		line.Parent = by
 	}
 }

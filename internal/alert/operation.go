@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -109,7 +110,7 @@ func (s *State) Operate(now time.Time, r Request) {
 			text = "silence ended by " + r.By
 		case ActionResolve:
 			text = "closed by " + r.By
-			s.close(a, now, Closed, byHandText)
+			s.close(a, now, Closed, Signal{}.Saying(alertfact.ClosedByHand.New()))
 		}
 		if r.Comment != "" {
 			text += ": " + r.Comment

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -87,6 +88,9 @@ func (d *Delivery) urgency() int { return max(0, d.Alerts[0].Priority.Rank()) }
 // store writes a delivery. Below version 3, its finished parts are known only until a failover.
 func (s *State) store(class record.Class[Delivery], d *Delivery) {
 	stored := *d
+	if s.Version < clusterversion.V4 {
+		stored.Alerts = noticesWithoutFacts(d.Alerts)
+	}
 	if !s.v3() {
 		stored.Parts, stored.Partial = nil, false
 	}

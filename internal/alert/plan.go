@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/futago/futago/internal/fact/alertfact"
 )
 
 // maxChanges is how many alerts a batch may change before Plan leaves the rest for the next.
@@ -140,9 +142,9 @@ func (s *State) expire(a *Alert, now time.Time) {
 	switch {
 	case a.ExpiresAt.IsZero() || now.Before(a.ExpiresAt) || now.Before(s.ExpireFrom):
 	case a.Quiet():
-		s.close(a, now, Resolved, "healthy for "+flapQuiet.String()+" after flapping")
+		s.close(a, now, Resolved, Signal{}.Saying(alertfact.Settled.New(flapQuiet)))
 	default:
-		s.close(a, now, Expired, expiredText)
+		s.close(a, now, Expired, Signal{}.Saying(alertfact.Expired.New()))
 	}
 }
 
@@ -161,7 +163,7 @@ func (a *Alert) owesOccurrences() bool {
 
 // evaluate returns what an alert owes now, and whether it waits to learn that.
 func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
-	hold, withheld := s.withheld(p, a)
+	hold, withheld, by := s.withheld(p, a)
 	routes, closed := p.routesOf(a)
 	if a.Open() {
 		s.count(p, a, routes, withheld != "" || a.Ack != nil)
@@ -188,11 +190,7 @@ func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
 		}
 	}
 	if withheld != a.Withheld || hold != a.Hold {
-		a.Withheld, a.Hold = withheld, hold
-		if withheld != "" {
-			s.log(a, p.now, "withheld: "+withheld)
-		}
-		s.touch(a)
+		s.withhold(a, p.now, hold, withheld, by)
 	}
 	return list, waiting
 }

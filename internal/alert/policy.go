@@ -219,7 +219,7 @@ func (x *silencing) update(p *policy) {
 	}
 }
 
-// silence returns the reason why an alert is silenced, or "".
+// silence returns the name of a silence that covers an alert, or "".
 func (p *policy) silence(a *Alert) string {
 	x := &p.silencing
 	if len(x.index)+len(x.bySubject) == 0 {
@@ -228,7 +228,7 @@ func (p *policy) silence(a *Alert) string {
 	return x.known.of(a, func() string {
 		for _, i := range p.candidates(x.index, a.Node, x.bySubject[a.Subject]) {
 			if p.selects(&x.list[i].Selector, a) {
-				return "silence " + x.list[i].Name
+				return x.list[i].Name
 			}
 		}
 		return ""

@@ -100,6 +100,7 @@ func ListWith(ctx context.Context, r record.Reader, nodes *repository.Index, q Q
 			break
 		}
 		if p.selects(&filter, &a) && (a.Priority != Info || q.Priority == Info) {
+			a.Restore()
 			if err := sent.assess(ctx, &a); err != nil {
 				return page, err
 			}
@@ -173,6 +174,7 @@ func Get(ctx context.Context, r record.Reader, id uint64) (Alert, error) {
 	if err == nil && !found {
 		err = futago.Errorf(futago.CodeNotFound, "alert %d does not exist", id)
 	}
+	a.Restore()
 	return a, err
 }
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/repository"
 )
 
@@ -18,6 +19,6 @@ func (s *State) followNode(now time.Time, a *Alert, nodes *repository.Index) {
 		a.Registered = true
 		s.touch(a)
 	case !exists && a.Registered:
-		s.close(a, now, string(Removed), "the node was removed")
+		s.close(a, now, string(Removed), Signal{}.Saying(alertfact.NodeRemoved.New()))
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -182,7 +184,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		if d.reason == "new" {
 			next = 0
 		}
-		n.Unit = a.Unit
+		n.Unit, n.Fact, n.Session = a.Unit, a.Fact, a.Session
 		if a.Priority.Closes() && s.v3() {
 			n.EndedAt = a.ChangedAt
 		}
@@ -200,10 +202,10 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		case d.ends():
 			a.Closed = append(a.Closed, m.Channel)
 			if again := s.open[a.Subject]; again != nil && !again.Quiet() {
-				relapse := fmt.Sprintf("%s %d", failedAgainText, again.ID)
-				n.Message = relapse + "; before that: " + n.Message
+				n.saying(alertfact.FailedAgain.New(again.ID, Said(n.Source, n.Message, n.Fact)))
 				if len(a.Closed) == 1 {
-					s.log(a, now, relapse)
+					relapse := alertfact.FailedAgain.New(again.ID, nil)
+					s.logFact(a, now, fact.Text(relapse), relapse)
 				}
 				s.resumeEscalation(again, d.route, m.Channel)
 			}
@@ -215,8 +217,9 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 				at = o.At
 			}
 			n.Priority, n.Message, n.Detail = o.Priority, o.Message, o.Detail
+			n.Fact, n.Session = o.Fact, o.Session
 			if o.Repeats > next && !job && !d.route.Strict {
-				n.Message += fmt.Sprintf("; earlier occurrences without a notification: %d, see futago alert why %d", o.Repeats-next, a.ID)
+				n.saying(alertfact.Unnotified.New(Said(n.Source, n.Message, n.Fact), o.Repeats-next, a.ID))
 			}
 			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})
 		}

@@ -9,6 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
@@ -80,6 +83,7 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 	queued, errOutbox := Outbox.Scan(ctx, r, record.Range{})
 	used, errUsage := classUsage.Scan(ctx, r, record.Range{})
 	for _, a := range alerts {
+		a.Restore()
 		s.live[a.ID] = &a
 		if a.Open() {
 			s.sweep = append(s.sweep, a.ID)
@@ -87,7 +91,6 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 			s.active[a.ID] = true // its end precedes the next alert of its subject
 		}
 		s.index(&a)
-		a.restoreHold()
 		if i := slices.IndexFunc(a.History, func(e Entry) bool { return e.Delivery != 0 }); i >= 0 && len(a.Notified) > 0 && a.Notified[0].Delivery == 0 {
 			a.toldAt = a.History[i].At
 		}
@@ -96,6 +99,7 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 		}
 	}
 	for _, d := range queued {
+		d.restore()
 		d.start = d.At
 		if d.Error != "" {
 			d.failures = max(1, d.Attempts-len(d.Parts))
@@ -124,8 +128,11 @@ func (s *State) Flush() (b record.Batch, changed bool, err error) {
 	return b, true, s.err
 }
 
-// storable leaves out what a leader below version 3 knows only until a failover.
+// storable leaves out what a leader below the current version knows only until a failover.
 func (s *State) storable(a Alert) Alert {
+	if s.Version < clusterversion.V4 {
+		a = a.withoutFacts()
+	}
 	if !s.v3() {
 		a.Delayed, a.Pending, a.Clocks, a.Notified = "", nil, nil, slices.Clone(a.Notified)
 		a.Peak, a.Hold, a.Ending, a.Healthy, a.Partial = nil, "", "", false, false
@@ -157,13 +164,15 @@ var overflow = Subject{Source: FromSystem, Name: "too-many-alerts"}
 
 func (s *State) signal(now time.Time, sig Signal) {
 	sig.Subject, sig.Message = sig.Clipped(), clip(sig.Message, MaxText)
+	sig.Fact, sig.Session = fact.Bounded(sig.Fact), clip(sig.Session, maxKey)
 	if sig.Source == FromRule {
 		sig.Detail = clip(sig.Detail, MaxText)
 	}
 	sig.Detail, sig.Unit = clipStart(sig.Detail, MaxDetail), clip(sig.Unit, maxKey)
 	if !s.v3() {
-		sig.Again, sig.Exact, sig.Detail, sig.Unit = false, false, "", ""
+		sig.Exact, sig.Detail, sig.Unit = false, "", ""
 	}
+	again := sig.Kind == Again && s.v3()
 	if sig.NoData || sig.Priority.Rank() < 0 && sig.Priority != Removed && sig.Priority != Info {
 		sig.Priority = Unknown
 	}
@@ -172,75 +181,82 @@ func (s *State) signal(now time.Time, sig Signal) {
 	case sig.Priority == Info:
 		s.inform(now, sig)
 		return
-	case (sig.Priority.Closes() || sig.Refresh || sig.Confirm) && a == nil:
+	case (sig.Priority.Closes() || sig.Kind == Refresh || sig.Kind == Confirm) && a == nil:
 		return
-	case sig.Confirm:
+	case sig.Kind == Confirm:
 		s.confirm(a)
 		return
-	case sig.Refresh:
-		a.Message = sig.Message
+	case sig.Kind == Refresh:
+		a.say(sig)
 		s.touch(a)
 		return
 	case sig.Priority == Removed && s.Version >= Removed.MinVersion():
-		s.close(a, now, string(Removed), sig.Message)
+		s.close(a, now, string(Removed), sig)
 		return
 	case sig.Priority == OK && a.Flapping:
 		if !a.Quiet() || a.ExpiresAt.After(now.Add(flapQuiet)) {
 			a.ExpiresAt = now.Add(flapQuiet)
 		}
 		if !a.Healthy {
-			a.Healthy, a.NoData, a.Message = true, false, clip("healthy, but flapping: "+sig.Message, MaxText)
-			s.log(a, now, a.Message)
+			a.Healthy, a.NoData = true, false
+			a.say(sig.Saying(alertfact.HealthyButFlapping.New(Said(sig.Source, sig.Message, sig.Fact))))
+			s.logFact(a, now, a.Message, a.Fact)
 		}
 		s.touch(a)
 		return
 	case sig.Priority.Closes():
-		s.close(a, now, Resolved, sig.Message)
+		s.close(a, now, Resolved, sig)
 		return
 	case a == nil && len(s.live) >= Capacity(sig.Source) && sig.Subject != overflow:
 		s.drop(now, sig)
 		return
 	case a == nil:
-		a, sig.Again = s.raise(now, sig.Subject), false
-	case sig.Again:
+		a, again = s.raise(now, sig.Subject), false
+	case again:
 		a.Earlier = append(a.Earlier[max(0, len(a.Earlier)+1-maxEarlier):], Occurrence{a.LastProblem(), a.earlierDetail(), a.Repeats, a.Hold != "", a.ChangedAt})
 		a.Repeats++
 	}
 	worse := sig.Priority.Rank() > a.Priority.Rank()
-	if worse || sig.Priority != a.Priority && !sig.NoData && (!a.Flapping || sig.Again) {
+	if worse || sig.Priority != a.Priority && !sig.NoData && (!a.Flapping || again) {
 		s.notePeak(a, sig.Priority)
 		if !worse && s.v3() && a.Priority.Rank() > a.Worst.Rank() {
 			a.Worst = a.Priority
 		}
 		a.Priority, a.ChangedAt = sig.Priority, now
-		s.log(a, now, string(sig.Priority)+": "+sig.Message)
+		s.logSignal(a, now, string(sig.Priority), sig)
 		s.index(a)
-	} else if sig.Again {
+	} else if again {
 		a.ChangedAt = now
-		s.log(a, now, "again: "+sig.Message)
+		s.logSignal(a, now, "again", sig)
 	} else if a.Quiet() && !sig.NoData {
 		a.ChangedAt = now
-		s.log(a, now, "failing again: "+sig.Message)
+		s.logSignal(a, now, "failing again", sig)
 	} else if sig.NoData && !a.NoData {
-		s.log(a, now, "no data: "+sig.Message)
+		s.logSignal(a, now, "no data", sig)
 	} else if a.NoData && !sig.NoData {
-		s.log(a, now, string(sig.Priority)+": "+sig.Message)
+		s.logSignal(a, now, string(sig.Priority), sig)
 	}
 	if worse {
 		s.countFlap(a, now)
-		a.Withheld, a.Hold = "", "" // other routes and silences may select it now
+		a.Withheld, a.Hold, a.WithheldBy = "", "", "" // other routes and silences may select it now
 		if a.Ack != nil {
 			a.Ack = nil
 			s.log(a, now, "the acknowledgement ended because the alert got worse")
 		}
 	}
-	a.Message, a.NoData, a.Event, a.ExpiresAt = sig.Message, sig.NoData, sig.Event, time.Time{}
+	a.say(sig)
+	a.NoData, a.Event, a.ExpiresAt = sig.NoData, sig.Event, time.Time{}
 	a.Exceeded, a.Exact, a.Detail, a.Unit, a.Healthy = sig.Exceeded, sig.Exact, sig.Detail, sig.Unit, false
 	a.Count++
 	if sig.Expire > 0 {
 		a.ExpiresAt = now.Add(sig.Expire)
 	}
 	s.touch(a)
+}
+
+// say gives the alert a signal's message.
+func (a *Alert) say(sig Signal) {
+	a.Message, a.Fact, a.Session = clip(sig.Message, MaxText), fact.Bounded(sig.Fact), sig.Session
 }
 
 // Quiet reports whether the subject is healthy, and its alert only stays open because it flaps.
@@ -253,10 +269,7 @@ func (a *Alert) Quiet() bool {
 func (s *State) v3() bool { return s.Version >= clusterversion.V3 }
 
 func (s *State) drop(now time.Time, sig Signal) {
-	s.signal(now, Signal{
-		Subject: overflow, Priority: Critical, Expire: time.Hour,
-		Message: fmt.Sprintf("%d alerts are open, so new ones are dropped; the last was %s", len(s.live), sig.Title()),
-	})
+	s.signal(now, Signal{Subject: overflow, Priority: Critical, Expire: time.Hour}.Saying(alertfact.Overflow.New(len(s.live), sig.Title())))
 }
 
 // inform records an Info signal as an alert that is never open.
@@ -267,8 +280,9 @@ func (s *State) inform(now time.Time, sig Signal) {
 		s.drop(now, sig)
 	default:
 		a := s.raise(now, sig.Subject)
-		a.Priority, a.Message, a.Detail, a.Unit, a.Event, a.ChangedAt = Info, sig.Message, sig.Detail, sig.Unit, sig.Event, now
-		s.log(a, now, string(Info)+": "+sig.Message)
+		a.say(sig)
+		a.Priority, a.Detail, a.Unit, a.Event, a.ChangedAt = Info, sig.Detail, sig.Unit, sig.Event, now
+		s.logSignal(a, now, string(Info), sig)
 	}
 }
 
@@ -311,29 +325,36 @@ func since(times []time.Time, t time.Time) []time.Time {
 	return times
 }
 
-func (s *State) close(a *Alert, now time.Time, ending, message string) {
+func (s *State) close(a *Alert, now time.Time, ending string, sig Signal) {
 	as := OK
 	if s.Version >= Removed.MinVersion() && (ending == Closed || ending == string(Removed)) {
 		as = Removed
 	}
 	s.notePeak(a, as)
 	a.Exceeded, a.Clocks, a.Healthy, a.Ending = nil, nil, false, ending
-	a.Problem = &Problem{a.Priority, a.measuredMessage()}
-	a.Priority, a.Message, a.NoData, a.ChangedAt, a.ExpiresAt = as, message, false, now, time.Time{}
+	a.Problem = new(a.measured())
+	a.say(sig)
+	a.Priority, a.NoData, a.ChangedAt, a.ExpiresAt = as, false, now, time.Time{}
 	s.index(a)
-	s.log(a, now, string(as)+": "+message)
+	s.logSignal(a, now, string(as), sig)
 }
 
-// measuredMessage returns the message that belongs to the alert's priority, which missing data has replaced.
-func (a *Alert) measuredMessage() string {
-	if a.NoData && a.Priority != Unknown {
-		for _, e := range slices.Backward(a.History) {
-			if text, found := strings.CutPrefix(e.Text, string(a.Priority)+": "); found {
-				return text
+// measured returns the problem that belongs to the alert's priority, which missing data may have replaced.
+func (a *Alert) measured() Problem {
+	p := a.current()
+	if !a.NoData || a.Priority == Unknown {
+		return p
+	}
+	for _, e := range slices.Backward(a.History) {
+		if text, found := strings.CutPrefix(e.Text, string(a.Priority)+": "); found {
+			p.Message, p.Fact = text, nil
+			if e.Fact != nil {
+				p.Fact = e.Fact.Cause
 			}
+			break
 		}
 	}
-	return a.Message
+	return p
 }
 
 // index updates the look-up tables for a subject's newest alert.
@@ -363,15 +384,26 @@ func (s *State) index(a *Alert) {
 
 func (s *State) touch(a *Alert) { s.dirty[a.ID], s.active[a.ID] = true, true }
 
+// logSignal adds a signal's message to an alert's history, after the state that it has brought.
+func (s *State) logSignal(a *Alert, now time.Time, state string, sig Signal) {
+	var f *futago.Fact
+	if sig.Fact != nil {
+		f = alertfact.Line.New(fact.Sentence(state), sig.Fact)
+	}
+	s.logFact(a, now, state+": "+sig.Message, f)
+}
+
 // log adds a line to an alert's history, dropping the oldest but the first to make room.
-func (s *State) log(a *Alert, now time.Time, text string) *Entry {
-	a.History = append(a.History, Entry{At: now, Text: text})
+func (s *State) log(a *Alert, now time.Time, text string) *Entry { return s.logFact(a, now, text, nil) }
+
+func (s *State) logFact(a *Alert, now time.Time, text string, f *futago.Fact) *Entry {
+	a.History = append(a.History, Entry{At: now, Text: text, Fact: f})
 	size := 0
 	for i := len(a.History) - 1; i > 0; i-- {
 		for _, r := range a.History[i].Text {
 			size += jsonSize(r)
 		}
-		size += 80
+		size += 80 + fact.Size(a.History[i].Fact)
 		if size > maxHistory && i < len(a.History)-1 {
 			a.History = slices.Delete(a.History, 1, i+1)
 			break

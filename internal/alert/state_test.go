@@ -89,9 +89,12 @@ func (w *world) settle() {
 func (w *world) step(words string) string {
 	for word := range strings.FieldsSeq(words) {
 		if node, p, ok := strings.Cut(word, "="); ok {
-			s := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "ping", Node: node}, Priority: alert.Priority(p), NoData: p == "nodata", Confirm: p == "confirm"}
+			s := alert.Signal{Subject: alert.Subject{Source: alert.FromMonitor, Name: "ping", Node: node}, Priority: alert.Priority(p), NoData: p == "nodata"}
+			if p == "confirm" {
+				s.Kind = alert.Confirm
+			}
 			if p == "again" {
-				s.Priority, s.Again = alert.Critical, true
+				s.Priority, s.Kind = alert.Critical, alert.Again
 			}
 			s.Node, s.Key, _ = strings.Cut(node, "#")
 			if node, name, ok := strings.Cut(s.Node, ":"); ok {
@@ -263,7 +266,7 @@ func TestJobSignals(t *testing.T) {
 		for _, key := range []string{"nightly/dump", "nightly/dump", "daily"} {
 			w.Accept(w.now, alert.Input{Signals: []alert.Signal{{
 				Subject: alert.Subject{Source: alert.FromSystem, Name: "job-failed", Key: key}, Priority: alert.Critical,
-				Again: true, Detail: strings.Repeat("line\n", 2000) + "the end",
+				Kind: alert.Again, Detail: strings.Repeat("line\n", 2000) + "the end",
 			}}})
 			w.settle()
 		}

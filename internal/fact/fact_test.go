@@ -15,8 +15,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	_ "github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/fact/finding"
+	_ "github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/fact/japanese"
+	_ "github.com/futago/futago/internal/fact/runfact"
 )
 
 var example = fact.Declare(fact.Kind{

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/text/compiled"
 )
 
@@ -134,7 +136,7 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	}
 	recovery := "the check has data again"
 	if slices.ContainsFunc(s.items, func(i itemState) bool { return i.listed && (i.priority != alert.OK || i.streak > 0) }) {
-		recovery = alert.PartlyOKText
+		recovery = fact.Text(alertfact.PartlyOK.New())
 	}
 	kept, brief := s.items[:0], compiled.Brief()
 	for _, i := range s.items {

@@ -6,6 +6,9 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/runfact"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	payload "github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/triggers"
@@ -90,7 +93,8 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 	if len(have.Changes)+len(p.State.Changes) > 0 && p.Session == nil {
 		t.touch(payload.Triggers) // an operator may have changed the plan, which the trigger runner must read
 	}
-	reports := p.Reports
+	reports, facts := p.Reports, make([]*futago.Fact, len(p.Reports))
+	copy(facts, p.Facts)
 	if p.Session != nil {
 		d := t.director(p, entry)
 		out, refused, err := d.start(*p.Session)
@@ -100,17 +104,26 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 		if refused != nil {
 			p.State.Problem = refused.Message
 			reports = append(reports, "trigger "+name+" could not start a session: "+refused.Message)
+			facts = append(facts, t.refusal(name, refused))
 		}
 		if err := d.follow(out); err != nil {
 			return nil, err
 		}
 	}
-	for _, r := range reports {
-		if _, err := t.internal(p.At, futago.InternalField{Topic: triggers.Topic}, futago.SeverityWarning, r); err != nil {
+	for i, r := range reports {
+		if _, err := t.internal(p.At, futago.InternalField{Topic: triggers.Topic, Fact: facts[i]}, futago.SeverityWarning, r); err != nil {
 			return nil, err
 		}
 	}
 	return nil, t.tx.PutTriggerState(p.State)
+}
+
+// refusal returns the fact of a trigger's session that apply has refused, if the cluster version stores one.
+func (t *transaction) refusal(trigger string, refused *futago.Error) *futago.Fact {
+	if t.m.version < clusterversion.V4 {
+		return nil
+	}
+	return runfact.SessionRefused.New(trigger, fact.Sentence(refused.Message))
 }
 
 func (t *transaction) passEvents(p *command.PassEvents) error {

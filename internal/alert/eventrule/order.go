@@ -56,7 +56,7 @@ func (s *State) Apply(h Hit) (effect string) {
 	if h.Priority == alert.Info {
 		return effect
 	}
-	h.Again = false // applying it again is no further occurrence
+	h.Kind = alert.Current // applying it again is no further occurrence
 	group := h.Subject
 	group.Key = ""
 	later := s.folded.verdicts.outlasting(group, h, !h.NoData)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/repository"
@@ -114,7 +115,7 @@ func TestAgainKeepsDifferentMatches(t *testing.T) {
 		state.Apply(set.Match(Occurrence{Trap: trap(fmt.Sprint("x", i/2)), Count: 1})[0])
 	}
 	got := must(state.Flush()).Signals
-	if len(got) != maxSeparate || !got[1].Again || got[1].Message != "app: x1" || got[maxSeparate-1].Message != "81 matches, the last: app: x49" {
+	if len(got) != maxSeparate || got[1].Kind != alert.Again || got[1].Message != "app: x1" || got[maxSeparate-1].Message != "81 matches, the last: app: x49" {
 		t.Errorf("got %+v", got)
 	}
 }

@@ -201,7 +201,9 @@ func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 		if r.Detail != "" {
 			h.Detail = v.expand(r.Detail)
 		}
-		h.Again = r.Again
+		if r.Again {
+			h.Kind = alert.Again
+		}
 		h.NoData = r.Threshold != nil && h.Priority == alert.Unknown
 	}
 	return h

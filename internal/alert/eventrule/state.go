@@ -166,7 +166,7 @@ func (s *State) setPriority(subject alert.Subject, p alert.Priority) (changed bo
 // emit queues a signal. One that changes nothing replaces the subject's previous one.
 func (s *State) emit(sig alert.Signal) {
 	changed := sig.Priority != alert.Info && s.setPriority(sig.Subject, sig.Priority)
-	eachNotified := sig.Again || sig.Priority == alert.Info
+	eachNotified := sig.Kind == alert.Again || sig.Priority == alert.Info
 	switch i, queued := s.last[sig.Subject]; {
 	case !changed && sig.Priority.Closes():
 	case !changed && queued && (!eachNotified || s.signals[i].Message == sig.Message || s.separate[sig.Subject] >= maxSeparate):
@@ -174,7 +174,7 @@ func (s *State) emit(sig alert.Signal) {
 			s.separate[sig.Subject]++
 			sig.Message = fmt.Sprintf("%d matches, the last: %s", s.separate[sig.Subject]-maxSeparate+1, sig.Message)
 		}
-		sig.Again = sig.Again || s.signals[i].Again
+		sig.Kind = cmp.Or(sig.Kind, s.signals[i].Kind)
 		s.signals[i] = sig
 	default:
 		s.separate[sig.Subject]++

@@ -18,6 +18,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
 )
@@ -177,7 +179,7 @@ func (s *Sender) Send(ctx context.Context, c *Channel, m alert.Message) error {
 	l, err := c.compose(m)
 	if err != nil { // a faulty template must not cost the alert
 		l, _ = (&Channel{Language: c.Language, TimeZone: c.TimeZone}).compose(m)
-		l.channel, l.Text = c, l.Text+"\nThe channel's template failed: "+err.Error()
+		l.channel, l.Text = c, l.Text+"\n"+l.language().facts.Text(alertfact.TemplateFailed.New(err))
 	}
 	l.sender = s
 	ctx, cancel := context.WithTimeout(ctx, c.timeout())
@@ -212,9 +214,9 @@ func (s *Sender) Test(ctx context.Context, c *Channel, link string) error {
 }
 
 func sample(channel string) alert.Message {
-	now := time.Now().UTC()
+	now, test := time.Now().UTC(), alertfact.Test.New()
 	return alert.Message{ID: "test-" + rand.Text(), Status: alert.Firing, Channel: channel, At: now, Alerts: []alert.Notice{{
 		Subject: alert.Subject{Source: alert.FromSystem, Name: "test", Key: channel}, Priority: alert.Warning, Since: now, Reason: "new",
-		Message: "This is a test of the channel. Nothing is wrong.",
+		Message: fact.Text(test), Fact: test,
 	}}}
 }

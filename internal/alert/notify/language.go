@@ -2,10 +2,13 @@ package notify
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/japanese"
 )
 
 // language has the default templates of a channel, and the words that they use.
@@ -13,6 +16,7 @@ type language struct {
 	subject, text string
 	// words translates priorities and reasons. Others stay as they are.
 	words map[string]string
+	facts *fact.Language
 	units [4]string // of days, hours, minutes and seconds
 }
 
@@ -31,6 +35,7 @@ var languages = map[string]language{
 {{end}}{{if .ID}}Alert {{.ID}}, {{.Reason}}{{else if .Link}}Console{{end}}{{with .Link}}: {{.}}{{end}}
 
 {{end}}`,
+		facts: fact.English,
 		units: [4]string{"d ", "h ", "m ", "s "},
 	},
 	"ja": {
@@ -52,8 +57,21 @@ var languages = map[string]language{
 			"new": "新規", "changed": "重要度の変更", "reminder": "再通知", "escalation": "エスカレーション", "resolved": "復旧", "again": "再発",
 			"expired": "期限切れ", "closed": "手動で終了", "partly ok": "一部復旧", "failed again": "復旧後に再発",
 		},
+		facts: japanese.Language,
 		units: [4]string{"日", "時間", "分", "秒"},
 	},
+}
+
+// translated returns notices whose messages are in the language.
+func (l language) translated(list []alert.Notice) []alert.Notice {
+	if l.facts == fact.English {
+		return list
+	}
+	list = slices.Clone(list)
+	for i, n := range list {
+		list[i].Message = l.facts.Text(alert.Said(n.Source, n.Message, n.Fact))
+	}
+	return list
 }
 
 // word takes a priority or a reason, which templates have as different types.
@@ -83,6 +101,7 @@ func escaped(m alert.Message, escape func(string) string) alert.Message {
 		for _, s := range []*string{&n.Name, &n.Node, &n.Key, &n.Message, &n.Detail, &n.NodeName, &n.Address, &n.Description, &n.Runbook} {
 			*s = escape(*s)
 		}
+		n.Fact = fact.EditArgs(n.Fact, escape)
 		list[i] = n
 	}
 	m.Alerts = list

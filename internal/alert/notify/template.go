@@ -38,10 +38,12 @@ type letter struct {
 func (c *Channel) compose(m alert.Message) (*letter, error) {
 	l := &letter{Message: m, Alert: m.Alerts[0], channel: c}
 	// The default templates start with the headline; a user's own see the worst alert first.
+	list := l.language().translated(m.Alerts)
 	view := func(own string) *letter {
-		v, i := *l, headline(m.Alerts)
+		v, i := *l, headline(list)
+		v.Alert, v.Alerts = list[0], list
 		if own == "" {
-			v.Alert, v.Alerts = m.Alerts[i], slices.Concat(m.Alerts[i:i+1], m.Alerts[:i], m.Alerts[i+1:])
+			v.Alert, v.Alerts = list[i], slices.Concat(list[i:i+1], list[:i], list[i+1:])
 		}
 		return &v
 	}

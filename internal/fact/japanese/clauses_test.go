@@ -1,6 +1,7 @@
 package japanese
 
 import (
+	"bytes"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -15,7 +16,7 @@ import (
 )
 
 // messageSources are the files, or some of their functions, whose texts the console shows.
-// Any function of the manager that touches findings or advice counts too.
+// Any function of the manager that gives advice without a fact counts too.
 const messageSources = `
 whatif.go
 switch.go String why
@@ -46,8 +47,8 @@ manager/halted.go
 manager/alertsilences.go
 manager/*.go SwitchLeader handOver standby notLeading ForwardChange hostFencing assess explain problem
 manager/forecast/*.go
-manager/internal/alerting/builtin.go
-manager/internal/alerting/failures.go
+manager/internal/clusteralerts/*.go
+manager/internal/jobalerts/failures.go
 manager/internal/backups/backups.go latest problem start finish
 manager/internal/balancer/status.go
 manager/internal/catalog/*.go measures Exceeded danglingLines Report String
@@ -171,9 +172,9 @@ func TestManagersMessagesAreTranslated(t *testing.T) {
 		f := strings.Fields(line)
 		eachText(t, f[0], func(name string, _ []byte) bool { return len(f) == 1 || slices.Contains(f[1:], name) }, check)
 	}
-	finds := regexp.MustCompile(`(?s)ClusterStatus.*\.(Findings|Advice)\b|\*judgement\b|^func \w+Findings\([^{]*\[\]string`)
+	advises := func(_ string, code []byte) bool { return bytes.Contains(code, []byte("finding.AdviseText(")) }
 	for _, pattern := range []string{"manager/*.go", "manager/internal/*/*.go"} {
-		eachText(t, pattern, func(_ string, code []byte) bool { return finds.Match(code) }, check)
+		eachText(t, pattern, advises, check)
 	}
 }
 

@@ -19,6 +19,8 @@ import (
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/yamljson"
 )
 
 var stormSize = flag.Int("storm", 400, "how many alerts TestSimStorm raises")
@@ -260,4 +262,11 @@ func TestSimServerErrorForOneText(t *testing.T) {
 			s.Errorf("got %+v", ops.Accepted())
 		}
 	})
+}
+
+func setUnit(s *tasktest.Sim, text string) {
+	u, err := yamljson.ReadOne[futago.JobUnit]([]byte(text))
+	s.Must(err)
+	s.Must(u.Validate())
+	s.Must(s.Propose(&command.PutJobUnit{Unit: u}))
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"slices"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -104,7 +104,7 @@ func (a *alarm) observe(ctx context.Context) {
 		_, led = replica.Raft.Leader()
 		a.follow(ctx, replica, led)
 	}
-	s := system("no-quorum", string(a.env.Member), alert.OK, fmt.Sprintf("manager %s has a quorum again", a.env.Member))
+	s := alert.System("no-quorum", string(a.env.Member), alert.OK, alertfact.Quorum.New(a.env.Member))
 	switch open, _ := a.state.Stats(); {
 	case led:
 		a.lost = time.Time{}
@@ -112,13 +112,13 @@ func (a *alarm) observe(ctx context.Context) {
 	case a.lost.IsZero():
 		a.lost = time.Now()
 	case open == 0 && time.Since(a.lost) >= quorumGrace:
-		advice := "see futago status"
+		advice := alertfact.SeeStatus.New()
 		if closed != nil {
-			advice = "its database is closed: run futago recover on its host"
+			advice = alertfact.DatabaseClosed.New()
 		} else if a.env.FenceAdvice != nil {
 			advice = cmp.Or(a.env.FenceAdvice(), advice)
 		}
-		s.Priority, s.Message = alert.Critical, fmt.Sprintf("manager %s has no quorum and cannot monitor, alert or run jobs; %s", a.env.Member, advice)
+		s = alert.System(s.Name, s.Key, alert.Critical, alertfact.NoQuorum.New(a.env.Member, advice))
 		a.state.Accept(now.Add(-time.Since(a.lost)), alert.Input{Signals: []alert.Signal{s}})
 	}
 	a.state.Sweep(now)

@@ -15,7 +15,7 @@ func TestSimRepeatsDoNotRestartTheGroupWait(t *testing.T) {
 				ops := s.Channel("ops")
 				s.Set(alert.Routes, `{"name":"all","channels":["ops"],"group_wait":"30s"}`)
 				signal := problem("1", alert.Warning)
-				signal.Again = true
+				signal.Kind = alert.Again
 				for period := range 3 {
 					before := len(ops.Notices("port"))
 					for range 45 * time.Second / every {

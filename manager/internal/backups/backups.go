@@ -15,6 +15,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -215,12 +217,18 @@ func (w *worker) step(ctx context.Context, schedules []retention.BackupSchedule)
 	}
 	same := slices.EqualFunc(problems, w.problems, func(a, b alert.Signal) bool { return a.Message == b.Message && a.Priority == b.Priority })
 	if !same || w.reported.IsZero() || len(problems) > 0 && time.Since(w.reported) >= repeatAlert {
-		if err := w.replica.Reconcile(ctx, w.Alerts, alertName, problems, func(name string) (alert.Priority, string) {
-			if !enabled(name) {
-				return alert.Removed, "backup schedule " + name + " was removed or disabled"
+		alerts, err := w.replica.Alerts(ctx, w.Alerts, alertName)
+		if err != nil {
+			return err
+		}
+		for _, s := range alerts.SetAll(alertName, problems) {
+			if enabled(s.Key) {
+				alerts.Recover(s, fact.Sentence(w.states[s.Key].latest()))
+			} else {
+				alerts.Retire(s, alertfact.ScheduleRemoved.New(s.Key))
 			}
-			return alert.OK, w.states[name].latest()
-		}); err != nil {
+		}
+		if err := alerts.Commit(ctx); err != nil {
 			return err
 		}
 		w.problems, w.reported = problems, time.Now()

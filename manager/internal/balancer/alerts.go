@@ -1,14 +1,14 @@
 package balancer
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/failover/lb"
-	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -19,36 +19,25 @@ const (
 	serviceWarning = "virtual-service-warning"
 )
 
-var recoveries = map[string]string{
-	serverDown:     "the real server is healthy or drained",
-	serviceDown:    "the virtual service has a real server again",
-	serviceWarning: "the virtual service has no warnings",
+var recoveries = map[string]*fact.Kind{
+	serverDown:     alertfact.ServerUp,
+	serviceDown:    alertfact.ServiceUp,
+	serviceWarning: alertfact.NoWarnings,
 }
 
-// alerts are the open alerts of virtual services.
-type alerts map[alert.Subject]bool
+// alertNames are the keys of recoveries.
+var alertNames = []string{serverDown, serviceDown, serviceWarning}
 
-func openAlerts(ctx context.Context, replica *task.Replica) (alerts, error) {
-	live, err := alert.Live.Scan(ctx, replica.Records(), record.Range{})
-	open := alerts{}
-	for _, a := range live {
-		if a.Source == alert.FromSystem && recoveries[a.Name] != "" && a.Open() {
-			open[a.Subject] = true
-		}
-	}
-	return open, err
-}
-
-// update returns the signals that a status causes. An alert stays as it is while its state is
-// unknown, so a failover neither resolves nor repeats it.
-func (open alerts) update(services []lb.Service) (signals []alert.Signal) {
-	keep := map[alert.Subject]bool{}
-	assess := func(s alert.Subject, failed, unknown bool, p alert.Priority, message string) {
-		s.Source = alert.FromSystem
-		keep[s] = failed || unknown
-		if failed && !open[s] {
-			open[s] = true
-			signals = append(signals, alert.Signal{Subject: s, Priority: p, Message: message})
+// updateAlerts follows a status. An alert stays as it is while its state is unknown, so a
+// failover neither resolves nor repeats it.
+func updateAlerts(alerts *task.Alerts, services []lb.Service) {
+	assessed := map[alert.Subject]bool{}
+	assess := func(s alert.Signal, failed, unknown bool) {
+		assessed[s.Clipped()] = true
+		if failed {
+			alerts.Set(s)
+		} else if !unknown && alerts.IsOpen(s.Subject) {
+			alerts.Recover(s.Subject, recoveries[s.Name].New())
 		}
 	}
 	for _, v := range services {
@@ -59,24 +48,25 @@ func (open alerts) update(services []lb.Service) (signals []alert.Signal) {
 		for _, s := range v.Servers {
 			unknown := s.State == lb.Unknown || s.State == lb.Checking
 			pending = pending || unknown
-			assess(alert.Subject{Name: serverDown, Node: string(s.Node), Key: fmt.Sprintf("%s %s", v.Name, s.Address)}, s.State == lb.Unhealthy, unknown,
-				alert.Warning, fmt.Sprintf("real server %s of %s is unhealthy: %s", s.Address, v.Name, s.Detail))
+			down := alert.System(serverDown, fmt.Sprintf("%s %s", v.Name, s.Address), alert.Warning, nil)
+			down.Node = string(s.Node)
+			if s.State == lb.Unhealthy {
+				down = down.Saying(alertfact.ServerDown.New(s.Address, v.Name, s.Detail))
+			}
+			assess(down, s.State == lb.Unhealthy, unknown)
 		}
 		empty := !slices.ContainsFunc(v.Servers, serves)
-		assess(alert.Subject{Name: serviceDown, Key: v.Name}, empty && !pending, empty,
-			alert.Critical, fmt.Sprintf("virtual service %s (%s) has no available real server; see futago lb check %[1]s", v.Name, v.Selector))
-		assess(alert.Subject{Name: serviceWarning, Key: v.Name}, len(v.Warnings) > 0, v.Director == "", alert.Warning, strings.Join(v.Warnings, "; "))
+		assess(alert.System(serviceDown, v.Name, alert.Critical, alertfact.ServiceDown.New(v.Name, v.Selector)), empty && !pending, empty)
+		warnings := fact.Sentence(strings.Join(v.Warnings, "; "))
+		assess(alert.System(serviceWarning, v.Name, alert.Warning, warnings), warnings != nil, v.Director == "")
 	}
-	for s := range open {
-		if kept, assessed := keep[s]; !assessed {
-			delete(open, s)
-			signals = append(signals, alert.Signal{Subject: s, Priority: alert.Removed, Message: "the virtual service or real server is stopped or removed"})
-		} else if !kept {
-			delete(open, s)
-			signals = append(signals, alert.Signal{Subject: s, Priority: alert.OK, Message: recoveries[s.Name]})
+	for _, name := range alertNames {
+		for _, s := range alerts.Open(name) {
+			if !assessed[s] {
+				alerts.Retire(s, alertfact.ServiceRemoved.New())
+			}
 		}
 	}
-	return signals
 }
 
 // serves reports whether a server other than the fallback receives new connections.

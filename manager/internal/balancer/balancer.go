@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"maps"
 	"net/netip"
-	"slices"
 	"sync"
 	"time"
 
@@ -92,7 +91,7 @@ func (b *Balancer) serve(ctx context.Context, replica *task.Replica) error {
 	if !replica.AwaitRecords(ctx) {
 		return nil
 	}
-	open, err := openAlerts(ctx, replica)
+	alerts, err := replica.Alerts(ctx, b.o.Alerts, alertNames...)
 	if err != nil {
 		return err
 	}
@@ -103,7 +102,7 @@ func (b *Balancer) serve(ctx context.Context, replica *task.Replica) error {
 		}
 		if time.Now().After(due) {
 			due = time.Now().Add(alertInterval)
-			if err := b.sweep(ctx, replica, open); err != nil {
+			if err := b.sweep(ctx, replica, alerts); err != nil {
 				return err
 			}
 		}
@@ -122,12 +121,14 @@ func (b *Balancer) serve(ctx context.Context, replica *task.Replica) error {
 	}
 }
 
-func (b *Balancer) sweep(ctx context.Context, replica *task.Replica, open alerts) error {
+func (b *Balancer) sweep(ctx context.Context, replica *task.Replica, alerts *task.Alerts) error {
 	b.replan()
-	for signals := range slices.Chunk(open.update(b.Status()), alert.MaxSignals) {
-		if err := b.o.Alerts.Submit(ctx, alert.Input{Signals: signals}); err != nil {
-			return err
-		}
+	if err := alerts.Reread(ctx, replica); err != nil {
+		return err
+	}
+	updateAlerts(alerts, b.Status())
+	if err := alerts.Commit(ctx); err != nil {
+		return err
 	}
 	if len(b.current().staleDrains) > 0 {
 		return b.write(ctx, replica, pruneDrains)

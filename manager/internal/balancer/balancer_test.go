@@ -107,7 +107,7 @@ func TestScopeAndDrain(t *testing.T) {
 }
 
 func TestAlerts(t *testing.T) {
-	b, open := balancerWith(configWith(t, "192.0.2.2")), alerts{}
+	b, open := balancerWith(configWith(t, "192.0.2.2")), task.NewAlerts(nil, alertNames...)
 	for _, tt := range []struct {
 		states []lb.State
 		want   string
@@ -121,7 +121,9 @@ func TestAlerts(t *testing.T) {
 	} {
 		hear(b, tt.states...)
 		var got []string
-		for _, s := range open.update(b.Status()) {
+		before := len(open.Pending())
+		updateAlerts(open, b.Status())
+		for _, s := range open.Pending()[before:] {
 			got = append(got, fmt.Sprintf("%s %s %s", s.Name, s.Node, s.Priority))
 		}
 		slices.Sort(got)

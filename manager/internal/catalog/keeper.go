@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
@@ -78,11 +79,16 @@ func (k SecretKeeper) report(ctx context.Context, r *task.Replica) (readable boo
 	}
 	problems := make([]alert.Signal, len(list))
 	for i, u := range list {
-		problems[i] = alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: unreadableAlert, Key: u.Kind.Plural}, Priority: alert.Critical, Message: u.String()}
+		problems[i] = alert.System(unreadableAlert, u.Kind.Plural, alert.Critical, u.finding())
 	}
-	return len(list) == 0, r.Reconcile(ctx, k.Alerts, unreadableAlert, problems, func(key string) (alert.Priority, string) {
-		return alert.OK, "all secrets of " + key + " can be opened"
-	})
+	alerts, err := r.Alerts(ctx, k.Alerts, unreadableAlert)
+	if err != nil {
+		return false, err
+	}
+	for _, s := range alerts.SetAll(unreadableAlert, problems) {
+		alerts.Recover(s, alertfact.SecretsReadable.New(s.Key))
+	}
+	return len(list) == 0, alerts.Commit(ctx)
 }
 
 // seal rewrites a batch of each kind, and reports whether there was nothing to do. It

@@ -166,9 +166,9 @@ func (c *Coordinator) commit(ctx context.Context, replica *task.Replica, steps [
 	for _, s := range steps {
 		var p command.Proposal
 		if s.Group != nil {
-			p = &command.StepGroup{State: *s.Group, Term: c.opts.Term.Term, Reports: s.Reports}
+			p = &command.StepGroup{State: *s.Group, Term: c.opts.Term.Term, Reports: s.Reports, Facts: s.Facts}
 		} else {
-			p = &command.StepGroupHost{State: *s.Host, Term: c.opts.Term.Term, Reports: s.Reports}
+			p = &command.StepGroupHost{State: *s.Host, Term: c.opts.Term.Term, Reports: s.Reports, Facts: s.Facts}
 		}
 		id := task.NewID()
 		for {

@@ -1,13 +1,14 @@
 package coordinator
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
@@ -22,11 +23,13 @@ type Status struct {
 	// On has one element per group and host that reported it.
 	On []futago.GroupOnHostStatus `json:"on,omitempty"`
 	// Problems explains, by group name, why a group is not running or is unhealthy.
-	Problems map[string]string `json:"problems,omitempty"`
+	Problems     map[string]string       `json:"problems,omitempty"`
+	ProblemFacts map[string]*futago.Fact `json:"problem_facts,omitempty"`
 	// Fates predicts what happens to each host's groups if the host fails.
 	Fates map[futago.MemberID][]futago.GroupFate `json:"fates,omitempty"`
 	// Excluded has, by host and group, the bar or recent failure that prevents a failover.
-	Excluded map[futago.MemberID]map[string]string `json:"excluded,omitempty"`
+	Excluded      map[futago.MemberID]map[string]string       `json:"excluded,omitempty"`
+	ExcludedFacts map[futago.MemberID]map[string]*futago.Fact `json:"excluded_facts,omitempty"`
 }
 
 // silenceGrace lets futago-groups restart, or find a new leader, without an alert.
@@ -44,9 +47,11 @@ func (c *Coordinator) Status() (g Status) {
 	defer c.mu.Unlock()
 	g.Fates = map[futago.MemberID][]futago.GroupFate{}
 	g.Excluded = map[futago.MemberID]map[string]string{}
+	g.ExcludedFacts = map[futago.MemberID]map[string]*futago.Fact{}
 	for _, h := range []futago.MemberID{futago.MemberA, futago.MemberB} {
 		g.Fates[h] = groups.IfLost(&c.world, h, time.Now())
-		g.Excluded[h] = groups.Exclusions(private.Key{}, &c.world, h, time.Now())
+		g.ExcludedFacts[h] = groups.Exclusions(private.Key{}, &c.world, h, time.Now())
+		g.Excluded[h] = texts(g.ExcludedFacts[h])
 		last := c.world.Heard(h)
 		if min(time.Since(last.At), time.Since(c.world.Elected)) > c.world.Lease+silenceGrace {
 			g.Silent = append(g.Silent, h)
@@ -59,8 +64,17 @@ func (c *Coordinator) Status() (g Status) {
 			g.On = append(g.On, futago.GroupOnHostStatus{Host: h, HeardAt: last.At.UTC(), GroupOnHost: on})
 		}
 	}
-	g.Problems = groups.Problems(&c.world, time.Now())
+	g.ProblemFacts = groups.ProblemFacts(private.Key{}, &c.world, time.Now())
+	g.Problems = texts(g.ProblemFacts)
 	return g
+}
+
+func texts(facts map[string]*futago.Fact) map[string]string {
+	all := map[string]string{}
+	for group, f := range facts {
+		all[group] = fact.Text(f)
+	}
+	return all
 }
 
 // List returns the defined groups, masked, with their states and what their hosts report.
@@ -91,15 +105,16 @@ func List(ctx context.Context, replica *task.Replica, reports func() Status) (li
 // Fill adds a group's state on each host to st. A group that is missing from a host's report
 // is stopped on that host.
 func (s *Status) Fill(st *futago.GroupStatus) {
-	st.Problem = s.Problems[st.Name]
+	st.Problem, st.ProblemFact = s.Problems[st.Name], s.ProblemFacts[st.Name]
 	for _, h := range s.Hosts {
 		on := futago.GroupOnHostStatus{Host: h.Host, HeardAt: h.HeardAt, GroupOnHost: futago.GroupOnHost{Group: st.Name, Phase: futago.GroupStopped}}
 		i := slices.IndexFunc(s.On, func(o futago.GroupOnHostStatus) bool { return o.Host == h.Host && o.Group == st.Name })
 		if i >= 0 {
 			on = s.On[i]
 		}
-		if st.State.Host != "" && h.Host != st.State.Host && slices.Contains(st.HostList(), h.Host) {
-			on.Unfit = cmp.Or(on.Unfit, s.Excluded[h.Host][st.Name])
+		standby := st.State.Host != "" && h.Host != st.State.Host && slices.Contains(st.HostList(), h.Host)
+		if standby && on.Unfit == "" {
+			on.Unfit, on.UnfitFact = s.Excluded[h.Host][st.Name], s.ExcludedFacts[h.Host][st.Name]
 		}
 		if i >= 0 || slices.Contains(st.HostList(), h.Host) {
 			st.On = append(st.On, on)
@@ -110,15 +125,16 @@ func (s *Status) Fill(st *futago.GroupStatus) {
 			markSilent(st, h)
 		}
 	}
-	st.State.Why = groups.Reason(private.Key{}, st)
+	groups.Describe(private.Key{}, st)
 }
 
 // markSilent records that a host cannot take over a group, whatever it last reported.
 func markSilent(st *futago.GroupStatus, h futago.MemberID) {
-	const reason = "it does not report; check the host and its futago-groups service"
+	why := groupfact.NotReporting.New()
 	if i := slices.IndexFunc(st.On, func(on futago.GroupOnHostStatus) bool { return on.Host == h }); i >= 0 {
-		st.On[i].Unfit = reason
+		st.On[i].Unfit, st.On[i].UnfitFact = fact.Text(why), why
 	} else if st.State.Host != "" {
-		st.On = append(st.On, futago.GroupOnHostStatus{Host: h, GroupOnHost: futago.GroupOnHost{Group: st.Name, Phase: futago.GroupUnheard, Unfit: reason}})
+		unheard := futago.GroupOnHost{Group: st.Name, Phase: futago.GroupUnheard, Unfit: fact.Text(why), UnfitFact: why}
+		st.On = append(st.On, futago.GroupOnHostStatus{Host: h, GroupOnHost: unheard})
 	}
 }

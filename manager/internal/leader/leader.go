@@ -18,11 +18,13 @@ import (
 	"github.com/futago/futago/manager/internal/backups"
 	"github.com/futago/futago/manager/internal/balancer"
 	"github.com/futago/futago/manager/internal/catalog"
+	"github.com/futago/futago/manager/internal/clusteralerts"
 	"github.com/futago/futago/manager/internal/coordinator"
 	"github.com/futago/futago/manager/internal/expiry"
 	"github.com/futago/futago/manager/internal/forwarding"
 	"github.com/futago/futago/manager/internal/guests"
 	"github.com/futago/futago/manager/internal/history"
+	"github.com/futago/futago/manager/internal/jobalerts"
 	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/remote"
 	"github.com/futago/futago/manager/internal/rules"
@@ -49,12 +51,13 @@ type Host struct {
 	ResealStarts func(context.Context)
 
 	// The options of single tasks. [New] adds the fields above, and the other tasks.
-	Monitors monitors.Options
-	Balancer balancer.Options
-	Groups   coordinator.Options
-	Remote   remote.Options
-	Builtin  alerting.Builtin
-	Backups  backups.Runner
+	Monitors      monitors.Options
+	Balancer      balancer.Options
+	Groups        coordinator.Options
+	Remote        remote.Options
+	ClusterAlerts clusteralerts.Runner
+	JobAlerts     jobalerts.Runner
+	Backups       backups.Runner
 
 	// Dial and Sweep replace the network in simulations, and are otherwise nil.
 	Dial  destination.Dial
@@ -100,7 +103,8 @@ func New(ctx context.Context, h Host) *Term {
 		h.Groups.Keys, h.Groups.TermEnded, h.Groups.Balancer = h.Keys, ctx.Done(), t.Balancer
 		t.Groups = coordinator.New(h.Env, h.Groups)
 	}
-	h.Builtin.Env, h.Builtin.Sink = h.Env, t.Alerts
+	h.ClusterAlerts.Env, h.ClusterAlerts.Sink = h.Env, t.Alerts
+	h.JobAlerts.Env, h.JobAlerts.Sink = h.Env, t.Alerts
 	h.Backups.Env, h.Backups.Keys, h.Backups.Alerts = h.Env, h.Keys, t.Alerts
 	t.ctx, t.host = ctx, h
 	return t
@@ -139,7 +143,9 @@ func (t *Term) tasks() []func(context.Context) {
 		t.Remote.Run,
 		t.Alerts.Run,
 		rules.Runner{Env: env, Sink: t.Alerts}.Run,
-		h.Builtin.Run,
+		h.ClusterAlerts.Run,
+		h.JobAlerts.Run,
+		coordinator.Alerts{Env: env, Sink: t.Alerts, Coordinator: t.Groups}.Run,
 		h.ResealStarts,
 		catalog.SecretKeeper{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Run,
 		h.Backups.Run,

@@ -103,7 +103,7 @@ func (e *Engine) satisfy(in *instance, at time.Time, r monitoring.Result) {
 		return
 	}
 	for _, subject := range d.alerts {
-		e.signals = append(e.signals, alert.Signal{Subject: subject, Confirm: true})
+		e.signals = append(e.signals, alert.Signal{Subject: subject, Kind: alert.Confirm})
 		e.notify()
 	}
 	in.demand = nil

@@ -109,7 +109,7 @@ func (e *Engine) refresh(in *instance) {
 		return
 	}
 	for _, v := range in.state.Refresh() {
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, Message: v.Message, Refresh: true})
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, Message: v.Message, Kind: alert.Refresh})
 		in.refreshed = time.Now()
 	}
 }
@@ -264,7 +264,7 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	now, prod, relayed := time.Now(), map[futago.FacilityID]bool{}, map[futago.FacilityID]int{}
 	e.mu.Lock()
 	for _, s := range e.signals {
-		if !s.Refresh && !s.Confirm {
+		if s.Kind == alert.Current {
 			open[s.Subject] = true
 		}
 	}

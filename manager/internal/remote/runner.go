@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/manager/internal/alerting"
+	"github.com/futago/futago/manager/internal/jobalerts"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -39,7 +39,7 @@ type Options struct {
 
 // Runner belongs to one leadership term.
 type Runner struct {
-	repairs alerting.RepairGate
+	repairs jobalerts.RepairGate
 	env     task.Env
 	o       Options
 	outputs sync.Map // *output by run

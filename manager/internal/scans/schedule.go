@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/private"
@@ -78,12 +79,16 @@ func (s session) reportFailures(ctx context.Context, all []discovery.Scan, sched
 			}
 		}
 	}
-	return s.replica.Reconcile(ctx, s.Alerts, alertFailed, problems, func(name string) (alert.Priority, string) {
-		if complete[name] {
-			return alert.OK, "the last scan is complete"
-		}
-		return alert.Removed, "the discovery was removed or disabled"
+	alerts, err := s.replica.Alerts(ctx, s.Alerts, alertFailed)
+	if err != nil {
+		return err
+	}
+	alerts.RetireGone(alertFailed, alertfact.DiscoveryRemoved.New(), func(name string) bool {
+		_, scanned := complete[name]
+		return scanned
 	})
+	alerts.Reconcile(alertFailed, alertfact.ScanComplete.New(), problems...)
+	return alerts.Commit(ctx)
 }
 
 // reportNew announces the hosts that are no nodes and that the previous scan did not find.

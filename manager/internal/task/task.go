@@ -65,7 +65,7 @@ type Env struct {
 	Clock *clock.Clock
 	Guard *safemode.Guard
 	// FenceAdvice says why the peer is not fenced although it must be, or "". It may be nil in tests.
-	FenceAdvice func() string
+	FenceAdvice func() *futago.Fact
 }
 
 // Propose commits p in this manager's name. Repeating an ID has no further effect.

@@ -7,8 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/triggers"
 )
 
@@ -70,9 +73,9 @@ func (r *Runner) reportSkips(ctx context.Context) (more bool, _ error) {
 		if left < 0 {
 			return true, nil
 		}
-		step := triggers.Step{State: a.state, Reports: []string{
-			fmt.Sprintf("trigger %s could not start a session: its pattern takes too long, so it was not tried on %s; simplify it", name, s),
-		}}
+		why := fmt.Sprintf("its pattern takes too long, so it was not tried on %s; simplify it", s)
+		refused := runfact.SessionRefused.New(name, fact.Sentence(why))
+		step := triggers.Step{State: a.state, Reports: []string{fact.Text(refused)}, Facts: []*futago.Fact{refused}}
 		step.State.Event = max(step.State.Event, s.last)
 		if err := r.commit(ctx, a, step, nil); err != nil {
 			return false, err

@@ -12,6 +12,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/batch"
 	patterns "github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/manager/internal/scheduler"
@@ -261,11 +263,12 @@ func (r *Runner) now(ctx context.Context, a *activeTrigger) (now triggers.Now, e
 // commit proposes a state transition and the session it starts. The caller holds mu.
 func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Step, file *command.FileMark) error {
 	id := task.NewID()
-	e := &command.StepTrigger{State: step.State, File: file, Reports: step.Reports}
+	e := &command.StepTrigger{State: step.State, File: file, Reports: step.Reports, Facts: step.Facts}
 	e.State.Step = a.state.Step + 1
 	fail := func(err error) {
 		e.Session, e.State.Session, e.State.Problem = nil, a.state.Session, err.Error()
-		e.Reports = append(e.Reports, "trigger "+a.Name+" could not start a session: "+err.Error())
+		refused := runfact.SessionRefused.New(a.Name, fact.Of(err))
+		e.Reports, e.Facts = append(e.Reports, fact.Text(refused)), append(e.Facts, refused)
 	}
 	if step.Start != nil {
 		js, err := r.scheduler.Prepare(ctx, r.replica, id, futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(step.Start)},

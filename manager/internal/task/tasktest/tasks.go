@@ -15,8 +15,9 @@ import (
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/backups"
 	"github.com/futago/futago/manager/internal/balancer"
-	"github.com/futago/futago/manager/internal/coordinator"
+	"github.com/futago/futago/manager/internal/clusteralerts"
 	"github.com/futago/futago/manager/internal/expiry"
+	"github.com/futago/futago/manager/internal/jobalerts"
 	"github.com/futago/futago/manager/internal/leader"
 	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/remote"
@@ -69,20 +70,15 @@ func (p *process) startTasks(ctx context.Context) *Term {
 	t.Term = leader.New(ctx, leader.Host{
 		Env: p.env, Keys: replicatest.Keys{}, Metrics: prometheus.NewRegistry(), Agents: simAgents{p.sim},
 		Scheduler: t.Scheduler, Courier: p.courier(), Free: p.disk.freeBytes, KeepRuns: keepRuns,
-		ResealStarts: func(ctx context.Context) { <-ctx.Done() }, // start variables stay in clear here
-		Monitors:     monitors.Options{Memory: func(int) {}, Checker: p.sim.newChecker},
-		Balancer:     balancer.Options{Lease: GroupLease, Directors: func() []netip.Addr { return nil }},
-		Groups:       p.groupOptions(),
-		Remote:       remote.Options{Deliver: func(*futago.RunOrder) error { return errors.New("the simulation has no remote shells") }},
-		Backups:      backups.Runner{Cluster: ClusterName, DataDir: p.path, Backup: p.backup},
-		Builtin: alerting.Builtin{
-			Status:    p.status,
-			Connected: func(futago.FacilityID) bool { return false },
-			Groups: func(ctx context.Context) ([]futago.GroupStatus, error) {
-				return coordinator.List(ctx, p.replica, t.Groups.Status)
-			},
-		},
-		Dial: p.dial, Sweep: p.sim.sweep,
+		ResealStarts:  func(ctx context.Context) { <-ctx.Done() }, // start variables stay in clear here
+		Monitors:      monitors.Options{Memory: func(int) {}, Checker: p.sim.newChecker},
+		Balancer:      balancer.Options{Lease: GroupLease, Directors: func() []netip.Addr { return nil }},
+		Groups:        p.groupOptions(),
+		Remote:        remote.Options{Deliver: func(*futago.RunOrder) error { return errors.New("the simulation has no remote shells") }},
+		Backups:       backups.Runner{Cluster: ClusterName, DataDir: p.path, Backup: p.backup},
+		ClusterAlerts: clusteralerts.Runner{Status: p.status},
+		JobAlerts:     jobalerts.Runner{Connected: func(futago.FacilityID) bool { return false }},
+		Dial:          p.dial, Sweep: p.sim.sweep,
 	})
 	var searched time.Duration // simulated time stands still during a search, so each part of one counts a millisecond
 	t.Triggers.TimeSearchesBy(func() time.Time {

@@ -1,0 +1,35 @@
+package console
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
+)
+
+// gist shortens one of Futago's messages that has no fact, for a list. It drops a hint for the command line,
+// and the phases of a failover.
+func gist(message string) string {
+	if i := strings.LastIndex(message, "; "); i >= 0 && strings.HasPrefix(message[i:], "; see futago ") {
+		message = message[:i]
+	}
+	sum, total, found := strings.Cut(message, " = ")
+	if i := strings.LastIndex(sum, ": "); found && i >= 0 && strings.Contains(sum[i:], " + barrier ") {
+		return sum[:i] + ", in " + total
+	}
+	return message
+}
+
+// legacyLine splits a line of an alert's history that has no fact into a state and a message.
+// It returns nil for a line that reports no message.
+func legacyLine(source alert.Source, line string) *futago.Fact {
+	state, message, found := strings.Cut(line, ": ")
+	states := []string{"critical", "warning", "unknown", "ok", "removed", "info", "again", "failing again", "no data", "healthy, but flapping"}
+	if !found || !slices.Contains(states, state) {
+		return nil
+	}
+	return alertfact.Line.New(fact.Sentence(state), alert.Said(source, message, nil))
+}

@@ -1,0 +1,65 @@
+// Package alertfact declares the messages of alerts: what the alert engine adds, and what the
+// built-in alerts and monitors report. Those of groups are in package groupfact.
+package alertfact
+
+import "github.com/futago/futago/internal/fact"
+
+// What the engine says about an alert.
+var (
+	// Line is a line of an alert's history.
+	Line = fact.Declare(fact.Kind{
+		Code: "history-line", Params: "state cause",
+		English:  "{state}: {cause}",
+		Japanese: "{state}: {cause}",
+	})
+	HealthyButFlapping = fact.Declare(fact.Kind{
+		Code: "healthy-but-flapping", Params: "cause",
+		English:  "healthy, but flapping: {cause}",
+		Japanese: "正常ですが、状態が不安定です: {cause}",
+	})
+	Settled = fact.Declare(fact.Kind{
+		Code: "settled", Params: "quiet",
+		English:  "healthy for {quiet} after flapping",
+		Japanese: "不安定な状態の後、{quiet} の間正常でした",
+	})
+	Expired = fact.Declare(fact.Kind{
+		Code:     "expired",
+		English:  "expired: no further occurrence was reported",
+		Japanese: "期限切れ: その後の発生は報告されていません",
+	})
+	ClosedByHand = fact.Declare(fact.Kind{
+		Code:     "closed-by-hand",
+		English:  "closed by hand; no recovery was observed",
+		Japanese: "手動で終了しました。復旧は確認されていません",
+	})
+	NodeRemoved = fact.Declare(fact.Kind{
+		Code:     "node-removed",
+		English:  "the node was removed",
+		Japanese: "ノードが削除されました",
+	})
+	FailedAgain = fact.Declare(fact.Kind{
+		Code: "failed-again", Params: "alert cause",
+		English:  "it has since failed again, as alert {alert}[; before that: {cause}]",
+		Japanese: "その後、アラート {alert} として再発しています[。再発前: {cause}]",
+	})
+	Unnotified = fact.Declare(fact.Kind{
+		Code: "unnotified-occurrences", Params: "cause count alert",
+		English:  "{cause}; earlier occurrences without a notification: {count}, see futago alert why {alert}",
+		Japanese: "{cause}。通知していない以前の発生: {count} 件。futago alert why {alert} で確認してください",
+	})
+	Overflow = fact.Declare(fact.Kind{
+		Code: "too-many-alerts", Params: "count last",
+		English:  "{count} alerts are open, so new ones are dropped; the last was {last}",
+		Japanese: "未解決のアラートが {count} 件あるため、新しいものは破棄します。最後に破棄したのは {last} です",
+	})
+	Test = fact.Declare(fact.Kind{
+		Code:     "channel-test",
+		English:  "This is a test of the channel. Nothing is wrong.",
+		Japanese: "通知チャネルのテストです。異常はありません。",
+	})
+	TemplateFailed = fact.Declare(fact.Kind{
+		Code: "template-failed", Params: "error",
+		English:  "The channel's template failed: {error}",
+		Japanese: "チャネルのテンプレートを処理できませんでした: {error}",
+	})
+)

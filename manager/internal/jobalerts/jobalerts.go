@@ -1,0 +1,95 @@
+// Package jobalerts is the leader task that raises the built-in alerts of jobs and triggers.
+package jobalerts
+
+import (
+	"context"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+const (
+	roundInterval = time.Second
+	// sweepInterval is how often a round also checks what no event reports.
+	sweepInterval = 5 * time.Second
+
+	jobWaiting = "job-waiting"
+	cursorName = "cursor"
+)
+
+// Runner raises the alerts of jobs and triggers.
+type Runner struct {
+	Env  task.Env
+	Sink alert.Sink
+	// OpenOrder decrypts an order and lists its secrets in it. It is optional.
+	OpenOrder func(*futago.RunOrder)
+	// Connected reports whether an agent serves a node. It is optional.
+	Connected func(futago.FacilityID) bool
+}
+
+// Run works until ctx is done.
+func (r Runner) Run(ctx context.Context) { r.Env.Loop(ctx, "job alerts", r.serve) }
+
+// watch is the state of a Runner on one replica.
+type watch struct {
+	Runner
+	replica *task.Replica
+	alerts  *task.Alerts
+	events  *task.Reports
+	jobs    jobWatch
+	late    map[alert.Subject]lateJob
+}
+
+func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
+	if !replica.AwaitRecords(ctx) {
+		return nil
+	}
+	w := &watch{Runner: r, replica: replica, late: map[alert.Subject]lateJob{}}
+	if err := w.load(ctx); err != nil {
+		return err
+	}
+	for {
+		select {
+		case <-time.After(roundInterval):
+		case <-replica.Closed:
+			return nil
+		case <-ctx.Done():
+			return nil
+		}
+		if err := w.alerts.Reread(ctx, replica); err != nil {
+			return err
+		}
+		if err := w.jobAlerts(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+func (w *watch) load(ctx context.Context) (err error) {
+	w.alerts, err = w.replica.Alerts(ctx, w.Sink, jobWaiting, jobFailed, jobResult, jobLate, jobDelayed, jobNotStarted)
+	if err != nil {
+		return err
+	}
+	for _, a := range w.alerts.Expiring() {
+		w.noteLate(&a)
+	}
+	w.events, err = w.replica.Reports(ctx, task.JobReports)
+	if err != nil {
+		return err
+	}
+	if err := w.loadJobs(ctx); err != nil {
+		return err
+	}
+	return w.submit(ctx)
+}
+
+// submit commits the pending signals together with the cursor and other documents.
+func (w *watch) submit(ctx context.Context, writes ...record.Doc) error {
+	if len(w.alerts.Pending())+len(writes) == 0 && !w.events.Due() {
+		return nil
+	}
+	return w.alerts.Commit(ctx, append(writes, w.events.Cursor())...)
+}

@@ -1,0 +1,414 @@
+package jobalerts
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/store"
+	"github.com/futago/futago/triggers"
+)
+
+const (
+	// A round stops at these sizes and continues in the next, so that its signals and
+	// documents always fit one commit.
+	maxRoundSignals = alert.MaxSignals / 2
+	maxRoundWrites  = alert.MaxExtras / 4
+	maxRoundBytes   = 256 << 10
+	maxRoundUnits   = 20
+
+	// maxSessionRescan bounds the sessions that a new leader reads again.
+	maxSessionRescan = 1000
+	prunePage        = 100
+)
+
+// sessionNote is what has been notified of a session. It is kept as long as the session,
+// because an operator can resume one that has ended.
+type sessionNote struct {
+	ID     string `json:"id"`
+	Number uint64 `json:"number"`
+	// Failed, Started and Ended hold the time of each job's last notified failure, start and normal end.
+	Failed  map[futago.JobID]time.Time `json:"failed,omitempty"`
+	Started map[futago.JobID]time.Time `json:"started,omitempty"`
+	Ended   map[futago.JobID]time.Time `json:"ended,omitempty"`
+	// Began holds the first start of each net that has ended, which a resume replaces.
+	Began map[futago.JobID]time.Time `json:"began,omitempty"`
+	// Results holds the time of each job's last end that job-result has taken into account.
+	Results map[futago.JobID]time.Time `json:"results,omitempty"`
+	// Told is set once a failure was notified, and Over while the session has ended.
+	Told bool `json:"told,omitempty"`
+	Over bool `json:"over,omitempty"`
+}
+
+const (
+	classSessionNote record.Class[sessionNote] = "job session notifications"
+	// classSessionCursor holds the number of the last new session that was read.
+	classSessionCursor record.Class[uint64] = "job session cursor"
+)
+
+// jobWatch is the state of the job and trigger alerts on one replica.
+type jobWatch struct {
+	loaded     bool
+	changes    uint64            // of runs, when the sessions were read
+	newest     uint64            // see classSessionCursor
+	unsaved    int               // new sessions since that was stored
+	following  map[string]bool   // sessions that may owe a start or end notification
+	unfollowed map[string]bool   // open sessions that ask for none
+	repairs    map[string]uint64 // see noteRepair
+	pruned     string            // the last session that pruneWithdrawn read
+	backlog    bool              // the last round was full
+	swept      time.Time
+	usual      map[string]batch.Durations // by open session; empty if it has no forecast
+
+	triggers  *task.View[[]watchedTrigger]
+	misses    map[string]miss      // as stored
+	unwatched map[string]time.Time // see checkWatch
+}
+
+// round is one pass over what has happened to jobs and triggers. Its signals, documents and
+// cursors are committed together, so a failover neither loses nor repeats a notification.
+type round struct {
+	*watch
+	batch    record.Batch
+	reviewed map[string]*sessionNote
+	failing  map[futago.JobID]*unitFailures // those that have changed
+	reread   map[alert.Subject]bool         // see isOpen
+	marks    map[string]resultMark          // those that have changed
+	reports  map[sessionJob][]report        // in the events that this round has read
+	outputs  int                            // job-result signals with a job's output
+}
+
+// jobAlerts reports waiting, late and failed jobs, starts and ends, and missed starts.
+func (w *watch) jobAlerts(ctx context.Context) error {
+	j := &w.jobs
+	changes := w.replica.Store.RunChanges()
+	changed := !j.loaded || j.backlog || changes != j.changes
+	if changed {
+		if err := w.waitingJobs(ctx); err != nil {
+			return err
+		}
+	}
+	if err := w.submit(ctx); err != nil {
+		return err
+	}
+	if err := w.withdrawRepairs(ctx); err != nil {
+		return err
+	}
+	j.loaded, j.changes = true, changes
+	r := &round{watch: w, reviewed: map[string]*sessionNote{}, failing: map[futago.JobID]*unitFailures{}, marks: map[string]resultMark{}}
+	if err := r.run(ctx, changed); err != nil {
+		return err
+	}
+	j.backlog = r.full()
+	if err := r.store(); err != nil {
+		return err
+	}
+	return w.submit(ctx, r.batch.Writes...)
+}
+
+func (r *round) run(ctx context.Context, changed bool) error {
+	if err := r.readEvents(ctx); err != nil {
+		return err
+	}
+	if changed {
+		if err := r.readSessions(ctx); err != nil {
+			return err
+		}
+	}
+	sweep := time.Since(r.jobs.swept) >= sweepInterval
+	if sweep {
+		r.jobs.swept = time.Now()
+		if err := errors.Join(r.closeRemovedUnits(ctx), r.closeRemovedResults(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx), r.closeLate(ctx)); err != nil {
+			return err
+		}
+	}
+	if sweep || changed && len(r.jobs.misses) > 0 {
+		return r.checkTriggers(ctx)
+	}
+	return nil
+}
+
+func (r *round) full() bool {
+	size := 0
+	for _, d := range r.batch.Writes {
+		size += len(d.Value)
+	}
+	return len(r.alerts.Pending()) >= maxRoundSignals || len(r.batch.Writes)+len(r.marks) >= maxRoundWrites || size >= maxRoundBytes || max(len(r.failing), r.outputs) >= maxRoundUnits
+}
+
+// store adds the units' failures, the result marks and the session cursor to the batch.
+func (r *round) store() (err error) {
+	for unit, u := range r.failing {
+		if len(u.Failures) == 0 {
+			classFailures.Delete(&r.batch, string(unit))
+		} else {
+			err = errors.Join(err, classFailures.Put(&r.batch, string(unit), *u))
+		}
+	}
+	for key, mark := range r.marks {
+		if mark == (resultMark{}) {
+			classResultMark.Delete(&r.batch, key)
+		} else {
+			err = errors.Join(err, classResultMark.Put(&r.batch, key, mark))
+		}
+	}
+	if j := &r.jobs; j.unsaved > 0 && (len(r.batch.Writes) > 0 || j.unsaved >= maxSessionRescan) {
+		j.unsaved = 0
+		err = errors.Join(err, classSessionCursor.Put(&r.batch, cursorName, j.newest))
+	}
+	return err
+}
+
+// loadJobs reads the state that the previous leader left.
+func (w *watch) loadJobs(ctx context.Context) error {
+	w.jobs = jobWatch{following: map[string]bool{}, triggers: watchTriggers(), misses: map[string]miss{}, unwatched: map[string]time.Time{}}
+	misses, err1 := classMiss.Scan(ctx, w.replica.Records(), record.Range{})
+	for _, m := range misses {
+		w.jobs.misses[m.Trigger] = m
+	}
+	err2 := w.replica.Store.EachOpenSession(ctx, func(s store.Session) { w.jobs.following[s.Start.ID] = true })
+	var err3 error
+	w.jobs.newest, _, err3 = classSessionCursor.Get(ctx, w.replica.Records(), cursorName)
+	return errors.Join(err1, err2, err3)
+}
+
+// waitingJobs reports the jobs that wait for a person.
+func (w *watch) waitingJobs(ctx context.Context) error {
+	var waiting []alert.Signal
+	unfollowed := w.jobs.unfollowed
+	w.jobs.repairs, w.jobs.unfollowed = map[string]uint64{}, map[string]bool{}
+	for q := (futago.SessionQuery{Open: true, Limit: futago.MaxPage}); ; {
+		page, err := w.replica.Store.Sessions(ctx, q)
+		if err != nil {
+			return err
+		}
+		for _, s := range page.Sessions {
+			w.jobs.noteRepair(&s.SessionStart)
+			if unfollowed[s.ID] {
+				w.jobs.unfollowed[s.ID] = true
+			} else if s.Number <= w.jobs.newest { // an operator may have reopened it
+				w.jobs.following[s.ID] = true
+			}
+			for _, p := range s.Persons {
+				what := "waits for approval"
+				if p.Node != "" {
+					what = fmt.Sprintf("may or may not have run on %s, and waits for a decision", p.Node)
+				}
+				message := fmt.Sprintf("job %s of %s %s", p.Job, s.Unit, what)
+				waiting = append(waiting, about(s.ID, jobSignal(jobWaiting, s.ID+"/"+string(p.Job), s.Unit, alert.Warning, message)))
+			}
+		}
+		q.Before = page.Next
+		if page.Next == 0 {
+			for _, over := range w.alerts.SetAll(jobWaiting, waiting) {
+				end := alert.System(jobWaiting, over.Key, alert.OK, fact.Sentence("the job no longer waits"))
+				end.Session = w.alerts.Get(over).Session
+				w.alerts.Send(end)
+			}
+			return nil
+		}
+	}
+}
+
+func jobSignal(name, key string, unit futago.JobID, p alert.Priority, message string) alert.Signal {
+	s := alert.System(name, key, p, nil)
+	s.Message, s.Unit = message, string(unit)
+	return s
+}
+
+// about gives a signal its session, and ends the message with the command that shows it.
+func about(session string, s alert.Signal) alert.Signal {
+	if session == "" {
+		return s
+	}
+	pointer := alert.SessionPointer + session
+	s.Message = strings.ToValidUTF8(s.Message[:min(len(s.Message), alert.MaxText-len(pointer))], "") + pointer
+	s.Session = session
+	return s
+}
+
+// occurrence returns the kind of a signal that is notified even if its alert is open, or else [alert.Current].
+func occurrence(separate bool) alert.SignalKind {
+	if separate {
+		return alert.Again
+	}
+	return alert.Current
+}
+
+// isOpen reports whether an alert was open when the round began.
+func (r *round) isOpen(ctx context.Context, subject alert.Subject) (bool, error) {
+	if r.reread == nil {
+		live, err := r.alerts.Stored(ctx, r.replica)
+		if err != nil {
+			return false, err
+		}
+		r.reread = map[alert.Subject]bool{}
+		for i := range live {
+			r.reread[live[i].Subject] = true
+		}
+	}
+	return r.reread[subject], nil
+}
+
+// readEvents follows the internal events, which are the only ordered record of job ends and missed starts.
+func (r *round) readEvents(ctx context.Context) error {
+	return r.events.Read(ctx, r.noteReports, func(e *futago.Event) (bool, error) {
+		switch topic := e.Trap.Own.Topic; {
+		case r.full():
+			return false, nil
+		case topic == "jobs":
+			return true, r.jobEvent(ctx, e)
+		case topic == triggers.Topic:
+			return true, r.triggerEvent(ctx, e)
+		}
+		return true, nil
+	})
+}
+
+// jobEvent takes an event as a hint to read its session.
+func (r *round) jobEvent(ctx context.Context, event *futago.Event) error {
+	e, ok := reportOf(event)
+	if note := r.reviewed[e.session]; !ok || e.must == "" && note != nil && (note.Told || !failed(e.status)) {
+		return nil
+	}
+	s, err := r.session(ctx, e.session)
+	switch {
+	case err != nil:
+		return err
+	case s == nil && e.whole: // it has expired, so the event is all that is known
+		s = &session{id: e.session, unit: e.job}
+	case s == nil:
+		s = &session{id: e.session}
+	}
+	if e.must != "" {
+		r.raiseLate(s, e)
+		return nil
+	}
+	s.event = e.ID
+	// A command's failure counts although the next round of its net has replaced it.
+	if j := s.job(e.job); failed(e.status) && (e.whole || j != nil && j.repeated && e.namesNodes()) {
+		s.reported = &failure{Job: e.job, Session: s.id, Day: s.day, Status: e.status, At: e.At, text: e.Trap.Message}
+	}
+	if s.whole == nil && s.reported != nil {
+		return r.raise(ctx, s, []failure{*s.reported}, true)
+	}
+	return r.review(ctx, s)
+}
+
+// readSessions reviews the new sessions, and those that may owe a notification.
+func (r *round) readSessions(ctx context.Context) error {
+	j := &r.jobs
+	var fresh []futago.SessionStart
+	for q := (futago.SessionQuery{Limit: 10}); ; q.Limit = futago.MaxPage {
+		page, err := r.replica.Store.Sessions(ctx, q)
+		if err != nil {
+			return err
+		}
+		known := false
+		for _, h := range page.Sessions {
+			known = h.Number <= j.newest
+			if !known {
+				fresh = append(fresh, futago.SessionStart{ID: h.ID, Number: h.Number})
+			}
+		}
+		q.Before = page.Next
+		if known || page.Next == 0 {
+			break
+		}
+	}
+	if j.newest == 0 { // older sessions precede this release, and ask for no notification
+		fresh = fresh[:min(len(fresh), maxSessionRescan)]
+	}
+	for _, id := range slices.Sorted(maps.Keys(j.following)) {
+		fresh = append(fresh, futago.SessionStart{ID: id})
+	}
+	for _, start := range slices.Backward(fresh) {
+		if r.full() {
+			return nil
+		}
+		if r.reviewed[start.ID] == nil {
+			delete(j.following, start.ID)
+			s, err := r.session(ctx, start.ID)
+			if err == nil && s != nil && s.notifies() {
+				err = r.review(ctx, s)
+			} else {
+				j.unfollowed[start.ID] = true
+			}
+			if err != nil {
+				return err
+			}
+		}
+		if start.Number > j.newest {
+			j.newest = start.Number
+			j.unsaved++
+		}
+	}
+	return nil
+}
+
+// review notifies what is new in a session.
+func (r *round) review(ctx context.Context, s *session) error {
+	if withdrawn, err := r.withdrawn(ctx, s); s.whole == nil || withdrawn || err != nil {
+		return err
+	}
+	name := alert.DocName(s.number)
+	before, found, err := classSessionNote.Get(ctx, r.replica.Records(), name)
+	if err != nil {
+		return err
+	}
+	if pending := r.reviewed[s.id]; pending != nil {
+		before, found = *pending, true
+	}
+	note := sessionNote{ID: s.id, Number: s.number, Told: before.Told, Over: s.over()}
+	r.reviewed[s.id] = &note
+	if complete := r.progress(s, &before, &note); !complete || !s.over() && s.notifies() {
+		r.jobs.following[s.id] = true
+	} else {
+		delete(r.jobs.following, s.id)
+	}
+	if err := r.failures(ctx, s, &before, &note); err != nil {
+		return err
+	}
+	if complete, err := r.results(ctx, s, &before, &note); err != nil {
+		return err
+	} else if !complete {
+		r.jobs.following[s.id] = true
+	}
+	if s.over() {
+		if err := r.resolve(ctx, s); err != nil {
+			return err
+		}
+	}
+	same := note.Told == before.Told && (!found || note.Over == before.Over) && maps.EqualFunc(note.Failed, before.Failed, time.Time.Equal) &&
+		maps.EqualFunc(note.Started, before.Started, time.Time.Equal) && maps.EqualFunc(note.Ended, before.Ended, time.Time.Equal) &&
+		maps.EqualFunc(note.Results, before.Results, time.Time.Equal) && maps.EqualFunc(note.Began, before.Began, time.Time.Equal)
+	if same {
+		return nil
+	}
+	return classSessionNote.Put(&r.batch, name, note)
+}
+
+// pruneNotes deletes the oldest notes if their sessions have expired.
+func (r *round) pruneNotes(ctx context.Context) error {
+	notes, err := classSessionNote.Scan(ctx, r.replica.Records(), record.Range{Limit: prunePage})
+	for _, n := range notes {
+		s, err := r.session(ctx, n.ID)
+		if err != nil || r.full() || s != nil && s.over() {
+			return err
+		}
+		if s == nil {
+			classSessionNote.Delete(&r.batch, alert.DocName(n.Number))
+		}
+	}
+	return err
+}

@@ -1,0 +1,71 @@
+package jobalerts
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+)
+
+// progress notifies the starts and normal ends that jobs ask for. It reports whether all fitted the round.
+func (r *round) progress(s *session, before, note *sessionNote) (complete bool) {
+	note.Started, note.Ended, note.Began, complete = copyTimes(before.Started), copyTimes(before.Ended), copyTimes(before.Began), true
+	tell := func(name string, j *job, told map[futago.JobID]time.Time, at time.Time, what string) {
+		if at.IsZero() || at.Equal(told[j.Job]) {
+			return
+		}
+		complete = len(r.alerts.Pending()) < maxRoundSignals
+		if !complete {
+			return
+		}
+		told[j.Job] = at
+		r.alerts.Send(about(s.id, jobSignal(name, s.key(j), s.unit, alert.Info, s.title(j)+" "+what)))
+	}
+	for _, j := range s.jobs {
+		if slices.Contains(j.def.Notify, "start") {
+			for _, e := range r.overwritten(s, j, note.Started[j.Job], j.StartedAt) {
+				if e.status == "" {
+					tell("job-started", j, note.Started, e.At, "started")
+				}
+			}
+			tell("job-started", j, note.Started, j.StartedAt, "started")
+		}
+		if !slices.Contains(j.def.Notify, "end") {
+			continue
+		}
+		for _, e := range r.overwritten(s, j, note.Ended[j.Job], j.EndedAt) {
+			if e.status == futago.JobNormal && j.repeated {
+				tell("job-ended", j, note.Ended, e.At, "ended normally")
+			}
+		}
+		if j.endedNormally() {
+			tell("job-ended", j, note.Ended, j.EndedAt, "ended normally "+j.took(note.Began[j.Job]))
+		}
+		if complete && j.inner != nil && !j.repeated && j.State == futago.JobEnded && note.Began[j.Job].IsZero() {
+			note.Began[j.Job] = j.StartedAt
+		}
+	}
+	return complete
+}
+
+// took says how a job came to its normal end. began is the first start of a net that has ended before.
+func (j *job) took(began time.Time) string {
+	switch {
+	case j.Reason == futago.JobSet:
+		return "as set " + j.Detail
+	case !j.succeeded():
+		return "without a job that succeeded"
+	case !began.IsZero():
+		return j.EndedAt.Sub(began).Round(time.Second).String() + " after its first start"
+	}
+	return "after " + j.EndedAt.Sub(cmp.Or(j.StartedAt, j.EndedAt)).Round(time.Second).String()
+}
+
+func copyTimes(from map[futago.JobID]time.Time) map[futago.JobID]time.Time {
+	to := map[futago.JobID]time.Time{}
+	maps.Copy(to, from)
+	return to
+}

@@ -1,0 +1,229 @@
+package jobalerts
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/batch"
+)
+
+// session is a stored job session as a tree.
+type session struct {
+	id     string
+	number uint64
+	day    string // the business day
+	unit   futago.JobID
+	parent string // the session that started it, if any
+	whole  *job   // nil if the session has expired
+	jobs   []*job // each before those within it
+
+	work     *batch.Work
+	zone     string   // of the unit
+	repairs  uint64   // the alert that started it, if any
+	event    uint64   // that led to it, if any
+	reported *failure // of the whole, according to that event
+}
+
+// job is a job of a session with its definition.
+type job struct {
+	futago.SessionJob
+	def      *futago.Job
+	runs     []futago.SessionRun
+	inner    []*job
+	outer    *job
+	repeated bool // a net around it repeats
+}
+
+// session reads a session. It returns nil if there is none.
+func (w *watch) session(ctx context.Context, id string) (*session, error) {
+	stored, err := w.replica.Store.Session(ctx, id)
+	if err != nil {
+		if futago.CodeOf(err) == futago.CodeNotFound {
+			err = nil
+		}
+		return nil, err
+	}
+	byID := map[futago.JobID]*job{}
+	for _, j := range stored.Jobs {
+		byID[j.Job] = &job{SessionJob: j}
+	}
+	for _, run := range stored.Runs {
+		if j := byID[run.Job]; j != nil {
+			j.runs = append(j.runs, run)
+		}
+	}
+	s := &session{id: id, number: stored.Number, day: stored.Start.Day, unit: stored.Start.Unit.ID, repairs: repairedAlert(stored.Start.Trigger)}
+	s.work, s.zone = batch.WorkOf(&stored.Start), stored.Start.Unit.TimeZone
+	s.parent, _, _ = strings.Cut(stored.Start.Trigger.Run, "~")
+	if top := findJob(&stored.Start.Unit.Job, cmp.Or(stored.Start.Job, s.unit)); top != nil {
+		s.whole = s.grow(top, byID, false)
+	}
+	return s, nil
+}
+
+func (s *session) grow(def *futago.Job, byID map[futago.JobID]*job, repeated bool) *job {
+	j := cmp.Or(byID[def.ID], &job{})
+	j.Job, j.def, j.repeated = def.ID, def, repeated
+	s.jobs = append(s.jobs, j)
+	for i := range def.Jobs {
+		j.inner = append(j.inner, s.grow(&def.Jobs[i], byID, repeated || def.Repeat != nil))
+		j.inner[i].outer = j
+	}
+	return j
+}
+
+func findJob(j *futago.Job, id futago.JobID) *futago.Job {
+	if j.ID == id || j.Transfer != nil && (id == j.ID+"."+futago.JobSend || id == j.ID+"."+futago.JobReceive) {
+		return j
+	}
+	for i := range j.Jobs {
+		if found := findJob(&j.Jobs[i], id); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+func (s *session) over() bool { return s.whole.State == futago.JobEnded }
+
+func (s *session) notifies() bool {
+	return slices.ContainsFunc(s.jobs, func(j *job) bool { return len(j.def.Notify) > 0 })
+}
+
+func (s *session) job(id futago.JobID) *job {
+	if i := slices.IndexFunc(s.jobs, func(j *job) bool { return j.Job == id }); i >= 0 {
+		return s.jobs[i]
+	}
+	return nil
+}
+
+func (s *session) title(j *job) string {
+	if j.Job == s.unit {
+		return "unit " + string(s.unit)
+	}
+	return fmt.Sprintf("job %s of %s", j.Job, s.unit)
+}
+
+func failed(s futago.JobStatus) bool { return s == futago.JobWarning || s == futago.JobAbnormal }
+
+// endedNormally reports whether a job had its turn and ended normally, or an operator ended it so.
+func (j *job) endedNormally() bool {
+	return j.State == futago.JobEnded && j.Status == futago.JobNormal && (j.Reason == futago.JobRan || j.Reason == futago.JobSet)
+}
+
+// succeeded reports whether a job ran and ended normally. A net must contain such a job.
+func (j *job) succeeded() bool {
+	unknown := func(r futago.SessionRun) bool {
+		return r.End == futago.RunIndeterminate && r.Status == futago.JobNormal
+	}
+	return j.endedNormally() && j.Reason == futago.JobRan && !slices.ContainsFunc(j.runs, unknown) && (len(j.inner) == 0 || slices.ContainsFunc(j.inner, (*job).succeeded))
+}
+
+// overruled returns the job, or the net around it, that an operator ended as normal, if any.
+func (j *job) overruled() *job {
+	for j != nil && (j.Reason != futago.JobSet || !j.endedNormally()) {
+		j = j.outer
+	}
+	return j
+}
+
+// causes returns the innermost jobs that have failed. A net is among them only if it ended
+// worse than they did, and a job that never had its turn only if it is the whole session.
+func (s *session) causes(j *job) (list []*job) {
+	worst := 0
+	for _, k := range j.inner {
+		list = append(list, s.causes(k)...)
+	}
+	for _, k := range list {
+		worst = max(worst, jobPriority[k.Status].Rank())
+	}
+	passedOver := j != s.whole && (j.Reason == futago.JobUnmet || j.Reason == futago.JobSkipped)
+	if j.State == futago.JobEnded && !passedOver && jobPriority[j.Status].Rank() > worst {
+		list = append(list, j)
+	}
+	return list
+}
+
+// failedRuns returns the runs of a job that have failed, the worst first.
+func (j *job) failedRuns() []futago.SessionRun {
+	runs := slices.DeleteFunc(slices.Clone(j.runs), func(r futago.SessionRun) bool { return !failed(r.Status) })
+	slices.SortStableFunc(runs, func(a, b futago.SessionRun) int { return jobPriority[b.Status].Rank() - jobPriority[a.Status].Rank() })
+	return runs
+}
+
+// stoppedRuns returns the runs on nodes of a stopped job, or of those within it. The last to end,
+// which are those that the stop interrupted, come first.
+func (j *job) stoppedRuns() (runs []futago.SessionRun) {
+	if j.Reason != futago.JobStopped {
+		return nil
+	}
+	for _, r := range j.runs {
+		if r.Node != "" && r.State == futago.JobEnded && r.End != futago.RunNotStarted {
+			runs = append(runs, r)
+		}
+	}
+	for _, k := range j.inner {
+		runs = append(runs, k.stoppedRuns()...)
+	}
+	slices.SortStableFunc(runs, func(a, b futago.SessionRun) int { return b.EndedAt.Compare(a.EndedAt) })
+	return runs
+}
+
+// maxNamed is how many jobs, and how many nodes of each, a message names.
+const maxNamed = 3
+
+// describe says where and how a job failed.
+func (s *session) describe(j *job) string {
+	text, runs := s.title(j)+" failed", j.failedRuns()
+	switch {
+	case j.Reason == futago.JobStopped:
+		text = s.title(j) + " was stopped"
+	case j.Status == futago.JobWarning:
+		text = s.title(j) + " ended with a warning"
+	}
+	if j.Reason == futago.JobStopped || j.Reason == futago.JobSet || len(runs) == 0 {
+		text = strings.TrimSuffix(fmt.Sprintf("%s (end value %d): %s", text, j.Value, j.Detail), ": ")
+		var nodes []string
+		seen := map[futago.FacilityID]bool{}
+		for _, r := range j.stoppedRuns() {
+			if !seen[r.Node] {
+				nodes, seen[r.Node] = append(nodes, string(r.Node)), true
+			}
+		}
+		if nodes != nil {
+			text += "; it ran on " + few(nodes, ", ")
+		}
+		return text
+	}
+	var parts []string
+	for _, r := range runs {
+		part := ""
+		if r.Node != "" {
+			part = "on " + string(r.Node) + " "
+		}
+		switch {
+		case r.Child != "":
+			part += "in session " + r.Child + " of " + string(j.def.Start.Unit)
+		case r.End != futago.RunExited || r.Node == "":
+			part += "(" + cmp.Or(r.Detail, string(r.End)) + ")"
+		case j.def.Run != nil && (r.Value != -1 || r.Detail == ""):
+			part += fmt.Sprintf("with exit code %d", r.Value)
+		default:
+			part += strings.TrimSuffix(fmt.Sprintf("with end value %d: %s", r.Value, r.Detail), ": ")
+		}
+		parts = append(parts, part)
+	}
+	return text + " " + few(parts, ", ")
+}
+
+// few joins the first parts, and counts the rest.
+func few(parts []string, separator string) string {
+	if len(parts) <= maxNamed {
+		return strings.Join(parts, separator)
+	}
+	return fmt.Sprintf("%s%sand %d more", strings.Join(parts[:maxNamed], separator), separator, len(parts)-maxNamed)
+}

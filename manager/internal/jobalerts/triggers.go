@@ -1,0 +1,239 @@
+package jobalerts
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/runfact"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/repository"
+	"github.com/futago/futago/triggers"
+)
+
+const (
+	jobNotStarted = "job-not-started"
+	// missPause is the least time between two notifications of a trigger that keeps missing starts.
+	missPause = time.Hour
+	// watchGrace lets a host with a file trigger restart, or get its agent.
+	watchGrace = 5 * time.Minute
+)
+
+// miss records that a trigger has started no session since it missed a start.
+type miss struct {
+	Trigger string       `json:"trigger"`
+	Unit    futago.JobID `json:"unit"`
+	At      time.Time    `json:"at"`
+	Told    time.Time    `json:"told"`
+	// Blocked is set while the trigger cannot start anything, so that there is no start to miss.
+	Blocked bool `json:"blocked,omitempty"`
+}
+
+const classMiss record.Class[miss] = "missed trigger start"
+
+// watchedTrigger is an enabled trigger.
+type watchedTrigger struct {
+	futago.Trigger
+	invalid   error
+	calendars []futago.Calendar // all of them
+}
+
+func watchTriggers() *task.View[[]watchedTrigger] {
+	calendars := task.WatchCalendars()
+	return task.Watch(func(ctx context.Context, r *task.Replica, _ []watchedTrigger) (list []watchedTrigger, _ error) {
+		stored, err1 := r.Store.Triggers(ctx)
+		definitions, err2 := r.Store.Calendars(ctx)
+		times, err3 := calendars.Get(ctx, r)
+		nodes, err4 := r.Repository(ctx)
+		if err := errors.Join(err1, err2, err3, err4); err != nil {
+			return nil, err
+		}
+		for _, t := range stored {
+			if t.Disabled {
+				continue
+			}
+			_, err := triggers.New(t, times.Compiled)
+			if err == nil {
+				err = checkNodes(&t, nodes)
+			}
+			list = append(list, watchedTrigger{t, err, definitions})
+		}
+		return list, nil
+	}, task.Triggers, task.Nodes, calendars)
+}
+
+func checkNodes(t *futago.Trigger, nodes *repository.Index) (err error) {
+	switch {
+	case t.Event != nil && t.Event.From != nil:
+		_, err = nodes.Origins(t.Event.From...)
+	case t.File != nil && len(nodes.Nodes(t.File.On)) == 0:
+		err = fmt.Errorf("there is no node %q, or none in that scope", t.File.On)
+	}
+	return err
+}
+
+// triggerEvent raises a missed start. The trigger's state may not show it any more.
+func (r *round) triggerEvent(ctx context.Context, e *futago.Event) error {
+	report := triggerReport(&e.Trap)
+	if !fact.Is(report, runfact.StartMissed, runfact.SessionRefused) {
+		return nil
+	}
+	name := fact.Arg(report, "trigger")
+	t, err := r.replica.Store.Trigger(ctx, name)
+	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+		return err
+	}
+	return r.missed(miss{Trigger: name, Unit: t.Start.Unit, At: e.At}, e.ID, e.Trap.Message)
+}
+
+func (r *round) missed(m miss, event uint64, message string) error {
+	if m.Unit != "" {
+		message = "unit " + string(m.Unit) + " did not start: " + message
+	}
+	s := jobSignal(jobNotStarted, m.Trigger, m.Unit, alert.Critical, message)
+	s.Event, m.Told = event, r.jobs.misses[m.Trigger].Told
+	if m.At.Sub(m.Told).Abs() >= missPause {
+		s.Kind, m.Told = alert.Again, m.At
+	}
+	r.alerts.Send(s)
+	return r.keep(m)
+}
+
+func (r *round) keep(m miss) error {
+	r.jobs.misses[m.Trigger] = m
+	return classMiss.Put(&r.batch, m.Trigger, m)
+}
+
+func (r *round) closeMiss(m miss, p alert.Priority, message string) {
+	delete(r.jobs.misses, m.Trigger)
+	classMiss.Delete(&r.batch, m.Trigger)
+	r.alerts.Send(jobSignal(jobNotStarted, m.Trigger, m.Unit, p, message))
+}
+
+// checkTriggers raises what no event reports, and closes the alerts of triggers that have
+// started a session or are gone.
+func (r *round) checkTriggers(ctx context.Context) error {
+	list, err := r.jobs.triggers.Get(ctx, r.replica)
+	if err != nil || len(list)+len(r.jobs.misses) == 0 {
+		return err
+	}
+	stored, err := r.replica.Store.TriggerStates(ctx)
+	if err != nil {
+		return err
+	}
+	states := map[string]futago.TriggerState{}
+	for _, s := range stored {
+		states[s.Trigger] = s
+	}
+	enabled := map[string]bool{}
+	for i := range list {
+		enabled[list[i].Name] = true
+		if r.full() {
+			return nil
+		}
+		if err := r.checkTrigger(ctx, &list[i], states[list[i].Name]); err != nil {
+			return err
+		}
+	}
+	maps.DeleteFunc(r.jobs.unwatched, func(name string, _ time.Time) bool { return !enabled[name] })
+	for name, m := range r.jobs.misses {
+		if !enabled[name] && !r.full() {
+			r.closeMiss(m, alert.Removed, "trigger "+name+" was removed or disabled")
+		}
+	}
+	return nil
+}
+
+func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futago.TriggerState) error {
+	now := r.Env.Now().UTC()
+	m, known := r.jobs.misses[t.Name]
+	obstacle, err := r.obstacle(ctx, t, now)
+	switch {
+	case err != nil, obstacle != "" && m.Blocked:
+		return err
+	case obstacle != "":
+		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now, Blocked: true}, 0, "trigger "+t.Name+": "+obstacle)
+	case m.Blocked, m.At.After(now.Add(time.Minute)): // a clock that was ahead would keep it open
+		m.Blocked, m.At = false, now
+		return r.keep(m)
+	case state.Problem != "" && !known: // skipped starts are only counted for a while
+		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now}, 0, "trigger "+t.Name+": "+state.Problem)
+	case state.Problem != "" || !known || state.Session == "":
+		return nil
+	}
+	s, err := r.replica.Store.Session(ctx, state.Session)
+	if err == nil && s.Start.StartedAt.After(m.At) {
+		r.closeMiss(m, alert.OK, fmt.Sprintf("trigger %s started session %s of %s", t.Name, state.Session, s.Start.Unit.ID))
+	}
+	if futago.CodeOf(err) == futago.CodeNotFound {
+		return nil
+	}
+	return err
+}
+
+// obstacle returns what keeps a trigger from ever running its jobs, or "".
+func (r *round) obstacle(ctx context.Context, t *watchedTrigger, now time.Time) (string, error) {
+	if t.invalid != nil {
+		return t.invalid.Error(), nil //nolint:nilerr // the error is the obstacle
+	}
+	if unwatched, err := r.checkWatch(ctx, t); unwatched || err != nil {
+		return fmt.Sprintf("no agent has watched its files on %s for %s", t.File.On, watchGrace), err
+	}
+	var used []string
+	for _, c := range t.calendars {
+		if !hasEnded(&c, now) {
+			continue
+		}
+		if used == nil {
+			unit, err := r.replica.Store.JobUnit(ctx, t.Start.Unit)
+			if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+				return "", err
+			}
+			used = []string{unit.Calendar}
+			if j := findJob(&unit.Job, t.Start.Job); j != nil {
+				used[0] = j.Calendar
+			}
+			if t.Schedule != nil {
+				used = append(used, t.Schedule.Calendar)
+			}
+		}
+		if slices.Contains(used, c.Name) {
+			return fmt.Sprintf("calendar %s has ended: it covers nothing after %s", c.Name, c.Until), nil
+		}
+	}
+	return "", nil
+}
+
+// checkWatch reports whether none of a file trigger's nodes has had an agent for watchGrace.
+func (r *round) checkWatch(ctx context.Context, t *watchedTrigger) (unwatched bool, _ error) {
+	if t.File == nil || r.Connected == nil {
+		return false, nil
+	}
+	nodes, err := r.replica.Repository(ctx)
+	if err != nil || slices.ContainsFunc(nodes.Nodes(t.File.On), r.Connected) {
+		delete(r.jobs.unwatched, t.Name)
+		return false, err
+	}
+	if r.jobs.unwatched[t.Name].IsZero() {
+		r.jobs.unwatched[t.Name] = time.Now()
+	}
+	return time.Since(r.jobs.unwatched[t.Name]) >= watchGrace, nil
+}
+
+func hasEnded(c *futago.Calendar, now time.Time) bool {
+	if c.Until == 0 {
+		return false
+	}
+	if location, err := zone.Load(c.TimeZone); err == nil {
+		now = now.In(location)
+	}
+	return futago.DateOf(now) > c.Until
+}
