@@ -32,11 +32,9 @@ func TestAllowanceSkipsCostlyRulesOnly(t *testing.T) {
 	}
 	for _, x := range []struct {
 		length int
-		each   time.Duration
 		skips  bool
-	}{{20, time.Hour, false}, {200, 0, false}, {8000, time.Second, true}, {60_000, time.Second, true}} {
-		now := time.Unix(1, 0)
-		a := &compiled.Allowance{Now: func() time.Time { now = now.Add(x.each); return now }}
+	}{{20, false}, {200, false}, {8000, false}, {60_000, true}} {
+		a := &compiled.Allowance{}
 		trap := &futago.Trap{Kind: futago.KindSyslog, Message: "error payload#" + strings.Repeat(" ", x.length)}
 		if hits := set.MatchWithin(Occurrence{Event: 1, Count: 1, Trap: trap}, a); len(hits) != 1 || hits[0].Name != "r39" || len(a.TakeSkipped()) > 0 != x.skips {
 			t.Errorf("%+v: %d hits", x, len(hits))
@@ -45,7 +43,7 @@ func TestAllowanceSkipsCostlyRulesOnly(t *testing.T) {
 }
 
 func TestSkippedRulesAreNamedAndRaiseNothing(t *testing.T) {
-	const slow = `(\w{1,200})\b\s?[ax]\d?` // only a full search decides on \b
+	const slow = `(\w{1,500})\b\s?[ax]\d?` // only a full search decides on \b
 	c := Config{Names: mib.NewTable(nil), Nodes: &repository.Index{}}
 	for _, r := range []Rule{
 		{Name: "exclude", Event: Match{Pattern: "a", Exclude: slow}},
@@ -63,8 +61,7 @@ func TestSkippedRulesAreNamedAndRaiseNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	now := time.Unix(1, 0)
-	a := &compiled.Allowance{Now: func() time.Time { now = now.Add(time.Second); return now }}
+	a := &compiled.Allowance{}
 	// The message is short, but the text that rules search is not.
 	trap := &futago.Trap{Kind: futago.KindSyslog, Severity: futago.SeverityInfo, Message: "a", Syslog: &futago.SyslogFields{App: strings.Repeat("a", 60_000)}}
 	hits, state := set.MatchWithin(Occurrence{Event: 7, Count: 1, Trap: trap}, a), newState()

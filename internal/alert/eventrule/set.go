@@ -134,7 +134,7 @@ func (h Hit) wins() bool { return !h.clears && h.rule.Absent == 0 }
 // events and the events that absence rules wait for count regardless of the order.
 func (s *Set) Match(o Occurrence) (hits []Hit) { return s.MatchWithin(o, &compiled.Allowance{}) }
 
-// MatchWithin is Match with a limit on the time of each rule, and of all together.
+// MatchWithin is Match with a report of the rules that exceeded their steps.
 func (s *Set) MatchWithin(o Occurrence, a *compiled.Allowance) (hits []Hit) {
 	if refused(o.Trap) {
 		return nil

@@ -68,7 +68,7 @@ func NewTrial(c Config, d Draft) (t *Trial, err error) {
 		}
 		c.Rules = append(c.Rules, draft)
 	}
-	t = &Trial{allowance: compiled.Allowance{Now: time.Now}, state: newState(), limit: cmp.Or(d.Limit, 50), report: Report{Findings: []Finding{}}}
+	t = &Trial{state: newState(), limit: cmp.Or(d.Limit, 50), report: Report{Findings: []Finding{}}}
 	if t.drafts, err = NewSet(c); err != nil {
 		return nil, err
 	}

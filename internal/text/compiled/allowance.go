@@ -1,102 +1,165 @@
 package compiled
 
 import (
-	"maps"
+	"hash/crc32"
 	"slices"
-	"time"
 )
 
+// A search costs the pattern's steps times the length of the text, which is an upper bound of its work.
 const (
-	// cheapSteps is the largest pattern that is never barred.
-	cheapSteps = 16
-	// byteTime is what a search may take for each byte. An object owes what it takes beyond that.
-	byteTime = 500 * time.Nanosecond
-	// maxDebt is divided among the objects that are barred and the next one, down to minDebt.
-	maxDebt = time.Second
-	minDebt = 20 * time.Millisecond
-	// A debt falls by one part in repayment of the time that passes.
-	repayment = 100
-	// barTime is how long an object that has exceeded its debt gets only short searches.
-	barTime = time.Minute
+	// objectSteps is what one rule or trigger may spend on one event, and eventSteps what all may together.
+	objectSteps = 40_000_000
+	eventSteps  = 200_000_000
+	// unorderedSteps is what an event may spend before its searches are ordered by cost.
+	unorderedSteps = 3_000_000
 )
 
-// Allowance keeps one rule or trigger from using the time of the others, which see the same
-// events one after the other. It is for one goroutine. Without Now there is no limit.
+// Allowance keeps costly rules or triggers from holding up the others, which see the same events
+// one after the other. Only the event and the patterns decide what is searched, never the clock.
+// It is for one goroutine, and the zero value is ready.
 type Allowance struct {
-	Now func() time.Time
-	// Waiting reports whether a newer event waits for this one. It is optional.
-	Waiting func() bool
-
-	debts   map[string]debt
-	barred  map[string]time.Time // until when
-	pruned  time.Time
+	event   event
 	skipped []string
-
-	event event
 
 	costliest string
 	most      int64
 }
 
-type debt struct {
-	amount time.Duration
-	at     time.Time
+// event is the state of [Allowance.Event].
+type event struct {
+	open  bool
+	spent int64
+	first []outcome // of the first round, which is usually the only one
+	prefilter
+
+	// A later round runs the searches that cost up to level. The cheapest of the others costs next.
+	level, next int64
+	known       map[searchKey]*result // nil in the first round
+	spentBy     map[string]int64
+	summed      string // the last text of keyOf
+	sum         uint32
 }
 
-func (d debt) left(now time.Time) time.Duration { return max(0, d.amount-now.Sub(d.at)/repayment) }
+type outcome struct {
+	name    string
+	pattern *Pattern
+	text    string
+	result
+}
+
+type result struct {
+	found          []int
+	cost           int64 // 0 if a quick test has ruled out a match
+	done, complete bool
+}
+
+type searchKey struct {
+	name    string
+	pattern *Pattern
+	// These tell apart the forms of an event, without keeping each rule's own text.
+	length int
+	sum    uint32
+}
+
+// Event limits the steps of the searches that match makes with Find, and spends them on the
+// cheapest first. For that it may call match several times, and only the last call's results count.
+func (a *Allowance) Event(match func()) {
+	e, skipped := &a.event, len(a.skipped)
+	e.open = true
+	match()
+	if e.next > 0 {
+		e.known, e.spentBy = map[searchKey]*result{}, map[string]int64{}
+		for _, o := range e.first {
+			e.known[e.keyOf(o.name, o.pattern, o.text)] = &o.result
+			e.spentBy[o.name] += o.cost
+		}
+	}
+	for e.next > 0 {
+		e.level, e.next = 2*e.next, 0
+		a.skipped = a.skipped[:skipped]
+		match()
+	}
+	clear(e.first)
+	*e = event{first: e.first[:0]}
+}
 
 // Find searches a text for the named object. It returns the positions of the match and its
-// groups. If the search was skipped or stopped, complete is false.
+// groups. If the search was skipped, complete is false. Outside [Allowance.Event] there is no limit.
 func (a *Allowance) Find(name string, p *Pattern, text string) (found []int, complete bool) {
-	work := p.work(text)
-	if work > a.most {
+	if work := p.work(text); work > a.most {
 		a.most, a.costliest = work, name
 	}
-	if a.event.open {
-		found, complete = a.schedule(name, p, text)
-	} else {
-		found, complete = a.search(name, p, text)
+	var r result
+	switch e := &a.event; {
+	case !e.open:
+		return p.FindStringSubmatchIndex(text), true
+	case e.known == nil:
+		r = e.findInOrder(name, p, text)
+	default:
+		r = e.findByCost(name, p, text)
 	}
-	if !complete {
+	if !r.complete {
 		a.Skip(name)
 	}
-	return found, complete
+	return r.found, r.complete
+}
+
+// findInOrder runs a search of the first round, unless the event turns out to be costly.
+func (e *event) findInOrder(name string, p *Pattern, text string) result {
+	if e.next > 0 || e.spent+p.work(text) > unorderedSteps {
+		e.next = 1
+		return result{}
+	}
+	r := e.prepare(p, text)
+	if !r.done {
+		e.run(&r, p, text)
+	}
+	e.first = append(e.first, outcome{name, p, text, r})
+	return r
+}
+
+// findByCost recalls a search, runs it, skips it, or leaves it for a later round.
+func (e *event) findByCost(name string, p *Pattern, text string) result {
+	key := e.keyOf(name, p, text)
+	if e.known[key] == nil {
+		e.known[key] = new(e.prepare(p, text))
+	}
+	r := e.known[key]
+	switch {
+	case r.done:
+	case e.spent+r.cost > eventSteps || e.spentBy[name]+r.cost > objectSteps:
+		r.done = true
+	case r.cost <= e.level:
+		e.spentBy[name] += r.cost
+		e.run(r, p, text)
+	case e.next == 0 || r.cost < e.next:
+		e.next = r.cost
+	}
+	return *r
+}
+
+// prepare returns a search that is done if a quick test rules it out, and otherwise its cost.
+func (e *event) prepare(p *Pattern, text string) result {
+	if e.rulesOut(p, text) {
+		return result{done: true, complete: true}
+	}
+	return result{cost: p.work(text)}
+}
+
+func (e *event) run(r *result, p *Pattern, text string) {
+	e.spent += r.cost
+	r.found, r.done, r.complete = p.FindStringSubmatchIndex(text), true, true
+}
+
+func (e *event) keyOf(name string, p *Pattern, text string) searchKey {
+	if text != e.summed { // usually the same string, which compares at once
+		e.summed, e.sum = text, crc32.ChecksumIEEE([]byte(text))
+	}
+	return searchKey{name, p, len(text), e.sum}
 }
 
 // Skip notes that a search of the named object was not completed.
 func (a *Allowance) Skip(name string) { a.skipped = append(a.skipped, name) }
-
-// search applies the object's own limit.
-func (a *Allowance) search(name string, p *Pattern, text string) (found []int, complete bool) {
-	if p.work(text) <= freeWork || p.steps <= cheapSteps || a.Now == nil || p.excludes(text) {
-		return p.FindStringSubmatchIndex(text), true
-	}
-	start := a.Now()
-	a.prune(start)
-	if !start.Before(a.barred[name]) {
-		owed, free := a.debts[name].left(start), time.Duration(len(text))*byteTime
-		limit := max(maxDebt/time.Duration(len(a.barred)+1), minDebt)
-		found, complete = p.find(text, func() bool { return a.Now().Sub(start) < free+max(limit-owed, 0) })
-		end := a.Now()
-		excess := max(0, end.Sub(start)-free)
-		a.debts[name] = (debt{owed + excess, end})
-		if !complete || excess > 0 && owed+excess >= limit {
-			a.barred[name] = end.Add(barTime)
-		}
-	}
-	return found, complete
-}
-
-func (a *Allowance) prune(now time.Time) {
-	if a.debts == nil {
-		a.debts, a.barred = map[string]debt{}, map[string]time.Time{}
-	}
-	if now.Sub(a.pruned) >= time.Second {
-		a.pruned = now
-		maps.DeleteFunc(a.debts, func(_ string, d debt) bool { return d.left(now) == 0 })
-		maps.DeleteFunc(a.barred, func(_ string, until time.Time) bool { return !now.Before(until) })
-	}
-}
 
 // TakeSkipped returns the objects with an incomplete search since the last call.
 func (a *Allowance) TakeSkipped() (names []string) {

@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
-	"time"
 	"unsafe"
 )
 
@@ -29,8 +28,8 @@ func TestOutlineRulesOut(t *testing.T) {
 }
 
 func TestRuledOutSearchIsNeverSkipped(t *testing.T) {
-	now, p, text := time.Unix(1, 0), mustCompile(t, `[\w ]{1,200}[=:]\d`), strings.Repeat("some words ", 3000)
-	a := Allowance{Now: func() time.Time { now = now.Add(time.Second); return now }, Waiting: func() bool { return true }}
+	p, text := mustCompile(t, `[\w ]{1,200}[=:]\d`), strings.Repeat("some words ", 3000)
+	var a Allowance
 	a.Event(func() {
 		for i := range 100 {
 			a.Find(strings.Repeat("r", i), p, text)
@@ -43,7 +42,7 @@ func TestRuledOutSearchIsNeverSkipped(t *testing.T) {
 
 func TestOutlinesOfAnEventAreLimited(t *testing.T) {
 	p, text := mustCompile(t, `[\w ]{1,200}[=:]\d`), "some words"
-	e := event{outlined: maxOutlined - int64(len(text))}
+	e := prefilter{outlined: maxOutlined - int64(len(text))}
 	if within, beyond := e.rulesOut(p, text), e.rulesOut(p, text); !within || beyond {
 		t.Errorf("ruled out within the limit: %t, beyond it: %t", within, beyond)
 	}

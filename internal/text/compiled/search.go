@@ -20,7 +20,7 @@ const (
 )
 
 // Pattern is a user's regular expression. Outside text is searched through a [Search] or an
-// [Allowance], because the methods of Regexp cannot be interrupted.
+// [Allowance], because the methods of Regexp have no limit.
 type Pattern struct {
 	*regexp.Regexp
 	steps    int64           // in the worst case

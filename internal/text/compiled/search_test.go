@@ -76,26 +76,3 @@ func TestQuickSearchOvertakesSlowOnes(t *testing.T) {
 		t.Errorf("%d slots are free, and %d searches wait", searches.free, len(searches.waiting))
 	}
 }
-
-func TestAllowanceBarsOnlyTheSlowObject(t *testing.T) {
-	now, tick := time.Unix(1, 0), time.Duration(0)
-	a := Allowance{Now: func() time.Time { now = now.Add(tick); return now }}
-	long := strings.Repeat("a", 60_000)
-	try := func(name, pattern, text string, each time.Duration, want bool) {
-		t.Helper()
-		tick = each
-		if _, complete := a.Find(name, mustCompile(t, pattern), text); complete != want || slices.Equal(a.TakeSkipped(), []string{name}) == want {
-			t.Errorf("%s on %d bytes: complete is %t", name, len(text), complete)
-		}
-	}
-	try("slow", slowPattern, long, 100*time.Millisecond, false)
-	try("slow", slowPattern, long, 0, false)
-	try("slow", slowPattern, "short", time.Second, true)
-	try("small", `\w+ x`, long, time.Second, true)
-	try("large but quick", `\d{1,200}x`, long, 0, true)
-	if name := a.TakeCostliest(); name != "slow" {
-		t.Errorf("the costliest is %q", name)
-	}
-	now = now.Add(10 * time.Minute)
-	try("slow", slowPattern, strings.Repeat(" ", 6000), 0, true)
-}

@@ -45,7 +45,6 @@ type run struct {
 	cursor  cursor
 
 	allowance compiled.Allowance
-	matching  uint64   // the newest event that has been searched
 	risen     []uint64 // repeated events that the last scan had no time for
 
 	stored       uint64 // the committed cursor's event
@@ -65,8 +64,6 @@ func (r Runner) open(ctx context.Context, replica *task.Replica) (*run, error) {
 		return nil, err
 	}
 	x := &run{Runner: r, replica: replica, feed: newFeed(replica.Machine), view: watchConfig(), set: new(eventrule.Set), state: state, cursor: c, stored: c.Event}
-	x.allowance.Now = time.Now
-	x.allowance.Waiting = func() bool { return x.matching+1 < replica.Machine.Applied().NextEvent }
 	if resumed {
 		x.sweepAt = time.Now().Add(spoolGrace)
 	}

@@ -96,7 +96,6 @@ func (x *run) scan(ctx context.Context, n news) error {
 }
 
 func (x *run) match(o eventrule.Occurrence) []eventrule.Hit {
-	x.matching = max(x.cursor.Event, o.Event)
 	hits := x.set.MatchWithin(o, &x.allowance)
 	x.state.Settle(o.Event, &x.allowance)
 	return hits

@@ -106,7 +106,6 @@ func (r *Runner) match(ctx context.Context, listening []*activeTrigger) (last ui
 	}
 	start := time.Now()
 	r.allowance.TakeCostliest()
-	r.allowance.Waiting = func() bool { return last+1 < r.replica.Machine.Applied().NextEvent }
 	err = r.replica.Store.Follow(ctx, private.Key{}, r.scanned+1, eventPage, func(row *store.EventRow, t *futago.Trap) error {
 		if len(found) >= maxMatches || last > 0 && time.Since(start) > pageTime {
 			return nil // the next scan continues here

@@ -40,7 +40,7 @@ func (o *observer) Submit(_ context.Context, in alert.Input) error {
 }
 
 func TestSlowTriggerHurtsOnlyItself(t *testing.T) {
-	const slow = `(\w{1,200})\b\s?[ax]\d?` // only a full search decides on \b
+	const slow = `(\w{1,500})\b\s?[ax]\d?` // only a full search decides on \b
 	s := replicatest.NewSolo(t, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))
 	s.Must(s.Propose(&command.PutJobUnit{Unit: futago.JobUnit{Job: futago.Job{ID: "u", Jobs: []futago.Job{{ID: "j", Approval: &futago.JobApproval{Question: "q"}}}}}}))
 	for name, e := range map[string]futago.TriggerEvent{
@@ -52,8 +52,7 @@ func TestSlowTriggerHurtsOnlyItself(t *testing.T) {
 	s.Replica().Raft = o
 	env := task.Env{Log: slog.New(slog.DiscardHandler), Now: s.Now, ProposeTimeout: time.Minute}
 	r := New(env, scheduler.New(env, func(_ *futago.JobUnit, given map[string]string) (map[string]string, error) { return given, nil }), func(...futago.FacilityID) {})
-	now := time.Now()
-	r.Alerts, r.allowance.Now = o, func() time.Time { now = now.Add(time.Second); return now }
+	r.Alerts = o
 	expect := func(want ...string) {
 		t.Helper()
 		for more := true; more; more = r.Backlog() > 0 {

@@ -63,12 +63,9 @@ func New(env task.Env, jobs *scheduler.Scheduler, notify func(...futago.Facility
 	stored := watchTriggers()
 	return &Runner{
 		env: env, scheduler: jobs, notify: notify, stored: stored, sources: task.From(stored, task.Nodes),
-		allowance: patterns.Allowance{Now: time.Now}, skips: map[string]*skips{},
+		skips: map[string]*skips{},
 	}
 }
-
-// TimeSearchesBy replaces the clock that measures patterns. Call it before Run.
-func (r *Runner) TimeSearchesBy(now func() time.Time) { r.allowance.Now = now }
 
 // Run evaluates triggers until ctx is done.
 func (r *Runner) Run(ctx context.Context) { r.env.Loop(ctx, "trigger runner", r.follow) }

@@ -80,11 +80,6 @@ func (p *process) startTasks(ctx context.Context) *Term {
 		JobAlerts:     jobalerts.Runner{Connected: func(futago.FacilityID) bool { return false }},
 		Dial:          p.dial, Sweep: p.sim.sweep,
 	})
-	var searched time.Duration // simulated time stands still during a search, so each part of one counts a millisecond
-	t.Triggers.TimeSearchesBy(func() time.Time {
-		searched += time.Millisecond
-		return time.Now().Add(searched)
-	})
 	t.Start(p.running.Go)
 	return t
 }
