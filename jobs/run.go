@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/runoutput"
 )
 
 // spread lays down where a job runs: one run for each node, or a single one without a node.
@@ -208,7 +207,7 @@ func (e *Engine) ended(res *futago.RunResult) {
 	switch {
 	case res.End == futago.RunExited && s.tooSlowToCapture(j.def.ID, res):
 		detail = fmt.Sprintf("exited with %d, but the patterns of its variables are too costly for its kept output; simplify them, or lower keep_output", res.ExitCode)
-	case res.End == futago.RunExited && s.ClusterVersion >= 3 && strings.Contains(res.Detail, runoutput.FileIncomplete):
+	case res.End == futago.RunExited && s.ClusterVersion >= 3 && outputIncomplete(res):
 		detail = fmt.Sprintf("exited with %d, but %s", res.ExitCode, res.Detail)
 	case res.End == futago.RunExited:
 		value = res.ExitCode

@@ -43,7 +43,7 @@ func (x *run) carryOut(ctx context.Context) (futago.RunResult, error) {
 	}
 	said, err := x.launch()
 	if err != nil {
-		return x.never(ctx, err.Error())
+		return x.refuse(ctx, err.Error(), futago.CodeOf(err) == futago.CodeForbidden)
 	}
 	long := time.AfterFunc(brief, x.settle)
 	defer long.Stop()
@@ -110,6 +110,11 @@ var nobody = process.ID{Started: "never"}
 // never makes sure that the run does not start any more, and returns the result that says
 // so. If a shim of an earlier agent was faster, it runs.
 func (x *run) never(ctx context.Context, why string) (futago.RunResult, error) {
+	return x.refuse(ctx, why, false)
+}
+
+// refuse is never, and says whether the host's own limits forbid the run.
+func (x *run) refuse(ctx context.Context, why string, forbidden bool) (futago.RunResult, error) {
 	first, err := x.rec.Claim(nobody)
 	switch {
 	case err != nil:
@@ -118,6 +123,7 @@ func (x *run) never(ctx context.Context, why string) (futago.RunResult, error) {
 		return x.await(ctx, nil)
 	}
 	res := x.result(futago.RunNotStarted, why)
+	res.Forbidden = forbidden
 	if err := x.rec.SetEnd(res); err != nil {
 		x.log.Warn("cannot record the result of a run", "err", err) // it is reported all the same
 	}

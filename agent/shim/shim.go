@@ -287,6 +287,7 @@ func (h *holder) drain(res *futago.RunResult) {
 	}
 	res.Stdout, res.Stderr = h.stdout.End(), h.stderr.End()
 	if err := h.file.err(); err != nil {
+		res.OutputIncomplete = true
 		note(res, runoutput.FileIncomplete+err.Error())
 	}
 }

@@ -139,6 +139,8 @@ func (u upgradeRuns) await(ctx context.Context, name string) (stdout string, _ e
 			return string(r.Result.Stdout.Tail), nil
 		case r.State == futago.RunStateEnded && len(r.Result.Stderr.Tail) > 0:
 			return "", fmt.Errorf("%.500s", strings.TrimPrefix(strings.Join(strings.Fields(string(r.Result.Stderr.Tail)), " "), "futago: "))
+		case r.Result != nil && agentfleet.Forbidden(r.Result):
+			return "", agentfleet.ForbiddenError(fmt.Sprintf("run %s: %s", name, outcome(r)))
 		default:
 			return "", futago.Errorf(futago.CodeOf(summary([]futago.Run{r})), "run %s: %s", name, outcome(r))
 		}

@@ -97,10 +97,11 @@ func (a *alertRow) Handled() bool { return a.Ack.Owner != "" || a.Silenced }
 
 // Gist returns the message as a list shows it.
 func (a *alertRow) Gist() *futago.Fact {
-	if a.Source == alert.FromSystem && !fact.Known(a.Fact) {
+	said := alert.Said(a.Source, a.Message, a.Fact)
+	if a.Message != "" && said.Code == fact.Sentence(a.Message).Code {
 		return fact.Sentence(gist(a.Message))
 	}
-	return alert.Said(a.Source, a.Message, a.Fact)
+	return said
 }
 
 func alertRowOf(a *alert.Alert, registered bool) *alertRow {

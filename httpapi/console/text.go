@@ -23,6 +23,7 @@ var funcs = template.FuncMap{
 	"refused": func(t futago.Trap) bool { return trapview.Refused(&t) },
 	"plain":   plain,
 	"prose":   prose,
+	"verdict": verdict,
 	"gist":    gist,
 	"limit":   limitText,
 	"oneLine": oneLine,

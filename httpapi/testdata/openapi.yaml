@@ -445,6 +445,9 @@ components:
         expires_at:
           format: date-time
           type: string
+        fact:
+          $ref: "#/components/schemas/Fact"
+          description: What the message says, for programs.
         flapping:
           type: boolean
         healthy:
@@ -528,6 +531,9 @@ components:
           format: int64
           minimum: 0
           type: integer
+        session:
+          description: The job session that the message is about.
+          type: string
         since:
           format: date-time
           type: string
@@ -545,6 +551,9 @@ components:
           description: The job unit that the alert is about.
           type: string
         withheld:
+          type: string
+        withheld_by:
+          description: The silence, or the parent that is down, if hold is one of those.
           type: string
         worst:
           description: The worst priority that the alert has left for a better one while it was open.
@@ -636,6 +645,10 @@ components:
           format: int64
           minimum: 0
           type: integer
+        fact:
+          $ref: "#/components/schemas/Fact"
+        parent:
+          type: string
         request:
           type: string
         text:
@@ -741,6 +754,8 @@ components:
           type: string
         detail:
           type: string
+        fact:
+          $ref: "#/components/schemas/Fact"
         held:
           type: boolean
         message:
@@ -751,6 +766,8 @@ components:
           format: int64
           minimum: 0
           type: integer
+        session:
+          type: string
       required:
         - repeats
         - priority
@@ -841,9 +858,13 @@ components:
           format: int64
           minimum: 0
           type: integer
+        fact:
+          $ref: "#/components/schemas/Fact"
         message:
           type: string
         priority:
+          type: string
+        session:
           type: string
         since:
           format: date-time
@@ -856,9 +877,13 @@ components:
       type: object
     AlertProblem:
       properties:
+        fact:
+          $ref: "#/components/schemas/Fact"
         message:
           type: string
         priority:
+          type: string
+        session:
           type: string
       required:
         - priority
@@ -6437,6 +6462,9 @@ components:
       type: object
     MonitoringVerdict:
       properties:
+        fact:
+          $ref: "#/components/schemas/Fact"
+          description: What the message says, if it reports a threshold or quotes a plugin.
         key:
           type: string
         message:

@@ -227,7 +227,7 @@ func TestEndOfAnOutageMentionsFailingItems(t *testing.T) {
 		observe(s, p, "a:95 no-data")
 		changes := s.Observe(p, monitoring.Result{monitoring.Item{Key: "a:"}.With("value", value)})
 		end := changes[len(changes)-1]
-		if got := (alert.Notice{Priority: end.Priority, Message: end.Message}).Label(); end.Key != "" || got != want {
+		if got := (alert.Notice{Priority: end.Priority, Message: end.Message, Fact: end.Fact}).Label(); end.Key != "" || got != want {
 			t.Errorf("at %v: %s of %+v", value, got, end)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/repository"
 )
 
@@ -75,6 +76,7 @@ type Verdict struct {
 	Priority alert.Priority `json:"priority" enum:"critical,warning,unknown,ok,not monitored"`
 	NoData   bool           `json:"no_data,omitempty"`
 	Message  string         `json:"message,omitempty"`
+	Fact     *futago.Fact   `json:"fact,omitzero" doc:"What the message says, if it reports a threshold or quotes a plugin."`
 	Values   []Value        `json:"values,omitempty"`
 	// Exceeded and Exact are for the alert. They are set in the changes that [State.Observe] returns.
 	Exceeded []string `json:"-"`
@@ -93,9 +95,9 @@ func (v *Verdict) Measurements() string {
 // judge also returns the metrics that exceed their thresholds.
 func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []string) {
 	if p.Command.printsNumber() && item.Outcome == "" && len(item.Values) == 0 { // it was run as a Nagios plugin
-		item.Outcome, item.Message = NoData, "the agent does not know this check; upgrade it"
+		item.Outcome, item.Message, item.own = NoData, "the agent does not know this check; upgrade it", true
 	}
-	v = Verdict{Key: item.Key, Priority: alert.OK, Message: item.Message, Values: item.Values}
+	v = Verdict{Key: item.Key, Priority: alert.OK, Message: item.Message, Fact: p.itemFact(item), Values: item.Values}
 	thresholds := p.ThresholdsOf(item.Key)
 	switch o := item.Outcome; {
 	case o == NoData || o == Pending:
@@ -104,23 +106,28 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 	case o == Failed, o == Absent && !p.allowsZero(item), o == Down && before.used:
 		v.Priority = cmp.Or(p.Failure, alert.Critical)
 	case o == Down:
-		v.Message = "not in use, and not monitored until it is: " + v.Message
+		v.Message, v.Fact = "not in use, and not monitored until it is: "+v.Message, nil
 	case o == Degraded:
 		v.Priority = alert.Warning
 	}
 	if len(thresholds) == 0 || item.Empty {
 		return v, nil
 	}
-	var reasons []string
+	var reasons []*futago.Fact
 	unreadable := false // a metric that was beyond its threshold
 	for _, metric := range slices.Sorted(maps.Keys(thresholds)) {
-		t, priority, reason := thresholds[metric], alert.OK, ""
+		t, priority := thresholds[metric], alert.OK
+		var reason *futago.Fact
 		worst, found := t.worst(item.Values, metric)
 		if found {
-			priority, reason = t.judge(worst, slices.Contains(before.exceeded, metric))
+			var b breach
+			priority, b = t.judge(worst, slices.Contains(before.exceeded, metric))
 			lowest, _ := t.lowSide().worst(item.Values, metric)
 			if low, why := t.lowSide().judge(lowest, false); low.Rank() > priority.Rank() {
-				priority, reason = low, why
+				priority, b = low, why
+			}
+			if priority != alert.OK {
+				reason = p.describe(item.Key, b)
 			}
 		}
 		// A failed check has not measured a recovery.
@@ -128,9 +135,9 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 		if priority != alert.OK || awaited {
 			exceeded = append(exceeded, metric)
 		} else if item.Outcome == "" && t != (Threshold{}) && (!found && !p.optional(metric, thresholds) || slices.Contains(item.Incomplete, metric)) {
-			priority, reason = alert.Unknown, "there is no numeric value for "+metric
+			priority, reason = alert.Unknown, alertfact.NoValue.New(metric)
 			if found {
-				reason = "a value of " + metric + " is not numeric or was cut off"
+				reason = alertfact.BadValue.New(metric)
 			}
 			if slices.Contains(before.exceeded, metric) {
 				exceeded, unreadable = append(exceeded, metric), true
@@ -139,12 +146,16 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 		if priority.Rank() > v.Priority.Rank() {
 			v.Priority, v.NoData = priority, priority == alert.Unknown
 		}
-		reasons = append(reasons, reason)
+		if reason != nil {
+			reasons = append(reasons, reason)
+		}
 	}
 	if unreadable && v.Priority.Rank() < before.priority.Rank() { // a lesser problem of another metric is no improvement
 		v.Priority, v.NoData = alert.Unknown, true
 	}
-	v.Message = strings.Join(slices.DeleteFunc(append(reasons, v.Message), func(s string) bool { return s == "" }), "; ")
+	if reasons != nil {
+		v.say(append(reasons, v.Said())...)
+	}
 	return v, exceeded
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/internal/text/compiled"
 )
@@ -114,6 +115,11 @@ type Item struct {
 	Samples *Samples `json:"samples,omitempty"`
 	// Inventory is set in the only item of the SNMP table system.
 	Inventory *futago.Inventory `json:"inventory,omitempty"`
+
+	// own says that this process wrote the message, so it quotes no plugin.
+	own bool
+	// vanished is set for a part that the device no longer reports.
+	vanished *fact.Kind
 }
 
 // With returns the item with one more value.
@@ -147,7 +153,7 @@ func (r Result) Searched(s *compiled.Search) Result {
 }
 
 // Unknown returns the result of a check that has no data.
-func Unknown(message string) Result { return Result{{Outcome: NoData, Message: message}} }
+func Unknown(message string) Result { return Result{{Outcome: NoData, Message: message, own: true}} }
 
 // complete reports whether the result lists every item that exists.
 func (r Result) complete() bool { return len(r) != 1 || r[0].Key != "" || r[0].Outcome == "" }

@@ -3,7 +3,6 @@ package monitoring
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
@@ -51,24 +50,13 @@ func (s *State) Len() int { return len(s.items) }
 // Adopt continues from an alert that an earlier leader raised.
 func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	i := s.item(a.Key)
-	i.last = Verdict{Key: a.Key, Priority: a.Priority, NoData: a.NoData, Message: a.Message}
+	i.last = Verdict{Key: a.Key, Priority: a.Priority, NoData: a.NoData, Message: a.Message, Fact: adoptedFact(a)}
 	i.priority, i.message, i.noData, i.used = a.Priority, a.Message, a.NoData, i.used || !p.measuresPath()
 	i.exceeded = a.Exceeded
 	if a.Exceeded == nil {
 		i.exceeded = exceededInMessage(p, a)
 	}
 	i.exact = a.Exact
-}
-
-// exceededInMessage reads an alert of an older release, which named the metrics only there.
-// The form is that release's, whatever messages look like now.
-func exceededInMessage(p *Policy, a *alert.Alert) (metrics []string) {
-	for metric := range p.ThresholdsOf(a.Key) {
-		if strings.Contains("; "+a.Message, "; "+metric+" is ") || a.NoData && a.Priority != alert.Unknown {
-			metrics = append(metrics, metric)
-		}
-	}
-	return metrics
 }
 
 // Used returns the keys of the items that have been seen other than Down. The empty key
@@ -121,22 +109,23 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 			switch metric := p.unjudged(item, exceeded); {
 			case v.Priority != alert.OK:
 			case slices.Contains(renumbered, unnumbered(item.Key)):
-				v.Priority, v.Message = alert.Removed, "one of several items of this name no longer exists"
+				v.replace(alert.Removed, "one of several items of this name no longer exists")
 			case noData && item.Empty && p.profiled():
-				v.Priority, v.Message = alert.Removed, "the device has no such values, as allow_empty permits"
+				v.replace(alert.Removed, "the device has no such values, as allow_empty permits")
 			case metric != "":
-				v.Priority, v.Message = alert.Removed, metric+" is no longer measured, or has no threshold"
+				v.replace(alert.Removed, metric+" is no longer measured, or has no threshold")
 			case item.Estimated && len(exceeded) > 0:
-				v.Priority, v.Message = alert.Removed, "the estimate is within its thresholds: "+v.Measurements()+"; "+v.Message
+				v.Priority = alert.Removed
+				v.say(fact.Sentence("the estimate is within its thresholds: "+v.Measurements()), v.Said())
 			case item.Estimated:
-				v.Message = "it is reported again: " + v.Measurements() + "; " + v.Message
+				v.say(fact.Sentence("it is reported again: "+v.Measurements()), v.Said())
 			}
 			changes = append(changes, v)
 		}
 	}
-	recovery := "the check has data again"
+	recovery := Verdict{Priority: alert.OK, Message: "the check has data again"}
 	if slices.ContainsFunc(s.items, func(i itemState) bool { return i.listed && (i.priority != alert.OK || i.streak > 0) }) {
-		recovery = fact.Text(alertfact.PartlyOK.New())
+		recovery.say(alertfact.PartlyOK.New())
 	}
 	kept, brief := s.items[:0], compiled.Brief()
 	for _, i := range s.items {
@@ -146,7 +135,7 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 			kept = append(kept, i)
 		case i.priority == alert.OK:
 		case key == "" && len(i.exceeded) == 0: // the whole check had failed, and works again
-			changes = append(changes, Verdict{Priority: alert.OK, Message: recovery})
+			changes = append(changes, recovery)
 		case key != "" && p.lists(&i):
 			changes = append(changes, Verdict{Key: key, Priority: alert.OK, Message: "the query no longer matches"})
 		default:
@@ -208,7 +197,8 @@ func (s *State) Refresh() (changed []Verdict) {
 func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	v, exceeded := p.judge(item, i)
 	if item.Estimated && i.exact && !i.resend && p.unjudged(item, i.exceeded) == "" && v.Priority.Rank() < i.priority.Rank() {
-		v.Priority, v.NoData, v.Message, exceeded = alert.Unknown, true, "the exact value is no longer reported, so check df and resolve the alert if it is over; "+v.Message, i.exceeded
+		v.Priority, v.NoData, exceeded = alert.Unknown, true, i.exceeded
+		v.say(fact.Sentence("the exact value is no longer reported, so check df and resolve the alert if it is over"), v.Said())
 	}
 	inUse := item.Outcome != Down && item.Outcome != NoData
 	if p.measuresPath() {
@@ -266,7 +256,7 @@ func (s *State) Verdicts() []Verdict {
 		if s.items[i].missed && list[i].Priority == alert.OK {
 			list[i] = Verdict{Key: list[i].Key, Priority: alert.Unknown, NoData: true, Message: "the latest check did not reach it"}
 		} else if s.items[i].missed {
-			list[i].Message = strings.TrimPrefix(list[i].Message+"; the latest check did not reach it", "; ")
+			list[i].say(list[i].Said(), fact.Sentence("the latest check did not reach it"))
 		} else if s.items[i].idle && list[i].Priority == alert.OK {
 			list[i].Priority = alert.NotMonitored
 		} else if s.items[i].estimate && list[i].Priority == alert.OK {

@@ -79,26 +79,27 @@ func (t Threshold) worst(values []Value, metric string) (worst Value, found bool
 	return worst, found
 }
 
+// breach is a value beyond a limit.
+type breach struct {
+	Value
+	limit float64
+	below bool
+}
+
 // judge applies the recovery limit only if the threshold was exceeded before.
-func (t Threshold) judge(v Value, exceeded bool) (p alert.Priority, reason string) {
-	side, limit := "above", t.Critical
-	if t.Below {
-		side = "below"
-	}
+func (t Threshold) judge(v Value, exceeded bool) (p alert.Priority, _ breach) {
+	limit := t.Critical
 	switch {
 	case t.violates(v.Value, t.Critical):
 		p = alert.Critical
 	case t.violates(v.Value, t.Warning):
 		p, limit = alert.Warning, t.Warning
 	case !exceeded || !t.exceeds(v.Value, t.Recover):
-		return alert.OK, ""
+		return alert.OK, breach{}
 	case t.Warning != nil:
 		p, limit = alert.Warning, t.Recover
 	default:
 		p, limit = alert.Critical, t.Recover
 	}
-	if v.Value == *limit {
-		side = "at or " + side
-	}
-	return p, fmt.Sprintf("%s is %s (%s %s)", v.Metric, v.quantity(v.Value), side, v.quantity(*limit))
+	return p, breach{v, *limit, t.Below}
 }

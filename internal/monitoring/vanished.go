@@ -5,17 +5,19 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/text/compiled"
 )
 
 // maxVanished bounds the vanished sensors or disks of a node, whose keys may never stop changing.
 const maxVanished = 200
 
-const noLongerReported = "the device no longer reports this "
-
 // HasVanished reports whether a device omits a sensor or memory pool that has not been retired.
 func (s *State) HasVanished() bool {
-	return slices.ContainsFunc(s.items, func(i itemState) bool { return strings.HasPrefix(i.last.Message, noLongerReported) })
+	return slices.ContainsFunc(s.items, func(i itemState) bool {
+		return fact.Is(i.last.Fact, alertfact.SensorVanished, alertfact.PoolVanished)
+	})
 }
 
 // withVanishedParts gives no data to the sensors that a device has reported before and omits
@@ -31,9 +33,9 @@ func (s *State) withVanishedParts(p *Policy, r Result) Result {
 		all = slices.Clone(r)
 	}
 	at, brief := positions(all), compiled.Brief()
-	part, room := "sensor", maxVanished
+	part, room := alertfact.SensorVanished, maxVanished
 	if p.SNMP.Table == "memory" {
-		part = "memory pool"
+		part = alertfact.PoolVanished
 		if !slices.ContainsFunc(s.items, func(i itemState) bool { _, listed := at[i.last.Key]; return listed }) {
 			return r
 		}
@@ -53,7 +55,7 @@ func (s *State) withVanishedParts(p *Policy, r Result) Result {
 					continue
 				}
 			}
-			all = append(all, Item{Key: i.last.Key, Outcome: NoData, Message: noLongerReported + part + "; resolve the alert if that is intended"})
+			all = append(all, Item{Key: i.last.Key, Outcome: NoData, Message: fact.Text(part.New()), vanished: part})
 		case listed && i.priority != alert.OK && all[n].Outcome == "" && len(all[n].Values) == 0 && (all[n].Unread || len(i.exceeded) > 0):
 			all[n].Outcome, all[n].Message = NoData, "the sensor has no reading"
 		}

@@ -40,7 +40,7 @@ func TestOKNeedsEvidence(t *testing.T) {
 		{
 			"disk: {}, thresholds: {free_bytes: {below: true, warning: 1073741824}, used_percent: {warning: 80}, inodes_percent: {warning: 80}}",
 			monitoring.Result{monitoring.Item{}.With("free_bytes", 3<<20).With("used_percent", 85)},
-			`^warning .*free_bytes is 3 MiB \(below 1 GiB\); used_percent is 85% \(above 80%\)$`, "1 true",
+			`^warning .*Disk has 3 MiB free \(below 1 GiB\); Disk is 85% full \(above 80%\)$`, "1 true",
 		},
 	} {
 		m := monitoringtest.Parse(t, c.fields)

@@ -198,7 +198,7 @@ func (u *Upgrade) ask(ctx context.Context, h *Host, limit time.Duration, linux, 
 		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
 		facts[name] = value
 	}
-	if err != nil && strings.Contains(err.Error(), "agent.toml forbids") {
+	if errors.As(err, new(ForbiddenError)) {
 		facts["skipped"], err = err.Error(), nil
 	}
 	if reason := facts["skipped"]; reason != "" {
@@ -251,3 +251,8 @@ func (u *Upgrade) replace(ctx context.Context, h *Host) error {
 	h.Outcome, h.Version, h.Detail = Upgraded, facts["upgraded"], "was "+h.Version
 	return nil
 }
+
+// ForbiddenError is the error of a script that the host's agent.toml does not let run.
+type ForbiddenError string
+
+func (e ForbiddenError) Error() string { return string(e) }

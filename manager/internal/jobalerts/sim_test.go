@@ -88,6 +88,7 @@ func TestSimLongMessageKeepsItsSession(t *testing.T) {
 		setUnit(s, "{id: note, jobs: [{id: ask, approval: {question: 'Repair?'}}]}")
 		s.Set(notify.Channels, `{"name":"note","job":{"unit":"note","trigger_values":{"session":"{{.Alert.Session}}"}}}`)
 		s.Set(alert.Routes, `{"name":"note","alerts":["job-failed"],"channels":["note"],"group_wait":"0s"}`)
+		time.Sleep(time.Second)
 		session := startSession(s, "long")
 		for _, job := range []futago.JobID{"export-daily-orders", "export-daily-stock", "export-daily-invoices"} {
 			s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: session, Job: job, Verb: "deny", By: "test", Comment: detail}}))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/replica/record"
@@ -62,8 +63,8 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	}
 	changes := in.state.Observe(in.policy, r)
 	for _, v := range changes {
-		message := cmp.Or(v.Message, strings.TrimSuffix("healthy: "+v.Measurements(), ": "))
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: message, Exceeded: v.Exceeded, Exact: v.Exact})
+		v.Message = cmp.Or(v.Message, strings.TrimSuffix("healthy: "+v.Measurements(), ": "))
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(), Exceeded: v.Exceeded, Exact: v.Exact})
 		e.notify()
 	}
 	e.satisfy(in, at, r)
@@ -109,7 +110,7 @@ func (e *Engine) refresh(in *instance) {
 		return
 	}
 	for _, v := range in.state.Refresh() {
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, Message: v.Message, Kind: alert.Refresh})
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, Message: v.Message, Fact: v.Said(), Kind: alert.Refresh})
 		in.refreshed = time.Now()
 	}
 }
@@ -130,7 +131,7 @@ func (e *Engine) storePorts(in *instance, ports []string) {
 // retire closes the alerts of an instance that was removed. The caller holds mu.
 func (e *Engine) retire(in *instance) {
 	for _, key := range in.state.Retire() {
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(key), Priority: alert.Removed, Message: retired})
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(key), Priority: alert.Removed, Message: retired, Fact: fact.Sentence(retired)})
 	}
 	e.storePorts(in, nil)
 	e.endSeries(in)
@@ -235,7 +236,7 @@ func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error 
 		if in := c.owner(t); in != nil {
 			in.state.Adopt(in.policy, a)
 		} else {
-			e.signals = append(e.signals, alert.Signal{Subject: a.Subject, Priority: alert.Removed, Message: retired})
+			e.signals = append(e.signals, alert.Signal{Subject: a.Subject, Priority: alert.Removed, Message: retired, Fact: fact.Sentence(retired)})
 		}
 	}))
 }
