@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -138,7 +139,7 @@ func (a *attempt) try(ctx context.Context, d device) (how proof, _ error) {
 	case err != nil:
 		return proof{}, err
 	case state.Off:
-		return proof{by: futago.FencedFoundOff, text: fmt.Sprintf("fence device %s confirmed that host %s is off", d.Name, a.peer)}, a.staysSilent(ctx)
+		return proof{by: futago.FencedFoundOff, text: fmt.Sprintf("fence device %s confirmed that host %s is off", d.Name, a.peer)}, a.staysOff(ctx)
 	case a.need.vote:
 		err = a.awaitTurn(ctx, d)
 	default:
@@ -179,6 +180,15 @@ func (f *Fencer) powerOff(ctx context.Context, d fence.Device) error {
 		f.record(v)
 	}
 	return nil
+}
+
+// staysOff is staysSilent for a host that was found off, and may only be suspended. One that
+// returns too soon to notice its pause (F6) must get the chance to answer first.
+func (a *attempt) staysOff(ctx context.Context) error {
+	if a.need.vote {
+		task.Sleep(ctx, time.Until(a.need.since.Add(rule.PauseLimit+a.heartbeat/5)))
+	}
+	return cmp.Or(ctx.Err(), a.staysSilent(ctx))
 }
 
 // staysSilent catches a device that controls another machine. The controller's view of its

@@ -17,13 +17,15 @@ import (
 // alone only on proof that the peer has ended. Register.mu guards it.
 //
 // Proofs name instances, so a late one cannot be taken for a later process. An instance is a
-// process from its start until it exits, leaves, or fails to write its copy.
+// process from its start until it exits, leaves, is paused, or fails to write its copy.
 type fencing struct {
 	instance uint64
 	left     bool
 	live     []uint64  // the peer's instances that may have met this one
 	ended    []uint64  // the last ones that are proven to have ended
 	silent   time.Time // start of the first unanswered question since the last contact
+	awake    time.Time // when this process last read its clocks
+	paused   bool      // it has been paused, and has not met the peer since
 }
 
 // maxEnded bounds fencing.ended. Forgetting one only costs another proof.
@@ -75,7 +77,39 @@ func (r *Register) fencingNow() fencing {
 }
 
 // UseFencing must be called before the register is used.
-func (r *Register) UseFencing(_ private.Key, h rule.Hooks) { r.hooks = h }
+func (r *Register) UseFencing(_ private.Key, h rule.Hooks) {
+	r.hooks = h
+	r.fencing.awake = r.now()
+	r.wg.Go(r.watchClocks)
+}
+
+// watchClocks reads the clocks so often that a longer gap between two readings is a pause.
+func (r *Register) watchClocks() {
+	tick := time.NewTicker(rule.PauseLimit / 8)
+	defer tick.Stop()
+	for {
+		select {
+		case <-r.ctx.Done():
+			return
+		case <-tick.C:
+			r.mu.Lock()
+			r.noticePause()
+			r.mu.Unlock()
+		}
+	}
+}
+
+// noticePause makes a paused process start over as a new instance (F6). Under its old name,
+// the peer's proof that it was off would still count after they meet again. The caller holds mu.
+func (r *Register) noticePause() {
+	before := r.fencing.awake
+	r.fencing.awake = r.now()
+	if r.fenced() && rule.Paused(before, r.fencing.awake) {
+		r.met = false
+		r.fencing.paused = true
+		r.fencing.instance = newInstance()
+	}
+}
 
 func (r *Register) fenced() bool { return r.hooks.Active != nil && r.hooks.Active() }
 
@@ -89,9 +123,10 @@ func (r *Register) facts(own rules.Copy) rule.Facts {
 	current := r.hooks.Current()
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.noticePause() // the decision may be the first thing that runs after one
 	return rule.Facts{
 		Met: r.met && !r.fencing.left, Holder: own.Record.Holds(r.o.Self, r.hooks.Directory),
-		Current: current, PeerEnded: len(r.fencing.live) == 0,
+		Current: current, PeerEnded: len(r.fencing.live) == 0, Paused: r.fencing.paused,
 	}
 }
 

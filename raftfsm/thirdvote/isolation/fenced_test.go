@@ -66,6 +66,44 @@ func TestFenced_NeedsProof(t *testing.T) {
 	})
 }
 
+// suspend is a suspension during which the peer's fence device reports the host as off.
+func (h *host) suspend(peer *Register) (instances []uint64) {
+	instances = peer.PeerInstances(key)
+	h.paused.Add(int64(2 * rule.PauseLimit))
+	return instances
+}
+
+func TestFenced_SuspendedInTurn(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		s, a, b, rec := fencedSite(t)
+		s.change(func() { s.cut = true })
+		a.reg.PeerEnded(t.Context(), key, b.suspend(a.reg)...)
+		first, _ := a.writes(rec)
+		b.reg.PeerEnded(t.Context(), key, a.suspend(b.reg)...)
+		b.refuses(rec, "since its host was paused")
+		if b.reg.FenceNeed(key).Refusal == nil {
+			t.Error("b would fence after its pause")
+		}
+		second, _ := a.writes(first) // a copy that is already alone continues
+		s.change(func() { s.cut = false })
+		b.reads(second)
+	})
+}
+
+// A proof from the time of a pause must not count once the managers have met again.
+func TestFenced_LateProofOfPause(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		s, a, b, rec := fencedSite(t)
+		proof := b.suspend(a.reg)
+		time.Sleep(2 * heartbeat)
+		b.reads(rec)
+		s.change(func() { s.cut = true })
+		a.reg.PeerEnded(t.Context(), key, proof...)
+		a.refuses(rec, "not confirmed to be off")
+		b.refuses(rec, "not confirmed to be off")
+	})
+}
+
 // Whatever is late, at most one copy stands alone, and both meet again without an operator.
 func TestFenced_Random(t *testing.T) {
 	alone := 0
@@ -77,14 +115,16 @@ func TestFenced_Random(t *testing.T) {
 			for range 60 {
 				h := []*host{a, b}[rng.IntN(2)]
 				r, other, delay := h.reg, s.hosts[h.id.Peer()], time.Duration(rng.Int64N(int64(3*heartbeat)))
-				switch step := rng.IntN(7); {
+				switch step := rng.IntN(8); {
 				case r == nil:
 					h.start()
 				case step == 0:
 					s.change(func() { s.cut, s.delay = rng.IntN(3) == 0, delay/15 })
-				case step == 1:
-					instances := r.PeerInstances(key)
-					other.stop()
+				case step == 1, step == 4:
+					instances := other.suspend(r)
+					if step == 1 {
+						other.stop()
+					}
 					late.Go(func() {
 						time.Sleep(delay)
 						if h.now() == r {

@@ -46,7 +46,8 @@ type host struct {
 	off  bool                                 // the host does not answer either
 	cut  bool                                 // cut off from everything
 
-	hooks rule.Hooks
+	hooks  rule.Hooks
+	paused atomic.Int64 // nanoseconds that its clocks have skipped
 }
 
 // newSite makes two hosts without copies; their managers run.
@@ -98,7 +99,8 @@ func (h *host) start() {
 	if err != nil {
 		h.s.t.Fatal(err)
 	}
-	r.hooks = h.hooks
+	r.now = func() time.Time { return time.Now().Add(time.Duration(h.paused.Load())) }
+	r.UseFencing(key, h.hooks)
 	ctx, cancel := context.WithCancel(context.Background())
 	var steward sync.WaitGroup
 	steward.Go(func() { // which reads at least so often

@@ -97,6 +97,7 @@ func (r *Register) compare(instance uint64, own, peer rules.Copy) {
 	defer r.mu.Unlock()
 	if instance == r.fencing.instance { // otherwise it has told its peer since that it stays out
 		r.met, r.agreed = true, rules.MarkOf(own.Record)
+		r.fencing.paused = false
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 
-// fenceState adds fence operations, and one disk copy, to the model of two copies.
+// fenceState adds fence operations, suspensions and one disk copy, to the model of two copies.
 type fenceState struct {
 	state
 	orders int
@@ -17,7 +17,8 @@ type fenceState struct {
 	// and may fail, or take effect at any time, with or without an answer.
 	ordered [2]bool
 	// proof[i]: i may learn at any time that the processes of its peer that it knows have ended.
-	proof [2]bool
+	proof       [2]bool
+	suspensions int
 
 	disk             node
 	diskCopy         record
@@ -31,6 +32,8 @@ type fenceSearch struct {
 	bounds  Bounds
 	orders  int
 	reverts bool
+	// suspensions is how often a host may be suspended.
+	suspensions int
 	// without names the rule that is disabled.
 	without string
 
@@ -65,6 +68,7 @@ func (f *fenceSearch) run() {
 		x.successors(&s.state)
 		for i := range s.n {
 			f.fence(&x, &s, i)
+			f.suspend(&s, i)
 			f.revert(&x, &s, i)
 		}
 	}
@@ -133,6 +137,21 @@ func (f *fenceSearch) fence(x *stepper, s *fenceState, i int) {
 	}
 }
 
+// suspend saves a host's memory, so that its device reports it as off. Any node may take no step
+// for any time, so one step stands for the suspension and the resumption.
+func (f *fenceSearch) suspend(s *fenceState, i int) {
+	if s.n[i].down || s.suspensions == f.suspensions {
+		return
+	}
+	t := *s
+	t.suspensions++
+	t.proof[1-i] = true
+	if f.without != "F6" {
+		t.n[i].met = false
+	}
+	f.add(s, t)
+}
+
 // revert returns a disk to an earlier state once, while the peer has everything.
 func (f *fenceSearch) revert(x *stepper, s *fenceState, i int) {
 	t, j := *s, 1-i
@@ -163,6 +182,9 @@ func TestModel_Fence(t *testing.T) {
 		"both fence":             {search: fenceSearch{bounds: Bounds{Terms: 3, Log: 2, Reads: true, Copies: CutApart}, orders: 2}},
 		"late writes":            {search: fenceSearch{bounds: Bounds{Terms: 2, Log: 2, Writes: 1, Crashes: 1, Copies: CutApart}, orders: 2}},
 		"reverted disk":          {search: fenceSearch{bounds: small, orders: 1, reverts: true}},
+		"suspended in turn":      {search: fenceSearch{bounds: small, orders: 1, suspensions: 2}},
+		"without F6":             {fenceSearch{bounds: small, suspensions: 2, without: "F6"}, true},
+		"suspended without F5":   {fenceSearch{bounds: small, suspensions: 2, without: "F5"}, true},
 		"without F1":             {fenceSearch{bounds: small, orders: 2, without: "F1"}, true},
 		"without F2":             {fenceSearch{bounds: crashes, without: "F2"}, true},
 		"without F3":             {fenceSearch{bounds: small, orders: 1, without: "F3"}, true},
@@ -177,8 +199,9 @@ func TestModel_Fence(t *testing.T) {
 			if (f.violation != "") != c.fails {
 				t.Errorf("found %q", f.violation)
 			}
-			if !c.fails && (f.bothOff == 0 || f.resumed == 0) {
-				t.Error("the search never powered both hosts off and on")
+			bothDown := f.bothOff > 0 || f.suspensions > 0
+			if !c.fails && (!bothDown || f.resumed == 0) {
+				t.Error("the search never stopped and resumed both hosts")
 			}
 		})
 	}

@@ -19,9 +19,20 @@ const (
 // during which no manager leads.
 const GroupLease = 30 * time.Second
 
+// PauseLimit is the longest gap in a process's clocks that does not end what it knows (F6).
+// Fence agents report a suspended machine as off, so its peer may have continued meanwhile.
+const PauseLimit = time.Second
+
+// Paused reports whether two readings of the clocks are too far apart. A system sleep, and the
+// suspension of a virtual machine, may show only on the wall clock.
+func Paused(before, now time.Time) bool {
+	wall := now.Round(0).Sub(before.Round(0))
+	return now.Sub(before) > PauseLimit || wall.Abs() > PauseLimit
+}
+
 // Facts are what a manager knows when its peer does not answer.
 type Facts struct {
-	// Met: since this process started, both copies of the record were seen to be equal.
+	// Met: since this process started or was last paused, both copies of the record were seen to be equal.
 	Met bool
 	// Holder: its copy names it as a holder of all acknowledged entries.
 	Holder bool
@@ -29,9 +40,11 @@ type Facts struct {
 	Current bool
 	// PeerEnded: every process of the peer that it has had contact with has ended.
 	PeerEnded bool
+	// Paused: a pause is the reason why Met is false.
+	Paused bool
 }
 
-// MayFence reports whether this manager could lead once its peer is off (F2 to F4).
+// MayFence reports whether this manager could lead once its peer is off (F2 to F4, F6).
 func (f Facts) MayFence() bool { return f.Met && f.Holder && f.Current }
 
 // MayGoAlone reports whether it may use its own copy as the record (F1).
@@ -43,6 +56,8 @@ func (f Facts) Refusal(self futago.MemberID) error {
 	switch {
 	case f.MayFence():
 		return nil
+	case !f.Met && f.Paused:
+		why = "has had no contact with manager %s since its host was paused or its clock was set, and that one may have newer data"
 	case !f.Met:
 		why = "has had no contact with manager %s since it started, and that one may have newer data"
 	}
